@@ -362,6 +362,8 @@ export const api: Templates = {
   'the nodes do not hear this witness': '노드가 이 위트니스의 응답을 받지 못함',
   'The bundle names no version that can be compared: {version}': '번들의 버전을 비교할 수 없습니다: {version}',
   'rauc does not answer': 'rauc가 응답하지 않습니다.',
+  'This machine installs a release already': '이 장비는 이미 릴리스를 설치하고 있습니다.',
+  'Wait until that is done, and restart the machine then': '설치가 끝날 때까지 기다린 뒤 장비를 다시 시작하십시오.',
   'The bundle is not signed with the key of this appliance\'s releases: nothing was installed': '이 어플라이언스의 릴리스 키로 서명된 번들이 아니어서 설치하지 않았습니다.',
   'Take it again from where you got the appliance, and compare its checksum': '어플라이언스를 받은 곳에서 다시 내려받아 체크섬을 확인하십시오.',
   'The bundle is for another kind of machine: nothing was installed': '다른 종류의 장비용 번들이어서 설치하지 않았습니다.',
