@@ -1,6 +1,7 @@
 /** Two and three transports on loopback: mutual TLS, who may connect, datagrams and their fallback, snapshots. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { connect as connectTls } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
 import { WebSocket } from 'ws'
 import { createAuthority, createRequest, issue, type CertificateAuthority } from '../certificates.ts'
@@ -186,6 +187,27 @@ test.serial('bug: what was asked on a stream that died unnoticed, while another 
   await until('it is answered', () => answered)
   t.true(connected(a, b))
   t.deepEqual(await b.transport.request('a', { type: 'read-index' }), { from: 'b', type: 'read-index' })
+})
+
+test.serial('bug: a stranger could keep the thread of the heartbeats busy with handshakes', async (t) => {
+  const [a, b] = await pair(t)
+  const shakesHands = (localAddress: string) => new Promise<boolean>((resolve) => {
+    const socket = connectTls({ socket: connect({ host: '127.0.0.1', port: a.transport.port, localAddress }), rejectUnauthorized: false }, () => {
+      resolve(true)
+      socket.destroy()
+    })
+    socket.on('error', () => resolve(false))
+  })
+  const refusedOf = async (address: string): Promise<number> => {
+    let refused = 0
+    for (let round = 0; round < 10; round++) refused += (await Promise.all(Array.from({ length: 20 }, () => shakesHands(address)))).filter((done) => !done).length
+    return refused
+  }
+  t.true(await refusedOf('127.0.0.77') > 0)
+  t.regex(a.warnings.join(), /too many connections/)
+  t.true(await shakesHands('127.0.0.78'), 'another stranger, who may want to join')
+  t.is(await refusedOf('127.0.0.1'), 0, 'the address of a member')
+  t.true(connected(a, b))
 })
 
 test.serial('strangers, impostors and removed members get no stream', async (t) => {

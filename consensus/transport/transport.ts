@@ -17,6 +17,7 @@ import type { Network, NetworkHandlers, NetworkParts } from '../environment.ts'
 import type { KnownNetworks } from '../known-networks.ts'
 import { formatHostPort, parseHostPort, type HostPort } from './address.ts'
 import { DatagramSocket } from './datagrams.ts'
+import { HandshakeBudget } from './handshake-budget.ts'
 import { JoinServer } from './join.ts'
 import { answered, isUp, newWay, Paths, probeEveryMs, statusOf, type PathStatus, type Way } from './paths.ts'
 import { ReceivingSessions, SendingSession } from './sessions.ts'
@@ -120,6 +121,8 @@ export class Transport implements Network {
   readonly #sockets = new Set<Socket>()
   /** TCP connections without an authenticated stream, oldest first. */
   readonly #strangers = new Map<string, Socket>()
+  readonly #handshakes = new HandshakeBudget()
+  #floodLoggedMs = -Infinity
   #server!: Server
   #upgrades!: WebSocketServer
   #datagrams!: DatagramSocket
@@ -312,6 +315,7 @@ export class Transport implements Network {
     this.#upgrades = new WebSocketServer({ noServer: true, maxPayload: maxFrameBytes, perMessageDeflate: false, clientTracking: false })
     this.#server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket as TLSSocket, head))
     this.#server.on('connection', (socket: Socket) => {
+      if (!this.#admits(socket)) return void socket.destroy()
       this.#sockets.add(socket)
       const remote = remoteOf(socket)
       this.#strangers.set(remote, socket)
@@ -355,6 +359,21 @@ export class Transport implements Network {
       log: (text) => log('debug', text),
     })
     await this.#paths.look()
+  }
+
+  /** Whether a connection gets as far as its handshake. From the address of a member it always does: strangers must not be able to lock those out. */
+  #admits({ remoteAddress }: Socket): boolean {
+    if (remoteAddress === undefined) return false
+    for (const { datagramAddress, ways } of this.#links.values()) {
+      if (datagramAddress?.host === remoteAddress || ways.some(({ to }) => to.host === remoteAddress)) return true
+    }
+    const now = performance.now()
+    if (this.#handshakes.admit(remoteAddress, now)) return true
+    if (now - this.#floodLoggedMs >= refusalLogEveryMs) {
+      this.#floodLoggedMs = now
+      this.#options.log('warn', 'too many connections to the port of the cluster from machines that are no members: some are closed unread', { from: remoteAddress })
+    }
+    return false
   }
 
   #upgrade(request: { url?: string | undefined }, socket: TLSSocket, head: Buffer): void {

@@ -1,0 +1,25 @@
+import test from 'ava'
+import { HandshakeBudget, ofAllAddresses, ofOneAddress } from './handshake-budget.ts'
+
+/** How many are admitted of ten tries in each millisecond, for ten seconds. */
+function flood(budget: HandshakeBudget, addressOf: (attempt: number) => string): number {
+  let admitted = 0
+  for (let attempt = 0; attempt <= 100_000; attempt++) if (budget.admit(addressOf(attempt), Math.floor(attempt / 10))) admitted++
+  return admitted
+}
+
+test('one address gets its burst and its rate, and leaves room for another one', (t) => {
+  const budget = new HandshakeBudget()
+  t.is(flood(budget, () => '192.0.2.1'), ofOneAddress.burst + 10_000 / ofOneAddress.everyMs)
+  t.true(budget.admit('192.0.2.2', 10_000))
+})
+
+test('a new address for each try gains no more than all have together', (t) => {
+  t.is(flood(new HandshakeBudget(), String), ofAllAddresses.burst + 10_000 / ofAllAddresses.everyMs)
+})
+
+test('a long quiet time saves up one burst, not more', (t) => {
+  const budget = new HandshakeBudget()
+  flood(budget, () => '192.0.2.1')
+  t.is(Array.from({ length: 1000 }, () => budget.admit('192.0.2.1', 1e9)).filter(Boolean).length, ofOneAddress.burst)
+})
