@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { applySettings } from './apply.ts'
 import { findCards, numberCards } from './cards.ts'
+import { settingChanges } from './difference.ts'
 import { parseSettings } from './read.ts'
 import type { Settings } from './schema.ts'
 
@@ -184,4 +185,17 @@ test('bug: anybody in its network could give a machine with fixed addresses anot
     await fake.apply(`network: { cards: [{ card: 1, ${card} }] }`, true)
     t.regex(await fake.read('run/systemd/network/10-haechi-card1.network'), new RegExp(`^IPv6AcceptRA=${accepts}$`, 'm'), card)
   }
+})
+
+test('bug: an appliance had the addon for io_uring, and no way to choose it', async (t) => {
+  await using fake = await machine([{ name: 'card1', mac: '52:54:00:00:00:01', device: virtio('02') }])
+  const unit = await readFile(new URL('../root/usr/lib/systemd/system/haechi.service.d/settings.conf', import.meta.url), 'utf8')
+  const [, file = ''] = /^EnvironmentFile=-(.*)$/m.exec(unit) ?? []
+  t.deepEqual((await fake.apply('transport: io_uring', true)).problems, [])
+  t.regex(await fake.read(file), /^HAECHI_TRANSPORT=io_uring$/m)
+
+  t.deepEqual(settingChanges(settingsOf('transport: io_uring'), settingsOf('transport: net')), [{ field: 'transport', removed: ['io_uring'], added: ['net'] }])
+  t.deepEqual((await fake.apply('transport: net')).problems, ['transport: it counts from the next restart of this machine on'])
+  t.regex(await fake.read(file), /^HAECHI_TRANSPORT=net$/m)
+  t.throws(() => settingsOf('transport: epoll'), { message: /transport.*io_uring/ })
 })

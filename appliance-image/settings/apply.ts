@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { replaceFile } from '../../consensus/durable-file.ts'
 import { cardName, findCards, type FoundCard, numberCards, type NumberedCard } from './cards.ts'
-import { networkDirectory, networkPrefix, renderSettings } from './render.ts'
+import { networkDirectory, networkPrefix, nodeEnvironmentFile, renderSettings } from './render.ts'
 import type { Settings } from './schema.ts'
 
 /** Runs a program, with `input` to read, and gives what it wrote; rejects with what it said when it fails. */
@@ -82,6 +82,8 @@ export async function applySettings(settings: Settings, { isStarting = false, ro
     if (has('/network/')) await attempt('network', () => run('networkctl', ['reload']))
     if (has('/resolved')) await attempt('DNS', () => run('systemctl', ['try-restart', 'systemd-resolved']))
     if (has('/timesyncd')) await attempt('time', () => run('systemctl', ['try-restart', 'systemd-timesyncd']))
+    // Not by itself: a restart ends the connections of clients.
+    if (changed.has(nodeEnvironmentFile)) problems.push('transport: it counts from the next restart of this machine on')
   }
   // Its own unit waits for the network. Nothing else starts it.
   if (settings.ssh.enabled || !isStarting) await attempt('ssh', () => run('systemctl', ['--no-block', settings.ssh.enabled ? 'start' : 'stop', 'ssh.service']))

@@ -20,13 +20,13 @@ export function settingChanges(before: Settings, after: Settings): SettingChange
   })
 }
 
-function valuesOf({ hostname, network: { cards, ...network }, time, ssh, shell, menu }: Settings): Map<string, readonly string[]> {
+function valuesOf({ hostname, network: { cards, ...network }, time, ssh, shell, menu, transport }: Settings): Map<string, readonly string[]> {
   const groups: readonly (readonly [string, object])[] = [
     ...cards.map((card) => [`network.${nameOf(card)}`, { ...card, card: undefined, mac: undefined }] as const),
     ['network', network], ['time', time], ['ssh', ssh], ['shell', shell], ['menu', menu],
   ]
   const fields = groups.flatMap(([group, values]) => Object.entries(values).map(([key, value]) => [`${group}.${key}`, textsOf(value)] as const))
-  return new Map([['hostname', textsOf(hostname)], ...fields])
+  return new Map([['hostname', textsOf(hostname)], ...fields, ['transport', textsOf(transport)]])
 }
 
 const nameOf = ({ card, mac }: CardSettings): string => (card === undefined ? `card ${mac?.toLowerCase().replaceAll('-', ':')}` : `card ${card}`)

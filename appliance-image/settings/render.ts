@@ -13,6 +13,9 @@ export interface RenderedFile {
 export const networkDirectory = '/run/systemd/network'
 export const networkPrefix = '10-haechi-'
 
+/** Read by `haechi.service` when it starts. */
+export const nodeEnvironmentFile = '/run/haechi/node.env'
+
 export interface Rendered {
   readonly files: readonly RenderedFile[]
   /** Cards that the settings name and this machine does not have, in words. */
@@ -37,6 +40,7 @@ export function renderSettings(settings: Settings, cards: readonly NumberedCard[
   files.push(
     { path: '/run/systemd/resolved.conf.d/haechi.conf', text: `${heading}[Resolve]\n${lines('DNS', dns)}${search.length === 0 ? '' : `Domains=${search.join(' ')}\n`}`, mode: 0o644 },
     { path: '/run/systemd/timesyncd.conf.d/haechi.conf', text: `${heading}[Time]\n${settings.time.servers.length === 0 ? '' : `NTP=${settings.time.servers.join(' ')}\n`}`, mode: 0o644 },
+    { path: nodeEnvironmentFile, text: `${heading}HAECHI_TRANSPORT=${settings.transport ?? ''}\n`, mode: 0o644 },
     { path: '/data/appliance/ssh/authorized_keys', text: settings.ssh.keys.map((key) => `${key}\n`).join(''), mode: 0o600 },
   )
   return { files, missing }

@@ -95,6 +95,9 @@ export const SettingsSchema = Type.Object(
       { signIn: Type.Boolean({ default: false, description: 'Whether the menu on screen and serial port asks for the password of an administrator.' }) },
       { ...closed, default: {}, description: 'Menu on the machine itself.' },
     ),
+    transport: Type.Optional(Type.Union([Type.Literal('auto'), Type.Literal('net'), Type.Literal('io_uring')], {
+      description: 'How the proxy reaches the kernel, from the next start on. io_uring needs less of a processor; auto: that, where it works. Left out: net.',
+    })),
     cluster: Type.Optional(Cluster),
   },
   { ...closed, $id: 'ApplianceSettings', title: 'Haechi appliance settings' },
