@@ -1,5 +1,6 @@
 /** What the agent does and refuses, over its real sockets; the machine below it is played (`test-agent.ts`). */
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { type FileHandle, open } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { connect } from 'node:net'
 import { join } from 'node:path'
@@ -15,6 +16,7 @@ import { refusalOf } from './rauc.ts'
 import { prepareRecord, readRecord, writeRecord } from './record.ts'
 import type { SeedView } from './seed.ts'
 import { releaseOf, TestAgent } from './test-agent.ts'
+import { syncEveryBytes } from './updates.ts'
 import { compareVersions } from './version.ts'
 
 async function agentOf(t: ExecutionContext, version?: string): Promise<TestAgent> {
@@ -155,6 +157,18 @@ test('refused with what to do: wrong signature, downgrade, another release, dama
   t.is(state, 'failed')
   t.regex(text, /is not what was signed/)
   t.is((await status(agent)).update, null, 'the next start is as before')
+})
+
+test('bug: only who had sent a release learned why it was refused, and the screen of the machine did not', async (t) => {
+  const agent = await agentOf(t, '0.5.0')
+  await t.throwsAsync(put(agent, Buffer.from('anything')))
+  t.regex((await status(agent)).refusal, /is not signed with the key/)
+  const { sha256 } = await put(agent, releaseOf('0.4.0'))
+  t.is((await status(agent)).refusal, '')
+  await t.throwsAsync(askAgent('POST', '/updates/check', { body: { sha256 } }, agent.socket))
+  t.regex((await status(agent)).refusal, /0\.4\.0 is older than 0\.5\.0/)
+  await askAgent('POST', '/updates/check', { body: { sha256, allowDowngrade: true } }, agent.socket)
+  t.is((await status(agent)).refusal, '')
 })
 
 test('a release that is larger than the data partition has room for is refused before it is sent', async (t) => {
@@ -363,4 +377,20 @@ test('a new machine gives up its empty cluster for another one; one that serves 
   t.is(agent.ran.at(-1), '/usr/bin/systemctl --no-block start haechi-join.service')
   await asked({})
   t.deepEqual(readOrder(directory)?.cluster, {}, 'a cluster of its own again')
+})
+
+test.serial('bug: a release went to the disk all at once, and the log of the cluster waited behind it', async (t) => {
+  const agent = await agentOf(t)
+  await using any = await open(import.meta.filename)
+  const files = Object.getPrototypeOf(any) as FileHandle
+  const { datasync } = files
+  t.teardown(() => void (files.datasync = datasync))
+  const durable = [0]
+  files.datasync = async function (this: FileHandle) {
+    durable.push((await this.stat()).size)
+    return datasync.call(this)
+  }
+  const { bytes } = await put(agent, Buffer.concat([releaseOf('0.2.0'), Buffer.alloc(10 * syncEveryBytes)]))
+  const steps = [...durable.filter((size) => size >= syncEveryBytes), bytes].map((size, at, all) => size - (all[at - 1] ?? 0))
+  t.true(Math.max(...steps) < 2 * syncEveryBytes, steps.join(' '))
 })

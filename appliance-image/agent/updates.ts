@@ -23,6 +23,11 @@ const idleMs = 120_000
 const installationMs = 3_600_000
 /** What has to be left on the data partition for the node's log, bytes. */
 export const reserveBytes = 128 * 1024 ** 2
+/**
+ * A release goes to the disk in steps of so many bytes. The log of the cluster is on the same disk, and all machines get a release at the same
+ * time: behind a whole one each of their writes would wait for seconds, and a leader whose disk stalls gives up its VIPs.
+ */
+export const syncEveryBytes = 1024 ** 2
 
 export interface UpdatesOptions {
   /** `/data/appliance`. */
@@ -39,6 +44,7 @@ export class Updates {
   readonly #options: UpdatesOptions
   readonly #folder: string
   #installation: AgentStatus['installation'] = { state: 'none', version: '', percent: 0, text: '' }
+  #refusal = ''
   #isReceiving = false
   #installingSinceMs = 0
 
@@ -64,6 +70,11 @@ export class Updates {
 
   get installation(): AgentStatus['installation'] {
     return this.#installation
+  }
+
+  /** Why the release that was offered last was refused; empty: it was not. */
+  get refusal(): string {
+    return this.#refusal
   }
 
   get #path(): string {
@@ -100,10 +111,12 @@ export class Updates {
       await rm(join(this.#folder, 'release.json'), { force: true })
       await rename(part, this.#path)
       await replaceFile(this.#folder, 'release.json', `${JSON.stringify(view)}\n`, 0o600)
+      this.#refusal = ''
       return view
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOSPC') throw full(bytes, 0)
-      throw error
+      const fault = (error as NodeJS.ErrnoException).code === 'ENOSPC' ? full(bytes, 0) : error
+      if (fault instanceof Refusal) this.#refusal = fault.message
+      throw fault
     } finally {
       await rm(part, { force: true }).catch(() => undefined)
       this.#isReceiving = false
@@ -125,7 +138,7 @@ export class Updates {
   async #store(body: Readable, path: string, bytes: number): Promise<string> {
     const hash = createHash('sha256')
     const file = await open(path, 'wx', 0o600)
-    let [length, seen] = [0, -1]
+    let [length, seen, synced] = [0, -1, 0]
     const watch = setInterval(() => {
       if (length === seen) body.destroy(new Error(`nothing of the release has arrived for ${idleMs / 1000} s`))
       seen = length
@@ -136,6 +149,9 @@ export class Updates {
         if (length > bytes) throw new Refusal('invalid-request', 'More arrived than was announced.')
         hash.update(piece)
         await file.writeFile(piece)
+        if (length - synced < syncEveryBytes) continue
+        await file.datasync()
+        synced = length
       }
       if (length < bytes) throw new Refusal('invalid-request', `Only ${megabytes(length)} of ${megabytes(bytes)} arrived. Send the release again.`)
       await file.sync()
@@ -166,8 +182,11 @@ export class Updates {
     if (bundle.sha256 !== sha256) throw new Refusal('no-bundle', `The release on this machine is another one: ${bundle.version} (${bundle.sha256.slice(0, 12)}).`)
     const { version } = this.#options.release
     if (!allowDowngrade && compareVersions(bundle.version, version) < 0) {
-      throw new Refusal('downgrade', `The release ${bundle.version} is older than ${version}, which runs here. Older releases may not understand the data of the cluster. If you want it all the same, allow the downgrade explicitly.`)
+      const refusal = new Refusal('downgrade', `The release ${bundle.version} is older than ${version}, which runs here. Older releases may not understand the data of the cluster. If you want it all the same, allow the downgrade explicitly.`)
+      this.#refusal = refusal.message
+      throw refusal
     }
+    this.#refusal = ''
     return bundle
   }
 

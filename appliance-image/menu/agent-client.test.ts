@@ -32,6 +32,6 @@ test('with DHCP no router is left over, and a router may be one of IPv6', (t) =>
 
 test('an update that was given up says why until the next one', (t) => {
   const idle = { state: 'none', version: '', percent: 0, text: '' } as const
-  t.like(updateFacts({ slot: 'A', otherVersion: '0.2.0', installation: idle, update: { version: '0.2.0', state: 'rolled-back', reason: 'the node does not answer' } }), { activity: '', failure: '0.2.0: the node does not answer' })
-  t.like(updateFacts({ slot: 'A', otherVersion: '', installation: { state: 'running', version: '0.2.0', percent: 40, text: 'writing' }, update: null }), { activity: '0.2.0: writing', percent: 40, failure: '' })
+  t.like(updateFacts({ slot: 'A', otherVersion: '0.2.0', refusal: '', installation: idle, update: { version: '0.2.0', state: 'rolled-back', reason: 'the node does not answer' } }), { activity: '', failure: '0.2.0: the node does not answer' })
+  t.like(updateFacts({ slot: 'A', otherVersion: '', refusal: '', installation: { state: 'running', version: '0.2.0', percent: 40, text: 'writing' }, update: null }), { activity: '0.2.0: writing', percent: 40, failure: '' })
 })

@@ -23,6 +23,7 @@ export interface Agent {
 interface Status {
   readonly slot: string
   readonly otherVersion: string
+  readonly refusal: string
   readonly installation: { readonly state: 'none' | 'running' | 'done' | 'failed'; readonly version: string; readonly percent: number; readonly text: string }
   readonly update: { readonly version: string; readonly state: 'installed' | 'on-trial' | 'good' | 'unfit' | 'rolled-back'; readonly reason: string; readonly hadProved?: true; readonly wasWithdrawn?: true } | null
 }
@@ -81,11 +82,11 @@ export function openAgent(socketPath: string): Agent {
 /** The agent counts with a clock that nobody sets. */
 export const untilEpochMs = (remainingMs: number | null): number | null => (remainingMs === null ? null : Date.now() + remainingMs)
 
-export function updateFacts({ slot, otherVersion, installation, update }: Status): MachineFacts['update'] {
+export function updateFacts({ slot, otherVersion, refusal, installation, update }: Status): MachineFacts['update'] {
   const isRunning = installation.state === 'running'
   const gaveUp = update?.state === 'unfit' || (update?.state === 'rolled-back' && update.wasWithdrawn !== true) ? `${update.version}: ${update.reason}` : ''
   return {
-    slot, otherVersion,
+    slot, otherVersion, refusal,
     activity: isRunning ? `${installation.version}: ${installation.text}` : update?.state === 'on-trial' ? `${update.version}: ${update.reason}` : '',
     percent: isRunning ? installation.percent : null,
     hasFallenBack: update?.state === 'rolled-back' && update.hadProved === true,

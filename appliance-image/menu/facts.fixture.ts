@@ -5,7 +5,7 @@ export const nowEpochMs = Date.UTC(2026, 2, 1, 9, 30)
 
 export const machine: MachineFacts = {
   isShellEnabled: false, needsSignIn: false, trialUntilEpochMs: null,
-  update: { slot: 'A', otherVersion: '0.0.9', activity: '', percent: null, failure: '', hasFallenBack: false },
+  update: { slot: 'A', otherVersion: '0.0.9', activity: '', percent: null, failure: '', refusal: '', hasFallenBack: false },
 }
 
 export const upNode: NodeFacts & { readonly state: 'up' } = {

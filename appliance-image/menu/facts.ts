@@ -51,6 +51,8 @@ export interface UpdateFacts {
   readonly percent: number | null
   /** Why the last one failed; empty: it did not. */
   readonly failure: string
+  /** Why the release that was offered last was not taken; empty: it was. */
+  readonly refusal: string
   /** A release that had run well does not start any more, and the one before it runs. */
   readonly hasFallenBack: boolean
 }

@@ -107,7 +107,7 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
     if (method !== 'GET') self.asked.push(`${method} ${url}${text === '' || method === 'PUT' ? '' : ` ${text}`}`)
     if (url === '/status') {
       self.looks++
-      answer(response, 200, { slot: 'A', otherVersion: '', installation: { state: 'none', version: '', percent: 0, text: '' }, update: null })
+      answer(response, 200, { slot: 'A', otherVersion: '', refusal: '', installation: { state: 'none', version: '', percent: 0, text: '' }, update: null })
     } else if (url === '/password-reset') answer(response, 200, { user: 'admin', password: 'new-one' })
     else if (url === '/settings/seed') answer(response, 200, { from: 'haechi.yaml on /dev/sdb1', settings: { ...defaults, time: { servers: ['10.0.0.2'] } }, changes: [{ field: 'time.servers', removed: [], added: ['10.0.0.2'] }], notices: [] })
     else if (url === '/support-bundle') answer(response, 507, { code: 'disk-full', message: 'The data partition is full.' })
@@ -197,7 +197,7 @@ test('bug: an agent that was slow when the machine started was not asked again u
   t.like(await machine.look(false), { machine: null, machineFault: '' }, 'one failure is none')
   await machine.look(false)
   t.like(await machine.look(false), { machineFault: 'it is not running' })
-  const status = { slot: 'A', otherVersion: '', installation: { state: 'none', version: '', percent: 0, text: '' }, update: null }
+  const status = { slot: 'A', otherVersion: '', refusal: '', installation: { state: 'none', version: '', percent: 0, text: '' }, update: null }
   const agent = createServer(({ url }, response) => void response.setHeader('content-type', 'application/json').end(JSON.stringify(url === '/status' ? status : { settings: defaults, trialRemainingMs: null })))
   await new Promise<void>((resolve) => agent.listen(agentSocket, resolve))
   t.teardown(() => agent.close())
@@ -286,8 +286,15 @@ test('it draws little: a first screen within 1.5 s at 9600 baud, then only what 
   await looksAfter(2)
   const first = screen.sent()
   t.true(Buffer.byteLength(first) < 1440, `${Buffer.byteLength(first)} bytes`)
-  await looksAfter(2)
-  t.is(screen.sent().slice(first.length), '')
+  const news = await sentMeanwhile()
+  // The clock in the first line is news once in a minute, and so not twice in a row.
+  t.is(news.includes(' UTC') ? await sentMeanwhile() : news, '')
+
+  async function sentMeanwhile(): Promise<string> {
+    const { length } = screen.sent()
+    await looksAfter(2)
+    return screen.sent().slice(length)
+  }
 
   async function looksAfter(count: number): Promise<void> {
     const wanted = menu.looks + count

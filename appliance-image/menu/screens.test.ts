@@ -274,3 +274,12 @@ test('a full house fits any screen, and what is wrong is not crowded out', (t) =
   t.regex(seen(start(full)), /and \d+ more \(0 shows all\)[\s\S]*Critical: VIP shop is held by nobody/)
   t.regex(seen(press(start(full), '0')), /Everything \(1\/4\)/)
 })
+
+test('bug: the page of updates had no word of a refused release, and only the first line of why one had failed', (t) => {
+  const failure = '0.2.0: What is in the bundle is not what was signed: it is damaged, or somebody has changed it. This release goes on running.'
+  const refusal = 'The release 0.0.1 is older than 0.1.0, which runs here. Older releases may not understand the data of the cluster.'
+  for (const language of ['en', 'ko'] as const) {
+    const text = seen(press(start({ ...well, machine: { ...machine, update: { ...machine.update, failure, refusal } } }, language), '3')).replaceAll(/\s+/g, ' ')
+    t.true(text.includes(failure) && text.includes(refusal), text)
+  }
+})

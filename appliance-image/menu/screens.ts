@@ -1,5 +1,5 @@
 /** Every page of the menu as lines. Pure: a model in, a picture out. */
-import { textWidth } from '../../node/cli/terminal.ts'
+import { printable, textWidth } from '../../node/cli/terminal.ts'
 import { fitted, type Line, type Picture, type Size, span, wrapped } from './canvas.ts'
 import { hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
 import { type Form, shownFields } from './form.ts'
@@ -57,7 +57,7 @@ function body(model: Model, columns: number, room: number): Body {
       return { lines: [...title(`${words.detailsTitle}${pages === 1 ? '' : ` (${at + 1}/${pages})`}`), ...lines.slice(at * perPage, (at + 1) * perPage)], hint: pages === 1 ? hints.back : hints.page }
     }
     case 'updates':
-      return { lines: [...title(words.updates.title), ...updateLines(model), '', ...text(words.updates.note)], hint: hints.any }
+      return { lines: [...title(words.updates.title), ...updateLines(model, columns), '', ...text(words.updates.note)], hint: hints.any }
     case 'cards':
       return {
         lines: [...title(words.network.title), words.network.choose, '', ...(facts?.cards ?? []).map(({ name, mac, hasLink, addresses }, at) =>
@@ -105,7 +105,7 @@ function menuLines(model: Model, columns: number): readonly Line[] {
   return Array.from({ length: down }, (_, row) => cells.filter((_cell, at) => at % down === row).map((cell) => fitted(cell, width)).join('').trimEnd())
 }
 
-function updateLines({ facts, ...model }: Model): readonly Line[] {
+function updateLines({ facts, ...model }: Model, columns: number): readonly Line[] {
   const words = wordsOf({ facts, ...model })
   const { updates } = words
   const update = facts?.machine?.update
@@ -115,8 +115,9 @@ function updateLines({ facts, ...model }: Model): readonly Line[] {
     [updates.now, update === undefined || update.activity === '' ? updates.nothing : `${update.activity}${update.percent === null ? '' : `, ${update.percent} %`}`],
     [updates.last, update === undefined || update.failure === '' ? updates.well : updates.failed(update.failure)],
   ]
+  if (update !== undefined && update.refusal !== '') rows.push([updates.refused, update.refusal])
   const width = Math.max(...rows.map(([label]) => textWidth(label))) + 2
-  return rows.map(([label, value]) => `${fitted(label, width)}${value}`)
+  return rows.flatMap(([label, value]) => wrapped(printable(value), columns - width).map((line, at) => `${fitted(at === 0 ? label : '', width)}${line}`))
 }
 
 function formBody(model: Model, form: Form, above: readonly Line[], send: string, columns: number): Body {

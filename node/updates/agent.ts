@@ -50,6 +50,8 @@ export interface AgentStatus {
   /** Another one at each start of the machine. */
   readonly bootId: string
   readonly bundle: BundleView | null
+  /** Why the release that was offered last was refused; empty: it was not. */
+  readonly refusal: string
   readonly installation: {
     readonly state: 'none' | 'running' | 'done' | 'failed'
     readonly version: string

@@ -148,7 +148,7 @@ export const en = {
   },
   updates: {
     title: 'Updates',
-    running: 'Running', other: 'Other slot', now: 'Now', last: 'Last update',
+    running: 'Running', other: 'Other slot', now: 'Now', last: 'Last update', refused: 'Refused',
     nothing: 'nothing is being installed',
     failed: (why: string) => `failed: ${why}`,
     well: 'no failure is known',

@@ -146,7 +146,7 @@ export const ko: Words = {
   },
   updates: {
     title: '업데이트',
-    running: '실행 중', other: '다른 슬롯', now: '현재', last: '지난 업데이트',
+    running: '실행 중', other: '다른 슬롯', now: '현재', last: '지난 업데이트', refused: '거부됨',
     nothing: '설치 중인 것이 없습니다',
     failed: (why) => `실패: ${why}`,
     well: '알려진 실패가 없습니다',
