@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { outputFolder } from '../build/places.ts'
 import { BuildFailure, run } from '../build/programs.ts'
+import { emulatedProcessor } from './emulation.ts'
 
 export interface BootOptions {
   /** Text on the serial port that says that the machine is up; without it: the control API answers. */
@@ -80,7 +81,7 @@ export async function bootImage(image: string | undefined, { until, uefi, timeou
   const machine = spawn(
     'qemu-system-x86_64',
     [
-      '-machine', 'q35', '-accel', 'tcg', '-cpu', 'max', '-m', '1024', '-smp', '1', '-display', 'none', '-monitor', 'none', '-serial', 'stdio', '-no-reboot',
+      '-machine', 'q35', ...emulatedProcessor, '-m', '1024', '-display', 'none', '-monitor', 'none', '-serial', 'stdio', '-no-reboot',
       ...firmware,
       '-drive', `file=${ownDisk},format=qcow2,if=virtio`,
       // Nothing gets out of this network; only the test gets in.

@@ -9,6 +9,7 @@ import { copyFile, rename } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { emulatedProcessor } from '../../appliance-image/boot/emulation.ts'
 import { runCommand } from '../lab/network.ts'
 import { waitFor } from '../lab/wait.ts'
 import { Serial } from './serial.ts'
@@ -125,9 +126,8 @@ export class Machine {
     }
     return [
       '-name', name, '-nodefaults', '-no-user-config', '-display', 'none',
-      // Hardware virtualisation is not needed: build machines seldom have it.
       // UEFI firmware does not switch the old machine's IDE ports on, where the seed is.
-      '-machine', uefi ? 'q35' : 'pc', '-accel', 'tcg,tb-size=192', '-cpu', 'max', '-smp', '1', '-m', String(memoryMiB),
+      '-machine', uefi ? 'q35' : 'pc', ...emulatedProcessor, '-m', String(memoryMiB),
       ...(uefi ? ['-drive', 'if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE.fd', '-drive', `if=pflash,format=raw,file=${this.#variables}`] : []),
       ...(medium === undefined ? [] : ['-drive', `file=${medium.file},if=none,id=medium,format=raw,readonly=on`, ...mediumDevices[medium.drive]]),
       '-device', 'VGA', '-device', 'virtio-rng-pci',
