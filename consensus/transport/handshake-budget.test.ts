@@ -23,3 +23,11 @@ test('a long quiet time saves up one burst, not more', (t) => {
   flood(budget, () => '192.0.2.1')
   t.is(Array.from({ length: 1000 }, () => budget.admit('192.0.2.1', 1e9)).filter(Boolean).length, ofOneAddress.burst)
 })
+
+test('bug: a few addresses that flooded together left nothing for a machine that joins', (t) => {
+  for (const count of [4, 5, 20]) {
+    const budget = new HandshakeBudget()
+    flood(budget, (attempt) => `192.0.2.${attempt % count}`)
+    t.true(budget.admit('198.51.100.1', 10_000) && budget.admit('198.51.100.1', 10_000), `${count} addresses`)
+  }
+})

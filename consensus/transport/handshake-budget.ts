@@ -13,19 +13,26 @@ interface Rate {
 /** One address cannot use up what all have: a machine can join while another one floods. */
 export const ofOneAddress: Rate = { everyMs: 100, burst: 32 }
 export const ofAllAddresses: Rate = { everyMs: 25, burst: 128 }
+/** What an address that has had `fewHandshakes` of late gets of that: the rest is kept for those that come for the first time. */
+const ofBusyAddresses: Rate = { ...ofAllAddresses, burst: ofAllAddresses.burst / 2 }
+/** A join takes two. */
+const fewHandshakes = 4
+/** An address that has had none for so long is new again, milliseconds. */
+const forgetMs = 10_000
 
 export class HandshakeBudget {
-  /** When an address has its whole burst again. Only admitted ones are noted, which bounds it. */
-  readonly #restedMs = new Map<string, number>()
+  /** `restedMs`: when it has its whole burst again. Only admitted ones are noted, and for `forgetMs`, which bounds it. */
+  readonly #addresses = new Map<string, { readonly restedMs: number; readonly handshakes: number }>()
   #allRestedMs = -Infinity
 
   /** Whether `address` may begin a handshake at `nowMs` (monotonic). Only one that may is counted. */
   admit(address: string, nowMs: number): boolean {
-    const own = spend(this.#restedMs.get(address) ?? nowMs, ofOneAddress, nowMs)
-    const all = spend(this.#allRestedMs, ofAllAddresses, nowMs)
+    const { restedMs = nowMs, handshakes = 0 } = this.#addresses.get(address) ?? {}
+    const own = spend(restedMs, ofOneAddress, nowMs)
+    const all = spend(this.#allRestedMs, handshakes < fewHandshakes ? ofAllAddresses : ofBusyAddresses, nowMs)
     if (own === undefined || all === undefined) return false
-    for (const [other, restedMs] of this.#restedMs) if (restedMs <= nowMs) this.#restedMs.delete(other)
-    this.#restedMs.set(address, own)
+    for (const [other, known] of this.#addresses) if (known.restedMs + forgetMs <= nowMs) this.#addresses.delete(other)
+    this.#addresses.set(address, { restedMs: own, handshakes: handshakes + 1 })
     this.#allRestedMs = all
     return true
   }
