@@ -31,3 +31,10 @@ test('a node that others could reach has to reach them again, unless it serves',
   t.is(obstacle(alone('n3'), before), 'n2 could be reached before')
   t.is(obstacle(alone('n1'), before), '')
 })
+
+test('bug: a release that broke the last good node was marked good, since the other one was broken alike', (t) => {
+  const fault = 'listener web1: cannot listen on 10.0.0.1:80'
+  t.is(obstacle(overviewOf({ n1: fault, n2: fault }), conditionOf(overviewOf({ n1: '', n2: fault }))), fault)
+  const other = 'listener web2: cannot listen on 10.0.0.1:443'
+  t.is(obstacle(overviewOf({ n1: `${other}; 2 of 4 workers are missing` }), conditionOf(overviewOf({ n1: `${fault}; 3 of 4 workers are missing` }))), other)
+})

@@ -13,17 +13,20 @@ export async function overviewOf(nodeSocket: string): Promise<ClusterOverview | 
   }
 }
 
+/** Told by the node that leads or holds a VIP, which may be this one after the restart. What else another node suffers from is no excuse for this one. */
+const ofLeaderOrHolder = /^(?:failover: |bgp: |VIP )|^\w+ is in force$/
+
 /** What a later one is held against. */
 export function conditionOf(overview: ClusterOverview | undefined): UpdateRecord['before'] {
   if (overview === undefined) return null
   const { quorum, nodes } = overview
-  // Of all nodes: some problems are told by the one that leads or holds a VIP, which may be this one after the restart.
-  return { quorum, degraded: nodes.map(({ report }) => report?.degraded ?? '').filter((text) => text !== '').join('; '), reachable: nodes.filter(({ reachable }) => reachable).map(({ id }) => id) }
+  const problems = nodes.flatMap(({ self, report }) => problemsIn(report?.degraded ?? '').filter((problem) => self || ofLeaderOrHolder.test(problem)))
+  return { quorum, degraded: problems.join('; '), reachable: nodes.filter(({ reachable }) => reachable).map(({ id }) => id) }
 }
 
 const problemsIn = (degraded: string): string[] => degraded.split('; ').filter((text) => text !== '')
-/** Counts and times in it may have changed. */
-const essence = (problem: string): string => problem.replaceAll(/\d+/g, '0')
+/** Counts and times in it may have changed; digits in names and addresses have not. */
+const essence = (problem: string): string => problem.replaceAll(/(?<![\w.:-])\d+(?:[.,]\d+)?(?![\w.:-])/g, '0')
 
 /** What is still waited for; empty: the node is fit. */
 export function obstacle(overview: ClusterOverview | undefined, before: UpdateRecord['before']): string {

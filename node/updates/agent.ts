@@ -37,7 +37,7 @@ export interface UpdateRecord {
   /** Of the start of the machine in which it was installed. */
   readonly bootId: string
   readonly atEpochMs: number
-  /** How the cluster was when it was installed, `degraded` with the problems of all nodes; null: there was none, or the node did not answer. */
+  /** How the cluster was when it was installed, `degraded` with this node's problems and those that go with leading or holding; null: there was none, or the node did not answer. */
   readonly before: { readonly quorum: boolean; readonly degraded: string; readonly reachable: readonly string[] } | null
 }
 
