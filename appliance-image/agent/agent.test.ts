@@ -162,6 +162,9 @@ test('refused with what to do: wrong signature, downgrade, another release, dama
 test('bug: only who had sent a release learned why it was refused, and the screen of the machine did not', async (t) => {
   const agent = await agentOf(t, '0.5.0')
   await t.throwsAsync(put(agent, Buffer.from('anything')))
+  // It ends when nobody asks it for a minute.
+  await agent.stop()
+  await agent.start()
   t.regex((await status(agent)).refusal, /is not signed with the key/)
   const { sha256 } = await put(agent, releaseOf('0.4.0'))
   t.is((await status(agent)).refusal, '')

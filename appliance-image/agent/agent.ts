@@ -54,7 +54,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
     const running = found.then(({ booted: slot }) => ({ slot, version: release.version, bootId }))
     const [{ booted, otherVersion }, { bsize, blocks, bavail }, update, bundle, { settings: current }] = await Promise.all([found, statfs(data), installation.state === 'none' ? currentRecord(directory, running) : readRecord(directory), updates.bundle(), settings.view()])
     return {
-      release, slot: booted, otherVersion, bootId, bundle, refusal: updates.refusal, installation, update: update ?? null,
+      release, slot: booted, otherVersion, bootId, bundle, refusal: await updates.refusal(), installation, update: update ?? null,
       data: { freeBytes: bavail * bsize, totalBytes: blocks * bsize },
       shell: { enabled: current.shell.enabled },
       settingsTrialRemainingMs: settings.trialRemainingMs,

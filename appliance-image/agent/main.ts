@@ -28,7 +28,7 @@ const log = (text: string): void => console.log(text)
 const [release, bootId] = await Promise.all([readRelease(values.release), readBootId()])
 const now = Date.now
 const directory = join(values.data, 'appliance')
-const updates = new Updates({ directory, release, bootId, run, now, condition: async () => conditionOf(await overviewOf(join(values.data, 'haechi', 'api.sock'))) })
+const updates = new Updates({ directory, refusalFile: '/run/haechi-release-refused', release, bootId, run, now, condition: async () => conditionOf(await overviewOf(join(values.data, 'haechi', 'api.sock'))) })
 const trialFile = '/run/haechi-settings-on-trial'
 const settings = new MachineSettings({ file: join(directory, 'settings.json'), trialFile, log })
 if (existsSync(trialFile)) await settings.takeBackLeftover()

@@ -116,7 +116,7 @@ export class TestAgent {
     const release = { version: this.version, built: '', revision: '' }
     const now = Date.now
     const log = (text: string): void => void this.log.push(text)
-    this.#updates = new Updates({ directory: this.directory, release, bootId, run, now, condition: async () => null })
+    this.#updates = new Updates({ directory: this.directory, refusalFile: join(data, 'refusal'), release, bootId, run, now, condition: async () => null })
     const settings = new MachineSettings({ file: join(this.directory, 'settings.json'), trialFile: join(data, 'trial'), apply: async () => ({ cards: [], problems: [] }), trialMs: 1500, log })
     for (const [path, isConsole] of [[this.socket, false], [this.consoleSocket, true]] as const) {
       rmSync(path, { force: true })

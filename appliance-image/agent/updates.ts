@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { mkdir, open, readFile, rename, rm, statfs } from 'node:fs/promises'
+import { mkdir, open, readFile, rename, rm, statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { replaceFile } from '../../consensus/durable-file.ts'
@@ -32,6 +32,8 @@ export const syncEveryBytes = 1024 ** 2
 export interface UpdatesOptions {
   /** `/data/appliance`. */
   readonly directory: string
+  /** Keeps why a release was refused: the agent has ended by the time somebody comes to the screen. Not on the data partition, which may be full. */
+  readonly refusalFile: string
   readonly release: Release
   readonly bootId: string
   readonly run: Run
@@ -44,7 +46,6 @@ export class Updates {
   readonly #options: UpdatesOptions
   readonly #folder: string
   #installation: AgentStatus['installation'] = { state: 'none', version: '', percent: 0, text: '' }
-  #refusal = ''
   #isReceiving = false
   #installingSinceMs = 0
 
@@ -73,8 +74,13 @@ export class Updates {
   }
 
   /** Why the release that was offered last was refused; empty: it was not. */
-  get refusal(): string {
-    return this.#refusal
+  refusal(): Promise<string> {
+    return readFile(this.#options.refusalFile, 'utf8').catch(() => '')
+  }
+
+  /** Only for people to read: that it cannot be written changes nothing else. */
+  async #noteRefusal(text: string): Promise<void> {
+    await writeFile(this.#options.refusalFile, text).catch(() => undefined)
   }
 
   get #path(): string {
@@ -111,11 +117,11 @@ export class Updates {
       await rm(join(this.#folder, 'release.json'), { force: true })
       await rename(part, this.#path)
       await replaceFile(this.#folder, 'release.json', `${JSON.stringify(view)}\n`, 0o600)
-      this.#refusal = ''
+      await this.#noteRefusal('')
       return view
     } catch (error) {
       const fault = (error as NodeJS.ErrnoException).code === 'ENOSPC' ? full(bytes, 0) : error
-      if (fault instanceof Refusal) this.#refusal = fault.message
+      if (fault instanceof Refusal) await this.#noteRefusal(fault.message)
       throw fault
     } finally {
       await rm(part, { force: true }).catch(() => undefined)
@@ -183,10 +189,10 @@ export class Updates {
     const { version } = this.#options.release
     if (!allowDowngrade && compareVersions(bundle.version, version) < 0) {
       const refusal = new Refusal('downgrade', `The release ${bundle.version} is older than ${version}, which runs here. Older releases may not understand the data of the cluster. If you want it all the same, allow the downgrade explicitly.`)
-      this.#refusal = refusal.message
+      await this.#noteRefusal(refusal.message)
       throw refusal
     }
-    this.#refusal = ''
+    await this.#noteRefusal('')
     return bundle
   }
 
@@ -220,6 +226,7 @@ export class Updates {
     } catch (error) {
       // Another agent has ended and left RAUC at work: what that puts into the other slot has to be on trial as well.
       if (!(error instanceof Refusal && error.code === 'busy')) await dropRecord(directory).catch(() => undefined)
+      await this.#noteRefusal((error as Error).message)
       throw error
     }
     try {

@@ -115,7 +115,7 @@ function updateLines({ facts, ...model }: Model, columns: number): readonly Line
     [updates.now, update === undefined || update.activity === '' ? updates.nothing : `${update.activity}${update.percent === null ? '' : `, ${update.percent} %`}`],
     [updates.last, update === undefined || update.failure === '' ? updates.well : updates.failed(update.failure)],
   ]
-  if (update !== undefined && update.refusal !== '') rows.push([updates.refused, update.refusal])
+  if (update !== undefined && update.refusal !== '' && !update.failure.endsWith(update.refusal)) rows.push([updates.refused, update.refusal])
   const width = Math.max(...rows.map(([label]) => textWidth(label))) + 2
   return rows.flatMap(([label, value]) => wrapped(printable(value), columns - width).map((line, at) => `${fitted(at === 0 ? label : '', width)}${line}`))
 }
