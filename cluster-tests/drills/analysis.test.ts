@@ -136,9 +136,13 @@ test('with slow questions a holder of a moment is known by its announcement, and
 })
 
 test('bug: a machine that had the VIP for a moment, between two tenures of the other one, was taken for a second holder', (t) => {
-  const arp = [...claims('b', 172_250, 185_000, 100), ...claims('c', 186_980, 208_900, 100), ...claims('b', 210_260, 210_261, 100), ...claims('c', 211_990, 226_820, 100), ...claims('b', 229_590, 404_080, 100)]
+  const arp = [...claims('b', 172_250, 185_000, 100), ...claims('c', 186_980, 208_900, 100), ...claims('b', 210_260, 210_261, 100), { ...claims('c', 211_980, 211_981)[0]!, kind: 'announcement' as const }, ...claims('c', 211_990, 226_820, 100), ...claims('b', 229_590, 404_080, 100)]
   t.is(dualHolder(arp, 100).replies, 0)
   t.true(dualHolder([...arp, ...claims('c', 230_001, 230_002, 100)], 100).replies > 0)
+})
+
+test('bug: a late answer of the old holder was excused when the new one had stalled around it', (t) => {
+  t.true(dualHolder([...claims('a', 0, 5000, 100), ...claims('b', 6000, 9000, 100), ...claims('a', 9500, 9501), ...claims('b', 10_100, 15_000, 100)], 100).replies > 0)
 })
 
 test('two that answer at once are found by slow questions, too', (t) => {

@@ -55,10 +55,13 @@ const isAnnounced = ({ samples }: Run): boolean => samples.slice(0, 3).some(({ k
 
 /**
  * Whoever has the VIP answers each question. With slow ones an emulated machine may get it, answer once and lose it again, unannounced: when so many
- * questions in a row had no answer before, the other one had let go of it.
+ * questions in a row had no answer before, and the other one announces itself anew afterwards, that one had let go of it.
  */
 const quietPeriods = 5
 const isAfterQuiet = (before: Run, run: Run, periodMs: number): boolean => run.samples[0]!.atMs - before.samples.at(-1)!.atMs >= quietPeriods * periodMs
+/** A new holder's first announcements are over by then, milliseconds. */
+const announcingMs = 3000
+const isNewHolder = (run: Run | undefined): boolean => run?.samples.some(({ kind, atMs }) => kind === 'announcement' && atMs - run.samples[0]!.atMs <= announcingMs) === true
 
 /** Answers to questions that had waited for a machine come all at once: they are no tenure, however many they are. */
 const isTenure = ({ samples }: Run, periodMs: number): boolean =>
@@ -111,10 +114,10 @@ function runsOf(arp: readonly ClaimSample[]): Run[] {
 function splitAtHandBacks(runs: readonly Run[], periodMs: number): Run[][] {
   const pieces: Run[][] = []
   let piece: Run[] = []
-  for (const run of runs) {
+  for (const [at, run] of runs.entries()) {
     const before = piece.at(-1)
     const slow = periodMs > usualPeriodMs
-    const isShort = before !== undefined && slow && isAfterQuiet(before, run, periodMs)
+    const isShort = before !== undefined && slow && isAfterQuiet(before, run, periodMs) && (isNewHolder(run) || isNewHolder(runs[at + 1]))
     const clean = isShort || (before !== undefined && (isTenure(before, periodMs) || (slow && isAnnounced(before) && isAnnounced(run))) && (isTenure(run, periodMs) || (slow && isAnnounced(run))))
     if (clean && piece.some((earlier) => earlier.mac === run.mac)) {
       pieces.push(piece)
