@@ -3,6 +3,7 @@ import { copyFile, mkdir, open, readFile, rm, truncate, writeFile } from 'node:f
 import { join } from 'node:path'
 import { firstEnvironment, grubConfiguration } from '../boot/grub.ts'
 import { dataFormat, diskBytes, partition, partitionTable, sectorBytes } from '../boot/layout.ts'
+import { architecture } from './architecture.ts'
 import { run } from './programs.ts'
 
 const modules = [
@@ -17,8 +18,8 @@ export function patchBiosStages(first: Buffer, core: Buffer, coreSector: number)
 
 async function makeBootPartition(folder: string): Promise<string> {
   const image = join(folder, 'boot.img')
-  const efi = join(folder, 'bootx64.efi')
-  await run('grub-mkimage', ['-O', 'x86_64-efi', '-p', '/grub', '-o', efi, ...modules, 'all_video', 'efi_gop'])
+  const efi = join(folder, 'grub.efi')
+  await run('grub-mkimage', ['-O', architecture.efi.platform, '-p', '/grub', '-o', efi, ...modules, 'all_video', 'efi_gop'])
   await writeFile(join(folder, 'grub.cfg'), grubConfiguration())
   await writeFile(join(folder, 'grubenv'), firstEnvironment)
   await rm(image, { force: true })
@@ -26,7 +27,7 @@ async function makeBootPartition(folder: string): Promise<string> {
   await truncate(image, partition('boot').sizeBytes)
   await run('mkfs.vfat', ['-F', '32', '-s', '1', '-n', 'HAECHI-BOOT', '-i', '68616563', image])
   await run('mmd', ['-i', image, '::/EFI', '::/EFI/BOOT', '::/grub'])
-  for (const [name, target] of [['bootx64.efi', 'EFI/BOOT/BOOTX64.EFI'], ['grub.cfg', 'grub/grub.cfg'], ['grubenv', 'grubenv'], ['grubenv', 'grubenv.copy']]) {
+  for (const [name, target] of [['grub.efi', `EFI/BOOT/${architecture.efi.file}`], ['grub.cfg', 'grub/grub.cfg'], ['grubenv', 'grubenv'], ['grubenv', 'grubenv.copy']]) {
     await run('mcopy', ['-i', image, join(folder, name!), `::/${target}`])
   }
   return image
@@ -53,7 +54,10 @@ export async function makeDisk(file: string, slotImage: string, folder: string):
   await place(await makeBootPartition(folder), partition('boot').startBytes)
   await place(slotImage, partition('root-a').startBytes)
   await place(await makeDataPartition(folder), partition('data').startBytes)
+  if (architecture.isPc) await addBiosStages(file, folder)
+}
 
+async function addBiosStages(file: string, folder: string): Promise<void> {
   const corePath = join(folder, 'core.img')
   await run('grub-mkimage', ['-O', 'i386-pc', '-p', `(,gpt${partition('boot').number})/grub`, '-o', corePath, ...modules, 'biosdisk', 'all_video'])
   const firstPath = join(folder, 'first.img')

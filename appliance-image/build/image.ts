@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { copyFile, link, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { architecture } from './architecture.ts'
 import { debianBase } from './debian.ts'
 import { makeDisk } from './disk.ts'
 import { makeOva, makeQcow2, sha256 } from './convert.ts'
@@ -22,7 +23,7 @@ interface BuiltSlot extends SlotImage {
   readonly materials: string
 }
 
-const fileName = (release: Release, ending: string): string => join(outputFolder, `haechi-${release.version}-amd64.${ending}`)
+const fileName = (release: Release, ending: string): string => join(outputFolder, `haechi-${release.version}-${architecture.name}.${ending}`)
 
 /** A folder for what is made on the way; gone afterwards, also when the build fails. */
 async function withWorkFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
@@ -37,7 +38,7 @@ async function withWorkFolder<T>(work: (folder: string) => Promise<T>): Promise<
 
 async function buildSlot(folder: string, { version, overlay, anyPackages = false }: BuildOptions): Promise<BuiltSlot> {
   if (process.getuid?.() !== 0) throw new BuildFailure('An image can only be built by root: its files belong to several users.')
-  if (process.arch !== 'x64') throw new BuildFailure('Images are built on amd64; arm64 is prepared, but was never tried.')
+  if (architecture.name === 'arm64') console.log('  arm64 is untested: see appliance-image/README.md.')
   if (overlay && !existsSync(overlay)) throw new BuildFailure(`There is no folder ${overlay}.`)
   if (!existsSync(join(repository, 'webui/dist/index.html'))) throw new BuildFailure('The web console is not built. Start the build with `npm run image -- build`.')
   const release = await currentRelease(version)
@@ -52,7 +53,7 @@ async function buildSlot(folder: string, { version, overlay, anyPackages = false
 
 /** Lists all files of a release with their checksums, and signs the list. */
 async function writeChecksums(release: Release): Promise<void> {
-  const prefix = `haechi-${release.version}-amd64.`
+  const prefix = `haechi-${release.version}-${architecture.name}.`
   const names = (await readdir(outputFolder)).filter((name) => name.startsWith(prefix) && !/\.(sha256|sig)$/.test(name)).toSorted()
   const lines = await Promise.all(names.map(async (name) => `${await sha256(join(outputFolder, name))}  ${name}\n`))
   const file = join(outputFolder, 'SHA256SUMS')
@@ -82,6 +83,7 @@ async function writeBundle(slot: BuiltSlot, folder: string): Promise<string> {
 
 /** Builds the image in the formats that are asked for, with bill of materials and signed checksums. */
 export async function buildImage(wanted: readonly Format[], withBundle: boolean, options: BuildOptions): Promise<void> {
+  if (!architecture.isPc && wanted.some((format) => format === 'ova' || format === 'iso')) throw new BuildFailure(`For ${architecture.name} there are the formats raw and qcow2 only.`)
   await mkdir(outputFolder, { recursive: true })
   await withWorkFolder(async (folder) => {
     const slot = await buildSlot(folder, options)

@@ -1,16 +1,17 @@
 /**
- * Which of Debian's packages are in the appliance, and the file that pins all of them. Pure.
+ * Which of Debian's packages are in the appliance, and the file that pins all of them.
  *
  * Packages come from the build machine's own apt configuration, whose signatures apt checks; the lock file says which versions
  * a release consists of. A mirror only has the newest ones, so a lock grows old: then the build says what has changed.
  */
+import { architecture } from './architecture.ts'
 
 export const debianRelease = 'bookworm'
 
 /** What is asked for by name. What these depend on comes by itself, and is in the lock file, too. */
 export const wantedPackages: readonly string[] = [
   // Starting: the generic kernel, since the cloud kernel lacks AHCI, e1000 and hardware watchdogs.
-  'linux-image-amd64',
+  `linux-image-${architecture.name}`,
   'initramfs-tools',
   'busybox',
   'zstd',

@@ -1,10 +1,11 @@
 /** Where the build reads and writes. */
 import { fileURLToPath } from 'node:url'
+import { architecture } from './architecture.ts'
 
 /** The repository. */
 export const repository = fileURLToPath(new URL('../../', import.meta.url))
 export const imageFolder = `${repository}appliance-image/`
-export const lockFile = `${imageFolder}packages.lock`
+export const lockFile = `${imageFolder}${architecture.lockFile}`
 
 /** Images, bundles, checksums; not in git. */
 export const outputFolder = process.env['HAECHI_IMAGE_OUTPUT'] ?? `${imageFolder}dist`

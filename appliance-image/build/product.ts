@@ -33,9 +33,10 @@ export async function productionModules(): Promise<readonly NodeModule[]> {
     .map(([path, { version, license }]) => ({ path, name: path.slice(path.lastIndexOf('node_modules/') + 13), version, licence: license }))
 }
 
-/** Files of modules that only developers read, and what was built for other machines. Licences stay. */
+/** Files of modules that only developers read. Licences stay. */
 const unwanted =
-  /\.(map|d\.[cm]?ts|markdown|flow)$|(^|\/)(readme|changelog|history|security|contributing)(\.md)?$|(^|\/)(test|tests|__tests__|example|examples|benchmark|benchmarks|\.github|coverage)(\/|$)|^prebuilds\/(?!linux-x64(\/|$))|^(deps|src|vendor|doc)\/.*\.(cc?|cpp|h|hh|inc|md)$/i
+  /\.(map|d\.[cm]?ts|markdown|flow)$|(^|\/)(readme|changelog|history|security|contributing)(\.md)?$|(^|\/)(test|tests|__tests__|example|examples|benchmark|benchmarks|\.github|coverage)(\/|$)|^(deps|src|vendor|doc)\/.*\.(cc?|cpp|h|hh|inc|md)$/i
+const ofOtherMachines = new RegExp(`^prebuilds/(?!linux-${process.arch}(/|$))`)
 
 const sourceFolders = ['consensus', 'vip', 'node', 'appliance-image', 'docs'] as const
 
@@ -72,7 +73,7 @@ export async function addProduct(tree: string, release: Release): Promise<void> 
       filter: (source) => {
         const inside = source.slice(from.length + 1)
         // Nested modules are in the list themselves.
-        return inside === '' || !(inside === 'node_modules' || inside.startsWith('node_modules/') || unwanted.test(inside))
+        return inside === '' || !(inside === 'node_modules' || inside.startsWith('node_modules/') || unwanted.test(inside) || ofOtherMachines.test(inside))
       },
     })
   }

@@ -1,9 +1,10 @@
-/** What RAUC, which writes updates into the other slot, has to know. Pure. */
+/** What RAUC, which writes updates into the other slot, has to know. */
 import { partition } from '../boot/layout.ts'
+import { architecture } from './architecture.ts'
 import type { Release } from './release.ts'
 
 /** Bundles are for machines that call themselves the same. */
-const compatible = 'haechi-amd64'
+const compatible = `haechi-${architecture.name}`
 
 export const slotImageName = 'root.img'
 

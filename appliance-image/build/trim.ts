@@ -1,7 +1,8 @@
 /**
- * What of Debian's packages stays out of the appliance. Pure.
+ * What of Debian's packages stays out of the appliance.
  * Copyright files stay: they are the licences that come with the programs.
  */
+import { architecture } from './architecture.ts'
 
 /** Options for dpkg: these files are never unpacked. */
 export const unwantedFiles: readonly string[] = [
@@ -16,7 +17,7 @@ export const unwantedFiles: readonly string[] = [
   'path-exclude=/usr/share/zsh/*',
   'path-exclude=/usr/share/grub/*',
   'path-exclude=/usr/lib/grub/*',
-  'path-exclude=/usr/lib/x86_64-linux-gnu/gconv/*',
+  `path-exclude=/usr/lib/${architecture.triplet}/gconv/*`,
   'path-exclude=/lib/udev/hwdb.d/*',
   'path-exclude=/usr/lib/udev/hwdb.d/*',
 ]
@@ -48,8 +49,8 @@ export const leftovers: readonly string[] = [
   'usr/bin/perl*',
   'usr/lib/apt',
   'usr/lib/dpkg',
-  'usr/lib/x86_64-linux-gnu/libapt*',
-  'usr/lib/x86_64-linux-gnu/perl-base',
+  `usr/lib/${architecture.triplet}/libapt*`,
+  `usr/lib/${architecture.triplet}/perl-base`,
   'usr/sbin/grub-*',
   'usr/sbin/*initramfs*',
   'usr/share/initramfs-tools',

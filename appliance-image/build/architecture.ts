@@ -1,0 +1,19 @@
+/** What differs between the processors that an image can be for. It is always the building machine's own: its programs run in the new root. */
+
+interface Architecture {
+  /** As Debian calls it. */
+  readonly name: 'amd64' | 'arm64'
+  /** The folder of libraries below /usr/lib. */
+  readonly triplet: string
+  /** GRUB's name of the platform, and the file that UEFI firmware starts (UEFI 2.10 §3.5.1.1). */
+  readonly efi: { readonly platform: string; readonly file: string }
+  /** Also starts by BIOS, and is made as OVA and installation medium. */
+  readonly isPc: boolean
+  readonly lockFile: string
+}
+
+const amd64: Architecture = { name: 'amd64', triplet: 'x86_64-linux-gnu', efi: { platform: 'x86_64-efi', file: 'BOOTX64.EFI' }, isPc: true, lockFile: 'packages.lock' }
+/** Never built or started so far. */
+const arm64: Architecture = { name: 'arm64', triplet: 'aarch64-linux-gnu', efi: { platform: 'arm64-efi', file: 'BOOTAA64.EFI' }, isPc: false, lockFile: 'packages.arm64.lock' }
+
+export const architecture = process.arch === 'arm64' ? arm64 : amd64
