@@ -25,6 +25,7 @@ export function kernelArguments(slot: Slot): string {
     'console=tty0',
     'console=ttyS0,115200',
     'panic=10', // A start that fails is a try; a machine that stands still is an outage.
+    'no_timer_check', // A virtual machine that misses ticks just then panics, although its timer works.
     'quiet',
     'loglevel=4',
     'systemd.show_status=auto',
