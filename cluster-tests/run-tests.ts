@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { createInterface } from 'node:readline'
 import { chooseTransport } from '../node/proxy/transport/choose.ts'
+import { faketimeLibrary } from './image/slow-clock.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const bin = (name: string): string => `${root}node_modules/.bin/${name}`
@@ -58,6 +59,7 @@ const image: readonly Check[] = [
 function imageLacks(): string {
   if (process.getuid?.() !== 0) return 'it needs root'
   const missing = ['mmdebstrap', 'qemu-system-x86_64', 'grub-mkimage', 'veritysetup', 'genisoimage', 'c++'].filter((name) => !['/usr/bin', '/usr/sbin', '/sbin'].some((folder) => existsSync(`${folder}/${name}`)))
+  if (faketimeLibrary() === undefined) missing.push('libfaketime')
   return missing.length === 0 ? '' : `${missing.join(', ')} missing, see appliance-image/README.md`
 }
 

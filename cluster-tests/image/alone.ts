@@ -29,9 +29,10 @@ export async function runAlone(argv: readonly string[]): Promise<number> {
 
 function run(argv: readonly string[], directory: string): Promise<number> {
   // setpriv: dies with this process, even when that one is killed; unshare passes it on to the first process inside.
+  // Shared memory of its own: libfaketime leaves files there when it is killed, named by pids that all runs have alike.
   const child = spawn(
     'setpriv',
-    ['--pdeathsig', 'KILL', 'unshare', '--net', '--pid', '--fork', '--kill-child', '--mount-proc', ...argv],
+    ['--pdeathsig', 'KILL', 'unshare', '--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-ec', 'mount -t tmpfs none /dev/shm; exec "$@"', 'sh', ...argv],
     { stdio: 'inherit', env: { ...process.env, [directoryVariable]: directory } },
   )
   // The first process of a process table does not hear signals that it has no handler for, and need not: this one ends it.

@@ -24,19 +24,21 @@ const chosenPassword = 'three small guardians of the gate'
 
 export class ImageCluster {
   readonly #lab: ImageLab
+  readonly #settings: object
   readonly #machines = new Map<MemberName, Machine>()
   readonly #shared: SharedSecrets = { secret: randomBytes(32).toString('hex'), password: randomBytes(12).toString('base64url') }
   #headers: Headers | undefined
 
-  constructor(lab: ImageLab) {
+  /** `settings`: what all seeds say beside the usual. */
+  constructor(lab: ImageLab, settings: object = {}) {
+    this.#settings = settings
     this.#lab = lab
   }
 
   /** Makes the machines and switches them on, all at once. `more`: what is special about them; as usual, the disk is larger than the image. */
   async start(names: readonly MemberName[] = memberNames, more: Omit<MachineWish, 'name' | 'settings'> = { diskGiB: 8 }): Promise<void> {
     for (const name of names) {
-      const memoryMiB = name === 'witness' ? 512 : 640
-      const machine = await this.#lab.machine({ name, settings: settingsOf(name, this.#shared), memoryMiB, ...more })
+      const machine = await this.#lab.machine({ name, settings: { ...settingsOf(name, this.#shared), ...this.#settings }, ...more })
       this.#machines.set(name, machine)
       await machine.start()
     }
@@ -55,7 +57,7 @@ export class ImageCluster {
 
   /** Signs in as the administrator, the first time with the password of the seed. */
   async administrator(): Promise<Headers> {
-    this.#headers ??= await waitFor('sign-in with the first password', () => signIn('node1', this.#shared.password, chosenPassword), { timeoutMs: 300_000, everyMs: 2000 })
+    this.#headers ??= await waitFor('sign-in with the first password', () => signIn('node1', this.#shared.password, chosenPassword), { timeoutMs: 900_000, everyMs: 2000 })
     return this.#headers
   }
 
@@ -84,7 +86,7 @@ export class ImageCluster {
       if (missing.length > 0) return `missing: ${missing.join(', ')}`
       const holder = view.vips[0]?.holder
       return holder === undefined || holder === '' ? 'nobody holds the VIP' : { holder }
-    }, { timeoutMs, everyMs: 1000 })
+    }, { timeoutMs, everyMs: 4000 })
     return found.holder
   }
 }

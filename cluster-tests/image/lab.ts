@@ -13,6 +13,7 @@ export interface LabOptions {
   readonly image: string
   /** For the machines' files. Whoever names it removes it. */
   readonly directory: string
+  readonly isRealTime: boolean
   readonly log: (line: string) => void
 }
 
@@ -21,7 +22,7 @@ export interface MachineWish {
   readonly name: keyof typeof hostNumbers
   /** `haechi.yaml`, as a value or as text; none: no seed. */
   readonly settings?: object | string
-  /** Default 640. */
+  /** Default 1024. */
   readonly memoryMiB?: number
   readonly diskGiB?: number
   /** An empty disk instead of the lab's image. */
@@ -30,16 +31,18 @@ export interface MachineWish {
   readonly uefi?: boolean
 }
 
-/** 512 MiB are enough for a witness and tight for a node. */
-const usualMemoryMiB = 640
+/** The least that docs/appliance.md asks for. */
+const usualMemoryMiB = 1024
 
 export class ImageLab {
   readonly directory: string
   readonly log: (line: string) => void
   readonly #image: string
+  readonly #isRealTime: boolean
   readonly #machines = new Map<string, Machine>()
 
-  private constructor({ image, directory, log }: LabOptions) {
+  private constructor({ image, directory, isRealTime, log }: LabOptions) {
+    this.#isRealTime = isRealTime
     this.#image = image
     this.log = log
     this.directory = directory
@@ -73,7 +76,7 @@ export class ImageLab {
     if (made.code !== 0) throw new Error(`cable of ${name}: ${made.stderr.trim()}`)
     const seed = settings === undefined ? undefined : await makeSeed(this.directory, name, settings)
     const options: MachineOptions = {
-      name, number: hostNumbers[name], image: isBlank ? undefined : this.#image, uefi, memoryMiB, directory: this.directory,
+      name, number: hostNumbers[name], image: isBlank ? undefined : this.#image, uefi, memoryMiB, isRealTime: this.#isRealTime, directory: this.directory,
       ...(seed === undefined ? {} : { seed }), ...(diskGiB === undefined ? {} : { diskGiB }), ...(medium === undefined ? {} : { medium }),
     }
     const machine = new Machine(options)

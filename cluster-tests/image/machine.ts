@@ -13,6 +13,7 @@ import { emulatedProcessor } from '../../appliance-image/boot/emulation.ts'
 import { runCommand } from '../lab/network.ts'
 import { waitFor } from '../lab/wait.ts'
 import { Serial } from './serial.ts'
+import { slowClock } from './slow-clock.ts'
 
 export interface MachineOptions {
   /** Also the name of its card on the bridge: at most 15 characters. */
@@ -27,6 +28,8 @@ export interface MachineOptions {
   readonly uefi?: boolean
   /** Disk with the seed (`seed.ts`); none: the machine configures itself. */
   readonly seed?: string
+  /** Its clock is not slowed down (`slow-clock.ts`). */
+  readonly isRealTime: boolean
   readonly memoryMiB: number
   /** The disk is made as large as that; the image's own size when left out. */
   readonly diskGiB?: number
@@ -107,7 +110,8 @@ export class Machine {
     if (this.#options.uefi === true && !existsSync(this.#variables)) copyFileSync('/usr/share/OVMF/OVMF_VARS.fd', this.#variables)
     for (const socket of [this.#serialSocket, this.#monitorSocket]) rmSync(socket, { force: true })
     this.#errors = ''
-    const child = spawn('qemu-system-x86_64', this.#arguments(), { stdio: ['ignore', 'ignore', 'pipe'] })
+    const { argv = [], environment = {} } = this.#options.isRealTime ? {} : slowClock()
+    const child = spawn('qemu-system-x86_64', [...this.#arguments(), ...argv], { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...environment } })
     this.#process = child
     child.on('error', (error) => (this.#errors += error.message))
     child.stderr.on('data', (chunk: Buffer) => (this.#errors += chunk.toString()))

@@ -15,6 +15,7 @@ import { damagedData, fullData } from './cases/data-partition.ts'
 import { failover } from './cases/failover.ts'
 import { hangs } from './cases/hangs.ts'
 import { installer } from './cases/installer.ts'
+import { ioUring } from './cases/io-uring.ts'
 import { menu } from './cases/menu.ts'
 import { openPortsCase } from './cases/open-ports.ts'
 import { powerCuts } from './cases/power-cuts.ts'
@@ -23,7 +24,7 @@ import { brokenUpdate, fallback, refusedUpdates, update } from './cases/update.t
 import { ImageLab } from './lab.ts'
 
 const shortCases: readonly Case[] = [failover]
-const longCases: readonly Case[] = [update, brokenUpdate, fallback, refusedUpdates, menu, byHand, openPortsCase, tls, fullData, damagedData, hangs, installer, powerCuts]
+const longCases: readonly Case[] = [update, brokenUpdate, fallback, refusedUpdates, menu, byHand, openPortsCase, tls, ioUring, fullData, damagedData, hangs, installer, powerCuts]
 
 const usage = `Usage: npm run image -- test [options]        ${failover.about}
        npm run image -- test-long [options]   every other case, one after the other (hours)
@@ -51,7 +52,7 @@ async function bundlesOf(one: Case, image: string): Promise<Partial<Record<Bundl
 /** Inside the network of its own. Whatever the case leaves running ends with this process. */
 async function runCase(one: Case, options: { readonly image: string; readonly directory: string; readonly seed: number; readonly runs: number | undefined }): Promise<number> {
   const { image, directory, seed } = options
-  const lab = await ImageLab.make({ image, directory, log })
+  const lab = await ImageLab.make({ image, directory, isRealTime: one.isRealTime ?? false, log })
   try {
     log(`${one.name}: ${one.about}`)
     const result = await one.run({ ...options, lab, bundles: await bundlesOf(one, image), log: (line) => log(`  ${line}`) })

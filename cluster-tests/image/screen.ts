@@ -3,11 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { seenTerminal } from '../../appliance-image/menu/terminal.fixture.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
 import type { Serial } from './serial.ts'
+import { dilation } from './slow-clock.ts'
 
 /** With this the menu begins to draw a whole screen. */
 const wholeScreen = '\u001b(B\u001b[m'
-/** The menu takes a `y` only after silence. */
-const pauseMs = 500
+/** The menu takes a `y` only after silence, by its own clock. */
+const pauseMs = 500 * dilation
 
 export class Screen {
   readonly #serial: Serial

@@ -69,6 +69,6 @@ export class Updates {
       if (steps !== said) log(steps)
       said = steps
       return job.state === 'running' ? steps : job
-    }, { timeoutMs, everyMs: 3000 })
+    }, { timeoutMs, everyMs: 8000 })
   }
 }

@@ -23,7 +23,7 @@ export function tenures(claims: readonly ClaimSample[]): string {
   return runs.slice(-60).map(({ mac, fromMs, toMs, count }) => `${mac} ${(fromMs / 1000).toFixed(2)}–${(toMs / 1000).toFixed(2)} s (${count})`).join(', ')
 }
 
-/** When requests failed, one line for each time, with the clock of the machines' journals: what one needs to judge failures. */
+/** When requests failed, one line for each time: what one needs to judge failures. */
 export function silences(requests: readonly HttpSample[]): string[] {
   const lines: string[] = []
   const shown = (atMs: number): string => new Date(Date.now() - (monotonicMs() - atMs)).toISOString().slice(11, 23)
@@ -38,7 +38,7 @@ export function silences(requests: readonly HttpSample[]): string[] {
 }
 
 /** More would keep an emulated node from its other work. */
-const requestPeriodMs = 500
+const requestPeriodMs = 1000
 /** An emulated node under load needs seconds for an answer now and then. */
 const requestTimeoutMs = 10_000
 const claimPeriodMs = 100
@@ -74,7 +74,7 @@ export class Watch {
     })
   }
 
-  /** `changed`: told when another machine claims the VIP than before, with the time as the machines' journals write it. */
+  /** `changed`: told when another machine claims the VIP than before, and when. */
   static async begin(changed?: (line: string) => void): Promise<Watch> {
     let watch: Watch | undefined
     const claims = new ClaimProbe({

@@ -38,7 +38,7 @@ async function servingMachine(context: Parameters<Case['run']>[0]): Promise<{ re
 
 export const fullData: Case = {
   name: 'full-data',
-  about: 'a data partition without a free byte: traffic goes on, the console says so, and all is well once there is room',
+  about: 'a data partition without a free byte: traffic goes on, console and screen say so, and all is well once there is room',
   async run(context) {
     const { machine, cluster } = await servingMachine(context)
     const watch = await Watch.begin()
@@ -53,7 +53,7 @@ export const fullData: Case = {
       const { present } = (await ask('node1', '/alarms', { headers: await cluster.administrator() })).body as AlarmsView
       return present.find(({ condition }) => condition === 'disk-full') ?? `alarms: ${present.map(({ title }) => title).join('; ') || 'none'}`
     }, { timeoutMs: 300_000, everyMs: 5000 })
-    context.log(alarm.title)
+    context.log(`\n${await new Screen(machine.serial).shows(/disk of node node1 is nearly full/, 120_000)}\n`)
 
     await machine.cutPower()
     await machine.start()

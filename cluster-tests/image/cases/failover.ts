@@ -3,6 +3,7 @@ import { monotonicMs } from '../../drills/clock.ts'
 import type { Case } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import type { MemberName } from '../plan.ts'
+import { dilation } from '../slow-clock.ts'
 import { tenures, Watch } from '../watch.ts'
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
@@ -38,6 +39,6 @@ export const failover: Case = {
 
     if (seen.dual.replies > 0) throw new Error(`two machines claimed the VIP at once, for ${seconds(seen.dual.dualMs)}: ${tenures(seen.claims)}`)
     if (seen.blackout === undefined || seen.blackout.open) throw new Error('the service did not come back')
-    return `blackout ${seconds(seen.blackout.blackoutMs)} (emulated machines), never two holders, ${seen.requests.length} requests; ${since()} in all`
+    return `blackout ${seconds(seen.blackout.blackoutMs)} (emulated machines, whose clocks go ${dilation} times slower), never two holders, ${seen.requests.length} requests; ${since()} in all`
   },
 }

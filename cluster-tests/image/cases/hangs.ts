@@ -9,6 +9,7 @@ import { Watch } from '../watch.ts'
 export const hangs: Case = {
   name: 'hangs',
   about: 'a heart that hangs is started anew by systemd, a systemd that hangs restarts the machine',
+  isRealTime: true,
   async run({ lab, log }) {
     await startBackend()
     const cluster = new ImageCluster(lab)

@@ -33,6 +33,7 @@ export const installer: Case = {
   name: 'installer',
   about: 'an empty machine is installed from the medium, with BIOS and with UEFI',
   needs: ['installer'],
+  isRealTime: true,
   async run(context) {
     await startBackend()
     await install(context, false)

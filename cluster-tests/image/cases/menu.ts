@@ -20,6 +20,7 @@ async function canSignIn(password: string): Promise<boolean> {
 export const menu: Case = {
   name: 'menu',
   about: 'the menu on the serial port: status, new password, network on trial, restart, factory reset',
+  isRealTime: true,
   async run({ lab, log }) {
     const show = (screen: string): void => log(`\n${screen}\n`)
     await startBackend()

@@ -1,8 +1,10 @@
-/** Which ports answer from outside: those that docs/hardening.md lists, and no others. */
+/** Which ports answer from outside: those that docs/hardening.md lists, and no others. The same for what runs as root. */
+import { readFileSync } from 'node:fs'
 import { runCommand } from '../../lab/network.ts'
 import type { Case } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import { addressOf, ports } from '../plan.ts'
+import { Shell } from '../shell.ts'
 import { Watch } from '../watch.ts'
 
 /** What a node with one listener has open. */
@@ -21,9 +23,20 @@ async function scan(address: string, ...options: string[]): Promise<string[]> {
   return openPorts(result.stdout)
 }
 
+/** As docs/hardening.md says below its table. */
+const systemdItself = ['init', 'systemd-journald', 'systemd-udevd', 'systemd-logind']
+
+/** Units that have a process of root now, such as `haechi-shell@`. Threads of the kernel are in none. */
+async function unitsOfRoot(shell: Shell): Promise<string[]> {
+  const groups = await shell.run(`grep -ls '^Uid:.0' /proc/[0-9]*/status | sed s/status/cgroup/ | xargs grep -hs . | sort -u`)
+  const units = [...new Set([...groups.matchAll(/\/([\w-]+@?)\w*\.(?:service|scope)/g)].map(([, unit]) => unit!))]
+  if (!units.includes('init')) throw new Error(`no list of processes: ${groups}`)
+  return units
+}
+
 export const openPortsCase: Case = {
   name: 'open-ports',
-  about: 'a scan from outside finds only the ports that docs/hardening.md lists',
+  about: 'a scan from outside finds only the ports that docs/hardening.md lists, and only what it names runs as root',
   async run({ lab, log }) {
     await startBackend()
     const cluster = new ImageCluster(lab)
@@ -47,6 +60,10 @@ export const openPortsCase: Case = {
     if (foreign.length > 0) throw new Error(`open, but not documented: ${foreign.join(', ')}`)
     const missing = documented.filter((port) => !found.includes(port))
     if (missing.length > 0) throw new Error(`documented, but not open: ${missing.join(', ')}`)
-    return `open: ${[...new Set(found)].join(', ')}`
+    const ofRoot = await unitsOfRoot(await Shell.open(cluster.machine('node1').serial))
+    const page = readFileSync(new URL('../../../docs/hardening.md', import.meta.url), 'utf8')
+    const unexplained = ofRoot.filter((unit) => !systemdItself.includes(unit) && !page.includes(`| \`${unit}\` | root |`))
+    if (unexplained.length > 0) throw new Error(`runs as root without a reason in docs/hardening.md: ${unexplained.join(', ')}`)
+    return `open: ${[...new Set(found)].join(', ')}; as root: ${ofRoot.join(', ')}`
   },
 }

@@ -16,11 +16,13 @@ import { Watch } from '../watch.ts'
 
 const usualRuns = 20
 const hourMs = 3_600_000
-/** So long an update takes at least, on the machines that these tests were made on, in one virtual machine. */
-const usualUpdateMs = 300_000
+/** On average so long after a moment that may be cut there is another one. */
+const momentsEveryMs = 8000
 
 interface Cut {
   readonly disk: string
+  /** Which of all moments, from 0. */
+  readonly moment: number
   readonly afterMs: number
   /** What the machine was doing, as the cluster knew it. */
   readonly step: string
@@ -42,6 +44,7 @@ export const powerCuts: Case = {
     const updates = new Updates(cluster)
 
     const cuts: Cut[] = []
+    let moment = 0
     for (const target of ['next', 'later'] as const) {
       if (cuts.length >= runs) break
       let [step, isOver] = ['arriving', false]
@@ -50,20 +53,24 @@ export const powerCuts: Case = {
         await updates.install(bundles[target]!, { allowInterruption: true })
         return await updates.end(hourMs, (line) => (step = line))
       })().finally(() => (isOver = true))
-      while (cuts.length < runs) {
-        await Promise.race([delay((random() * 2 * usualUpdateMs) / runs), update])
+      for (; ; moment++) {
+        await Promise.race([delay(random() * 2 * momentsEveryMs), update])
         if (isOver) break
-        const cut = { disk: join(lab.directory, `cut${cuts.length + 1}.qcow2`), afterMs: monotonicMs() - beganMs, step }
+        // Reservoir sampling (Vitter 1985, algorithm R): the end of the update is cut as often as its beginning, however long it takes.
+        const place = moment < runs ? moment : Math.floor(random() * (moment + 1))
+        if (place >= runs) continue
+        const cut = { disk: join(lab.directory, `cut${place + 1}.qcow2`), moment, afterMs: monotonicMs() - beganMs, step }
         await machine.copyDisk(cut.disk)
-        cuts.push(cut)
+        cuts[place] = cut
       }
       const { state, reason } = await update
       if (state !== 'done') throw new Error(`the update ended as ${state}: ${reason}`)
       log(`an update takes ${Math.round((monotonicMs() - beganMs) / 1000)} s; ${cuts.length} cuts`)
     }
+    if (cuts.length < runs) throw new Error(`two updates had only ${cuts.length} moments to cut, and ${runs} are wanted`)
 
     const versions: Record<string, number> = {}
-    for (const [index, { disk, afterMs, step }] of cuts.entries()) {
+    for (const [index, { disk, afterMs, step }] of cuts.toSorted((a, b) => a.moment - b.moment).entries()) {
       const name = `cut ${index + 1} of ${cuts.length}, after ${(afterMs / 1000).toFixed(1)} s (${step})`
       await machine.cutPower()
       await machine.changeDisk(disk)

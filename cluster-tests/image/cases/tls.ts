@@ -35,6 +35,23 @@ async function grade(target: string, directory: string): Promise<Finding[]> {
   return findings
 }
 
+/** Makes a certificate for the VIP in `directory`, gives it to the cluster, and gives its name there. */
+export async function storeCertificate(cluster: ImageCluster, directory: string): Promise<string> {
+  const headers = await cluster.administrator()
+  const key = join(directory, 'listener.key')
+  const certificate = join(directory, 'listener.crt')
+  const made = await runCommand([
+    'openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '90', '-subj', '/CN=haechi test',
+    '-addext', `subjectAltName=IP:${addressOf('vip')}`, '-keyout', key, '-out', certificate,
+  ])
+  if (made.code !== 0) throw new Error(`certificate of the listener: ${made.stderr.trim()}`)
+  const stored = await ask('node1', '/certificates/listener', {
+    method: 'PUT', headers, body: { certificate: readFileSync(certificate, 'utf8'), key: readFileSync(key, 'utf8') },
+  })
+  if (stored.status >= 300) throw new Error(`certificate store: ${stored.status} ${JSON.stringify(stored.body)}`)
+  return 'listener'
+}
+
 export const tls: Case = {
   name: 'tls',
   about: 'testssl.sh finds nothing above low on the console and on an https listener',
@@ -42,22 +59,11 @@ export const tls: Case = {
     await startBackend()
     const cluster = new ImageCluster(lab)
     await cluster.start(['node1'])
-    const headers = await cluster.administrator()
-    const key = join(lab.directory, 'listener.key')
-    const certificate = join(lab.directory, 'listener.crt')
-    const made = await runCommand([
-      'openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '90', '-subj', '/CN=haechi test',
-      '-addext', `subjectAltName=IP:${addressOf('vip')}`, '-keyout', key, '-out', certificate,
-    ])
-    if (made.code !== 0) throw new Error(`certificate of the listener: ${made.stderr.trim()}`)
-    const stored = await ask('node1', '/certificates/listener', {
-      method: 'PUT', headers, body: { certificate: readFileSync(certificate, 'utf8'), key: readFileSync(key, 'utf8') },
-    })
-    if (stored.status >= 300) throw new Error(`certificate store: ${stored.status} ${JSON.stringify(stored.body)}`)
+    const certificate = await storeCertificate(cluster, lab.directory)
     await cluster.apply({
       ...servedDocument,
       listeners: [...servedDocument.listeners, {
-        name: 'https', vip: 'front', port: ports.secure, protocol: 'https', pool: 'web', tls: { certificates: ['listener'] },
+        name: 'https', vip: 'front', port: ports.secure, protocol: 'https', pool: 'web', tls: { certificates: [certificate] },
         // The site's own matter, but testssl.sh asks for them: as in docs/examples/tls-termination.yaml.
         headers: { setResponse: [{ name: 'Strict-Transport-Security', value: 'max-age=31536000' }, { name: 'X-Content-Type-Options', value: 'nosniff' }] },
       }],

@@ -1,9 +1,12 @@
 /** Releases over a cluster: a good one goes from machine to machine under traffic, one that does not come up goes back by itself. */
+import { keyOf } from '../../../appliance-image/menu/menu.ts'
 import type { UpdateBundle } from '../../../node/api/types.ts'
 import { monotonicMs } from '../../drills/clock.ts'
+import { waitFor } from '../../lab/wait.ts'
 import { releases } from '../bundles.ts'
 import type { Case } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
+import { Screen } from '../screen.ts'
 import { saidIn, Updates } from '../updates.ts'
 import { silences, tenures, Watch, type Seen } from '../watch.ts'
 
@@ -11,47 +14,54 @@ const hourMs = 3_600_000
 
 export const update: Case = {
   name: 'update',
-  about: 'a rolling update under traffic',
-  needs: ['next'],
+  about: 'under traffic: a rolling update, then one to a release that does not come up; data are kept in both',
+  needs: ['next', 'broken'],
   async run({ lab, log, bundles }) {
-    const { cluster, updates } = await serving(lab, log)
-    const watch = await Watch.begin(log)
-    await watch.steady(10, 120_000)
-    const beganMs = monotonicMs()
-    await updates.install(bundles.next!)
-    log(`update to ${releases.next} begun`)
-    const good = await updates.end(2 * hourMs, log)
-    if (good.state !== 'done') throw new Error(`the update to ${releases.next} ended as ${good.state}: ${good.reason}`)
-    await cluster.whole('node1', 900_000)
-    await watch.steady(10, 120_000)
-    const seen = await watch.end(beganMs)
-    for (const line of silences(seen.requests)) log(line)
-    refuseDualClaims(releases.next, seen)
-    return `${releases.next} on all machines, ${seen.failed} of ${seen.requests.length} requests failed`
+    const cluster = await serving(lab, log)
+    const good = await roll(cluster, bundles.next!, { state: 'done', version: releases.next }, log)
+    log(good)
+    return `${good} | ${await roll(cluster, bundles.broken!, { state: 'stopped', version: releases.next }, log)}`
   },
 }
 
 export const brokenUpdate: Case = {
   name: 'broken-update',
-  about: 'a release that does not come up goes back by itself, the rest of the cluster keeps the old one, data are kept',
+  about: 'a release that does not come up is the first one that a cluster gets: it goes back by itself, data are kept',
   needs: ['broken'],
   async run({ lab, log, bundles }) {
-    const { cluster, updates } = await serving(lab, log)
-    const { revision } = await cluster.overview('node1')
-    const watch = await Watch.begin(log)
-    await updates.install(bundles.broken!)
-    log(`update to ${releases.broken} begun, which does not come up`)
-    const bad = await updates.end(2 * hourMs, log)
-    if (bad.state !== 'stopped') throw new Error(`the update to ${releases.broken} ended as ${bad.state}`)
-    await cluster.whole('node1', 900_000)
-    await watch.steady(10, 120_000)
-    const after = await cluster.overview('node1')
-    if (after.revision !== revision) throw new Error(`the cluster had revision ${revision} of its configuration, and now has ${after.revision}`)
-    const seen = await watch.end(monotonicMs())
-    for (const line of silences(seen.requests)) log(line)
-    refuseDualClaims(releases.broken, seen)
-    return `${releases.broken} went back: ${bad.reason}`
+    const cluster = await serving(lab, log)
+    return await roll(cluster, bundles.broken!, { state: 'stopped', version: await new Updates(cluster).version('node1') }, log)
   },
+}
+
+/** One update under traffic, and a line on what clients saw of it. `wanted`: how it ends, and what all machines run then. */
+async function roll(cluster: ImageCluster, file: string, wanted: { readonly state: 'done' | 'stopped'; readonly version: string }, log: (line: string) => void): Promise<string> {
+  const updates = new Updates(cluster)
+  const { revision } = await cluster.overview('node1')
+  const watch = await Watch.begin(log)
+  await watch.steady(10, 120_000)
+  const beganMs = monotonicMs()
+  const { version } = await updates.install(file)
+  log(`update to ${version} begun`)
+  const job = await updates.end(2 * hourMs, log)
+  if (job.state !== wanted.state) throw new Error(`the update to ${version} ended as ${job.state}: ${job.reason}`)
+  if (job.state === 'stopped' && !job.machines.some(({ step }) => step === 'rolled-back')) throw new Error(`no machine has tried ${version}: ${job.reason}`)
+  await cluster.whole('node1', 900_000)
+  await watch.steady(10, 120_000)
+  const seen = await watch.end(beganMs)
+  for (const line of silences(seen.requests)) log(line)
+  refuseDualClaims(version, seen)
+  await waitFor(`${wanted.version} on all machines`, async () => {
+    const other = (await updates.view()).machines.find(({ appliance }) => appliance?.version !== wanted.version)
+    return other === undefined || `${other.id} runs ${other.appliance?.version}`
+  }, { timeoutMs: 300_000, everyMs: 3000 })
+  // The administrator's sign-in is of before the update, too.
+  for (const name of ['node1', 'node2'] as const) {
+    const after = await cluster.overview(name)
+    if (after.revision !== revision) throw new Error(`the cluster had revision ${revision} of its configuration, and ${name} now has ${after.revision}`)
+  }
+  const outcome = job.state === 'done' ? 'on all machines' : `went back (${job.reason})`
+  return `${version} ${outcome}, ${seen.failed} of ${seen.requests.length} requests failed, the VIP moved ${seen.dual.changes} times`
 }
 
 export const fallback: Case = {
@@ -75,7 +85,7 @@ export const fallback: Case = {
 }
 
 /** A cluster of three machines that serves. */
-async function serving(lab: Parameters<Case['run']>[0]['lab'], log: (line: string) => void): Promise<{ cluster: ImageCluster; updates: Updates }> {
+async function serving(lab: Parameters<Case['run']>[0]['lab'], log: (line: string) => void): Promise<ImageCluster> {
   await startBackend()
   const cluster = new ImageCluster(lab)
   await cluster.start()
@@ -83,7 +93,7 @@ async function serving(lab: Parameters<Case['run']>[0]['lab'], log: (line: strin
   await watch.answered(900_000)
   await cluster.whole('node1', 900_000)
   await watch.end(monotonicMs())
-  return { cluster, updates: new Updates(cluster) }
+  return cluster
 }
 
 /** @throws Error when two machines claimed the VIP at once */
@@ -93,16 +103,20 @@ function refuseDualClaims(release: string, { dual, claims }: Seen): void {
 
 export const refusedUpdates: Case = {
   name: 'refused-updates',
-  about: 'a bundle that was changed, one that somebody else signed and an older release are refused, each with its reason',
+  about: 'a bundle that was changed, one that somebody else signed and an older release are refused, each with its reason in the API and on the screen',
   needs: ['tampered', 'foreign', 'older'],
   async run({ lab, log, bundles }) {
     const cluster = new ImageCluster(lab)
     await cluster.start(['node1'])
     const updates = new Updates(cluster)
     const reasons: string[] = []
-    for (const name of ['foreign', 'older', 'tampered'] as const) {
+    const screen = new Screen(cluster.machine('node1').serial)
+    await screen.shows(/\d Updates/, 600_000)
+    for (const [name, words] of [['foreign', /is not signed with the key/], ['older', /is older than/], ['tampered', /is not what was signed/]] as const) {
       const reason = await refusal(updates, bundles[name]!, log)
-      log(`${name}: ${reason}`)
+      if (!words.test(reason)) throw new Error(`${name} was refused for something else: ${reason}`)
+      log(`${name}:\n${await screen.press(keyOf('updates'), words, 120_000)}\n`)
+      await screen.press('\r', /Press a number/)
       reasons.push(`${name}: ${reason}`)
     }
     const { nodes } = await cluster.overview('node1')
