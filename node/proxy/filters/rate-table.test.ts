@@ -1,4 +1,5 @@
 /** Token buckets against a simple model, and the table that workers share. */
+import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
 import fc from 'fast-check'
@@ -120,6 +121,34 @@ test('several threads share a bucket exactly', async (t) => {
     })),
   )
   t.is(taken.reduce((sum, count) => sum + count, 0), 10_000)
+})
+
+test('bug: a worker that was off its processor lost its lock, and gave the bucket back what others had taken meanwhile', async (t) => {
+  const buffer = allocateRateTable()
+  const [begun, ended] = [1, 2]
+  const stage = new Int32Array(new SharedArrayBuffer(4))
+  const code = `
+    const { workerData: { buffer, stage, module }, parentPort } = require('node:worker_threads')
+    import(module).then(({ RateTable }) => {
+      parentPort.postMessage('ready')
+      Atomics.wait(stage, 0, 0)
+      parentPort.postMessage(new RateTable(buffer).take({ intervalMs: 1000, burst: 1 }, 5, 7, 1000))
+      Atomics.store(stage, 0, ${ended})
+    })`
+  const worker = new Worker(code, { eval: true, workerData: { buffer, stage, module: new URL('./rate-table.ts', import.meta.url).href } })
+  await once(worker, 'message')
+  // Asked for while the lock is held: this thread stays here until the other one sleeps on that lock, or is done without it.
+  const stalling = {
+    burst: 1,
+    get intervalMs() {
+      Atomics.compareExchange(stage, 0, 0, begun)
+      Atomics.notify(stage, 0)
+      while (Atomics.load(stage, 0) !== ended && Atomics.notify(new Int32Array(buffer), 7) === 0) Atomics.wait(stage, 0, begun, 1)
+      return 1000
+    },
+  }
+  t.is(new RateTable(buffer).take(stalling, 5, 7, 1000), 0)
+  t.deepEqual(await once(worker, 'message'), [1000], 'there was one token')
 })
 
 test('a lock whose owner is gone is taken over', (t) => {

@@ -3,16 +3,17 @@
  * connections come to. A set-associative table of a fixed size: a key has its place in one of eight ways of one set, and when all
  * are taken, the bucket that is fullest (the one whose loss changes least) makes room. No clock of its own.
  *
- * A set is changed under its lock, for some dozen instructions. A worker that dies in between leaves its lock locked: after a bounded
- * number of tries another one takes it over.
+ * A set is changed under its lock, for some dozen instructions.
  */
+import { lock, unlock } from './shared-lock.ts'
 import { takeToken, type Rate } from './token-bucket.ts'
 
 const ways = 8
 /** Buckets of a limit: client addresses (or header values) that it tells apart at once. */
 export const rateTableKeys = 65_536
 const sets = rateTableKeys / ways
-const maxSpins = 20_000
+/** In a lock, of any worker. */
+const held = 1
 
 /** Locks, then two words of key for each bucket, then their times. */
 const keysAt = 4 * sets
@@ -43,7 +44,7 @@ export class RateTable {
    */
   take(rate: Rate, high: number, low: number, nowMs: number): number {
     const set = low & (sets - 1)
-    this.#lock(set)
+    lock(this.#locks, set, held)
     const first = set * ways
     const keys = this.#keys
     const times = this.#times
@@ -64,13 +65,8 @@ export class RateTable {
     }
     const next = takeToken(rate, fullAtMs, nowMs)
     times[at] = next >= 0 ? next : fullAtMs
-    Atomics.store(this.#locks, set, 0)
+    unlock(this.#locks, set, held)
     return next >= 0 ? 0 : -next
-  }
-
-  #lock(set: number): void {
-    for (let spins = 0; spins < maxSpins; spins++) if (Atomics.compareExchange(this.#locks, set, 0, 1) === 0) return
-    // Its owner is gone (or was stopped for long): at worst one token is counted for two requests.
   }
 }
 

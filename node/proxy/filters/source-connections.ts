@@ -6,6 +6,7 @@
  * A part is an open-addressing table of a fixed size whose places are used again when their count is back at zero. A key has
  * its place within a window; when the whole window is taken, the connection is not counted and not limited.
  */
+import { lock, unlock } from './shared-lock.ts'
 
 const places = 65_536
 const window = 32
@@ -14,10 +15,6 @@ const stride = 3
 const partWords = places * stride
 /** Behind the parts. Keys share them: they are held for less than a microsecond. */
 const locks = 1024
-/** As long as its owner runs, a lock is free before this. */
-const spins = 1000
-/** An owner that does not run is waited for so many times 1 ms; then it is dead, and the main thread has not cleared up yet. */
-const longestWaits = 50
 
 /** 768 KiB for each worker, of which the system gives only the pages that are used. */
 export function allocateSourceConnections(workers: number): SharedArrayBuffer {
@@ -44,22 +41,11 @@ export class SourceConnections {
    * @returns its place, for `close`; -1: the limit is reached; -2: there is no place to count it
    */
   open(high: number, low: number, limit: number): number {
-    const lock = this.#workers * partWords + (low & (locks - 1))
-    this.#lock(lock)
+    const at = this.#workers * partWords + (low & (locks - 1))
+    lock(this.#table, at, this.#mark)
     const place = this.#add(high, low, limit)
-    Atomics.compareExchange(this.#table, lock, this.#mark, 0)
+    unlock(this.#table, at, this.#mark)
     return place
-  }
-
-  #lock(lock: number): void {
-    const table = this.#table
-    for (let tries = 0; ; tries++) {
-      const owner = Atomics.compareExchange(table, lock, 0, this.#mark)
-      if (owner === 0) return
-      if (tries < spins) continue
-      if (tries < spins + longestWaits) Atomics.wait(table, lock, owner, 1)
-      else if (Atomics.compareExchange(table, lock, owner, this.#mark) === owner) return
-    }
   }
 
   #add(high: number, low: number, limit: number): number {
@@ -101,6 +87,6 @@ export class SourceConnections {
   /** What a dead worker had counted. Its successor begins at zero. */
   clear(worker: number): void {
     this.#table.fill(0, worker * partWords, (worker + 1) * partWords)
-    for (let lock = this.#workers * partWords; lock < this.#table.length; lock++) Atomics.compareExchange(this.#table, lock, worker + 1, 0)
+    for (let at = this.#workers * partWords; at < this.#table.length; at++) unlock(this.#table, at, worker + 1)
   }
 }
