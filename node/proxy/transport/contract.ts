@@ -6,7 +6,7 @@ import { freePort, isOpen, until } from '../test-proxy.ts'
 import type { Acceptor, ClientTls, Connection, ConnectionOwner, Transport } from './transport.ts'
 
 /** Records what an owner hears. */
-class Recorder implements ConnectionOwner {
+export class Recorder implements ConnectionOwner {
   text = ''
   bytes = 0
   isConnected = false

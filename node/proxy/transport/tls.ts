@@ -4,6 +4,7 @@
  */
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls, TLSSocket, type ConnectionOptions, type TLSSocketOptions } from 'node:tls'
+import { takeToken, type Rate } from '../filters/token-bucket.ts'
 import { announce, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { readInto } from './reading.ts'
 import type { ClientTls, Connection, ConnectionOwner, Endpoints, Handshake, ServerTls, TlsFacts } from './transport.ts'
@@ -15,6 +16,12 @@ const bytes = 'buffer' as BufferEncoding
 const maxPieceBytes = 128 * 1024
 /** What was written while a write was on its way waits here; more than this, and the writer is told to stop. */
 const maxWaitingBytes = 64 * 1024
+
+/**
+ * Key updates of TLS 1.3 (RFC 8446 §4.6.3) that a connection may have, the peer's and our answers together. 27 bytes ask for one, it costs as
+ * much as a request, and no other limit sees it. Honest peers make one for gigabytes.
+ */
+const keyUpdates: Rate = { burst: 32, intervalMs: 1000 }
 
 const nothing = Buffer.alloc(0)
 
@@ -84,6 +91,8 @@ export class TlsConnection implements Connection {
   /** Reading was stopped by `pause`. */
   #stopped = false
   #broken = false
+  /** The bucket of `keyUpdates`. */
+  #updatesFullAtMs = 0
   readonly #written = (error?: Error | null): void => {
     this.#busy = false
     if (error !== undefined && error !== null) return this.#writeFailed(error)
@@ -121,6 +130,13 @@ export class TlsConnection implements Connection {
     })
     socket.on('error', (error) => (this.#error ||= codeOf(error)))
     socket.on('close', () => this.owner.closed(this, this.#error))
+    // Node tells of a key update in no other way. The key is not looked at.
+    socket.on('keylog', () => {
+      const fullAtMs = takeToken(keyUpdates, this.#updatesFullAtMs, performance.now())
+      if (fullAtMs >= 0) return void (this.#updatesFullAtMs = fullAtMs)
+      this.#error ||= 'EPROTO'
+      socket.destroy()
+    })
   }
 
   get remoteAddress(): string {

@@ -24,6 +24,8 @@ struct bytes {
 enum { ASKS_CERTIFICATE = 1, NEEDS_CERTIFICATE = 2, IS_CLIENT = 4 };
 /* All blocks of one send are 1 MiB. */
 enum { MAX_OUT = 2 * 1024 * 1024 };
+/* As `keyUpdates` in ../tls.ts, which says why. */
+enum { KEY_UPDATES_AT_ONCE = 32, KEY_UPDATE_EVERY_MS = 1000 };
 
 struct tls {
 	struct ring *ring;
@@ -42,6 +44,9 @@ struct tls {
 	int plain;
 	uint64_t written, sent, mark;
 	int secured, failed, ended, finishing, is_last, has_session;
+	/* When all key updates will be allowed again, milliseconds of uv_hrtime; and whether there were more. */
+	uint64_t updates_full_at;
+	int updates_too_often;
 	/* Not all is sent that was to be: there is no goodbye, which would call it complete. */
 	int is_cut;
 	/* Submissions that have not completed; and the error that ended sending. */
@@ -181,6 +186,20 @@ static void fail(struct tls *tls) {
 	ring_event(tls->ring, tls->secured ? OP_RECEIVE : OP_SECURED, tls->slot, -EPROTO, IORING_CQE_F_MORE, 0);
 }
 
+static void count_key_update(int is_sent, int version, int type, const void *message, size_t length, SSL *ssl, void *data) {
+	(void)is_sent;
+	(void)version;
+	(void)ssl;
+	if (type != SSL3_RT_HANDSHAKE || length == 0 || *(const unsigned char *)message != SSL3_MT_KEY_UPDATE) return;
+	struct tls *tls = data;
+	uint64_t now = uv_hrtime() / 1000000;
+	tls->updates_full_at = (tls->updates_full_at > now ? tls->updates_full_at : now) + KEY_UPDATE_EVERY_MS;
+	if (tls->updates_full_at - now <= KEY_UPDATES_AT_ONCE * KEY_UPDATE_EVERY_MS) return;
+	tls->updates_too_often = 1;
+	/* Nothing else ends the read that is under way. */
+	tls->input_length = 0;
+}
+
 /* Goes on with the handshake and gives plaintext. All of the input is read when it returns. */
 static void advance(struct tls *tls) {
 	struct ring *ring = tls->ring;
@@ -193,6 +212,8 @@ static void advance(struct tls *tls) {
 			return push(tls);
 		}
 		tls->secured = 1;
+		SSL_set_msg_callback(tls->ssl, count_key_update);
+		SSL_set_msg_callback_arg(tls->ssl, tls);
 		ring_event(ring, OP_SECURED, tls->slot, 0, IORING_CQE_F_MORE, 0);
 	}
 	char *plain = ring->receive + ring->plain_used;
@@ -222,7 +243,7 @@ static void advance(struct tls *tls) {
 		break;
 	}
 	/* Answers of the protocol itself: tickets, new keys. Whoever asks for them without end and reads none is cut off. */
-	if (tls->out.length > MAX_OUT) return fail(tls);
+	if (tls->out.length > MAX_OUT || tls->updates_too_often) return fail(tls);
 	push(tls);
 }
 
