@@ -2,10 +2,14 @@
  * `npm run fuzz -- [--target NAME] [--count 10000000] [--seed N] [--index N]`: near-valid inputs, split at random points, through the
  * parsers and simple reference readers, which have to agree on every message. `--index` runs one input alone.
  *
+ * `npm run fuzz -- --target proxy [--count 100000] [--seed N] [--index N]`: the requests through a running proxy; HAECHI_TRANSPORT chooses how it reaches the kernel.
+ *
  * `npm run fuzz -- --target api [--count 20000] [--seed N] [--path P]`: random requests to the control API. `--path` runs one failure again.
  */
 import { parseArgs } from 'node:util'
+import { chooseTransport, transportWanted } from '../../node/proxy/transport/choose.ts'
 import { fuzzApi } from './api.ts'
+import { fuzzProxy } from './proxy.ts'
 import { run } from './run.ts'
 import { targets } from './targets.ts'
 
@@ -15,8 +19,8 @@ const { values } = parseArgs({
 const seed = values.seed === undefined ? Date.now() % 1_000_000_000 : Number(values.seed)
 const count = Number(values.count ?? 10_000_000)
 const chosen = targets.filter(({ name }) => values.target === undefined || name === values.target)
-if (chosen.length === 0 && values.target !== 'api') {
-  console.error(`there is no target ${values.target}; targets: ${targets.map(({ name }) => name).join(', ')}, api`)
+if (chosen.length === 0 && values.target !== 'proxy' && values.target !== 'api') {
+  console.error(`there is no target ${values.target}; targets: ${targets.map(({ name }) => name).join(', ')}, proxy, api`)
   process.exit(2)
 }
 const atOnce = 100_000
@@ -37,6 +41,17 @@ for (const target of chosen) {
   }
   const seconds = (performance.now() - startedMs) / 1000
   console.log(`${target.name}: ${inputs} inputs in ${seconds.toFixed(0)} s (${(inputs / seconds).toFixed(0)}/s), ${taken} messages taken, no disagreement; seed ${seed}`)
+}
+if (values.target === undefined || values.target === 'proxy') {
+  const startedMs = performance.now()
+  const { name } = chooseTransport(transportWanted(process.env, console.error))
+  const wanted = values.index === undefined ? Number((values.target === 'proxy' ? values.count : undefined) ?? 100_000) : 1
+  const { inputs, taken, fault } = await fuzzProxy(name, seed, Number(values.index ?? 0), wanted)
+  if (fault !== undefined) {
+    console.error(`proxy on ${name}: a fault after ${inputs} inputs\n${fault}`)
+    process.exit(1)
+  }
+  console.log(`proxy on ${name}: ${inputs} inputs in ${((performance.now() - startedMs) / 1000).toFixed(0)} s, ${taken} requests answered by the member, no fault; seed ${seed}`)
 }
 if (values.target === undefined || values.target === 'api') {
   const startedMs = performance.now()

@@ -11,7 +11,7 @@ export interface Outcome {
 }
 
 /** Input `index` of a seed is the same whatever came before it, so that a failure can be replayed alone. */
-export function one(target: Target, seed: number, index: number): { readonly input: string; readonly cuts: readonly number[] } {
+export function one(target: Pick<Target, 'input'>, seed: number, index: number): { readonly input: string; readonly cuts: readonly number[] } {
   const chance = new Chance((seed + Math.imul(index, 0x9e3779b1)) >>> 0)
   const input = target.input(chance)
   const cuts: number[] = []
