@@ -47,12 +47,13 @@ const simulations: readonly Check[] = [
 
 const sanitized: readonly Check[] = [{ name: 'the data plane on io_uring, with its addon under AddressSanitizer and UBSan', argv: [process.execPath, `${root}cluster-tests/sanitized.ts`] }]
 
-/** The appliance: built, started once in an emulated machine, and three of them as a cluster that loses one. */
+/** The appliance: built, started once in an emulated machine, and three of them as a cluster that loses one. And the package for one's own Debian. */
 const appliance = `${root}appliance-image/main.ts`
 const image: readonly Check[] = [
   { name: 'image: build', argv: [process.execPath, appliance, 'build', '--any-packages'] },
   { name: 'image: a first start, until the node answers', argv: [process.execPath, appliance, 'boot'] },
   { name: 'image: three machines become a cluster, and the holder loses its power', argv: [process.execPath, appliance, 'test'] },
+  { name: 'image: the Debian package builds', argv: [process.execPath, appliance, 'deb'] },
 ]
 
 /** What the image needs that this machine lacks; empty: nothing. */

@@ -9,7 +9,7 @@ import { currentRelease, epochOf } from '../build/release.ts'
 import { controlFile, exampleSettings, kernelSections, normalUnit, scripts, sections, settingsPath } from './contents.ts'
 
 /** Parts of the product that only an appliance runs. */
-const applianceOnly = ['agent', 'health', 'menu', 'deb', 'main.ts', 'README.md']
+const applianceOnly = ['agent', 'health', 'menu', 'witness', 'first-boot/main.ts', 'deb', 'main.ts', 'README.md']
 
 /** Resolves with the path of the package. Rejects with a `BuildFailure`. */
 export async function buildDebianPackage(version?: string): Promise<string> {
