@@ -1,6 +1,7 @@
 /**
  * CPU per request or message beside HAProxy and nginx, one worker against one thread, in turn, over several rounds: the proxy on
  * core 0, load and servers on core 1; user and system time of the proxy's process from /proc. And the latency that it adds.
+ * All of them run throughout a case and take short turns: a shared machine's speed changes by a third within seconds.
  *
  * `npm run bench -- proxy [--case NAME[,NAME…]] [--runs N] [--seconds S] [--features all|few] [--json FILE]`
  */
@@ -11,11 +12,13 @@ import { cpus, loadavg, release, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { addedLatency, atRate, cases, cpuUs, onCore, saturated, type Case, type Load } from './proxy/loads.ts'
-import { backendConfiguration, backendPort, echoPort, ports, systems, type System } from './proxy/systems.ts'
+import { backendConfiguration, backendPort, echoPort, hosts, ports, systems, type System } from './proxy/systems.ts'
 
 const { values } = parseArgs({
-  options: { json: { type: 'string' }, runs: { type: 'string', default: '3' }, seconds: { type: 'string', default: '5' }, case: { type: 'string', default: '' }, features: { type: 'string', default: 'all' } },
+  options: { json: { type: 'string' }, runs: { type: 'string', default: '9' }, seconds: { type: 'string', default: '2' }, case: { type: 'string', default: '' }, features: { type: 'string', default: 'all' } },
 })
+/** Until code is compiled and the heap has its size, on the one core that also serves. */
+const warmUpSeconds = 8
 const runs = Number(values.runs)
 const seconds = Number(values.seconds)
 const only = values.case === '' ? undefined : values.case.split(',')
@@ -65,9 +68,9 @@ async function stop(child: ChildProcess): Promise<void> {
   await ended
 }
 
-function answers(port: number): Promise<boolean> {
+function answers(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => {
+    const socket = connect(port, host, () => {
       socket.destroy()
       resolve(true)
     })
@@ -76,13 +79,13 @@ function answers(port: number): Promise<boolean> {
 }
 
 /** The kernel takes the sockets of an io_uring away a moment after its process has ended: the next system would be taken for ready. */
-async function free(port: number): Promise<void> {
-  for (let i = 0; i < 200 && (await answers(port)); i++) await new Promise((resolve) => setTimeout(resolve, 20))
+async function free(host: string, port: number): Promise<void> {
+  for (let i = 0; i < 200 && (await answers(host, port)); i++) await new Promise((resolve) => setTimeout(resolve, 20))
 }
 
-async function ready(port: number, what: string): Promise<void> {
+async function ready(host: string, port: number, what: string): Promise<void> {
   for (let i = 0; i < 200; i++) {
-    if (await answers(port)) return
+    if (await answers(host, port)) return
     await new Promise((resolve) => setTimeout(resolve, 50))
   }
   throw new Error(`${what} does not listen on port ${port}`)
@@ -95,21 +98,26 @@ interface Figure extends Load {
   readonly totalUs: number
 }
 
-async function measure(system: System, what: Case): Promise<Figure> {
-  const proxy = start(0, system.argv)
-  try {
-    await ready(ports.http, system.name)
-    await what.load(2)
-    const before = cpuUs(proxy.pid!)
-    const load = await what.load(seconds)
-    const after = cpuUs(proxy.pid!)
-    const userUs = (after.user - before.user) / load.done
-    const systemUs = (after.system - before.system) / load.done
-    return { ...load, userUs, systemUs, totalUs: userUs + systemUs }
-  } finally {
-    await stop(proxy)
-    await free(ports.http)
+/** Of each system, one figure for each round. */
+async function measure(some: readonly System[], what: Case): Promise<Map<string, Figure[]>> {
+  const running = some.map(({ name, argv }) => ({ name, proxy: start(0, argv), figures: [] as Figure[] }))
+  for (const { name } of running) await ready(hosts[name], ports.http, name)
+  for (const { name } of running) await what.load(hosts[name], warmUpSeconds)
+  for (let round = 0; round < runs; round++) {
+    for (const { name, proxy, figures } of running) {
+      const before = cpuUs(proxy.pid!)
+      const load = await what.load(hosts[name], seconds)
+      const after = cpuUs(proxy.pid!)
+      const userUs = (after.user - before.user) / load.done
+      const systemUs = (after.system - before.system) / load.done
+      figures.push({ ...load, userUs, systemUs, totalUs: userUs + systemUs })
+    }
   }
+  for (const { name, proxy } of running) {
+    await stop(proxy)
+    await free(hosts[name], ports.http)
+  }
+  return new Map(running.map(({ name, figures }) => [name, figures]))
 }
 
 function median(numbers: readonly number[]): number {
@@ -120,23 +128,16 @@ function median(numbers: readonly number[]): number {
 const compared = systems(folder, features)
 start(1, ['haproxy', '-db', '-f', backendConfiguration(folder)])
 start(1, [process.execPath, '--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'proxy/echo.ts'), String(echoPort)])
-await ready(backendPort, 'the server')
-await ready(echoPort, 'the echo server')
+await ready('127.0.0.1', backendPort, 'the server')
+await ready('127.0.0.1', echoPort, 'the echo server')
 
 const results: Record<string, unknown>[] = []
 console.log(`CPU µs per request (user + system = total), median of ${runs} rounds of ${seconds} s each, ${features === 'all' ? 'all features on' : 'few features on'}\n`)
 for (const what of cases.filter(({ name }) => only === undefined || only.includes(name))) {
   console.log(`${what.name}: ${what.text}`)
-  const figures = new Map<string, Figure[]>(compared.map(({ name }) => [name, []]))
-  for (let round = 0; round < runs; round++) {
-    for (const system of compared) {
-      if (system.name === 'nginx' && !what.nginx) continue
-      figures.get(system.name)!.push(await measure(system, what))
-    }
-  }
+  const figures = await measure(compared.filter(({ name }) => name !== 'nginx' || what.nginx), what)
   const ratios = figures.get('haechi')!.map((one, i) => one.totalUs / figures.get('haproxy')![i]!.totalUs)
   for (const [name, list] of figures) {
-    if (list.length === 0) continue
     const of = (pick: (figure: Figure) => number): string => median(list.map(pick)).toFixed(1).padStart(6)
     const failed = list.reduce((sum, one) => sum + one.failed, 0)
     const rate = median(list.map((one) => one.perSecond)).toFixed(0).padStart(7)
@@ -153,13 +154,13 @@ if (only === undefined || only.includes('latency')) {
   console.log('latency: 1,000 requests a second at even intervals')
   for (let round = 0; round < runs; round++) {
     const proxy = start(0, compared.find(({ name }) => name === 'haechi')!.argv)
-    await ready(ports.http, 'haechi')
+    await ready(hosts.haechi, ports.http, 'haechi')
     await addedLatency(5)
     const { direct, through } = await addedLatency(seconds)
     added.push(through.p99Ms - direct.p99Ms)
     console.log(`  straight p50 ${direct.p50Ms.toFixed(2)} p99 ${direct.p99Ms.toFixed(2)} ms, through Haechi p50 ${through.p50Ms.toFixed(2)} p99 ${through.p99Ms.toFixed(2)} ms, failed ${direct.failed}, ${through.failed}`)
     await stop(proxy)
-    await free(ports.http)
+    await free(hosts.haechi, ports.http)
   }
   console.log(`  added at the 99th percentile ${median(added).toFixed(2)} ms, wanted 1: ${median(added) <= 1 ? 'met' : 'NOT MET'}\n`)
   results.push({ case: 'latency', addedP99Ms: added })
@@ -171,21 +172,21 @@ async function saturation(): Promise<void> {
   const own = { haproxy: [] as number[], haechi: [] as number[] }
   const same = { haproxy: [] as number[], haechi: [] as number[] }
   console.log('saturation: small answers, as many as each can give; then 70 % of that, at a fixed rate')
+  for (const name of names) {
+    start(0, compared.find((one) => one.name === name)!.argv)
+    await ready(hosts[name], ports.http, name)
+    await saturated(hosts[name], warmUpSeconds)
+  }
   for (let round = 0; round < runs; round++) {
     for (const name of names) {
-      const proxy = start(0, compared.find((one) => one.name === name)!.argv)
-      await ready(ports.http, name)
-      await saturated(2)
-      const { perSecond } = await saturated(seconds)
+      const { perSecond } = await saturated(hosts[name], seconds)
       most[name].push(perSecond)
       const file = join(folder, 'requests')
-      const paced = [await atRate(perSecond * 0.7, seconds, file), await atRate(most.haproxy[round]! * 0.7, seconds, file)] as const
+      const paced = [await atRate(hosts[name], perSecond * 0.7, seconds, file), await atRate(hosts[name], most.haproxy[round]! * 0.7, seconds, file)] as const
       own[name].push(paced[0].p99Ms)
       same[name].push(paced[1].p99Ms)
       const shown = paced.map((one) => `at ${one.perSecond.toFixed(0)} /s p50 ${one.p50Ms.toFixed(2)} p99 ${one.p99Ms.toFixed(2)} ms, failed ${one.failed}`)
       console.log(`  ${name.padEnd(8)} ${perSecond.toFixed(0).padStart(7)} /s; ${shown.join('; ')}`)
-      await stop(proxy)
-      await free(ports.http)
     }
   }
   const met = (ok: boolean): string => (ok ? 'met' : 'NOT MET')

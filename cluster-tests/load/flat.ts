@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { waitFor } from '../lab/wait.ts'
 import { cases, onCore } from '../bench/proxy/loads.ts'
-import { backendConfiguration, backendPort, ports, systems } from '../bench/proxy/systems.ts'
+import { backendConfiguration, backendPort, hosts, ports, systems } from '../bench/proxy/systems.ts'
 
 const { values } = parseArgs({ options: { requests: { type: 'string', default: '10000000' }, connections: { type: 'string', default: '1000000' }, minutes: { type: 'string' } } })
 const wanted = { requests: Number(values.requests), connections: Number(values.connections) }
@@ -79,7 +79,7 @@ const goesOn = (): boolean => (untilMs === undefined ? requests < wanted.request
 for (let round = 1; goesOn(); round++) {
   for (const kind of kinds) {
     if (untilMs !== undefined ? performance.now() >= untilMs : kind.name === 'connect' ? connections >= wanted.connections : requests >= wanted.requests) continue
-    const load = await kind.load(turnSeconds)
+    const load = await kind.load(hosts.haechi, turnSeconds)
     requests += load.done
     failed += load.failed
     if (kind.name === 'connect') connections += load.done

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 
 const { values } = parseArgs({ options: { connections: { type: 'string', default: '15000' } } })
 const connections = Number(values.connections)
-const limitBytes = 12 * 1024
+const limitBytes = (process.env['HAECHI_TRANSPORT'] === 'io_uring' ? 4 : 12) * 1024
 const faults: string[] = []
 
 await startServers(['127.0.0.1', '127.0.0.2'], 21_390)

@@ -1,11 +1,11 @@
 /**
  * A client for what wrk cannot do: WebSocket messages that come back (`socket`, and large ones: `bulk`), and requests at a fixed rate whatever the answers
- * take (`paced`). Prints one `Load` as JSON. `client.ts KIND PORT SECONDS`.
+ * take (`paced`). Prints one `Load` as JSON. `client.ts KIND PORT SECONDS [HOST]`.
  */
 import { connect, type Socket } from 'node:net'
 import type { Load } from './loads.ts'
 
-const [kind, portText, secondsText] = process.argv.slice(2)
+const [kind, portText, secondsText, host = '127.0.0.1'] = process.argv.slice(2)
 const port = Number(portText)
 const seconds = Number(secondsText)
 /** Latencies in steps of 10 µs up to 2 s. */
@@ -30,7 +30,7 @@ function quantile(share: number): number {
 
 function opened(): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect(port, '127.0.0.1', () => resolve(socket))
+    const socket = connect(port, host, () => resolve(socket))
     socket.setNoDelay(true)
     socket.once('error', reject)
   })

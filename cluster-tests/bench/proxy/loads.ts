@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { backendPort, ports } from './systems.ts'
+import { backendPort, hosts, ports } from './systems.ts'
 
 export interface Load {
   /** Requests answered, or messages that came back. */
@@ -22,7 +22,7 @@ export interface Case {
   /** The same on io_uring (`HAECHI_TRANSPORT`). */
   readonly ringLimit: number
   readonly nginx: boolean
-  load(seconds: number): Promise<Load>
+  load(host: string, seconds: number): Promise<Load>
 }
 
 const connections = 64
@@ -71,38 +71,38 @@ async function wrk(url: string, seconds: number, extra: readonly string[] = []):
   }
 }
 
-async function ownClient(kind: 'socket' | 'bulk' | 'paced', port: number, seconds: number): Promise<Load> {
+async function ownClient(kind: 'socket' | 'bulk' | 'paced', host: string, port: number, seconds: number): Promise<Load> {
   // The paced one never sleeps: the server, which shares its core, must not wait for a turn.
-  const argv = [...(kind === 'paced' ? ['chrt', '--idle', '0'] : []), process.execPath, '--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'client.ts'), kind, String(port), String(seconds)]
+  const argv = [...(kind === 'paced' ? ['chrt', '--idle', '0'] : []), process.execPath, '--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'client.ts'), kind, String(port), String(seconds), host]
   return JSON.parse(await output(onCore(1, argv, 'read'))) as Load
 }
 
 const path = '/some/path?and=query'
 
 export const cases: readonly Case[] = [
-  { name: 'small', text: '96-byte body, kept connections', limit: 1.45, ringLimit: 0.85, nginx: true, load: (s) => wrk(`http://127.0.0.1:${ports.http}${path}`, s) },
-  { name: 'large', text: '100 KB body, kept connections', limit: 1.4, ringLimit: 0.9, nginx: true, load: (s) => wrk(`http://127.0.0.1:${ports.http}/large`, s) },
-  { name: 'tls', text: '96-byte body over TLS, kept connections', limit: 1.7, ringLimit: 0.9, nginx: true, load: (s) => wrk(`https://127.0.0.1:${ports.tls}${path}`, s) },
-  { name: 'tcp', text: '96-byte answers through a tunnel, kept connections', limit: 1.5, ringLimit: 0.9, nginx: false, load: (s) => wrk(`http://127.0.0.1:${ports.tcp}${path}`, s) },
-  { name: 'stream', text: '100 KB answers through a tunnel, kept connections', limit: 1.5, ringLimit: 0.9, nginx: false, load: (s) => wrk(`http://127.0.0.1:${ports.tcp}/large`, s) },
+  { name: 'small', text: '96-byte body, kept connections', limit: 1.45, ringLimit: 0.85, nginx: true, load: (host, s) => wrk(`http://${host}:${ports.http}${path}`, s) },
+  { name: 'large', text: '100 KB body, kept connections', limit: 1.4, ringLimit: 0.9, nginx: true, load: (host, s) => wrk(`http://${host}:${ports.http}/large`, s) },
+  { name: 'tls', text: '96-byte body over TLS, kept connections', limit: 1.7, ringLimit: 0.9, nginx: true, load: (host, s) => wrk(`https://${host}:${ports.tls}${path}`, s) },
+  { name: 'tcp', text: '96-byte answers through a tunnel, kept connections', limit: 1.5, ringLimit: 0.9, nginx: false, load: (host, s) => wrk(`http://${host}:${ports.tcp}${path}`, s) },
+  { name: 'stream', text: '100 KB answers through a tunnel, kept connections', limit: 1.5, ringLimit: 0.9, nginx: false, load: (host, s) => wrk(`http://${host}:${ports.tcp}/large`, s) },
   {
     name: 'connect', text: 'a new connection for each request', limit: 1.8, ringLimit: 1, nginx: true,
-    load: (s) => wrk(`http://127.0.0.1:${ports.http}${path}`, s, ['-H', 'Connection: close']),
+    load: (host, s) => wrk(`http://${host}:${ports.http}${path}`, s, ['-H', 'Connection: close']),
   },
-  { name: 'socket', text: 'WebSocket messages of 100 bytes, 64 sockets', limit: 1.4, ringLimit: 1, nginx: true, load: (s) => ownClient('socket', ports.socket, s) },
-  { name: 'bulk', text: '1 MB there and back through a tunnel, 8 at once', limit: 2, ringLimit: 0.9, nginx: true, load: (s) => ownClient('bulk', ports.socket, s) },
+  { name: 'socket', text: 'WebSocket messages of 100 bytes, 64 sockets', limit: 1.4, ringLimit: 1, nginx: true, load: (host, s) => ownClient('socket', host, ports.socket, s) },
+  { name: 'bulk', text: '1 MB there and back through a tunnel, 8 at once', limit: 2, ringLimit: 0.9, nginx: true, load: (host, s) => ownClient('bulk', host, ports.socket, s) },
 ]
 
 /** What a proxy can do at most, with small answers. */
-export function saturated(seconds: number): Promise<Load> {
-  return wrk(`http://127.0.0.1:${ports.http}${path}`, seconds)
+export function saturated(host: string, seconds: number): Promise<Load> {
+  return wrk(`http://${host}:${ports.http}${path}`, seconds)
 }
 
 /** So many requests a second in all, whatever the answers take. `file` takes a line for each request. */
-export async function atRate(perSecond: number, seconds: number, file: string): Promise<Load> {
+export async function atRate(host: string, perSecond: number, seconds: number, file: string): Promise<Load> {
   rmSync(file, { force: true })
   await output(onCore(1, ['h2load', '--h1', '-t1', `-c${connections}`, `--duration=${seconds}`, '--warm-up-time=1', `--rps=${Math.round(perSecond / connections)}`, `--log-file=${file}`,
-    `http://127.0.0.1:${ports.http}${path}`], 'read'))
+    `http://${host}:${ports.http}${path}`], 'read'))
   // Begin (µs), status, duration (µs).
   const lines = readFileSync(file, 'latin1').split('\n').filter((line) => line !== '').map((line) => line.split('\t').map(Number) as [number, number, number])
   const durations = lines.map(([, , us]) => us / 1000).sort((a, b) => a - b)
@@ -112,5 +112,5 @@ export async function atRate(perSecond: number, seconds: number, file: string): 
 
 /** 1,000 requests a second at even intervals, over 20 connections: through the proxy, and straight to the server. */
 export async function addedLatency(seconds: number): Promise<{ readonly direct: Load; readonly through: Load }> {
-  return { direct: await ownClient('paced', backendPort, seconds), through: await ownClient('paced', ports.http, seconds) }
+  return { direct: await ownClient('paced', '127.0.0.1', backendPort, seconds), through: await ownClient('paced', hosts.haechi, ports.http, seconds) }
 }

@@ -13,6 +13,8 @@ const root = join(import.meta.dirname, '..', '..', '..')
 export const backendPort = 21_080
 export const echoPort = 21_082
 export const ports = { http: 21_081, tls: 21_083, tcp: 21_084, socket: 21_085 } as const
+/** Each listens on an address of its own, so that all can run and take turns. */
+export const hosts = { haechi: '127.0.0.1', haproxy: '127.0.0.11', nginx: '127.0.0.12' } as const
 export const smallBody = 'x'.repeat(96)
 export const largeBytes = 100_000
 
@@ -112,21 +114,21 @@ ${all ? '  log global\n  option httplog\n' : ''}  option http-keep-alive
   timeout http-request 15s
   timeout http-keep-alive 60s
 frontend web
-  bind 127.0.0.1:${ports.http}
+  bind ${hosts.haproxy}:${ports.http}
   option forwardfor
 ${rules}
 frontend secure
-  bind 127.0.0.1:${ports.tls} ssl crt ${pem}
+  bind ${hosts.haproxy}:${ports.tls} ssl crt ${pem}
   option forwardfor
 ${rules}
 frontend socket
-  bind 127.0.0.1:${ports.socket}
+  bind ${hosts.haproxy}:${ports.socket}
 ${all ? `${limits(false)}  unique-id-format %[uuid]
   unique-id-header X-Request-Id
 ` : ''}  default_backend echo
 frontend plain
   mode tcp
-${all ? '  option tcplog\n' : ''}  bind 127.0.0.1:${ports.tcp}
+${all ? '  option tcplog\n' : ''}  bind ${hosts.haproxy}:${ports.tcp}
 ${limits(true)}  default_backend plain
 ${all ? 'backend rates\n  stick-table type ip size 100k expire 30s store http_req_rate(1s)\n' : ''}backend web
   balance roundrobin
@@ -187,17 +189,17 @@ ${all
   upstream other { server 127.0.0.1:${backendPort}; keepalive 128; }
   upstream echo { server 127.0.0.1:${echoPort}; }
   server {
-    listen 127.0.0.1:${ports.http};
+    listen ${hosts.nginx}:${ports.http};
 ${rules}
   }
   server {
-    listen 127.0.0.1:${ports.tls} ssl;
+    listen ${hosts.nginx}:${ports.tls} ssl;
     ssl_certificate ${join(certificates, 'site.crt')};
     ssl_certificate_key ${join(certificates, 'site.key')};
 ${rules}
   }
   server {
-    listen 127.0.0.1:${ports.socket};
+    listen ${hosts.nginx}:${ports.socket};
     location / {
       proxy_pass http://echo;
       proxy_set_header Upgrade $http_upgrade;
@@ -249,21 +251,21 @@ ${all ? `accessLists: [{name: denied, prefixes: [${deniedPrefixes().join(', ')}]
     healthCheck: {type: none}
 listeners:
   - name: web
-    address: 127.0.0.1
+    address: ${hosts.haechi}
     port: ${ports.http}
 ${routes}
   - name: secure
-    address: 127.0.0.1
+    address: ${hosts.haechi}
     port: ${ports.tls}
     protocol: https
     tls: {certificates: [site]}
 ${routes}
   - name: socket
-    address: 127.0.0.1
+    address: ${hosts.haechi}
     port: ${ports.socket}
     pool: echo${connections}${requests}
   - name: plain
-    address: 127.0.0.1
+    address: ${hosts.haechi}
     port: ${ports.tcp}
     protocol: tcp
     pool: plain${connections}
