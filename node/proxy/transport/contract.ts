@@ -1,4 +1,5 @@
 /** The suite that every implementation of the seam passes, plain and inside TLS: `contract('net', createNetTransport, plain)` in a test file. */
+import { randomBytes } from 'node:crypto'
 import { connect as connectPlain, createServer, Socket, type AddressInfo, type Server } from 'node:net'
 import test from 'ava'
 import koffi from 'koffi'
@@ -121,6 +122,17 @@ export function contract(name: string, create: () => Transport, variant: Variant
       acceptor.close()
     }
   }
+
+  test(`${name}: what fills buffers to the brim arrives whole, and then its end`, async (t) => {
+    for (const kibibytes of [16, 32, 64, 128]) {
+      await accepted(async (recorder, _connection, peer) => {
+        const text = randomBytes(kibibytes * 512).toString('hex')
+        peer.end(text)
+        await until('the end', () => recorder.isEnded)
+        t.true(recorder.text === text, `${recorder.bytes} bytes of ${text.length}`)
+      })
+    }
+  })
 
   test(`${name}: bytes arrive at an accepted connection and go back`, async (t) => {
     await accepted(async (recorder, connection, peer) => {

@@ -365,7 +365,7 @@ for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3'
       await until('ended', () => isEnded)
       ;(raw as unknown as { readonly _handle: { readStop(): void } })._handle.readStop()
       const descriptor = otherEnd(raw)
-      while (threadRing().native.write(descriptor, Buffer.alloc(64 * 1024)) > 0);
+      while (threadRing().native.write(descriptor, Buffer.alloc(64 * 1024), 0, 64 * 1024) > 0);
       connection!.write(Buffer.alloc(100_000))
       connection![leave]()
       const released = until('released', () => count.open === 1, 5000)
@@ -396,7 +396,7 @@ for (const why of ['the ring had counted its turns for days', 'it had failed, an
     limitSending(raw)
     // Down to the last byte, and again when some has gone on.
     for (let round = 0; round < 5; round++, await new Promise((resolve) => setTimeout(resolve, 20))) {
-      for (const piece of [64 * 1024, 1024, 16]) while (native.write(otherEnd(raw), Buffer.alloc(piece)) > 0);
+      for (const piece of [64 * 1024, 1024, 16]) while (native.write(otherEnd(raw), Buffer.alloc(piece), 0, piece) > 0);
     }
     if (why.startsWith('the ring')) {
       new Int32Array(native.commands)[1] = 0x7fffffff

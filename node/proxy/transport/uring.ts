@@ -19,9 +19,13 @@ const maxWaitingOfSlowBytes = 64 * 1024
 const littleBytes = 8192
 /** After so many of those in a row a connection is read by one operation for good, until it brings more: what that has read by then has to be held should its owner pause. */
 const provenReads = 8
+/** A whole buffer of the ring. From here on a copy through memory that no cache has costs more than a system call of its own. Bytes. */
+const muchBytes = 16384
+/** Who has brought much is read so often at once; then it is the turn of others. */
+const readsAtOnce = 2
 /** The first bytes of a connection: nearly any kernel takes them at once. */
 const surelyTakenBytes = 32 * 1024
-/** What a close says whose connection still has something to send: it is open as before (EAGAIN). */
+/** EAGAIN. Of a close: its connection still has something to send, and is open as before. */
 const notYet = -11
 /** Turns that a connection inside TLS waits for sends that the kernel takes at once, when it is closed. */
 const turnsOfLastWords = 3
@@ -29,6 +33,8 @@ const turnsOfLastWords = 3
 const lastBytesMs = 60_000
 
 const nothing = Buffer.alloc(0)
+/** For those reads, of all connections of the thread: so it stays in the processor's cache. */
+const atOnce = Buffer.allocUnsafeSlow(64 * 1024)
 
 interface ServerHandshake {
   readonly tls: ServerTls
@@ -233,7 +239,7 @@ class RingConnection implements Connection, RingUser {
     const handshake = this.#handshake
     if (handshake === undefined) return this.#stands()
     // The socket is empty: it takes the few bytes of a PROXY header at once.
-    if (handshake.first !== undefined && this.#ring.native.write(this.#descriptor, handshake.first) < 0) return this.#fail('EPIPE')
+    if (handshake.first !== undefined && this.#ring.native.write(this.#descriptor, handshake.first, 0, handshake.first.length) < 0) return this.#fail('EPIPE')
     const { tls, host } = handshake as ClientHandshake
     this.contexts = tls
     this.#isSecure = true
@@ -326,6 +332,7 @@ class RingConnection implements Connection, RingUser {
       this.#ring.native.feed(this.slot, start, result)
     } else if (result > 0) {
       if (this.#paused || this.#held.length > 0) this.#hold(start, result)
+      else if (isLast && result >= muchBytes && this.#mayReadAtOnce()) this.#readAtOnce(start, result)
       else this.owner.received(this, this.#ring.received, start, start + result)
     } else if (result === 0) {
       // TLS has an end of its own, before that of TCP.
@@ -336,6 +343,20 @@ class RingConnection implements Connection, RingUser {
       if (error !== 'ECANCELED' && error !== 'ENOBUFS' && !this.#peerEnded) this.#noMore(error)
     }
     if (isLast && !this.#paused && !this.#over) this.#read(result > 0 && result < littleBytes ? 1 : 0)
+  }
+  #mayReadAtOnce(): boolean {
+    return !this.#over && !this.#paused && !this.#reading && !this.#isSecure && this.#relaysTo === undefined
+  }
+  /** Its owner gets a full buffer of the ring together with what waits behind it: each piece costs a send. */
+  #readAtOnce(start: number, length: number): void {
+    let filled = this.#ring.received.copy(atOnce, 0, start, start + length)
+    for (let reads = 0; reads < readsAtOnce && this.#mayReadAtOnce(); reads++, filled = 0) {
+      const result = this.#ring.native.read(this.#descriptor, atOnce, filled, atOnce.length)
+      filled += Math.max(0, result)
+      if (filled > 0) this.owner.received(this, atOnce, 0, filled)
+      if (result <= 0 && result !== notYet) this.#received(result, false, 0)
+      if (filled < atOnce.length) return
+    }
   }
   #judge(bytes: number): void {
     if (bytes < littleBytes) this.#littleReads++
@@ -446,14 +467,24 @@ class RingConnection implements Connection, RingUser {
     const from = this.#relaysFrom
     const isFull = from !== undefined && from.#isStopped
     from?.stopRelay()
-    this.#append(data, start, end)
-    this.#waiting += end - start
     this.#written += end - start
+    const rest = end - start < muchBytes ? start : this.#sendAtOnce(data, start, end)
+    if (rest === end) return true
+    this.#append(data, rest, end)
+    this.#waiting += end - rest
     if (!this.#sends && !this.#connecting && this.#first >= 0) this.#send(Op.send)
     if (this.#ring.isStuck(this.slot)) this.#limit = maxWaitingOfSlowBytes
     else if (!isFull && this.#waiting <= this.#limit && this.#overflow.length === 0) return true
     this.#awaited = true
     return false
+  }
+  /** Straight from where they are, unless they would overtake others. @returns where the rest begins */
+  #sendAtOnce(data: Buffer, start: number, end: number): number {
+    if (this.#waiting > 0 || this.#relaysFrom !== undefined || this.#isSecure || this.#connecting) return start
+    const result = this.#ring.native.write(this.#descriptor, data, start, end)
+    if (result >= 0 || result === notYet) return start + Math.max(0, result)
+    this.#writeFailed(getSystemErrorName(result))
+    return end
   }
   #append(data: Buffer, start: number, end: number): void {
     const from = this.#overflow.length === 0 ? this.#fill(data, start, end) : start

@@ -809,16 +809,21 @@ static napi_value js_close(napi_env env, napi_callback_info info) {
 	return js_result(env, close(js_number(env, arguments[0])) < 0 ? -errno : 0);
 }
 
-/* write(fd, data): at once; how much the kernel has taken, or the negative number of an error. */
-static napi_value js_write(napi_env env, napi_callback_info info) {
-	size_t length = 0;
-	napi_value arguments[2];
-	void *data = NULL;
-	js_arguments(env, info, 2, arguments);
-	napi_get_buffer_info(env, arguments[1], &data, &length);
-	ssize_t sent = send(js_number(env, arguments[0]), data, length, MSG_DONTWAIT | MSG_NOSIGNAL);
-	return js_result(env, sent < 0 ? -errno : (int)sent);
+/* write | read(fd, bytes, start, end): without the ring. How many of them the kernel has taken or given at once, or -errno. */
+static napi_value transfer(napi_env env, napi_callback_info info, int sends) {
+	napi_value arguments[4];
+	js_arguments(env, info, 4, arguments);
+	void *data;
+	size_t length;
+	int descriptor = js_number(env, arguments[0]), start = js_number(env, arguments[2]), end = js_number(env, arguments[3]);
+	if (napi_get_buffer_info(env, arguments[1], &data, &length) != napi_ok || start < 0 || end < start || (size_t)end > length) return js_result(env, -EINVAL);
+	data = (char *)data + start;
+	length = (size_t)(end - start);
+	ssize_t done = sends ? send(descriptor, data, length, MSG_NOSIGNAL | MSG_DONTWAIT) : recv(descriptor, data, length, MSG_DONTWAIT);
+	return js_result(env, done < 0 ? -errno : (int)done);
 }
+static napi_value js_write(napi_env env, napi_callback_info info) { return transfer(env, info, 1); }
+static napi_value js_read(napi_env env, napi_callback_info info) { return transfer(env, info, 0); }
 
 /* acknowledged(fd): bytes that the peer has taken, ever. */
 static napi_value js_acknowledged(napi_env env, napi_callback_info info) {
@@ -946,6 +951,7 @@ static napi_value js_ring(napi_env env, napi_callback_info info) {
 	set_function(env, result, "shutdown", js_shutdown, ring);
 	set_function(env, result, "close", js_close, ring);
 	set_function(env, result, "write", js_write, ring);
+	set_function(env, result, "read", js_read, ring);
 	set_function(env, result, "acknowledged", js_acknowledged, ring);
 	set_function(env, result, "end", js_end, ring);
 	set_function(env, result, "sender", js_sender, ring);

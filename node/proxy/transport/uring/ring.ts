@@ -48,6 +48,10 @@ interface Native {
   reset(descriptor: number): number
   shutdown(descriptor: number): number
   close(descriptor: number): number
+  /** Without the ring. @returns bytes of `[start, end)` that the kernel has taken at once, or -errno */
+  write(descriptor: number, data: Buffer, start: number, end: number): number
+  /** The same for bytes that it gives; 0: the peer has ended. */
+  read(descriptor: number, into: Buffer, start: number, end: number): number
   /** Bytes that the peer has taken, ever. */
   acknowledged(descriptor: number): number
   /** `address port`; empty: gone. */
@@ -62,8 +66,6 @@ interface Native {
   session(slot: number): Buffer | undefined
   /** Bytes of `receive` that belong to a handshake. */
   feed(slot: number, start: number, length: number): void
-  /** Sends at once what a fresh socket can take. */
-  write(descriptor: number, data: Buffer): number
 }
 
 /** What `facts` says of a handshake. */
