@@ -1,6 +1,7 @@
 /** The transport on io_uring: the contract, plain and inside TLS, and what only this one can get wrong. */
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -374,6 +375,55 @@ for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3'
     acceptor.close()
   })
 }
+
+alone('bug: a reset behind a full buffer was told as an orderly end, when a send had been told of it first', async (t) => {
+  const bytes = 16_384
+  const { native } = threadRing()
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
+  t.teardown(() => void server.close())
+  await once(server, 'listening')
+  const told: string[] = []
+  let received = 0
+  const connection = createRingTransport().connect('127.0.0.1', (server.address() as AddressInfo).port, ownerOf({
+    connected: () => void told.push('connected'),
+    received: (_own, _buffer, start, end) => void (received += end - start),
+    ended: () => void told.push('ended'),
+    closed: (_own, error) => void told.push(error),
+  }))
+  const [peer] = (await once(server, 'connection')) as [Socket]
+  await until('connected', () => told.length > 0)
+  // Nothing is read before all is there.
+  connection.pause()
+  await new Promise(setImmediate)
+  t.is(native.write(descriptorOf(peer), Buffer.alloc(bytes), 0, bytes), bytes)
+  await until('all has arrived', () => native.acknowledged(descriptorOf(peer)) >= bytes)
+  await once(peer.resetAndDestroy(), 'close')
+  connection.resume()
+  connection.write(Buffer.from('more of the request'))
+  await until('closed', () => told.includes('ECONNRESET'))
+  t.deepEqual([received, told], [bytes, ['connected', 'ECONNRESET']])
+})
+
+here('bug: a writer was told to go on although the kernel had just refused its bytes, and who read nothing held five blocks', async (t) => {
+  const port = await freePort()
+  let connection: Connection | undefined
+  let isDrained = false
+  const acceptor = await plain.listen(createRingTransport(), port, (fresh) => {
+    connection = fresh
+    fresh.owner = ownerOf({ drained: () => void (isDrained = true) })
+  })
+  const peer = connectNarrow(port)
+  t.teardown(() => {
+    peer.destroy()
+    acceptor.close()
+  })
+  await until('accepted', () => connection !== undefined)
+  limitSending(peer)
+  t.false(connection!.write(Buffer.alloc(200_000)))
+  peer.resume()
+  await until('drained', () => isDrained)
+  connection!.close()
+})
 
 for (const why of ['the ring had counted its turns for days', 'it had failed, and its alert found no room'] as const) {
   alone(`bug: TLS 1.3: closing a connection kept its thread busy for ever, when ${why}`, async (t) => {

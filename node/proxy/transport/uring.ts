@@ -354,7 +354,8 @@ class RingConnection implements Connection, RingUser {
       const result = this.#ring.native.read(this.#descriptor, atOnce, filled, atOnce.length)
       filled += Math.max(0, result)
       if (filled > 0) this.owner.received(this, atOnce, 0, filled)
-      if (result <= 0 && result !== notYet) this.#received(result, false, 0)
+      // An end is left to the ring: it may be a reset, which a send was told of whose event is still to come.
+      if (result < 0 && result !== notYet) this.#received(result, false, 0)
       if (filled < atOnce.length) return
     }
   }
@@ -465,11 +466,15 @@ class RingConnection implements Connection, RingUser {
     if (this.#over || this.#broken || this.#ending || start >= end) return true
     // There was no room for it: its sender waits for some, or it might never go by itself again.
     const from = this.#relaysFrom
-    const isFull = from !== undefined && from.#isStopped
+    let isFull = from !== undefined && from.#isStopped
     from?.stopRelay()
     this.#written += end - start
-    const rest = end - start < muchBytes ? start : this.#sendAtOnce(data, start, end)
-    if (rest === end) return true
+    let rest = start
+    if (end - start >= muchBytes && this.#maySendAtOnce()) {
+      rest = this.#sendAtOnce(data, start, end)
+      if (rest === end) return true
+      isFull = true
+    }
     this.#append(data, rest, end)
     this.#waiting += end - rest
     if (!this.#sends && !this.#connecting && this.#first >= 0) this.#send(Op.send)
@@ -478,9 +483,12 @@ class RingConnection implements Connection, RingUser {
     this.#awaited = true
     return false
   }
-  /** Straight from where they are, unless they would overtake others. @returns where the rest begins */
+  /** Not where they would overtake others. */
+  #maySendAtOnce(): boolean {
+    return this.#waiting === 0 && this.#relaysFrom === undefined && !this.#isSecure && !this.#connecting
+  }
+  /** Straight from where they are. @returns where the rest begins */
   #sendAtOnce(data: Buffer, start: number, end: number): number {
-    if (this.#waiting > 0 || this.#relaysFrom !== undefined || this.#isSecure || this.#connecting) return start
     const result = this.#ring.native.write(this.#descriptor, data, start, end)
     if (result >= 0 || result === notYet) return start + Math.max(0, result)
     this.#writeFailed(getSystemErrorName(result))
