@@ -1,5 +1,5 @@
 /** Reads the heads of a member's answers as their bytes arrive: interim ones and the final one, however they are split. */
-import { ascii } from './bytes.ts'
+import { ascii, find } from './bytes.ts'
 import { HeadScanner, type Head } from './head.ts'
 
 const nothing = Buffer.alloc(0)
@@ -48,8 +48,8 @@ export class AnswerReader {
     const { buffer, start, end } = this
     let length = 0
     if (start < end) {
-      const found = this.#scanner.scanned === 0 ? buffer.indexOf(crlfcrlf, start) : -1
-      if (found >= 0 && found + 4 <= end) length = found + 4 - start
+      const found = this.#scanner.scanned === 0 ? find(buffer, crlfcrlf, start, end) : -1
+      if (found >= 0) length = found + 4 - start
       else length = this.#scanner.scan(buffer, start, end)
       if (length < 0 || length > maxHeadBytes || (length === 0 && end - start >= maxHeadBytes)) return -1
     }

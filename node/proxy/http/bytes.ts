@@ -30,13 +30,23 @@ for (let digit = 0; digit < 6; digit++) {
 const isHostByte = new Uint8Array(256)
 for (const char of "-._~!$&'()*+;=%:[]0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ") isHostByte[char.charCodeAt(0)] = 1
 
+/** Node's types do not have `end` yet; early releases of Node 24 pass it over, and search on to the buffer's end. */
+interface Searched {
+  indexOf(what: number | Uint8Array, start: number, end: number): number
+}
+/** Where a byte or some bytes first stand whole in `[start, end)`; -1: nowhere. Nothing behind `end` is looked at: that can be 50 MB of other connections. */
+export function find(buffer: Buffer, what: number | Uint8Array, start: number, end: number): number {
+  const found = (buffer as unknown as Searched).indexOf(what, start, end)
+  return found + (typeof what === 'number' ? 1 : what.length) > end ? -1 : found
+}
+
 /** Whether `[start, end)` is a host with an optional port. Empty is no host. */
 export function isHost(buffer: Buffer, start: number, end: number): boolean {
   if (start >= end) return false
   let at = start
   if (buffer[at] === 0x5b) {
-    const close = buffer.indexOf(0x5d, at)
-    if (close < 0 || close >= end || close === at + 1) return false
+    const close = find(buffer, 0x5d, at, end)
+    if (close < 0 || close === at + 1) return false
     for (let i = at + 1; i < close; i++) if (hexValue[buffer[i]!]! < 0 && buffer[i] !== 0x3a && buffer[i] !== 0x2e) return false
     at = close + 1
     if (at === end) return true

@@ -10,7 +10,7 @@ import { Tunnel } from '../tcp/tunnel.ts'
 import { certificateFields } from '../tls/client-certificate.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { Body, Framing } from './body.ts'
-import { ascii } from './bytes.ts'
+import { ascii, find } from './bytes.ts'
 import type { Action } from './action.ts'
 import type { SourceKey } from '../filters/filters.ts'
 import { answerFor, type Answer, codeOfFault, rateLimitedAnswer } from './errors.ts'
@@ -223,8 +223,8 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     let length: number
     if (this.#scanner.scanned === 0) {
       // The usual case: the whole head is there. A bare LF inside it is found by the parser.
-      const found = buffer.indexOf(crlfcrlf, from)
-      length = found >= 0 && found + 4 <= end ? found + 4 - from : this.#scanner.scan(buffer, from, end)
+      const found = find(buffer, crlfcrlf, from, end)
+      length = found >= 0 ? found + 4 - from : this.#scanner.scan(buffer, from, end)
     } else length = this.#scanner.scan(buffer, from, end)
     if (length < 0) return this.#refuse('bad-request')
     if (length === 0) {

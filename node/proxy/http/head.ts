@@ -2,7 +2,7 @@
  * Strict parser of HTTP/1.1 message heads, in place: nothing is allocated per message or per field, the fields are ranges of
  * the buffer. What is ambiguous is an error (RFC 9112 §2.2, §3, §5.1, §5.2, §6.1, §6.3, §11.2).
  */
-import { ascii, equalsIgnoreCase, isFieldValue, isHost, isTarget, isToken, soundsLike } from './bytes.ts'
+import { ascii, equalsIgnoreCase, find, isFieldValue, isHost, isTarget, isToken, soundsLike } from './bytes.ts'
 
 const CR = 0x0d
 const LF = 0x0a
@@ -524,8 +524,8 @@ export class HeadScanner {
   scan(buffer: Buffer, start: number, end: number): number {
     let at = start + this.scanned
     for (;;) {
-      const lf = buffer.indexOf(LF, at)
-      if (lf < 0 || lf >= end) {
+      const lf = find(buffer, LF, at, end)
+      if (lf < 0) {
         this.scanned = end - start
         return 0
       }

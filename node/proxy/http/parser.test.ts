@@ -1,5 +1,7 @@
 import test from 'ava'
 import * as fc from 'fast-check'
+import { AnswerReader } from './answer-reader.ts'
+import { isHost } from './bytes.ts'
 import { ChunkedReader } from './chunked.ts'
 import { Head, HeadScanner } from './head.ts'
 
@@ -134,4 +136,19 @@ test('bug: Connection may not name more than anyone needs, in one field or in ma
   t.not(parse(`Connection: ${'x, '.repeat(400)}y\r\n`), 0)
   t.not(parse('Connection: x\r\n'.repeat(900) + `Connection: ${'y'.repeat(200)}\r\n`), 0)
   t.is(parse('Connection: close\r\n'), 0)
+})
+
+test('bug: the end of a head that was not whole was searched for in the bytes of all other connections', (t) => {
+  const own = 'HTTP/1.1 200 OK\r\nX: [::1'
+  const buffer = Buffer.from(`${own}]\r\n\r\n`)
+  const found: number[] = []
+  buffer.indexOf = (...given: unknown[]): number => {
+    found.push(Reflect.apply(Buffer.prototype.indexOf as () => number, buffer, given) as number)
+    return found.at(-1)!
+  }
+  const reader = new AnswerReader()
+  reader.take(buffer, 0, own.length)
+  t.is(reader.next(new Head(), 1024, 10), 0)
+  t.false(isHost(buffer, own.indexOf('['), own.length))
+  t.deepEqual(found, [-1, own.indexOf('\n'), -1, -1])
 })
