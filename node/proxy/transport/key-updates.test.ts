@@ -9,6 +9,7 @@ import { freePort, until } from '../test-proxy.ts'
 import { TestAuthority } from '../tls/test-certificates.ts'
 import { chooseTransport } from './choose.ts'
 import { Recorder } from './contract.ts'
+import { offendersInTurn } from './key-updates.ts'
 import type { Transport } from './transport.ts'
 
 const authority = await TestAuthority.create('key updates')
@@ -29,8 +30,8 @@ function record(secret: Buffer, sequence: number, inner: Buffer): Buffer {
   return Buffer.concat([header, cipher.update(inner), cipher.final(), cipher.getAuthTag()])
 }
 
-/** What the server hears of a client that sends an `x` and changes its keys, so many times in one write. */
-async function heard(t: ExecutionContext, transport: Transport, updates: number): Promise<Recorder> {
+/** A client that is ready to send an `x` and change its keys, so many times in one write; and what the server hears of it. */
+async function prepared(t: ExecutionContext, transport: Transport, updates: number): Promise<{ recorder: Recorder; send: () => void }> {
   const [port, recorder, named] = [await freePort(), new Recorder(), certificate()]
   const tls = { default: certificate(), select: () => named, needsName: false, clientCertificate: 'none', alpn: [] } as const
   let isSecured = false
@@ -62,7 +63,13 @@ async function heard(t: ExecutionContext, transport: Transport, updates: number)
   const [data, keyUpdate] = [Buffer.of(0x78, 23), Buffer.of(24, 0, 0, 1, 0, 22)]
   const records: Buffer[] = []
   for (let i = 0; i < updates; i++, secret = expand(secret, 'traffic upd', 32)) records.push(record(secret, 0, data), record(secret, 1, keyUpdate))
-  raw.write(Buffer.concat([...records, record(secret, 0, data)]))
+  const all = Buffer.concat([...records, record(secret, 0, data)])
+  return { recorder, send: () => void raw.write(all) }
+}
+
+async function heard(t: ExecutionContext, transport: Transport, updates: number): Promise<Recorder> {
+  const { recorder, send } = await prepared(t, transport, updates)
+  send()
   await until('all has arrived, or the connection is closed', () => recorder.bytes > updates || recorder.closedWith !== undefined)
   return recorder
 }
@@ -82,3 +89,18 @@ for (const name of ['net', 'io_uring'] as const) {
     t.true(bytes < 100, `${bytes} bytes arrived`)
   })
 }
+
+test.serial('net: bug: many clients that changed their keys at the same moment kept a worker from its timers for seconds', async (t) => {
+  const { transport } = chooseTransport('net')
+  const offenders = await Promise.all(Array.from({ length: 5 * offendersInTurn }, () => prepared(t, transport, 100)))
+  const honest = await prepared(t, transport, 1)
+  for (const { send } of [...offenders, honest]) send()
+  const closed = (): number => offenders.filter(({ recorder }) => recorder.closedWith === 'EPROTO').length
+  let mostInTurn = 0
+  for (let before = 0; before < offenders.length; before = closed()) {
+    await new Promise(setImmediate)
+    mostInTurn = Math.max(mostInTurn, closed() - before)
+  }
+  t.true(mostInTurn <= offendersInTurn, `${mostInTurn} in one turn`)
+  await until('the others are read again', () => honest.recorder.text === 'xx')
+})

@@ -4,8 +4,8 @@
  */
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls, TLSSocket, type ConnectionOptions, type TLSSocketOptions } from 'node:tls'
-import { takeToken, type Rate } from '../filters/token-bucket.ts'
 import { announce, endpointsOf, remoteAddressOf } from './endpoints.ts'
+import { limitKeyUpdates } from './key-updates.ts'
 import { readInto } from './reading.ts'
 import type { ClientTls, Connection, ConnectionOwner, Endpoints, Handshake, ServerTls, TlsFacts } from './transport.ts'
 
@@ -16,12 +16,6 @@ const bytes = 'buffer' as BufferEncoding
 const maxPieceBytes = 128 * 1024
 /** What was written while a write was on its way waits here; more than this, and the writer is told to stop. */
 const maxWaitingBytes = 64 * 1024
-
-/**
- * Key updates of TLS 1.3 (RFC 8446 §4.6.3) that a connection may have, the peer's and our answers together. 27 bytes ask for one, it costs as
- * much as a request, and no other limit sees it. Honest peers make one for gigabytes.
- */
-const keyUpdates: Rate = { burst: 32, intervalMs: 1000 }
 
 const nothing = Buffer.alloc(0)
 
@@ -91,8 +85,6 @@ export class TlsConnection implements Connection {
   /** Reading was stopped by `pause`. */
   #stopped = false
   #broken = false
-  /** The bucket of `keyUpdates`. */
-  #updatesFullAtMs = 0
   readonly #written = (error?: Error | null): void => {
     this.#busy = false
     if (error !== undefined && error !== null) return this.#writeFailed(error)
@@ -130,13 +122,6 @@ export class TlsConnection implements Connection {
     })
     socket.on('error', (error) => (this.#error ||= codeOf(error)))
     socket.on('close', () => this.owner.closed(this, this.#error))
-    // Node tells of a key update in no other way. The key is not looked at.
-    socket.on('keylog', () => {
-      const fullAtMs = takeToken(keyUpdates, this.#updatesFullAtMs, performance.now())
-      if (fullAtMs >= 0) return void (this.#updatesFullAtMs = fullAtMs)
-      this.#error ||= 'EPROTO'
-      socket.destroy()
-    })
   }
 
   get remoteAddress(): string {
@@ -321,6 +306,7 @@ export function secureServer(raw: Socket, tls: ServerTls, first: Buffer | undefi
   let over = false
   if (first !== undefined && first.length > 0) raw.unshift(first)
   const socket = new TLSSocket(raw, options)
+  limitKeyUpdates(socket)
   const { ocspResponse } = tls.default
   if (ocspResponse !== undefined) inner(socket)._handle?.setOCSPResponse(ocspResponse)
   let error = ''
@@ -400,6 +386,7 @@ export function connectSecurely(host: string, port: number, owner: ConnectionOwn
       ...(session === undefined ? {} : { session }),
     }
     const socket = connectTls(options)
+    limitKeyUpdates(socket)
     const failed = (failure: Error): void => void (error ||= `tls ${codeOf(failure)}`)
     const closed = (): void => connection.owner.closed(connection, error === '' ? 'tls closed' : error)
     socket.on('error', failed)

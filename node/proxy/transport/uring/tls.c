@@ -24,7 +24,7 @@ struct bytes {
 enum { ASKS_CERTIFICATE = 1, NEEDS_CERTIFICATE = 2, IS_CLIENT = 4 };
 /* All blocks of one send are 1 MiB. */
 enum { MAX_OUT = 2 * 1024 * 1024 };
-/* As `keyUpdates` in ../tls.ts, which says why. */
+/* As `keyUpdates` in ../key-updates.ts, which says why. */
 enum { KEY_UPDATES_AT_ONCE = 32, KEY_UPDATE_EVERY_MS = 1000 };
 
 struct tls {

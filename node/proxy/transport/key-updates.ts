@@ -1,0 +1,66 @@
+/**
+ * The limit of key updates of TLS 1.3 (RFC 8446 §4.6.3) on `node:tls`. 27 bytes ask for one, it costs as much as a request, and no other limit sees it.
+ * Honest peers make one for gigabytes.
+ *
+ * Who has more is closed. But nothing stops OpenSSL in the middle of what Node has read, up to 64 KiB or 2,400 updates: some 50 ms. A hundred such
+ * peers at once would be a worker that hangs, so only a few have their turn before timers and plain connections have theirs.
+ */
+import type { TLSSocket } from 'node:tls'
+import { takeToken, type Rate } from '../filters/token-bucket.ts'
+
+/** Of a connection, the peer's and our answers together. */
+const keyUpdates: Rate = { burst: 32, intervalMs: 1000 }
+/** After so many were closed in one turn of the event loop, no TLS connection is read for the rest of it. */
+export const offendersInTurn = 4
+
+/** What of Node's TLS handle reads. `reading` is what its socket wants: the other two leave it as it is. */
+interface Reader {
+  readonly reading: boolean
+  readStop(): number
+  readStart(): number
+}
+const readerOf = (socket: TLSSocket): Reader | null => (socket as unknown as { _handle: Reader | null })._handle
+
+/** All of this thread, also in their handshakes: updates may come together with the end of one. */
+const sockets = new Set<TLSSocket>()
+let offenders = 0
+
+function forget(this: TLSSocket): void {
+  sockets.delete(this)
+}
+
+function nextTurn(): void {
+  if (offenders >= offendersInTurn) {
+    for (const socket of sockets) {
+      const reader = readerOf(socket)
+      if (reader?.reading === true && !socket.destroyed) reader.readStart()
+    }
+  }
+  offenders = 0
+}
+
+function offended(): void {
+  if (offenders++ === 0) setImmediate(nextTurn)
+  if (offenders >= offendersInTurn) for (const socket of sockets) readerOf(socket)?.readStop()
+}
+
+/** Also after the socket was destroyed, as that of a refused client is. */
+function count(this: TLSSocket): void {
+  let fullAtMs = 0
+  // Node tells of a key update in no other way. The key is not looked at.
+  this.on('keylog', () => {
+    if (fullAtMs < 0) return
+    fullAtMs = takeToken(keyUpdates, fullAtMs, performance.now())
+    if (fullAtMs >= 0) return
+    this.destroy(Object.assign(new Error('too many key updates'), { code: 'EPROTO' }))
+    offended()
+  })
+}
+
+/** From the end of its handshake on, a socket with too many key updates is destroyed with the error `EPROTO`. */
+export function limitKeyUpdates(socket: TLSSocket): void {
+  sockets.add(socket)
+  socket.on('close', forget)
+  // Before anybody refuses it.
+  socket.prependOnceListener('secure', count)
+}
