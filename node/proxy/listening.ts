@@ -8,6 +8,7 @@ import { uncounted } from './filters/filters.ts'
 import { HttpClient } from './http/client.ts'
 import type { MemberPool } from './http/member.ts'
 import type { PoolRuntime } from './pool.ts'
+import { noEntry, Roster } from './roster.ts'
 import { ListenerRuntime, type Runtime } from './runtime.ts'
 import type { ListenerPlan } from './route/table.ts'
 import { ListenerField } from './shared.ts'
@@ -38,7 +39,7 @@ export class Listening {
   readonly #members: MemberPool
   readonly #datagrams: DatagramTransport
   readonly #ports = new Map<number, Acceptor>()
-  readonly #clients = new Set<Client>()
+  readonly #clients = new Roster<Client>()
   /** Of one that is removed: when what is left is closed. */
   #deadlineMs = Infinity
   readonly #words = new Uint32Array(4)
@@ -92,9 +93,10 @@ export class Listening {
   }
 
   async #bind(plan: ListenerPlan, port: number): Promise<Acceptor> {
-    const udp = new UdpPort(this.#worker, this.runtime, port, this.#datagrams, () => this.#clients.delete(udp))
+    let entry = noEntry
+    const udp = new UdpPort(this.#worker, this.runtime, port, this.#datagrams, () => entry.remove())
     await udp.bind(plan.address)
-    this.#clients.add(udp)
+    entry = this.#clients.add(udp)
     // What it has goes on until it is silent: its answers come from this socket.
     return { close: () => udp.drain() }
   }
@@ -160,23 +162,21 @@ export class Listening {
   /** A proxy in front says whose connection this is. */
   #readHeader(port: number, connection: Connection): void {
     const { slot } = this.runtime.plan
-    const over = (): void => {
-      this.#clients.delete(reader)
-    }
-    const reader: ProxyHeaderReader = new ProxyHeaderReader(
+    let entry = noEntry
+    const reader = new ProxyHeaderReader(
       this.#worker, this.runtime, connection,
       (rest) => {
-        over()
+        entry.remove()
         const place = this.#enter(connection)
         if (place === refused) this.#worker.shared.closeConnection(slot)
         else this.#serve(port, connection, place, rest)
       },
       () => {
-        over()
+        entry.remove()
         this.#worker.shared.closeConnection(slot)
       },
     )
-    this.#clients.add(reader)
+    entry = this.#clients.add(reader)
   }
 
   /** Access lists and limits by address, once it is known whose connection this is. @returns what is given back at its end, or `refused` */
@@ -194,32 +194,30 @@ export class Listening {
   #serve(port: number, connection: Connection, place: number, rest: Buffer | undefined): void {
     if (this.runtime.plan.tls === undefined) return this.#begin(port, connection, place, rest)
     // One that is refused is over before it is known here.
-    let handshake: TlsHandshake | undefined
-    const over = (): void => {
-      if (handshake !== undefined) this.#clients.delete(handshake)
-    }
-    handshake = new TlsHandshake(
+    let entry = noEntry
+    const handshake = new TlsHandshake(
       this.#worker, this.runtime, connection, rest,
       (secured) => {
-        over()
+        entry.remove()
         this.#begin(port, secured, place, undefined)
       },
       () => {
-        over()
+        entry.remove()
         this.#worker.shared.sources.close(place)
         this.#worker.shared.closeConnection(this.runtime.plan.slot)
       },
     )
-    if (!handshake.over) this.#clients.add(handshake)
+    if (!handshake.over) entry = this.#clients.add(handshake)
   }
 
   #begin(port: number, connection: Connection, place: number, rest: Buffer | undefined): void {
     const { runtime } = this
     let over = false
-    const gone = (client: Client): void => {
+    let entry = noEntry
+    const gone = (): void => {
       over = true
       this.#worker.shared.sources.close(place)
-      this.#clients.delete(client)
+      entry.remove()
     }
     const client: Client = runtime.plan.protocol === 'http'
       ? new HttpClient(this.#worker, runtime, this.#members, connection, gone)
@@ -228,7 +226,7 @@ export class Listening {
         : new TcpSession(this.#worker, runtime, connection, port, gone)
     // Without a member a session is over before it is known here.
     if (over) return
-    this.#clients.add(client)
+    entry = this.#clients.add(client)
     if (runtime.closing) client.drain?.()
     if (rest !== undefined) connection.owner.received(connection, rest, 0, rest.length)
   }

@@ -9,6 +9,7 @@ import { ascii } from './http/bytes.ts'
 import { Head } from './http/head.ts'
 import type { PoolRuntime } from './pool.ts'
 import { Queues } from './queue.ts'
+import { Roster } from './roster.ts'
 import { Matcher } from './route/matcher.ts'
 import { ServerNames } from './route/server-names.ts'
 import type { ListenerPlan, MemberPlan } from './route/table.ts'
@@ -53,7 +54,7 @@ export class ListenerRuntime {
   /** Why the TLS of the newest plan is not in force; empty: it is. What was there before stays. */
   tlsError = ''
   /** Handshakes that go on, the oldest first. */
-  readonly handshakes = new Set<Pick<TlsHandshake, 'giveWay'>>()
+  readonly handshakes = new Roster<Pick<TlsHandshake, 'giveWay'>>()
   /** Removed: connections end after what they are doing. */
   closing = false
 
@@ -100,7 +101,7 @@ export class Runtime {
   readonly via10: Buffer
   /** Coarse: milliseconds, moved on by every sweep. */
   nowMs: number
-  readonly timed = new Set<Timed>()
+  readonly timed = new Roster<Timed>()
   readonly tls = new TlsContexts()
   readonly requestHead = new Head()
   readonly responseHead = new Head()
@@ -158,7 +159,7 @@ export class Runtime {
     this.nowMs = nowMs
     this.observers.flush()
     this.queues.sweep(nowMs)
-    this.#unswept ??= this.timed.values()
+    this.#unswept ??= this.timed[Symbol.iterator]()
     return this.sweepOn(turnMs)
   }
 

@@ -4,6 +4,7 @@
  * allocated per request but what the kernel did not take.
  */
 import { ListenerField, type ErrorCode } from '../shared.ts'
+import { noEntry } from '../roster.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
 import { SlowPeer } from '../slow-peer.ts'
 import { Tunnel } from '../tcp/tunnel.ts'
@@ -37,6 +38,7 @@ const longRequestMs = 1000
 const crlfcrlf = ascii('\r\n\r\n')
 
 export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
+  #timed = noEntry
   readonly connection: Connection
   readonly address: Uint8Array
   readonly secure: boolean
@@ -47,7 +49,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
 
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
-  readonly #gone: (client: HttpClient) => void
+  readonly #gone: () => void
   readonly #exchange: Exchange
 
   #request: number = Request.idle
@@ -79,7 +81,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   /** Whom it counts for in rate limits, once one has asked. */
   #source: SourceKey | undefined
 
-  constructor(runtime: Runtime, listener: ListenerRuntime, members: MemberPool, connection: Connection, gone: (client: HttpClient) => void) {
+  constructor(runtime: Runtime, listener: ListenerRuntime, members: MemberPool, connection: Connection, gone: () => void) {
     this.#runtime = runtime
     this.#listener = listener
     this.connection = connection
@@ -92,7 +94,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#headSinceMs = runtime.nowMs
     this.#exchange = new Exchange(runtime, listener, members, this)
     connection.owner = this
-    runtime.timed.add(this)
+    this.#timed = runtime.timed.add(this)
   }
 
   /** The listener goes away: end now if nothing is going on, else after the current exchange. */
@@ -340,7 +342,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   }
 
   exchangeSwitched(member: Connection, slot: number, over: () => void): void {
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
     const { length } = this.#pending
     const pending = this.#pending.take()
     this.#tunnel = new Tunnel(this.#runtime, this.#listener, this.connection, member, slot, (error) => {
@@ -498,11 +500,11 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   #finish(): void {
     if (this.#finished) return
     this.#finished = true
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
     this.#runtime.shared.closeConnection(this.#listener.plan.slot)
     this.#exchange.clientGone()
     this.#pending.clear()
-    this.#gone(this)
+    this.#gone()
   }
 
   // — deadlines —

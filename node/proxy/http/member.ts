@@ -1,5 +1,6 @@
 /** A connection to a member: for one exchange at a time, kept for the next. And the idle ones of a worker. */
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
+import { noEntry } from '../roster.ts'
 import type { Runtime, Timed } from '../runtime.ts'
 import { Mirrors } from './mirror.ts'
 import type { ClientTls, Connection, ConnectionOwner } from '../transport/transport.ts'
@@ -77,6 +78,7 @@ const idleMarginMs = 1000
 
 /** Idle connections by member. The one used last is used next: the others can run out. */
 export class MemberPool implements Timed {
+  #timed = noEntry
   readonly #runtime: Runtime
   readonly #idle = new Map<number, MemberConnection[]>()
   /** Copies of requests that nobody waits for. */
@@ -85,7 +87,7 @@ export class MemberPool implements Timed {
   constructor(runtime: Runtime) {
     this.#runtime = runtime
     this.mirrors = new Mirrors(runtime, this)
-    runtime.timed.add(this)
+    this.#timed = runtime.timed.add(this)
   }
 
   /** An idle connection to this member, if there is one. */
@@ -147,6 +149,6 @@ export class MemberPool implements Timed {
 
   closeAll(): void {
     this.keepOnly(() => false)
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
   }
 }

@@ -5,6 +5,7 @@
  */
 import { MemberField } from '../shared.ts'
 import type { PoolRuntime } from '../pool.ts'
+import { noEntry, Roster } from '../roster.ts'
 import type { Runtime, Timed } from '../runtime.ts'
 import { proxyHeader } from '../tcp/proxy-protocol.ts'
 import { AnswerReader } from './answer-reader.ts'
@@ -22,7 +23,7 @@ const maxHeaders = 1000
 export class Mirrors implements Timed {
   readonly runtime: Runtime
   readonly members: MemberPool
-  readonly #copies = new Set<Copy>()
+  readonly #copies = new Roster<Copy>()
   readonly head = new Head()
 
   constructor(runtime: Runtime, members: MemberPool) {
@@ -43,13 +44,9 @@ export class Mirrors implements Timed {
     const index = pool.pick([], (Math.random() * 2 ** 32) >>> 0)
     if (index < 0) return false
     const copy = new Copy(this, pool, index, method, request)
-    this.#copies.add(copy)
+    copy.entry = this.#copies.add(copy)
     copy.begin()
     return true
-  }
-
-  over(copy: Copy): void {
-    this.#copies.delete(copy)
   }
 
   sweep(nowMs: number): void {
@@ -58,6 +55,7 @@ export class Mirrors implements Timed {
 }
 
 class Copy implements MemberUser {
+  entry = noEntry
   readonly #mirrors: Mirrors
   readonly #pool: PoolRuntime
   readonly #index: number
@@ -203,6 +201,6 @@ class Copy implements MemberUser {
     this.#over = true
     this.#pool.release(this.#index)
     this.#member = undefined
-    this.#mirrors.over(this)
+    this.entry.remove()
   }
 }

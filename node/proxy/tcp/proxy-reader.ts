@@ -1,10 +1,12 @@
 /** An accepted connection until its PROXY header has been read: then it goes on with the addresses that the header names. */
+import { noEntry } from '../roster.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
 import type { ErrorCode } from '../shared.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { maxProxyHeaderBytes, readProxyHeader, scanProxyHeader } from './proxy-protocol.ts'
 
 export class ProxyHeaderReader implements ConnectionOwner, Timed {
+  #timed = noEntry
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
   readonly #connection: Connection
@@ -28,7 +30,7 @@ export class ProxyHeaderReader implements ConnectionOwner, Timed {
     this.#done = done
     this.#failed = failed
     connection.owner = this
-    runtime.timed.add(this)
+    this.#timed = runtime.timed.add(this)
   }
 
   connected(): void {
@@ -101,6 +103,6 @@ export class ProxyHeaderReader implements ConnectionOwner, Timed {
 
   #end(): void {
     this.#over = true
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
   }
 }

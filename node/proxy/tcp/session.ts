@@ -3,6 +3,7 @@ import { MemberField, ListenerField, type ErrorCode } from '../shared.ts'
 import { ascii } from '../http/bytes.ts'
 import { chooseFor, type Stick } from '../persistence.ts'
 import type { PoolRuntime } from '../pool.ts'
+import { noEntry } from '../roster.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
 import { SessionFacts } from '../filters/observer.ts'
 import type { PoolQueue, Waiter } from '../queue.ts'
@@ -25,6 +26,7 @@ export interface NamedRoute {
 }
 
 export class TcpSession implements ConnectionOwner, Timed, Waiter {
+  #timed = noEntry
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
   readonly #client: Connection
@@ -35,7 +37,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
   readonly #tunnelMs: number
   /** A TLS client has spoken, and the member owes it an answer within this time, milliseconds; 0: nobody knows whether there will be one. */
   readonly #answerMs: number
-  readonly #gone: (session: TcpSession) => void
+  readonly #gone: () => void
   readonly #tried: number[] = []
   #stick: Stick | undefined
   #index = -1
@@ -58,7 +60,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
   #finished = false
 
   /** `port`: where the client has connected to. `named`: of a tls-passthrough listener; else all goes to the listener's pool. */
-  constructor(runtime: Runtime, listener: ListenerRuntime, client: Connection, port: number, gone: (session: TcpSession) => void, named?: NamedRoute) {
+  constructor(runtime: Runtime, listener: ListenerRuntime, client: Connection, port: number, gone: () => void, named?: NamedRoute) {
     this.#runtime = runtime
     this.#listener = listener
     this.#client = client
@@ -74,7 +76,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     this.#key = this.#pool?.keyOfAddress(this.#address) ?? 0
     client.owner = this
     client.pause()
-    runtime.timed.add(this)
+    this.#timed = runtime.timed.add(this)
     runtime.shared.addListener(listener.plan.slot, ListenerField.requests, 1)
     const refusal = this.#pool?.health.gated === true ? this.#pool.health.refuses() : ''
     if (refusal === '') this.#connect()
@@ -141,7 +143,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     if (this.#pool.measures) this.#runtime.shared.recordLatency(slot, Math.round((performance.now() - this.#connectMs) * 1000))
     this.#deadlineMs = this.#runtime.nowMs + (this.#answerMs > 0 ? this.#answerMs : provenMs)
     // Whether it does what it should is asked at the end, too; only health wants to know it sooner.
-    if (this.#answerMs === 0 && !this.#pool.health.counts) this.#runtime.timed.delete(this)
+    if (this.#answerMs === 0 && !this.#pool.health.counts) this.#timed.remove()
     const ended = this.#clientEnded
     this.#tunnel = new Tunnel(this.#runtime, this.#listener, this.#client, connection, slot, (error) => {
       const code = this.#proven ? error : this.#judge(error)
@@ -197,7 +199,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
 
   #prove(): void {
     this.#proven = true
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
     const { health, plan } = this.#pool!
     if (health.counts) health.succeeded(plan.members[this.#index]!.slot)
   }
@@ -250,7 +252,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
   #finish(): void {
     if (this.#finished) return
     this.#finished = true
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
     if (this.#ticket !== undefined) this.#pool!.queue!.leave(this.#ticket, this.#runtime)
     if (this.#tunnel !== undefined) {
       this.#facts.bytesIn = this.#tunnel.bytesIn
@@ -259,6 +261,6 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     this.#facts.finish(this.#client, this.#address)
     if (this.#index >= 0) this.#pool!.release(this.#index)
     this.#runtime.shared.closeConnection(this.#listener.plan.slot)
-    this.#gone(this)
+    this.#gone()
   }
 }

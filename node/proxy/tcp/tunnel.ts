@@ -3,6 +3,7 @@
  * switch of protocols. Ends after a silence in both directions.
  */
 import { ListenerField } from '../shared.ts'
+import { noEntry } from '../roster.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
 import { SlowPeer } from '../slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
@@ -11,6 +12,7 @@ import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 type TunnelError = 'tunnel-timeout' | 'member-timeout' | 'member-drained' | 'client-reset' | 'member-reset' | ''
 
 export class Tunnel implements ConnectionOwner, Timed {
+  #timed = noEntry
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
   readonly #client: Connection
@@ -47,7 +49,7 @@ export class Tunnel implements ConnectionOwner, Timed {
     this.#activeMs = runtime.nowMs
     client.owner = this
     member.owner = this
-    runtime.timed.add(this)
+    this.#timed = runtime.timed.add(this)
     client.relayTo?.(member)
     member.relayTo?.(client)
     client.resume()
@@ -163,7 +165,7 @@ export class Tunnel implements ConnectionOwner, Timed {
     if (this.#finished) return
     this.#finished = true
     this.#count()
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
     this.#done(error)
   }
 }

@@ -1,4 +1,5 @@
 /** An accepted connection until its TLS handshake is done: bounded in number and time, and counted when it fails. */
+import { noEntry } from '../roster.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
 import type { ErrorCode } from '../shared.ts'
 import type { Connection } from '../transport/transport.ts'
@@ -7,6 +8,8 @@ import type { Connection } from '../transport/transport.ts'
 const unhurriedMs = 1000
 
 export class TlsHandshake implements Timed {
+  #timed = noEntry
+  #listed = noEntry
   readonly #runtime: Runtime
   readonly #beganMs: number
   readonly #listener: ListenerRuntime
@@ -33,8 +36,8 @@ export class TlsHandshake implements Timed {
       this.#fail(listener.tls === undefined ? 'tls-handshake-failed' : 'tls-handshake-limit')
       return
     }
-    listener.handshakes.add(this)
-    runtime.timed.add(this)
+    this.#listed = listener.handshakes.add(this)
+    this.#timed = runtime.timed.add(this)
     this.#cancel = runtime.transport.secure(connection, listener.tls, first, {
       secured: (secured) => {
         if (!this.#end()) return
@@ -81,8 +84,8 @@ export class TlsHandshake implements Timed {
   #end(): boolean {
     if (this.over) return false
     this.over = true
-    this.#listener.handshakes.delete(this)
-    this.#runtime.timed.delete(this)
+    this.#listed.remove()
+    this.#timed.remove()
     return true
   }
 }

@@ -2,6 +2,7 @@
 import { SessionFacts } from '../filters/observer.ts'
 import { ascii } from '../http/bytes.ts'
 import { noRoute } from '../route/matcher.ts'
+import { noEntry } from '../roster.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
 import type { ErrorCode } from '../shared.ts'
 import { TcpSession } from '../tcp/session.ts'
@@ -11,11 +12,12 @@ import { HelloReader, maxHelloBytes } from './client-hello.ts'
 const nothing = Buffer.alloc(0)
 
 export class Passthrough implements ConnectionOwner, Timed {
+  #timed = noEntry
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
   readonly #client: Connection
   readonly #port: number
-  readonly #gone: (client: Passthrough) => void
+  readonly #gone: () => void
   readonly #deadlineMs: number
   readonly #arrivedMs = performance.now()
   /** Kept: a connection that has gone does not know it any more. */
@@ -27,7 +29,7 @@ export class Passthrough implements ConnectionOwner, Timed {
   #over = false
 
   /** `port`: where the client has connected to. */
-  constructor(runtime: Runtime, listener: ListenerRuntime, client: Connection, port: number, gone: (client: Passthrough) => void) {
+  constructor(runtime: Runtime, listener: ListenerRuntime, client: Connection, port: number, gone: () => void) {
     this.#runtime = runtime
     this.#listener = listener
     this.#client = client
@@ -36,7 +38,7 @@ export class Passthrough implements ConnectionOwner, Timed {
     this.#address = client.remoteAddress
     this.#deadlineMs = runtime.nowMs + listener.plan.requestHeadMs
     client.owner = this
-    runtime.timed.add(this)
+    this.#timed = runtime.timed.add(this)
   }
 
   close(): void {
@@ -71,7 +73,7 @@ export class Passthrough implements ConnectionOwner, Timed {
     if (filters.refusesConnection(route, this.#address)) return this.#fail('rate-limited', serverName, route)
     const kept = this.#kept
     this.#kept = nothing
-    this.#runtime.timed.delete(this)
+    this.#timed.remove()
     const session: TcpSession = new TcpSession(this.#runtime, this.#listener, this.#client, this.#port, () => this.#end(), { route, pool, serverName })
     this.#session = session
     // Behind a refusal nobody waits for it.
@@ -127,7 +129,7 @@ export class Passthrough implements ConnectionOwner, Timed {
   #end(): void {
     if (this.#over) return
     this.#over = true
-    this.#runtime.timed.delete(this)
-    this.#gone(this)
+    this.#timed.remove()
+    this.#gone()
   }
 }

@@ -7,6 +7,7 @@
  */
 import type { TLSSocket } from 'node:tls'
 import { takeToken, type Rate } from '../filters/token-bucket.ts'
+import { Roster } from '../roster.ts'
 
 /** Of a connection, the peer's and our answers together. */
 const keyUpdates: Rate = { burst: 32, intervalMs: 1000 }
@@ -22,12 +23,8 @@ interface Reader {
 const readerOf = (socket: TLSSocket): Reader | null => (socket as unknown as { _handle: Reader | null })._handle
 
 /** All of this thread, also in their handshakes: updates may come together with the end of one. */
-const sockets = new Set<TLSSocket>()
+const sockets = new Roster<TLSSocket>()
 let offenders = 0
-
-function forget(this: TLSSocket): void {
-  sockets.delete(this)
-}
 
 function nextTurn(): void {
   if (offenders >= offendersInTurn) {
@@ -59,8 +56,8 @@ function count(this: TLSSocket): void {
 
 /** From the end of its handshake on, a socket with too many key updates is destroyed with the error `EPROTO`. */
 export function limitKeyUpdates(socket: TLSSocket): void {
-  sockets.add(socket)
-  socket.on('close', forget)
+  const entry = sockets.add(socket)
+  socket.on('close', () => entry.remove())
   // Before anybody refuses it.
   socket.prependOnceListener('secure', count)
 }

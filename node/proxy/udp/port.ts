@@ -7,6 +7,7 @@
 import { uncounted } from '../filters/filters.ts'
 import { ListenerField } from '../shared.ts'
 import type { PoolRuntime } from '../pool.ts'
+import { noEntry } from '../roster.ts'
 import { sameMember, type ListenerRuntime, type Runtime, type Timed } from '../runtime.ts'
 import { isDropped, type DatagramOwner, type DatagramPeer, type DatagramSocket, type DatagramTransport } from '../transport/datagrams.ts'
 import { UdpSession } from './session.ts'
@@ -15,6 +16,7 @@ import { UdpSession } from './session.ts'
 const longestLookMs = 1000
 
 export class UdpPort implements DatagramOwner, Timed {
+  #timed = noEntry
   readonly runtime: Runtime
   readonly listener: ListenerRuntime
   readonly datagrams: DatagramTransport
@@ -43,7 +45,7 @@ export class UdpPort implements DatagramOwner, Timed {
   async bind(address: string): Promise<void> {
     this.#socket = await this.datagrams.bind(address, this.#port, this)
     this.runtime.shared.countDescriptors(1)
-    this.runtime.timed.add(this)
+    this.#timed = this.runtime.timed.add(this)
   }
 
   /** Takes no new clients. */
@@ -176,7 +178,7 @@ export class UdpPort implements DatagramOwner, Timed {
     this.#socket = undefined
     socket.close()
     this.runtime.shared.countDescriptors(-1)
-    this.runtime.timed.delete(this)
+    this.#timed.remove()
     this.#gone()
   }
 }

@@ -1,0 +1,74 @@
+/**
+ * Things that come and go by the thousand a second, in the order in which they came: what a `Set` would be for, were it not for its garbage.
+ *
+ * A Set that fills up with deleted entries moves to a new table, and the one before points to it. Once one of them is in V8's old generation, all later
+ * ones and all they have held count as alive until the next full collection: 37 MiB for 100,000 connections, copied in pauses of 10 ms and more.
+ * What is removed here points to nothing.
+ */
+
+/** A place in a roster. */
+export interface Entry {
+  /** Does nothing the second time. */
+  remove(): void
+}
+
+/** Of what is in no roster. */
+export const noEntry: Entry = { remove: () => undefined }
+
+class Link<T extends object> implements Entry {
+  readonly roster: Roster<T>
+  /** Undefined: removed, or the head of the ring. */
+  item: T | undefined
+  previous: Link<T> = this
+  next: Link<T> = this
+
+  constructor(roster: Roster<T>, item: T | undefined) {
+    this.roster = roster
+    this.item = item
+  }
+  remove(): void {
+    if (this.item !== undefined) this.roster.unlink(this)
+  }
+}
+
+export class Roster<T extends object> {
+  readonly #head = new Link<T>(this, undefined)
+  /** Of each walk under way: the link that it gave last. */
+  readonly #walks: { at: Link<T> }[] = []
+  #size = 0
+
+  get size(): number {
+    return this.#size
+  }
+
+  /** Behind all others; twice is twice. */
+  add(item: T): Entry {
+    const link = new Link(this, item)
+    link.next = this.#head
+    link.previous = this.#head.previous
+    link.previous.next = link.next.previous = link
+    this.#size++
+    return link
+  }
+
+  /** For `Entry.remove` alone. */
+  unlink(link: Link<T>): void {
+    for (const walk of this.#walks) if (walk.at === link) walk.at = link.previous
+    link.previous.next = link.next
+    link.next.previous = link.previous
+    link.previous = link.next = link
+    link.item = undefined
+    this.#size--
+  }
+
+  /** As that of a Set: what is removed meanwhile is left out, what is added comes too. It has to be walked to its end, or ended as `for … of` does. */
+  *[Symbol.iterator](): Generator<T, void> {
+    const walk = { at: this.#head }
+    this.#walks.push(walk)
+    try {
+      while ((walk.at = walk.at.next) !== this.#head) yield walk.at.item!
+    } finally {
+      this.#walks.splice(this.#walks.indexOf(walk), 1)
+    }
+  }
+}
