@@ -53,3 +53,10 @@ test('bug: connections that were over were moved to the old generation, and a wo
   t.regex(stdout, /^-?\d+\n$/, stderr)
   t.true(Number(stdout) < 2 ** 20, `${stdout.trim()} bytes`)
 })
+
+test('bug: each step of a walk was garbage, and a worker with idle connections grew by 6 MB a second', (t) => {
+  const roster = new Roster<object>()
+  for (let i = 0; i < 2; i++) roster.add({})
+  const walk = roster[Symbol.iterator]()
+  t.is(walk.next(), walk.next())
+})

@@ -33,8 +33,8 @@ class Link<T extends object> implements Entry {
 
 export class Roster<T extends object> {
   readonly #head = new Link<T>(this, undefined)
-  /** Of each walk under way: the link that it gave last. */
-  readonly #walks: { at: Link<T> }[] = []
+  /** Under way. */
+  readonly #walks: Walk<T>[] = []
   #size = 0
 
   get size(): number {
@@ -61,14 +61,40 @@ export class Roster<T extends object> {
     this.#size--
   }
 
-  /** As that of a Set: what is removed meanwhile is left out, what is added comes too. It has to be walked to its end, or ended as `for … of` does. */
-  *[Symbol.iterator](): Generator<T, void> {
-    const walk = { at: this.#head }
-    this.#walks.push(walk)
-    try {
-      while ((walk.at = walk.at.next) !== this.#head) yield walk.at.item!
-    } finally {
-      this.#walks.splice(this.#walks.indexOf(walk), 1)
-    }
+  /**
+   * As that of a Set: what is removed meanwhile is left out, what is added comes too. It has to be walked to its end, or ended as `for … of` does.
+   * Its steps make no garbage, so each result is valid until the next: idle connections are walked ten times a second.
+   */
+  [Symbol.iterator](): Walk<T> {
+    return new Walk(this.#head, this.#walks)
+  }
+}
+
+const over: IteratorReturnResult<undefined> = { done: true, value: undefined }
+
+class Walk<T extends object> implements Iterator<T, undefined> {
+  /** The link that it gave last. */
+  at: Link<T>
+  readonly #head: Link<T>
+  readonly #walks: Walk<T>[]
+  /** Undefined: it has ended. */
+  #result: { readonly done: false; value: T | undefined } | undefined = { done: false, value: undefined }
+
+  constructor(head: Link<T>, walks: Walk<T>[]) {
+    this.at = this.#head = head
+    this.#walks = walks
+    walks.push(this)
+  }
+  next(): IteratorResult<T, undefined> {
+    const result = this.#result
+    if (result === undefined || this.at.next === this.#head) return this.return()
+    this.at = this.at.next
+    result.value = this.at.item
+    return result as IteratorYieldResult<T>
+  }
+  return(): IteratorResult<T, undefined> {
+    if (this.#result !== undefined) this.#walks.splice(this.#walks.indexOf(this), 1)
+    this.#result = undefined
+    return over
   }
 }
