@@ -215,3 +215,7 @@
   file: consensus/core/claims.ts
   find: "    const supportedUntilMs = sentMs + Math"
   replace: "    const supportedUntilMs = now + Math"
+- name: a name is promised to a member whose admission is not committed
+  file: consensus/core/claims.ts
+  find: " || find(this.#view.committed, from) === undefined"
+  replace: ""

@@ -4,6 +4,7 @@
  * Times and places are still random.
  */
 import type { NodeId } from '../../consensus/core/types.ts'
+import { peer } from '../../consensus/scenarios/harness.ts'
 import type { Clients } from './clients.ts'
 import type { SimulatedCluster } from './cluster.ts'
 
@@ -179,4 +180,31 @@ export function lateAnswers(stage: Stage): void {
     cluster.run(director.between(200, 400))
     for (const id of nodes) cluster.awake(id)?.hold(false, ['x'])
   }
+}
+
+/** The only voter crashes while it writes the admission of a second machine, which has claimed a name already. `setUp` starts a new one. */
+export function unwrittenAdmission(stage: Stage, setUp: (id: NodeId) => void): void {
+  const { cluster, random } = stage
+  const director = new Director(stage)
+  const founder = director.leader(1500)
+  if (founder === undefined) return
+  cluster.run(director.between(50, 200))
+  const driver = cluster.awake(founder)
+  if (driver === undefined) return
+  const { faults } = cluster.host(founder).disk
+  const { writeMs } = faults
+  driver.hold(true, [])
+  faults.writeMs = [100, 400]
+  cluster.note(founder, 'has a slow disk and wants s in')
+  cluster.add('s', 'node', driver.core.membership)
+  setUp('s')
+  void driver.addPeer(peer('s'))
+  cluster.run(director.between(10, 60))
+  cluster.awake('s')?.hold(true, ['x'])
+  cluster.run(director.between(20, 200))
+  cluster.crash(founder)
+  faults.writeMs = writeMs
+  cluster.start(founder)
+  if (random() < 0.5) cluster.awake(founder)?.hold(true, ['x'])
+  cluster.run(director.between(50, 200))
 }

@@ -6,7 +6,7 @@ import type { NodeId, TimingProfile } from '../../consensus/core/types.ts'
 import { randomFrom } from '../../consensus/scenarios/events.ts'
 import { members, peer } from '../../consensus/scenarios/harness.ts'
 import { Clients } from './clients.ts'
-import { earlierTerm, forgottenPromises, lateAnswers, rivalChanges } from './plots.ts'
+import { earlierTerm, forgottenPromises, lateAnswers, rivalChanges, unwrittenAdmission } from './plots.ts'
 import { SimulatedCluster, type Counts } from './cluster.ts'
 
 /** Clock rates of machines lie within 1 ± this. */
@@ -263,6 +263,8 @@ export function runSeed(seed: number, trace = false): Outcome {
   ]
   const total = actions.reduce((sum, [weight]) => sum + weight, 0)
 
+  // (Drawn for itself, too.)
+  if (divides && hosts.size === 1 && !isPlot && randomFrom(seed ^ 0x3d4d5)() < 0.5) unwrittenAdmission({ cluster, clients, random, endMs: safetyMs }, set)
   if (mood === 'earlier term') earlierTerm({ cluster, clients, random, endMs: safetyMs * 2 })
   else if (mood === 'rivals') rivalChanges({ cluster, clients, random, endMs: safetyMs * 2 })
   else if (mood === 'promises') (random() < 0.5 ? forgottenPromises : lateAnswers)({ cluster, clients, random, endMs: safetyMs * 2 })

@@ -277,6 +277,32 @@ test('bug: who is no member yet was promised names, of which the only voter knew
   t.is(a.promised().size, 0)
 })
 
+test('bug: names were promised to a member whose admission was not on the disk of the only voter, which forgot both in a crash', (t) => {
+  const bench = new Bench('a')
+  const a = bench.nodes.get('a')!
+  bench.hold('a')
+  bench.run(50)
+  const alone = bench.membership
+  const admitted = { voters: alone.voters, learners: members('s').voters }
+  const claim = { type: 'claim', from: 's', to: 'a', term: bench.term, life: 5, voter: 0, lease: '', voters: 'a', names: ['x'], held: 0 } as const
+  a.follow({ term: bench.term, leader: 'a', membership: admitted, committed: alone }, bench.now)
+  a.step({ ...claim, sequence: 1 }, bench.now)
+  t.deepEqual(a.take().filter(({ to }) => to === 's'), [])
+  t.is(a.promised().size, 0)
+  a.follow({ term: bench.term, leader: 'a', membership: admitted, committed: admitted }, bench.now)
+  a.step({ ...claim, sequence: 2 }, bench.now)
+  t.is(a.promised().get('x'), 's')
+})
+
+test('a voter that does not know yet that its admission is committed claims like any other', (t) => {
+  const bench = new Bench('a', 'b')
+  const b = bench.nodes.get('b')!
+  b.follow({ term: bench.term, leader: 'a', membership: bench.membership, committed: members('a') }, 0)
+  b.hold(true, ['x'], 0)
+  b.tick(0)
+  t.like(b.take(), [{ type: 'claim', to: 'a', voters: 'a', names: ['x'] }])
+})
+
 test('bug: a machine that was replaced by another one of its name counted for a majority with it', (t) => {
   const bench = new Bench('a', 'b', 'c')
   const [a, c] = [bench.nodes.get('a')!, bench.nodes.get('c')!]

@@ -9,6 +9,7 @@
  * While the timing changes, that is the lease of the profile by which the voter promised, or the claimant's own if that is shorter.
  */
 import { HeartbeatClock } from './lease.ts'
+import { find } from './membership.ts'
 import { majority, reachedByMajority } from './quorum.ts'
 import { longestPromiseMs } from './timing.ts'
 import type { Claim, ClaimMessage, ClaimReply, Membership, NodeId, Peer, Timing } from './types.ts'
@@ -369,9 +370,8 @@ export class Claims {
   /** Undefined for a claim that is older than what is known. */
   #judge(claim: Claim, now: number): ClaimReply | undefined {
     const { from, names } = claim
-    const { voters, learners } = this.#view.membership
-    // Not yet one, by this log: after a start nobody would know that there could be promises to others.
-    if (![...voters, ...learners].some(({ id }) => id === from)) return undefined
+    // Not yet a member, or by an entry that a crash may take with it: a founder would not know after its start that there could be promises to others.
+    if (from !== this.#self && (find(this.#view.membership, from) === undefined || find(this.#view.committed, from) === undefined)) return undefined
     const known = this.#claimants.get(from)
     // Of two processes of one name the one counts that was promised something, until that is over.
     if (known !== undefined && (known.life === claim.life ? claim.sequence <= known.sequence : now < known.untilMs)) return undefined
