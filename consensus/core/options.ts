@@ -49,7 +49,7 @@ export type ProposeRefusal =
   | 'not-leader' | 'transferring'
   /** Too much is waiting to be committed. */
   | 'overloaded'
-  /** A membership change: the one before has not committed yet. */
+  /** A membership change: the one before has not committed yet, or the time of `standAlone` is not over. */
   | 'membership-pending'
   /** A membership change: no entry of this term has committed yet (rule 8). Soon. */
   | 'term-not-committed'

@@ -651,6 +651,8 @@ export class Raft {
     if (this.membershipIndex > this.#commitIndex) {
       return refuse('membership-pending', 'the membership change before has not committed yet')
     }
+    // With other members there could be a majority without this node, which may still be answering alone.
+    if (this.helpsNobody(this.#now)) return refuse('membership-pending', 'this node has gone on alone until a moment ago')
     return undefined
   }
 

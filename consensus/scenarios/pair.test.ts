@@ -2,7 +2,7 @@
 import test from 'ava'
 import { balancedTiming as timing } from '../core/types.ts'
 import { members } from './harness.ts'
-import { Solo } from './solo.ts'
+import { only, Solo } from './solo.ts'
 
 const heartbeat = { type: 'heartbeat', term: 1, commit: 0, sequence: 1 } as const
 const vote = { type: 'vote', term: 9, lastIndex: 100, lastTerm: 8, transfer: false } as const
@@ -61,6 +61,22 @@ test('bug: the leader of a minority that was removing the witness took itself fo
   solo.pass(3000)
   t.is(solo.raft.membership.voters.length, 2)
   for (let i = 0; i < 100; i++, solo.pass(50)) t.false(ask(solo))
+})
+
+test('bug: who stood alone and led again removed itself, and the other one needed nobody to lead while that lease lasted', (t) => {
+  const solo = follower('a', 'b')
+  solo.pass(1000)
+  const untilMs = solo.now + 500
+  t.true(solo.raft.standAlone(untilMs, solo.now))
+  solo.lead('b')
+  solo.acknowledge('b')
+  solo.raft.letGo()
+  t.true(solo.now < untilMs)
+  const leave = () => solo.raft.changeMembership({ type: 'remove', id: 'a' }, solo.now)
+  t.like(leave(), { ok: false, code: 'membership-pending' })
+  t.like(solo.raft.changeMembership({ type: 'add-learner', peer: members('c').voters[0]! }, solo.now), { ok: false, code: 'membership-pending' })
+  for (; solo.now < untilMs; solo.pass(10)) for (const { sequence } of only(solo.flush(), 'heartbeat')) solo.beat('b', sequence)
+  t.true(leave().ok)
 })
 
 test('only one of two nodes, and not while somebody joins', (t) => {
