@@ -294,6 +294,20 @@ test('bug: names were promised to a member whose admission was not on the disk o
   t.is(a.promised().get('x'), 's')
 })
 
+test('bug: a founder that was started again promised a new member what its earlier process still held', (t) => {
+  const a = new Claims({ self: 'a', mayHold: true, now: 0, life: 1, timing: () => balancedTiming, founder: true })
+  const membership = { voters: members('a').voters, learners: members('s').voters }
+  a.follow({ term: 2, leader: 'a', membership, committed: membership }, 0)
+  a.hold(true, ['y'], 0)
+  a.tick(0)
+  t.true(a.held(-Infinity, 0)?.has('y'), 'it does not wait for itself')
+  const claim = { type: 'claim', from: 's', to: 'a', term: 2, life: 5, voter: 0, lease: '', voters: 'a', names: ['x'], held: 0 } as const
+  a.step({ ...claim, sequence: 1 }, longestPromiseMs - 1)
+  t.like(a.take().at(-1), { refused: ['x'] })
+  a.step({ ...claim, sequence: 2 }, longestPromiseMs)
+  t.is(a.promised().get('x'), 's')
+})
+
 test('a voter that does not know yet that its admission is committed claims like any other', (t) => {
   const bench = new Bench('a', 'b')
   const b = bench.nodes.get('b')!

@@ -42,7 +42,7 @@ export interface ClaimsOptions {
   /** Another one for each process, greater than 0. */
   readonly life: number
   readonly timing: () => Timing
-  /** Nobody else has ever been a member: there is nobody to have promised anything to. */
+  /** Nobody else has ever been a member: it has promised nothing but to itself. */
   readonly founder: boolean
 }
 
@@ -72,6 +72,8 @@ export class Claims {
   #voters = ''
   /** What this process, or the voters before the present ones, promised before is over from then on. */
   #settledMs: number
+  /** What an earlier process of this node held is over from then on, a founder's too. */
+  readonly #inheritedMs: number
   /** The leader of this term has said that it holds nothing but what it claims; else -1. */
   #dividedTerm = -1
 
@@ -111,6 +113,7 @@ export class Claims {
     this.#life = options.life
     this.#timing = options.timing
     this.#settledMs = options.founder ? -Infinity : options.now + longestPromiseMs
+    this.#inheritedMs = options.now + longestPromiseMs
   }
 
   // ---- what others decide -------------------------------------------------------------------------------------------
@@ -350,9 +353,14 @@ export class Claims {
 
   // ---- a voter ------------------------------------------------------------------------------------------------------
 
+  /** Whether all that this voter may have forgotten is over, or was promised to `to`. */
+  #isSettled(to: NodeId, now: number): boolean {
+    return now >= this.#settledMs && (to === this.#self || now >= this.#inheritedMs)
+  }
+
   /** Whether this voter has promised nothing to anybody but `to`. What it said before it was started it does not know. */
   #isClear(to: NodeId, now: number): boolean {
-    if (now < this.#settledMs) return false
+    if (!this.#isSettled(to, now)) return false
     for (const { holder, untilMs } of this.#promises.values()) if (untilMs > now && holder !== to) return false
     return true
   }
@@ -415,7 +423,7 @@ export class Claims {
    * And not while earlier voters may have promised it.
    */
   #mayBegin(claim: Claim, now: number): boolean {
-    return now >= this.#settledMs && claim.voters === this.#voters && this.#isDividedFor(claim)
+    return this.#isSettled(claim.from, now) && claim.voters === this.#voters && this.#isDividedFor(claim)
   }
 
   #isDividedFor({ from, term }: Claim): boolean {
