@@ -406,7 +406,9 @@ function newestMembership(cluster: SimulatedCluster): NodeId[] {
   let newest: { index: number; voters: NodeId[] } = { index: -1, voters: [] }
   for (const { driver } of cluster.hosts.values()) {
     if (driver === undefined) continue
-    const { membershipIndex, membership } = driver.core
+    const { id: own, membershipIndex, membership, commitIndex } = driver.core
+    // A learner never leads: what only it has, uncommitted, comes to nothing.
+    if (membershipIndex > commitIndex && membership.learners.some(({ id }) => id === own)) continue
     if (membershipIndex > newest.index) newest = { index: membershipIndex, voters: membership.voters.map(({ id }) => id) }
   }
   return newest.voters
