@@ -57,6 +57,8 @@ export class Leadership {
   transfer: Transfer | undefined
   /** The fence was closed on purpose: there is no lease for the rest of this term (rule 4). */
   leaseGivenUp = false
+  /** Until then a `leaving` in the membership waits for its removal; one of an earlier leader does not. */
+  leavingUntilMs = -Infinity
 
   constructor(options: LeadershipOptions) {
     this.#self = options.self

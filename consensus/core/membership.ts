@@ -81,6 +81,11 @@ export function isVoter(membership: Membership, id: NodeId): boolean {
   return membership.voters.some(peer => peer.id === id)
 }
 
+/** Two voters that are nodes, and no learner: one of them may go on alone. */
+export function isPair({ voters, learners }: Membership): boolean {
+  return voters.length === 2 && learners.length === 0 && voters.every(({ role }) => role === 'node')
+}
+
 /** The voter or learner with this id. */
 export function find(membership: Membership, id: NodeId): Peer | undefined {
   return membership.voters.find(peer => peer.id === id) ?? membership.learners.find(peer => peer.id === id)
@@ -105,10 +110,11 @@ export function decodeMembership(data: Uint8Array): Membership | undefined {
 /** Checks a value from the network or the disk: peers well formed, ids unique, at least one voter. */
 export function isMembership(value: unknown): value is Membership {
   if (typeof value !== 'object' || value === null) return false
-  const { voters, learners } = value as Partial<Membership>
+  const { voters, learners, leaving } = value as Partial<Membership>
   if (!Array.isArray(voters) || !Array.isArray(learners)) return false
   if (voters.length === 0 || voters.length + learners.length > maxPeers) return false
   if (!voters.every(isPeer) || !learners.every(isPeer)) return false
+  if (leaving !== undefined && !voters.some(peer => peer.id === leaving)) return false
   return new Set([...voters, ...learners].map(peer => peer.id)).size === voters.length + learners.length
 }
 

@@ -13,7 +13,7 @@ import type { TransferResult } from './leadership.ts'
 import { checkTiming } from './lease.ts'
 import { Log } from './log.ts'
 import {
-  changed, decodeMembership, encodeMembership, find, isSingleChange, isVoter, MembershipHistory,
+  changed, decodeMembership, encodeMembership, find, isPair, isSingleChange, isVoter, MembershipHistory,
 } from './membership.ts'
 import type { MembershipChange } from './membership.ts'
 import type {
@@ -40,6 +40,9 @@ export type {
 /** Proposals beyond this are refused until earlier ones commit. */
 const maxUncommittedEntries = 65_536
 const maxUncommittedBytes = 64 * 1024 * 1024
+
+/** How long one of a pair stays `leaving` without being removed, milliseconds. */
+const noticeMs = 5000
 
 const noBytes = new Uint8Array(0)
 
@@ -255,6 +258,7 @@ export class Raft {
     leading.beat(this.#outbox, this.#commitIndex, this.#stable.index, this.#now)
     // Whom a read waited for may have been removed meanwhile, and nobody be left who answers.
     leading.confirmReads(this.membership, this.#outbox)
+    this.#considerNotice(leading)
     this.#considerPromotion()
     this.#considerHandover()
     this.#considerPreemption()
@@ -656,7 +660,10 @@ export class Raft {
     return undefined
   }
 
-  /** Proposes one change of the membership. A learner is promoted by the leader itself once it has caught up. */
+  /**
+   * Proposes one change of the membership. A learner is promoted by the leader itself once it has caught up. The removal of one of a
+   * pair is announced first: that is `membership-pending` until both have it, and must be asked for again.
+   */
   changeMembership(change: MembershipChange, now: number): CoreProposeResult {
     const next = changed(this.membership, change)
     if (!next.ok) {
@@ -667,12 +674,30 @@ export class Raft {
     if (change.type === 'demote' && this.#leading !== undefined && change.peer.id === this.id) {
       return { ok: false, code: 'invalid-membership', detail: 'a leader cannot demote itself' }
     }
+    if (change.type === 'remove' && isPair(this.membership) && this.membership.leaving !== change.id) {
+      return this.#giveNotice(change.id, now)
+    }
     const result = this.propose([{ type: 'membership', data: encodeMembership(next.membership) }], now)
     // Whatever it acknowledged is gone. What was counted by that stays true of the other voters, see README.md.
     if (result.ok && change.type === 'demote') {
       this.#leading?.replication.startAnew(change.peer.id, result.firstIndex, this.#now)
     }
     return result
+  }
+
+  /** The removal commits without `id`, which may never hear of it, or forget it in a crash, and go on alone. This entry does not. */
+  #giveNotice(id: NodeId, now: number): CoreProposeResult {
+    const result = this.propose([{ type: 'membership', data: encodeMembership({ ...this.membership, leaving: id }) }], now)
+    if (!result.ok) return result
+    this.#leading!.leavingUntilMs = this.#now + noticeMs
+    return { ok: false, code: 'membership-pending', detail: `the removal of ${id} is being announced` }
+  }
+
+  /** A notice that no removal has followed is taken back. What cannot be proposed now is with the next heartbeat. */
+  #considerNotice(leading: Leadership): void {
+    const { voters, learners, leaving } = this.membership
+    if (leaving === undefined || this.#now < leading.leavingUntilMs) return
+    this.propose([{ type: 'membership', data: encodeMembership({ voters, learners }) }], this.#now)
   }
 
   #appendOwn(type: EntryType, data: Uint8Array): void {
@@ -911,11 +936,11 @@ export class Raft {
    */
   standAlone(untilMs: number, now: number): boolean {
     this.#advance(now)
-    const { voters, learners } = this.membership
-    // With a learner the other one could have made it a voter, and have a majority with it, without this node's knowing.
-    const isPair = voters.length === 2 && learners.length === 0 && voters.every(({ role }) => role === 'node') && isVoter(this.membership, this.id)
-    // One that has not committed is perhaps not in force: the others may have a leader by the one before.
-    if (!isPair || this.membershipIndex > this.#commitIndex || this.#lostMemory || !this.#remembers) return false
+    // Without this node's knowing the other one could have made a learner a voter, or have removed who is leaving: then it has a majority.
+    const isNeeded = (membership: Membership) => isPair(membership) && isVoter(membership, this.id) && membership.leaving !== this.id
+    // One that has not committed is perhaps not in force: the others may have a leader by the one before, which has (rule 8).
+    const certain = this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
+    if (!isNeeded(this.membership) || !isNeeded(certain) || this.#lostMemory || !this.#remembers) return false
     // It was decided before a pause of this process.
     if (untilMs <= this.#now) return false
     if (!this.#standsAlone || this.#now >= this.#aloneUntilMs) {

@@ -32,6 +32,8 @@ export interface Membership {
   readonly voters: readonly Peer[]
   /** Receive the log, do not vote or count for a quorum; the leader promotes them when they have caught up. */
   readonly learners: readonly Peer[]
+  /** The one of a pair that is about to be removed: it does not go on alone any more. Gone with the next change. */
+  readonly leaving?: NodeId
 }
 
 /** `noop`: start of a term. `command`: bytes for the state machine. `membership`: encoded `Membership` (JSON, UTF-8). */

@@ -153,6 +153,8 @@ test('found by simulation: a voter left alone waits for the lease of the leader 
   const leader = cluster.settle()
   const other = leader === 'a' ? 'b' : 'a'
   cluster.run(100)
+  t.is(cluster.change(leader, { type: 'remove', id: leader }), 'membership-pending', 'in a pair it is announced first')
+  cluster.run(20)
   t.is(cluster.change(leader, { type: 'remove', id: leader }), undefined)
   const { membershipIndex } = cluster.raft(leader)
   cluster.until(() => cluster.raft(other).stableIndex >= membershipIndex, 1000, 'the change is durable')
@@ -169,6 +171,8 @@ test('found by simulation: a leader that crashed on its own removal can still be
   const leader = cluster.settle()
   const other = leader === 'a' ? 'b' : 'a'
   cluster.run(100)
+  t.is(cluster.change(leader, { type: 'remove', id: leader }), 'membership-pending', 'in a pair it is announced first')
+  cluster.run(20)
   cluster.cutOneWay(leader, other)
   cluster.change(leader, { type: 'remove', id: leader })
   cluster.run(20)

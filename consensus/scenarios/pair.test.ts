@@ -76,7 +76,75 @@ test('bug: who stood alone and led again removed itself, and the other one neede
   t.like(leave(), { ok: false, code: 'membership-pending' })
   t.like(solo.raft.changeMembership({ type: 'add-learner', peer: members('c').voters[0]! }, solo.now), { ok: false, code: 'membership-pending' })
   for (; solo.now < untilMs; solo.pass(10)) for (const { sequence } of only(solo.flush(), 'heartbeat')) solo.beat('b', sequence)
+  t.is(solo.raft.membership.leaving, undefined)
+  leave()
+  solo.flush()
+  solo.acknowledge('b')
   t.true(leave().ok)
+})
+
+test('bug: one of a pair was removed without hearing of it, and went on alone beside the other', (t) => {
+  const a = new Solo('a', members('a', 'b'))
+  a.lead('b')
+  a.acknowledge('b')
+  const remove = () => a.raft.changeMembership({ type: 'remove', id: 'b' }, a.now)
+  t.like(remove(), { ok: false, code: 'membership-pending' })
+  const [notice] = a.take().append
+  a.persist()
+  t.like(remove(), { ok: false, code: 'membership-pending' }, 'not before b has the notice')
+  a.acknowledge('b')
+  t.true(remove().ok)
+  t.deepEqual(a.raft.membership, members('a'))
+
+  for (const id of ['a', 'b']) {
+    const solo = new Solo(id, members('a', 'b'))
+    solo.hear(id === 'a' ? 'b' : 'a', { type: 'append', term: notice!.term, prevIndex: 0, prevTerm: 0, count: 1, entries: [{ ...notice!, index: 1 }], commit: 1 })
+    solo.flush()
+    solo.pass(2000)
+    t.is(ask(solo), id === 'a', `${id}, when b is leaving`)
+  }
+})
+
+test('bug: a leader that removed itself crashed before that was on its disk, and went on alone beside the other', (t) => {
+  const solo = new Solo('a', members('a', 'b'))
+  solo.lead('b')
+  solo.acknowledge('b')
+  const leave = () => solo.raft.changeMembership({ type: 'remove', id: 'a' }, solo.now)
+  t.false(leave().ok)
+  solo.take()
+  solo.acknowledge('b')
+  t.false(leave().ok, 'not before its own disk has the notice')
+  solo.persist()
+  t.is(solo.raft.committedMembership.leaving, 'a')
+  t.true(leave().ok)
+})
+
+test('bug: the other one died before it had the notice, and the survivor never went on alone', (t) => {
+  const solo = new Solo('a', members('a', 'b'))
+  solo.lead('b')
+  solo.acknowledge('b')
+  solo.raft.changeMembership({ type: 'remove', id: 'b' }, solo.now)
+  solo.flush()
+  solo.pass(3000)
+  t.true(solo.raft.membershipIndex > solo.raft.commitIndex)
+  t.true(ask(solo))
+})
+
+test('a notice that no removal follows is taken back', (t) => {
+  const solo = new Solo('a', members('a', 'b'))
+  solo.lead('b')
+  solo.acknowledge('b')
+  solo.raft.changeMembership({ type: 'remove', id: 'b' }, solo.now)
+  const run = (ms: number) => {
+    for (const end = solo.now + ms; solo.now < end; solo.pass(10)) {
+      for (const { sequence } of only(solo.flush(), 'heartbeat')) solo.beat('b', sequence)
+      solo.acknowledge('b')
+    }
+  }
+  run(1000)
+  t.is(solo.raft.membership.leaving, 'b')
+  run(5000)
+  t.deepEqual(solo.raft.committedMembership, members('a', 'b'))
 })
 
 test('only one of two nodes, and not while somebody joins', (t) => {

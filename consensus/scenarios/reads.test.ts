@@ -195,6 +195,11 @@ test('answers may come in any order', t => {
 
 test('found by simulation: a read waits for ever when the only other voter is removed meanwhile', t => {
   const leader = leaderOf('a', 'b')
+  // One of a pair is told first.
+  leader.raft.changeMembership({ type: 'remove', id: 'b' }, leader.now)
+  leader.flush()
+  leader.acknowledge('b')
+  leader.flush()
   leader.pass(10)
   leader.raft.read(leader.now)
   t.deepEqual(taken(leader).reads, [])
@@ -203,5 +208,5 @@ test('found by simulation: a read waits for ever when the only other voter is re
   leader.raft.persisted(written!.index, written!.term, leader.now)
   t.is(leader.raft.commitIndex, written!.index, 'it is its own majority now')
   leader.pass(timing.heartbeatMs * 2)
-  t.deepEqual(taken(leader).reads, [{ id: 1, index: 1, ok: true }])
+  t.deepEqual(taken(leader).reads, [{ id: 1, index: 2, ok: true }])
 })
