@@ -225,6 +225,8 @@ export const node: Templates = {
   'not the leader': '리더가 아닙니다.',
   'no entry of this term has committed yet': '새 리더가 아직 준비되지 않았습니다.',
   'the membership change before has not committed yet': '앞선 멤버 변경이 아직 끝나지 않았습니다.',
+  'this node has gone on alone until a moment ago': '이 노드는 방금 전까지 단독으로 동작했습니다.',
+  'the removal of {name} is being announced': '{name}의 제거를 알리는 중입니다.',
   'a membership entry goes alone': '멤버 변경은 하나씩만 할 수 있습니다.',
   'not a single change of the membership': '멤버를 한 번에 하나만 변경할 수 있습니다.',
   'a leader cannot demote itself': '리더는 자신의 투표권을 없앨 수 없습니다.',
