@@ -1,7 +1,7 @@
 /** A member that drains keeps what is under way, for its time; one that is disabled gets nothing, checks neither. */
 import type { ServerResponse } from 'node:http'
 import test from 'ava'
-import { startExample, until } from './example.ts'
+import { allUp, startExample, until } from './example.ts'
 
 test('health-drain: nothing new, an end in time, and back again', async (t) => {
   const held = new Map<string, ServerResponse>()
@@ -18,6 +18,7 @@ test('health-drain: nothing new, an end in time, and back again', async (t) => {
     for (let i = 0; i < 6; i++) answered.add((await example.request()).seen?.member ?? '')
     return [...answered].toSorted().join()
   }
+  await allUp(example)
   await until('web1 and web2 serve', async () => (await members()) === 'web1,web2')
   t.false(example.log().includes('member web/web3 is up'), 'what is disabled is not checked')
 
