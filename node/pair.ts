@@ -4,6 +4,7 @@
  * somebody answers there for the VIPs. Pure: views come in, what to do comes out; instants are milliseconds of one monotonic clock.
  */
 import type { ConsensusStatus } from '../consensus/consensus.ts'
+import { isPair } from '../consensus/core/membership.ts'
 
 /** Networks that must have fallen silent, and within what time: one that has been dead for long says nothing about the peer. */
 const networksNeeded = 2
@@ -114,10 +115,9 @@ type Seen = Pick<PairView, 'wanted' | 'led' | 'answering'>
 
 /** What consensus knows of it. Interfaces of one device (VLANs) are one network: one cable cuts them all. */
 export function seen({ id, leader, alone, leaseRemainingMs, membership, peers }: ConsensusStatus): Seen {
-  const { voters, learners } = membership
   const paths = peers.find(({ voter }) => voter)?.paths ?? []
   return {
-    wanted: voters.length === 2 && learners.length === 0 && voters.every(({ role }) => role === 'node'),
+    wanted: isPair(membership),
     led: leader !== '' && (leader !== id || (alone !== true && leaseRemainingMs > 0)),
     answering: [...new Set(paths.filter(({ up }) => up).map(({ name }) => name.split('.')[0]!))],
   }
