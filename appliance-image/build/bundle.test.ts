@@ -16,9 +16,11 @@ import { currentRelease } from './release.ts'
 const run = promisify(execFile)
 
 test('a module finds what lies beside it, and units start what is there', (t) => {
-  t.is(placed("new URL('./worker.ts', import.meta.url)", 'file:///a/b.ts'), "new URL('./worker.js', \"file:///a/b.ts\")")
-  t.is(placed("new URL('../package.json', import.meta.url)", 'file:///a/b.ts'), "new URL('../package.json', \"file:///a/b.ts\")")
-  t.is(placed('if (import.meta.main) run()', 'file:///a/b.ts'), 'if (process.argv[1] === "/a/b.js") run()')
+  const evaluate = (code, argv = []) => new Function('__haechiRoot', 'process', `return ${placed(code, 'a/b.ts')}`)('file:///my%20root/', { argv })
+  t.is(evaluate("new URL('./worker.ts', import.meta.url)").href, 'file:///my%20root/a/worker.js')
+  t.is(evaluate("new URL('../package.json', import.meta.url)").href, 'file:///my%20root/package.json')
+  t.true(evaluate('import.meta.main', ['node', '/my root/a/b.js']))
+  t.false(evaluate('import.meta.main', ['node', '/my root/a/other.js']))
   t.is(plainPaths('ExecStart=/usr/lib/haechi/bin/node /usr/lib/haechi/node/cli/main.ts start\n# heart.ts'), 'ExecStart=/usr/lib/haechi/bin/node /usr/lib/haechi/node/cli/main.js start\n# heart.ts')
 })
 
@@ -41,7 +43,7 @@ test('the bundled product founds a cluster, answers, and finds its threads, its 
   try {
     await mkdir(join(tree, 'usr/bin'), { recursive: true })
     await addProduct(tree, await currentRelease())
-    await bundlePrograms(tree, tree)
+    await bundlePrograms(tree)
     t.false(existsSync(join(product, 'node/main.ts')))
     t.regex(await readFile(join(tree, 'usr/bin/haechi'), 'utf8'), /main\.js/)
     t.is((await stat(join(tree, 'usr/bin/haechi'))).mode & 0o777, 0o755)

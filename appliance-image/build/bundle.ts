@@ -5,17 +5,20 @@
  */
 import { cp, lstat, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { dirname, join, relative } from 'node:path'
 import { rolldown } from 'rolldown'
 
 /** Where the product is on every machine. */
 export const productPath = 'usr/lib/haechi'
 
-/** What is started by its path: processes and threads. Those that a package does not have are left out. */
-const programs = [
+/** Entry points of a node's processes and threads. */
+export const nodePrograms: readonly string[] = [
   'node/cli/main.ts', 'node/heart-process.ts', 'node/main.ts',
   'node/proxy/worker.ts', 'node/api/document-worker.ts', 'node/api/import-worker.ts', 'node/certificates/import-worker.ts', 'node/drills/claims.ts',
+]
+
+/** Entry points of the appliance. The Debian package has only some of them. */
+const appliancePrograms: readonly string[] = [
   'appliance-image/agent/main.ts', 'appliance-image/agent/factory-reset.ts', 'appliance-image/first-boot/main.ts', 'appliance-image/health/main.ts',
   'appliance-image/menu/main.ts', 'appliance-image/witness/main.ts', 'appliance-image/deb/join.ts',
 ]
@@ -26,12 +29,20 @@ const packagesLeftAlone = /^(koffi|classic-level|msgpackr-extract|pino|thread-st
 /** Folders, and single files, in which something starts the product by its path. */
 const starters = ['usr/bin/haechi', 'usr/lib/systemd/system', 'lib/systemd/system', 'DEBIAN', `${productPath}/appliance-image/deb`] as const
 
-/** A module that finds what lies beside it as if it were still at its place, `url`, and knows when it is the program, wherever its code is now. */
-export function placed(code: string, url: string): string {
+/** Stands for the URL of the product's directory until the depth of the output file is known. */
+const rootPlaceholder = '__haechiRoot'
+
+/**
+ * Rewrites a module so that it still finds the files beside it, and still knows whether it is the entry point, after its
+ * code has moved into a shared chunk. The result does not depend on where the product is installed.
+ * @param path of the module, relative to the product's directory
+ */
+export function placed(code: string, path: string): string {
+  const url = (target: string): string => `new URL(${JSON.stringify(target)}, ${rootPlaceholder})`
   return code
     .replace(/new URL\((['"])(\.{1,2}\/[^'"]*)\.ts\1, import\.meta\.url\)/g, "new URL('$2.js', import.meta.url)")
-    .replaceAll('import.meta.main', `process.argv[1] === ${JSON.stringify(fileURLToPath(url).replace(/\.ts$/, '.js'))}`)
-    .replaceAll('import.meta.url', JSON.stringify(url))
+    .replaceAll('import.meta.main', `process.argv[1] === decodeURIComponent(${url(path.replace(/\.ts$/, '.js'))}.pathname)`)
+    .replaceAll('import.meta.url', `${url(path)}.href`)
 }
 
 /** A unit or script, with the paths of programs that it starts. */
@@ -39,33 +50,40 @@ export function plainPaths(text: string): string {
   return text.replace(/(\/usr\/lib\/haechi\/[\w./-]*)\.ts\b/g, '$1.js')
 }
 
-/**
- * Bundles the product below `tree`, removes its sources, and turns all that starts one of its programs.
- * @param root what `tree` will be on the machine
- */
-export async function bundlePrograms(tree: string, root = '/'): Promise<void> {
+/** Bundles `entries` (paths below `source`) into `output`, each at the same path with the extension `.js`. */
+export async function bundle(source: string, entries: readonly string[], output: string): Promise<void> {
+  const build = await rolldown({
+    cwd: source,
+    input: Object.fromEntries(entries.map((entry) => [entry.replace(/\.ts$/, ''), join(source, entry)])),
+    platform: 'node',
+    external: packagesLeftAlone,
+    preserveEntrySignatures: false,
+    plugins: [{
+      name: 'places',
+      transform: (code, id) => {
+        const path = relative(source, id)
+        return path.endsWith('.ts') && !path.includes('node_modules/') && code.includes('import.meta.') ? placed(code, path) : null
+      },
+      renderChunk: (code, { fileName }) =>
+        code.replaceAll(rootPlaceholder, `new URL('${relative(dirname(fileName), '.') || '.'}/', import.meta.url)`),
+    }],
+    onLog: (level, log) => {
+      // Packages have `eval` and the like; a file that is not found is a fault.
+      if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message)
+    },
+  })
+  await build.write({ dir: output, format: 'esm', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name]-[hash].js' })
+  await build.close()
+}
+
+/** Bundles the product below `tree`, removes its sources, and updates the units and scripts that start its programs. */
+export async function bundlePrograms(tree: string): Promise<void> {
   const product = join(tree, productPath)
   const sources = (await filesBelow(product)).filter((path) => path.endsWith('.ts'))
   const present = new Set(sources.map((path) => relative(product, path)))
   const out = await mkdtemp(join(tmpdir(), 'haechi-bundle-'))
   try {
-    const build = await rolldown({
-      cwd: product,
-      input: Object.fromEntries(programs.filter((program) => present.has(program)).map((program) => [program.replace(/\.ts$/, ''), join(product, program)])),
-      platform: 'node',
-      external: packagesLeftAlone,
-      preserveEntrySignatures: false,
-      plugins: [{
-        name: 'places',
-        transform: (code, id) => (present.has(relative(product, id)) && code.includes('import.meta.') ? placed(code, pathToFileURL(join(root, productPath, relative(product, id))).href) : null),
-      }],
-      onLog: (level, log) => {
-        // Packages have `eval` and the like; a file that is not found is a fault.
-        if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message)
-      },
-    })
-    await build.write({ dir: out, format: 'esm', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name]-[hash].js' })
-    await build.close()
+    await bundle(product, [...nodePrograms, ...appliancePrograms].filter((program) => present.has(program)), out)
     for (const path of sources) await rm(path)
     await cp(out, product, { recursive: true })
   } finally {

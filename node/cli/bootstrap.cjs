@@ -14,6 +14,7 @@ var fs = require('node:fs')
 var path = require('node:path')
 
 var root = path.resolve(__dirname, '..', '..')
+var progressEveryMs = 3000
 
 function fail(text) {
   console.error(text)
@@ -60,29 +61,50 @@ function installedByHand() {
   })
 }
 
+/** Runs `npm ci` and reports how far it is every few seconds: npm shows progress only on a terminal that it owns. */
+function npmCi() {
+  var locked = JSON.parse(readText(path.join(root, 'package-lock.json'))).packages
+  var required = Object.keys(locked).filter(function (name) {
+    return name !== '' && !locked[name].optional
+  })
+  var began = Date.now()
+  var timer = setInterval(function () {
+    var unpacked = required.filter(function (name) {
+      return fs.existsSync(path.join(root, name, 'package.json'))
+    })
+    console.error('  ' + unpacked.length + ' of ' + required.length + ' packages, ' + Math.round((Date.now() - began) / 1000) + ' s')
+  }, progressEveryMs)
+  var npm = process.env.npm_execpath
+  var command = npm && /npm-cli\.js$/.test(npm) ? [process.execPath, npm] : ['npm']
+  // The last flags undo what an outer `npm install --global` or `npm pack --dry-run` passes on in the environment.
+  var flags = ['--no-audit', '--no-fund', '--no-progress', '--include=dev', '--include=optional', '--loglevel=error', '--global=false', '--location=project', '--dry-run=false', '--prefix', root]
+  return new Promise(function (resolve) {
+    childProcess
+      .spawn(command[0], command.slice(1).concat('ci', flags), { cwd: root, stdio: ['ignore', 2, 2] })
+      .on('error', function (error) {
+        fail('npm could not be started: ' + error.message + '. Install npm, then try again.')
+      })
+      .on('exit', function (code) {
+        clearInterval(timer)
+        if (code !== 0) fail('npm ci failed (see above). Nothing was started.')
+        resolve()
+      })
+  })
+}
+
 /** Installs what the lockfile says, unless exactly that is installed already. */
-function install() {
+async function install() {
   if (process.platform !== 'linux' || (process.arch !== 'x64' && process.arch !== 'arm64')) {
     fail('Haechi runs on Linux on x64 or arm64; this is ' + process.platform + ' on ' + process.arch + '.')
   }
   var stamp = path.join(root, 'node_modules', '.haechi-installed')
   var wanted = digestOf([path.join(root, 'package-lock.json'), path.join(root, 'package.json')])
   if (readText(stamp) === wanted && fs.existsSync(pinnedNode())) return
-  if (fs.existsSync(pinnedNode()) && installedByHand()) {
-    fs.writeFileSync(stamp, wanted)
-    return
+  if (!fs.existsSync(pinnedNode()) || !installedByHand()) {
+    console.error('Installing the packages that package-lock.json pins (once, about half a minute) …')
+    await npmCi()
+    if (!fs.existsSync(pinnedNode())) fail('npm did not install ' + path.relative(root, pinnedNode()) + '; was it run with --omit=optional?')
   }
-  console.error('Installing the packages that package-lock.json pins (once, about half a minute) …')
-  var npm = process.env.npm_execpath
-  var command = npm && /\.c?js$/.test(npm) ? [process.execPath, npm] : ['npm']
-  var result = childProcess.spawnSync(
-    command[0],
-    command.slice(1).concat(['ci', '--no-audit', '--no-fund', '--include=dev', '--include=optional', '--loglevel=error']),
-    { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] },
-  )
-  if (result.error) fail('npm could not be started: ' + result.error.message + '. Install npm, then try again.')
-  if (result.status !== 0) fail('npm ci failed (see above). Nothing was started.')
-  if (!fs.existsSync(pinnedNode())) fail('npm did not install ' + path.relative(root, pinnedNode()) + '; was it run with --omit=optional?')
   fs.writeFileSync(stamp, wanted)
 }
 
@@ -155,17 +177,25 @@ function run(script, args) {
   })
 }
 
+/** Installs and builds whatever is missing or out of date. */
+async function prepare() {
+  await install()
+  buildConsole()
+  buildRing()
+}
+
+exports.root = root
 exports.install = install
 exports.buildConsole = buildConsole
 exports.buildRing = buildRing
+exports.prepare = prepare
 exports.pinnedNode = pinnedNode
 exports.run = run
 
 if (require.main === module) {
   var target = process.argv[2]
   if (!target) fail('usage: node node/cli/bootstrap.cjs SCRIPT [ARGUMENT …]')
-  install()
-  buildConsole()
-  buildRing()
-  run(target, process.argv.slice(3))
+  prepare().then(function () {
+    run(target, process.argv.slice(3))
+  })
 }

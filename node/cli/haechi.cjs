@@ -1,7 +1,34 @@
 #!/usr/bin/env node
-// The `haechi` command as npm links it: starts the real one (main.ts) on the Node that the lockfile pins.
+// The `haechi` command in a clone: installs and builds what the command needs, then starts main.ts on the pinned Node.
 'use strict'
 var bootstrap = require('./bootstrap.cjs')
 var fs = require('node:fs')
-if (!fs.existsSync(bootstrap.pinnedNode())) bootstrap.install()
-bootstrap.run('node/cli/main.ts', process.argv.slice(2))
+var path = require('node:path')
+
+var args = process.argv.slice(2)
+
+/** False for a clone that another user prepared, such as root for a service account. */
+function isWritable() {
+  try {
+    fs.accessSync(bootstrap.root, fs.constants.W_OK)
+    return true
+  } catch (error) {
+    void error
+    return false
+  }
+}
+
+async function main() {
+  var installed = fs.existsSync(bootstrap.pinnedNode())
+  if (!installed) await bootstrap.install()
+  // Only the commands that serve traffic need the console and the addon; checking them would slow down all others.
+  if ((args.includes('start') || args.includes('run')) && isWritable()) {
+    // An installation without development packages (`npm ci --omit=dev`) is enough for a standalone proxy.
+    if (args.includes('start') || fs.existsSync(path.join(bootstrap.root, 'node_modules', 'vite'))) await bootstrap.install()
+    if (args.includes('start')) bootstrap.buildConsole()
+    bootstrap.buildRing()
+  }
+  bootstrap.run('node/cli/main.ts', args)
+}
+
+void main()

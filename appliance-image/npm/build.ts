@@ -1,0 +1,20 @@
+/**
+ * Builds dist/, the contents of the npm package: bundled JavaScript, the built console, and the sources of the io_uring
+ * addon. dist/ has the layout of the repository, so every module finds its files at the same relative path.
+ */
+import { cp, readFile, rm, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { join, relative } from 'node:path'
+import { bundle, nodePrograms } from '../build/bundle.ts'
+import { repository } from '../build/places.ts'
+
+const output = join(repository, 'dist')
+const addon = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as { sources: readonly string[] }
+
+await rm(output, { recursive: true, force: true })
+await bundle(repository, nodePrograms, output)
+for (const path of [join(repository, 'webui/dist'), ...addon.sources]) {
+  await cp(path, join(output, relative(repository, path)), { recursive: true })
+}
+const { version } = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as { version: string }
+await writeFile(join(output, 'package.json'), `${JSON.stringify({ version, type: 'module' }, null, 2)}\n`)
