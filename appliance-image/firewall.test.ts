@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { Hosts, run, until, whyNoHosts } from '../vip/testing/hosts.ts'
+import { skipIf } from '../vip/testing/prerequisites.ts'
 
 const rules = readFileSync(fileURLToPath(new URL('./root/usr/share/haechi/firewall.nft', import.meta.url)), 'utf8')
 const group = 'socket cgroupv2 level 1 "haechi.slice"'
@@ -55,9 +56,9 @@ const client = (attempts: string): string => `
   console.log(JSON.stringify(${attempts}))
 `
 
-test('open is what Haechi listens on, and nothing else', async (t) => {
-  const reason = (await whyNoHosts()) || ((await run(['nft', '--version'])).code === 0 ? '' : 'nft is not installed')
-  if (reason !== '') return t.log(`skipped: ${reason}`)
+const onHosts = skipIf(test, await whyNoHosts('nft'))
+
+onHosts('open is what Haechi listens on, and nothing else', async (t) => {
   const hosts = await Hosts.make()
   t.teardown(() => hosts.remove())
   const inside = ['ip', 'netns', 'exec', hosts.namespace('a')]

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import test from 'ava'
 import { apiPort, nodePort } from './settings/rules.ts'
+import { skipIf, whyNoPrograms } from '../vip/testing/prerequisites.ts'
 
 const run = promisify(execFile)
 const root = fileURLToPath(new URL('./root', import.meta.url))
@@ -20,10 +21,9 @@ function rowsOf(heading: string): string[][] {
   const [, table = ''] = new RegExp(`^\\| ${heading} \\|.*\\n\\|[-|]+\\n((?:\\|.*\\n)+)`, 'm').exec(docs) ?? []
   return table.trim().split('\n').map((row) => row.split('|').slice(1, -1).map((cell) => cell.trim()))
 }
-const hasSystemd = await run('systemd-analyze', ['--version']).then(() => true, () => false)
+const withSystemd = skipIf(test, whyNoPrograms('systemd-analyze'))
 
-test('systemd understands the units', async (t) => {
-  if (!hasSystemd) return t.log('skipped: systemd-analyze is not installed')
+withSystemd('systemd understands the units', async (t) => {
   // The empty part at the end stands for the usual folders, where Debian's own units are.
   const { stderr } = await run('systemd-analyze', ['verify', '--man=no', ...units], { env: { ...process.env, SYSTEMD_UNIT_PATH: `${unitFolder}:` } }).catch((error: { stderr: string }) => error)
   // The programs are in the image, not here.
@@ -31,8 +31,7 @@ test('systemd understands the units', async (t) => {
   t.deepEqual(faults.filter((line) => /haechi|var\.mount/.test(line)), [])
 })
 
-test('what the network reaches is shut in', async (t) => {
-  if (!hasSystemd) return t.log('skipped: systemd-analyze is not installed')
+withSystemd('what the network reaches is shut in', async (t) => {
   // As `systemd-analyze security` counts: 0 is the best, 10 the worst; most of Debian's services have more than 9.
   for (const [unit, most] of [['haechi', 3.2], ['haechi-join', 2], ['haechi-menu@', 2.5]] as const) {
     const { stdout } = await run('systemd-analyze', ['security', '--offline=yes', '--no-pager', join(unitFolder, `${unit}.service`)], {

@@ -18,6 +18,7 @@ import { openLog } from '../consensus/storage/level.ts'
 import { loadIdentity } from '../consensus/identity.ts'
 import { commandLevel } from './state/level.ts'
 import { encodeCommand } from './state/state.ts'
+import { skipIf, whyNoRoot } from '../vip/testing/prerequisites.ts'
 
 const main = fileURLToPath(new URL('./cli/main.ts', import.meta.url))
 
@@ -204,12 +205,10 @@ test.serial('the heart is small: no command line, no compiler, nothing of its se
   t.notRegex(read(child, 'environ'), /MALLOC_/)
 })
 
-test.serial('bug: the heart was urgent within its session only, and waited its turn among all others', async (t) => {
-  const autogroup = '/proc/self/autogroup'
-  if (process.getuid?.() !== 0 || !existsSync(autogroup)) {
-    t.log('not run: only root may raise a priority, and only some kernels share processors out among sessions')
-    return t.pass()
-  }
+const autogroup = '/proc/self/autogroup'
+const withAutogroups = skipIf(test.serial, whyNoRoot(), existsSync(autogroup) ? '' : 'needs a kernel with autogroups')
+
+withAutogroups('bug: the heart was urgent within its session only, and waited its turn among all others', async (t) => {
   const node = await make(t)
   node.start({ detached: true })
   await node.ready()

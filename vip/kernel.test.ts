@@ -1,17 +1,19 @@
 /** The whole of kernel mode on real hosts: what a client on the same network sees. Needs root. */
-import anyTest, { type ExecutionContext, type TestFn } from 'ava'
+import anyTest, { type TestFn } from 'ava'
+import { release } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { addressLifetimeS, addressRenewMs } from './addresses.ts'
 import { Hosts, run, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
+import { skipIf } from './testing/prerequisites.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
-const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
-function skip(t: ExecutionContext<{ hosts: Hosts }>, why: string): void {
-  t.log(`skipped: ${why}`)
-  t.pass()
+const impossible = await whyNoHosts('nft', 'setpriv')
+const onHosts = skipIf(test.serial, impossible)
+/** Like `onHosts`, for a feature that came with a given version of Linux. */
+function onLinux(version: string): typeof onHosts {
+  const isOlder = release().localeCompare(version, 'en', { numeric: true }) < 0
+  return skipIf(test.serial, impossible, isOlder ? `needs Linux ${version}` : '')
 }
-if (impossible !== '') test('kernel mode', (t) => skip(t, impossible))
 
 const v4 = '10.77.0.100'
 const v6 = 'fd77::100'
@@ -175,12 +177,12 @@ onHosts('a frozen holder that wakes up while another holds neither answers nor a
   await oneHolder('in the end')
 })
 
-onHosts('a stale holder cannot announce: the egress hook drops what a packet socket sends', async (t) => {
+onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a packet socket sends', async (t) => {
   const { hosts } = t.context
   const a = await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
   await held(a)
   for (const address of [v4, v6]) t.true(await hosts.answers(address))
-  if ((await a.report()).log.some((line) => line.includes('egress'))) return skip(t, 'no egress hook in this kernel')
+  t.deepEqual((await a.report()).log.filter((line) => line.includes('egress')), [], 'the kernel has the egress hook')
   // The same announcement from a host that guards without a lease, and from one that guards nothing.
   const announce = `
     import { Announcer } from ${file('announce/packets.ts')}
@@ -216,13 +218,12 @@ onHosts('a new process takes an existing table over, closed and without a gap', 
   t.true(answers.every((atMs) => atMs - killedMs < leaseMs + eyeMs), 'no answer after the first process\'s lease')
 })
 
-onHosts('a second process cannot take the table of a running one', async (t) => {
+onLinux('6.9')('a second process cannot take the table of a running one', async (t) => {
   const { hosts } = t.context
   const first = await hosts.holder('a', { vips: [vip(v4)] })
   await held(first)
   const second = await hosts.holder('a', { vips: [vip(v4)] })
-  const { vips, log } = await second.report()
-  if (vips[0]?.state === 'released') return skip(t, `Linux before 6.9 has no tables with an owner (${log.join()})`)
+  const { vips } = await second.report()
   t.is(vips[0]?.state, 'failed')
   t.regex(vips[0]!.error, /another running process/)
   t.true(await hosts.answers(v4))
@@ -234,7 +235,7 @@ for (const asOnOldKernels of [false, true]) {
     const holder = await hosts.holder('a', { vips: [vip(v4), vip(v6)], asOnOldKernels })
     await held(holder)
     const { code, output } = await hosts.in('a', 'nft', 'flush', 'ruleset')
-    if (code !== 0 && /No such file/.test(output)) return skip(t, 'nft is not installed')
+    t.is(code, 0, output)
     if (asOnOldKernels) await until('set up again', async () => (await holder.report()).log.some((line) => line.includes('removed by another program')))
     await holder.reaches('held')
     t.true(await hosts.answers(v4, true))
@@ -325,7 +326,7 @@ for (const asOnOldKernels of [false, true]) {
     t.teardown(() => clearInterval(timer))
     const before = await holder.reaches('held')
     const dropped = await hosts.dropped('a')
-    if (dropped.length === 0) return skip(t, 'nft is not installed')
+    t.not(dropped.length, 0)
     const watch = hosts.watch(v4)
     await until('five hundred renewals', async () => {
       await delay(50)
@@ -343,7 +344,7 @@ onHosts('what the kernel forwards for a guarded address ends with the lease of a
     chain to { type nat hook prerouting priority dstnat; ip daddr ${v4} udp dport ${port} dnat ip to ${member}; }
     chain from { type nat hook postrouting priority srcnat; ip daddr ${member} snat ip to ${v4}; }
   }`
-  if ((await hosts.in('a', 'nft', rules)).code !== 0) return skip(t, 'nft is not installed')
+  t.like(await hosts.in('a', 'nft', rules), { code: 0 })
   const holder = await hosts.holder('a', { vips: [vip(v4)] })
   await held(holder)
   await hosts.in('a', 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward')
@@ -381,7 +382,7 @@ onHosts('the fence as nft lists it', async (t) => {
   const { hosts } = t.context
   await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
   const { code, output } = await hosts.in('a', 'nft', '-s', 'list', 'ruleset')
-  if (code !== 0) return skip(t, 'nft is not installed')
+  t.is(code, 0, output)
   const rules = output.split('\n').map((line) => line.trim()).filter((line) => / drop$|^(table|chain|type filter)/.test(line))
   const text = rules.map((line) => line.replace(/ # progname.*| counter/g, '').replace(/ priority [^;]*;/, ';')).join('\n')
   const netdev = text.indexOf('table netdev')

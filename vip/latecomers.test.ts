@@ -2,14 +2,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts } from './testing/hosts.ts'
+import { skipIf } from './testing/prerequisites.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
-const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
-if (impossible !== '') test('clients that connect while a VIP moves', (t) => {
-  t.log(`skipped: ${impossible}`)
-  t.pass()
-})
+const impossible = await whyNoHosts('ss')
+const onHosts = skipIf(test.serial, impossible)
 
 const v4 = '10.77.0.100'
 const v6 = 'fd77::100'

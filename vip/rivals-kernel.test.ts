@@ -1,14 +1,11 @@
 /** Other machines with the address of a VIP, on real hosts. Needs root. */
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts } from './testing/hosts.ts'
+import { skipIf } from './testing/prerequisites.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
-if (impossible !== '') test('rivals', (t) => {
-  t.log(`skipped: ${impossible}`)
-  t.pass()
-})
+const onHosts = skipIf(test.serial, impossible)
 
 const v4 = '10.77.0.100'
 const v6 = 'fd77::100'

@@ -1,14 +1,11 @@
 /** VIPs with a virtual MAC address, on real hosts, seen by a client that learns nothing from announcements. Needs root. */
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
+import { skipIf } from './testing/prerequisites.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
-const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
-if (impossible !== '') test('virtual MAC addresses', (t) => {
-  t.log(`skipped: ${impossible}`)
-  t.pass()
-})
+const impossible = await whyNoHosts('bridge', 'nft')
+const onHosts = skipIf(test.serial, impossible)
 
 const v4 = '10.77.0.100'
 const v6 = 'fd77::100'
@@ -59,13 +56,12 @@ onHosts('a holder that was frozen sends nothing from the virtual MAC address whe
   const a = await hosts.holder('a', { vips })
   const b = await hosts.holder('b', { vips })
   const count = await hosts.countFrames('a', Object.values(macs))
-  if (count === undefined) t.log('frames are not counted: nft is not installed')
   await held(a, 1)
   for (const address of [v4, v6]) await until(`${address} answers`, () => hosts.answers(address))
   a.freeze()
   a.stopRenewing()
   await until('it is silent', async () => !(await hosts.answers(v4)) && !(await hosts.answers(v6)))
-  const sent = await count?.()
+  const sent = await count()
   t.not(sent, 0, 'it is seen what a holder sends')
   await held(b, 2)
   for (const address of [v4, v6]) await until(`${address} answers`, () => hosts.answers(address))
@@ -81,7 +77,7 @@ onHosts('a holder that was frozen sends nothing from the virtual MAC address whe
     await until(`${address} answers whoever asks anew`, () => hosts.answers(address, true))
     t.is(await hosts.neighbour(address), macs[address])
   }
-  t.is(await count?.(), sent, 'not one frame')
+  t.is(await count(), sent, 'not one frame')
 })
 
 onHosts('a VIP gets a virtual MAC address, and loses it, while it is configured', async (t) => {

@@ -1,14 +1,16 @@
 /** What GRUB remembers, through power cuts: the program that writes it for RAUC, and the part of grub.cfg that reads it. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { environmentBlock, firstEnvironment, grubConfiguration } from './grub.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 const script = new URL('../root/usr/sbin/grub-editenv', import.meta.url)
 /** The tests run it with GRUB's own program, which Debian has in grub-common. */
-const isThere = existsSync('/usr/bin/grub-editenv')
+const withGrub = skipIf(test, whyNoPrograms('grub-editenv', 'grub-script-check', 'bash'))
+const withBash = skipIf(test, whyNoPrograms('bash'))
 
 /** GRUB's commands, as far as grub.cfg uses them before it shows its menu; `root` is a folder of that name. */
 const grubCommands = `
@@ -48,14 +50,16 @@ function bootPartition(t: ExecutionContext) {
 /** What RAUC does when a release was installed in slot B. */
 const beginB = ['set', 'B_OK=1', 'B_TRY=0', 'ORDER=B A']
 
-test('GRUB understands its configuration, and RAUC finds the program that is meant for it', (t) => {
+test('RAUC finds the program that is meant for it', (t) => {
   t.regex(readFileSync(new URL('../root/usr/lib/systemd/system/rauc.service', import.meta.url), 'utf8'), /^Environment=PATH=\/usr\/sbin:/m)
-  if (!isThere) return t.log('skipped: grub-script-check is not installed')
+})
+
+withGrub('GRUB understands its configuration', (t) => {
   const { status, stderr } = spawnSync('/usr/bin/grub-script-check', { input: grubConfiguration(), encoding: 'utf8' })
   t.is(status, 0, stderr)
 })
 
-test('GRUB starts what RAUC says, and the tries decide', (t) => {
+withBash('GRUB starts what RAUC says, and the tries decide', (t) => {
   const { files, chosen } = bootPartition(t)
   t.is(chosen(), 'A (hd0,gpt2)/grubenv')
   const write = (values: Readonly<Record<string, string>>): void => writeFileSync(files[0], environmentBlock({ ORDER: 'B A', A_OK: '1', A_TRY: '0', B_OK: '1', B_TRY: '2', ...values }))
@@ -69,8 +73,7 @@ test('GRUB starts what RAUC says, and the tries decide', (t) => {
   t.is(chosen(), 'A (hd0,gpt2)/grubenv.copy', 'nothing is known')
 })
 
-test('bug: a power cut while GRUB\'s memory was written began an older release, and the machine took no update any more', (t) => {
-  if (!isThere) return t.log('skipped: grub-editenv is not installed')
+withGrub('bug: a power cut while GRUB\'s memory was written began an older release, and the machine took no update any more', (t) => {
   const { files, editenv, chosen } = bootPartition(t)
   editenv(beginB)
   t.is(chosen(), 'B (hd0,gpt2)/grubenv')
@@ -86,8 +89,7 @@ test('bug: a power cut while GRUB\'s memory was written began an older release, 
   t.is(chosen(), 'B (hd0,gpt2)/grubenv', 'it is as it was')
 })
 
-test('without any memory the slot that runs is started from now on', (t) => {
-  if (!isThere) return t.log('skipped: grub-editenv is not installed')
+withGrub('without any memory the slot that runs is started from now on', (t) => {
   const { files, editenv, chosen } = bootPartition(t)
   truncateSync(files[0])
   rmSync(files[1])

@@ -15,12 +15,15 @@ import { nodeGone, upNode } from './facts.fixture.ts'
 import { openMachine } from './machine.ts'
 import { openMemory } from './memory.ts'
 import { seenTerminal } from './terminal.fixture.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 const read = readSettings({ hostname: 'node1' })
 const defaults = read.ok ? read.settings : undefined
 const main = fileURLToPath(new URL('main.ts', import.meta.url))
 
 const ownAddress = readCards(new Set()).flatMap(({ addresses }) => addresses)[0]?.split('/')[0] ?? '10.0.0.11'
+
+const onTerminal = skipIf(test, whyNoPrograms('script', 'stty'))
 
 interface Lab {
   /** What the agent was asked to do. */
@@ -126,7 +129,7 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
 /** A person's pace: a "y" that comes with other text does not count. */
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 250))
 
-test('it shows the node, its alarms and the first password until it has been changed', async (t) => {
+onTerminal('it shows the node, its alarms and the first password until it has been changed', async (t) => {
   const machine = await lab(t)
   const screen = machine.start()
   await screen.until(/in service, holds 1 VIP[\s\S]*one-time password k4t9-m2xw[\s\S]*Warning: Node node2 is unreachable[\s\S]*4 Support bundle/)
@@ -136,7 +139,7 @@ test('it shows the node, its alarms and the first password until it has been cha
   t.notRegex(await screen.until(/Nothing is wrong\./), /one-time password/)
 })
 
-test('network settings are changed with keys that every terminal has, and kept', async (t) => {
+onTerminal('network settings are changed with keys that every terminal has, and kept', async (t) => {
   const machine = await lab(t)
   const screen = machine.start()
   await screen.until(/1 Network/)
@@ -155,7 +158,7 @@ test('network settings are changed with keys that every terminal has, and kept',
   t.deepEqual(machine.asked, ['PUT /settings', 'POST /settings/confirm'])
 })
 
-test('what a corrected seed changes is shown, sent back to the agent and kept', async (t) => {
+onTerminal('what a corrected seed changes is shown, sent back to the agent and kept', async (t) => {
   const machine = await lab(t)
   const screen = machine.start()
   await screen.until(/s Settings file/)
@@ -171,7 +174,7 @@ test('what a corrected seed changes is shown, sent back to the agent and kept', 
   t.deepEqual(machine.asked, ['POST /settings/seed', 'PUT /settings', 'POST /settings/confirm'])
 })
 
-test('a new machine begins anew at its new address; one with something to lose says what to do', async (t) => {
+onTerminal('a new machine begins anew at its new address; one with something to lose says what to do', async (t) => {
   const machine = await lab(t, '203.0.113.9')
   const screen = machine.start()
   await screen.until(/The node belongs to the address 203\.0\.113\.9/)
@@ -240,7 +243,7 @@ test('bug: nobody could sign in on a witness, which has no API; the nodes say wh
   t.regex((await signIn('admin', 'right') as { text: string }).text, /belongs to no cluster yet/)
 })
 
-test('a password is reset by whoever is there; what fails says why', async (t) => {
+onTerminal('a password is reset by whoever is there; what fails says why', async (t) => {
   const machine = await lab(t)
   const screen = machine.start()
   await screen.until(/2 Admin password/)
@@ -258,7 +261,7 @@ test('a password is reset by whoever is there; what fails says why', async (t) =
   await screen.until(/That did not work[\s\S]*The data partition is full\./)
 })
 
-test('the language is chosen on a serial line and remembered; the screen of the machine has no Hangul', async (t) => {
+onTerminal('the language is chosen on a serial line and remembered; the screen of the machine has no Hangul', async (t) => {
   const machine = await lab(t)
   const serial = machine.start()
   await serial.until(/8 Korean/)
@@ -267,7 +270,7 @@ test('the language is chosen on a serial line and remembered; the screen of the 
   t.notRegex(await machine.start('linux').until(/7 Factory reset/), /Korean/)
 })
 
-test('output of another machine on the line restarts nothing', async (t) => {
+onTerminal('output of another machine on the line restarts nothing', async (t) => {
   const machine = await lab(t)
   const screen = machine.start()
   await screen.until(/5 Restart/)
@@ -277,7 +280,7 @@ test('output of another machine on the line restarts nothing', async (t) => {
   t.deepEqual(machine.asked, [])
 })
 
-test('it draws little: a first screen within 1.5 s at 9600 baud, then only what is new', async (t) => {
+onTerminal('it draws little: a first screen within 1.5 s at 9600 baud, then only what is new', async (t) => {
   const menu = await lab(t)
   const screen = menu.start()
   await screen.until(/5 Restart[\s\S]*Press a number/)

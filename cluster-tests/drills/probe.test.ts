@@ -8,9 +8,10 @@ import { waitFor } from '../lab/wait.ts'
 import { blackout, dualHolder, dualHttpAnswers, firstClaim } from './analysis.ts'
 import { monotonicMs } from './clock.ts'
 import { Prober, httpPeriodMs } from './prober.ts'
+import { whyNoHosts } from '../../vip/testing/hosts.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
-const root = process.getuid?.() === 0
-const rootTest = root ? test.serial : test.serial.skip
+const rootTest = skipIf(test.serial, await whyNoHosts('nft'))
 
 /** Answers on the VIP whether or not the host has it, as a node does, and says its name in `Via`. */
 function serve(lab: Lab, host: string): void {
@@ -90,8 +91,4 @@ rootTest('the probe sees a hand-over, its gap, an overlap, and a missing announc
   trace = await prober.stop()
   gap = blackout(trace, fault, httpPeriodMs)
   t.true(gap?.open === true && gap.blackoutMs >= 280, 'the questions must not teach the client the new holder')
-})
-if (!root) test('the probe', (t) => {
-  t.log('skipped: the probe needs root, it runs in network namespaces')
-  t.pass()
 })

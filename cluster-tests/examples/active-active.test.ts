@@ -8,8 +8,10 @@ import { waitFor } from '../lab/wait.ts'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
+import { whyNoHosts } from '../../vip/testing/hosts.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
-const rootTest = process.getuid?.() === 0 ? test : test.skip
+const rootTest = skipIf(test, await whyNoHosts('nft', 'ss', 'bird', 'setpriv'))
 
 rootTest('active-active.yaml: three nodes hold the VIP, the router spreads over them, and one drains', async (t) => {
   t.timeout(180_000)

@@ -9,6 +9,7 @@ import { parse } from 'yaml'
 import type { ClusterOverview } from '../../node/api/types.ts'
 import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { changed } from './example.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 const root = join(import.meta.dirname, '../..')
 const address = '127.13.9.1'
@@ -46,7 +47,7 @@ function shown(): Promise<string> {
   })
 }
 
-test.serial('certificate-store.sh: put, shown, renewed', async (t) => {
+skipIf(test.serial, whyNoPrograms('openssl'))('certificate-store.sh: put, shown, renewed', async (t) => {
   t.timeout(120_000)
   t.regex(await example('certificate-store.sh'), /shows the certificate\.[^]*shows the renewed certificate\./)
   const stored = await cluster.api<unknown>('node2', 'GET', '/certificates/www')
@@ -54,7 +55,7 @@ test.serial('certificate-store.sh: put, shown, renewed', async (t) => {
   t.true(JSON.stringify(stored.body).toLowerCase().replaceAll(':', '').includes(await shown()), 'what the listener shows is what the other node has')
 })
 
-test.serial('sessions.sh: a client is kept, listed and forgotten', async (t) => {
+skipIf(test.serial, whyNoPrograms('curl'))('sessions.sh: a client is kept, listed and forgotten', async (t) => {
   t.timeout(120_000)
   const output = await example('sessions.sh')
   t.regex(output, /^samples +source +127\.0\.0\.1 +sample-[ab] +3[56]\d\d s$[^]*1 entries removed/m)

@@ -5,13 +5,11 @@ import test from 'ava'
 import { parse } from 'yaml'
 import { createLab, openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { whyNoHosts } from '../../vip/testing/hosts.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
 const name = `nat${process.pid}`
-const rootTest = process.getuid?.() === 0 ? test : test.skip
-if (process.getuid?.() !== 0) test('l4-nat.yaml', (t) => {
-  t.log('skipped: a lab needs root')
-  t.pass()
-})
+const rootTest = skipIf(test, await whyNoHosts('nft', 'ss'))
 
 rootTest('l4-nat.yaml: an answer under way is finished through the other node', async (t) => {
   t.timeout(120_000)

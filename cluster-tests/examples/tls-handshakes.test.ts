@@ -7,9 +7,10 @@ import { connect, type TLSSocket } from 'node:tls'
 import test from 'ava'
 import { ocspRequest } from '../../node/certificates/ocsp.ts'
 import { makeCertificate } from '../../node/certificates/test-chain.ts'
-import { hasOpenssl, respond } from '../../node/certificates/test-responder.ts'
+import { respond } from '../../node/certificates/test-responder.ts'
 import { startExample, until } from './example.ts'
 import { certificateDirectory } from './tls.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 interface Handshake {
   readonly reused: boolean
@@ -37,15 +38,14 @@ function handshake(ca: string, port: number, session?: Buffer): Promise<Handshak
   })
 }
 
-test('tls-handshakes', async (t) => {
+skipIf(test, whyNoPrograms('openssl'))('tls-handshakes', async (t) => {
   const authority = await makeCertificate('Test authority', { ca: true })
   const shop = await makeCertificate('shop.example.com', { issuer: authority, names: ['shop.example.com'] })
   const directory = certificateDirectory(t, { 'shop.pem': shop.pem + authority.pem + shop.keyPem })
   writeFileSync(join(directory, 'ticket.key'), randomBytes(48))
-  const ocsp = hasOpenssl
-    ? Buffer.from(respond(ocspRequest(new X509Certificate(shop.pem), new X509Certificate(authority.pem)), { issuer: authority, serial: shop.certificate.serialNumber }))
-    : null
-  if (ocsp !== null) writeFileSync(join(directory, 'shop.ocsp'), ocsp)
+  const request = ocspRequest(new X509Certificate(shop.pem), new X509Certificate(authority.pem))
+  const ocsp = Buffer.from(respond(request, { issuer: authority, serial: shop.certificate.serialNumber }))
+  writeFileSync(join(directory, 'shop.ocsp'), ocsp)
   const first = await startExample(t, 'tls-handshakes', { arguments: ['--certificates', directory], changes: { 'handshakeTimeout: 5s': 'handshakeTimeout: 1s' } })
   const fresh = await handshake(authority.pem, 8443)
   t.false(fresh.reused)

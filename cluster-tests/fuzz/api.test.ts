@@ -6,7 +6,7 @@ const count = 250
 
 test('the API takes or refuses whatever is sent, as its OpenAPI document says, and a refused change changes nothing', async (t) => {
   t.timeout(300_000)
-  const seed = Date.now() % 1_000_000_000
+  const seed = Number(process.env['HAECHI_SEED'] ?? Date.now() % 1_000_000_000)
   t.log(`replay: npm run fuzz -- --target api --seed ${seed} --count ${count}`)
   const { fault, requests, taken } = await fuzzApi(seed, count, { interruptAfterTimeLimit: 60_000 })
   t.is(fault, undefined)

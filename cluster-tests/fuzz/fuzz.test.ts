@@ -7,7 +7,7 @@ const count = 60_000
 
 for (const target of targets) {
   test(`${target.name}: the parser and a simple reader agree on ${count} inputs, however they are split`, (t) => {
-    const seed = Date.now() % 1_000_000_000
+    const seed = Number(process.env['HAECHI_SEED'] ?? Date.now() % 1_000_000_000)
     t.log(`replay: npm run fuzz -- --target ${target.name} --seed ${seed} --count ${count}`)
     const outcome = run(target, seed, 0, count)
     t.is(outcome.fault, undefined)

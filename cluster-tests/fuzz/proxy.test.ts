@@ -2,13 +2,14 @@
 import test from 'ava'
 import { chooseTransport } from '../../node/proxy/transport/choose.ts'
 import { fuzzProxy, judge } from './proxy.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
 const count = 2000
 
 for (const transport of ['net', 'io_uring'] as const) {
-  const one = chooseTransport(transport).reason === '' ? test.serial : test.serial.skip
+  const one = skipIf(test.serial, chooseTransport(transport).reason)
   one(`${transport}: of ${count} inputs the member gets what is right, and each client its own answers`, async (t) => {
-    const seed = Date.now() % 1_000_000_000
+    const seed = Number(process.env['HAECHI_SEED'] ?? Date.now() % 1_000_000_000)
     t.log(`replay: HAECHI_TRANSPORT=${transport} npm run fuzz -- --target proxy --seed ${seed} --count ${count}`)
     const { fault, taken } = await fuzzProxy(transport, seed, 0, count)
     t.is(fault, undefined)

@@ -6,9 +6,10 @@ import { createLab, openLab } from './lab.ts'
 import { hosts, labPlan } from './plan.ts'
 import { isAlive, processStat, processTree } from './processes.ts'
 import { waitFor } from './wait.ts'
+import { whyNoHosts } from '../../vip/testing/hosts.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
-const root = process.getuid?.() === 0
-const rootTest = root ? test : test.skip
+const rootTest = skipIf(test, await whyNoHosts('nft', 'curl', 'ss'))
 
 test('a lab name that does not fit into a namespace name is refused', (t) => {
   t.is(labPlan('Bad'), undefined)
@@ -75,8 +76,4 @@ rootTest('a lab is made, found again, cut, healed, removed, and removed again (n
   await waitFor('end of the sleeper', () => (processStat(daemon.pid!) === undefined ? true : 'lives'), { timeoutMs: 2000 })
   await again.destroy()
   t.true(await again.isGone(), 'twice in a row')
-})
-if (!root) test('labs', (t) => {
-  t.log('skipped: a lab needs root, it makes network namespaces')
-  t.pass()
 })

@@ -7,7 +7,7 @@ import { simulate } from './simulation.ts'
 
 const only = process.env['SEED']
 const count = Number(process.env['SEEDS'] ?? 400)
-const first = only === undefined ? Number(process.env['FIRST_SEED'] ?? Math.floor(Math.random() * 1e6)) : Number(only)
+const first = Number(only ?? process.env['FIRST_SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 1e6))
 const seeds = only === undefined ? count : 1
 
 test('invariants hold in randomised runs', t => {

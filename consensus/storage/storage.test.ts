@@ -335,7 +335,7 @@ test('a record names its index, so that a swapped one is noticed', (t) => {
 })
 
 test('entries that were written together: cut, compacted, replaced and read like single ones', async (t) => {
-  const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1e6))
+  const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 1e6))
   t.log(`replay: SEED=${seed} ava consensus/storage/storage.test.ts`)
   const random = fc.sample(fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })), { seed, numRuns: 1 })[0]!
   const number = (low: number, high: number) => low + Math.floor((random.next().value as number) * (high - low + 1))

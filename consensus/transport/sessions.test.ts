@@ -60,7 +60,7 @@ test('a replay is refused, reordering is not', (t) => {
 })
 
 test('the window accepts every counter at most once, whatever the order', (t) => {
-  const seed = Date.now() % 1_000_000
+  const seed = Number(process.env['HAECHI_SEED'] ?? Date.now()) % 1_000_000
   let state = seed
   const random = (below: number) => {
     state = (state * 1_103_515_245 + 12_345) % 2 ** 31

@@ -7,10 +7,11 @@ import * as x509 from '@peculiar/x509'
 import { ocspFactsOf, ocspRequest } from '../certificates/ocsp.ts'
 import { Sealer } from '../certificates/seal.ts'
 import { dayMs, makeCertificate, makeRevocations, type MadeCertificate } from '../certificates/test-chain.ts'
-import { hasOpenssl, respond } from '../certificates/test-responder.ts'
+import { respond } from '../certificates/test-responder.ts'
 import { commandLevel } from '../state/level.ts'
 import { call, document, pool, problemOf, putConfig, test, type World } from './test-api.ts'
 import type { AuditView, CertificateDetail, CertificateResult, CertificateView } from './types.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 let root: MadeCertificate
 let web: MadeCertificate
@@ -248,11 +249,9 @@ test('a document may name only what there is, of the right kind; and what it nam
   t.is(back.problems?.[0]?.field, '/listeners/0/tls/certificates/0')
 })
 
-test('an OCSP response is taken when it is about the certificate, alone, too, and goes with it', async (t) => {
-  if (!hasOpenssl) {
-    t.log('# skipped: there is no openssl on this machine to answer')
-    return t.pass()
-  }
+const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
+
+withOpenssl('an OCSP response is taken when it is about the certificate, alone, too, and goes with it', async (t) => {
   const world = t.context
   await ready(world)
   const chain = [web, root].map(({ pem }) => new X509Certificate(pem))

@@ -4,12 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, whyNoHosts } from '../../vip/testing/hosts.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
 const test = anyTest as TestFn
 const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
+const onHosts = skipIf(test.serial, impossible)
 
-onHosts(`who has an address is found out, by ARP and by neighbour discovery${impossible === '' ? '' : `: ${impossible}`}`, async (t) => {
+onHosts('who has an address is found out, by ARP and by neighbour discovery', async (t) => {
   const hosts = await Hosts.make()
   // A file, not a text to evaluate: the thread that asks would inherit that option.
   const directory = mkdtempSync(join(tmpdir(), 'haechi-claimant-'))

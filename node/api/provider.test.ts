@@ -11,6 +11,7 @@ import { call, problemOf, test, type World } from './test-api.ts'
 import { passwords } from './test-node.ts'
 import { startTestProvider, testClient, type TestProvider } from './test-provider.ts'
 import type { AuditView, ProviderView, SessionInfo } from './types.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
 const executablePath = '/usr/bin/chromium'
 const callback = '/api/v1/session/provider/callback'
@@ -225,7 +226,7 @@ test('bug: of two administrators the last one won, and the audit log did not say
   })
 })
 
-const inBrowser = existsSync(executablePath) ? test : test.skip
+const inBrowser = skipIf(test, existsSync(executablePath) ? '' : 'not installed: chromium')
 inBrowser('a real browser comes back from another site with a session', async (t) => {
   const world = t.context
   await withProvider(world, async (provider) => {

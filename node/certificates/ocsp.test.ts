@@ -10,15 +10,11 @@ import { OcspAsker } from './ocsp-fetch.ts'
 import { checkOcspResponse, ocspFactsOf, ocspRequest, responderOf } from './ocsp.ts'
 import { responderRule, ruledLookup } from './responder-address.ts'
 import { dayMs, makeCertificate, type MadeCertificate } from './test-chain.ts'
-import { hasOpenssl, respond } from './test-responder.ts'
+import { respond } from './test-responder.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 /** Tests that need the responder. */
-const withOpenssl = (title: string, run: (t: ExecutionContext) => Promise<void>): void =>
-  test(title, async (t) => {
-    if (hasOpenssl) return run(t)
-    t.log('# skipped: there is no openssl on this machine to answer')
-    t.pass()
-  })
+const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
 
 async function chainOf(type: 'ec' | 'rsa' = 'ec', ocsp?: string) {
   const issuer = await makeCertificate('Issuer', { ca: true, type })

@@ -9,6 +9,7 @@ import { certificatesOf, factsOf, nextUpdateOf } from './facts.ts'
 import { importCertificate } from './import.ts'
 import { readCertificate, type KeyPairInput, type ReadResult } from './read.ts'
 import { dayMs, makeCertificate, makeRevocations, type KeyType } from './test-chain.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 const root = await makeCertificate('Root', { ca: true })
 const middle = await makeCertificate('Middle', { ca: true, issuer: root })
@@ -141,21 +142,10 @@ test('authorities: several, with revocation lists of theirs', async (t) => {
   t.regex(old.ok ? old.warnings.join() : '', /was to be replaced by .* are refused until it is/)
 })
 
-const openssl = ((): boolean => {
-  try {
-    execFileSync('openssl', ['version'], { stdio: 'ignore' })
-    return true
-  } catch {
-    return false
-  }
-})()
+const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
 
 for (const type of ['rsa', 'ec', 'ed25519'] as const) {
-  test(`PKCS#12 as openssl writes it: ${type}`, async (t) => {
-    if (!openssl) {
-      t.log('# skipped: there is no openssl on this machine to write PKCS#12 with')
-      return t.pass()
-    }
+  withOpenssl(`PKCS#12 as openssl writes it: ${type}`, async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'haechi-p12-'))
     t.teardown(() => rmSync(directory, { recursive: true, force: true }))
     const made = await makeCertificate('p12', { type, issuer: middle, names: ['p12'] })

@@ -5,15 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { MadeCertificate } from './test-chain.ts'
 
-/** Whether it is on this machine; tests that need it skip without. */
-export const hasOpenssl = ((): boolean => {
-  try {
-    execFileSync('openssl', ['version'], { stdio: 'ignore' })
-    return true
-  } catch {
-    return false
-  }
-})()
 interface Respond {
   readonly issuer: MadeCertificate
   readonly signer?: MadeCertificate

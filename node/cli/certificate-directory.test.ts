@@ -7,8 +7,9 @@ import { TestAuthority } from '../proxy/tls/test-certificates.ts'
 import { certificatesOf } from '../certificates/facts.ts'
 import { ocspRequest } from '../certificates/ocsp.ts'
 import { dayMs, makeCertificate } from '../certificates/test-chain.ts'
-import { hasOpenssl, respond } from '../certificates/test-responder.ts'
+import { respond } from '../certificates/test-responder.ts'
 import { readCertificates, withoutStale } from './certificate-directory.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 const authority = await TestAuthority.create('one')
 const pair = await authority.issue('www', ['www.test'])
@@ -63,11 +64,9 @@ test('refused: a directory that is not there', (t) => {
   t.true('error' in read && read.error.startsWith('/nowhere/at/all: '))
 })
 
-test('bug: a response was stapled whatever it said: it has to be about the certificate, signed, good and in date', async (t) => {
-  if (!hasOpenssl) {
-    t.log('# skipped: there is no openssl on this machine to answer')
-    return t.pass()
-  }
+const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
+
+withOpenssl('bug: a response was stapled whatever it said: it has to be about the certificate, signed, good and in date', async (t) => {
   const issuer = await makeCertificate('Issuer', { ca: true })
   const leaf = await makeCertificate('web', { issuer, names: ['web'] })
   const sibling = await makeCertificate('sibling', { issuer, names: ['web'] })

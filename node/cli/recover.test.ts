@@ -13,6 +13,7 @@ import { ClusterState } from '../state/state.ts'
 import { initNode } from './init.ts'
 import { runCli } from './program.ts'
 import type { Terminal } from './terminal.ts'
+import { skipIf, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 
 const other = (id: string, role: NodeRole): Peer => ({
   id, role, address: `192.0.2.${id.length}:7000`, apiAddress: role === 'node' ? '192.0.2.9:8443' : '',
@@ -128,8 +129,9 @@ test('refused when there is nothing to recover, or the node runs', async (t) => 
   t.regex(running.err, /in use by another process\nStop the node first/)
 })
 
-test('bug: root made files in the directory of a service, which could not start any more', async (t) => {
-  if (process.getuid?.() !== 0) return t.pass('only root can')
+const asRoot = skipIf(test, whyNoRoot())
+
+asRoot('bug: root made files in the directory of a service, which could not start any more', async (t) => {
   const directory = await placeOfA(t)
   chownSync(directory, 100, 100)
   const { code, err } = await haechi(directory, ['--yes', '--i-understand-what-may-be-lost'])

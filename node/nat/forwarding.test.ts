@@ -1,11 +1,11 @@
 /** Forwarding by real kernels: hosts `a` and `b` as nodes, `client` as client and member. Needs root and nft. */
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, whyNoHosts } from '../../vip/testing/hosts.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
-const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
-if (impossible !== '') test('forwarding', (t) => t.log(`skipped: ${impossible}`) ?? t.pass())
+const impossible = await whyNoHosts('nft', 'mount', 'setpriv')
+const onHosts = skipIf(test.serial, impossible)
 
 const vip = '10.77.0.100'
 const member = '10.77.0.3'

@@ -4,6 +4,7 @@ import ava, { type ExecutionContext } from 'ava'
 import { parseEntryKey } from '../sessions/keys.ts'
 import { Backend, Client, TestProxy, until } from './test-proxy.ts'
 import { TestAuthority } from './tls/test-certificates.ts'
+import { skipIf, whyNoIpv6 } from './test-prerequisites.ts'
 
 // One after the other: each starts workers.
 const test = ava.serial
@@ -375,7 +376,9 @@ test('cookie: Secure where the client speaks TLS', async (t) => {
   t.regex(text, /\r\nSet-Cookie: haechi-web=[\w-]{24}; Path=\/; HttpOnly; SameSite=Lax; Secure\r\n/)
 })
 
-test('source: IPv6 clients of one network count as one, and no longer than as configured', async (t) => {
+const withIpv6 = skipIf(test, whyNoIpv6())
+
+withIpv6('source: IPv6 clients of one network count as one, and no longer than as configured', async (t) => {
   const backends = await Promise.all(['m1', 'm2', 'm3'].map((name) => Backend.answering(name)))
   const proxy = await TestProxy.start(1)
   t.teardown(async () => {

@@ -3,7 +3,7 @@ import test from 'ava'
 import * as fc from 'fast-check'
 import { Roster, type Entry } from './roster.ts'
 
-const seed = Number(process.env.SEED ?? Date.now() % 1_000_000)
+const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Date.now() % 1_000_000)
 
 test('whatever is added and removed during two walks, they see what those of a Set see', (t) => {
   t.log(`replay: SEED=${seed} ava node/proxy/roster.test.ts`)

@@ -1,9 +1,10 @@
 /** A process with much memory takes long to end; its sentinel does not. */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import test from 'ava'
 import { dies, sentinelDescriptor } from './sentinel.ts'
+import { skipIf } from './test-prerequisites.ts'
 
 const script = `
   const { Worker } = await import('node:worker_threads')
@@ -11,7 +12,9 @@ const script = `
   const code = \`import(${JSON.stringify(import.meta.resolve('./sentinel.ts'))}).then(({ postSentinel }) => { postSentinel(${sentinelDescriptor}); process.getBuiltinModule('node:worker_threads').parentPort.postMessage('') }); setInterval(() => 0, 1000)\`
   new Worker(code, { eval: true }).on('message', () => { closeSync(${sentinelDescriptor}); console.log('ready') })`
 
-test('the pipe that only the sentinel holds ends with the process, and not before', async (t) => {
+const withSetpriv = skipIf(test, spawnSync('setpriv', ['--version']).status === 0 ? '' : 'not installed: setpriv')
+
+withSetpriv('the pipe that only the sentinel holds ends with the process, and not before', async (t) => {
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: ['ignore', 'pipe', 'inherit', 'pipe', 'pipe'] })
   t.teardown(() => child.kill('SIGKILL'))
   const ended = once((child.stdio[sentinelDescriptor] as Socket).resume(), 'close')

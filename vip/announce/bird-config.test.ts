@@ -3,9 +3,10 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import test, { type ExecutionContext } from 'ava'
+import test from 'ava'
 import * as fc from 'fast-check'
 import { birdConfig, type BirdNeighbor, type BirdPlan } from './bird-config.ts'
+import { skipIf, whyNoPrograms } from '../testing/prerequisites.ts'
 
 const router: BirdNeighbor = { name: 'tor1', address: '10.0.0.254', interface: undefined, remoteAs: 65000, password: undefined }
 const plan: BirdPlan = {
@@ -27,13 +28,10 @@ function refusal(text: string): string {
   }
 }
 
-function taken(t: ExecutionContext, text: string): void {
-  t.is(refusal(text), '')
-}
+const withBird = skipIf(test, whyNoPrograms('bird'))
 
 test('one router, one VIP', (t) => {
-  const text = birdConfig(plan)
-  t.is(text, `# Written by Haechi at each change of its configuration.
+  t.is(birdConfig(plan), `# Written by Haechi at each change of its configuration.
 log stderr { warning, error, fatal, bug, auth, remote, trace };
 router id 10.0.0.1;
 timeformat protocol iso long ms;
@@ -52,26 +50,26 @@ protocol bgp router_1 {
   ipv4 { import none; export filter announce; next hop self; };
 }
 `)
-  taken(t, text)
 })
 
+const fullPlan: BirdPlan = {
+  ...plan,
+  bfd: { intervalMs: 50, multiplier: 3 },
+  med: 20,
+  prepend: 2,
+  leaving: true,
+  addresses: ['192.0.2.10', '2001:db8::10'],
+  peers: [{ address: '10.0.0.2', interface: 'eth0' }],
+  neighbors: [
+    { ...router, password: "it's; }" },
+    { ...router, name: 'six', address: '2001:db8::1' },
+    { ...router, name: 'leaf', address: undefined, interface: 'eth0' },
+    { ...router, name: 'spine', address: 'fe80::1', interface: 'eth1.20' },
+  ],
+}
+
 test('everything at once: BFD, weights, the community of a leaving node, IPv6, unnumbered and link-local routers', (t) => {
-  const text = birdConfig({
-    ...plan,
-    bfd: { intervalMs: 50, multiplier: 3 },
-    med: 20,
-    prepend: 2,
-    leaving: true,
-    addresses: ['192.0.2.10', '2001:db8::10'],
-    peers: [{ address: '10.0.0.2', interface: 'eth0' }],
-    neighbors: [
-      { ...router, password: "it's; }" },
-      { ...router, name: 'six', address: '2001:db8::1' },
-      { ...router, name: 'leaf', address: undefined, interface: 'eth0' },
-      { ...router, name: 'spine', address: 'fe80::1', interface: 'eth1.20' },
-    ],
-  })
-  t.is(text, `# Written by Haechi at each change of its configuration.
+  t.is(birdConfig(fullPlan), `# Written by Haechi at each change of its configuration.
 log stderr { warning, error, fatal, bug, auth, remote, trace };
 router id 10.0.0.1;
 timeformat protocol iso long ms;
@@ -128,7 +126,10 @@ protocol bgp router_4 {
 }
 protocol radv { interface "eth0" { default lifetime 0; min ra interval 3; max ra interval 10; }; }
 `)
-  taken(t, text)
+})
+
+withBird('BIRD accepts both configurations', (t) => {
+  for (const one of [plan, fullPlan]) t.is(refusal(birdConfig(one)), '')
 })
 
 test('nothing that is no value of its kind gets into the text', (t) => {
@@ -144,9 +145,9 @@ test('nothing that is no value of its kind gets into the text', (t) => {
   t.throws(() => birdConfig({ ...plan, localAs: 1.5 }))
 })
 
-test('a password of any characters that are allowed stays one string', (t) => {
+withBird('a password of any characters that are allowed stays one string', (t) => {
   const passwords = fc.stringMatching(/^[ !#-~]{1,80}$/)
   // One start of BIRD for all of them.
   const neighbors = fc.sample(passwords, 200).map((password, index) => ({ ...router, address: `10.0.1.${index + 1}`, password }))
-  taken(t, birdConfig({ ...plan, neighbors }))
+  t.is(refusal(birdConfig({ ...plan, neighbors })), '')
 })

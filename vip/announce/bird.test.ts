@@ -10,10 +10,11 @@ import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, whyNoHosts } from '../testing/hosts.ts'
 import type { BirdPlan } from './bird-config.ts'
 import { Bird, type BirdStatus } from './bird.ts'
+import { skipIf } from '../testing/prerequisites.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts; folder: string; ends: (() => Promise<unknown>)[] }>
-const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
+const impossible = await whyNoHosts('bird', 'setpriv')
+const onHosts = skipIf(test.serial, impossible)
 
 const vip = '192.0.2.10'
 const plan: BirdPlan = {

@@ -2,10 +2,11 @@
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, whyNoHosts } from '../testing/hosts.ts'
 import { defaultGateways } from './questions.ts'
+import { skipIf } from '../testing/prerequisites.ts'
 
 const test = anyTest as TestFn
 const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
+const onHosts = skipIf(test.serial, impossible)
 
 test('default gateways, as the kernel lists them', (t) => {
   const table = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT

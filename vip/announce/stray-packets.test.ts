@@ -6,8 +6,8 @@ import { Hosts, until, whyNoHosts } from '../testing/hosts.ts'
 import { nextInRing, strayScript } from './stray-packets.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
-const impossible = await whyNoHosts()
-const onHosts = impossible === '' ? test.serial : test.serial.skip
+const impossible = await whyNoHosts('nft', 'ss', 'sysctl')
+const onHosts = skipIf(test.serial, impossible)
 
 test.beforeEach(async (t) => {
   if (impossible === '') t.context.hosts = await Hosts.make()
@@ -36,6 +36,7 @@ for (const host of ['192.0.2.9', '2001:db8::9']) createServer((socket) => socket
 /** Connects, and sends a line for each line that it reads. */
 const client = (address: string) => `
 import { connect } from 'node:net'
+import { skipIf } from '../testing/prerequisites.ts'
 const socket = connect(80, '${address}')
 socket.on('connect', () => console.log('connected')).on('data', (data) => process.stdout.write(data)).on('error', (error) => console.log(error.code))
 process.stdin.on('data', (data) => socket.write(data))

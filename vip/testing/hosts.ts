@@ -8,6 +8,7 @@ import type { Readable, Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { VipSpec, VipStatus } from '../types.ts'
+import { whyNoPrograms } from './prerequisites.ts'
 
 /** Only the system's own programs: npm puts node_modules/.bin first in PATH, where an unrelated `nft` may live. */
 const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' }
@@ -49,10 +50,11 @@ export async function until<T>(what: string, look: () => Promise<T | false | und
   }
 }
 
-/** Why there can be no hosts here; empty when there can. */
-export async function whyNoHosts(): Promise<string> {
+/** Why there can be no hosts here; empty when there can. `programs`: what the tests need besides `ip` and `ping`. */
+export async function whyNoHosts(...programs: readonly string[]): Promise<string> {
   if (process.getuid?.() !== 0) return 'network namespaces need root'
-  for (const program of [['ip', '-V'], ['ping', '-V']]) if ((await run(program)).code !== 0) return `${program[0]} is not installed`
+  const missing = whyNoPrograms('ip', 'ping', ...programs)
+  if (missing !== '') return missing
   const probe = `hvip${process.pid}probe`
   const { code, output } = await run(['ip', 'netns', 'add', probe])
   if (code !== 0) return `no network namespaces here: ${output.trim()}`
@@ -125,10 +127,10 @@ export class Hosts {
   }
 
   /** Counts the frames that a host sends from these link-layer addresses, from now on. Undefined without nft. */
-  async countFrames(host: HostName, macs: readonly string[]): Promise<(() => Promise<number>) | undefined> {
+  async countFrames(host: HostName, macs: readonly string[]): Promise<() => Promise<number>> {
     const nft = [...inside(`${this.#prefix}-bridge`), 'nft']
     const rules = `table netdev seen { chain from { type filter hook ingress device ${host} priority 0; ether saddr { ${macs.join()} } counter; }; }`
-    if ((await run([...nft, rules])).code !== 0) return undefined
+    await must([...nft, rules])
     return async () => Number(/counter packets (\d+)/.exec(await must([...nft, 'list', 'table', 'netdev', 'seen']))?.[1])
   }
 

@@ -1,5 +1,5 @@
 /** The scripts in real shells, as far as those are installed. */
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,6 +8,7 @@ import { makeProgram } from '../program.ts'
 import type { Terminal } from '../terminal.ts'
 import { completionScript } from './scripts.ts'
 import { places } from './tree.ts'
+import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 
 const terminal = { out: () => undefined, err: () => undefined, colour: false, env: {}, interactive: false, cwd: '/' } as unknown as Terminal
 const tree = places(makeProgram(terminal))
@@ -40,7 +41,9 @@ test('places: every command with its options and arguments', (t) => {
   t.deepEqual(tree.find(({ path }) => path === ' vip hand-over')!.options.find(({ word }) => word === '--to')!.values, { kind: 'names', of: 'nodes' })
 })
 
-test('bash: commands, options, choices, files, and names from the cluster', (t) => {
+const withBash = skipIf(test, whyNoPrograms('bash'))
+
+withBash('bash: commands, options, choices, files, and names from the cluster', (t) => {
   const script = join(directory, 'haechi.bash')
   writeFileSync(script, completionScript('bash', tree))
   for (const [line, answer] of questions) {
@@ -50,7 +53,7 @@ test('bash: commands, options, choices, files, and names from the cluster', (t) 
   }
 })
 
-test('bug: bash ran what the name of a node said', (t) => {
+withBash('bug: bash ran what the name of a node said', (t) => {
   const script = join(directory, 'haechi.bash')
   writeFileSync(script, completionScript('bash', tree))
   const run = `source "$1"; COMP_LINE="$2" COMP_POINT=\${#2}; _haechi; printf '%s\\n' "\${COMPREPLY[@]}"`
@@ -61,11 +64,7 @@ test('bug: bash ran what the name of a node said', (t) => {
 
 /** Asks a shell for every line; skipped where there is no such shell. */
 function asks(shell: 'zsh' | 'fish', ask: (script: string, line: string) => readonly string[]): void {
-  test(`${shell}: the same`, (t) => {
-    if (spawnSync(shell, ['--version']).status !== 0) {
-      t.log(`skipped: there is no ${shell}`)
-      return t.pass()
-    }
+  skipIf(test, whyNoPrograms(shell))(`${shell}: the same`, (t) => {
     const script = join(directory, `haechi.${shell}`)
     writeFileSync(script, completionScript(shell, tree))
     for (const [line, answer] of questions) {

@@ -6,7 +6,7 @@ import { ChunkedReader } from './chunked.ts'
 import { Head, HeadScanner } from './head.ts'
 
 const seedNote = (seed: number): string => `replay: SEED=${seed} ava node/proxy/http/parser.test.ts`
-const seed = Number(process.env.SEED ?? Date.now() % 1_000_000)
+const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Date.now() % 1_000_000)
 
 /** Bytes that make heads interesting, more than random ones would. */
 const piece = fc.constantFrom(

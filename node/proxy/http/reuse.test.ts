@@ -5,7 +5,7 @@
 import test from 'ava'
 import { FakeProxy, type FakeConnection } from '../fake-transport.ts'
 
-const seed = process.env['SEED'] === undefined ? Math.floor(Math.random() * 2 ** 31) : Number(process.env['SEED'])
+const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
 
 /** mulberry32. */
 function randomFrom(start: number): () => number {

@@ -9,7 +9,7 @@ import type { Socket } from 'node:net'
 import test, { type ExecutionContext } from 'ava'
 import { Backend, type Client, TestProxy, until } from '../test-proxy.ts'
 
-const seed = process.env['SEED'] === undefined ? Math.floor(Math.random() * 2 ** 31) : Number(process.env['SEED'])
+const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
 const splitsPerCase = 3
 /** Longer messages are not sent byte by byte. */
 const maxBytewise = 220

@@ -3,6 +3,7 @@ import test from 'ava'
 import { freePort, isOpen, until } from '../test-proxy.ts'
 import { createNodeDatagrams, type DatagramOwner, type DatagramPeer, type DatagramSocket, type DatagramTransport } from './datagrams.ts'
 import { createRingDatagrams } from './uring-datagrams.ts'
+import { skipIf, whyNoIpv6 } from '../test-prerequisites.ts'
 
 class Recorder implements DatagramOwner {
   readonly got: Buffer[] = []
@@ -64,7 +65,8 @@ function contract(name: string, create: () => DatagramTransport): void {
   })
 
   for (const host of ['127.0.0.1', '::1']) {
-    test(`${name}: datagrams of every size go there and back, ${host}`, async (t) => {
+    const onHost = skipIf(test, host === '::1' ? whyNoIpv6() : '')
+    onHost(`${name}: datagrams of every size go there and back, ${host}`, async (t) => {
       await pair(host, async (listener, client, socket) => {
         for (const length of [1, 1200, 9000, 65_000, 0, 3]) {
           const data = Buffer.alloc(length, length & 255)

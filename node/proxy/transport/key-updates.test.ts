@@ -11,6 +11,7 @@ import { chooseTransport } from './choose.ts'
 import { Recorder } from './contract.ts'
 import { offendersInTurn } from './key-updates.ts'
 import type { Transport } from './transport.ts'
+import { skipIf } from '../test-prerequisites.ts'
 
 const authority = await TestAuthority.create('key updates')
 const pair = await authority.issue('server', ['server.test'])
@@ -76,7 +77,7 @@ async function heard(t: ExecutionContext, transport: Transport, updates: number)
 
 for (const name of ['net', 'io_uring'] as const) {
   const { transport, reason } = chooseTransport(name)
-  const one = reason === '' ? test : test.skip
+  const one = skipIf(test, reason)
 
   one(`${name}: a client may change its keys now and then`, async (t) => {
     const { text, closedWith } = await heard(t, transport, 32)

@@ -15,6 +15,7 @@ import { insideTls } from './contract-tls.ts'
 import type { Connection, ConnectionOwner, DescriptorCount } from './transport.ts'
 import { largeBlocks, Op, Ring, threadRing, type RingUser } from './uring/ring.ts'
 import { createRingTransport } from './uring.ts'
+import { skipIf } from '../test-prerequisites.ts'
 
 let missing = ''
 try {
@@ -23,9 +24,9 @@ try {
   missing = (error as Error).message
 }
 /** Where there is no io_uring there is nothing to test. */
-const here = missing === '' ? test : test.skip
+const here = skipIf(test, missing)
 /** Of what all connections of the thread share: before the other tests. */
-const alone = missing === '' ? test.serial : test.skip
+const alone = skipIf(test.serial, missing)
 
 if (missing === '') {
   contract('io_uring', createRingTransport, plain)
@@ -563,7 +564,9 @@ const refusing = `
     return real(number, a, b, c, d, e, f);
   }`
 
-here('bug: TLS 1.3: an answer behind the end of a handshake was lost, when the kernel took no operations for a moment', async (t) => {
+const withCompiler = skipIf(test, missing, spawnSync('cc', ['--version']).status === 0 ? '' : 'not installed: cc')
+
+withCompiler('bug: TLS 1.3: an answer behind the end of a handshake was lost, when the kernel took no operations for a moment', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-refusing-'))
   const library = join(folder, 'refusing.so')
   const compiled = spawnSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', library, '-'], { input: refusing, encoding: 'utf8' })

@@ -2,6 +2,7 @@
 import { createSocket, type Socket } from 'node:dgram'
 import ava from 'ava'
 import { TestProxy, until } from '../test-proxy.ts'
+import { skipIf, whyNoIpv6 } from '../test-prerequisites.ts'
 
 const test = ava.serial
 const front = '127.15.1.1'
@@ -363,7 +364,9 @@ test('bug: a listener that had left a port still took new clients’ datagrams t
   })
 })
 
-test('IPv6, and IPv4 clients of a listener for both', async (t) => {
+const withIpv6 = skipIf(test, whyNoIpv6())
+
+withIpv6('IPv6, and IPv4 clients of a listener for both', async (t) => {
   await withUdp(['a'], async ({ proxy, members, port, sender }) => {
     const answers = (socket: Socket, address: string): Promise<string> =>
       new Promise((resolve) => {
@@ -465,7 +468,7 @@ test('bug: a circuit that had opened never closed again for senders that get no 
   })
 })
 
-test('bug: a datagram that IPv6 carries and IPv4 does not was taken for a failure of the member', async (t) => {
+withIpv6('bug: a datagram that IPv6 carries and IPv4 does not was taken for a failure of the member', async (t) => {
   await withUdp(['a'], async ({ proxy, members, port }) => {
     await proxy.apply({
       haechi: 1,

@@ -1,0 +1,36 @@
+/**
+ * Prerequisites of tests. Each `whyNo…` function returns why a test cannot run on this machine, or an empty string if
+ * it can. `skipIf` turns those reasons into tests that are reported as skipped.
+ */
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+
+/** Administration tools are here, and are often missing from the PATH of an ordinary user. */
+const systemFolders: readonly string[] = ['/usr/sbin', '/usr/bin', '/sbin', '/bin']
+
+/** The part of ava's `test` and `test.serial` that declares a test. */
+interface Declare<Implementation> {
+  (title: string, implementation: Implementation): void
+  skip(title: string, implementation: Implementation): void
+}
+
+/** Returns `declare`, or, if a reason is not empty, a function that declares skipped tests with it in their titles. */
+export function skipIf<Test extends Declare<never>>(declare: Test, ...reasons: readonly string[]): Test {
+  const reason = reasons.find((text) => text !== '')
+  if (reason === undefined) return declare
+  const skip = (title: string, implementation: never): void => declare.skip(`${title} (${reason})`, implementation)
+  return Object.assign(skip, { skip }) as Test
+}
+
+/** For tests that only root can run. */
+export function whyNoRoot(): string {
+  return process.getuid?.() === 0 ? '' : 'needs root'
+}
+
+/** For tests that start programs. Ignores `node_modules/.bin`, which may hold an unrelated program of the same name. */
+export function whyNoPrograms(...names: readonly string[]): string {
+  const path = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => !folder.includes('node_modules'))
+  const folders = [...path, ...systemFolders]
+  const missing = names.filter((name) => !folders.some((folder) => existsSync(join(folder, name))))
+  return missing.length === 0 ? '' : `not installed: ${missing.join(', ')}`
+}
