@@ -1,0 +1,80 @@
+/** Makes a released commit runnable: its source in a temporary directory, with the dependencies that it locks. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+const root: string = fileURLToPath(new URL('../..', import.meta.url))
+const cacheRoot: string = join(root, 'node_modules/.cache/haechi-release')
+
+/** A source tree that can be run. */
+export interface Checkout {
+  readonly directory: string
+  /** Path of the Node.js executable that runs it. */
+  readonly node: string
+}
+
+interface Lockfile {
+  readonly packages: Readonly<Record<string, { version?: string; dev?: boolean; optional?: boolean }>>
+}
+
+/** The working tree. */
+export const currentCheckout: Checkout = { directory: root, node: process.execPath }
+
+/** Why `commit` cannot be checked out here, or undefined if it can. */
+export function unavailableReason(commit: string): string | undefined {
+  const { error, status } = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root })
+  if (error !== undefined) return 'git is not installed'
+  return status === 0 ? undefined : `commit ${commit} is not in this clone`
+}
+
+/**
+ * Puts the source of `commit` into `directory`, which the caller removes. The cached copy cannot be run in place,
+ * because Node.js does not strip types from files under node_modules.
+ */
+export function checkOut(commit: string, directory: string): Checkout {
+  const hash = execFileSync('git', ['rev-parse', `${commit}^{commit}`], { cwd: root, encoding: 'utf8' }).trim()
+  const source = cached(`${hash}-source`, (draft) => {
+    const archive = execFileSync('git', ['archive', hash], { cwd: root, maxBuffer: 1024 ** 3 })
+    execFileSync('tar', ['-x', '-C', draft], { input: archive })
+  })
+  const installation = hasLockedVersions(source) ? root : cached(`${hash}-modules`, (draft) => install(source, draft))
+  cpSync(source, directory, { recursive: true, verbatimSymlinks: true })
+  symlinkSync(join(installation, 'node_modules'), join(directory, 'node_modules'))
+  const pinnedNode = join(installation, `node_modules/node-${process.platform}-${process.arch}/bin/node`)
+  return { directory, node: existsSync(pinnedNode) ? pinnedNode : process.execPath }
+}
+
+/** Returns a cache directory, filled on first use. The rename keeps an interrupted run from leaving half an entry. */
+function cached(name: string, fill: (draft: string) => void): string {
+  const entry = join(cacheRoot, name)
+  if (existsSync(entry)) return entry
+  mkdirSync(cacheRoot, { recursive: true })
+  const draft = mkdtempSync(`${entry}-draft-`)
+  try {
+    fill(draft)
+    renameSync(draft, entry)
+  } catch (error) {
+    // A concurrent run may have created the entry first.
+    if (!existsSync(entry)) throw error
+  } finally {
+    rmSync(draft, { recursive: true, force: true })
+  }
+  return entry
+}
+
+/** Whether the working tree has every runtime dependency of `source` installed in the locked version. */
+function hasLockedVersions(source: string): boolean {
+  const { packages } = JSON.parse(readFileSync(join(source, 'package-lock.json'), 'utf8')) as Lockfile
+  return Object.entries(packages).every(([path, { version, dev, optional }]) => {
+    if (path === '' || dev === true) return true
+    const manifest = join(root, path, 'package.json')
+    if (!existsSync(manifest)) return optional === true
+    return (JSON.parse(readFileSync(manifest, 'utf8')) as { version?: string }).version === version
+  })
+}
+
+function install(source: string, directory: string): void {
+  for (const file of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(source, file), join(directory, file))
+  execFileSync('npm', ['ci', '--omit=dev', '--ignore-scripts', '--prefix', directory], { cwd: directory })
+}

@@ -1,0 +1,337 @@
+/**
+ * The released program writes a cluster's data directories and a backup. The current code must open both without loss,
+ * and must run in one cluster with the release. Every test starts from a copy of what the release wrote.
+ */
+import { once } from 'node:events'
+import { cpSync, lstatSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer, type Server } from 'node:http'
+import { get as httpsGet } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import test, { type ExecutionContext } from 'ava'
+import type { ClusterOverview, ConfigView, HistoryView, SessionEntriesView, UpgradeView } from '../../node/api/types.ts'
+import { request } from '../../node/cli/client.ts'
+import { TestAuthority } from '../../node/proxy/tls/test-certificates.ts'
+import { commandLevel } from '../../node/state/level.ts'
+import { checkOut, currentCheckout, unavailableReason, type Checkout } from './checkout.ts'
+import { freePort, loopbackAddress, Machine, until } from './machine.ts'
+
+const releaseCommit = 'b65acb7'
+const password = 'correct horse battery staple'
+/** Each kind of data is written twice, so that one item is read from the snapshot and one from the log. */
+const batches = ['in-snapshot', 'in-log'] as const
+
+/** What the API returns for the replicated state. Lists that grow are in chronological order. */
+interface Stored {
+  readonly revisions: readonly unknown[]
+  readonly oldRevision: unknown
+  readonly audit: readonly unknown[]
+  readonly users: readonly unknown[]
+  readonly tokens: readonly unknown[]
+  readonly certificates: readonly unknown[]
+  readonly sessions: readonly unknown[]
+}
+
+let scratch: string
+let release: Checkout
+let machines: readonly [Machine, Machine, Machine]
+let authority: TestAuthority
+let vip: { readonly host: string; readonly port: number }
+let written: { stored: Stored; config: ConfigView; level: number; historyPath: string; history: Map<string, number> }
+const backends: Server[] = []
+const apiTokens: string[] = []
+/** The backend to which the release bound each session key. */
+const boundBackends = new Map<string, string>()
+
+/** One HTTPS request through the VIP; returns the backend's name. The handshake proves that the sealed key opens. */
+function proxied(servername: string, session: string): Promise<string> {
+  const options = { ...vip, servername, ca: authority.pem, agent: false, headers: { 'x-session': session } }
+  return until(`a response through the VIP for ${servername}`, () =>
+    new Promise<string>((resolve, reject) => {
+      httpsGet({ ...options, signal: AbortSignal.timeout(10_000) }, (response) => {
+        text(response).then((body) => (response.statusCode === 200 ? resolve(body) : reject(new Error(body))), reject)
+      }).on('error', reject)
+    }),
+  )
+}
+
+async function startBackend(name: string): Promise<object> {
+  const server = createServer((_request, response) => response.end(name)).listen(0, '127.0.0.1')
+  backends.push(server)
+  await once(server, 'listening')
+  return { name, address: '127.0.0.1', port: (server.address() as AddressInfo).port }
+}
+
+/** Waits until `node` sees `count` reachable voters and has applied everything that is committed. */
+async function ready(node: Machine, count: number): Promise<void> {
+  await until(`${count} voters, as seen by ${node.id}`, async () => {
+    const { quorum, nodes } = await node.call<ClusterOverview>('GET', '/status')
+    return quorum && nodes.filter(({ voter, reachable }) => voter && reachable).length === count
+  })
+  await readConfig(node)
+}
+
+function readConfig(node: Machine): Promise<ConfigView> {
+  return node.call('GET', '/config?consistency=linearizable')
+}
+
+async function readStored(node: Machine): Promise<Stored> {
+  await readConfig(node)
+  const list = (path: string) => node.call<unknown[]>('GET', path)
+  const { tokens } = await node.call<{ tokens: object[] }>('GET', '/tokens')
+  const { entries } = await node.call<SessionEntriesView>('GET', '/sessions')
+  return {
+    revisions: (await list('/config/revisions?limit=100')).toReversed(),
+    oldRevision: await node.call('GET', '/config/revisions/2'),
+    audit: (await list('/audit?limit=200')).toReversed(),
+    users: await list('/users'),
+    tokens: tokens.map((token) => ({ ...token, lastUsedEpochMs: null })),
+    certificates: await list('/certificates'),
+    sessions: entries.map((entry) => ({ ...entry, remainingMs: null })).toSorted((a, b) => a.key.localeCompare(b.key)),
+  }
+}
+
+/** The recorded points of a history series, by quantity and time. */
+async function readHistory(node: Machine, path: string): Promise<Map<string, number>> {
+  const { values, fromEpochMs, stepMs } = await node.call<HistoryView>('GET', path)
+  const points = new Map<string, number>()
+  for (const [quantity, series] of Object.entries(values)) {
+    for (const [index, value] of series.entries()) {
+      if (value !== null) points.set(`${quantity} at ${fromEpochMs + index * stepMs}`, value)
+    }
+  }
+  return points
+}
+
+/** `actual` without the object fields that `expected` lacks: later versions may add fields to a response. */
+function withoutAdditions(actual: unknown, expected: unknown): unknown {
+  if (typeof actual !== 'object' || actual === null || typeof expected !== 'object' || expected === null) return actual
+  const part = (key: string | number) => withoutAdditions(Reflect.get(actual, key), Reflect.get(expected, key))
+  if (Array.isArray(actual)) return actual.map((_item, index) => part(index))
+  return Object.fromEntries(Object.keys(expected).map((key) => [key, part(key)]))
+}
+
+function assertKept(t: ExecutionContext, actual: unknown, expected: unknown, message: string): void {
+  t.deepEqual(withoutAdditions(actual, expected), expected, message)
+}
+
+async function assertStored(t: ExecutionContext, node: Machine): Promise<void> {
+  const { stored } = written
+  const found = await readStored(node)
+  const revisions = found.revisions.slice(0, stored.revisions.length)
+  const audit = found.audit.slice(0, stored.audit.length)
+  assertKept(t, { ...found, revisions, audit }, stored, `the replicated state on ${node.id}`)
+}
+
+async function assertPasswords(t: ExecutionContext, node: Machine): Promise<void> {
+  for (const name of batches) {
+    const { status } = await until(`${name} to sign in`, async () => {
+      const response = await request({ url: `http://${node.apiAddress}` }, { method: 'POST', path: '/api/v1/session', body: { name, password } })
+      return response.status !== 429 && response.status < 503 && response
+    })
+    t.is(status, 200, `the password of ${name} on ${node.id}`)
+  }
+}
+
+async function assertSessions(t: ExecutionContext): Promise<void> {
+  // In reverse order, so that round robin would not choose the same backends by itself.
+  for (const [session, backend] of [...boundBackends].toReversed()) {
+    for (const batch of batches) t.is(await proxied(`${batch}.example`, session), backend, `the backend of ${session}`)
+  }
+}
+
+/** Changes the configuration through `writer`, and checks that all `readers` have the same revision. */
+async function assertReplicates(t: ExecutionContext, name: string, writer: Machine, readers: readonly Machine[]): Promise<void> {
+  await writer.call('PUT', `/access-lists/${name}`, { name, prefixes: ['198.51.100.0/24'] }, true)
+  const { revision, hash } = await readConfig(writer)
+  for (const reader of readers) {
+    const config = await readConfig(reader)
+    t.like(config, { revision, hash }, `${name} on ${reader.id}`)
+    t.true(config.document.accessLists?.some((list) => list.name === name), `${name} on ${reader.id}`)
+  }
+}
+
+async function writeBatch(node: Machine, members: readonly object[], count: 1 | 2): Promise<void> {
+  const names = batches.slice(0, count)
+  const name = names.at(-1)!
+  const { chain, key } = await authority.issue(name, [`${name}.example`])
+  await node.call('PUT', `/certificates/${name}`, { certificate: chain, key })
+  await node.call('PUT', `/users/${name}`, { role: 'operator', password, mustChangePassword: false })
+  apiTokens.push((await node.call<{ token: string }>('POST', '/tokens', { name, user: name, role: 'viewer' })).token)
+  const document = {
+    // The slowest failure detection: on a busy machine the others cause needless elections.
+    failover: { timing: 'wan' },
+    vips: [{ name: 'main', address: vip.host, prefixLength: 32, interface: 'lo' }],
+    accessLists: names.map((list, index) => ({ name: list, prefixes: [`192.0.2.${index + 1}`, '2001:db8::/32'] })),
+    pools: [{ name: 'app', members, healthCheck: { type: 'none' }, persistence: { type: 'header', header: 'X-Session' } }],
+    listeners: [{ name: 'web', vip: 'main', port: vip.port, protocol: 'https', pool: 'app', deny: names, tls: { certificates: names } }],
+  }
+  await node.call('PUT', `/config?comment=${name}`, document, true)
+  for (const session of [`${name}-1`, `${name}-2`, `${name}-3`]) boundBackends.set(session, await proxied(`${name}.example`, session))
+  await until('the session entries to be replicated', async () => {
+    return (await node.call<SessionEntriesView>('GET', '/sessions')).entries.length === boundBackends.size
+  })
+}
+
+/** A node takes a snapshot after 8 MiB of log. Large access lists fill the log with few requests. */
+async function provokeSnapshot(nodes: readonly [Machine, Machine]): Promise<void> {
+  for (let round = 0; round < 10; round++) {
+    const group = (0x1000 + round).toString(16)
+    const prefixes = Array.from({ length: 22_000 }, (_, index) => `2001:db8:${group}:${(0x1000 + index).toString(16)}:1111:2222:3333:${group}`)
+    await nodes[0].call('PUT', '/access-lists/filler', { name: 'filler', prefixes }, true)
+  }
+  for (const node of nodes) {
+    await until(`a snapshot on ${node.id}`, async () => /^haechi_consensus_snapshot_index [1-9]/m.test(await node.call('GET', '/metrics')))
+  }
+}
+
+async function writeWithRelease(): Promise<void> {
+  release = checkOut(releaseCommit, join(scratch, 'release'))
+  authority = await TestAuthority.create('release')
+  const host = loopbackAddress()
+  vip = { host, port: await freePort(host) }
+  const members = [await startBackend('a'), await startBackend('b'), await startBackend('c')]
+  const [first, second, witness] = machines
+  await first.create(release)
+  await ready(first, 1)
+  await writeBatch(first, members, 1)
+  await second.create(release, first)
+  await ready(first, 2)
+  await witness.create(release, first)
+  await ready(first, 3)
+  await provokeSnapshot([first, second])
+  await writeBatch(first, members, 2)
+
+  writeFileSync(join(scratch, 'passphrase'), password)
+  await first.cli(release, 'backup', join(scratch, 'backup'), '--passphrase-file', join(scratch, 'passphrase'))
+  // The range ends before the current second, whose sample may still change.
+  let historyPath = ''
+  const history = await until('recorded history', async () => {
+    historyPath = `/history?series=node&range=10m&until=${Date.now() - 2000}`
+    const points = await readHistory(first, historyPath)
+    return [...points.values()].some((value) => value > 0) && points
+  })
+  const { level } = await first.call<UpgradeView>('GET', '/upgrade')
+  written = { stored: await readStored(first), config: await readConfig(first), level, historyPath, history }
+  await stopAll()
+  for (const { id, directory } of machines) {
+    cpSync(directory, join(scratch, 'written', id), { recursive: true, filter: (path) => !lstatSync(path).isSocket() })
+  }
+}
+
+async function stopAll(): Promise<void> {
+  await Promise.all(machines.map((machine) => machine.stop()))
+}
+
+/** Starts all members on the data directories as the release left them. */
+async function startCluster(checkout: Checkout): Promise<void> {
+  for (const machine of machines) {
+    rmSync(machine.directory, { recursive: true })
+    cpSync(join(scratch, 'written', machine.id), machine.directory, { recursive: true })
+    machine.start(checkout)
+  }
+  for (const node of machines.slice(0, 2)) await ready(node, 3)
+}
+
+/** Runs `body`, and adds the members' logs to the report if it throws. */
+async function withLogs(t: ExecutionContext, members: readonly Machine[], body: () => Promise<void>): Promise<void> {
+  t.timeout(600_000)
+  try {
+    await body()
+  } catch (error) {
+    for (const { id, log } of members) t.log(`${id}:\n${log}`)
+    throw error
+  } finally {
+    await Promise.all(members.map((member) => member.stop()))
+  }
+}
+
+const skipReason = unavailableReason(releaseCommit)
+
+function releaseTest(title: string, body: (t: ExecutionContext) => Promise<void>): void {
+  if (skipReason === undefined) test.serial(title, body)
+  else test.serial.skip(`${title} (${skipReason})`, body)
+}
+
+if (skipReason === undefined) {
+  test.before(`${releaseCommit} writes data directories and a backup`, async (t) => {
+    scratch = mkdtempSync(join(tmpdir(), 'haechi-release-'))
+    machines = [new Machine(scratch, 'n1', 'node'), new Machine(scratch, 'n2', 'node'), new Machine(scratch, 'w', 'witness')]
+    await withLogs(t, machines, writeWithRelease)
+  })
+  test.after.always(() => {
+    for (const server of backends) server.close().closeAllConnections()
+    rmSync(scratch, { recursive: true, force: true })
+  })
+}
+
+releaseTest(`data directories of ${releaseCommit} open without loss`, (t) =>
+  withLogs(t, machines, async () => {
+    const [first, second] = machines
+    // An empty list would make its comparison pass trivially.
+    for (const [name, list] of Object.entries(written.stored)) if (Array.isArray(list)) t.true(list.length >= batches.length, name)
+    await startCluster(currentCheckout)
+    for (const node of [first, second]) {
+      await assertStored(t, node)
+      assertKept(t, await readConfig(node), written.config, `the configuration on ${node.id}`)
+      t.is((await node.call<UpgradeView>('GET', '/upgrade')).level, written.level, 'the level does not rise by itself')
+    }
+    const history = await readHistory(first, written.historyPath)
+    t.deepEqual(new Map([...history].filter(([point]) => written.history.has(point))), written.history)
+    await assertPasswords(t, second)
+    for (const token of apiTokens) {
+      t.is((await request({ url: `http://${second.apiAddress}`, token }, { method: 'GET', path: '/api/v1/status' })).status, 200)
+    }
+    await assertSessions(t)
+    await assertReplicates(t, 'after-opening', second, [first])
+  }),
+)
+
+releaseTest(`a backup of ${releaseCommit} restores into a new cluster`, (t) => {
+  const node = new Machine(scratch, 'restored', 'node')
+  return withLogs(t, [node], async () => {
+    await node.create(currentCheckout)
+    await ready(node, 1)
+    await node.cli(currentCheckout, 'restore', join(scratch, 'backup'), '--yes', '--passphrase-file', join(scratch, 'passphrase'))
+    assertKept(t, (await readConfig(node)).document, written.config.document, 'the configuration')
+    assertKept(t, await node.call('GET', '/users'), written.stored.users, 'the users')
+    await assertPasswords(t, node)
+    for (const batch of batches) t.regex(await proxied(`${batch}.example`, 'restored'), /^[abc]$/)
+  })
+})
+
+releaseTest(`a cluster of ${releaseCommit} is upgraded member by member`, (t) =>
+  withLogs(t, machines, async () => {
+    const [first, second, witness] = machines
+    const nodes = [first, second]
+    await startCluster(release)
+    // While the witness is down, the majority consists of one upgraded node and one node of the release.
+    for (const machine of [first, witness, second]) {
+      await machine.stop()
+      const running = nodes.filter((node) => node !== machine)
+      await assertReplicates(t, `without-${machine.id}`, running[0]!, running)
+      await assertSessions(t)
+
+      machine.start(currentCheckout)
+      for (const node of nodes) await ready(node, 3)
+      for (const writer of nodes) await assertReplicates(t, `${machine.id}-upgraded-via-${writer.id}`, writer, nodes)
+      await assertSessions(t)
+      for (const node of nodes) t.is((await node.call<UpgradeView>('GET', '/upgrade')).level, written.level)
+      await until('equal state hashes', async () => {
+        const hashes = (await first.call<ClusterOverview>('GET', '/status')).nodes.flatMap(({ report }) => report?.stateHash ?? [])
+        return hashes.length === 2 && hashes[0] !== '' && hashes[0] === hashes[1]
+      })
+    }
+
+    // The command of the release also shows that its client works with the current API.
+    await until('the upgrade to be finished', () => first.cli(release, 'upgrade', 'finish', '--yes'))
+    await assertReplicates(t, 'finished', first, nodes)
+    for (const node of nodes) {
+      t.like(await node.call('GET', '/upgrade'), { state: 'current', level: commandLevel })
+      await assertStored(t, node)
+    }
+    await assertSessions(t)
+  }),
+)

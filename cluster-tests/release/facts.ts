@@ -1,0 +1,157 @@
+/** The format of a recorded public surface, and the comparison of a release's surface with a later one. Pure. */
+
+/**
+ * Facts by subject, such as `route GET /api/v1/status`. A fact is a path (empty for the subject itself), an operator
+ * and an operand: `port:integer` (type), `protocol="http"` (allowed value), `name!` (required), `pools[]>Pool` (has
+ * the facts of the subject `schema Pool`).
+ */
+export type Surface = Readonly<Record<string, readonly string[]>>
+
+/** The parts of JSON Schema that describe fields and values. */
+export interface Schema {
+  readonly $ref?: string
+  readonly type?: string | readonly string[]
+  readonly const?: unknown
+  readonly enum?: readonly unknown[]
+  readonly default?: unknown
+  readonly required?: readonly string[]
+  readonly properties?: Readonly<Record<string, Schema>>
+  readonly patternProperties?: Readonly<Record<string, Schema>>
+  readonly additionalProperties?: Schema | boolean
+  readonly items?: Schema | readonly Schema[]
+  readonly anyOf?: readonly Schema[]
+  readonly oneOf?: readonly Schema[]
+  readonly allOf?: readonly Schema[]
+}
+
+interface Fact {
+  readonly path: string
+  readonly operator: string
+  readonly operand: string
+  /** Where the fact is recorded, so that a change to a shared schema is reported once and not for every route. */
+  readonly origin: string
+}
+
+/** Lists the facts of a JSON Schema. In an `input` schema, a field that has a default is not required. */
+export function schemaFacts(schema: Schema, direction: 'input' | 'output', path: string = ''): string[] {
+  if (schema.$ref !== undefined) return [`${path}>${schema.$ref.split('/').at(-1)}`]
+  if (schema.allOf !== undefined) return schema.allOf.flatMap((part) => schemaFacts(part, direction, path))
+  const variants = schema.anyOf ?? schema.oneOf
+  if (variants !== undefined) return unionFacts(variants.map((variant) => schemaFacts(variant, direction, path)))
+  const values = schema.const === undefined ? schema.enum : [schema.const]
+  if (values !== undefined) return values.map((value) => `${path}=${JSON.stringify(value)}`)
+
+  const facts = [schema.type ?? 'any'].flat().map((type) => `${path}:${type}`)
+  for (const [name, field] of Object.entries(schema.properties ?? {})) {
+    const fieldPath = childPath(path, name)
+    facts.push(...schemaFacts(field, direction, fieldPath))
+    const hasDefault = direction === 'input' && field.default !== undefined
+    if (schema.required?.includes(name) === true && !hasDefault) facts.push(`${fieldPath}!`)
+  }
+  for (const item of [schema.items ?? []].flat()) facts.push(...schemaFacts(item, direction, `${path}[]`))
+  for (const value of [schema.additionalProperties, ...Object.values(schema.patternProperties ?? {})]) {
+    if (typeof value === 'object') facts.push(...schemaFacts(value, direction, childPath(path, '*')))
+  }
+  return facts
+}
+
+/** A field of a union is required only if every variant that has the enclosing object requires it. */
+function unionFacts(variants: readonly string[][]): string[] {
+  return variants.flat().filter((fact) => {
+    if (!fact.endsWith('!')) return true
+    const enclosing = `${parentPath(fact.slice(0, -1))}:object`
+    return variants.every((facts) => facts.includes(fact) || !facts.includes(enclosing))
+  })
+}
+
+/** The text of a record: JSON, sorted, with one subject on each line. */
+export function formatSurface(surface: Surface): string {
+  const lines = Object.keys(surface)
+    .sort()
+    .map((subject) => `${JSON.stringify(subject)}:${JSON.stringify([...new Set(surface[subject])].sort())}`)
+  return `{\n${lines.join(',\n')}\n}\n`
+}
+
+/** Describes each change from `released` to `current` that can break a program. Additions are not listed. */
+export function breakingChanges(released: Surface, current: Surface): string[] {
+  const messages = new Map<string, string>()
+  const removed = Object.keys(released).filter((subject) => current[subject] === undefined)
+  // Shared schemas come first, so that a change to one is reported under its own name.
+  const subjects = Object.keys(released).sort((a, b) => Number(isSchema(b)) - Number(isSchema(a)))
+  for (const subject of subjects) {
+    if (removed.some((other) => subject.startsWith(`${other} `))) continue
+    if (current[subject] === undefined) {
+      messages.set(subject, `${subject} was removed`)
+      continue
+    }
+    for (const [origin, change] of changesOf(subject, expand(released, subject), expand(current, subject))) {
+      if (!messages.has(origin)) messages.set(origin, `${subject}: ${change}`)
+    }
+  }
+  return [...new Set(messages.values())].sort()
+}
+
+function* changesOf(subject: string, before: Fact[], after: Fact[]): Generator<[origin: string, change: string]> {
+  const pathsBefore = new Set(['', ...before.map(({ path }) => path)])
+  const pathsAfter = new Set(['', ...after.map(({ path }) => path)])
+  const factsBefore = new Set(before.map(textOf))
+  const factsAfter = new Set(after.map(textOf))
+  const isResponse = / response /.test(subject)
+
+  for (const fact of before) {
+    const { path, operator, operand, origin } = fact
+    if (factsAfter.has(textOf(fact))) continue
+    const name = path === '' ? 'the value' : path
+    if (!pathsAfter.has(path)) {
+      let outermost = path
+      while (!pathsAfter.has(parentPath(outermost))) outermost = parentPath(outermost)
+      yield [origin, `${outermost} was removed`]
+    } else if (operator === '!') {
+      if (isResponse) yield [origin, `${name} is no longer always present`]
+    } else if (!widerTypes(fact).some((type) => factsAfter.has(`${path}:${type}`))) {
+      yield [origin, `${name} lost the ${operator === '=' ? 'value' : 'type'} ${operand}`]
+    }
+  }
+
+  // A shared schema is checked for required fields through the requests that use it.
+  if (isResponse || isSchema(subject)) return
+  for (const fact of after) {
+    const isNewlyRequired = fact.operator === '!' && !factsBefore.has(textOf(fact))
+    if (isNewlyRequired && pathsBefore.has(parentPath(fact.path))) yield [fact.origin, `${fact.path} is now required`]
+  }
+}
+
+/** Types that still include what the fact allows. */
+function widerTypes({ operator, operand }: Fact): string[] {
+  if (operator === '=') return [typeof JSON.parse(operand)]
+  return operand === 'integer' ? ['number'] : []
+}
+
+/** The facts of a subject, with each reference replaced by the facts of its schema. Recursion is cut off. */
+function expand(surface: Surface, subject: string, prefix: string = '', enclosing: readonly string[] = []): Fact[] {
+  return (surface[subject] ?? []).flatMap((text): Fact[] => {
+    const at = text.search(/[:=!>]/)
+    const path = childPath(prefix, text.slice(0, at))
+    const [operator, operand] = [text.charAt(at), text.slice(at + 1)]
+    if (operator !== '>' || enclosing.includes(operand)) {
+      return [{ path, operator, operand, origin: `${subject} ${text}` }]
+    }
+    return expand(surface, `schema ${operand}`, path, [...enclosing, operand])
+  })
+}
+
+function isSchema(subject: string): boolean {
+  return subject.startsWith('schema ')
+}
+
+function textOf({ path, operator, operand }: Fact): string {
+  return path + operator + operand
+}
+
+function childPath(parent: string, child: string): string {
+  return parent === '' || child === '' || child.startsWith('[') ? parent + child : `${parent}.${child}`
+}
+
+function parentPath(path: string): string {
+  return path.endsWith('[]') ? path.slice(0, -2) : path.slice(0, Math.max(0, path.lastIndexOf('.')))
+}

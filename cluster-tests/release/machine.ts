@@ -1,0 +1,145 @@
+/** One cluster member on loopback, run through the command line of any checkout. */
+import { execFile, spawn, type ChildProcess } from 'node:child_process'
+import { randomInt } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { request, type ApiRequest } from '../../node/cli/client.ts'
+import type { Checkout } from './checkout.ts'
+
+const waitLimitMs: number = 120_000
+const stopLimitMs: number = 60_000
+const portsHandedOut = new Set<number>()
+
+/** Repeats `attempt` until it neither throws nor returns false or undefined. */
+export async function until<T>(what: string, attempt: () => Promise<T | false | undefined>): Promise<T> {
+  const deadline = performance.now() + waitLimitMs
+  for (;;) {
+    let cause: unknown
+    try {
+      const result = await attempt()
+      if (result !== false && result !== undefined) return result
+    } catch (error) {
+      cause = error
+    }
+    if (performance.now() > deadline) throw new Error(`Timed out waiting for ${what}: ${cause ?? 'not yet'}`)
+    await sleep(100)
+  }
+}
+
+/** A random loopback address. Other tests cannot take a port on it while a member restarts. */
+export function loopbackAddress(): string {
+  return `127.${randomInt(1, 255)}.${randomInt(256)}.${randomInt(1, 255)}`
+}
+
+/** A free port below the range that the kernel uses for outgoing connections. */
+export async function freePort(host: string): Promise<number> {
+  return until(`a free port on ${host}`, async () => {
+    const port = randomInt(12_000, 22_000)
+    if (portsHandedOut.has(port)) return undefined
+    portsHandedOut.add(port)
+    const server = createServer().listen(port, host)
+    await once(server, 'listening')
+    await once(server.close(), 'close')
+    return port
+  })
+}
+
+/** A node or witness with its data directory. */
+export class Machine {
+  readonly id: string
+  readonly role: 'node' | 'witness'
+  readonly directory: string
+  /** Set by `create`; empty for a witness. */
+  apiAddress: string = ''
+  /** The end of what its processes have logged. */
+  log: string = ''
+  #process: ChildProcess | undefined
+
+  constructor(parent: string, id: string, role: 'node' | 'witness') {
+    this.id = id
+    this.role = role
+    this.directory = join(parent, id)
+  }
+
+  /** Creates the data directory and starts the member: in a new cluster, or in the cluster of `existing`. */
+  async create(checkout: Checkout, existing?: Machine): Promise<void> {
+    const host = loopbackAddress()
+    const identity = ['--name', this.id, '--address', `${host}:${await freePort(host)}`]
+    if (this.role === 'node') {
+      this.apiAddress = `${host}:${await freePort(host)}`
+      identity.push('--api', this.apiAddress)
+    }
+    if (existing === undefined) await this.cli(checkout, 'init', ...identity)
+    else {
+      const { token } = await existing.call<{ token: string }>('POST', '/nodes/tokens', { role: this.role })
+      await this.cli(checkout, 'node', 'join', token, '--role', this.role, ...identity)
+    }
+    this.start(checkout)
+  }
+
+  /** Runs a command on this member's data directory and returns its output. Rejects unless it exits with 0. */
+  async cli(checkout: Checkout, ...words: string[]): Promise<string> {
+    const options = { env: this.#environment(), timeout: waitLimitMs }
+    return (await promisify(execFile)(checkout.node, this.#arguments(checkout, words), options)).stdout
+  }
+
+  start(checkout: Checkout): void {
+    const words = this.role === 'node' ? ['start', '--workers', '1', '--transport', 'net'] : ['witness']
+    const child = spawn(checkout.node, this.#arguments(checkout, [...words, '--stop-on-stdin-end']), {
+      env: this.#environment(),
+    })
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (data: Buffer) => (this.log = (this.log + data.toString()).slice(-4000)))
+    }
+    this.#process = child
+  }
+
+  async stop(): Promise<void> {
+    const child = this.#process
+    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return
+    const timer = setTimeout(() => child.kill('SIGKILL'), stopLimitMs)
+    child.kill('SIGTERM')
+    await once(child, 'exit')
+    clearTimeout(timer)
+  }
+
+  /**
+   * Calls the API as the local administrator. Retries while the node is starting, has no quorum or is busy, and
+   * rejects on any other error. With `isConditional`, sends the current configuration revision as If-Match.
+   */
+  async call<T>(method: string, path: string, body?: unknown, isConditional: boolean = false): Promise<T> {
+    const target = { socketPath: join(this.directory, 'api.sock') }
+    const what = `${method} ${path} on ${this.id}`
+    const response = await until(what, async () => {
+      let outgoing: ApiRequest = { method, path: `/api/v1${path}`, body }
+      if (isConditional) {
+        const { revision } = await this.call<{ revision: number }>('GET', '/config')
+        outgoing = { ...outgoing, headers: { 'if-match': `"${revision}"` } }
+      }
+      const incoming = await request(target, outgoing)
+      if ([412, 429, 503, 504].includes(incoming.status)) throw new Error(JSON.stringify(incoming.body))
+      return incoming
+    })
+    if (response.status >= 300) throw new Error(`${what}: ${response.status} ${JSON.stringify(response.body)}`)
+    return response.body as T
+  }
+
+  #arguments({ directory }: Checkout, words: readonly string[]): string[] {
+    return [join(directory, 'node/cli/main.ts'), '--dir', this.directory, ...words]
+  }
+
+  /** Without the developer's own Haechi settings, which could point a command at another cluster. */
+  #environment(): NodeJS.ProcessEnv {
+    const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('HAECHI_'))
+    const parent = dirname(this.directory)
+    return {
+      ...Object.fromEntries(inherited),
+      HAECHI_LOG: 'plain',
+      HAECHI_AGENT: join(parent, 'no-agent.sock'),
+      NODE_COMPILE_CACHE: join(parent, 'compile-cache'),
+    }
+  }
+}

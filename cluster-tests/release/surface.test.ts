@@ -1,0 +1,68 @@
+/** Nothing that a release made public may disappear, and no input may become required. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { breakingChanges, schemaFacts, type Schema, type Surface } from './facts.ts'
+import { collectSurface } from './surface.ts'
+
+const records = new URL('./surfaces/', import.meta.url)
+
+test('the public surface of every release is still there', async (t) => {
+  const current = await collectSurface()
+  const files = readdirSync(records)
+  t.true(files.includes('b65acb7.json'))
+  for (const file of files) {
+    const changes = breakingChanges(JSON.parse(readFileSync(new URL(file, records), 'utf8')) as Surface, current)
+    t.is(changes.length, 0, `Breaking changes since ${file.replace('.json', '')}:\n${changes.join('\n')}`)
+  }
+})
+
+const text: Schema = { type: 'string' }
+const object = (properties: Record<string, Schema>, ...required: string[]): Schema => ({ type: 'object', properties, required })
+
+function inputChanges(before: Schema, after: Schema): string[] {
+  return breakingChanges({ input: schemaFacts(before, 'input') }, { input: schemaFacts(after, 'input') })
+}
+
+test('a removed subject is reported without its parts', (t) => {
+  const released = { 'route GET /a': [], 'route GET /a response 200': ['id:string'], 'route GET /a/b': [] }
+  t.deepEqual(breakingChanges(released, { 'route GET /a/b': [], 'route GET /c': [] }), ['route GET /a was removed'])
+})
+
+test('removed fields, removed values and changed types are reported', (t) => {
+  const before = object({ list: { type: 'array', items: object({ tls: object({ name: text }) }) }, mode: { enum: ['a', 'b'] }, port: text })
+  const after = object({ list: { type: 'array', items: object({}) }, mode: { enum: ['a', 'c'] }, port: { type: 'integer' } })
+  t.deepEqual(inputChanges(before, after), ['input: list[].tls was removed', 'input: mode lost the value "b"', 'input: port lost the type string'])
+})
+
+test('a newly required input is reported, whether the field is old or new', (t) => {
+  t.deepEqual(inputChanges(object({ a: text }), object({ a: text, b: text }, 'a', 'b')), ['input: a is now required', 'input: b is now required'])
+})
+
+test('additions and wider inputs pass', (t) => {
+  const before = object({ mode: { enum: ['a'] }, name: text, target: object({ host: text }, 'host') }, 'name')
+  const after = object(
+    {
+      mode: text,
+      name: text,
+      target: { anyOf: [object({ host: text }, 'host'), object({ path: text }, 'path')] },
+      defaulted: { type: 'string', default: '' },
+      optional: object({ id: text }, 'id'),
+    },
+    'defaulted',
+  )
+  t.deepEqual(inputChanges(before, after), [])
+})
+
+test('a response may gain a required field, but a required field may not become optional', (t) => {
+  const subject = 'route GET /a response 200'
+  const changes = breakingChanges({ [subject]: ['a:string', 'a!'] }, { [subject]: ['a:string', 'b:string', 'b!'] })
+  t.deepEqual(changes, [`${subject}: a is no longer always present`])
+})
+
+test('a shared schema is compared by its content, and a change to it is reported once', (t) => {
+  const released = { 'route PUT /a request': ['>Pool'], 'route PUT /b request': ['[]>Pool'], 'schema Pool': [':object', 'name:string'] }
+  t.deepEqual(breakingChanges(released, { ...released, 'route PUT /a request': [':object', 'name:string'] }), [])
+  t.deepEqual(breakingChanges(released, { ...released, 'schema Pool': [':object'] }), ['schema Pool: name was removed'])
+  const stricter = { ...released, 'schema Pool': [':object', 'name:string', 'name!'] }
+  t.deepEqual(breakingChanges(released, stricter), ['route PUT /a request: name is now required'])
+})
