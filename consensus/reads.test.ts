@@ -18,13 +18,13 @@ test('bug: one question that is never answered held up all reads of a node, for 
   })
   t.teardown(() => reads.stop())
   // The second one waits for the next question.
-  const answers = await Promise.race([Promise.all([reads.read(), reads.read()]), sleep(10_000, 'nothing')])
+  const answers = await Promise.race([Promise.all([reads.read(), reads.read()]), sleep(10_000, 'nothing', { ref: false })])
   t.deepEqual(answers, [{ ok: true, index: 7 }, { ok: true, index: 7 }])
 })
 
 test('reads of a leader that never answers end in time', async (t) => {
   const reads = follower(() => new Promise(() => undefined))
   t.teardown(() => reads.stop())
-  const answer = await Promise.race([reads.read(), sleep(15_000, 'nothing')])
+  const answer = await Promise.race([reads.read(), sleep(15_000, 'nothing', { ref: false })])
   t.deepEqual(answer, { ok: false, code: 'timeout', detail: 'the leader did not answer in time' })
 })

@@ -123,7 +123,9 @@ export class FakeProxy {
     let next = 0
     const table = compileTable(1, checked.document, { listener: () => 0, route: () => 0, pool: () => 0, member: () => next++ }, new KeptFilterMemory())
     this.table = table
-    this.shared = new Shared(allocate(1), 0)
+    // Only the rows that the table uses: the full set takes 100 MB, and randomized tests make thousands of fakes.
+    const trafficSizes = { codes: errorCodes, listeners: 1, routes: 1, pools: 1, members: next }
+    this.shared = new Shared(allocate(1, undefined, trafficSizes), 0)
     for (let slot = 0; slot < next; slot++) this.shared.setHealth(slot, 'up')
     const transport: Transport = {
       listen: () => Promise.reject(new Error('a fake does not listen')),

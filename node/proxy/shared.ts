@@ -37,7 +37,9 @@ export const errorCodes = [
   'tls-handshake-failed', 'tls-handshake-timeout', 'tls-handshake-limit', 'tls-name-refused', 'tls-certificate-refused', 'tls-hello-invalid', 'member-tls-failed',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
-const trafficSizes: TrafficSizes = { codes: errorCodes, listeners: maxListeners, routes: maxRoutes, pools: maxPools, members: maxMembers }
+const fullTrafficSizes: TrafficSizes = {
+  codes: errorCodes, listeners: maxListeners, routes: maxRoutes, pools: maxPools, members: maxMembers,
+}
 
 const listenerStride = ListenerField.errors + errorCodes.length
 const memberStride = 5
@@ -64,6 +66,8 @@ export interface SharedBuffers {
   readonly descriptors: SharedArrayBuffer
   readonly descriptorLimits: DescriptorLimits
   readonly traffic: SharedArrayBuffer
+  /** The number of rows of each kind in `traffic`. */
+  readonly trafficSizes: TrafficSizes
   readonly sources: SharedArrayBuffer
   /** Requests that wait for a place by pool, in all and by worker; and how often a place has become free while some did. */
   readonly waiting: SharedArrayBuffer
@@ -103,7 +107,11 @@ function addBelow(counts: Int32Array, at: number, limit: number): boolean {
   }
 }
 
-export function allocate(workers: number, limits: DescriptorLimits = descriptorLimits(Infinity, workers)): SharedBuffers {
+export function allocate(
+  workers: number,
+  limits: DescriptorLimits = descriptorLimits(Infinity, workers),
+  trafficSizes: TrafficSizes = fullTrafficSizes,
+): SharedBuffers {
   return {
     workers,
     listeners: new SharedArrayBuffer(8 * workers * maxListeners * listenerStride),
@@ -121,6 +129,7 @@ export function allocate(workers: number, limits: DescriptorLimits = descriptorL
     descriptors: new SharedArrayBuffer(4 * (workers + 1)),
     descriptorLimits: limits,
     traffic: allocateTraffic(workers, trafficSizes),
+    trafficSizes,
     sources: allocateSourceConnections(workers),
     waiting: new SharedArrayBuffer(4 * (2 + maxPools * (1 + workers))),
     logToFile: Array.from({ length: workers }, allocateRing),
@@ -197,7 +206,7 @@ export class Shared {
     this.failuresTotal = new Int32Array(buffers.failures, 4 * maxMembers)
     this.circuits = new Int32Array(buffers.circuits)
     this.#cuts = new Uint8Array(buffers.cuts)
-    this.traffic = new Traffic(buffers.traffic, trafficSizes, worker)
+    this.traffic = new Traffic(buffers.traffic, buffers.trafficSizes, worker)
     this.sources = new SourceConnections(buffers.sources, worker)
     this.keyHash = new KeyHash(...buffers.hashSeeds)
     this.logRings = { file: buffers.logToFile[worker]!, stdout: buffers.logToStdout[worker]! }
