@@ -1,9 +1,9 @@
 /** What a client gets when Haechi itself answers. The codes are stable: operators and scripts match on them. */
-import { STATUS_CODES } from 'node:http'
 import type { Maintenance } from '../../config/schema.ts'
 import type { ErrorCode } from '../shared.ts'
 import { ascii } from './bytes.ts'
 import { Fault } from './head.ts'
+import { reasonPhrase } from './reason-phrases.ts'
 
 /** Status per code; codes without one end the connection without an answer. */
 const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
@@ -91,7 +91,7 @@ export function maintenanceAnswer({ status, contentType, body, retryAfter }: Mai
   const bodiless = status === 204 || status === 304
   const make = (connection: string, withBody: boolean): Buffer => {
     const head = ascii(
-      `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${bodiless ? '' : `Content-Type: ${contentType}\r\nContent-Length: ${content.length}\r\n`}` +
+      `HTTP/1.1 ${status} ${reasonPhrase(status)}\r\n${bodiless ? '' : `Content-Type: ${contentType}\r\nContent-Length: ${content.length}\r\n`}` +
         `X-Haechi-Error: ${code}\r\n${retryAfter === 0 ? '' : `Retry-After: ${retryAfter}\r\n`}Cache-Control: no-store\r\n${connection}\r\n`,
     )
     return withBody && !bodiless ? Buffer.concat([head, content]) : head

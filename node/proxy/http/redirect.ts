@@ -1,11 +1,11 @@
 /** Answers that a route gives itself: redirects (RFC 9110 §15.4), whose place depends on the request, and fixed responses. */
-import { STATUS_CODES } from 'node:http'
 import { nameEnd, type Matcher } from '../route/matcher.ts'
 import { pathEndOf } from '../route/path.ts'
 import type { RedirectPlan, RespondPlan } from '../route/plan.ts'
 import { ascii } from './bytes.ts'
 import type { Answer } from './errors.ts'
 import type { Head } from './head.ts'
+import { reasonPhrase } from './reason-phrases.ts'
 
 const slash = 0x2f
 
@@ -24,7 +24,7 @@ export class Redirection {
 
   /** The whole answer to a request, which is nothing but a head. `matcher` has just matched it. */
   answer(head: Head, buffer: Buffer, matcher: Matcher, close: boolean): Buffer {
-    const reason = STATUS_CODES[this.status] ?? ''
+    const reason = reasonPhrase(this.status)
     const location = this.#location(head, buffer, matcher)
     return ascii(`HTTP/1.1 ${this.status} ${reason}\r\nLocation: ${location}\r\nContent-Length: 0\r\n${close ? 'Connection: close\r\n' : ''}\r\n`)
   }
@@ -64,7 +64,7 @@ export function fixedAnswer({ status, contentType, body }: RespondPlan): Answer 
   const bodiless = status === 204 || status === 304
   const make = (connection: string, withBody: boolean): Buffer => {
     const type = content.length === 0 ? '' : `Content-Type: ${contentType}\r\n`
-    const head = ascii(`HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${bodiless ? '' : `${type}Content-Length: ${content.length}\r\n`}${connection}\r\n`)
+    const head = ascii(`HTTP/1.1 ${status} ${reasonPhrase(status)}\r\n${bodiless ? '' : `${type}Content-Length: ${content.length}\r\n`}${connection}\r\n`)
     return withBody && !bodiless ? Buffer.concat([head, content]) : head
   }
   const close = 'Connection: close\r\n'
