@@ -180,7 +180,10 @@ onHosts('a frozen holder that wakes up while another holds neither answers nor a
 onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a packet socket sends', async (t) => {
   const { hosts } = t.context
   const a = await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
-  await held(a)
+  // The lease under test is b's. This one must not lapse when a busy machine delays a renewal.
+  const timer = setInterval(() => a.lease(1, 10_000), 40)
+  t.teardown(() => clearInterval(timer))
+  await a.reaches('held')
   for (const address of [v4, v6]) t.true(await hosts.answers(address))
   t.deepEqual((await a.report()).log.filter((line) => line.includes('egress')), [], 'the kernel has the egress hook')
   // The same announcement from a host that guards without a lease, and from one that guards nothing.

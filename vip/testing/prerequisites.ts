@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 
 /** Administration tools are here, and are often missing from the PATH of an ordinary user. */
-const systemFolders: readonly string[] = ['/usr/sbin', '/usr/bin', '/sbin', '/bin']
+const systemFolders: readonly string[] = ['/usr/sbin', '/sbin']
 
 /** The part of ava's `test` and `test.serial` that declares a test. */
 interface Declare<Implementation> {

@@ -204,14 +204,28 @@ test('every error code is in the manual', (t) => {
   t.deepEqual(errorCodes.filter((code) => !manual.includes(`\`${code}\``)), [])
 })
 
-test('a udp session is logged at its end', async (t) => {
+test('a udp session is logged when its response ends it', async (t) => {
   const server = createSocket('udp4', (data, from) => server.send(data, from.port, from.address))
   await new Promise<void>((resolve) => server.bind(0, '127.0.0.1', resolve))
   const client = createSocket('udp4')
   t.teardown(() => (server.close(), client.close()))
   const { proxy, lines } = await started(t)
-  await proxy.apply(proxy.document([server.address().port], { listener: { protocol: 'udp', udpTimeout: '1s', accessLog: {} } }))
+  await proxy.apply(proxy.document([server.address().port], { listener: { protocol: 'udp', udpResponses: 1, accessLog: {} } }))
   client.send('12345', proxy.port, '127.0.0.1')
   await until('one line', () => lines().length === 1)
   t.like(lines()[0], { protocol: 'udp', listener: 'web', pool: 'web', member: 'm1', client: '127.0.0.1', bytesIn: 5, bytesOut: 5 })
+})
+
+test('a udp session is logged when it times out', async (t) => {
+  // The member is silent, so no response races with the timeout.
+  const server = createSocket('udp4')
+  await new Promise<void>((resolve) => server.bind(0, '127.0.0.1', resolve))
+  const client = createSocket('udp4')
+  t.teardown(() => (server.close(), client.close()))
+  const { proxy, lines } = await started(t)
+  const listener = { protocol: 'udp', udpTimeout: '100ms', accessLog: {} }
+  await proxy.apply(proxy.document([server.address().port], { listener }))
+  client.send('12345', proxy.port, '127.0.0.1')
+  await until('one line', () => lines().length === 1)
+  t.like(lines()[0], { protocol: 'udp', member: 'm1', client: '127.0.0.1', bytesIn: 5, bytesOut: 0 })
 })
