@@ -1,0 +1,261 @@
+/** The console in a browser: sign-in, identity providers, certificates, the guided setup and joining nodes. */
+import { opened, openOverview, screenshot, seriousFaults, settled, signIn, withBrowser } from '../fixture/browser.ts'
+import { testSecondFactor, testSetup } from '../fixture/localized-tests.ts'
+import { fixturePassword } from '../fixture/server.ts'
+
+testSecondFactor('en', 'light')
+testSetup('en', 'light')
+
+withBrowser('sign-in: wrong password, too many attempts, forced change, viewer', async (t) => {
+  await opened({ user: null }, async ({ page, fixture }) => {
+    await page.goto('/pools')
+    await page.getByLabel('User name').fill('newcomer')
+    const attempt = async (password: string) => {
+      await page.locator('input[autocomplete=current-password]').fill(password)
+      await page.getByTestId('sign-in').click()
+    }
+    await attempt('wrong')
+    t.is(await page.getByTestId('sign-in-error').innerText(), 'The name or the password is wrong.')
+    await attempt(fixturePassword)
+    await page.getByRole('heading', { name: 'Choose your password' }).waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'change-password-en-light')
+    await page.getByLabel('Current password').fill(fixturePassword)
+    await page.getByLabel('New password', { exact: true }).fill('short')
+    await page.getByTestId('change-password').click()
+    await page.getByText('At least 10 characters are needed.').waitFor()
+    await page.getByLabel('New password', { exact: true }).fill('a longer one of mine')
+    await page.getByLabel('New password once more').fill('a longer one of mine')
+    await page.getByTestId('change-password').click()
+    // Back at the address that was asked for.
+    await page.getByRole('heading', { name: 'Pools', level: 1 }).waitFor()
+    t.is(fixture.users.get('newcomer')?.password, 'a longer one of mine')
+    await page.getByTestId('user-menu').click()
+    await page.getByTestId('sign-out').click()
+    await page.getByLabel('User name').fill('admin')
+    for (let n = 0; n < 6; n++) {
+      await attempt('wrong')
+      await page.getByTestId('sign-in-error').waitFor()
+    }
+    t.regex(await page.getByTestId('sign-in-error').innerText(), /^Too many attempts\. Try again in \d+ s\.$/)
+    t.true(await page.getByTestId('sign-in').isDisabled())
+  })
+  await opened({ user: 'park' }, async ({ page, errors }) => {
+    await page.goto('/pools/shop')
+    await page.getByText('that needs the role Operator').waitFor()
+    t.is(await page.getByTestId('add-member').getAttribute('aria-disabled'), 'true')
+    t.true(await page.getByLabel('Port of shop-1').evaluate((field: HTMLInputElement) => field.readOnly))
+    await screenshot(page, 'pool-viewer-en-light')
+    await page.goto('/users')
+    await page.getByText('Users are for administrators').waitFor()
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('an identity provider is set, and offered at the sign-in', async (t) => {
+  await opened({}, async ({ page, errors, fixture }) => {
+    await page.goto('/users')
+    await page.getByTestId('edit-provider').click()
+    await page.getByTestId('provider-label').fill('Example Inc.')
+    await page.getByTestId('provider-issuer').fill('https://id.example.com/realms/staff')
+    await page.getByTestId('provider-clientId').fill('haechi')
+    await page.getByTestId('provider-secret').fill('a secret')
+    await page.getByTestId('provider-operator').fill('netops')
+    await page.getByTestId('provider-operator').press('Enter')
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'provider-en-light')
+    await page.getByTestId('save-provider').click()
+    await page.getByTestId('provider').getByText('Example Inc.').waitFor()
+    t.like(fixture.identity.provider, { issuer: 'https://id.example.com/realms/staff', roles: { viewer: [], operator: ['netops'], administrator: [] }, others: null })
+    await page.getByTestId('user-menu').click()
+    await page.getByTestId('sign-out').click()
+    t.is(await page.getByTestId('sign-in-provider').getAttribute('href'), '/api/v1/session/provider/begin?to=%2Fusers')
+    t.deepEqual(errors, [])
+    await page.goto('/?refused=role')
+    await page.getByText('none of your groups has a role here').waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'sign-in-refused-en-light')
+  })
+})
+
+withBrowser('bug: of two administrators who set the identity provider the last one overwrote what the other one had set', async (t) => {
+  await opened({ language: 'ko' }, async ({ page, errors, fixture }) => {
+    const before = {
+      label: 'Example', issuer: 'https://id.example.com', clientId: 'haechi', scopes: 'openid', nameClaim: 'name', roleClaim: 'groups',
+      roles: { viewer: [], operator: ['netops'], administrator: ['netadmins', 'interns'] }, others: null, authority: '', url: '',
+    }
+    fixture.identity.provider = before
+    await page.goto('/users')
+    await page.getByTestId('edit-provider').click()
+    await page.getByTestId('provider-label').fill('Example Inc.')
+    const theirs = { ...before, roles: { ...before.roles, administrator: ['netadmins'] } }
+    fixture.identity.provider = theirs
+    await page.getByTestId('save-provider').click()
+    await page.getByTestId('provider-conflict').getByText('roles/administrator').waitFor()
+    t.deepEqual(fixture.identity.provider, theirs)
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'provider-conflict-ko-light')
+    await page.getByTestId('save-provider').click()
+    await page.getByTestId('provider').getByText('Example Inc.').waitFor()
+    t.deepEqual(fixture.identity.provider, { ...theirs, label: 'Example Inc.' })
+    // What is removed has been seen, too.
+    await page.getByTestId('remove-provider').click()
+    fixture.identity.provider = before
+    await page.getByTestId('confirm').click()
+    await page.getByText('그사이 다른 관리자가 ID 공급자를 변경하여').waitFor()
+    t.deepEqual(fixture.identity.provider, before)
+    // The browser itself reports the refusals, and nothing else.
+    t.true(errors.every((error) => error.includes('412')), errors.join('\n'))
+  })
+})
+
+withBrowser('signing out with a draft asks first, and leaves nothing behind', async (t) => {
+  await opened({}, async ({ page }) => {
+    await page.goto('/listeners/orders-db')
+    await page.getByTestId('listener-port').fill('5433')
+    await page.getByTestId('draft-bar').waitFor()
+    const leave = async () => {
+      await page.getByTestId('user-menu').click()
+      await page.getByTestId('sign-out').click()
+    }
+    await leave()
+    await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click()
+    t.true(await page.getByTestId('draft-bar').isVisible())
+    await leave()
+    await screenshot(page, 'sign-out-en-light')
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('sign-in').waitFor()
+    await signIn(page, 'park', '/listeners/orders-db')
+    t.is(await page.getByTestId('draft-bar').count(), 0)
+    t.is(await page.evaluate(() => sessionStorage.getItem('haechi.draft')), null)
+  })
+})
+
+withBrowser('an appliance is invited by a short secret', async (t) => {
+  await opened({}, async ({ page }) => {
+    await page.goto('/nodes')
+    await page.getByTestId('new-token').click()
+    await page.getByText('Appliance', { exact: true }).click()
+    await screenshot(page, 'invite-en-light')
+    await page.getByTestId('create-secret').click()
+    await page.getByTestId('join-secret').waitFor()
+    t.regex(await page.getByTestId('join-secret').innerText(), /press j[^]*k4t9m-2xw3q[^]*10\.20\.0\.11:8443/)
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'invited-en-light')
+  })
+})
+
+withBrowser('a lost connection is shown, names the other consoles, and heals; an ended session asks to sign in', async (t) => {
+  await opened({}, async ({ page, fixture }) => {
+    await openOverview(page)
+    await settled(page)
+    fixture.acceptLive = false
+    fixture.dropLive()
+    const banner = page.getByTestId('connection-lost')
+    await banner.waitFor()
+    t.is(await banner.getByRole('link').getAttribute('href'), 'http://10.20.0.12:8443/')
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'connection-lost-en-light')
+    fixture.acceptLive = true
+    await banner.waitFor({ state: 'detached' })
+    fixture.endSessions()
+    await page.getByText('Your session has ended.').waitFor()
+  })
+})
+
+withBrowser('nodes: a token is shown once with its command, and removing one needs its name', async (t) => {
+  await opened({}, async ({ page, fixture }) => {
+    await page.goto('/nodes')
+    await page.getByTestId('new-token').click()
+    await page.getByTestId('node-name').fill('haechi-3')
+    t.true(await page.getByTestId('create-token').isDisabled())
+    await page.getByTestId('node-address').fill('10.20.0.14')
+    await page.getByTestId('create-token').click()
+    t.regex(
+      await page.getByTestId('join-token').locator('code').first().innerText(),
+      /^haechi node join haechi1\.[\w-]+ --dir \/var\/lib\/haechi --name haechi-3 --address 10\.20\.0\.14:7400 --api 10\.20\.0\.14:8443 --role node$/,
+    )
+    await page.getByTestId('join-token').getByRole('button', { name: 'Close' }).click()
+    await page.getByRole('button', { name: 'Remove haechi-w' }).click()
+    t.true(await page.getByTestId('confirm').isDisabled())
+    await page.getByLabel('Type haechi-w to confirm').fill('haechi-w')
+    await page.getByTestId('confirm').click()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    t.is(fixture.overview(false).nodes.length, 2)
+  })
+})
+
+withBrowser('a certificate is pasted, its notes are shown, and another is removed after a question', async (t) => {
+  await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
+    await page.goto('/certificates')
+    await settled(page)
+    t.is(await page.getByRole('button', { name: 'Remove shop' }).getAttribute('aria-disabled'), 'true', 'the configuration uses it')
+    await page.getByTestId('new-certificate').click()
+    await page.getByTestId('certificate-name').fill('Shop')
+    await page.getByText('Only lower-case letters').waitFor()
+    await page.getByTestId('certificate-name').fill('shop')
+    await page.getByText('shop', { exact: false }).first().waitFor()
+    t.true(await page.getByTestId('certificate-put').isDisabled())
+    await page.getByTestId('certificate-name').fill('blog')
+    await page.getByTestId('certificate-pem').fill('-----BEGIN CERTIFICATE-----')
+    await page.getByTestId('certificate-key').fill('-----BEGIN PRIVATE KEY-----')
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'certificate-add')
+    await page.getByTestId('certificate-put').click()
+    await page.getByText('The certificate is signed by itself').waitFor()
+    t.false(fixture.certificates.list.some(({ name }) => name === 'blog'), 'nothing is stored before it was read')
+    await page.getByTestId('certificate-confirm').click()
+    await page.locator('[data-row=blog]').waitFor()
+    await page.getByRole('button', { name: 'Remove legacy' }).click()
+    await page.getByText('Its private key is kept nowhere else').waitFor()
+    await page.getByTestId('confirm').click()
+    await page.locator('[data-row=legacy]').waitFor({ state: 'detached' })
+    t.deepEqual(fixture.certificates.list.map(({ name }) => name), ['api', 'blog', 'partners', 'shop'])
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('bug: a wrong certificate was in use before anybody saw what it is for, and there was no way back', async (t) => {
+  await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
+    const namesOf = (name: string) => fixture.certificates.detail(name)?.certificates[0]?.names
+    const paste = async () => {
+      await page.getByTestId('certificate-pem').fill('-----BEGIN CERTIFICATE-----')
+      await page.getByTestId('certificate-key').fill('-----BEGIN PRIVATE KEY-----')
+      await page.getByTestId('certificate-put').click()
+    }
+    await page.goto('/certificates')
+    await settled(page)
+    const before = namesOf('shop')
+    await page.getByRole('button', { name: 'Replace shop' }).click()
+    await paste()
+    const change = page.getByTestId('certificate-change')
+    await change.getByText('Clients of www.example.org will refuse the connection: no certificate is for it then (listeners/web).').waitFor()
+    await change.getByText('It ends before the one that is in place now.').waitFor()
+    t.deepEqual(await change.locator('[data-row=For] td').allInnerTexts(), ['For', 'www.example.org\nexample.org\nshop.example.org', 'shop.example.org'])
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'certificate-change')
+    t.deepEqual(namesOf('shop'), before)
+    // Back to what was entered, which is still there.
+    await page.getByRole('button', { name: 'Back', exact: true }).click()
+    t.is(await page.getByTestId('certificate-pem').inputValue(), '-----BEGIN CERTIFICATE-----')
+    await page.getByTestId('certificate-put').click()
+    await page.getByTestId('certificate-confirm').click()
+    await change.waitFor({ state: 'detached' })
+    t.deepEqual(namesOf('shop'), ['shop.example.org'])
+    await page.getByRole('button', { name: 'Chain of shop' }).click()
+    await page.getByTestId('certificate-replaced-shop').getByText('www.example.org, example.org').waitFor()
+    await page.getByRole('button', { name: 'Roll back shop' }).click()
+    await change.getByText('www.example.org').waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'certificate-roll-back')
+    await page.getByTestId('confirm').click()
+    await change.waitFor({ state: 'detached' })
+    t.deepEqual(namesOf('shop'), before)
+    // A new one about which there is nothing to say needs no look.
+    await page.getByTestId('new-certificate').click()
+    await page.getByTestId('certificate-name').fill('fresh')
+    await paste()
+    await page.locator('[data-row=fresh]').waitFor()
+    t.deepEqual(errors, [])
+  })
+})

@@ -1,0 +1,333 @@
+/** The console in a browser: plots, topology, drills, updates, alarms, backups and logs. */
+import { opened, openOverview, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
+
+withBrowser('an earlier period is looked at without dragging', async (t) => {
+  await opened({}, async ({ page }) => {
+    await page.goto('/?range=24h')
+    await page.getByTestId('traffic-earlier').click()
+    await page.waitForURL(/range=24h&until=\d+/)
+    await page.getByTestId('traffic-until').fill('2026-01-05T12:00:00')
+    await page.waitForURL((url) => url.searchParams.get('until') === String(Date.parse('2026-01-05T12:00:00+09:00')))
+    await page.getByTestId('traffic-later').click()
+    await page.waitForURL((url) => url.searchParams.get('until') === String(Date.parse('2026-01-06T12:00:00+09:00')))
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'period-en-light')
+  })
+})
+
+withBrowser('keyboard: the palette opens a page, and the language and colours are remembered', async (t) => {
+  await opened({}, async ({ page }) => {
+    await openOverview(page)
+    await settled(page)
+    await page.keyboard.press('Control+k')
+    await page.getByPlaceholder('Page, VIP, listener, pool or action').fill('orders')
+    await page.keyboard.press('ArrowDown')
+    await page.keyboard.press('Enter')
+    await page.waitForURL(/orders-db$/)
+    await page.getByTestId('language').click()
+    await page.getByRole('menuitem', { name: '한국어' }).click()
+    await page.getByRole('link', { name: '감사 로그' }).waitFor()
+    await page.getByTestId('theme').click()
+    await page.getByRole('menuitem', { name: '어둡게' }).click()
+    await page.reload()
+    await page.getByRole('link', { name: '감사 로그' }).waitFor()
+    t.is(await page.locator('html').getAttribute('data-mantine-color-scheme'), 'dark')
+  })
+})
+
+withBrowser('bug: after a reload the traffic of the last minutes was missing from the overview', async (t) => {
+  await opened({}, async ({ page }) => {
+    await openOverview(page)
+    // The request and not the response: that of the first load may still be on its way.
+    const asked = page.waitForRequest('**/api/v1/status')
+    await page.reload()
+    const { traffic } = (await (await (await asked).response())!.json()) as { readonly traffic: readonly unknown[] }
+    t.true(traffic.length > 100)
+  })
+})
+
+withBrowser('plots show a range that is in the URL; a mark across one looks closer, and there is a way back', async (t) => {
+  await opened({}, async ({ page, errors }) => {
+    await openOverview(page)
+    const plots = page.getByTestId('traffic').getByRole('img')
+    const range = page.getByTestId('traffic-range')
+    await plots.first().waitFor()
+    await range.getByText('24 h').click()
+    await page.waitForURL('**/?range=24h')
+    await page.getByRole('img', { name: /^Requests, 24 h\./ }).waitFor()
+    await page.getByText(/recorded by haechi-1 since \d{4}-/).waitFor()
+    await wholePage(page, 'history-24h')
+
+    const box = (await plots.nth(1).boundingBox())!
+    await page.mouse.move(box.x + box.width * 0.5, box.y + 60)
+    await page.mouse.down()
+    await page.mouse.move(box.x + box.width * 0.7, box.y + 60, { steps: 4 })
+    await page.mouse.up()
+    await page.waitForURL(/\?range=\d+s&until=\d{13}$/)
+    const seconds = Number(/range=(\d+)s/.exec(page.url())![1])
+    t.true(seconds > 3 * 3600 && seconds < 8 * 3600, `${seconds} s`)
+    await page.reload()
+    await page.getByRole('img', { name: /^Requests, \d+ h/ }).waitFor()
+    await wholePage(page, 'history-zoom')
+    await page.getByTestId('zoom-out').click()
+    await page.waitForURL('**/?range=24h')
+    t.is(await page.getByTestId('zoom-out').count(), 0)
+    await page.getByTestId('hand-over').click()
+    await page.getByRole('dialog').waitFor()
+    await page.keyboard.press('Escape')
+    await page.waitForURL('**/?range=24h')
+    await range.getByText('5 min').click()
+    await page.waitForURL((url) => url.search === '')
+
+    for (const [path, last] of [['/listeners/web?range=30d', 'Throughput'], ['/pools/shop?range=7d', 'Time to first byte'], ['/nodes?range=7d', 'Held']] as const) {
+      await page.goto(path)
+      await page.getByRole('img', { name: new RegExp(`^${last}, (30|7) d\\.`) }).waitFor()
+      await wholePage(page, `history-${last.toLowerCase().replaceAll(' ', '-')}`)
+    }
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('the topology leads to its objects, shows what belongs to one of them, and keeps that in the URL', async (t) => {
+  await opened({}, async ({ page, errors }) => {
+    await page.goto('/topology')
+    await settled(page)
+    const parts = page.locator('[data-part]')
+    await parts.first().waitFor()
+    const all = await parts.count()
+    // By keyboard alone: the button beside the link.
+    await page.getByRole('button', { name: 'Show only what belongs to static', exact: true }).focus()
+    await page.keyboard.press('Enter')
+    await page.waitForURL('**/topology?focus=pool%2Fstatic')
+    await page.waitForFunction((before) => document.querySelectorAll('[data-part]').length < before, all)
+    t.deepEqual(await parts.evaluateAll((found) => found.map((one) => one.getAttribute('data-part')).toSorted()), ['listener/web', 'member/static/static-1', 'member/static/static-2', 'pool/static', 'route/web/assets', 'vip/public'])
+    await page.reload()
+    await page.getByTestId('topology-all').click()
+    await page.getByTestId('topology-filter').fill('pgb')
+    await page.waitForFunction(() => document.querySelectorAll('[data-part]').length === 5)
+    t.is(await page.getByTestId('topology-ways').locator('tbody tr').count(), 1)
+    await page.getByTestId('topology-picture').getByRole('link', { name: 'orders-db' }).last().click()
+    await page.waitForURL('**/pools/orders-db')
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('a configuration too large for one picture asks where to begin', async (t) => {
+  await opened({ scene: 'large' }, async ({ page, errors }) => {
+    await page.goto('/topology')
+    await page.getByText(/^[\d,]+ objects are too many/).waitFor()
+    t.is(await page.locator('[data-part]').count(), 0)
+    t.is(await page.getByTestId('topology-ways').locator('tbody tr').count(), 25)
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'topology-large-en-light')
+    await page.getByTestId('topology-begin').first().click()
+    await page.locator('[data-part]').first().waitFor()
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('why a member is not simply up, why requests failed, and what a certificate is made of', async (t) => {
+  await opened({ user: 'kim' }, async ({ page, errors }) => {
+    await page.goto('/pools/shop')
+    await settled(page)
+    const members = page.getByTestId('member-editor')
+    await members.getByText('connection refused').waitFor()
+    await members.getByText('gets 62 % of its weight').waitFor()
+    await page.goto('/pools/api')
+    await members.getByText('14 in progress').waitFor()
+    await page.goto('/listeners/web')
+    const reasons = page.getByTestId('listener-errors')
+    await reasons.getByText('client-closed 18,204 · member-connect-failed 311 · member-timeout 42').waitFor()
+    await reasons.getByRole('button', { name: 'Errors by reason' }).click()
+    await reasons.getByText('No connection to a member').waitFor()
+    await page.goto('/certificates')
+    await page.getByRole('button', { name: 'Chain of shop' }).click()
+    const chain = page.getByTestId('certificate-chain-shop')
+    t.is(await chain.locator('tbody tr').count(), 2)
+    await page.getByRole('link', { name: 'listeners/web/tls/certificates/0' }).waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    // The stapling alone may change: certificate and key stay.
+    await page.getByRole('button', { name: 'Replace shop' }).click()
+    t.true(await page.getByTestId('certificate-put').isDisabled())
+    await page.getByTestId('certificate-ocsp-fetch').click({ force: true })
+    const sent = page.waitForRequest((request) => request.method() === 'PUT')
+    await page.getByTestId('certificate-put').click()
+    t.deepEqual((await sent).postDataJSON(), { kind: 'key-pair', ocspFetch: false })
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('a drill says what clients will notice before it begins, shows that it runs, and its report', async (t) => {
+  await opened({}, async ({ page, fixture }) => {
+    fixture.drills.isManual = true
+    await page.goto('/drills')
+    await page.getByTestId('drill-data-plane-kill').click()
+    await page.getByRole('dialog').getByText('Requests under way are lost').waitFor()
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('drill-running').waitFor()
+    fixture.drills.strike()
+    await page.getByTestId('drill-running').getByText('haechi-1 is struck').waitFor()
+    fixture.drills.finish()
+    await page.getByTestId('drill-running').waitFor({ state: 'detached' })
+    t.is(await page.getByTestId('drill-reports').locator('tbody tr').count(), 3)
+  })
+})
+
+withBrowser('who is no administrator sees drills and cannot begin one', async (t) => {
+  await opened({ user: 'kim' }, async ({ page }) => {
+    await page.goto('/drills')
+    const button = page.getByTestId('drill-hand-over')
+    await button.click({ force: true })
+    t.is(await button.getAttribute('aria-disabled'), 'true')
+    t.is(await page.getByRole('dialog').count(), 0)
+  })
+})
+
+withBrowser('a release is uploaded, started and cancelled; the page shows each machine', async (t) => {
+  await opened({}, async ({ page, errors }) => {
+    await page.goto('/updates')
+    await page.locator('input[type=file]').setInputFiles({ name: 'haechi-0.2.0.raucb', mimeType: 'application/octet-stream', buffer: Buffer.from('a release') })
+    await page.getByTestId('update-bundle').getByText('Release 0.2.0 is there').waitFor()
+    await page.getByTestId('update-start').click()
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('update-job').getByText('1 of 3 machines are done').waitFor()
+    await page.getByTestId('update-machines').getByText('Installing').waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'updates-running-en-light')
+    await page.getByTestId('update-cancel').click()
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('update-job').getByText('cancelled by admin').waitFor()
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('an update begins without a machine that has said nothing only when it is left out by name', async (t) => {
+  await opened({ language: 'ko' }, async ({ page, fixture, errors }) => {
+    fixture.updates.isWitnessSilent = true
+    fixture.updates.upload()
+    await page.goto('/updates')
+    await page.getByTestId('update-start').click()
+    t.true(await page.getByTestId('confirm').isDisabled())
+    await page.getByTestId('leave-out-witness').check()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'updates-leave-out-ko')
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('update-job').getByText('2대 중 0대 완료').waitFor()
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('where the nodes are no appliances the page of updates says what to do instead', async (t) => {
+  await opened({ language: 'ko' }, async ({ page, fixture }) => {
+    fixture.updates.obstacle = 'this machine is no Haechi appliance: there is no agent'
+    await page.goto('/updates')
+    await page.getByTestId('updates-elsewhere').getByText('패키지로 한 대씩').waitFor()
+    t.is(await page.getByTestId('update-start').count(), 0)
+    await screenshot(page, 'updates-elsewhere-ko')
+  })
+})
+
+withBrowser('an operator looks after an alarm and silences another; the badge counts what is left, and destinations are not theirs', async (t) => {
+  await opened({ user: 'kim' }, async ({ page, errors }) => {
+    await openOverview(page)
+    const badge = page.getByTestId('alarm-badge')
+    await badge.getByText('3').waitFor()
+    await page.goto('/alarms')
+    await page.getByTestId('acknowledge-member-down').click()
+    await page.getByTestId('alarm-comment').fill('new disk')
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('alarm-list').getByText('kim looks after it: new disk').waitFor()
+    await page.getByTestId('silence-pool-empty').click()
+    t.deepEqual(await seriousFaults(page), [])
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('silence-list').waitFor()
+    await badge.getByText('1').waitFor()
+    await page.getByTestId('end-silence').click()
+    await page.getByTestId('confirm').click()
+    await badge.getByText('2').waitFor()
+    t.is(await page.getByTestId('webhook-url-0').getAttribute('readonly'), '')
+    t.is(await page.getByTestId('test-chat').getAttribute('aria-disabled'), 'true')
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('an administrator adds a destination, sends tests, and sees what the other side answers', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    await page.goto('/alarms')
+    await page.getByTestId('test-chat').click()
+    await page.getByTestId('test-answer-chat').getByText('HTTP 204 No Content').waitFor()
+    await page.getByTestId('test-on-call').click()
+    await page.getByTestId('test-answer-on-call').getByText('bad credentials').waitFor()
+    await page.getByTestId('add-webhooks').click()
+    await page.getByTestId('webhook-url-1').fill('https://alerts.example.com/')
+    t.is(await page.getByTestId('test-webhook').getAttribute('aria-disabled'), 'true', 'it is not in force yet')
+    await page.getByTestId('draft-review').click()
+    await page.getByTestId('apply').click()
+    await page.getByTestId('applied').waitFor()
+    t.deepEqual(fixture.current.document.alarms?.webhooks.map(({ name, url }) => `${name} ${url}`), ['chat https://hooks.example.com/haechi', 'webhook https://alerts.example.com/'])
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('a backup is downloaded, and restored after its changes were shown', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    await page.goto('/backup')
+    await page.getByTestId('backup-passphrase').fill('correct horse battery')
+    await page.getByTestId('backup-again').fill('correct horse')
+    await page.getByText('The two are not the same.').waitFor()
+    t.true(await page.getByTestId('backup-make').isDisabled())
+    await page.getByTestId('backup-again').fill('correct horse battery')
+    const [saved] = await Promise.all([page.waitForEvent('download'), page.getByTestId('backup-make').click()])
+    t.is(saved.suggestedFilename(), 'haechi-6f2c1b34-2026-11-24T085144Z.backup')
+    await page.getByTestId('backup').getByText('saved (46.9 KiB)').waitFor()
+    const [bundle] = await Promise.all([page.waitForEvent('download'), page.getByTestId('support-make').click()])
+    t.is(bundle.suggestedFilename(), 'haechi-support-haechi-1.tar.gz')
+
+    await page.getByTestId('restore').locator('input[type=file]').setInputFiles({ name: 'x.backup', mimeType: 'application/octet-stream', buffer: Buffer.from('x') })
+    await page.getByTestId('restore-passphrase').fill('wrong')
+    await page.getByTestId('restore-look').click()
+    await page.getByRole('alert').getByText('The passphrase is not the one').waitFor()
+    await page.getByTestId('restore-passphrase').fill('right')
+    await page.getByTestId('restore-look').click()
+    await page.getByTestId('restore-plan').getByTestId('changes').waitFor()
+    await page.getByText('User lee (Operator): Added').waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await wholePage(page, 'restore-plan-en-light')
+    const before = fixture.current.revision
+    await page.getByTestId('restore-apply').click()
+    await page.getByText(`Revision ${before + 1} is in force.`).waitFor()
+    // Chromium reports the refused request by itself.
+    t.deepEqual(errors.filter((text) => !text.includes('422')), [])
+  })
+  await opened({ user: 'kim' }, async ({ page }) => {
+    await page.goto('/backup')
+    await page.getByText('Backups are for administrators').waitFor()
+  })
+})
+
+withBrowser('the audit log is searched by what the URL says, and logs come live', async (t) => {
+  await opened({}, async ({ page, errors }) => {
+    await page.goto('/audit?who=kim&text=haechi-1')
+    await settled(page)
+    t.is(await page.getByTestId('audit-list').locator('tbody tr').count(), 1)
+    t.is(await page.getByTestId('audit-who').inputValue(), 'kim')
+    t.regex((await page.getByTestId('audit-csv').getAttribute('href'))!, /^\/api\/v1\/audit\/export\?format=csv&who=kim&text=haechi-1$/)
+    await page.getByTestId('audit-text').fill('')
+    await page.waitForURL('**/audit?who=kim')
+    await page.getByTestId('audit-action').click()
+    await page.getByRole('option', { name: 'Signed in' }).click()
+    await page.waitForURL('**/audit?who=kim&action=session.sign-in')
+
+    await page.goto('/logs')
+    await page.getByTestId('log-lines').getByText('the child ended').waitFor()
+    await page.getByTestId('log-text').fill('leadership')
+    await page.waitForURL('**/logs?text=leadership')
+    await page.getByTestId('log-lines').getByText('the child ended').waitFor({ state: 'detached' })
+    await page.getByTestId('log-lines').locator('> div').nth(2).waitFor()
+    await page.getByTestId('log-pause').click()
+    await page.getByText('Paused').waitFor()
+    await page.getByTestId('log-source').getByText('Requests').click()
+    await page.waitForURL('**/logs?text=leadership&source=access')
+    t.deepEqual(errors, [])
+  })
+})
