@@ -79,6 +79,7 @@ export class DevCluster {
   readonly child: ChildProcess
   output = ''
 
+  /** Uses the ports `basePort + 1` to `basePort + 22` of 127.0.0.1. The ranges of test files must not overlap. */
   constructor(options: { vip: string; basePort: number }) {
     this.vip = options.vip
     this.basePort = options.basePort

@@ -3,17 +3,16 @@
  * for `npm run drill`; here only order and correctness decide, however slow the machine is. Needs root.
  */
 import { spawn } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
+import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 
 const root = join(import.meta.dirname, '..', '..')
 const lab = `test${process.pid}`
-const isRoot = process.getuid?.() === 0
-const reason = !isRoot ? 'needs root (network namespaces)' : !existsSync('/usr/sbin/nft') && !existsSync('/sbin/nft') ? 'needs nftables' : ''
-if (reason !== '') console.log(`# the drills are skipped: ${reason}`)
-const run = reason === '' ? test.serial : test.serial.skip
+const reason = whyNoRoot() || whyNoPrograms('ip', 'nft', 'ping')
+const run = skipIf(test.serial, reason)
 
 function tool(script: string, args: readonly string[]): Promise<{ code: number | null; output: string }> {
   return new Promise((resolve) => {

@@ -11,9 +11,11 @@ import { runCommand } from '../lab/network.ts'
 import { namespaceOf } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
 import type { ClusterOverview } from '../../node/api/types.ts'
+import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 
 const test = anyTest as TestFn
-const onLab = process.getuid?.() === 0 ? test.serial : test.serial.skip
+const reason = whyNoRoot() || whyNoPrograms('ip', 'nft', 'ping')
+const onLab = skipIf(test.serial, reason)
 const name = `g${randomBytes(4).toString('hex')}`
 const vip = '10.78.0.100'
 let lab: Lab
@@ -72,14 +74,14 @@ async function longestSilence(during: () => Promise<unknown>): Promise<number> {
 const logOf = (host: string): string => readFileSync(lab.logFile(host), 'utf8')
 
 test.before(async (t) => {
-  if (process.getuid?.() !== 0) return
+  if (reason !== '') return
   t.timeout(120_000)
   lab = await createLab({ name })
   await addClientNetwork()
   await lab.startCluster({ document: documentWith() })
 })
 test.after.always(async () => {
-  if (process.getuid?.() === 0) await openLab({ name }).destroy()
+  if (reason === '') await openLab({ name }).destroy()
 })
 
 onLab('the link of the holder goes down: the other one takes over, by a word and not by silence', async (t) => {

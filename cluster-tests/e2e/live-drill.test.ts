@@ -6,7 +6,7 @@ import { DevCluster, until } from './dev-cluster.ts'
 
 test.serial('every drill but the long one strikes the holder, and is measured by the other node', async (t) => {
   t.timeout(300_000)
-  const cluster = new DevCluster({ vip: '127.0.0.92:18082', basePort: 17200 })
+  const cluster = new DevCluster({ vip: '127.0.0.95:18085', basePort: 17260 })
   const view = async (node = 'node1'): Promise<DrillsView> => (await cluster.api<DrillsView>(node, 'GET', '/drills')).body
   try {
     await cluster.ready()

@@ -2,13 +2,14 @@
 import { randomBytes } from 'node:crypto'
 import test from 'ava'
 import type { ClusterOverview, ConfigView } from '../../node/api/types.ts'
+import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { createLab, openLab } from '../lab/lab.ts'
 import { connectManagement, setManagementCable } from '../lab/management.ts'
 import { waitFor } from '../lab/wait.ts'
 
-const rootTest = process.getuid?.() === 0 ? test.serial : test.skip
+const rootTest = skipIf(test.serial, whyNoRoot(), whyNoPrograms('ip', 'nft', 'ping'))
 
-rootTest('one dead network of two is no fault; a holder that is cut off on that of the VIPs hands over (needs root)', async (t) => {
+rootTest('one dead network of two is no fault; a holder that is cut off on that of the VIPs hands over', async (t) => {
   t.timeout(240_000)
   const name = `t${randomBytes(4).toString('hex')}`
   const lab = await createLab({ name })

@@ -6,12 +6,13 @@ import { randomBytes } from 'node:crypto'
 import test from 'ava'
 import { pairDrill } from '../drills/pair.ts'
 import type { AuditView, ClusterOverview, ConfigView } from '../../node/api/types.ts'
+import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { createLab, openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 
-const rootTest = process.getuid?.() === 0 ? test.serial : test.skip
+const rootTest = skipIf(test.serial, whyNoRoot(), whyNoPrograms('ip', 'nft', 'ping'))
 
-rootTest('the survivor of a pair goes on alone, and is never one of two holders (needs root)', async (t) => {
+rootTest('the survivor of a pair goes on alone, and is never one of two holders', async (t) => {
   t.timeout(300_000)
   const name = `t${randomBytes(4).toString('hex')}`
   const lab = await createLab({ name, kind: 'unwitnessed' })

@@ -15,7 +15,7 @@ interface Config {
 
 test.serial('the preferred node takes the VIP back after a failure, and not after an operator handed over', async (t) => {
   t.timeout(180_000)
-  const cluster = new DevCluster({ vip: '127.0.0.93:18083', basePort: 17140 })
+  const cluster = new DevCluster({ vip: '127.0.0.93:18083', basePort: 17130 })
   const failover = async (wanted: object | undefined): Promise<void> => {
     const { body } = await cluster.api<Config>('node2', 'GET', '/config')
     const { failover: _, ...document } = body.document

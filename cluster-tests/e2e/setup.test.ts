@@ -6,22 +6,20 @@
  * of docs/quickstart.md.
  */
 import { spawn, type ChildProcess } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { createServer as createTcpServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import test from 'ava'
-import { chromium, type Locator, type Page } from 'playwright-core'
+import type { Locator, Page } from 'playwright-core'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { launchBrowser, screenshot, whyNoBrowser } from './browser.ts'
 import { fetchOnce, processesWith, until } from './dev-cluster.ts'
 
 const root = join(import.meta.dirname, '..', '..')
-const executablePath = '/usr/bin/chromium'
-const args = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync']
 const isPaced = process.env.HAECHI_PICTURES === '1'
-const hasBrowser = existsSync(executablePath)
-if (!hasBrowser) console.log(`# the setup is not tested: there is no ${executablePath}`)
 
 /** Words a minute in silent reading (Brysbaert 2019), pointing and clicking, and a keystroke (Card, Moran and Newell 1980); milliseconds. */
 const wordsPerMinute = 238
@@ -63,17 +61,16 @@ function run(words: readonly string[]): ChildProcess {
   return child
 }
 
-const withBrowser = hasBrowser ? test.serial : test.serial.skip
+const withBrowser = skipIf(test.serial, whyNoBrowser())
 withBrowser('a new node becomes a cluster that answers for a service, by the console alone', async (t) => {
   t.timeout(isPaced ? 1_200_000 : 600_000)
   const directory = mkdtempSync(join(tmpdir(), 'haechi-setup-'))
-  const screenshots = join(root, 'screenshots')
   const pictures = join(root, 'docs', 'pictures')
-  for (const place of isPaced ? [screenshots, pictures] : [screenshots]) mkdirSync(place, { recursive: true })
+  if (isPaced) mkdirSync(pictures, { recursive: true })
   const [clusterPort, apiPort, servicePort] = [await freePort(), await freePort(), await freePort()]
   const servers = await Promise.all([startServer('from one\n'), startServer('from two\n')])
   const processes: ChildProcess[] = []
-  const browser = await chromium.launch({ executablePath, args })
+  const browser = await launchBrowser()
   const times: string[] = []
   let since = { atMs: 0, personMs: 0 }
   /** How long the step took, and how much of that the person. */
@@ -95,7 +92,7 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
     page.on('pageerror', (error) => errors.push(String(error)))
     const { read, click, type, paste } = person(page)
     const shot = async (name: string, isForDocuments = isPaced): Promise<void> => {
-      await page.screenshot({ path: join(screenshots, `setup-real-${name}.png`) })
+      await screenshot(page, `setup-real-${name}`)
       if (isForDocuments) await page.screenshot({ path: join(pictures, `setup-${name}.png`) })
     }
     const panel = page.getByTestId('setup-panel')

@@ -2,39 +2,25 @@
  * Two administrators at once, in real browsers on the two nodes of a real cluster: they see each other, a conflict is solved and nothing
  * overwritten, a change is undone; and when the node of one of them is killed, the page goes on at the other one, with the draft.
  */
-import { existsSync, mkdirSync } from 'node:fs'
-import { join } from 'node:path'
 import test from 'ava'
-import { chromium, type Browser, type Page } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import type { ConfigView } from '../../node/api/types.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { launchBrowser, live, newPage, password, screenshot, signIn, whyNoBrowser } from './browser.ts'
 import { DevCluster, until } from './dev-cluster.ts'
 
-const executablePath = '/usr/bin/chromium'
-const args = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync']
-const screenshots = join(import.meta.dirname, '..', '..', 'screenshots')
-const password = 'a password of my own'
-const hasBrowser = existsSync(executablePath)
-if (!hasBrowser) console.log(`# the test of two browsers is skipped: there is no ${executablePath}`)
-
 async function signedIn(browser: Browser, url: string, name: string): Promise<Page> {
-  const page = await (await browser.newContext({ locale: 'en-GB', viewport: { width: 1440, height: 900 } })).newPage()
+  const page = await newPage(browser)
   page.setDefaultTimeout(90_000)
-  await page.goto(`${url}/pools/samples`)
-  await page.locator('input[autocomplete=username]').fill(name)
-  await page.locator('input[autocomplete=current-password]').fill(password)
-  await page.getByTestId('sign-in').click()
-  await live(page)
+  await signIn(page, `${url}/pools/samples`, name)
   return page
 }
 
-const live = (page: Page): Promise<void> => page.getByTestId('connection').and(page.locator('[data-phase=live]')).waitFor()
-
-const run = hasBrowser ? test.serial : test.serial.skip
+const run = skipIf(test.serial, whyNoBrowser())
 run('two administrators see each other, solve a conflict, undo, and outlive the node of one of them', async (t) => {
   t.timeout(900_000)
-  mkdirSync(screenshots, { recursive: true })
-  const cluster = new DevCluster({ vip: '127.0.0.94:18084', basePort: 17220 })
-  const browser = await chromium.launch({ executablePath, args })
+  const cluster = new DevCluster({ vip: '127.0.0.94:18084', basePort: 17230 })
+  const browser = await launchBrowser()
   const configuration = async (): Promise<ConfigView> => (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
   try {
     await cluster.ready(300_000)
@@ -51,7 +37,7 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
     await admin.getByTestId('others-here').waitFor()
     await admin.getByTestId('people').click()
     await admin.getByText('is changing pools/samples (1 change, not applied)').waitFor()
-    await admin.screenshot({ path: join(screenshots, 'real-together.png') })
+    await screenshot(admin, 'real-together')
     await admin.keyboard.press('Escape')
 
     // Both change the same value; the one who comes later sees both and chooses.
@@ -63,7 +49,7 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
     await admin.getByTestId('draft-review').filter({ hasText: 'Compare and rebase' }).click()
     await admin.getByTestId('conflict').waitFor()
     t.true(await admin.getByTestId('rebase').isDisabled())
-    await admin.screenshot({ path: join(screenshots, 'real-conflict.png') })
+    await screenshot(admin, 'real-conflict')
     await admin.getByText('Take theirs').click()
     await admin.getByTestId('rebase').click()
     await admin.getByTestId('apply').click()
@@ -98,7 +84,7 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
     await live(kim)
     t.log(`another node after ${Math.round(performance.now() - killedMs)} ms`)
     await kim.getByText('node2 does not answer any more. You are connected to node1 now.').waitFor()
-    await kim.screenshot({ path: join(screenshots, 'real-moved.png') })
+    await screenshot(kim, 'real-moved')
     t.is(await weight(kim, second!).inputValue(), '9')
     t.is(kim.url(), `${cluster.consoleUrl(1)}/pools/samples`, 'without what it brought along')
   } catch (error) {
