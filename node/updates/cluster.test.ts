@@ -17,10 +17,20 @@ import { joinCluster } from '../../consensus/identity.ts'
 import type { ClusterOverview, ConfigView, JoinToken, UpdateBundle, UpdatesView } from '../api/types.ts'
 import { type ApiAnswer, request } from '../cli/client.ts'
 import { initNode } from '../cli/init.ts'
+import { validateDocument } from '../config/validate.ts'
 import { commandLevel } from '../state/level.ts'
 import { WitnessUpdates } from './witness.ts'
 
 const main = fileURLToPath(new URL('../cli/main.ts', import.meta.url))
+
+/** Log lines of the witness's polling, which would fill the log excerpt of a failure. */
+const witnessPoll = /^.*path=\/api\/v1\/updates\/witness status=200.*\n/gm
+
+/**
+ * These tests are about planned hand-overs. With the default timing, a process that a busy machine does not schedule
+ * for 200 ms counts as failed, and its groups rightly move to the other node.
+ */
+const timing = 'wan'
 
 async function until<T>(what: string, attempt: () => Promise<T | undefined>, circumstances: () => string = () => ''): Promise<T> {
   const started = performance.now()
@@ -104,9 +114,13 @@ async function begin(t: ExecutionContext): Promise<Cluster> {
   })
   for (const { agent } of machines) await agent.start()
   const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`
-  await initNode({ directory: n1.directory, id: 'n1', address: await address(), apiAddress: await address() })
+  const checked = validateDocument({ haechi: 1, failover: { timing } })
+  if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+  const { document } = checked
+  await initNode({ directory: n1.directory, id: 'n1', address: await address(), apiAddress: await address(), document })
   n1.start()
-  const logs = (): string => machines.map(({ id, log }) => `\n${id}: ${log.slice(-1500)}`).join('')
+  const logs = (): string =>
+    machines.map(({ id, log }) => `\n${id}: ${log.replaceAll(witnessPoll, '').slice(-1500)}`).join('')
   await until('the first node leads', async () => (((await n1.call('GET', '/status')).body as ClusterOverview).quorum ? true : undefined), logs)
   for (const machine of [n2, w]) {
     const { token } = (await until('a token', async () => {
@@ -171,12 +185,15 @@ test.serial('bug: each node\'s turn moved all groups of VIPs, and they stayed aw
   const [n1] = cluster.machines
   const homes = { left: 'n1', right: 'n2' }
   const { document, revision } = (await n1.call('GET', '/config')).body as ConfigView
+  // Only one process on a machine can hold an address, so each run has its own.
+  const network = `127.19.${randomInt(256)}`
+  const groups = Object.entries(homes).map(([name, preferredNode]) => ({ name, preferredNode, preemptDelay: '1s' }))
   const answer = await n1.call('PUT', '/config', {
     headers: { 'if-match': `"${revision}"` },
     body: {
       ...document,
-      vips: [{ name: 'left', address: '127.19.0.1', group: 'left' }, { name: 'right', address: '127.19.0.2', group: 'right' }],
-      failover: { groups: Object.entries(homes).map(([name, preferredNode]) => ({ name, preferredNode, preemptDelay: '1s' })) },
+      vips: groups.map(({ name }, index) => ({ name, address: `${network}.${index + 1}`, group: name })),
+      failover: { timing, groups },
     },
   })
   t.is(answer.status, 200, JSON.stringify(answer.body))
@@ -185,8 +202,10 @@ test.serial('bug: each node\'s turn moved all groups of VIPs, and they stayed aw
     return vips.every(({ name, holder }) => holder === homes[name as keyof typeof homes]) ? true : undefined
   }, cluster.logs)
   await atHome()
+  // While the cluster started, the groups may have moved for other reasons.
+  const updateOffset = n1.log.length
   await update(t, cluster)
-  const [before] = n1.log.split('update to 0.2.0: leaving')
+  const [before] = n1.log.slice(updateOffset).split('update to 0.2.0: leaving')
   t.notRegex(before!, /group left goes/, 'n2 has its turn before, and that is of no concern to what n1 holds')
   await atHome()
 })
