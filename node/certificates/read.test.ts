@@ -189,9 +189,11 @@ test.serial('bug: a reader whose time was over was not counted while it went on'
   // About a second of OpenSSL, which nobody can interrupt.
   const slow = { kind: 'key-pair', certificate: leaf.pem, key: lockedKey('scrypt', 1024, 8, 256), passphrase: 'x', nowEpochMs: Date.now() } as const
   const free = async (): Promise<ReadResult | undefined> => importCertificate({ ...slow, key: leaf.keyPem }).catch(() => undefined)
-  while ((await free()) === undefined) await new Promise((resolve) => setTimeout(resolve, 20))
-  await new Promise((resolve) => setTimeout(resolve, 100))
-  const late = await Promise.all(Array.from({ length: 4 }, () => importCertificate(slow, 50)))
+  // Serial tests run first, so all four slots are free.
+  const reading = Array.from({ length: 4 }, () => importCertificate(slow, 50))
+  // Block until every limit is over. All four then expire in one turn of the event loop, before any thread can exit.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60)
+  const late = await Promise.all(reading)
   for (const one of late) refused(t, one, '/certificate', /within 0.05 s/)
   t.is(await free(), undefined, 'they are still at it')
   while ((await free()) === undefined) await new Promise((resolve) => setTimeout(resolve, 20))

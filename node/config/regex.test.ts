@@ -1,4 +1,5 @@
 /** The matcher of regular expressions against the platform's own, on random patterns and inputs; limits; linear time. */
+import { createContext, Script } from 'node:vm'
 import test from 'ava'
 import fc from 'fast-check'
 import { compilePattern, maxPatternSize } from './pattern.ts'
@@ -34,6 +35,28 @@ const pattern = fc.letrec<{ alternatives: string; sequence: string; piece: strin
 })).alternatives
 const input = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '/', '0', '.', 'A', '\x80', 'ÿ'), maxLength: 24 })
 
+const oracle = new Script('inputs.map((one) => [one, expression.test(one)])')
+const oracleContext = createContext()
+
+/**
+ * Each input with the platform's verdict. The platform backtracks, and needs hours for some nested repetitions: if it
+ * has not finished after a second, the inputs are cut in half.
+ */
+function platformVerdicts(expression: RegExp, inputs: readonly string[]): readonly (readonly [string, boolean])[] {
+  try {
+    return oracle.runInContext(Object.assign(oracleContext, { expression, inputs }), { timeout: 1000 })
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+    const halves = inputs.filter((one) => one !== '').map((one) => one.slice(0, one.length >> 1))
+    return platformVerdicts(expression, halves)
+  }
+}
+
+test('the comparison with the platform ends even if the platform backtracks exponentially', (t) => {
+  const [verdict] = platformVerdicts(/^(?:a+)+b/, ['a'.repeat(40)])
+  t.false(verdict![1])
+})
+
 test('the verdict is that of the platform, on random patterns and inputs', (t) => {
   let matched = 0
   let runs = 0
@@ -44,9 +67,8 @@ test('the verdict is that of the platform, on random patterns and inputs', (t) =
       const engine = new Regex(mine.pattern)
       const theirs = new RegExp(text, ignoreCase ? 'is' : 's')
       // A repeated empty match may be counted otherwise; whether there is a match may not.
-      for (const one of inputs) {
+      for (const [one, expected] of platformVerdicts(theirs, inputs)) {
         const bytes = Buffer.from(one, 'latin1')
-        const expected = theirs.test(one)
         runs++
         if (expected) matched++
         if (engine.test(bytes, 0, bytes.length) !== expected) throw new Error(`${text} on ${JSON.stringify(one)}: expected ${expected}`)
