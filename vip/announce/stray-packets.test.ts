@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, whyNoHosts } from '../testing/hosts.ts'
+import { skipIf } from '../testing/prerequisites.ts'
 import { nextInRing, strayScript } from './stray-packets.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
@@ -36,7 +37,6 @@ for (const host of ['192.0.2.9', '2001:db8::9']) createServer((socket) => socket
 /** Connects, and sends a line for each line that it reads. */
 const client = (address: string) => `
 import { connect } from 'node:net'
-import { skipIf } from '../testing/prerequisites.ts'
 const socket = connect(80, '${address}')
 socket.on('connect', () => console.log('connected')).on('data', (data) => process.stdout.write(data)).on('error', (error) => console.log(error.code))
 process.stdin.on('data', (data) => socket.write(data))
