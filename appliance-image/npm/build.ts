@@ -1,12 +1,14 @@
 /**
  * Builds dist/, the contents of the npm package: bundled JavaScript, the built console, and the sources of the io_uring
  * addon. dist/ has the layout of the repository, so every module finds its files at the same relative path.
+ * An argument names an installation that needs its dependencies restored (see prepare.cjs).
  */
 import { cp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join, relative } from 'node:path'
 import { bundle, nodePrograms } from '../build/bundle.ts'
 import { repository } from '../build/places.ts'
+import { productionModules } from '../build/product.ts'
 
 const output = join(repository, 'dist')
 const addon = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as { sources: readonly string[] }
@@ -18,3 +20,11 @@ for (const path of [join(repository, 'webui/dist'), ...addon.sources]) {
 }
 const { version } = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as { version: string }
 await writeFile(join(output, 'package.json'), `${JSON.stringify({ version, type: 'module' }, null, 2)}\n`)
+
+const [installation] = process.argv.slice(2)
+if (installation !== undefined) {
+  await rm(join(installation, 'node_modules'), { recursive: true, force: true, maxRetries: 10 })
+  for (const { path } of await productionModules()) {
+    await cp(join(repository, path), join(installation, path), { recursive: true, verbatimSymlinks: true })
+  }
+}

@@ -2,14 +2,33 @@
 'use strict'
 var bootstrap = require('../../node/cli/bootstrap.cjs')
 var fs = require('node:fs')
+var path = require('node:path')
 
-var command = process.env.npm_command
-var project = process.env.npm_config_local_prefix
-// npm also calls this script for `npm ci` and `npx haechi` in a clone, which runs its sources and needs no dist/.
-var isOwnClone = project !== undefined && fs.realpathSync(project) === bootstrap.root
-if (command === 'pack' || command === 'publish' || command === 'run' || !isOwnClone) {
+var env = process.env
+
+function isThisClone(directory) {
+  return directory !== undefined && fs.existsSync(directory) && fs.realpathSync(directory) === bootstrap.root
+}
+
+function build(args) {
   bootstrap.install().then(function () {
     bootstrap.buildConsole()
-    bootstrap.run('appliance-image/npm/build.ts', [])
+    bootstrap.run('appliance-image/npm/build.ts', args)
   })
+}
+
+var globalInstallation = path.join(env.npm_config_global_prefix || '', 'lib', 'node_modules', 'haechi')
+
+if (/^git-clone/.test(path.basename(bootstrap.root)) && isThisClone(globalInstallation)) {
+  // `npm install --global git+…` runs a second `npm install` in its temporary clone, which inherits `--global` (pacote's
+  // lib/git.js). That one replaces the half-made installation, dependencies included, with a link to the clone. Once it
+  // has ended, the link becomes a directory again, and the build puts the dependencies back.
+  if (env._PACOTE_NO_PREPARE_ === undefined) {
+    fs.unlinkSync(globalInstallation)
+    fs.mkdirSync(globalInstallation, { recursive: true })
+    build([globalInstallation])
+  }
+} else if (['pack', 'publish', 'run'].includes(env.npm_command) || !isThisClone(env.npm_config_local_prefix)) {
+  // Not for `npm ci` and `npx haechi` in a clone, which runs its sources.
+  build([])
 }
