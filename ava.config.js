@@ -2,6 +2,7 @@
 export default {
   files: ['consensus/**/*.test.ts', 'vip/**/*.test.ts', 'node/**/*.test.ts', 'appliance-image/**/*.test.ts', 'cluster-tests/**/*.test.ts', 'webui/**/*.test.ts'],
   extensions: ['ts'],
+  require: ['./cluster-tests/runner/seed.ts'],
   concurrency: 2,
   timeout: '300s',
   workerThreads: false,

@@ -1,0 +1,83 @@
+/** The two kinds of step in a tier: a command that counts as one test, and a set of ava test files. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { linesOfFailure, type Report } from './report.ts'
+
+export const root = join(import.meta.dirname, '../..')
+
+/** The path of a program from the project's packages. */
+export const bin = (name: string): string => join(root, 'node_modules/.bin', name)
+
+export interface CommandStep {
+  readonly name: string
+  readonly argv: readonly string[]
+  /** What this machine lacks to run it; empty or absent: nothing. */
+  readonly needs?: string
+}
+
+export interface FilesStep {
+  readonly name: string
+  /** Test files, and any other arguments for ava. */
+  readonly files: readonly string[]
+  /** Files that run at the same time. */
+  readonly concurrency: number
+  readonly transport?: 'io_uring'
+  readonly needs?: string
+}
+
+export type Step = CommandStep | FilesStep
+
+/** Runs one step and adds its results to the report. */
+export async function runStep(step: Step, report: Report): Promise<void> {
+  if (step.needs !== undefined && step.needs !== '') report.skip(`${step.name} (needs ${step.needs})`)
+  else await ('argv' in step ? runCommand(step, report) : runFiles(step, report))
+}
+
+async function runCommand({ name, argv: [command = '', ...args] }: CommandStep, report: Report): Promise<void> {
+  const child = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] })
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
+  const [code] = await once(child, 'close').catch((error: Error) => [(output += error.message)])
+  if (code !== 0) return void report.fail(name, output)
+  report.pass(name)
+  for (const line of output.trim().split('\n').slice(-2)) if (line !== '') console.log(`           # ${line}`)
+}
+
+/** Runs ava and reads its TAP output. */
+async function runFiles({ name, files, concurrency, transport }: FilesStep, report: Report): Promise<void> {
+  const prefix = transport === undefined ? '' : `${transport}: `
+  const child = spawn(process.execPath, [bin('ava'), '--tap', `--concurrency=${concurrency}`, ...files], {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: {
+      // Hundreds of tests start the product; without a cache each would compile it again.
+      NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/haechi-tests'),
+      ...process.env,
+      FORCE_COLOR: '0',
+      ...(transport === undefined ? {} : { HAECHI_TRANSPORT: transport }),
+    },
+  })
+  const failuresBefore = report.failures
+  let failure: string[] | undefined
+  let results = 0
+  createInterface({ input: child.stdout }).on('line', (line) => {
+    const [, not, title] = /^(not )?ok \d+ - (.*)$/.exec(line) ?? []
+    if (title === undefined) {
+      // Diagnostics of a failure, and `t.log` lines.
+      if (failure !== undefined || /^\s*#\s/.test(line)) console.log(`         ${line}`)
+      if (failure !== undefined && failure.length < linesOfFailure) failure.push(line)
+      return
+    }
+    results++
+    failure = undefined
+    if (/# (SKIP|TODO)\b/.test(title)) report.skip(prefix + title.replace(/ # (SKIP|TODO).*/, ''))
+    else if (not === undefined) report.pass(prefix + title)
+    else failure = report.fail(prefix + title)
+  })
+  const [code] = await once(child, 'close')
+  // A file that crashed or timed out without a failing test must not pass.
+  if (code !== 0 && report.failures === failuresBefore) report.fail(`${name}: ava ended with exit code ${code}`)
+  if (results === 0) report.fail(`${name}: no test ran`)
+}

@@ -1,0 +1,99 @@
+/** What each test tier runs. docs/testing.md says what belongs where. */
+import { globSync, readFileSync } from 'node:fs'
+import { join, matchesGlob } from 'node:path'
+import { chooseTransport } from '../../node/proxy/transport/choose.ts'
+import { faketimeLibrary } from '../image/slow-clock.ts'
+import { findProgram } from './find-program.ts'
+import { bin, root, type CommandStep, type Step } from './steps.ts'
+
+export const tiers = ['fast', 'system', 'long'] as const
+export type Tier = (typeof tiers)[number]
+
+/** Besides `*.system.test.ts`: folders and files that need root, a browser or other programs, or start many clusters. */
+const systemFiles: readonly string[] = [
+  '**/*.system.test.ts',
+  'cluster-tests/{e2e,examples,import,interop,lab}/**',
+  'cluster-tests/drills/probe.test.ts',
+  'appliance-image/{firewall,build/bundle,first-boot/cluster}.test.ts',
+  'node/{node,updates/cluster,nat/forwarding,api/claimant,api/provider}.test.ts',
+  'vip/{kernel,latecomers,rivals-kernel,virtual-mac}.test.ts',
+  'vip/announce/{bird,questions,stray-packets}.test.ts',
+]
+
+/** The fast tier's one cluster start. */
+const clusterStart = 'cluster-tests/e2e/start.test.ts'
+
+/** The data plane's tests, which run on each transport. */
+const proxyFiles = 'node/proxy/{,http/,tcp/,tls/,udp/,filters/}*.test.ts'
+
+/** The tier of a test file, by its path from the project's root. */
+export function tierOf(file: string): Tier {
+  if (file.endsWith('.long.test.ts')) return 'long'
+  return file !== clusterStart && systemFiles.some((pattern) => matchesGlob(file, pattern)) ? 'system' : 'fast'
+}
+
+/** All test files, from the project's root. */
+export function testFiles(): string[] {
+  return globSync('{consensus,vip,node,appliance-image,cluster-tests,webui}/**/*.test.ts', { cwd: root }).sort()
+}
+
+/** Static checks: what `npm run check` runs. */
+export const checks: readonly CommandStep[] = [
+  { name: 'types: node', argv: [bin('tsc'), '--noEmit'] },
+  { name: 'types: console', argv: [bin('tsc'), '--noEmit', '-p', 'webui'] },
+  { name: 'lint', argv: [bin('oxlint'), '--quiet'] },
+  { name: 'dead code', argv: [bin('knip'), '--no-progress'] },
+]
+
+const script = (name: string, path: string, args: readonly string[], needs = ''): CommandStep =>
+  ({ name, argv: [process.execPath, join(root, path), ...args], needs })
+const sim = (name: string, ...args: string[]): CommandStep => script(`sim: ${name}`, 'cluster-tests/sim/main.ts', args)
+const image = (name: string, ...args: string[]): CommandStep =>
+  script(`image: ${name}`, 'appliance-image/main.ts', args, imageNeeds())
+
+function imageNeeds(): string {
+  if (process.getuid?.() !== 0) return 'root'
+  const programs = ['mmdebstrap', 'qemu-system-x86_64', 'grub-mkimage', 'veritysetup', 'genisoimage', 'c++']
+  const missing = programs.filter((name) => findProgram(name) === undefined)
+  if (faketimeLibrary() === undefined) missing.push('libfaketime')
+  return missing.join(', ')
+}
+
+function ringNeeds(): string {
+  const { reason } = chooseTransport('io_uring')
+  return reason === '' ? '' : `io_uring: ${reason}`
+}
+
+const isRandomized = (file: string): boolean => /fast-check|HAECHI_SEED/.test(readFileSync(join(root, file), 'utf8'))
+
+/** The steps of a tier, in order. */
+export function stepsOf(tier: Tier): readonly Step[] {
+  const all = testFiles()
+  const files = all.filter((file) => tierOf(file) === tier)
+  if (tier === 'fast') {
+    const proxy = files.filter((file) => matchesGlob(file, proxyFiles))
+    return [
+      ...checks,
+      { name: 'unit and property tests', files, concurrency: 3 },
+      { name: 'the data plane on io_uring', files: proxy, concurrency: 3, transport: 'io_uring', needs: ringNeeds() },
+      sim('seeds 1 to 2000', '--seeds', '1..2000'),
+    ]
+  }
+  if (tier === 'system') {
+    return [
+      { name: 'system tests', files, concurrency: 3 },
+      image('build', 'build', '--any-packages'),
+      image('a first start, until the API responds', 'boot'),
+      image('the Debian package builds', 'deb'),
+    ]
+  }
+  return [
+    { name: 'long tests', files, concurrency: 2 },
+    { name: 'randomized tests with a fresh seed', files: all.filter((file) => tierOf(file) === 'fast' && isRandomized(file)), concurrency: 2 },
+    sim('two minutes of fresh seeds', '--minutes', '2'),
+    sim('every mutant is caught', '--mutants'),
+    script('the data plane under AddressSanitizer and UBSan', 'cluster-tests/sanitized.ts', [], ringNeeds()),
+    image('build', 'build', '--any-packages'),
+    image('three machines become a cluster, and the holder loses its power', 'test'),
+  ]
+}
