@@ -71,6 +71,8 @@ test.serial('a cluster on loopback serves, fails over, takes changes on a follow
     }, 20_000)
     await until('the VIP answers', async () => (await fetchOnce(cluster.vipUrl, { timeoutMs: 500 })).status === 200)
     await until('the node has a new data plane', async () => cluster.childPid(follower) !== hung, 20_000)
+    // The process exists, and can take the VIP, before its API listens.
+    await until('its API responds', async () => (await cluster.api(follower, 'GET', '/status')).status === 200)
 
     // A hand-over that is sent again, to whoever leads by then, does not bring the address back.
     const handOver = (id: string) => cluster.api(id, 'POST', '/hand-over', {}, { 'idempotency-key': 'hand-over' })
