@@ -19,7 +19,7 @@ function build(args) {
 
 var globalInstallation = path.join(env.npm_config_global_prefix || '', 'lib', 'node_modules', 'haechi')
 
-if (/^git-clone/.test(path.basename(bootstrap.root)) && isThisClone(globalInstallation)) {
+if (path.basename(bootstrap.root).startsWith('git-clone') && isThisClone(globalInstallation)) {
   // `npm install --global git+…` runs a second `npm install` in its temporary clone, which inherits `--global` (pacote's
   // lib/git.js). That one replaces the half-made installation, dependencies included, with a link to the clone. Once it
   // has ended, the link becomes a directory again, and the build puts the dependencies back.

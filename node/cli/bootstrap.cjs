@@ -75,7 +75,7 @@ function npmCi() {
     console.error('  ' + unpacked.length + ' of ' + required.length + ' packages, ' + Math.round((Date.now() - began) / 1000) + ' s')
   }, progressEveryMs)
   var npm = process.env.npm_execpath
-  var command = npm && /npm-cli\.js$/.test(npm) ? [process.execPath, npm] : ['npm']
+  var command = npm && npm.endsWith('npm-cli.js') ? [process.execPath, npm] : ['npm']
   // The last flags undo what an outer `npm install --global` or `npm pack --dry-run` passes on in the environment.
   var flags = ['--no-audit', '--no-fund', '--no-progress', '--include=dev', '--include=optional', '--loglevel=error', '--global=false', '--location=project', '--dry-run=false', '--prefix', root]
   return new Promise(function (resolve) {
