@@ -34,3 +34,12 @@ test('what the child lacks counts until it says otherwise', (t) => {
   impairment.child('')
   t.is(impairment.reason(0), '')
 })
+
+test('a node that holds a VIP on a later attempt can take over again at once', (t) => {
+  const impairment = new Impairment()
+  impairment.vips([vip('failed', 'the child did not respond')], 1000)
+  impairment.vips([{ ...vip('held'), name: 'other' }], 1500)
+  t.regex(impairment.reason(1500), /did not respond/)
+  impairment.vips([vip('held')], 2000)
+  t.is(impairment.reason(2000), '')
+})

@@ -12,6 +12,7 @@ export class Impairment {
   /** Known without trying: it ends when it ends. */
   #obstacle = ''
   #failure = ''
+  #failedVip = ''
   #failedMs = -Infinity
   #child = ''
   /** Whether its machine is about to restart. */
@@ -23,9 +24,12 @@ export class Impairment {
     const words = ({ name, error }: VipStatus) => `VIP ${name} cannot be held here (${error})`
     const obstructed = status.find((vip) => vip.obstructed)
     this.#obstacle = obstructed === undefined ? '' : words(obstructed)
+    // A later attempt has succeeded.
+    if (status.some(({ name, state }) => name === this.#failedVip && state === 'held')) this.#failedMs = -Infinity
     const failed = status.find(({ state, obstructed }) => state === 'failed' && !obstructed)
     if (failed === undefined) return
     this.#failure = words(failed)
+    this.#failedVip = failed.name
     this.#failedMs = nowMs
   }
 
