@@ -15,7 +15,7 @@ rootTest('l4-nat.yaml: an answer under way is finished through the other node', 
   t.timeout(120_000)
   t.teardown(() => openLab({ name }).destroy())
   const lab = await createLab({ name })
-  await lab.startCluster({ document: parse(readFileSync(join(import.meta.dirname, '../../docs/examples/l4-nat.yaml'), 'utf8')) as unknown })
+  await lab.startCluster({ document: parse(readFileSync(join(import.meta.dirname, '../../docs/examples', 'l4-nat.yaml'), 'utf8')) as unknown })
   const { holder } = await lab.waitHealthy(60_000)
   const client = lab.host('client')
   const url = `http://${lab.plan.vip}:9000`

@@ -65,8 +65,8 @@ async function runFiles({ name, files, concurrency, transport }: FilesStep, repo
   createInterface({ input: child.stdout }).on('line', (line) => {
     const [, not, title] = /^(not )?ok \d+ - (.*)$/.exec(line) ?? []
     if (title === undefined) {
-      // Diagnostics of a failure, and `t.log` lines.
-      if (failure !== undefined || /^\s*#\s/.test(line)) console.log(`         ${line}`)
+      // Diagnostics of a failure, and `t.log` lines, but not the line that ava prints for each hook.
+      if (failure !== undefined || /^\s*#\s(?!.* hook\b)/.test(line)) console.log(`         ${line}`)
       if (failure !== undefined && failure.length < linesOfFailure) failure.push(line)
       return
     }

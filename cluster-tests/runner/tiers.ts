@@ -9,15 +9,23 @@ import { bin, root, type CommandStep, type Step } from './steps.ts'
 export const tiers = ['fast', 'system', 'long'] as const
 export type Tier = (typeof tiers)[number]
 
-/** Besides `*.system.test.ts`: folders and files that need root, a browser or other programs, or start many clusters. */
-const systemFiles: readonly string[] = [
-  '**/*.system.test.ts',
-  'cluster-tests/{e2e,examples,import,interop,lab}/**',
-  'cluster-tests/drills/probe.test.ts',
-  'appliance-image/{firewall,build/bundle,first-boot/cluster}.test.ts',
-  'node/{node,updates/cluster,nat/forwarding,api/claimant,api/provider}.test.ts',
+/** System tests that hold real leases or assert who leads. They run before the others, which keep both cores busy. */
+const leaseFiles: readonly string[] = [
+  'cluster-tests/e2e/{drills,giving-up,networks,pair,live-drill,preferred,persistence,resumption}.test.ts',
+  'cluster-tests/examples/{active-active,l4-nat,pair,cluster}.test.ts',
+  'cluster-tests/{lab/*,drills/probe}.test.ts',
+  'node/{updates/cluster,nat/forwarding,api/claimant}.test.ts',
   'vip/{kernel,latecomers,rivals-kernel,virtual-mac}.test.ts',
   'vip/announce/{bird,questions,stray-packets}.test.ts',
+]
+
+/** The system tier: files that need root, a browser or other programs, or that start many clusters. */
+const systemFiles: readonly string[] = [
+  '**/*.system.test.ts',
+  'cluster-tests/{e2e,examples,import,interop}/**',
+  'appliance-image/{firewall,build/bundle,first-boot/cluster}.test.ts',
+  'node/{node,api/provider}.test.ts',
+  ...leaseFiles,
 ]
 
 /** The fast tier's one cluster start. */
@@ -27,13 +35,13 @@ const clusterStart = 'cluster-tests/e2e/start.test.ts'
 const proxyFiles = 'node/proxy/{,http/,tcp/,tls/,udp/,filters/}*.test.ts'
 
 /** The tier of a test file, by its path from the project's root. */
-export function tierOf(file: string): Tier {
+function tierOf(file: string): Tier {
   if (file.endsWith('.long.test.ts')) return 'long'
   return file !== clusterStart && systemFiles.some((pattern) => matchesGlob(file, pattern)) ? 'system' : 'fast'
 }
 
 /** All test files, from the project's root. */
-export function testFiles(): string[] {
+function testFiles(): string[] {
   return globSync('{consensus,vip,node,appliance-image,cluster-tests,webui}/**/*.test.ts', { cwd: root }).sort()
 }
 
@@ -80,8 +88,10 @@ export function stepsOf(tier: Tier): readonly Step[] {
     ]
   }
   if (tier === 'system') {
+    const holdsLeases = (file: string): boolean => leaseFiles.some((pattern) => matchesGlob(file, pattern))
     return [
-      { name: 'system tests', files, concurrency: 3 },
+      { name: 'lab and kernel tests', files: files.filter(holdsLeases), concurrency: 2 },
+      { name: 'other system tests', files: files.filter((file) => !holdsLeases(file)), concurrency: 2 },
       image('build', 'build', '--any-packages'),
       image('a first start, until the API responds', 'boot'),
       image('the Debian package builds', 'deb'),
