@@ -166,6 +166,7 @@ const healthColours: Readonly<Record<string, Colour>> = {
 }
 
 function hostPort(address: string, port: number): string {
+  if (port === 0) return address
   return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
 }
 

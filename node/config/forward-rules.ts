@@ -53,6 +53,9 @@ export function checkForwarding({ listeners, pools, vips }: ConfigurationDocumen
     else if (vip !== undefined) checkVip(vip, `${field}/vip`, out)
     const pool = pools.find(({ name }) => name === listener.pool)
     if (pool !== undefined) checkPool(pool, vip, `${field}/pool`, out)
+    if (listener.memberPort !== 'same' && pool?.members.some(({ port }) => port === 0) === true) {
+      out.add(`${field}/memberPort`, `pool ${pool.name} has a member without a port: \`forward: nat\` needs \`memberPort: same\` for that`)
+    }
   }
 }
 

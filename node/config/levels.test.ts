@@ -6,7 +6,7 @@ import { ConfigurationDocument } from './schema.ts'
 import { validateDocument } from './validate.ts'
 
 /** What keeps a line of `fieldLevels` from working, or an empty text. */
-function fault(path: string, value?: string): string {
+function fault(path: string, value?: string, when?: unknown): string {
   let schema: SchemaNode = ConfigurationDocument as unknown as SchemaNode
   let optional = false
   for (const step of path.split('/').slice(1)) {
@@ -15,13 +15,14 @@ function fault(path: string, value?: string): string {
     optional = !(schema.required ?? []).includes(step)
     schema = next
   }
+  if (when !== undefined) return ''
   if (value !== undefined) return schema.anyOf?.some((choice) => choice.const === value) === true ? '' : 'not a value of it'
   if (schema.default !== undefined) return 'has a default'
   return optional ? '' : 'not optional'
 }
 
 test('every younger field is in the schema, is optional and has no default', (t) => {
-  for (const { field, value } of fieldLevels) t.is(fault(field, value), '', field)
+  for (const { field, value, when } of fieldLevels) t.is(fault(field, value, when), '', field)
   t.is(fault('/failover'), '')
   t.is(fault('/listeners/[]/protocol', 'udp'), '')
   t.is(fault('/listeners/[]/protocol', 'gopher'), 'not a value of it')

@@ -10,6 +10,8 @@ export interface FieldLevel {
   readonly field: string
   /** The field is older, and this value of it is new. */
   readonly value?: string
+  /** The field is older, and the values that pass this test are new. */
+  readonly when?: (value: unknown) => boolean
   readonly level: number
 }
 
@@ -31,6 +33,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/failover/gateway', level: 2 },
   { field: '/alarms', level: 2 },
   { field: '/console', level: 2 },
+  { field: '/pools/[]/members/[]/port', when: (port) => port === 0, level: 5 },
 ]
 
 /** What a valid document has that needs a higher level than `level`. */
@@ -39,7 +42,8 @@ export function newerFields(document: ConfigurationDocument, level: number, leve
   for (const rule of levels) {
     if (rule.level <= level) continue
     for (const { field, value } of valuesAt(document, rule.field)) {
-      if (rule.value === undefined || rule.value === value) found.push({ field, level: rule.level })
+      const isNew = rule.when?.(value) ?? (rule.value === undefined || rule.value === value)
+      if (isNew) found.push({ field, level: rule.level })
     }
   }
   return found

@@ -111,7 +111,7 @@ export const Member = Type.Object(
   {
     name: Name,
     address: Address,
-    port: Port('Port of the server.'),
+    port: Type.Integer({ minimum: 0, maximum: 65535, default: 0, description: 'Port of the server. 0: the port that the client connected to; the health check then needs a port of its own.' }),
     weight: Type.Integer({ minimum: 0, maximum: 256, default: 1, description: 'Relative share of the traffic; 0: none.' }),
     state: Type.Union([Type.Literal('enabled'), Type.Literal('drain'), Type.Literal('disabled')], {
       default: 'enabled',

@@ -122,6 +122,9 @@ function checkPools(document: ConfigurationDocument, out: ProblemList): void {
     for (const [position, member] of pool.members.entries()) {
       const field = `/pools/${index}/members/${position}`
       checkAddress(member.address, `${field}/address`, false, out)
+      if (member.port === 0 && pool.healthCheck.type !== 'none' && pool.healthCheck.port === undefined) {
+        out.add(`${field}/port`, 'is missing or 0; expected a port from 1 to 65535, or a port for the health check if the member uses the port of the listener')
+      }
       const target = `${member.address} port ${member.port}`
       const other = byTarget.get(target)
       if (other === undefined) byTarget.set(target, member.name)
@@ -233,13 +236,13 @@ function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
   }
   const poolIndex = new Map<string, number>()
   for (const [index, pool] of document.pools.entries()) if (!poolIndex.has(pool.name)) poolIndex.set(pool.name, index)
-  /** `ports`: where the members are reached when not at their own ports. */
-  const find = (name: string, transport: string, ports: readonly number[] | undefined): Hop[] => {
+  /** `ports`: those of the listener, where members without a port are reached; with `samePort` all members are. */
+  const find = (name: string, transport: string, ports: readonly number[], samePort: boolean): Hop[] => {
     const index = poolIndex.get(name)
     if (index === undefined) return []
     const hops = new Map<number, Hop>()
     for (const [position, member] of document.pools[index]!.members.entries()) {
-      for (const port of ports ?? [member.port]) {
+      for (const port of samePort || member.port === 0 ? ports : [member.port]) {
         const listener = target(transport, member.address, port)
         if (listener !== undefined && !hops.has(listener)) hops.set(listener, { listener, field: `/pools/${index}/members/${position}/address` })
       }
@@ -247,18 +250,19 @@ function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
     return [...hops.values()]
   }
   const hopsOfPool = new Map<string, Hop[]>()
+  const withoutPorts = new Set(document.pools.filter(({ members }) => members.some(({ port }) => port === 0)).map(({ name }) => name))
   const hopsOf = (listener: Listener): Hop[] => {
     const transport = transportOf(listener)
     const samePort = listener.memberPort === 'same'
     const pools = new Set(listener.routes.flatMap(poolsOfRoute))
     if (listener.pool !== undefined) pools.add(listener.pool)
     return [...pools].flatMap((pool) => {
-      if (samePort) {
+      if (samePort || withoutPorts.has(pool)) {
         const count = Math.min(lastPortOf(listener) - listener.port + 1, portLimits.range)
-        return find(pool, transport, Array.from({ length: Math.max(0, count) }, (_, i) => listener.port + i))
+        return find(pool, transport, Array.from({ length: Math.max(0, count) }, (_, i) => listener.port + i), samePort)
       }
       const key = `${transport} ${pool}`
-      const known = hopsOfPool.get(key) ?? find(pool, transport, undefined)
+      const known = hopsOfPool.get(key) ?? find(pool, transport, [], false)
       hopsOfPool.set(key, known)
       return known
     })

@@ -28,7 +28,7 @@ const bad: readonly (readonly [string, string, string, RegExp, number, number])[
   ['merge key', 'pools:\n  - &a\n    name: a\n  - <<: *a\n    name: b\n', '/pools/1/<<', /not a known field/, 4, 5],
   ['key that is a list', '? [a]\n: 1\n', '', /expected a plain key/, 1, 3],
   ['semantic problem', 'pools:\n  - name: web\nlisteners:\n  - name: front\n    address: 10.0.0.1\n    port: 80\n    pool: wbe\n', '/listeners/0/pool', /did you mean "web"/, 7, 11],
-  ['behind an alias', 'pools:\n  - name: a\n    members: &m\n      - {name: x, address: 10.0.0.1, port: 0}\n  - name: b\n    members: *m\n', '/pools/0/members/0/port', /found 0/, 4, 44],
+  ['behind an alias', 'pools:\n  - name: a\n    members: &m\n      - {name: x, address: 10.0.0.1, port: -1}\n  - name: b\n    members: *m\n', '/pools/0/members/0/port', /found -1/, 4, 44],
 ]
 for (const [what, text, field, message, line, column] of bad) {
   test(`refused: ${what}`, (t) => {

@@ -12,8 +12,8 @@
 import type { NodeId } from '../../consensus/core/types.ts'
 
 /** Highest level that this build understands. 2: certificates and ticket keys (`certificates.ts`), `failover.timing`. 3: the version of a certificate
- *  that was replaced is kept. 4: a new user takes the place of nobody. */
-export const commandLevel = 4
+ *  that was replaced is kept. 4: a new user takes the place of nobody. 5: everything added since the release at b65acb7. */
+export const commandLevel = 5
 
 /** What a member has announced (in the hello of its streams). */
 export interface Support {

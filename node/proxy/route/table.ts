@@ -82,6 +82,7 @@ export interface MemberPlan {
   readonly name: string
   readonly slot: number
   readonly address: string
+  /** 0: the port that the client connected to. */
   readonly port: number
   readonly weight: number
   /** Requests or connections at once; 0: no limit. */

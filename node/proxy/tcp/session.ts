@@ -108,7 +108,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     if (pool.measures) this.#connectMs = performance.now()
     const { proxyVersion } = pool.plan
     const header = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, this.#client.endpoints)
-    this.#member = this.#runtime.transport.connect(member.address, this.#listener.plan.layer4.samePort ? this.#port : member.port, this, this.#runtime.memberTls(member), header)
+    this.#member = this.#runtime.transport.connect(member.address, this.#listener.plan.layer4.samePort || member.port === 0 ? this.#port : member.port, this, this.#runtime.memberTls(member), header)
   }
 
   // — in the queue of the pool, while all members are at their limits —

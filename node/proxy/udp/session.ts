@@ -77,7 +77,7 @@ export class UdpSession implements DatagramOwner {
       if (this.#index < 0) return this.#refuse(this.#tried.length === 0 ? 'no-member-available' : 'member-connect-failed')
       const member = pool.plan.members[this.#index]!
       try {
-        this.#socket = datagrams.connect(member.address, listener.plan.layer4.samePort ? port : member.port, this)
+        this.#socket = datagrams.connect(member.address, listener.plan.layer4.samePort || member.port === 0 ? port : member.port, this)
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException
         if (code === 'EMFILE' || code === 'ENFILE') {

@@ -292,6 +292,7 @@ function Listeners({ listeners, hasPools }: { readonly listeners: readonly Liste
 
 /** `address:port`, with brackets around IPv6. */
 export function place(address: string, port: number): string {
+  if (port === 0) return address
   return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
 }
 

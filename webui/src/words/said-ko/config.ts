@@ -178,6 +178,8 @@ export const config: Templates = {
   'the cluster has {count} nodes, of which a majority goes on without any risk: leave this out': '노드가 {count}대이므로 과반이 위험 없이 계속 동작합니다. 이 설정을 비워 두십시오.',
 
   // Alarms.
+  'is missing or 0; expected a port from 1 to 65535, or a port for the health check if the member uses the port of the listener': '포트가 없거나 0입니다. 1~65535 사이의 포트를 입력하십시오. 리스너의 포트를 쓰는 멤버라면 헬스 체크 포트를 지정하십시오.',
+  'pool {pool} has a member without a port: `forward: nat` needs `memberPort: same` for that': '풀 {pool}에 포트가 없는 멤버가 있습니다. `forward: nat`에서는 `memberPort: same`이 필요합니다.',
   'expected a port from 1 to 65535, found {port}': '포트는 1~65535 사이여야 합니다. 현재 값: {port}',
   'expected none: http has no certificate': 'http에는 인증서가 없으므로 비워 두십시오.',
   'expected at least one address': '주소를 하나 이상 입력하십시오.',
