@@ -70,7 +70,7 @@ class KeepalivedNode implements DrillNode {
     const { pools } = seedDocument(this.#lab)
     // On its own address, too: there it can be asked whether it serves before it has the VIP.
     const listeners = [this.#lab.plan.vip, this.host.address]
-      .map((address, i) => ({ name: `http${i}`, address, port: ports.listener, protocol: 'http', pool: 'web' }))
+      .map((address, i) => ({ name: `http${i}`, address, port: ports.listener, protocol: 'http', pool: 'web', via: true }))
     // JSON is YAML, too.
     writeFileSync(this.#file('proxy.yaml'), JSON.stringify({ haechi: 1, pools, listeners }))
   }

@@ -58,7 +58,7 @@ async function configure(lab: Lab): Promise<void> {
       { name: vip, address, prefixLength: 24, group: name },
       { name: `${vip}6`, address: address6, prefixLength: 64, group: name },
     ]),
-    listeners: groups.flatMap(({ vip }) => [vip, `${vip}6`]).map((vip) => ({ name: vip, vip, port: ports.listener, protocol: 'http', pool: 'web' })),
+    listeners: groups.flatMap(({ vip }) => [vip, `${vip}6`]).map((vip) => ({ name: vip, vip, port: ports.listener, protocol: 'http', pool: 'web', via: true })),
     failover: { groups: groups.map(({ name, node: preferredNode }) => ({ name, preferredNode, preemptDelay: '1s' })) },
   }, node, 'drill: two groups')
 }

@@ -150,7 +150,8 @@ export function readRequest(text: string): Reading {
   } else if (!asked.startsWith('/')) {
     const absolute = /^http:\/\/([^/?]*)(.*)$/i.exec(asked)
     if (absolute === null || !hostPattern.test(absolute[1]!)) return 'bad'
-    if (hosts.length > 0 && hosts[0]!.toLowerCase() !== absolute[1]!.toLowerCase()) return 'bad'
+    const [named, field] = [absolute[1]!, hosts[0]].map((authority) => authority?.toLowerCase().replace(/:(80)?$/, ''))
+    if (field !== undefined && field !== named) return 'bad'
     host = absolute[1]!
     target = absolute[2]!
   }
@@ -177,7 +178,7 @@ export function readResponse(text: string): Reading {
   const head = linesOf(text)
   if (typeof head === 'string') return head
   const [first = '', ...rest] = head.lines
-  const line = /^HTTP\/1\.([01]) ([1-5][0-9]{2})( [\t\x20-\x7e\x80-\xff]*)?$/.exec(first)
+  const line = /^HTTP\/1\.([01]) ([1-9][0-9]{2})( [\t\x20-\x7e\x80-\xff]*)?$/.exec(first)
   if (line === null) return 'bad'
   const minor = Number(line[1])
   const status = Number(line[2])

@@ -19,7 +19,7 @@ export const servedDocument = {
     members: [{ name: 'backend', address: addressOf('backend'), port: ports.backend }],
     healthCheck: { type: 'http', path: '/health', interval: '2s', timeout: '2s', rise: 1 },
   }],
-  listeners: [{ name: 'http', vip: 'front', port: ports.listener, protocol: 'http', pool: 'web' }],
+  listeners: [{ name: 'http', vip: 'front', port: ports.listener, protocol: 'http', pool: 'web', via: true }],
   // Emulated machines share two processors, and each may be held up for longer than the usual lease.
   failover: { timing: 'wan' },
 } as const

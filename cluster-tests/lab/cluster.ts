@@ -29,9 +29,10 @@ export function seedDocument(lab: Lab): Record<string, unknown> {
       { name: 'front6', address: lab.plan.vip6, prefixLength: 64 },
     ],
     pools: [{ name: 'web', members, healthCheck: { type: 'http', path: '/health', interval: '1s', rise: 1 } }],
+    // Probes tell by Via which node responded.
     listeners: [
-      { name: 'http', vip: 'front', port: ports.listener, protocol: 'http', pool: 'web' },
-      { name: 'http6', vip: 'front6', port: ports.listener, protocol: 'http', pool: 'web' },
+      { name: 'http', vip: 'front', port: ports.listener, protocol: 'http', pool: 'web', via: true },
+      { name: 'http6', vip: 'front6', port: ports.listener, protocol: 'http', pool: 'web', via: true },
     ],
   }
 }

@@ -17,7 +17,10 @@ export function transportOf(listener: Listener): 'udp' | 'tcp' {
 }
 
 /** What only requests have a use for. */
-const ofRequests = ['headers', 'normalizePath', 'redirectToHttps', 'forwardedHeaders', 'clientKeepAlive', 'clientIdleTimeout', 'maxHeadBytes', 'maxHeaders'] as const
+const ofRequests = [
+  'headers', 'normalizePath', 'redirectToHttps', 'forwardedHeaders', 'clientKeepAlive', 'clientIdleTimeout', 'maxHeadBytes', 'maxHeaders',
+  'via', 'maxRequestBodyBytes', 'rewriteResponse', 'errorPages',
+] as const
 
 function checkForeign(listener: Listener, field: string, out: ProblemList): void {
   const { protocol } = listener

@@ -15,6 +15,8 @@ export interface FieldLevel {
   readonly level: number
 }
 
+const isVia = (name: unknown): boolean => String(name).toLowerCase() === 'via'
+
 /**
  * One line for each field and value that is younger than the first release. Such a field is optional and has no default: older versions
  * would not fill it in. What is below it needs no line of its own.
@@ -34,6 +36,18 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/alarms', level: 2 },
   { field: '/console', level: 2 },
   { field: '/pools/[]/members/[]/port', when: (port) => port === 0, level: 5 },
+  { field: '/pools/[]/connectionReuse', level: 5 },
+  { field: '/listeners/[]/via', level: 5 },
+  { field: '/listeners/[]/errorPages', level: 5 },
+  ...['/listeners/[]', '/listeners/[]/routes/[]'].flatMap((owner) => [
+    { field: `${owner}/maxRequestBodyBytes`, level: 5 },
+    { field: `${owner}/rewriteResponse`, level: 5 },
+    ...['Request', 'Response'].flatMap((message) => [
+      { field: `${owner}/headers/set${message}/[]/variables`, level: 5 },
+      { field: `${owner}/headers/set${message}/[]/name`, when: isVia, level: 5 },
+      { field: `${owner}/headers/remove${message}/[]`, when: isVia, level: 5 },
+    ]),
+  ]),
 ]
 
 /** What a valid document has that needs a higher level than `level`. */

@@ -10,10 +10,10 @@ export const maxPatterns = 2000
 
 /** Framing, routing and what a proxy writes itself: these are never left to an edit. */
 const keptRequestNames = new Set([
-  'host', 'connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'content-length', 'upgrade', 'expect', 'via',
+  'host', 'connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'content-length', 'upgrade', 'expect',
   'x-forwarded-for', 'x-forwarded-proto', 'x-client-cert-verified', 'x-client-cert-subject', 'x-client-cert-fingerprint',
 ])
-const keptResponseNames = new Set(['connection', 'keep-alive', 'proxy-connection', 'trailer', 'transfer-encoding', 'content-length', 'upgrade', 'via'])
+const keptResponseNames = new Set(['connection', 'keep-alive', 'proxy-connection', 'trailer', 'transfer-encoding', 'content-length', 'upgrade'])
 
 type Refer = (name: string, field: string) => void
 
@@ -67,7 +67,7 @@ function checkAction(route: Route, field: string, refer: Refer, out: ProblemList
     out.add(`${field}/retries/after`, 'expected at least one entry here or in `statuses`: without it nothing is ever repeated (`attempts: 0` says that)')
   }
   if (route.pool !== undefined || route.pools !== undefined) return
-  for (const key of ['rewrite', 'mirror', 'timeouts', 'retries', 'priority'] as const) {
+  for (const key of ['rewrite', 'mirror', 'timeouts', 'retries', 'priority', 'maxRequestBodyBytes', 'rewriteResponse'] as const) {
     if (route[key] !== undefined && actions.length > 0) out.add(`${field}/${key}`, `means nothing with \`${actions[0]}\`: no member is asked`)
   }
 }

@@ -4,8 +4,10 @@
  */
 import Type, { type Static } from 'typebox'
 import { bodyPattern, headerNamePattern, headerValuePattern, linePattern, methodPattern } from './health-schema.ts'
+import { routeHttpFields } from './http-schema.ts'
 import { routeLimitFields } from './limits-schema.ts'
 import { closed, durationPattern, Name, namePattern, pathPattern } from './parts.ts'
+import { variableNames } from './variables.ts'
 
 export const hostPattern = '^(\\*\\.)?[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$'
 const oneHostPattern = '^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(:[1-9][0-9]{0,4})?$'
@@ -112,7 +114,14 @@ const Rewrite = Type.Object(
   { ...closed, description: 'Changes the request before it goes to the member.' },
 )
 
-const SetHeader = Type.Object({ name: FieldName('Name of the field.'), value: FieldValue('Its value.') }, { ...closed, description: 'A header field that takes the place of all of its name.' })
+const SetHeader = Type.Object(
+  {
+    name: FieldName('Name of the field.'),
+    value: FieldValue('Its value.'),
+    variables: Type.Optional(Type.Boolean({ description: `true: the value can have the variables ${variableNames.map((name) => `\`$${name}\``).join(', ')}. Left out: the value is literal text.` })),
+  },
+  { ...closed, description: 'A header field that replaces all fields of its name.' },
+)
 export const HeaderEdits = Type.Object(
   {
     setRequest: Type.Array(SetHeader, { maxItems: 32, default: [], description: 'Header fields that requests get.' }),
@@ -173,6 +182,7 @@ export const Route = Type.Object(
     timeouts: Type.Optional(Timeouts),
     retries: Type.Optional(Retries),
     ...routeLimitFields,
+    ...routeHttpFields,
   },
   { ...closed, description: 'The first route that matches decides.' },
 )

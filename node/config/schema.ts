@@ -14,6 +14,7 @@ import { failoverGroupFields, vipGroupFields } from './group-schema.ts'
 import { failoverFields, vipFields } from './failover-schema.ts'
 import { failoverPairFields } from './pair-schema.ts'
 import { HealthCheck, healthDurationLimits, healthPatternText, poolHealthFields } from './health-schema.ts'
+import { listenerHttpFields, poolHttpFields } from './http-schema.ts'
 import { persistenceDurationLimits, persistencePatternText, poolPersistenceFields } from './persistence-schema.ts'
 import { layer4DurationLimits, layer4PatternText, listenerLayer4Fields, poolLayer4Fields } from './layer4-schema.ts'
 import { documentLimitFields, limitsDurationLimits, limitsPatternText, listenerLimitFields, poolLimitFields } from './limits-schema.ts'
@@ -134,6 +135,7 @@ export const Pool = Type.Object(
     retries: Type.Integer({ minimum: 0, maximum: 10, default: 2, description: 'Further members tried when the connection to one fails. What a member has begun to answer is never repeated; a request without body on a kept connection that the member was just closing goes out once more.' }),
     maxIdleConnections: Type.Integer({ minimum: 0, maximum: 10000, default: 128, description: 'Idle connections kept to each member by each worker.' }),
     keepAlive: Duration('30s', 'How long an idle connection to a member is kept.'),
+    ...poolHttpFields,
     ...poolHealthFields,
     ...poolBalanceFields,
     ...poolLayer4Fields,
@@ -170,6 +172,7 @@ export const Listener = Type.Object(
     }),
     ...listenerLayer4Fields,
     ...listenerRouteFields,
+    ...listenerHttpFields,
     ...listenerLimitFields,
     ...listenerObservationFields,
     ...listenerTlsFields,

@@ -13,6 +13,7 @@ import { checkGroups } from './group-rules.ts'
 import { checkTaking } from './failover-rules.ts'
 import { checkPair } from './pair-rules.ts'
 import { checkPoolHealth } from './health-rules.ts'
+import { checkHttp } from './http-rules.ts'
 import { checkLayer4, checkPorts, lastPortOf, transportOf } from './layer4-rules.ts'
 import { portLimits } from './layer4-schema.ts'
 import { checkHeaderEdits, checkRoute, maxPatterns, patternsOfRoute, poolsOfRoute } from './route-rules.ts'
@@ -168,6 +169,7 @@ function checkListeners(document: ConfigurationDocument, out: ProblemList): void
     checkLayer4(listener, pools.get(listener.pool ?? ''), field, out)
     if (listener.headers !== undefined) checkHeaderEdits(listener.headers, `${field}/headers`, out)
     checkRedirects(listener, field, out)
+    checkHttp(listener, field, out)
     for (const [position, route] of listener.routes.entries()) {
       checkRoute(route, `${field}/routes/${position}`, (name, at) => refer(name, at, 'pool', pools, out), out)
     }

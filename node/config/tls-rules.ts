@@ -44,7 +44,7 @@ function checkPassthrough(listener: Listener, field: string, out: ProblemList): 
     if (route.timeouts?.request !== undefined) {
       out.add(`${at}/timeouts/request`, 'has no meaning on a listener of protocol tls-passthrough, which does not see where a request ends; `tunnel` ends silent connections')
     }
-    for (const key of ['paths', 'match', 'rewrite', 'headers', 'mirror', 'retries', 'redirect', 'respond', 'pools'] as const) {
+    for (const key of ['paths', 'match', 'rewrite', 'headers', 'mirror', 'retries', 'redirect', 'respond', 'pools', 'maxRequestBodyBytes', 'rewriteResponse'] as const) {
       const value = route[key]
       if (value !== undefined && !(Array.isArray(value) && value.length === 0)) {
         out.add(`${at}/${key}`, 'has no meaning on a listener of protocol tls-passthrough: it looks at nothing but the name that the client asks for')

@@ -92,7 +92,7 @@ export class Traffic {
    */
   add(row: number, status: number, failure: number, bytesIn: number, bytesOut: number, firstByteMs: number, firstByteBucket: number, totalMs: number, totalBucket: number): void {
     const rows = this.#rows
-    if (status >= 100) rows[row + ((status / 100) | 0) - 1]! += 1
+    if (status >= 100) rows[row + statusClass(status)]! += 1
     if (failure >= 0) rows[row + Field.failures + failure]! += 1
     rows[row + Field.bytesIn]! += bytesIn
     rows[row + Field.bytesOut]! += bytesOut
@@ -153,3 +153,8 @@ export class Traffic {
   }
 }
 
+
+/** 0 for 1xx up to 4 for 5xx. A status above 599 counts as a server error (RFC 9110 §15). */
+export function statusClass(status: number): number {
+  return status < 500 ? ((status / 100) | 0) - 1 : 4
+}

@@ -162,10 +162,10 @@ export class FakeProxy {
   }
 
   /** A fresh HTTP client of the listener. */
-  client(): FakeConnection {
+  client(port = this.listener.plan.port): FakeConnection {
     const connection = new FakeConnection()
     this.shared.openConnection(0, 1000)
-    void new HttpClient(this.runtime, this.listener, this.members, connection, () => undefined)
+    void new HttpClient(this.runtime, this.listener, this.members, connection, port, () => undefined)
     return connection
   }
 

@@ -220,7 +220,7 @@ export class Listening {
       entry.remove()
     }
     const client: Client = runtime.plan.protocol === 'http'
-      ? new HttpClient(this.#worker, runtime, this.#members, connection, gone)
+      ? new HttpClient(this.#worker, runtime, this.#members, connection, port, gone)
       : runtime.plan.protocol === 'tls-passthrough'
         ? new Passthrough(this.#worker, runtime, connection, port, gone)
         : new TcpSession(this.#worker, runtime, connection, port, gone)

@@ -167,6 +167,7 @@ class Manager implements Proxy {
     const thread: Thread = { worker, index, waiting: new Map(), turns: -1, silence: 0, dead: false }
     worker.on('message', (message: FromWorker) => {
       if (message.type === 'session-updates') this.#sessions.keeper?.receive(index, message.batch)
+      if (message.type === 'failure') this.#options.log('warn', message.line.text, { requests: message.line.count })
       if (message.type === 'transport') this.#transportOf(index, message)
       if (message.type !== 'applied' && message.type !== 'finished') return
       thread.waiting.get(message.id)?.(message.type === 'applied' ? message.failures : [])

@@ -47,7 +47,9 @@ export class PoolHealth {
   }
 
   /** The answer of a member began. `slot`: the member's. */
-  answered(slot: number, status: number): void {
+  answered(slot: number, sent: number): void {
+    // A status above 599 counts as a server error (RFC 9110 §15).
+    const status = sent > 599 ? 500 : sent
     const failing = this.#failing
     for (let i = 0; i < failing.length; i += 2) {
       if (status >= failing[i]! && status <= failing[i + 1]!) return this.failed(slot)

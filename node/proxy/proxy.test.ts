@@ -25,7 +25,7 @@ const get = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'
 test('a request goes on with the fields of a proxy, without those of the hop', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(Backend.answering('hello'))
-    await proxy.apply(proxy.document([backend.port]))
+    await proxy.apply(proxy.document([backend.port], { listener: { via: true } }))
     const answer = await proxy.once(
       'GET /p?q=1 HTTP/1.1\r\nHost: A.example\r\nConnection: close, X-Private\r\nX-Private: secret\r\nKeep-Alive: timeout=5\r\nTE: trailers\r\n' +
         'X-Forwarded-For: 6.6.6.6\r\nX-Forwarded-Proto: https\r\nVia: 1.0 before\r\nAccept: */*\r\n\r\n',
@@ -193,7 +193,7 @@ test('HEAD, 204 and 304 have no body, whatever their length says', async (t) => 
     const client = proxy.client()
     client.send('HEAD / HTTP/1.1\r\nHost: a\r\n\r\nGET /204 HTTP/1.1\r\nHost: a\r\n\r\nGET /304 HTTP/1.1\r\nHost: a\r\n\r\n')
     await client.gets('304 Not Modified')
-    t.regex(client.text, /Content-Length: 5000\r\n[^]*204 No Content\r\nVia/)
+    t.regex(client.text, /Content-Length: 5000\r\n[^]*204 No Content\r\n\r\n/)
     t.is(backend.accepted, 1)
     client.close()
   })
@@ -295,7 +295,9 @@ test('a kept connection that the member closes is replaced without the client no
     }
     t.is(answered, 4)
     client.send('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx')
-    await client.gets('X-Haechi-Error: member-closed')
+    await client.ends()
+    t.is(answered, 4)
+    t.true(client.text.endsWith('\r\n\r\nok'), 'the client sees its idle connection close, and retries by itself')
     client.close()
   })
 })

@@ -6,6 +6,8 @@ import { Filters, type FilterSurroundings } from './filters/filters.ts'
 import { Observer, ObserverWorker } from './filters/observer.ts'
 import { actionsOf, type Action } from './http/action.ts'
 import { ascii } from './http/bytes.ts'
+import { ErrorPages } from './http/errors.ts'
+import { FailureLog } from './http/failure-log.ts'
 import { Head } from './http/head.ts'
 import type { PoolRuntime } from './pool.ts'
 import { Queues } from './queue.ts'
@@ -48,6 +50,7 @@ export class ListenerRuntime {
   /** What its connections and requests pass through, and what is written down of them; they follow the table too. */
   filters: Filters
   observer: Observer
+  errorPages: ErrorPages
   readonly #runtime: Runtime
   /** For new handshakes; undefined: the plan has none, or it could not be prepared. */
   tls: ServerTls | undefined
@@ -62,6 +65,7 @@ export class ListenerRuntime {
     this.#runtime = runtime
     this.filters = runtime.filtersOf(plan)
     this.observer = new Observer(plan, runtime.observers)
+    this.errorPages = new ErrorPages(plan.errorPages)
     this.plan = plan
     this.pools = pools
     this.matcher = new Matcher(plan, ascii)
@@ -73,6 +77,7 @@ export class ListenerRuntime {
   update(plan: ListenerPlan, pools: readonly PoolRuntime[]): void {
     this.filters = this.#runtime.filtersOf(plan)
     this.observer = new Observer(plan, this.#runtime.observers)
+    this.errorPages = new ErrorPages(plan.errorPages)
     this.plan = plan
     this.pools = pools
     this.matcher = new Matcher(plan, ascii)
@@ -96,15 +101,15 @@ function serverNamesOf({ protocol, routes }: ListenerPlan): ServerNames | undefi
 export class Runtime {
   readonly transport: Transport
   readonly shared: Shared
-  /** For `Via`, after a message of HTTP/1.1 and of HTTP/1.0 (RFC 9110 §7.6.3: the protocol that it was received with). */
-  readonly via: Buffer
-  readonly via10: Buffer
+  readonly #via11: Buffer
+  readonly #via10: Buffer
   /** Coarse: milliseconds, moved on by every sweep. */
   nowMs: number
   readonly timed = new Roster<Timed>()
   readonly tls = new TlsContexts()
   readonly requestHead = new Head()
   readonly responseHead = new Head()
+  readonly failures = new FailureLog()
   readonly observers: ObserverWorker
   readonly queues: Queues
   readonly #filtering: FilterSurroundings
@@ -119,8 +124,8 @@ export class Runtime {
     this.transport = transport
     this.memberQuestion = ascii(memberQuestion)
     this.shared = shared
-    this.via = ascii(`1.1 ${nodeId}`)
-    this.via10 = ascii(`1.0 ${nodeId}`)
+    this.#via11 = ascii(`1.1 ${nodeId}`)
+    this.#via10 = ascii(`1.0 ${nodeId}`)
     this.nowMs = nowMs
     this.queues = new Queues(shared)
     const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))
@@ -128,6 +133,11 @@ export class Runtime {
     // The zero of `performance.now()` is another one in each worker.
     const zeroMs = Number(process.hrtime.bigint()) / 1e6 - performance.now()
     this.#filtering = { hash: shared.keyHash, sources: shared.sources, zeroMs }
+  }
+
+  /** This node's entry in `Via`, with the version that the message came with (RFC 9110 §7.6.3). */
+  viaFor(head: Head): Buffer {
+    return head.minor === 0 ? this.#via10 : this.#via11
   }
 
   /** Where a worker begins in an order that others walk through too. */

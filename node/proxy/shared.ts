@@ -35,6 +35,7 @@ export const errorCodes = [
   'circuit-open', 'maintenance', 'member-drained',
   'route-timeout',
   'tls-handshake-failed', 'tls-handshake-timeout', 'tls-handshake-limit', 'tls-name-refused', 'tls-certificate-refused', 'tls-hello-invalid', 'member-tls-failed',
+  'body-too-large',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

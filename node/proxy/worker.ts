@@ -2,6 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { memberQuestion } from '../sessions/keys.ts'
 import { postSentinel } from './sentinel.ts'
+import type { FailureLine } from './http/failure-log.ts'
 import { MemberPool } from './http/member.ts'
 import { poolsOf, type PoolRuntime } from './pool.ts'
 import { Listening } from './listening.ts'
@@ -47,6 +48,8 @@ export type FromWorker =
   | { readonly type: 'finished'; readonly id: number }
   /** How it reaches the kernel; `reason`: why not by io_uring. */
   | { readonly type: 'transport'; readonly name: TransportName; readonly reason: string }
+  /** Why members failed requests, for the log. */
+  | { readonly type: 'failure'; readonly line: FailureLine }
   | { readonly type: 'stopped' }
 
 class ProxyWorker {
@@ -171,6 +174,7 @@ class ProxyWorker {
 
   #sweep(nowMs: number): void {
     this.#runtime.shared.turn()
+    this.#runtime.failures.flush(nowMs, postFailure)
     if (!this.#runtime.sweep(nowMs, sweepTurnMs)) this.#sweepTimer ??= setTimeout(() => this.#sweepOn(), sweepPauseMs)
     for (const listening of this.#leaving) {
       listening.sweep(nowMs)
@@ -207,6 +211,7 @@ class ProxyWorker {
     clearInterval(this.#timer)
     clearTimeout(this.#sweepTimer)
     this.#runtime.observers.flush()
+    this.#runtime.failures.flush(Infinity, postFailure)
     post({ type: 'stopped' })
     parentPort?.close()
   }
@@ -214,6 +219,10 @@ class ProxyWorker {
 
 function samePorts(a: ListenerPlan, b: ListenerPlan): boolean {
   return a.port === b.port && a.portEnd === b.portEnd
+}
+
+function postFailure(line: FailureLine): void {
+  post({ type: 'failure', line })
 }
 
 function post(message: FromWorker): void {

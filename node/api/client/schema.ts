@@ -6831,7 +6831,10 @@ export interface components {
                  * @description IPv4 or IPv6 address.
                  */
                 address: string;
-                /** @description Port of the server. */
+                /**
+                 * @description Port of the server. 0: the port that the client connected to; the health check then needs a port of its own.
+                 * @default 0
+                 */
                 port: number;
                 /**
                  * @description Relative share of the traffic; 0: none.
@@ -6958,6 +6961,8 @@ export interface components {
              * @default 30s
              */
             keepAlive: string;
+            /** @description http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. never: none. Left out: safe. */
+            connectionReuse?: "safe" | "retryable" | "always" | "never";
             /** @description Members that fail live traffic are ejected for a time. Left out: only the active check counts. */
             passiveHealth?: {
                 /**
@@ -7382,6 +7387,8 @@ export interface components {
                         name: string;
                         /** @description Its value. */
                         value: string;
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        variables?: boolean;
                     }[];
                     /**
                      * @description Header fields that are taken from requests.
@@ -7397,6 +7404,8 @@ export interface components {
                         name: string;
                         /** @description Its value. */
                         value: string;
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        variables?: boolean;
                     }[];
                     /**
                      * @description Header fields that are taken from answers of members.
@@ -7480,6 +7489,47 @@ export interface components {
                 };
                 /** @description Who waits in the queue of the pool goes in this order, and in the order of arrival among equals. Left out: normal. */
                 priority?: "high" | "normal" | "low";
+                /** @description In place of the `maxRequestBodyBytes` of the listener. 0: no limit. */
+                maxRequestBodyBytes?: number;
+                /** @description Rewrites redirects and cookies in the responses of members. On a route it replaces that of the listener. */
+                rewriteResponse?: {
+                    /**
+                     * @description Replaces a prefix of the URL in Location, Content-Location and Refresh. `from` and `to` can have variables, such as `$scheme://$http_host/`. The first entry that matches is used.
+                     * @default []
+                     */
+                    location: {
+                        /** @description What the member sends. */
+                        from: string;
+                        /** @description What the client gets instead. */
+                        to: string;
+                    }[];
+                    /**
+                     * @description Replaces the Domain attribute of Set-Cookie; an empty `to` removes it. The first entry that matches is used.
+                     * @default []
+                     */
+                    cookieDomain: {
+                        /** @description What the member sends. */
+                        from: string;
+                        /** @description What the client gets instead. */
+                        to: string;
+                    }[];
+                    /**
+                     * @description Replaces a prefix of the Path attribute of Set-Cookie. The first entry that matches is used.
+                     * @default []
+                     */
+                    cookiePath: {
+                        /** @description What the member sends. */
+                        from: string;
+                        /** @description What the client gets instead. */
+                        to: string;
+                    }[];
+                    /** @description Adds (true) or removes (false) the Secure flag of every Set-Cookie. Left out: unchanged. */
+                    cookieSecure?: boolean;
+                    /** @description Adds (true) or removes (false) the HttpOnly flag of every Set-Cookie. Left out: unchanged. */
+                    cookieHttpOnly?: boolean;
+                    /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
+                    cookieSameSite?: "strict" | "lax" | "none";
+                };
             }[];
             /** @description Where everything goes that no route takes. Without it such a request gets 404. */
             pool?: string;
@@ -7554,6 +7604,8 @@ export interface components {
                     name: string;
                     /** @description Its value. */
                     value: string;
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    variables?: boolean;
                 }[];
                 /**
                  * @description Header fields that are taken from requests.
@@ -7569,6 +7621,8 @@ export interface components {
                     name: string;
                     /** @description Its value. */
                     value: string;
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    variables?: boolean;
                 }[];
                 /**
                  * @description Header fields that are taken from answers of members.
@@ -7576,6 +7630,61 @@ export interface components {
                  */
                 removeResponse: string[];
             };
+            /** @description http: adds a Via header with the name of the node to requests and responses. nginx members do not compress responses to such requests by default. Left out: false. */
+            via?: boolean;
+            /** @description http: largest request body; a larger one gets 413. 0 or left out: no limit. */
+            maxRequestBodyBytes?: number;
+            /** @description Rewrites redirects and cookies in the responses of members. On a route it replaces that of the listener. */
+            rewriteResponse?: {
+                /**
+                 * @description Replaces a prefix of the URL in Location, Content-Location and Refresh. `from` and `to` can have variables, such as `$scheme://$http_host/`. The first entry that matches is used.
+                 * @default []
+                 */
+                location: {
+                    /** @description What the member sends. */
+                    from: string;
+                    /** @description What the client gets instead. */
+                    to: string;
+                }[];
+                /**
+                 * @description Replaces the Domain attribute of Set-Cookie; an empty `to` removes it. The first entry that matches is used.
+                 * @default []
+                 */
+                cookieDomain: {
+                    /** @description What the member sends. */
+                    from: string;
+                    /** @description What the client gets instead. */
+                    to: string;
+                }[];
+                /**
+                 * @description Replaces a prefix of the Path attribute of Set-Cookie. The first entry that matches is used.
+                 * @default []
+                 */
+                cookiePath: {
+                    /** @description What the member sends. */
+                    from: string;
+                    /** @description What the client gets instead. */
+                    to: string;
+                }[];
+                /** @description Adds (true) or removes (false) the Secure flag of every Set-Cookie. Left out: unchanged. */
+                cookieSecure?: boolean;
+                /** @description Adds (true) or removes (false) the HttpOnly flag of every Set-Cookie. Left out: unchanged. */
+                cookieHttpOnly?: boolean;
+                /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
+                cookieSameSite?: "strict" | "lax" | "none";
+            };
+            /** @description http: custom pages for the errors of Haechi itself. The responses of members are not replaced. */
+            errorPages?: {
+                /** @description Statuses that get this page: 400, 404, 408, 413, 414, 417, 429, 431, 501, 502, 503, 504, 505. */
+                statuses: number[];
+                /**
+                 * @description Content-Type of the page.
+                 * @default text/html; charset=utf-8
+                 */
+                contentType: string;
+                /** @description The page, at most 64 KiB in UTF-8. */
+                body: string;
+            }[];
             /** @description Names of access lists: only addresses on one of them may connect. Left out or empty: all may. */
             allow?: string[];
             /** @description Names of access lists: addresses on one of them may not connect, even if `allow` names them. */
@@ -8742,8 +8851,11 @@ export interface components {
                  * @description IPv4 or IPv6 address.
                  */
                 address: string;
-                /** @description Port of the server. */
-                port: number;
+                /**
+                 * @description Port of the server. 0: the port that the client connected to; the health check then needs a port of its own.
+                 * @default 0
+                 */
+                port?: number;
                 /**
                  * @description Relative share of the traffic; 0: none.
                  * @default 1
@@ -8869,6 +8981,8 @@ export interface components {
              * @default 30s
              */
             keepAlive?: string;
+            /** @description http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. never: none. Left out: safe. */
+            connectionReuse?: "safe" | "retryable" | "always" | "never";
             /** @description Members that fail live traffic are ejected for a time. Left out: only the active check counts. */
             passiveHealth?: {
                 /**
@@ -9293,6 +9407,8 @@ export interface components {
                         name: string;
                         /** @description Its value. */
                         value: string;
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        variables?: boolean;
                     }[];
                     /**
                      * @description Header fields that are taken from requests.
@@ -9308,6 +9424,8 @@ export interface components {
                         name: string;
                         /** @description Its value. */
                         value: string;
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        variables?: boolean;
                     }[];
                     /**
                      * @description Header fields that are taken from answers of members.
@@ -9391,6 +9509,47 @@ export interface components {
                 };
                 /** @description Who waits in the queue of the pool goes in this order, and in the order of arrival among equals. Left out: normal. */
                 priority?: "high" | "normal" | "low";
+                /** @description In place of the `maxRequestBodyBytes` of the listener. 0: no limit. */
+                maxRequestBodyBytes?: number;
+                /** @description Rewrites redirects and cookies in the responses of members. On a route it replaces that of the listener. */
+                rewriteResponse?: {
+                    /**
+                     * @description Replaces a prefix of the URL in Location, Content-Location and Refresh. `from` and `to` can have variables, such as `$scheme://$http_host/`. The first entry that matches is used.
+                     * @default []
+                     */
+                    location?: {
+                        /** @description What the member sends. */
+                        from: string;
+                        /** @description What the client gets instead. */
+                        to: string;
+                    }[];
+                    /**
+                     * @description Replaces the Domain attribute of Set-Cookie; an empty `to` removes it. The first entry that matches is used.
+                     * @default []
+                     */
+                    cookieDomain?: {
+                        /** @description What the member sends. */
+                        from: string;
+                        /** @description What the client gets instead. */
+                        to: string;
+                    }[];
+                    /**
+                     * @description Replaces a prefix of the Path attribute of Set-Cookie. The first entry that matches is used.
+                     * @default []
+                     */
+                    cookiePath?: {
+                        /** @description What the member sends. */
+                        from: string;
+                        /** @description What the client gets instead. */
+                        to: string;
+                    }[];
+                    /** @description Adds (true) or removes (false) the Secure flag of every Set-Cookie. Left out: unchanged. */
+                    cookieSecure?: boolean;
+                    /** @description Adds (true) or removes (false) the HttpOnly flag of every Set-Cookie. Left out: unchanged. */
+                    cookieHttpOnly?: boolean;
+                    /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
+                    cookieSameSite?: "strict" | "lax" | "none";
+                };
             }[];
             /** @description Where everything goes that no route takes. Without it such a request gets 404. */
             pool?: string;
@@ -9465,6 +9624,8 @@ export interface components {
                     name: string;
                     /** @description Its value. */
                     value: string;
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    variables?: boolean;
                 }[];
                 /**
                  * @description Header fields that are taken from requests.
@@ -9480,6 +9641,8 @@ export interface components {
                     name: string;
                     /** @description Its value. */
                     value: string;
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    variables?: boolean;
                 }[];
                 /**
                  * @description Header fields that are taken from answers of members.
@@ -9487,6 +9650,61 @@ export interface components {
                  */
                 removeResponse?: string[];
             };
+            /** @description http: adds a Via header with the name of the node to requests and responses. nginx members do not compress responses to such requests by default. Left out: false. */
+            via?: boolean;
+            /** @description http: largest request body; a larger one gets 413. 0 or left out: no limit. */
+            maxRequestBodyBytes?: number;
+            /** @description Rewrites redirects and cookies in the responses of members. On a route it replaces that of the listener. */
+            rewriteResponse?: {
+                /**
+                 * @description Replaces a prefix of the URL in Location, Content-Location and Refresh. `from` and `to` can have variables, such as `$scheme://$http_host/`. The first entry that matches is used.
+                 * @default []
+                 */
+                location?: {
+                    /** @description What the member sends. */
+                    from: string;
+                    /** @description What the client gets instead. */
+                    to: string;
+                }[];
+                /**
+                 * @description Replaces the Domain attribute of Set-Cookie; an empty `to` removes it. The first entry that matches is used.
+                 * @default []
+                 */
+                cookieDomain?: {
+                    /** @description What the member sends. */
+                    from: string;
+                    /** @description What the client gets instead. */
+                    to: string;
+                }[];
+                /**
+                 * @description Replaces a prefix of the Path attribute of Set-Cookie. The first entry that matches is used.
+                 * @default []
+                 */
+                cookiePath?: {
+                    /** @description What the member sends. */
+                    from: string;
+                    /** @description What the client gets instead. */
+                    to: string;
+                }[];
+                /** @description Adds (true) or removes (false) the Secure flag of every Set-Cookie. Left out: unchanged. */
+                cookieSecure?: boolean;
+                /** @description Adds (true) or removes (false) the HttpOnly flag of every Set-Cookie. Left out: unchanged. */
+                cookieHttpOnly?: boolean;
+                /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
+                cookieSameSite?: "strict" | "lax" | "none";
+            };
+            /** @description http: custom pages for the errors of Haechi itself. The responses of members are not replaced. */
+            errorPages?: {
+                /** @description Statuses that get this page: 400, 404, 408, 413, 414, 417, 429, 431, 501, 502, 503, 504, 505. */
+                statuses: number[];
+                /**
+                 * @description Content-Type of the page.
+                 * @default text/html; charset=utf-8
+                 */
+                contentType?: string;
+                /** @description The page, at most 64 KiB in UTF-8. */
+                body: string;
+            }[];
             /** @description Names of access lists: only addresses on one of them may connect. Left out or empty: all may. */
             allow?: string[];
             /** @description Names of access lists: addresses on one of them may not connect, even if `allow` names them. */

@@ -187,6 +187,11 @@ export class RequestMarks {
     return at
   }
 
+  /** Writes the id of the request that was read last; nothing where there are no ids. @returns the position after it */
+  writeId(target: Buffer, at: number): number {
+    return put(target, at, this.#id, this.#idLength)
+  }
+
   /** Copies id and trace into the note of the request, behind what is there. */
   note(note: RequestNote): void {
     note.requestIdEnd = note.append(note.userAgentEnd, this.#id, 0, this.#idLength, maxTrustedIdBytes)

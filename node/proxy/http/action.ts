@@ -11,7 +11,9 @@ import { ascii } from './bytes.ts'
 import type { Answer } from './errors.ts'
 import { mergedEdits, ownAnswerEdits, type HeaderEdits } from './header-edits.ts'
 import { fixedAnswer, Redirection } from './redirect.ts'
+import { ResponseRewriting } from './response-rewrite.ts'
 import { Rewriting } from './rewriting.ts'
+import type { SignedInConnections } from './signed-in.ts'
 
 /** Statuses of an answer are from here to 599. */
 const firstStatus = 500
@@ -31,6 +33,11 @@ export class Action {
   /** For the answer of the route itself, and for errors of Haechi's. */
   readonly answerEdits: HeaderEdits | undefined
   readonly errorEdits: HeaderEdits | undefined
+  readonly responseRewriting: ResponseRewriting | undefined
+  /** Header values or rewrites need the request's variables. */
+  readonly usesVariables: boolean
+  /** 0: no limit. */
+  readonly maxRequestBodyBytes: number
   /** The target may change: `rewriting`, or the listener's normal form of paths. */
   readonly changesTarget: boolean
   readonly rewriting: Rewriting | undefined
@@ -79,6 +86,10 @@ export class Action {
     this.answer = route?.respond === undefined || this.redirection !== undefined ? undefined : fixedAnswer(route.respond)
     this.answers = this.answer !== undefined || this.redirection !== undefined
     this.answerEdits = this.answers ? ownAnswerEdits(ofListener, ofRoute, [this.redirection === undefined ? 'content-type' : 'location']) : undefined
+    const rewriteResponse = route?.rewriteResponse ?? listener.rewriteResponse
+    this.responseRewriting = rewriteResponse === undefined ? undefined : new ResponseRewriting(rewriteResponse)
+    this.usesVariables = rewriteResponse !== undefined || this.requestEdits?.usesVariables === true || this.responseEdits?.usesVariables === true
+    this.maxRequestBodyBytes = route?.maxRequestBodyBytes ?? listener.maxRequestBodyBytes
     const rewrite = route?.rewrite
     this.rewriting = rewrite !== undefined && (rewrite.prefix !== undefined || rewrite.regex !== '') ? new Rewriting(rewrite) : undefined
     this.changesTarget = this.rewriting !== undefined || listener.normalizePath === 'forward'
@@ -105,10 +116,15 @@ export class Action {
     this.#cursor = this.#order.length === 0 ? 0 : offset % this.#order.length
   }
 
-  /** The pool for the next request. @param address of the client, as text, in bytes */
-  choose(address: Uint8Array): PoolRuntime | undefined {
+  /**
+   * The pool for the next request.
+   * @param address of the client, as text, in bytes
+   * @param signedIn a client stays in the pool where it has signed in
+   */
+  choose(address: Uint8Array, signedIn?: SignedInConnections): PoolRuntime | undefined {
     const order = this.#order
     if (order.length === 0) return this.#pool
+    if (signedIn !== undefined) for (const pool of this.#pools) if (signedIn.memberIn(pool) >= 0) return pool
     if (this.#bySource) return this.#pools[order[hash(address) % order.length]!]
     const at = this.#cursor
     this.#cursor = at + 1 === order.length ? 0 : at + 1

@@ -1,9 +1,12 @@
 /** Reads the heads of a member's answers as their bytes arrive: interim ones and the final one, however they are split. */
 import { ascii, find } from './bytes.ts'
-import { HeadScanner, type Head } from './head.ts'
+import { Fault, HeadScanner, maxFields, responseFaultText, type Head } from './head.ts'
+import { findLenientHeadEnd, normalizeResponseHead } from './normalize-response.ts'
 
 const nothing = Buffer.alloc(0)
 const crlfcrlf = ascii('\r\n\r\n')
+const httpName = ascii('HTTP/')
+const tooLarge = 'headers larger than maxHeadBytes'
 
 export class AnswerReader {
   /** What is there and not read yet: `[start, end)` of `buffer`. Valid until the call that took it returns. */
@@ -14,6 +17,10 @@ export class AnswerReader {
   #kept: Buffer = nothing
   #keptLength = 0
   readonly #scanner = new HeadScanner()
+  /** Bytes of a sloppy head that have been searched for its end; -1: the head is not known to be sloppy. */
+  #sloppyBytes = -1
+  /** Why `next` refused a head. */
+  fault = ''
 
   /** Nothing has come yet. */
   get empty(): boolean {
@@ -45,22 +52,48 @@ export class AnswerReader {
    * @returns 1: it is in `head`, and `start` is behind it; 0: it is not whole, and what is there of it was kept; -1: malformed, or too long
    */
   next(head: Head, maxHeadBytes: number, maxHeaders: number): number {
+    if (this.#sloppyBytes >= 0) return this.#nextSloppy(head, maxHeadBytes, maxHeaders)
     const { buffer, start, end } = this
     let length = 0
     if (start < end) {
       const found = this.#scanner.scanned === 0 ? find(buffer, crlfcrlf, start, end) : -1
-      if (found >= 0) length = found + 4 - start
-      else length = this.#scanner.scan(buffer, start, end)
-      if (length < 0 || length > maxHeadBytes || (length === 0 && end - start >= maxHeadBytes)) return -1
+      length = found >= 0 ? found + 4 - start : this.#scanner.scan(buffer, start, end)
     }
-    if (length === 0) {
-      this.#keep()
-      return 0
-    }
+    if (length === 0) return this.#awaitMore(maxHeadBytes)
     this.#scanner.reset()
-    if (head.parseResponse(buffer, start, start + length, maxHeaders) !== 0) return -1
+    if (length < 0 || length > maxHeadBytes || head.parseResponse(buffer, start, start + length, maxHeaders) !== 0) {
+      return this.#nextSloppy(head, maxHeadBytes, maxHeaders)
+    }
     this.start = start + length
     return 1
+  }
+
+  /** `next` for a head that the strict parser refuses. Afterwards `buffer` has the normalized head, and what followed it. */
+  #nextSloppy(head: Head, maxHeadBytes: number, maxHeaders: number): number {
+    const { buffer, start, end } = this
+    const headEnd = findLenientHeadEnd(buffer, start, start + this.#sloppyBytes - 2, end)
+    this.#sloppyBytes = headEnd < 0 ? end - start : -1
+    if (headEnd < 0) return this.#awaitMore(maxHeadBytes)
+    if (headEnd - start > maxHeadBytes) return this.#refuse(tooLarge)
+    const normalized = normalizeResponseHead(buffer, start, headEnd)
+    this.buffer = Buffer.concat([normalized, buffer.subarray(headEnd, end)])
+    this.start = normalized.length
+    this.end = this.buffer.length
+    // The normalized head has one more field: Connection.
+    const fault = head.parseResponse(this.buffer, 0, normalized.length, Math.min(maxFields, maxHeaders + 1))
+    return fault === Fault.none ? 1 : this.#refuse(responseFaultText[fault] ?? 'invalid header')
+  }
+
+  #awaitMore(maxHeadBytes: number): number {
+    if (this.end - this.start >= maxHeadBytes) return this.#refuse(tooLarge)
+    if (!mayBeResponse(this.buffer, this.start, this.end)) return this.#refuse('not an HTTP response')
+    this.#keep()
+    return 0
+  }
+
+  #refuse(fault: string): number {
+    this.fault = fault
+    return -1
   }
 
   #keep(): void {
@@ -82,5 +115,14 @@ export class AnswerReader {
     this.#keptLength = 0
     this.#kept = nothing
     this.#scanner.reset()
+    this.#sloppyBytes = -1
   }
+}
+
+/** Whether the bytes so far can begin a response: the banner of another protocol never ends like a head. */
+function mayBeResponse(buffer: Buffer, start: number, end: number): boolean {
+  let at = start
+  while (at < end && (buffer[at] === 0x0d || buffer[at] === 0x0a)) at++
+  for (let i = 0; i < httpName.length && at + i < end; i++) if (buffer[at + i] !== httpName[i]) return false
+  return true
 }

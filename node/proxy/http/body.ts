@@ -13,6 +13,12 @@ export class Body {
   done = true
   #remaining = 0
   #chunks: ChunkedReader | undefined
+  readonly #lenient: boolean
+
+  /** @param lenient for the responses of members: see `repaired` */
+  constructor(lenient = false) {
+    this.#lenient = lenient
+  }
 
   /** @param length of the body in bytes; only with `Framing.length` */
   begin(framing: number, length: number): void {
@@ -20,7 +26,7 @@ export class Body {
     this.done = framing === Framing.none
     this.#remaining = length
     if (framing === Framing.chunked) {
-      this.#chunks ??= new ChunkedReader()
+      this.#chunks ??= new ChunkedReader(this.#lenient)
       this.#chunks.reset()
     }
   }
@@ -47,6 +53,19 @@ export class Body {
   /** Of a chunked body: the data in what was last read, as pairs of start and end. */
   get spans(): readonly number[] {
     return this.#chunks?.spans ?? noSpans
+  }
+
+  /** Of a chunked body: how many bytes of data were last read. */
+  get dataBytes(): number {
+    const { spans } = this
+    let bytes = 0
+    for (let i = 0; i < spans.length; i += 2) bytes += spans[i + 1]! - spans[i]!
+    return bytes
+  }
+
+  /** What was last read, `[start, end)`, with its sloppy chunk framing repaired; undefined: there was none. */
+  repaired(buffer: Buffer, start: number, end: number): Buffer | undefined {
+    return this.framing === Framing.chunked && this.#chunks!.repairs.length > 0 ? this.#chunks!.repaired(buffer, start, end) : undefined
   }
 }
 

@@ -95,3 +95,19 @@ export function soundsLike(buffer: Buffer, start: number, end: number, lower: Ui
 export function ascii(text: string): Buffer {
   return Buffer.from(text, 'latin1')
 }
+
+/** Writes `bytes` at `at`. @returns the position after them */
+export function put(target: Buffer, at: number, bytes: Uint8Array): number {
+  // Short: a loop costs less than a call into native code.
+  const { length } = bytes
+  if (length > 40) target.set(bytes, at)
+  else for (let i = 0; i < length; i++) target[at + i] = bytes[i]!
+  return at + length
+}
+
+/** Writes `source[start, end)` at `at`. @returns the position after it */
+export function copy(target: Buffer, at: number, source: Buffer, start: number, end: number): number {
+  if (end - start > 24) source.copy(target, at, start, end)
+  else for (let i = start, to = at; i < end; i++, to++) target[to] = source[i]!
+  return at + end - start
+}

@@ -95,7 +95,7 @@ test('bug: the rest of a last answer was cut off two seconds after the member ha
 })
 
 test('a client that has said that nothing more will come is closed with its answer; one whose request had a body gets the time to read it', (t) => {
-  const proxy = FakeProxy.with(1)
+  const proxy = FakeProxy.with(1, {}, { connectionReuse: 'always' })
   proxy.client().receives(get('/'))
   proxy.last.connects()
   proxy.last.receives(answer('first'))
@@ -255,7 +255,7 @@ test('bug: small pieces for a tunnel that is stuck held a large buffer each', (t
 })
 
 test('bug: Via named HTTP/1.1 for messages of HTTP/1.0', (t) => {
-  const proxy = FakeProxy.with(1)
+  const proxy = FakeProxy.with(1, { via: true })
   const client = proxy.client()
   client.receives('GET / HTTP/1.0\r\n\r\n')
   proxy.last.connects()

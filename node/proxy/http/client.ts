@@ -14,7 +14,7 @@ import { Body, Framing } from './body.ts'
 import { ascii, find } from './bytes.ts'
 import type { Action } from './action.ts'
 import type { SourceKey } from '../filters/filters.ts'
-import { answerFor, type Answer, codeOfFault, rateLimitedAnswer } from './errors.ts'
+import { type Answer, codeOfFault } from './errors.ts'
 import { Exchange } from './exchange.ts'
 import { Phase, type ExchangeClient } from './exchange-client.ts'
 import { refusedPath } from '../route/matcher.ts'
@@ -41,6 +41,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   #timed = noEntry
   readonly connection: Connection
   readonly address: Uint8Array
+  readonly port: number
   readonly secure: boolean
   readonly certificateFields: Uint8Array | undefined
   lastExchange = false
@@ -54,6 +55,8 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
 
   #request: number = Request.idle
   readonly #body = new Body()
+  /** Bytes of data that a chunked body may still have; -1: it has no limit. */
+  #bodyAllowance = -1
   /** Of the request, for answers of Haechi's own. */
   #method = 0
   #minor = 1
@@ -81,10 +84,11 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   /** Whom it counts for in rate limits, once one has asked. */
   #source: SourceKey | undefined
 
-  constructor(runtime: Runtime, listener: ListenerRuntime, members: MemberPool, connection: Connection, gone: () => void) {
+  constructor(runtime: Runtime, listener: ListenerRuntime, members: MemberPool, connection: Connection, port: number, gone: () => void) {
     this.#runtime = runtime
     this.#listener = listener
     this.connection = connection
+    this.port = port
     this.#gone = gone
     this.address = ascii(connection.remoteAddress)
     const { tls } = connection
@@ -282,11 +286,14 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     if (route === refusedPath) return this.#answer('bad-request')
     if (filters.atRequest) {
       const waitMs = filters.refuse(route, head, buffer, (this.#source ??= filters.sourceOf(this.connection.remoteAddress)), this.#exchange.arrivedMs)
-      if (waitMs > 0) return this.#answer('rate-limited', rateLimitedAnswer(waitMs))
+      if (waitMs > 0) return this.#answer('rate-limited', this.#listener.errorPages.rateLimited(waitMs))
     }
     const { action } = this.#exchange
     if (action.answers) return this.#answerByRoute(action, head, buffer)
-    const pool = action.choose(this.address)
+    const limit = action.maxRequestBodyBytes
+    if (limit > 0 && head.contentLength > limit) return this.#answer('body-too-large')
+    this.#bodyAllowance = limit > 0 && head.chunked ? limit : -1
+    const pool = action.choose(this.address, this.#exchange.signedIn)
     if (pool === undefined) this.#answer('no-route')
     else this.#exchange.begin(pool, head, buffer)
   }
@@ -297,11 +304,12 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
    */
   #sendBody(buffer: Buffer, start: number, end: number): number {
     const to = this.#body.read(buffer, start, end)
-    if (to < 0) {
+    const isTooLarge = this.#bodyAllowance >= 0 && (this.#bodyAllowance -= this.#body.dataBytes) < 0
+    if (to < 0 || isTooLarge) {
       // What went on so far has no end: the member must see it break off.
       this.#exchange.abandon()
       this.lastExchange = true
-      this.exchangeFailed('body-malformed')
+      this.exchangeFailed(to < 0 ? 'body-malformed' : 'body-too-large')
       return -1
     }
     if (this.#body.done) this.#request = Request.complete
@@ -341,6 +349,13 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.connection.abort()
   }
 
+  exchangeDropped(code: ErrorCode): void {
+    this.#runtime.error(this.#listener, code)
+    this.#exchange.finish(code)
+    this.lastExchange = true
+    this.#next()
+  }
+
   exchangeSwitched(member: Connection, slot: number, over: () => void): void {
     this.#timed.remove()
     const { length } = this.#pending
@@ -369,7 +384,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
 
   // — answers of Haechi's own —
 
-  #answer(code: ErrorCode, answer = this.#exchange.pool?.health.answerFor(code) ?? answerFor(code)): void {
+  #answer(code: ErrorCode, answer = this.#exchange.pool?.health.answerFor(code) ?? this.#listener.errorPages.responseFor(code)): void {
     this.#runtime.error(this.#listener, code)
     if (answer === undefined) {
       this.#exchange.finish(code)

@@ -1,4 +1,5 @@
 /** What a client gets when Haechi itself answers. The codes are stable: operators and scripts match on them. */
+import type { ErrorPage } from '../../config/http-schema.ts'
 import type { Maintenance } from '../../config/schema.ts'
 import type { ErrorCode } from '../shared.ts'
 import { ascii } from './bytes.ts'
@@ -12,6 +13,7 @@ const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'no-route': [404, 'Not Found'],
   'request-timeout': [408, 'Request Timeout'],
   'client-timeout': [408, 'Request Timeout'],
+  'body-too-large': [413, 'Content Too Large'],
   'target-too-long': [414, 'URI Too Long'],
   'expectation-failed': [417, 'Expectation Failed'],
   'rate-limited': [429, 'Too Many Requests'],
@@ -42,67 +44,61 @@ export interface Answer {
   readonly closeHead: Buffer
 }
 
-/** Prepares the answers for a code. @param more further field lines */
-function prepare(code: ErrorCode, status: number, reason: string, more: string): Answer {
-  const body = `${status} ${reason}: ${code}\n`
-  const make = (connection: string, withBody: boolean): Buffer =>
-    ascii(
-      `HTTP/1.1 ${status} ${reason}\r\nContent-Type: text/plain\r\nContent-Length: ${body.length}\r\nX-Haechi-Error: ${code}\r\n` +
-        `Cache-Control: no-store\r\n${more}${connection}\r\n${withBody ? body : ''}`,
-    )
-  return {
-    status,
-    keep: make('', true),
-    close: make('Connection: close\r\n', true),
-    keepHead: make('', false),
-    closeHead: make('Connection: close\r\n', false),
-  }
-}
-
-const answers = new Map<ErrorCode, Answer>()
-for (const [code, [status, reason]] of Object.entries(statuses) as [ErrorCode, readonly [number, string]][]) {
-  answers.set(code, prepare(code, status, reason, ''))
-}
-
-/** By seconds: whoever floods is answered without anything being made for it. */
-const rateLimited = new Map<number, Answer>()
-const maxRetryAfterS = 3600
-
-/** The answer for a request that a rate limit refused, with Retry-After (RFC 6585 §4) in whole seconds. */
-export function rateLimitedAnswer(waitMs: number): Answer {
-  const seconds = Math.min(maxRetryAfterS, Math.max(1, Math.ceil(waitMs / 1000)))
-  let answer = rateLimited.get(seconds)
-  if (answer === undefined) {
-    answer = prepare('rate-limited', 429, 'Too Many Requests', `Retry-After: ${seconds}\r\n`)
-    rateLimited.set(seconds, answer)
-  }
-  return answer
-}
-
-/** The prepared answer for a code; undefined when the connection ends without one. */
-export function answerFor(code: ErrorCode): Answer | undefined {
-  return answers.get(code)
-}
-
-/** A pool's own answer, under this code. */
-export function maintenanceAnswer({ status, contentType, body, retryAfter }: Maintenance, code: ErrorCode): Answer {
-  const content = Buffer.from(body, 'utf8')
+/** A response in its four forms. @param fields lines that follow Content-Type and Content-Length */
+function prepare(status: number, reason: string, contentType: string, content: Buffer, fields: string): Answer {
   // Those have no body, and no length of one (RFC 9110 §8.6).
   const bodiless = status === 204 || status === 304
-  const make = (connection: string, withBody: boolean): Buffer => {
-    const head = ascii(
-      `HTTP/1.1 ${status} ${reasonPhrase(status)}\r\n${bodiless ? '' : `Content-Type: ${contentType}\r\nContent-Length: ${content.length}\r\n`}` +
-        `X-Haechi-Error: ${code}\r\n${retryAfter === 0 ? '' : `Retry-After: ${retryAfter}\r\n`}Cache-Control: no-store\r\n${connection}\r\n`,
-    )
-    return withBody && !bodiless ? Buffer.concat([head, content]) : head
+  const framing = bodiless ? '' : `Content-Type: ${contentType}\r\nContent-Length: ${content.length}\r\n`
+  const [keepHead, closeHead] = ['', 'Connection: close\r\n'].map((connection) => ascii(`HTTP/1.1 ${status} ${reason}\r\n${framing}${fields}${connection}\r\n`)) as [Buffer, Buffer]
+  const withBody = (head: Buffer): Buffer => (bodiless ? head : Buffer.concat([head, content]))
+  return { status, keep: withBody(keepHead), close: withBody(closeHead), keepHead, closeHead }
+}
+
+const maxRetryAfterS = 3600
+/** Prepared 429 responses that a listener keeps: each may hold a large page. */
+const maxRateLimited = 128
+
+/** The error responses of one listener: its custom pages, else one line of text. Each is prepared on first use. */
+export class ErrorPages {
+  readonly #pages: readonly ErrorPage[]
+  readonly #byCode = new Map<ErrorCode, Answer>()
+  /** By the seconds in Retry-After: a flood is refused without allocating. */
+  readonly #rateLimited = new Map<number, Answer>()
+
+  constructor(pages: readonly ErrorPage[]) {
+    this.#pages = pages
   }
-  return {
-    status,
-    keep: make('', true),
-    close: make('Connection: close\r\n', true),
-    keepHead: make('', false),
-    closeHead: make('Connection: close\r\n', false),
+
+  /** The response for a code; undefined when the connection ends without one. */
+  responseFor(code: ErrorCode): Answer | undefined {
+    if (statuses[code] === undefined) return undefined
+    let response = this.#byCode.get(code)
+    if (response === undefined) this.#byCode.set(code, (response = this.#prepare(code, '')))
+    return response
   }
+
+  /** The response to a request that a rate limit refused, with Retry-After (RFC 6585 §4) in whole seconds. */
+  rateLimited(waitMs: number): Answer {
+    const seconds = Math.min(maxRetryAfterS, Math.max(1, Math.ceil(waitMs / 1000)))
+    let response = this.#rateLimited.get(seconds)
+    if (response === undefined) {
+      if (this.#rateLimited.size === maxRateLimited) this.#rateLimited.clear()
+      this.#rateLimited.set(seconds, (response = this.#prepare('rate-limited', `Retry-After: ${seconds}\r\n`)))
+    }
+    return response
+  }
+
+  #prepare(code: ErrorCode, more: string): Answer {
+    const [status, reason] = statuses[code]!
+    const { contentType, body } = this.#pages.find((page) => page.statuses.includes(status)) ?? { contentType: 'text/plain', body: `${status} ${reason}: ${code}\n` }
+    return prepare(status, reason, contentType, Buffer.from(body, 'utf8'), `X-Haechi-Error: ${code}\r\nCache-Control: no-store\r\n${more}`)
+  }
+}
+
+/** A pool's maintenance page, under this code. */
+export function maintenanceAnswer({ status, contentType, body, retryAfter }: Maintenance, code: ErrorCode): Answer {
+  const fields = `X-Haechi-Error: ${code}\r\n${retryAfter === 0 ? '' : `Retry-After: ${retryAfter}\r\n`}Cache-Control: no-store\r\n`
+  return prepare(status, reasonPhrase(status), contentType, Buffer.from(body, 'utf8'), fields)
 }
 
 /** The code for a request head that was refused. */

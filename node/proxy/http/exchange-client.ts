@@ -10,6 +10,8 @@ export interface ExchangeClient {
   readonly connection: Connection
   /** Its address as text, in bytes. */
   readonly address: Uint8Array
+  /** The port of the listener that it connected to. */
+  readonly port: number
   /** It is inside TLS. */
   readonly secure: boolean
   /** What members learn of its certificate; undefined: nothing. */
@@ -32,6 +34,8 @@ export interface ExchangeClient {
   exchangeDone(): void
   /** There will be no answer of a member, or not all of it. */
   exchangeFailed(code: ErrorCode): void
+  /** The same, but the connection ends without a response, as an idle one may at any time: the client then retries. */
+  exchangeDropped(code: ErrorCode): void
   /** From here on the two connections are a tunnel; `over` is to be called at its end. */
   exchangeSwitched(member: Connection, slot: number, over: () => void): void
 }

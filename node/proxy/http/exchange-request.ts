@@ -2,6 +2,7 @@
  * The first half of an exchange: a request on its way to a member. Chooses one, waits in the queue of the pool if it must, takes a kept
  * connection or makes one, passes head and body on, and gives everything back. The answer is in `exchange.ts`.
  */
+import { statusClass } from '../../observe/traffic.ts'
 import { ListenerField, MemberField, type ErrorCode } from '../shared.ts'
 import { markBytes } from '../filters/request-id.ts'
 import { choose, Stick } from '../persistence.ts'
@@ -16,11 +17,13 @@ import { AnswerReader } from './answer-reader.ts'
 import { ascii } from './bytes.ts'
 import { Phase, type ExchangeClient } from './exchange-client.ts'
 import { ExchangeRecord } from './exchange-record.ts'
-import type { Head } from './head.ts'
+import { isIdempotent, type Head } from './head.ts'
 import { KeptBody } from './kept-body.ts'
 import type { MemberConnection, MemberPool, MemberUser } from './member.ts'
 import { MemberHead } from './member-head.ts'
 import { asksForMember } from './member-question.ts'
+import { SignedInConnections } from './signed-in.ts'
+import { RequestVariables } from './variables.ts'
 
 const nothing = Buffer.alloc(0)
 
@@ -39,6 +42,15 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
   protected minor = 1
   protected upgrade = false
   protected hasBody = false
+  protected expectsContinue = false
+  /** The request has NTLM or Negotiate credentials. */
+  protected signsIn = false
+  /** Requests of the client's connection so far, this one included. */
+  protected requests = 0
+  /** Undefined until a route needs them. */
+  protected variables: RequestVariables | undefined
+  /** Undefined until the client signs in a member connection. */
+  signedIn: SignedInConnections | undefined
   protected readonly head = new MemberHead()
   /** What its route does with it; of the table that it began with. */
   action: Action
@@ -83,6 +95,17 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     super.arrive(route)
     const { actions } = this.listener
     this.action = actions[route < 0 ? actions.length - 1 : route]!
+    this.requests++
+  }
+
+  override observe(head: Head, buffer: Buffer): void {
+    super.observe(head, buffer)
+    if (this.action.usesVariables) (this.variables ??= new RequestVariables(this.client)).capture(head, buffer, this.observer.marks)
+  }
+
+  override observeUnread(): void {
+    super.observeUnread()
+    if (this.action.usesVariables) (this.variables ??= new RequestVariables(this.client)).clear()
   }
 
   /**
@@ -99,13 +122,13 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     else {
       const scratch = runtime.scratchFor(length + (edits?.size ?? 0) + markBytes)
       let end = answer.copy(scratch, 0, 0, headLength)
-      if (edits !== undefined) end = edits.append(scratch, end)
+      if (edits !== undefined) end = edits.append(scratch, end, this.variables)
       if (marks.responds && note !== undefined) end = marks.appendToAnswer(scratch, end, note)
       length = end + answer.copy(scratch, end, headLength)
       ok = runtime.writeScratch(client.connection, length)
     }
     if (!ok) client.congested = true
-    runtime.shared.addListener(listener.plan.slot, ListenerField.status1 + Math.floor(status / 100) - 1, 1)
+    runtime.shared.addListener(listener.plan.slot, ListenerField.status1 + statusClass(status), 1)
     runtime.shared.addListener(listener.plan.slot, ListenerField.bytesOut, length)
     this.status = status
     this.bytesOut += length
@@ -121,6 +144,8 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     this.minor = head.minor
     this.upgrade = head.upgrade
     this.hasBody = head.chunked || head.contentLength > 0
+    this.expectsContinue = head.expectContinue
+    this.signsIn = head.signsIn
     this.started = false
     this.namesMember = head.question >= 0 && asksForMember(head, buffer, this.runtime.memberQuestion)
     this.interims = 0
@@ -138,7 +163,7 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     if (this.index < 0 && (queue === undefined || !pool.full)) return this.client.exchangeFailed('no-member-available')
     this.member = this.index
     const memberHost = head.hostField < 0 ? this.memberHost() : nothing
-    if (!this.head.write(this.runtime, this.listener, this.client, action, this.observer, head, buffer, memberHost)) return this.refuseTarget()
+    if (!this.head.write(this.runtime, this.listener, this.client, action, this.observer, head, buffer, memberHost, this.variables)) return this.refuseTarget()
     this.deadlineMs = action.requestMs === 0 ? Infinity : this.runtime.nowMs + action.requestMs
     action.budget?.request(this.runtime.nowMs)
     if (action.keptBodyBytes > 0 && this.hasBody) (this.keptBody ??= new KeptBody()).begin(action.keptBodyBytes)
@@ -182,11 +207,16 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     this.mirrored = true
     const { mirrorPool } = this.action
     if (this.upgrade || mirrorPool === undefined || !this.action.copies()) return
-    const sent = this.members.mirrors.send(mirrorPool, this.method, Buffer.concat([this.head.bytes.subarray(0, this.head.length), body]))
+    // A copy would sign in a connection that others share.
+    const sent = !this.signsIn && this.members.mirrors.send(mirrorPool, this.method, Buffer.concat([this.head.bytes.subarray(0, this.head.length), body]), this.client.port)
     this.runtime.shared.addListener(this.listener.plan.slot, sent ? ListenerField.copies : ListenerField.copiesSkipped, 1)
   }
 
   protected choose(pool: PoolRuntime): number {
+    if (this.signedIn !== undefined && this.tried.length === 0) {
+      const index = this.signedIn.memberIn(pool)
+      if (index >= 0 && pool.take(index)) return index
+    }
     const { persistence } = pool
     return persistence === undefined ? pool.pick(this.tried, this.key) : choose(persistence, this.stick!, pool, this.tried, this.key)
   }
@@ -198,13 +228,15 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     return persistence.answered(this.stick!, this.index, head, buffer, this.runtime.scratch, length, this.client.connection.tls !== undefined)
   }
 
-  protected via(head: Head): Uint8Array {
-    return head.minor === 0 ? this.runtime.via10 : this.runtime.via
+  /** For a response. A node that tests a listener learns from it which node responded. */
+  protected via(head: Head): Uint8Array | undefined {
+    return this.listener.plan.via || this.namesMember ? this.runtime.viaFor(head) : undefined
   }
 
   protected memberHost(): Uint8Array {
     // One that waits has none yet.
-    const { address, port } = this.pool!.plan.members[Math.max(0, this.index)]!
+    const { address, port: own } = this.pool!.plan.members[Math.max(0, this.index)]!
+    const port = own === 0 ? this.client.port : own
     return ascii(address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`)
   }
 
@@ -225,14 +257,33 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     this.client.memberAwaited()
     const { proxyVersion } = this.pool!.plan
     const first = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, this.client.connection.endpoints)
-    this.connected = this.members.connect(member, this, first)
+    this.connected = this.members.connect(member, this.client.port, this, first)
+  }
+
+  /** The request can be sent again if a pooled connection turns out to be closed (RFC 9112 §9.3.1). */
+  protected get retryable(): boolean {
+    return !this.hasBody && isIdempotent(this.method)
+  }
+
+  /**
+   * A member may close an idle connection while a request is on its way. A request that cannot be retried here is safe only
+   * on a client connection that was idle itself: its client must be ready for the same race, and retries.
+   */
+  #mayReuse(): boolean {
+    const policy = this.pool!.plan.connectionReuse
+    if (policy === 'safe') return this.requests > 1 || this.retryable
+    return policy === 'always' || (policy === 'retryable' && this.retryable)
   }
 
   protected takeKept(member: MemberPlan): MemberConnection | undefined {
-    if (this.pool!.plan.proxyVersion === 0) return this.members.take(member, this)
-    const own = this.own
-    this.own = undefined
-    if (own === undefined) return undefined
+    let own = this.signedIn?.take(member.slot)
+    if (own === undefined) {
+      if (!this.#mayReuse()) return undefined
+      if (this.pool!.plan.proxyVersion === 0) return this.members.take(member, this.client.port, this)
+      own = this.own
+      this.own = undefined
+      if (own === undefined) return undefined
+    }
     if (!own.usable || !sameMember(own.plan, member) || own.tls !== this.runtime.memberTls(member)) {
       own.discard()
       return undefined
@@ -242,7 +293,18 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     return own
   }
 
+  /** Keeps a member connection for a later request: this client's, or any. @param idleSeconds as `Head.idleSeconds` */
+  protected keep(member: MemberConnection, idleSeconds: number): void {
+    const { plan } = this.pool!
+    if (!member.signedIn && (plan.proxyVersion === 0 || plan.connectionReuse === 'never')) return this.members.give(member, plan, idleSeconds)
+    member.user = undefined
+    if (member.signedIn) return (this.signedIn ??= new SignedInConnections()).keep(member, this.pool!)
+    this.own?.discard()
+    this.own = member
+  }
+
   memberConnected(): void {
+    if (this.signsIn) this.connected!.signedIn = true
     this.runtime.shared.addMember(this.slot(), MemberField.requests, 1)
     this.connectedMs = this.phase === Phase.connecting ? performance.now() : this.chosenMs
     this.phase = Phase.awaited
@@ -340,5 +402,6 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
   clientGone(): void {
     this.own?.discard()
     this.own = undefined
+    this.signedIn?.closeAll()
   }
 }

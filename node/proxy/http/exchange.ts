@@ -3,6 +3,7 @@
  * and the body on (`exchange-request.ts`) → read the answer strictly → pass it back with backpressure, or try another member. Belongs
  * to one client's connection, which uses it for one request after the other.
  */
+import { statusClass } from '../../observe/traffic.ts'
 import { ListenerField, MemberField, type ErrorCode } from '../shared.ts'
 import { SlowPeer } from '../slow-peer.ts'
 import type { Connection } from '../transport/transport.ts'
@@ -22,11 +23,13 @@ const answerRoomBytes = 8 * 1024
 const continueLine = ascii('HTTP/1.1 100 Continue\r\n\r\n')
 
 export class Exchange extends ExchangeRequest {
-  readonly #body = new Body()
+  readonly #body = new Body(true)
   #memberKeeps = false
   /** As `Head.idleSeconds`. */
   #memberIdleSeconds = -1
   #chunksToClient = true
+  /** The response is complete, and the rest of the request still goes to the member. */
+  #awaitsRequest = false
   /** A member that had not taken all of a request at a sweep. */
   #slow: { readonly connection: Connection; readonly peer: SlowPeer } | undefined
 
@@ -46,7 +49,7 @@ export class Exchange extends ExchangeRequest {
     reader.take(piece, pieceStart, pieceEnd)
     for (;;) {
       const found = reader.next(head, plan.maxHeadBytes, plan.maxHeaders)
-      if (found < 0) return this.#badResponse()
+      if (found < 0) return this.#badResponse(reader.fault)
       if (found === 0) return
       const { buffer, start, end } = reader
       if (head.status >= 200 || head.status === 101) {
@@ -57,7 +60,7 @@ export class Exchange extends ExchangeRequest {
         else if (!this.action.retriesStatus(head.status) || !this.#repeat(MemberField.errors)) this.#beginAnswer(head, buffer, start, end)
         return
       }
-      if (++this.interims > maxInterimResponses) return this.#badResponse()
+      if (++this.interims > maxInterimResponses) return this.#badResponse('too many interim responses')
       if (this.minor === 1) this.#passInterim(head, buffer)
     }
   }
@@ -82,13 +85,14 @@ export class Exchange extends ExchangeRequest {
     // Without a length that the client can read, the connection's end is the body's end.
     if (framing === Framing.close || (framing === Framing.chunked && this.minor === 0)) client.lastExchange = true
     // An answer before the request's end: what the client still sends would be taken for a next request.
-    if (!client.requestComplete) client.lastExchange = true
+    // An NTLM challenge often comes that early, and the handshake needs both connections: there the body goes on to its end.
+    if (!client.requestComplete && !(this.connected!.signedIn && this.#memberKeeps && !this.expectsContinue)) client.lastExchange = true
     this.started = true
     this.status = status
     this.answeredMs = performance.now()
     this.phase = Phase.body
     const { shared } = this.runtime
-    shared.addListener(this.listener.plan.slot, ListenerField.status1 + Math.floor(status / 100) - 1, 1)
+    shared.addListener(this.listener.plan.slot, ListenerField.status1 + statusClass(status), 1)
     if (status >= 500) shared.addMember(this.slot(), MemberField.errors, 1)
     if (this.pool!.measures) this.measured(status < 500)
     const connection = client.lastExchange ? 'close' : this.minor === 0 ? 'keep-alive' : ''
@@ -111,11 +115,13 @@ export class Exchange extends ExchangeRequest {
   #writeHead(head: Head, buffer: Buffer, connection: '' | 'close' | 'keep-alive', chunked: boolean, dropLength: boolean): number {
     const { marks } = this.observer
     if (marks.responds) marks.dropFromAnswer(head, buffer)
-    const { responseEdits } = this.action
+    const { responseEdits, responseRewriting } = this.action
     responseEdits?.drop(head, buffer)
-    const scratch = this.runtime.scratchFor(head.end - head.start + (responseEdits?.size ?? 0) + answerRoomBytes)
+    const rewrittenBytes = responseRewriting === undefined ? 0 : responseRewriting.rewrite(head, buffer, this.variables!)
+    const scratch = this.runtime.scratchFor(head.end - head.start + (responseEdits?.size ?? 0) + rewrittenBytes + answerRoomBytes)
     let length = writeResponseHead(scratch, 0, head, buffer, { via: this.via(head), connection, chunked, dropLength })
-    if (responseEdits !== undefined) length = responseEdits.append(scratch, length)
+    if (rewrittenBytes > 0) length = responseRewriting!.append(scratch, length)
+    if (responseEdits !== undefined) length = responseEdits.append(scratch, length, this.variables)
     length = this.stickTo(head, buffer, length)
     if (this.namesMember) length = nameMember(scratch, length, this.pool!.plan.name, this.pool!.plan.members[this.index]!.name)
     return marks.responds && this.note !== undefined ? marks.appendToAnswer(scratch, length, this.note) : length
@@ -134,12 +140,15 @@ export class Exchange extends ExchangeRequest {
     const body = this.#body
     const { connection } = this.client
     const to = body.read(buffer, start, end)
-    if (to < 0) return this.#badResponse()
+    if (to < 0) return this.#badResponse('invalid chunked encoding')
+    const repaired = body.repaired(buffer, start, to)
+    if (repaired !== undefined) this.#memberKeeps = false
     let ok = true
     if (body.framing === Framing.chunked && !this.#chunksToClient) {
       const { spans } = body
       for (let i = 0; i < spans.length; i += 2) ok = this.runtime.forward(connection, buffer, spans[i]!, spans[i + 1]!)
-    } else ok = this.runtime.forward(connection, buffer, start, to)
+    } else if (repaired === undefined) ok = this.runtime.forward(connection, buffer, start, to)
+    else ok = this.runtime.forward(connection, repaired, 0, repaired.length)
     this.runtime.shared.addListener(this.listener.plan.slot, ListenerField.bytesOut, to - start)
     this.bytesOut += to - start
     if (!ok) this.client.congested = true
@@ -161,7 +170,7 @@ export class Exchange extends ExchangeRequest {
   }
 
   #switchProtocols(head: Head, buffer: Buffer, bodyStart: number, end: number): void {
-    if (!this.upgrade || !head.upgrade) return this.#badResponse()
+    if (!this.upgrade || !head.upgrade) return this.#badResponse('status 101 without an agreed upgrade')
     const member = this.connected!
     const slot = this.slot()
     const { index, pool } = this
@@ -183,32 +192,39 @@ export class Exchange extends ExchangeRequest {
     this.client.exchangeSwitched(member.connection, slot, () => pool!.release(index))
   }
 
+  override sendBody(buffer: Buffer, start: number, end: number): boolean {
+    const ok = super.sendBody(buffer, start, end)
+    if (!this.#awaitsRequest || !this.client.requestComplete) return ok
+    this.#done(false)
+    return true
+  }
+
   // — ends —
 
   memberEnded(): void {
-    if (this.phase === Phase.body && this.#body.framing === Framing.close) {
+    if (this.phase === Phase.body && (this.#body.framing === Framing.close || this.#awaitsRequest)) {
       this.#memberKeeps = false
       return this.#done(false)
     }
-    this.#memberFailed()
+    this.#memberFailed('')
   }
 
   memberClosed(error: string): void {
     if (this.phase === Phase.connecting) {
-      if (error !== 'EMFILE' && error !== 'ENFILE') return this.#connectFailed(error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed')
+      if (error !== 'EMFILE' && error !== 'ENFILE') return this.#connectFailed(error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed', error)
       // Not the member's fault, and another one would not help.
       this.abandon()
       return this.client.exchangeFailed('descriptor-limit')
     }
-    if (this.phase === Phase.body && this.#body.framing === Framing.close && error === '') {
+    if (this.phase === Phase.body && ((this.#body.framing === Framing.close && error === '') || this.#awaitsRequest)) {
       this.#memberKeeps = false
       return this.#done(false)
     }
-    this.#memberFailed()
+    this.#memberFailed(error)
   }
 
   /** The connection to the chosen member could not be made: nothing was sent, so another may be tried. */
-  #connectFailed(code: ErrorCode): void {
+  #connectFailed(code: ErrorCode, cause: string): void {
     const pool = this.pool!
     this.runtime.shared.addMember(this.slot(), MemberField.connectFailures, 1)
     if (pool.measures) this.measured(false)
@@ -227,15 +243,16 @@ export class Exchange extends ExchangeRequest {
         return this.reach(true)
       }
     }
+    this.#logFailure(code, cause)
     this.client.exchangeFailed(code)
   }
 
-  /** The member broke off. */
-  #memberFailed(): void {
+  /** The member broke off. @param error of its connection; empty: it was closed in order */
+  #memberFailed(error: string): void {
     const member = this.connected
     const kept = member !== undefined && member.uses > 1
     const isStale = kept && this.phase === Phase.awaited && this.interims === 0 && this.reader.empty
-    if (isStale && !this.hasBody && isIdempotent(this.method)) {
+    if (isStale && this.retryable) {
       // A kept connection that the member was closing just then: nothing was answered, so the request goes out again.
       member.discard()
       this.connected = undefined
@@ -243,8 +260,14 @@ export class Exchange extends ExchangeRequest {
       return this.reach(false)
     }
     if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#repeatFailed()) return
+    const when = isStale ? 'as a request was sent on an idle connection' : this.started ? 'during the response' : 'before a complete response head'
+    const cause = `${error === '' ? 'closed' : error} ${when}`
+    if (isStale && this.requests > 1 && this.pool!.plan.connectionReuse !== 'always') {
+      this.#giveUp('member-closed', cause, false)
+      return this.client.exchangeDropped('member-closed')
+    }
     // A connection that it was about to close, or a client that never sent the rest, says nothing of the member's health.
-    this.#fail('member-closed', !isStale && this.client.requestComplete)
+    this.#fail('member-closed', cause, !isStale && this.client.requestComplete)
   }
 
   /**
@@ -283,34 +306,43 @@ export class Exchange extends ExchangeRequest {
     this.runtime.shared.addListener(this.listener.plan.slot, field, 1)
   }
 
-  #badResponse(): void {
-    this.#fail('bad-member-response')
+  #badResponse(cause: string): void {
+    this.#fail('bad-member-response', cause)
   }
 
-  #fail(code: ErrorCode, isFailure = true): void {
+  #fail(code: ErrorCode, cause: string, isFailure = true): void {
+    this.#giveUp(code, cause, isFailure)
+    this.client.exchangeFailed(code)
+  }
+
+  /** @param isFailure it counts against the member's health */
+  #giveUp(code: ErrorCode, cause: string, isFailure: boolean): void {
     this.runtime.shared.addMember(this.slot(), MemberField.errors, 1)
     const pool = this.pool!
     if (pool.measures) this.measured(false)
     if (isFailure && pool.health.counts) pool.health.failed(this.slot())
+    this.#logFailure(code, cause)
     this.abandon()
-    this.client.exchangeFailed(code)
   }
 
-  /** The answer is complete. `excess`: the member sent more than that, so its connection cannot be trusted. */
+  #logFailure(code: ErrorCode, cause: string): void {
+    const { name, members } = this.pool!.plan
+    this.runtime.failures.add(`${code} on listener ${this.listener.plan.name}, member ${name}/${members[this.member]!.name}: ${cause}`)
+  }
+
+  /** The response is complete. `excess`: the member sent more than that, so its connection cannot be trusted. */
   #done(excess: boolean): void {
     const member = this.connected
-    if (member !== undefined) {
-      // What the kernel has not taken yet is in this exchange's buffer, which the next request writes anew.
-      if (this.#memberKeeps && !excess && this.client.requestComplete && member.usable && member.connection.flushed) {
-        if (this.memberPaused) member.connection.resume()
-        if (this.pool!.plan.proxyVersion === 0) this.members.give(member, this.pool!.plan, this.#memberIdleSeconds)
-        else {
-          this.clientGone()
-          member.user = undefined
-          this.own = member
-        }
-      } else member.discard()
-    }
+    const { client } = this
+    const keeps = member !== undefined && this.#memberKeeps && !excess && member.usable
+    this.#awaitsRequest = keeps && !client.requestComplete && !client.lastExchange
+    if (this.#awaitsRequest) return
+    // What the kernel has not taken yet may be in this exchange's buffer, which the next request overwrites.
+    if (keeps && client.requestComplete && (member.connection.flushed || member.signedIn)) {
+      if (member.signedIn && !member.connection.flushed) this.head.disown()
+      if (this.memberPaused) member.connection.resume()
+      this.keep(member, this.#memberIdleSeconds)
+    } else member?.discard()
     this.release()
     this.phase = Phase.none
     this.finish('')
@@ -322,10 +354,10 @@ export class Exchange extends ExchangeRequest {
     const pool = this.pool!.plan
     if (this.ticket !== undefined) return
     if (this.phase === Phase.connecting) {
-      if (silentMs >= pool.connectMs) this.#connectFailed('member-connect-timeout')
+      if (silentMs >= pool.connectMs) this.#connectFailed('member-connect-timeout', `no connection within ${pool.connectMs} ms`)
     } else if (this.#isMemberSilent(silentMs, nowMs, this.action.serverIdleMs === 0 ? pool.serverIdleMs : this.action.serverIdleMs)) {
       if (this.phase === Phase.awaited && this.action.retries?.onTimeout === true && this.#repeatFailed()) return
-      this.#fail('member-timeout')
+      this.#fail('member-timeout', this.started ? 'silent during the response' : 'no response')
     }
   }
 
@@ -350,6 +382,7 @@ export class Exchange extends ExchangeRequest {
   /** Between exchanges: keeps no table, and no large buffer. */
   rest(): void {
     this.#slow = undefined
+    this.#awaitsRequest = false
     this.pool = undefined
     this.action = this.listener.actions.at(-1)!
     this.keptBody?.rest()

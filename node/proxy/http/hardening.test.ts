@@ -41,7 +41,7 @@ test('bug: the largest answer head and all the fields that may be set did not fi
 
 test('the largest request head and all the fields that may be set reach the member whole', (t) => {
   const proxy = proxyWith([{ paths: ['/a'], pool: 'web', rewrite: { prefix: `/${'p'.repeat(2047)}`, host: `${'h'.repeat(240)}.example` }, headers: { setRequest: manyFields('R') } }], {
-    headers: { setRequest: manyFields('L') }, maxHeaders: 1000, forwardedHeaders: 'append', requestId: {}, trace: {},
+    headers: { setRequest: manyFields('L') }, maxHeaders: 1000, forwardedHeaders: 'append', via: true, requestId: {}, trace: {},
   })
   const { head } = sentFor(proxy, request(`/a/${'x'.repeat(13_000)}`, `${`X-Fill: ${'f'.repeat(7000)}\r\n`.repeat(7)}Via: a\r\nVia: b\r\nX-Forwarded-For: c\r\n`))
   t.is(head.indexOf('\r\n\r\n'), head.length - 4)

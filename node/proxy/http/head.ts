@@ -38,6 +38,17 @@ export const Fault = {
   badUpgrade: 17,
 } as const
 
+/** Faults of a response's head, for the log. */
+export const responseFaultText: Readonly<Record<number, string>> = {
+  [Fault.badStatusLine]: 'invalid status line',
+  [Fault.badFieldName]: 'invalid header name',
+  [Fault.badFieldValue]: 'invalid header value',
+  [Fault.folding]: 'whitespace before the first header',
+  [Fault.badContentLength]: 'invalid or conflicting Content-Length',
+  [Fault.badTransferEncoding]: 'unsupported Transfer-Encoding',
+  [Fault.tooManyFields]: 'more headers than maxHeaders',
+}
+
 export const Method = { other: 0, get: 1, head: 2, post: 3, put: 4, delete: 5, options: 6, connect: 7, trace: 8, patch: 9 } as const
 const methods: readonly (readonly [Buffer, number])[] = [
   [ascii('GET'), Method.get], [ascii('HEAD'), Method.head], [ascii('POST'), Method.post], [ascii('PUT'), Method.put],
@@ -53,7 +64,7 @@ export function isIdempotent(method: number): boolean {
 /** What a field is to a proxy. `keep`: passes as it is. `forwardedOther`: further words for whom a request is from. */
 export const FieldKind = {
   keep: 0, host: 1, connection: 2, hopByHop: 3, contentLength: 4, transferEncoding: 5, upgrade: 6, expect: 7, forwardedFor: 8,
-  forwardedProto: 9, via: 10, clientCertificate: 11, memberQuestion: 12, forwardedOther: 13, keepAlive: 14,
+  forwardedProto: 9, via: 10, clientCertificate: 11, memberQuestion: 12, forwardedOther: 13, keepAlive: 14, authorization: 15,
 } as const
 
 const known: (readonly (readonly [Uint8Array, number])[])[] = []
@@ -65,6 +76,7 @@ for (const [name, kind] of [
   ['x-client-cert-subject', FieldKind.clientCertificate], ['x-client-cert-fingerprint', FieldKind.clientCertificate],
   ['x-haechi-who-answers', FieldKind.memberQuestion], ['forwarded', FieldKind.forwardedOther], ['x-real-ip', FieldKind.forwardedOther],
   ['x-forwarded-host', FieldKind.forwardedOther], ['x-forwarded-port', FieldKind.forwardedOther],
+  ['authorization', FieldKind.authorization], ['proxy-authorization', FieldKind.authorization],
 ] as const) {
   known[name.length] = [...(known[name.length] ?? []), [ascii(name), kind]]
 }
@@ -78,6 +90,8 @@ const upgradeName = ascii('upgrade')
 const continueName = ascii('100-continue')
 const httpName = ascii('http')
 const tlsName = ascii('tls')
+/** How the names of the schemes begin that sign in a connection: NTLM, Negotiate, Nego2, Kerberos. */
+const connectionSchemes = ['ntlm', 'nego', 'kerberos'].map(ascii)
 const slash = 0x2f
 
 /** Integers per field in `Head.fields`. */
@@ -119,6 +133,8 @@ export class Head {
   /** Connection names `upgrade` and there is an Upgrade field; of a request: to a protocol that may go on. */
   upgrade = false
   expectContinue = false
+  /** The request has credentials that sign in the member connection it is sent on. */
+  signsIn = false
   /** Of an answer: how long its member keeps an idle connection, seconds (`Keep-Alive: timeout=5`); -1: it does not say. */
   idleSeconds = -1
   /** The field that asks which member answers (`member-question.ts`); -1: there is none. */
@@ -140,6 +156,7 @@ export class Head {
     this.keepAlive = false
     this.upgrade = false
     this.expectContinue = false
+    this.signsIn = false
     this.idleSeconds = -1
     this.question = -1
     this.hostField = -1
@@ -200,7 +217,7 @@ export class Head {
       if (!(digit >= 0 && digit <= 9)) return Fault.badStatusLine
       status = status * 10 + digit
     }
-    if (status < 100 || status > 599) return Fault.badStatusLine
+    if (status < 100) return Fault.badStatusLine
     this.status = status
     let at = start + 12
     this.reasonStart = at
@@ -300,6 +317,11 @@ export class Head {
       case FieldKind.keepAlive:
         if (!request) this.idleSeconds = timeoutIn(buffer, start, end)
         return 0
+      case FieldKind.authorization:
+        if (request && signsInConnection(buffer, start, end)) this.signsIn = true
+        // Otherwise an ordinary field, which routes can edit.
+        this.kinds[index] = FieldKind.keep
+        return 0
       case FieldKind.memberQuestion:
         if (request) this.question = index
         return 0
@@ -389,8 +411,8 @@ export class Head {
     if (this.hostField >= 0 && this.hostEnd > this.hostStart) {
       const valueStart = this.fields[this.hostField * fieldStride + 2]!
       const valueEnd = this.fields[this.hostField * fieldStride + 3]!
-      const length = this.hostEnd - this.hostStart
-      if (valueEnd - valueStart !== length || !sameIgnoreCase(buffer, valueStart, this.hostStart, length)) return Fault.badHost
+      const length = endWithoutDefaultPort(buffer, this.hostStart, this.hostEnd) - this.hostStart
+      if (endWithoutDefaultPort(buffer, valueStart, valueEnd) - valueStart !== length || !sameIgnoreCase(buffer, valueStart, this.hostStart, length)) return Fault.badHost
     }
     // To h2c and its like an upgrade is never passed on: behind it requests would go past routes, limits and log. Whoever receives
     // Upgrade may ignore it (RFC 9110 §7.8), so the request is answered as it is.
@@ -414,6 +436,18 @@ function namesHttp(buffer: Buffer, start: number, end: number): boolean {
     if (equalsIgnoreCase(buffer, from, at, httpName) || equalsIgnoreCase(buffer, from, at, tlsName)) return true
   }
   return false
+}
+
+/** Whether credentials are of a scheme that signs in the connection. */
+function signsInConnection(buffer: Buffer, start: number, end: number): boolean {
+  for (const scheme of connectionSchemes) if (equalsIgnoreCase(buffer, start, Math.min(end, start + scheme.length), scheme)) return true
+  return false
+}
+
+/** `a:80`, `a:` and `a` are the same authority of an http URI (RFC 9110 §4.2.3). */
+function endWithoutDefaultPort(buffer: Buffer, start: number, end: number): number {
+  if (buffer[end - 1] === COLON) return end - 1
+  return end - start > 3 && buffer[end - 3] === COLON && buffer[end - 2] === 0x38 && buffer[end - 1] === 0x30 ? end - 3 : end
 }
 
 function methodOf(buffer: Buffer, start: number, end: number): number {

@@ -4,32 +4,41 @@
  */
 import { ascii, soundsLike } from './bytes.ts'
 import { FieldKind, fieldStride, type Head } from './head.ts'
+import { ByteTemplate, type RequestVariables } from './variables.ts'
 
 interface Field {
   readonly name: string
   readonly value: string
+  readonly variables?: boolean
 }
 
 export class HeaderEdits {
   /** Lower case: what is removed, and what is set anew. */
   readonly #drops: readonly Uint8Array[]
   readonly #adds: Buffer
+  /** The lines that have variables; undefined: there are none. */
+  readonly #templates: readonly ByteTemplate[] | undefined
+  /** The most bytes that `append` adds. */
+  readonly size: number
 
   constructor(set: readonly Field[], remove: readonly string[]) {
     this.#drops = [...new Set([...remove, ...set.map(({ name }) => name)].map((name) => name.toLowerCase()))].map(ascii)
-    this.#adds = ascii(set.map(({ name, value }) => `${name}: ${value}\r\n`).join(''))
+    this.#adds = ascii(set.filter(({ variables }) => variables !== true).map(({ name, value }) => `${name}: ${value}\r\n`).join(''))
+    // A field name can have a dollar sign.
+    const templates = set.filter(({ variables }) => variables === true).map(({ name, value }) => new ByteTemplate(`${name.replaceAll('$', () => '$$')}: ${value}\r\n`))
+    this.#templates = templates.length === 0 ? undefined : templates
+    this.size = templates.reduce((sum, { maxBytes }) => sum + maxBytes, this.#adds.length)
   }
 
-  /** Bytes that `append` adds. */
-  get size(): number {
-    return this.#adds.length
+  get usesVariables(): boolean {
+    return this.#templates !== undefined
   }
 
   /** Takes what is removed or set out of a parsed head, before it is written. Framing and routing are never marked. */
   drop(head: Head, buffer: Buffer): void {
     const { kinds, fields, count } = head
     for (let i = 0; i < count; i++) {
-      if (kinds[i] !== FieldKind.keep && kinds[i] !== FieldKind.forwardedOther) continue
+      if (kinds[i] !== FieldKind.keep && kinds[i] !== FieldKind.forwardedOther && kinds[i] !== FieldKind.via) continue
       const start = fields[i * fieldStride]!
       const end = fields[i * fieldStride + 1]!
       for (let j = 0; j < this.#drops.length; j++) {
@@ -40,12 +49,15 @@ export class HeaderEdits {
     }
   }
 
-  /** Adds what is set to a written head, `target[0, length)`, before its empty line. @returns the new length */
-  append(target: Buffer, length: number): number {
-    const adds = this.#adds
-    if (adds.length === 0) return length
-    adds.copy(target, length - 2)
-    const end = length - 2 + adds.length
+  /**
+   * Adds what is set to a written head, `target[0, length)`, before its empty line.
+   * @param variables needed only if `usesVariables`
+   * @returns the new length
+   */
+  append(target: Buffer, length: number, variables: RequestVariables | undefined): number {
+    if (this.size === 0) return length
+    let end = length - 2 + this.#adds.copy(target, length - 2)
+    if (this.#templates !== undefined) for (const template of this.#templates) end = template.write(target, end, variables!)
     target[end] = 0x0d
     target[end + 1] = 0x0a
     return end + 2

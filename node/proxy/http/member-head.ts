@@ -7,6 +7,7 @@ import type { ExchangeClient } from './exchange-client.ts'
 import type { Head } from './head.ts'
 import { headRoomBytes, writeRequestHead } from './rewrite.ts'
 import { normalTarget } from './rewriting.ts'
+import type { RequestVariables } from './variables.ts'
 
 /** What nearly every head has room in. Buffers of this size go from exchange to exchange, of whatever connection. */
 const usualBytes = 4096
@@ -25,7 +26,10 @@ export class MemberHead {
    * @param memberHost Host for a request that brings none
    * @returns false: the route would make a target of it that is too long for one
    */
-  write(runtime: Runtime, listener: ListenerRuntime, client: ExchangeClient, action: Action, observer: Observer, head: Head, buffer: Buffer, memberHost: Uint8Array): boolean {
+  write(
+    runtime: Runtime, listener: ListenerRuntime, client: ExchangeClient, action: Action, observer: Observer, head: Head, buffer: Buffer,
+    memberHost: Uint8Array, variables: RequestVariables | undefined,
+  ): boolean {
     const { marks } = observer
     let target: Buffer | undefined
     if (action.changesTarget) {
@@ -41,16 +45,21 @@ export class MemberHead {
     if (this.bytes.length < room) this.bytes = room > usualBytes ? Buffer.allocUnsafe(room) : (spare.pop() ?? Buffer.allocUnsafeSlow(usualBytes))
     this.length = writeRequestHead(this.bytes, head, buffer, {
       client: client.address,
-      via: head.minor === 0 ? runtime.via10 : runtime.via,
+      via: listener.plan.via ? runtime.viaFor(head) : undefined,
       defaultHost: host.length > 0 ? host : memberHost,
       replaceForwarded: listener.plan.replaceForwarded,
       secure: client.secure,
       certificateFields: client.certificateFields,
       target,
     })
-    if (requestEdits !== undefined) this.length = requestEdits.append(this.bytes, this.length)
+    if (requestEdits !== undefined) this.length = requestEdits.append(this.bytes, this.length, variables)
     if (marks.on) this.length = marks.append(this.bytes, this.length)
     return true
+  }
+
+  /** Leaves the buffer to a connection that may not have sent it yet. */
+  disown(): void {
+    this.bytes = nothing
   }
 
   /** Between exchanges: no buffer. What was written of it the kernel has, or its connection is closed. */

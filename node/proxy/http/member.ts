@@ -2,6 +2,7 @@
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { noEntry } from '../roster.ts'
 import type { Runtime, Timed } from '../runtime.ts'
+import { maxMembers } from '../shared.ts'
 import { Mirrors } from './mirror.ts'
 import type { ClientTls, Connection, ConnectionOwner } from '../transport/transport.ts'
 
@@ -16,6 +17,8 @@ export interface MemberUser {
 
 export class MemberConnection implements ConnectionOwner {
   readonly plan: MemberPlan
+  /** The member's, or for a member without one the port that the client connected to. */
+  readonly port: number
   readonly connection: Connection
   /** How it was secured; another one since then, and it is not used again. */
   readonly tls: ClientTls | undefined
@@ -24,15 +27,18 @@ export class MemberConnection implements ConnectionOwner {
   established = false
   /** Exchanges so far: more than one means that it was kept. */
   uses = 1
+  /** NTLM or Negotiate credentials were sent on it: it belongs to one client for life (`signed-in.ts`). */
+  signedIn = false
   closed_ = false
   idleUntilMs = Infinity
 
-  constructor(plan: MemberPlan, pool: MemberPool, user: MemberUser, runtime: Runtime, first: Buffer | undefined) {
+  constructor(plan: MemberPlan, port: number, pool: MemberPool, user: MemberUser, runtime: Runtime, first: Buffer | undefined) {
     this.plan = plan
+    this.port = port
     this.#pool = pool
     this.user = user
     this.tls = runtime.memberTls(plan)
-    this.connection = runtime.transport.connect(plan.address, plan.port, this, this.tls, first)
+    this.connection = runtime.transport.connect(plan.address, port, this, this.tls, first)
   }
 
   get usable(): boolean {
@@ -76,6 +82,11 @@ export class MemberConnection implements ConnectionOwner {
 /** So much sooner than the member says an idle connection is given up: a request could meet its end on the way. Milliseconds. */
 const idleMarginMs = 1000
 
+/** A member without a port has a list of idle connections for each port that clients use. */
+function idleKey({ slot, port }: MemberPlan, clientPort: number): number {
+  return port === 0 ? slot + clientPort * maxMembers : slot
+}
+
 /** Idle connections by member. The one used last is used next: the others can run out. */
 export class MemberPool implements Timed {
   #timed = noEntry
@@ -90,9 +101,9 @@ export class MemberPool implements Timed {
     this.#timed = runtime.timed.add(this)
   }
 
-  /** An idle connection to this member, if there is one. */
-  take(member: MemberPlan, user: MemberUser): MemberConnection | undefined {
-    const list = this.#idle.get(member.slot)
+  /** An idle connection to this member, if there is one. @param clientPort the port that the client connected to */
+  take(member: MemberPlan, clientPort: number, user: MemberUser): MemberConnection | undefined {
+    const list = this.#idle.get(idleKey(member, clientPort))
     if (list === undefined) return undefined
     for (;;) {
       const connection = list.pop()
@@ -109,24 +120,24 @@ export class MemberPool implements Timed {
   }
 
   /** @param first sent before everything else */
-  connect(member: MemberPlan, user: MemberUser, first?: Buffer): MemberConnection {
-    return new MemberConnection(member, this, user, this.#runtime, first)
+  connect(member: MemberPlan, clientPort: number, user: MemberUser, first?: Buffer): MemberConnection {
+    return new MemberConnection(member, member.port === 0 ? clientPort : member.port, this, user, this.#runtime, first)
   }
 
   /** Takes a connection back after an exchange that ended in order. @param idleSeconds as `Head.idleSeconds` */
   give(connection: MemberConnection, pool: PoolPlan, idleSeconds: number): void {
     const idleMs = idleSeconds < 0 ? Infinity : idleSeconds * 1000 - idleMarginMs
     connection.user = undefined
-    const { slot } = connection.plan
-    let list = this.#idle.get(slot)
-    if (list === undefined) this.#idle.set(slot, (list = []))
-    if (!connection.usable || idleMs <= 0 || list.length >= pool.maxIdle) return connection.discard()
+    const key = idleKey(connection.plan, connection.port)
+    let list = this.#idle.get(key)
+    if (list === undefined) this.#idle.set(key, (list = []))
+    if (!connection.usable || connection.signedIn || idleMs <= 0 || list.length >= pool.maxIdle) return connection.discard()
     connection.idleUntilMs = this.#runtime.nowMs + Math.min(pool.keepAliveMs, idleMs)
     list.push(connection)
   }
 
   forget(connection: MemberConnection): void {
-    const list = this.#idle.get(connection.plan.slot)
+    const list = this.#idle.get(idleKey(connection.plan, connection.port))
     const at = list?.indexOf(connection) ?? -1
     if (at >= 0) list!.splice(at, 1)
   }
@@ -139,9 +150,9 @@ export class MemberPool implements Timed {
   }
 
   sweep(nowMs: number): void {
-    for (const [slot, list] of this.#idle) {
+    for (const list of this.#idle.values()) {
       // Its drain timeout has passed: nothing of it stays.
-      const drained = list.length > 0 && this.#runtime.shared.isCut(slot)
+      const drained = list.length > 0 && this.#runtime.shared.isCut(list[0]!.plan.slot)
       // The oldest are in front.
       while (list.length > 0 && (drained || list[0]!.idleUntilMs <= nowMs)) list[0]!.discard()
     }

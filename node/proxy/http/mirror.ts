@@ -35,9 +35,10 @@ export class Mirrors implements Timed {
   /**
    * Sends a copy, if there is room for one and a member for it.
    * @param method of `Method`. @param request head and body, whole; it belongs to the copy from here on
+   * @param clientPort the port that the client connected to
    * @returns false: it was left out
    */
-  send(pool: PoolRuntime, method: number, request: Buffer): boolean {
+  send(pool: PoolRuntime, method: number, request: Buffer, clientPort: number): boolean {
     if (this.#copies.size >= maxCopies) return false
     if (pool.health.gated && pool.health.refuses() !== '') return false
     // The key of the request is gone: a hash would send all copies to one member.
@@ -45,7 +46,7 @@ export class Mirrors implements Timed {
     if (index < 0) return false
     const copy = new Copy(this, pool, index, method, request)
     copy.entry = this.#copies.add(copy)
-    copy.begin()
+    copy.begin(clientPort)
     return true
   }
 
@@ -63,7 +64,7 @@ class Copy implements MemberUser {
   #request: Buffer
   #member: MemberConnection | undefined
   readonly #reader = new AnswerReader()
-  readonly #body = new Body()
+  readonly #body = new Body(true)
   #connected = false
   #answered = false
   #keeps = false
@@ -82,17 +83,17 @@ class Copy implements MemberUser {
     this.#activeMs = mirrors.runtime.nowMs
   }
 
-  begin(): void {
+  begin(clientPort: number): void {
     const { members } = this.#mirrors
     const plan = this.#pool.plan.members[this.#index]!
     const { proxyVersion } = this.#pool.plan
     if (proxyVersion !== 0) {
       // It is Haechi's own: nobody is behind it.
-      this.#member = members.connect(plan, this, proxyHeader(proxyVersion, undefined))
+      this.#member = members.connect(plan, clientPort, this, proxyHeader(proxyVersion, undefined))
       return
     }
-    this.#member = members.take(plan, this)
-    if (this.#member === undefined) this.#member = members.connect(plan, this)
+    this.#member = members.take(plan, clientPort, this)
+    if (this.#member === undefined) this.#member = members.connect(plan, clientPort, this)
     else this.memberConnected()
   }
 

@@ -28,10 +28,10 @@ function proxyOf(): FakeProxy {
   const route = { name: 'r', pool: 'web', mirror: { pool: 'shadow' }, retries: { attempts: 2, after: ['connect-failure', 'reset', 'timeout'], statuses: [503], maxBodyBytes: 1024, budgetPercent: 100 } }
   return new FakeProxy({
     pools: [
-      { name: 'web', healthCheck: { type: 'none' }, members: members(10, 3), queue: { maxLength: 4, timeout: '5s' } },
+      { name: 'web', connectionReuse: 'always', healthCheck: { type: 'none' }, members: members(10, 3), queue: { maxLength: 4, timeout: '5s' } },
       { name: 'shadow', healthCheck: { type: 'none' }, members: members(30, 1) },
     ],
-    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, requestId: { respond: true, trust: true }, accessLog: {}, routes: [route] }],
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, via: true, requestId: { respond: true, trust: true }, accessLog: {}, routes: [route] }],
   })
 }
 

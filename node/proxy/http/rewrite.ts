@@ -2,7 +2,7 @@
  * Message heads as they go on: the start line, the fields that pass (copied in runs), and what a proxy adds or takes away
  * (RFC 9110 §7.6: Connection and what it names, Via). Everything is written into a buffer that has room for it.
  */
-import { ascii } from './bytes.ts'
+import { ascii, copy, put } from './bytes.ts'
 import { FieldKind, fieldStride, type Head } from './head.ts'
 
 const crlf = ascii('\r\n')
@@ -22,20 +22,6 @@ const slash = ascii('/')
 
 /** At most this much is added to a head. */
 export const headRoomBytes = 1024
-
-function put(target: Buffer, at: number, bytes: Uint8Array): number {
-  // Short: a loop costs less than a call into native code.
-  const { length } = bytes
-  if (length > 40) target.set(bytes, at)
-  else for (let i = 0; i < length; i++) target[at + i] = bytes[i]!
-  return at + length
-}
-
-function copy(target: Buffer, at: number, source: Buffer, start: number, end: number): number {
-  if (end - start > 24) source.copy(target, at, start, end)
-  else for (let i = start, to = at; i < end; i++, to++) target[to] = source[i]!
-  return at + end - start
-}
 
 /** Appends to the field of that kind if there is one (the last of them), else makes one. Existing lines were dropped. */
 function appendList(target: Buffer, from: number, name: Uint8Array, head: Head, source: Buffer, kind: number, own: Uint8Array): number {
@@ -92,7 +78,8 @@ function connectionNames(head: Head, source: Buffer): boolean {
 export interface RequestRewrite {
   /** Textual address of the client, as bytes. */
   readonly client: Uint8Array
-  readonly via: Uint8Array
+  /** This node's entry in Via; undefined: the field passes as it came. */
+  readonly via: Uint8Array | undefined
   /** For a request without Host, or whose Host was taken away: the member's own name, or what the route wants. */
   readonly defaultHost: Uint8Array
   readonly replaceForwarded: boolean
@@ -126,9 +113,8 @@ export function writeRequestHead(target: Buffer, head: Head, source: Buffer, wit
     at = head.hostEnd > head.hostStart ? copy(target, at, source, head.hostStart, head.hostEnd) : put(target, at, with_.defaultHost)
     at = put(target, at, crlf)
   }
-  const hasVia = anyOf(head, FieldKind.via)
   let drops = requestDrops
-  if (hasVia) drops |= 1 << FieldKind.via
+  if (with_.via !== undefined) drops |= 1 << FieldKind.via
   if (head.upgrade) drops &= ~upgradeBit
   // An HTTP/1.0 client does not understand 100-continue.
   if (head.expectContinue && head.minor === 0) drops |= 1 << FieldKind.expect
@@ -149,17 +135,12 @@ export function writeRequestHead(target: Buffer, head: Head, source: Buffer, wit
   } else at = appendList(target, at, forwardedFor, head, source, FieldKind.forwardedFor, with_.client)
   if (!keepsProto) at = put(target, at, with_.secure ? forwardedProtoHttps : forwardedProtoHttp)
   if (with_.certificateFields !== undefined) at = put(target, at, with_.certificateFields)
-  if (hasVia) at = appendList(target, at, viaName, head, source, FieldKind.via, with_.via)
-  else {
-    at = put(target, at, viaName)
-    at = put(target, at, with_.via)
-    at = put(target, at, crlf)
-  }
+  if (with_.via !== undefined) at = appendList(target, at, viaName, head, source, FieldKind.via, with_.via)
   return put(target, at, crlf)
 }
 
 export interface ResponseRewrite {
-  readonly via: Uint8Array
+  readonly via: Uint8Array | undefined
   /** `close`, `keep-alive` (for an HTTP/1.0 client) or nothing. */
   readonly connection: '' | 'close' | 'keep-alive'
   /** The body goes on with chunks. */
@@ -175,9 +156,8 @@ export function writeResponseHead(target: Buffer, from: number, head: Head, sour
   target[at++] = 0x20
   at = copy(target, at, source, head.reasonStart, head.reasonEnd)
   at = put(target, at, crlf)
-  const hasVia = anyOf(head, FieldKind.via)
   let drops = always
-  if (hasVia) drops |= 1 << FieldKind.via
+  if (with_.via !== undefined) drops |= 1 << FieldKind.via
   if (with_.dropLength) drops |= 1 << FieldKind.contentLength
   const switching = head.status === 101
   if (switching) drops &= ~upgradeBit
@@ -186,11 +166,6 @@ export function writeResponseHead(target: Buffer, from: number, head: Head, sour
   if (switching) at = put(target, at, connectionUpgrade)
   else if (with_.connection === 'close') at = put(target, at, connectionClose)
   else if (with_.connection === 'keep-alive') at = put(target, at, connectionKeepAlive)
-  if (hasVia) at = appendList(target, at, viaName, head, source, FieldKind.via, with_.via)
-  else {
-    at = put(target, at, viaName)
-    at = put(target, at, with_.via)
-    at = put(target, at, crlf)
-  }
+  if (with_.via !== undefined) at = appendList(target, at, viaName, head, source, FieldKind.via, with_.via)
   return put(target, at, crlf)
 }

@@ -517,6 +517,7 @@ interface ResponseCase {
 }
 
 const bad = (name: string, bytes: string): ResponseCase => ({ name, bytes, expect: { status: 502, code: 'bad-member-response', kept: false } })
+const normalized = (name: string, bytes: string, body: string): ResponseCase => ({ name, bytes, expect: { status: 200, body, kept: false } })
 const torn = (name: string, bytes: string): ResponseCase => ({ name, bytes, expect: { torn: true } })
 const stray = 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\nX-Stray: 1\r\n\r\nstray'
 const ok = (fields: string, body: string): string => `HTTP/1.1 200 OK\r\n${fields}\r\n${body}`
@@ -530,30 +531,19 @@ const responseCases: readonly ResponseCase[] = [
   bad('status line without version', '200 OK\r\nContent-Length: 0\r\n\r\n'),
   bad('status of two digits', 'HTTP/1.1 20 OK\r\nContent-Length: 0\r\n\r\n'),
   bad('status of four digits', 'HTTP/1.1 2000 OK\r\nContent-Length: 0\r\n\r\n'),
-  bad('status 600', 'HTTP/1.1 600 OK\r\nContent-Length: 0\r\n\r\n'),
   bad('status 099', 'HTTP/1.1 099 OK\r\nContent-Length: 0\r\n\r\n'),
   bad('status with sign', 'HTTP/1.1 +20 OK\r\nContent-Length: 0\r\n\r\n'),
-  bad('two spaces before the status', 'HTTP/1.1  200 OK\r\nContent-Length: 0\r\n\r\n'),
   bad('NUL in the reason', 'HTTP/1.1 200 O\0K\r\nContent-Length: 0\r\n\r\n'),
   bad('bare CR in the reason', 'HTTP/1.1 200 O\rK\r\nContent-Length: 0\r\n\r\n'),
   bad('HTTP/2.0', 'HTTP/2.0 200 OK\r\nContent-Length: 0\r\n\r\n'),
   bad('HTTP/1.2', 'HTTP/1.2 200 OK\r\nContent-Length: 0\r\n\r\n'),
   bad('lower-case version', 'http/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'),
-  bad('leading empty line', `\r\n${ok('Content-Length: 0\r\n', '')}`),
-  bad('Content-Length and Transfer-Encoding', ok('Content-Length: 5\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n')),
-  bad('Transfer-Encoding and Content-Length', ok('Transfer-Encoding: chunked\r\nContent-Length: 5\r\n', '0\r\n\r\n')),
   bad('two different Content-Length', ok('Content-Length: 5\r\nContent-Length: 6\r\n', 'hello!')),
-  bad('two equal Content-Length', ok('Content-Length: 5\r\nContent-Length: 5\r\n', 'hello')),
-  bad('Content-Length list', ok('Content-Length: 5, 5\r\n', 'hello')),
   bad('Content-Length with sign', ok('Content-Length: +5\r\n', 'hello')),
   bad('Content-Length empty', ok('Content-Length:\r\n', 'hello')),
   bad('Content-Length beyond 2^53', ok('Content-Length: 9007199254740993\r\n', 'hello')),
-  bad('folded field', ok('A: b\r\n c\r\nContent-Length: 0\r\n', '')),
-  bad('bare LF after a field', ok('A: b\nContent-Length: 0\r\n', '')),
-  bad('bare LF everywhere', 'HTTP/1.1 200 OK\nContent-Length: 0\n\n'),
   bad('NUL in a value', ok('A: b\0\r\nContent-Length: 0\r\n', '')),
   bad('bare CR in a value', ok('A: b\rSet-Cookie: c\r\nContent-Length: 0\r\n', '')),
-  bad('space before a colon', ok('Content-Length : 5\r\n', 'hello')),
   bad('field without colon', ok('A\r\nContent-Length: 0\r\n', '')),
   bad('empty name', ok(': b\r\nContent-Length: 0\r\n', '')),
   bad('head too large', ok(`A: ${'x'.repeat(maxHeadBytes)}\r\nContent-Length: 0\r\n`, '')),
@@ -562,12 +552,11 @@ const responseCases: readonly ResponseCase[] = [
   bad('Transfer-Encoding in HTTP/1.0', 'HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n'),
   bad('unknown Transfer-Encoding', ok('Transfer-Encoding: gzip\r\n', 'hello')),
   bad('Transfer-Encoding: gzip, chunked', ok('Transfer-Encoding: gzip, chunked\r\n', '0\r\n\r\n')),
-  bad('Transfer-Encoding: identity', ok('Transfer-Encoding: identity\r\nContent-Type: a/b\r\n', 'hello')),
   bad('two Transfer-Encoding', ok('Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n')),
   bad('Connection naming Content-Length', ok('Connection: content-length\r\nContent-Length: 5\r\n', 'hello')),
   bad('unasked 101', 'HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\nhello'),
   bad('flood of 1xx', 'HTTP/1.1 102 Processing\r\n\r\n'.repeat(100)),
-  { ...bad('1xx with a fault', `HTTP/1.1 103 Early Hints\r\nA : b\r\n\r\n${ok('Content-Length: 0\r\n', '')}`) },
+  { ...bad('1xx with a fault', `HTTP/1.1 103 Early Hints\r\nA b\r\n\r\n${ok('Content-Length: 0\r\n', '')}`) },
 
   { name: 'closed before any byte', bytes: '', thenEnd: true, expect: { status: 502, code: 'member-closed', kept: false } },
   { name: 'closed in the head', bytes: 'HTTP/1.1 200 OK\r\nContent-', thenEnd: true, expect: { status: 502, code: 'member-closed', kept: false } },
@@ -581,11 +570,9 @@ const responseCases: readonly ResponseCase[] = [
   torn('bad chunk size', okChunked('5\r\nhello\r\n0x1\r\na\r\n0\r\n\r\n')),
   torn('chunk size of letters', okChunked('xyz\r\nhello\r\n0\r\n\r\n')),
   torn('bad chunk size at once', okChunked('-5\r\nhello\r\n0\r\n\r\n')),
-  torn('chunk with bare LF', okChunked('5\nhello\n0\n\n')),
   torn('chunk data longer than its size', okChunked('4\r\nhello\r\n0\r\n\r\n')),
   torn('chunk size of 17 digits', okChunked('10000000000000005\r\nhello\r\n0\r\n\r\n')),
   torn('trailer Content-Length', okChunked('5\r\nhello\r\n0\r\nContent-Length: 0\r\n\r\n')),
-  torn('trailer with bare LF', okChunked('5\r\nhello\r\n0\r\nA: b\n\r\n')),
 
   { name: 'excess behind a length', bytes: ok('Content-Length: 5\r\n', `hello${stray}`), expect: { status: 200, body: 'hello', kept: false } },
   { name: 'excess behind length zero', bytes: ok('Content-Length: 0\r\n', stray), expect: { status: 200, body: '', kept: false } },
@@ -597,6 +584,22 @@ const responseCases: readonly ResponseCase[] = [
   { name: '304 with body', bytes: `HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\nhello`, expect: { status: 304, kept: false } },
   { name: 'HEAD with body', method: 'HEAD', bytes: ok('Content-Length: 5\r\n', 'hello'), expect: { status: 200, body: '', kept: false } },
   { name: 'HEAD with chunks', method: 'HEAD', bytes: okChunked('5\r\nhello\r\n0\r\n\r\n'), expect: { status: 200, body: '', kept: false } },
+
+  // Sloppy, with one reading.
+  normalized('two spaces before the status', 'HTTP/1.1  200 OK\r\nContent-Length: 0\r\n\r\n', ''),
+  normalized('leading empty line', `\r\n${ok('Content-Length: 0\r\n', '')}`, ''),
+  normalized('Content-Length and Transfer-Encoding', ok('Content-Length: 5\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n'), ''),
+  normalized('Transfer-Encoding and Content-Length', ok('Transfer-Encoding: chunked\r\nContent-Length: 5\r\n', '0\r\n\r\n'), ''),
+  normalized('two equal Content-Length', ok('Content-Length: 5\r\nContent-Length: 5\r\n', 'hello'), 'hello'),
+  normalized('Content-Length list', ok('Content-Length: 5, 5\r\n', 'hello'), 'hello'),
+  normalized('folded field', ok('A: b\r\n c\r\nContent-Length: 0\r\n', ''), ''),
+  normalized('bare LF after a field', ok('A: b\nContent-Length: 0\r\n', ''), ''),
+  normalized('bare LF everywhere', 'HTTP/1.1 200 OK\nContent-Length: 0\n\n', ''),
+  normalized('space before a colon', ok('Content-Length : 5\r\n', 'hello'), 'hello'),
+  normalized('chunk with bare LF', okChunked('5\nhello\n0\n\n'), 'hello'),
+  normalized('trailer with bare LF', okChunked('5\r\nhello\r\n0\r\nA: b\n\r\n'), 'hello'),
+  { name: 'status 600', bytes: 'HTTP/1.1 600 OK\r\nContent-Length: 0\r\n\r\n', expect: { status: 600, body: '', kept: true } },
+  { ...normalized('Transfer-Encoding: identity', ok('Transfer-Encoding: identity\r\nContent-Type: a/b\r\n', 'hello'), 'hello'), thenEnd: true },
 
   // Legal neighbours.
   { name: 'length', bytes: ok('Content-Length: 5\r\n', 'hello'), expect: { status: 200, body: 'hello', kept: true } },
@@ -610,7 +613,7 @@ const responseCases: readonly ResponseCase[] = [
   { name: 'no blank behind the status', bytes: 'HTTP/1.1 200\r\nContent-Length: 5\r\n\r\nhello', expect: { status: 200, body: 'hello', kept: true } },
   { name: 'obs-text in the reason', bytes: 'HTTP/1.1 200 Tr\xe8s bien\r\ncontent-length:5\r\n\r\nhello', expect: { status: 200, body: 'hello', kept: true } },
   { name: 'odd status', bytes: 'HTTP/1.1 599 Odd\r\nContent-Length: 0\r\n\r\n', expect: { status: 599, body: '', kept: true } },
-  { name: 'a few 1xx', bytes: `${'HTTP/1.1 103 Early Hints\r\nA: b\r\n\r\n'.repeat(3)}${ok('Content-Length: 5\r\n', 'hello')}`, clientGets: /^(HTTP\/1\.1 103 Early Hints\r\nA: b\r\n[^]*?\r\n\r\n){3}HTTP\/1\.1 200 /, expect: { status: 200, body: 'hello', kept: true } },
+  { name: 'a few 1xx', bytes: `${'HTTP/1.1 103 Early Hints\r\nA: b\r\n\r\n'.repeat(3)}${ok('Content-Length: 5\r\n', 'hello')}`, clientGets: /^(HTTP\/1\.1 103 Early Hints\r\nA: b\r\n\r\n){3}HTTP\/1\.1 200 /, expect: { status: 200, body: 'hello', kept: true } },
   { name: '204', bytes: 'HTTP/1.1 204 No Content\r\n\r\n', expect: { status: 204, kept: true } },
   { name: '304 with the length of what it is not', bytes: 'HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\n', expect: { status: 304, kept: true } },
   { name: 'HEAD with length', method: 'HEAD', bytes: ok('Content-Length: 5\r\n', ''), expect: { status: 200, body: '', kept: true } },

@@ -2,6 +2,7 @@
 import { readNetwork, type Network } from '../../config/cidr.ts'
 import { Priority } from '../filters/plan.ts'
 import { durationMs } from '../../config/duration.ts'
+import type { RewriteResponse } from '../../config/http-schema.ts'
 import { withoutSlash } from '../../config/redirect-rules.ts'
 import type { HeaderEdits, Redirect, Route, ValueRule } from '../../config/route-schema.ts'
 
@@ -36,6 +37,9 @@ export interface RoutePlan {
   readonly respond: RespondPlan | undefined
   readonly rewrite: RewritePlan | undefined
   readonly headerEdits: HeaderEditsPlan | undefined
+  /** Undefined: those of the listener. */
+  readonly maxRequestBodyBytes: number | undefined
+  readonly rewriteResponse: RewriteResponse | undefined
   readonly mirror: MirrorPlan | undefined
   /** Milliseconds; 0: none of its own. */
   readonly requestMs: number
@@ -70,12 +74,7 @@ export interface RewritePlan {
   readonly replacement: string
   readonly host: string
 }
-export interface HeaderEditsPlan {
-  readonly setRequest: readonly { readonly name: string; readonly value: string }[]
-  readonly removeRequest: readonly string[]
-  readonly setResponse: readonly { readonly name: string; readonly value: string }[]
-  readonly removeResponse: readonly string[]
-}
+export type HeaderEditsPlan = HeaderEdits
 export interface MirrorPlan {
   readonly pool: number
   readonly percent: number
@@ -124,6 +123,8 @@ export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<s
       host: rewrite.host ?? '',
     },
     headerEdits: headerEditsOf(route.headers),
+    maxRequestBodyBytes: route.maxRequestBodyBytes,
+    rewriteResponse: route.rewriteResponse,
     mirror: mirror === undefined ? undefined : { pool: indexOf(mirror.pool), percent: mirror.percent, maxBodyBytes: mirror.maxBodyBytes },
     requestMs: msOf(timeouts?.request),
     serverIdleMs: msOf(timeouts?.serverIdle),

@@ -4,6 +4,7 @@
  */
 import type { Balance, HashOn } from '../../config/balance-schema.ts'
 import type { ConfigurationDocument, Pool } from '../../config/schema.ts'
+import type { ErrorPage, RewriteResponse } from '../../config/http-schema.ts'
 import { durationMs } from '../../config/duration.ts'
 import { healthPlan, type HealthPlan } from './health-plan.ts'
 import { persistencePlan, type PersistencePlan } from './persistence-plan.ts'
@@ -47,6 +48,12 @@ export interface ListenerPlan {
   readonly maxHeadBytes: number
   readonly maxHeaders: number
   readonly replaceForwarded: boolean
+  /** Requests and responses get a Via field. */
+  readonly via: boolean
+  /** 0: no limit. */
+  readonly maxRequestBodyBytes: number
+  readonly rewriteResponse: RewriteResponse | undefined
+  readonly errorPages: readonly ErrorPage[]
   readonly layer4: Layer4Plan
   readonly filters: FiltersPlan
 }
@@ -69,6 +76,7 @@ export interface PoolPlan {
   readonly keepAliveMs: number
   readonly retries: number
   readonly maxIdle: number
+  readonly connectionReuse: NonNullable<Pool['connectionReuse']>
   /** Connections to members begin with a PROXY header of this version; 0: they do not. */
   readonly proxyVersion: 0 | 1 | 2
   /** Requests or connections to all members at once; 0: no limit. */
@@ -136,7 +144,8 @@ export function compileTable(revision: number, document: ConfigurationDocument, 
       serverIdleMs: durationMs(pool.serverIdleTimeout),
       keepAliveMs: durationMs(pool.keepAlive),
       retries: pool.retries,
-      maxIdle: pool.maxIdleConnections,
+      maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
+      connectionReuse: pool.connectionReuse ?? 'safe',
       proxyVersion: proxyVersionOf(pool.sendProxyProtocol),
       maxConnections: pool.maxConnections ?? 0,
       queue: queueOf(pool),
@@ -165,6 +174,10 @@ export function compileTable(revision: number, document: ConfigurationDocument, 
       maxHeadBytes: listener.maxHeadBytes,
       maxHeaders: listener.maxHeaders,
       replaceForwarded: listener.forwardedHeaders === 'replace',
+      via: listener.via ?? false,
+      maxRequestBodyBytes: listener.maxRequestBodyBytes ?? 0,
+      rewriteResponse: listener.rewriteResponse,
+      errorPages: listener.errorPages ?? [],
       layer4: layer4Of(listener),
       filters: filtersOf(listener, document, memory),
     })),

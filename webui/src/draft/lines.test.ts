@@ -1,6 +1,6 @@
 /** Lists as lines: what was typed means the same after it was read and written again. */
 import test from 'ava'
-import { fieldLines, fieldsOf, ruleLines, rulesOf } from './lines.ts'
+import { fieldLines, fieldsOf, replacementLines, replacementsOf, ruleLines, rulesOf } from './lines.ts'
 
 test('rules about values', (t) => {
   const rules = [
@@ -20,4 +20,16 @@ test('header fields', (t) => {
   t.is(fieldLines(fields), 'A: b: c\nD: ')
   t.deepEqual(fieldsOf(fieldLines(fields)), fields)
   t.deepEqual(fieldsOf('A\n\n b : c '), [{ name: 'A', value: '' }, { name: 'b', value: 'c' }])
+})
+
+test('a typed value with a variable expands it, and a stored literal value stays literal', (t) => {
+  const stored = [{ name: 'X-Old', value: '$host' }]
+  t.deepEqual(fieldsOf('X-Old: $host\nX-Real-IP: $client_ip\nX-Price: $5', stored), [
+    { name: 'X-Old', value: '$host' }, { name: 'X-Real-IP', value: '$client_ip', variables: true }, { name: 'X-Price', value: '$5' },
+  ])
+})
+
+test('replacements', (t) => {
+  const replacements = [{ from: 'http://app:8080/', to: '/' }, { from: 'internal', to: '' }]
+  t.deepEqual(replacementsOf(replacementLines(replacements)), replacements)
 })

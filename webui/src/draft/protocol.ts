@@ -14,6 +14,7 @@ const raw: readonly Protocol[] = ['tcp', 'tls-passthrough', 'udp']
 /** Optional fields, with the protocols that know them; the others are known to all. */
 const knownTo = {
   headers: http, normalizePath: http, requestId: http, trace: http,
+  via: http, maxRequestBodyBytes: http, rewriteResponse: http, errorPages: http,
   // It leads to another listener, which speaks https.
   redirectToHttps: ['http'],
   tls: ['https', 'tcp'],

@@ -57,11 +57,15 @@ export function ListenerPage({ name }: { readonly name: string }) {
                 title={t('route.requests')}
                 note={t('route.requestsNote')}
                 testId="listener-requests"
-                pointers={['normalizePath', 'redirectToHttps', 'headers'].map((field) => `${pointer}/${field}`)}
+                pointers={['normalizePath', 'redirectToHttps', 'headers', 'maxRequestBodyBytes', 'via', 'rewriteResponse', 'errorPages'].map((field) => `${pointer}/${field}`)}
                 holds={[
                   listener.normalizePath !== undefined && t('route.normalizePath'),
                   listener.redirectToHttps !== undefined && t('route.toHttps'),
                   listener.headers !== undefined && t('route.headerFields'),
+                  listener.maxRequestBodyBytes !== undefined && t('http.bodyLimit'),
+                  listener.via === true && t('http.via'),
+                  listener.rewriteResponse !== undefined && t('http.rewrites'),
+                  listener.errorPages !== undefined && t('http.errorPages'),
                 ]}
               >
                 <ListenerRequests listener={listener} pointer={pointer} set={set} />
@@ -134,6 +138,7 @@ const noPool = ''
 /** What a change of the protocol may take away, as the panels call it. */
 const lostWords = {
   headers: 'route.headerFields', normalizePath: 'route.normalizePath', redirectToHttps: 'route.toHttps', requestId: 'observe.id', trace: 'observe.trace',
+  via: 'http.via', maxRequestBodyBytes: 'http.bodyLimit', rewriteResponse: 'http.rewrites', errorPages: 'http.errorPages',
   tls: 'tls.title', proxyProtocol: 'layer4.accept', trustedSources: 'layer4.trusted', memberPort: 'layer4.samePort', forward: 'layer4.nat', udpTimeout: 'layer4.udpTimeout', udpResponses: 'layer4.udpResponses',
   requestHeadTimeout: 'listener.requestHeadTimeout', clientKeepAlive: 'listener.clientKeepAlive', clientIdleTimeout: 'listener.clientIdleTimeout', maxHeadBytes: 'listener.maxHeadBytes',
   maxHeaders: 'listener.maxHeaders', forwardedHeaders: 'listener.forwarded', tunnelTimeout: 'listener.tunnelTimeout',

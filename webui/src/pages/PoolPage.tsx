@@ -70,6 +70,15 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
               <NumberField pointer={`${pointer}/maxIdleConnections`} label={t('pool.maxIdle')} hint={t('pool.maxIdleHint')} value={pool.maxIdleConnections} onChange={(value) => set('maxIdleConnections', value)} />
               <DurationField pointer={`${pointer}/keepAlive`} label={t('pool.keepAlive')} hint={t('pool.keepAliveHint')} value={pool.keepAlive} onChange={(value) => set('keepAlive', value)} />
               <ChoiceField
+                pointer={`${pointer}/connectionReuse`}
+                label={t('http.reuse')}
+                hint={t(`http.${pool.connectionReuse ?? 'safe'}Hint`)}
+                value={pool.connectionReuse ?? 'safe'}
+                choices={(['safe', 'retryable', 'always', 'never'] as const).map((value) => ({ value, label: t(`http.${value}`) }))}
+                onChange={(value) => set('connectionReuse', value)}
+                testId="pool-reuse"
+              />
+              <ChoiceField
                 pointer={`${pointer}/sendProxyProtocol`}
                 label={t('layer4.send')}
                 hint={t('layer4.sendHint')}

@@ -1,5 +1,5 @@
 /** Editor of one route beyond hosts and paths: its further rules, what becomes of a request, and what is changed on the way. */
-import { useState, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import type { TFunction } from 'i18next'
 import { useTranslation } from 'react-i18next'
 import { ActionIcon, Button, SimpleGrid, Text, Title } from '@mantine/core'
@@ -8,9 +8,11 @@ import type { ConfigurationDocument, Listener, Route } from '../../../node/api/t
 import { useEditing, useProblem } from '../draft/document.tsx'
 import { ChoiceField, DurationField, ListField, LongTextField, NumberField, SwitchField, TextField } from '../draft/Fields.tsx'
 import { FoldingPart } from '../draft/Fold.tsx'
-import { fieldLines, fieldsOf, ruleLines, rulesOf } from '../draft/lines.ts'
+import { fieldLines, fieldsOf, numberOf, ruleLines, rulesOf } from '../draft/lines.ts'
+import { Lines } from '../draft/LinesField.tsx'
 import { withOptional } from '../draft/operations.ts'
 import { withShare } from '../draft/shares.ts'
+import { BodyLimitField, ErrorPageFields, ResponseRewriteFields } from './HttpSettings.tsx'
 import { RouteLimits } from './TrafficLimits.tsx'
 import { PoolNow, TrafficSteps, useStep } from './TrafficSteps.tsx'
 
@@ -68,7 +70,7 @@ function OfRequests(props: Part) {
   const first = document.pools[0]?.name ?? ''
   const choose = (next: ActionKind) => {
     const { pool, pools, split: _split, redirect: _redirect, respond: _respond, ...rest } = route
-    const { rewrite: _rewrite, mirror: _mirror, timeouts: _timeouts, retries: _retries, priority: _priority, ...alone } = rest
+    const { rewrite: _rewrite, mirror: _mirror, timeouts: _timeouts, retries: _retries, priority: _priority, maxRequestBodyBytes: _limit, rewriteResponse: _response, ...alone } = rest
     if (next === 'pool') onChange('pool', { ...rest, pool: pools?.[0]?.pool ?? pool ?? first })
     else if (next === 'pools') onChange('pools', { ...rest, pools: [{ pool: pool ?? first, weight: 100 }] })
     // No member is asked: what is for members means nothing any more.
@@ -165,39 +167,6 @@ function MatchFields({ route, pointer, onChange }: Part) {
   )
 }
 
-/** A list, an entry a line. What is being typed is shown as it is typed, as long as it means what the draft has. */
-function Lines<T>({ pointer, label, hint, values, write, read, onChange }: {
-  readonly pointer: string
-  readonly label: string
-  readonly hint: string
-  readonly values: readonly T[]
-  readonly write: (values: readonly T[]) => string
-  readonly read: (text: string) => T[]
-  readonly onChange: (values: T[]) => void
-}) {
-  const [typed, setTyped] = useState('')
-  const { problems } = useEditing()
-  const inner = problems.find(({ field }) => field.startsWith(`${pointer}/`))?.text
-  const text = JSON.stringify(read(typed)) === JSON.stringify(values) ? typed : write(values)
-  return (
-    <div>
-      <LongTextField
-        mono
-        rows={2}
-        pointer={pointer}
-        label={label}
-        hint={hint}
-        value={text}
-        onChange={(value) => {
-          setTyped(value)
-          onChange(read(value))
-        }}
-      />
-      {inner !== undefined && <Text c="red" fz="xs">{inner}</Text>}
-    </div>
-  )
-}
-
 function RedirectFields({ route, pointer, onChange, redirect }: Part & { readonly redirect: Redirect }) {
   const { t } = useTranslation()
   // Of the redirect as a whole, such as that it leads nowhere else.
@@ -216,13 +185,6 @@ function RedirectFields({ route, pointer, onChange, redirect }: Part & { readonl
       {fault !== undefined && <Text c="red" fz="xs" style={{ gridColumn: '1 / -1' }}>{fault}</Text>}
     </>
   )
-}
-
-/** What is no number stays in the draft, so that the checks can say so. */
-function numberOf(text: string): number | undefined {
-  const trimmed = text.trim()
-  if (trimmed === '') return undefined
-  return /^[0-9]{1,6}$/.test(trimmed) ? Number(trimmed) : (trimmed as unknown as number)
 }
 
 /** `5 %` of all. */
@@ -293,6 +255,14 @@ function OnTheWay({ route, pointer, document, onChange }: Part) {
           <TextField mono pointer={`${pointer}/rewrite/host`} label={t('route.toHost')} hint={t('route.asAskedHint')} value={rewrite?.host ?? ''} onChange={(value) => putRewrite('host', given(value.trim()))} />
         </SimpleGrid>
       </FoldingPart>
+      <FoldingPart title={t('http.rewrites')} pointers={[`${pointer}/rewriteResponse`]} holds={[route.rewriteResponse !== undefined && t('http.ownRewrites')]}>
+        <ResponseRewriteFields pointer={`${pointer}/rewriteResponse`} value={route.rewriteResponse} onChange={(value) => onChange('rewriteResponse', withOptional(route, 'rewriteResponse', value))} />
+      </FoldingPart>
+      <FoldingPart title={t('http.body')} pointers={[`${pointer}/maxRequestBodyBytes`]} holds={[route.maxRequestBodyBytes !== undefined && t('http.bodyLimit')]}>
+        <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
+          <BodyLimitField pointer={`${pointer}/maxRequestBodyBytes`} hint={t('http.routeBodyLimitHint')} value={route.maxRequestBodyBytes} onChange={(value) => onChange('maxRequestBodyBytes', withOptional(route, 'maxRequestBodyBytes', value))} />
+        </SimpleGrid>
+      </FoldingPart>
       <FoldingPart
         title={t('route.timeoutsAndRetries')}
         pointers={[`${pointer}/timeouts`, `${pointer}/retries`]}
@@ -352,9 +322,9 @@ function HeaderEditFields({ edits: stored, pointer, requests, onChange }: { read
   }
   return (
     <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
-      {requests && <Lines pointer={`${pointer}/setRequest`} label={t('route.setRequest')} hint={t('route.fieldsHint')} values={edits.setRequest} write={fieldLines} read={fieldsOf} onChange={(value) => put('setRequest', value)} />}
+      {requests && <Lines pointer={`${pointer}/setRequest`} label={t('route.setRequest')} hint={t('route.fieldsHint')} values={edits.setRequest} write={fieldLines} read={(text) => fieldsOf(text, edits.setRequest)} onChange={(value) => put('setRequest', value)} />}
       {requests && <ListField pointer={`${pointer}/removeRequest`} label={t('route.removeRequest')} hint={t('route.removeHint')} placeholder="X-Debug" values={edits.removeRequest} onChange={(value) => put('removeRequest', value)} />}
-      <Lines pointer={`${pointer}/setResponse`} label={t('route.setResponse')} hint={t('route.fieldsHint')} values={edits.setResponse} write={fieldLines} read={fieldsOf} onChange={(value) => put('setResponse', value)} />
+      <Lines pointer={`${pointer}/setResponse`} label={t('route.setResponse')} hint={t('route.fieldsHint')} values={edits.setResponse} write={fieldLines} read={(text) => fieldsOf(text, edits.setResponse)} onChange={(value) => put('setResponse', value)} />
       {requests && <ListField pointer={`${pointer}/removeResponse`} label={t('route.removeResponse')} hint={t('route.removeHint')} placeholder="Server" values={edits.removeResponse} onChange={(value) => put('removeResponse', value)} />}
     </SimpleGrid>
   )
@@ -364,6 +334,7 @@ function HeaderEditFields({ edits: stored, pointer, requests, onChange }: { read
 export function ListenerRequests({ listener, pointer, set }: { readonly listener: Listener; readonly pointer: string; readonly set: (field: string, change: (listener: Listener) => Listener) => void }) {
   const { t } = useTranslation()
   const mode = listener.normalizePath ?? 'match'
+  const put = <K extends keyof Listener>(field: K) => (value: Listener[K] | undefined) => set(field, (old) => withOptional(old, field, value))
   return (
     <>
       <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
@@ -376,9 +347,15 @@ export function ListenerRequests({ listener, pointer, set }: { readonly listener
           onChange={(value) => set('normalizePath', (old) => withOptional(old, 'normalizePath', value === 'match' ? undefined : (value as 'forward' | 'off')))}
         />
         <TextField mono pointer={`${pointer}/redirectToHttps`} label={t('route.toHttps')} hint={t('route.toHttpsHint')} placeholder="443" value={String(listener.redirectToHttps ?? '')} onChange={(value) => set('redirectToHttps', (old) => withOptional(old, 'redirectToHttps', numberOf(value)))} testId="listener-redirect-to-https" />
+        <BodyLimitField pointer={`${pointer}/maxRequestBodyBytes`} hint={t('http.bodyLimitHint')} value={listener.maxRequestBodyBytes} onChange={put('maxRequestBodyBytes')} />
+        <SwitchField pointer={`${pointer}/via`} label={t('http.via')} hint={t('http.viaHint')} value={listener.via === true} onChange={(value) => put('via')(value || undefined)} testId="listener-via" />
       </SimpleGrid>
       <Heading>{t('route.headerFields')}</Heading>
-      <HeaderEditFields requests edits={listener.headers} pointer={`${pointer}/headers`} onChange={(headers) => set('headers', (old) => withOptional(old, 'headers', headers))} />
+      <HeaderEditFields requests edits={listener.headers} pointer={`${pointer}/headers`} onChange={put('headers')} />
+      <Heading>{t('http.rewrites')}</Heading>
+      <ResponseRewriteFields pointer={`${pointer}/rewriteResponse`} value={listener.rewriteResponse} onChange={put('rewriteResponse')} />
+      <Heading>{t('http.errorPages')}</Heading>
+      <ErrorPageFields pointer={`${pointer}/errorPages`} value={listener.errorPages} onChange={put('errorPages')} />
     </>
   )
 }

@@ -179,6 +179,14 @@ export const config: Templates = {
 
   // Alarms.
   'is missing or 0; expected a port from 1 to 65535, or a port for the health check if the member uses the port of the listener': '포트가 없거나 0입니다. 1~65535 사이의 포트를 입력하십시오. 리스너의 포트를 쓰는 멤버라면 헬스 체크 포트를 지정하십시오.',
+  'has the unknown variable {name}; write "$$" for a dollar sign, or use one of: {names}': '알 수 없는 변수 {name}이(가) 있습니다. 달러 기호는 "$$"로 쓰고, 변수는 다음 중에서 사용하십시오: {names}',
+  'has more than {max} variables': '변수는 {max}개까지 쓸 수 있습니다.',
+  'uses "$request_id", which needs `requestId` on the listener': '"$request_id"를 쓰려면 리스너에 `requestId`가 필요합니다.',
+  'has a ";", which would end the attribute of the cookie': '";"는 쿠키 속성을 끝내므로 쓸 수 없습니다.',
+  'is empty; name the statuses that get this page': '비어 있습니다. 이 페이지를 사용할 상태 코드를 지정하십시오.',
+  'Haechi has no error with status {status}; it has {statuses}': 'Haechi에는 상태 코드가 {status}인 오류가 없습니다. 사용할 수 있는 코드: {statuses}',
+  'status {status} has a page already': '상태 코드 {status}에는 이미 페이지가 있습니다.',
+  'has {count} bytes in UTF-8; the limit is {max}': 'UTF-8로 {count}바이트입니다. {max}바이트까지 쓸 수 있습니다.',
   'pool {pool} has a member without a port: `forward: nat` needs `memberPort: same` for that': '풀 {pool}에 포트가 없는 멤버가 있습니다. `forward: nat`에서는 `memberPort: same`이 필요합니다.',
   'expected a port from 1 to 65535, found {port}': '포트는 1~65535 사이여야 합니다. 현재 값: {port}',
   'expected none: http has no certificate': 'http에는 인증서가 없으므로 비워 두십시오.',

@@ -1,0 +1,35 @@
+/** Header variables, response rewrites, body limit, error page and the member without a port of the example. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import test from 'ava'
+import { startExample, until } from './example.ts'
+
+test('http-application: variables, rewrites, body limit, error page, member without a port', async (t) => {
+  const { request, stopMember, log } = await startExample(t, 'http-application', {
+    members: ['shop'],
+    answer: (seen, response) => {
+      response.setHeader('Location', 'http://shop.internal:9001/cart')
+      response.setHeader('Set-Cookie', 'id=1; Domain=shop.internal; Path=/')
+      response.end(JSON.stringify({ ...seen, body: String(seen.body.length) }))
+      return true
+    },
+  })
+  const page = await request({ path: '/shop/', from: '127.12.5.99', headers: { Host: 'www.example.com:8080', 'X-Real-IP': '10.0.0.1' } })
+  t.like(page.seen.headers, { 'x-real-ip': '127.12.5.99', 'x-forwarded-host': 'www.example.com:8080' })
+  t.is(page.headers.location, 'http://www.example.com:8080/shop/cart')
+  t.deepEqual(page.headers['set-cookie'], ['id=1; Domain=example.com; Path=/shop/; Secure; HttpOnly; SameSite=Lax'])
+  t.regex(page.headers.via, /^1\.1 /)
+
+  const body = 'x'.repeat(1_048_577)
+  t.is((await request({ method: 'POST', path: '/shop/', body })).status, 413)
+  t.is((await request({ method: 'POST', path: '/uploads', body })).seen.body, '1048577')
+
+  const legacy = createServer((_, response) => response.end('legacy')).listen(8080, '127.12.5.12')
+  t.teardown(() => legacy.close().closeAllConnections())
+  await once(legacy, 'listening')
+  t.is((await request({ path: '/legacy' })).text, 'legacy')
+
+  await stopMember('shop', 'shop')
+  t.like(await request({ path: '/shop/' }), { status: 502, text: '<h1>We will be right back</h1>' })
+  await until('the log has the cause', () => log().includes('member-connect-failed on listener front, member shop/shop: ECONNREFUSED'))
+})

@@ -1,0 +1,43 @@
+# An application that does not know its public address: header variables, rewritten redirects and cookies, a body limit,
+# an error page, an event stream, and a member that is reached on the port that the client used.
+#   haechi run --config docs/examples/http-application.yaml
+#   curl -i http://127.12.5.1:8080/shop/
+haechi: 1
+pools:
+  - name: shop
+    connectionReuse: retryable
+    healthCheck: {type: none}
+    members:
+      - {name: shop, address: 127.12.5.11, port: 9001}
+  - name: same-port
+    healthCheck: {type: none}
+    members:
+      - {name: legacy, address: 127.12.5.12}
+listeners:
+  - name: front
+    address: 127.12.5.1
+    port: 8080
+    via: true
+    maxRequestBodyBytes: 1048576
+    headers:
+      setRequest:
+        - {name: X-Real-IP, value: $client_ip, variables: true}
+        - {name: X-Forwarded-Host, value: $http_host, variables: true}
+    errorPages:
+      - statuses: [502, 503, 504]
+        body: <h1>We will be right back</h1>
+    routes:
+      - name: shop
+        paths: [/shop]
+        pool: shop
+        rewrite: {prefix: /}
+        rewriteResponse:
+          location: [{from: 'http://shop.internal:9001/', to: '$scheme://$http_host/shop/'}]
+          cookieDomain: [{from: shop.internal, to: example.com}]
+          cookiePath: [{from: /, to: /shop/}]
+          cookieSecure: true
+          cookieHttpOnly: true
+          cookieSameSite: lax
+      - {name: uploads, paths: [/uploads], pool: shop, maxRequestBodyBytes: 0}
+      - {name: events, paths: [/events], pool: shop, timeouts: {serverIdle: 1h}}
+      - {name: legacy, paths: [/legacy], pool: same-port}

@@ -1,0 +1,91 @@
+/** The values of a request's variables (`../../config/variables.ts`), and templates that write them as bytes. */
+import { parseTemplate, type VariableName } from '../../config/variables.ts'
+import type { RequestMarks } from '../filters/request-id.ts'
+import { nameEnd } from '../route/matcher.ts'
+import { ascii, copy, put } from './bytes.ts'
+import type { ExchangeClient } from './exchange-client.ts'
+import type { Head } from './head.ts'
+
+/** No value is longer: a DNS name with a trailing dot and a port. A longer Host counts as empty. */
+const maxValueBytes = 260
+
+const http = ascii('http')
+const https = ascii('https')
+
+interface Ends {
+  readonly client_port: Uint8Array
+  readonly server_ip: Uint8Array
+  readonly port: Uint8Array
+}
+
+/** One for each client connection that needs it. It outlives the request's head, because responses use it too. */
+export class RequestVariables {
+  readonly #client: ExchangeClient
+  /** The Host, then the request id. */
+  readonly #bytes = Buffer.allocUnsafe(2 * maxValueBytes)
+  #nameEnd = 0
+  #hostEnd = 0
+  #idEnd = 0
+  /** Read on first use: it costs system calls. */
+  #ends: Ends | undefined
+
+  constructor(client: ExchangeClient) {
+    this.#client = client
+  }
+
+  /** Takes the values of the request that `marks` has just read. */
+  capture(head: Head, buffer: Buffer, marks: RequestMarks): void {
+    this.#hostEnd = head.hostEnd - head.hostStart > maxValueBytes ? 0 : copy(this.#bytes, 0, buffer, head.hostStart, head.hostEnd)
+    this.#nameEnd = nameEnd(this.#bytes, 0, this.#hostEnd)
+    this.#idEnd = marks.writeId(this.#bytes, this.#hostEnd)
+  }
+
+  /** For a request whose head could not be read. */
+  clear(): void {
+    this.#nameEnd = this.#hostEnd = this.#idEnd = 0
+  }
+
+  /** @returns the position after the value */
+  write(name: VariableName, target: Buffer, at: number): number {
+    switch (name) {
+      case 'client_ip':
+        return put(target, at, this.#client.address)
+      case 'scheme':
+        return put(target, at, this.#client.secure ? https : http)
+      case 'host':
+        return copy(target, at, this.#bytes, 0, this.#nameEnd)
+      case 'http_host':
+        return copy(target, at, this.#bytes, 0, this.#hostEnd)
+      case 'request_id':
+        return copy(target, at, this.#bytes, this.#hostEnd, this.#idEnd)
+      default:
+        return put(target, at, (this.#ends ??= this.#readEnds())[name])
+    }
+  }
+
+  #readEnds(): Ends {
+    const { sourcePort, destination, destinationPort } = this.#client.connection.endpoints
+    return { client_port: ascii(String(sourcePort)), server_ip: ascii(destination), port: ascii(String(destinationPort)) }
+  }
+}
+
+/** A validated value with variables, prepared once. */
+export class ByteTemplate {
+  /** The most that `write` writes. */
+  readonly maxBytes: number
+  readonly #parts: readonly (Uint8Array | VariableName)[]
+
+  constructor(text: string) {
+    const template = parseTemplate(text)
+    if (!template.ok) throw new Error(`a validated value ${template.error}`)
+    this.#parts = template.parts.map((part) => ('text' in part ? ascii(part.text) : part.variable))
+    this.maxBytes = this.#parts.reduce((sum, part) => sum + (typeof part === 'string' ? maxValueBytes : part.length), 0)
+  }
+
+  /** @returns the position after what was written */
+  write(target: Buffer, from: number, variables: RequestVariables): number {
+    let at = from
+    for (const part of this.#parts) at = typeof part === 'string' ? variables.write(part, target, at) : put(target, at, part)
+    return at
+  }
+}
