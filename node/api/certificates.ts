@@ -4,9 +4,10 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
+import { authorityWarnings } from '../certificates/authority-warnings.ts'
 import { describe } from '../certificates/describe.ts'
 import { expiryOf } from '../certificates/expiry.ts'
-import { certificatesOf, hostNamesOf } from '../certificates/facts.ts'
+import { certificatesOf, day, hostNamesOf } from '../certificates/facts.ts'
 import { lostHosts } from '../certificates/hosts.ts'
 import { importCertificate } from '../certificates/import.ts'
 import { checkOcspResponse } from '../certificates/ocsp.ts'
@@ -72,6 +73,7 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
         pem: stored.kind === 'key-pair' ? stored.chain : stored.certificates,
         revocations: stored.kind === 'authority' ? stored.revocations : '',
         replaced: replaced === undefined ? null : versionOf(replaced),
+        warnings: currentWarnings(stored),
       }
       return reply.header('etag', `"${stored.index}"`).send(detail)
     },
@@ -197,7 +199,7 @@ async function rollBack(request: FastifyRequest<Change>, reply: FastifyReply, { 
   if (known === undefined) return missing(reply, name)
   const before = state.replacedCertificate(name)
   if (before === undefined) return problem(reply, 'not-found', `No earlier version of the certificate ${name} is kept.`)
-  const said = { warnings: timeWarnings(before), ...effectsOf(known, before, state) }
+  const said = { warnings: currentWarnings(before), ...effectsOf(known, before, state) }
   if (isDry) return planned(reply, known, before, said, context)
   const outcome = await submit(
     context,
@@ -234,15 +236,14 @@ function hostsOf(content: CertificateContent | undefined): ReadonlySet<string> {
 }
 
 /** Of one that was checked when it came, which may be long ago. */
-function timeWarnings(stored: StoredCertificate): string[] {
-  const { certificates, notBeforeEpochMs, notAfterEpochMs, revocationsNextUpdateEpochMs: lists } = describe(stored)
+function currentWarnings(stored: StoredCertificate): string[] {
   const nowEpochMs = Date.now()
+  if (stored.kind === 'authority') return authorityWarnings(stored, nowEpochMs)
+  const { certificates, notBeforeEpochMs, notAfterEpochMs } = describe(stored)
   const subject = certificates[0]?.subject ?? stored.name
-  const day = (epochMs: number): string => new Date(epochMs).toISOString().slice(0, 10)
   return [
     ...(notAfterEpochMs <= nowEpochMs ? [`${subject} has expired on ${day(notAfterEpochMs)}.`] : []),
     ...(notBeforeEpochMs > nowEpochMs ? [`${subject} is not valid before ${day(notBeforeEpochMs)}.`] : []),
-    ...(lists !== undefined && lists <= nowEpochMs ? [`A revocation list was to be replaced by ${day(lists)}: client certificates are refused until it is.`] : []),
   ]
 }
 
@@ -274,8 +275,9 @@ async function contentOf(name: string, body: Body, known: StoredCertificate | un
   const ocsp = ocspOf(body, chain, before)
   if (!ocsp.ok) return ocsp
   const sealedKey = key === undefined ? before!.sealedKey : sealer.seal({ keyPair: name }, Buffer.from(key))
+  const warnings = ocsp.warning === undefined ? pair.warnings : [...pair.warnings, ocsp.warning]
   const ocspFetch = body.ocspFetch ?? before?.ocspFetch ?? true
-  return { ok: true, content: { kind: 'key-pair', name, chain, sealedKey, ocspResponse: ocsp.response, ocspFetch }, warnings: pair.warnings, ofStored: body.pkcs12 === undefined && (body.certificate === undefined || (body.key === undefined && !body.certificate.includes('PRIVATE KEY-----'))) }
+  return { ok: true, content: { kind: 'key-pair', name, chain, sealedKey, ocspResponse: ocsp.response, ocspFetch }, warnings, ofStored: body.pkcs12 === undefined && (body.certificate === undefined || (body.key === undefined && !body.certificate.includes('PRIVATE KEY-----'))) }
 }
 
 type Pair =
@@ -303,7 +305,9 @@ async function readPair(body: Body, before: Extract<StoredCertificate, { kind: '
   return importCertificate(input)
 }
 
-type Ocsp = { readonly ok: true; readonly response: Uint8Array } | { readonly ok: false; readonly faults: readonly Fault[] }
+type Ocsp =
+  | { readonly ok: true; readonly response: Uint8Array; readonly warning?: string }
+  | { readonly ok: false; readonly faults: readonly Fault[] }
 
 /** The response to staple: a new one must be about this certificate; the stored one stays with the certificate that it is about. */
 function ocspOf({ ocspResponse }: Body, chain: string, before: Extract<StoredCertificate, { kind: 'key-pair' }> | undefined): Ocsp {
@@ -312,6 +316,11 @@ function ocspOf({ ocspResponse }: Body, chain: string, before: Extract<StoredCer
   const response = new Uint8Array(Buffer.from(ocspResponse, 'base64'))
   if (response.length === 0) return { ok: true, response }
   const check = checkOcspResponse(response, certificatesOf(chain), Date.now())
+  // A refusal would leave the good response stapled.
+  if (!check.ok && check.revoked !== undefined && before?.chain === chain && before.ocspResponse.length > 0) {
+    const warning = 'The certificate is revoked, so its OCSP response is no longer stapled. Replace the certificate.'
+    return { ok: true, response: new Uint8Array(), warning }
+  }
   return check.ok ? { ok: true, response } : fault('/ocspResponse', check.message)
 }
 

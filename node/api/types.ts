@@ -424,6 +424,8 @@ export interface CertificateDetail extends CertificateView {
   readonly revocations: string
   /** The version that this one has replaced: it is kept with its key and can be put back. Null: none. */
   readonly replaced: CertificateVersion | null
+  /** Current problems, such as a missing root or revocation list. Absent from nodes of older versions. */
+  readonly warnings?: readonly string[]
 }
 export interface CertificateResult {
   /** Of a dry run: as it would be, but `version` is that of the one in place (0: none), to be sent as If-Match with the change. */

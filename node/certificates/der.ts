@@ -42,6 +42,14 @@ export function readDer(data: Uint8Array): DerValue[] | undefined {
   return values
 }
 
+/** One value with this tag; up to 65,535 bytes of content. */
+export function writeDer(tag: number, ...contents: readonly Uint8Array[]): Buffer {
+  const content = Buffer.concat(contents)
+  const { length } = content
+  const octets = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff]
+  return Buffer.concat([Buffer.of(tag, ...octets), content])
+}
+
 /** The values inside of `value` when it has that tag. */
 export function inside(value: DerValue | undefined, tag: number): DerValue[] | undefined {
   return value === undefined || value.tag !== tag ? undefined : readDer(value.content)

@@ -90,7 +90,7 @@ export function nextUpdateOf(revocations: string): number | undefined {
 }
 
 /** Times of one list (RFC 5280 §5.1.2); undefined when it is none. `nextUpdateEpochMs` is undefined when the list does not say. */
-export function revocationTimes(pem: string): { readonly thisUpdateEpochMs: number; readonly nextUpdateEpochMs: number | undefined } | undefined {
+function revocationTimes(pem: string): { readonly thisUpdateEpochMs: number; readonly nextUpdateEpochMs: number | undefined } | undefined {
   const outer = inside(rootOf(pem), tags.sequence)
   const list = inside(outer?.[0], tags.sequence)
   if (list === undefined) return undefined
@@ -108,6 +108,11 @@ function rootOf(pem: string): { tag: number; content: Uint8Array; whole: Uint8Ar
 /** The bytes of one PEM block. */
 export function derOf(pem: string): Uint8Array {
   return new Uint8Array(Buffer.from(pem.replaceAll(/-----[^-]+-----/g, ''), 'base64'))
+}
+
+/** `2027-01-31`, in UTC. */
+export function day(epochMs: number): string {
+  return new Date(epochMs).toISOString().slice(0, 10)
 }
 
 /** `CN=a\nO=b` as `CN=a, O=b`, without control characters. */

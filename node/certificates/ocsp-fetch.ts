@@ -6,14 +6,14 @@ import { type ClientRequest, request } from 'node:http'
 import type { Log } from '../observe/log.ts'
 import type { StoredCertificate } from '../state/types.ts'
 import { certificatesOf } from './facts.ts'
-import { checkOcspResponse, ocspFactsOf, ocspRequest, responderOf } from './ocsp.ts'
+import { checkOcspResponse, ocspFactsOf, ocspRequest, responderOf, type OcspCheck } from './ocsp.ts'
 import { checkLiteral, responderRule, ruledLookup, type ResponderRule } from './responder-address.ts'
 
 type KeyPair = Extract<StoredCertificate, { kind: 'key-pair' }>
 
 export interface OcspAskerOptions {
   readonly log: Log
-  /** Replicates a response; false: it was not taken. */
+  /** Replicates a response, or its removal when it is empty; false: it was not taken. */
   readonly store: (of: KeyPair, response: Uint8Array) => Promise<boolean>
   readonly nowEpochMs: () => number
   /** Monotonic milliseconds. */
@@ -37,6 +37,8 @@ interface Attempt {
   failures: number
   againMs: number
   said: string
+  /** `thisUpdate` of the latest response that reported a revocation. */
+  revokedEpochMs?: number
 }
 
 export class OcspAsker {
@@ -91,7 +93,10 @@ export class OcspAsker {
       const chain = certificatesOf(pair.chain)
       const rule = await (this.#options.rule ?? responderRule)(own)
       const answer = await post(url, ocspRequest(chain[0]!, chain[1]!), rule, this.#options.timeoutMs ?? timeoutMs)
-      const check = answer.ok ? checkOcspResponse(answer.response, chain, nowEpochMs()) : answer
+      const received = answer.ok ? checkOcspResponse(answer.response, chain, nowEpochMs()) : answer
+      const check = afterRevocation(received, attempt)
+      // The stored response may stay valid for days, and would vouch for a revoked certificate.
+      if (attempt.revokedEpochMs !== undefined && pair.ocspResponse.length > 0) await store(pair, new Uint8Array())
       const stored = check.ok && answer.ok ? await store(pair, answer.response) : false
       attempt.failures = stored ? 0 : attempt.failures + 1
       // After success, too: a response that is old already when it comes must not be asked for every second.
@@ -108,6 +113,20 @@ export class OcspAsker {
       this.#asking--
     }
   }
+}
+
+/** Notes a revocation, and refuses good responses from before it: caches keep serving them. A hold may end later. */
+function afterRevocation(check: OcspCheck, attempt: Attempt): OcspCheck {
+  const { revokedEpochMs = -Infinity } = attempt
+  if (!check.ok) {
+    if (check.revoked !== undefined) attempt.revokedEpochMs = Math.max(revokedEpochMs, check.revoked.thisUpdateEpochMs)
+    return check
+  }
+  if (check.facts.thisUpdateEpochMs <= revokedEpochMs) {
+    return { ok: false, message: 'is not newer than the response that reported the revocation' }
+  }
+  delete attempt.revokedEpochMs
+  return check
 }
 
 type Answer = { readonly ok: true; readonly response: Uint8Array } | { readonly ok: false; readonly message: string }

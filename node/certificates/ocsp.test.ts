@@ -10,6 +10,7 @@ import { OcspAsker } from './ocsp-fetch.ts'
 import { checkOcspResponse, ocspFactsOf, ocspRequest, responderOf } from './ocsp.ts'
 import { responderRule, ruledLookup } from './responder-address.ts'
 import { dayMs, makeCertificate, type MadeCertificate } from './test-chain.ts'
+import { Openssl } from './test-openssl.ts'
 import { respond } from './test-responder.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
@@ -128,6 +129,66 @@ withOpenssl('the responder that the certificate names is asked, again when half 
   asker.look([fresh])
   await until('it is asked again', () => asked() === 2)
   t.deepEqual(lines, [])
+})
+
+withOpenssl('bug: "revoked" removes the stored good response, and an older one does not return', async (t) => {
+  let answer: Uint8Array | number = 503
+  const { url, asked } = await serve(t, () => answer)
+  const openssl = new Openssl(t)
+  const issuer = openssl.authority('Issuer')
+  const web = openssl.leaf('web.test', { issuer, extensions: [`authorityInfoAccess=OCSP;URI:${url}`] })
+  const good = new Uint8Array(openssl.ocspResponse(issuer, web, 'good'))
+  let pair: ReturnType<typeof stored> = {
+    kind: 'key-pair', name: 'web', chain: web.pem + issuer.pem, sealedKey: new Uint8Array(1), ocspResponse: good,
+    ocspFetch: true, index: 7, atEpochMs: 1,
+  }
+  let nowMs = 0
+  let hasQuorum = false
+  const lines: string[] = []
+  const asker = new OcspAsker({
+    log: (_level, line) => void lines.push(line),
+    store: async (_of, ocspResponse) => {
+      if (hasQuorum) pair = { ...pair, ocspResponse }
+      return hasQuorum
+    },
+    nowMs: () => nowMs,
+    // More than half of the response's two days has passed.
+    nowEpochMs: () => Date.now() + 1.5 * dayMs,
+    rule: anywhere,
+  })
+  /** Requests do not overlap: one may be under way, the next gets `answer`, and the third follows its handling. */
+  const askAgain = (): Promise<void> => {
+    const target = asked() + 3
+    return until('the responder is asked', () => {
+      nowMs += dayMs
+      asker.look([pair])
+      return asked() >= target
+    })
+  }
+  await askAgain()
+  t.deepEqual(pair.ocspResponse, good, 'a failing responder removes nothing')
+  answer = openssl.ocspResponse(issuer, web, 'revoked')
+  await askAgain()
+  t.regex(lines.at(-1)!, /says that the certificate is revoked/)
+  hasQuorum = true
+  await askAgain()
+  t.is(pair.ocspResponse.length, 0, 'the removal is tried until it is replicated')
+  answer = good
+  await askAgain()
+  t.is(pair.ocspResponse.length, 0, 'a cache still has the older response')
+  t.regex(lines.at(-1)!, /is not newer than the response that reported the revocation/)
+})
+
+withOpenssl('bug: a response signed with RSA-PSS is accepted, and refused when it was altered', (t) => {
+  const openssl = new Openssl(t)
+  const issuer = openssl.authority('Issuer', { type: 'rsa' })
+  const web = openssl.leaf('web.test', { issuer })
+  const chain = certificatesOf(web.pem + issuer.pem)
+  const response = openssl.ocspResponse(issuer, web, 'good', ['-rsigopt', 'rsa_padding_mode:pss', '-resp_no_certs'])
+  t.true(response.includes(Buffer.from('2a864886f70d01010a', 'hex')), 'it has the OID of RSASSA-PSS')
+  t.is(no(checkOcspResponse(response, chain, Date.now())), 'ok')
+  response[response.length - 1]! ^= 1
+  t.regex(no(checkOcspResponse(response, chain, Date.now())), /is not signed by the issuer/)
 })
 
 test('a responder that fails is asked again after a while, longer each time, and logged once', async (t) => {

@@ -2,8 +2,9 @@
  * Online certificate status (RFC 6960, in the profile of RFC 5019): asking about one certificate, and checking the answer
  * before it is stapled. Bytes only; `ocsp-fetch.ts` does the asking.
  */
-import { createHash, verify, X509Certificate } from 'node:crypto'
-import { hexOf, inside, readDer, readTime, tags, type DerValue } from './der.ts'
+import { createHash, X509Certificate } from 'node:crypto'
+import { hexOf, inside, readDer, readTime, tags, writeDer as der, type DerValue } from './der.ts'
+import { hashOf, isSignedWith, type Signed } from './signature.ts'
 
 export interface OcspFacts {
   readonly thisUpdateEpochMs: number
@@ -11,19 +12,15 @@ export interface OcspFacts {
   readonly nextUpdateEpochMs: number | undefined
 }
 
-export type OcspCheck = { readonly ok: true; readonly facts: OcspFacts } | { readonly ok: false; readonly message: string }
+export type OcspCheck =
+  | { readonly ok: true; readonly facts: OcspFacts }
+  /** `revoked`: the response is authentic, reports a revocation, and has this `thisUpdate`. */
+  | { readonly ok: false; readonly message: string; readonly revoked?: { readonly thisUpdateEpochMs: number } }
 
 /** Clocks of responders may be ahead by this. */
 const skewMs = 5 * 60_000
 const oidOcspBasic = '2b0601050507300101'
 const oidOcspSigning = '1.3.6.1.5.5.7.3.9'
-/** Hash algorithms of certificate ids, by the hexadecimal content of their OID. */
-const idHashes: Readonly<Record<string, string>> = { '2b0e03021a': 'sha1', '608648016503040201': 'sha256', '608648016503040202': 'sha384', '608648016503040203': 'sha512' }
-/** Signature algorithms; null: the hash is a part of the algorithm. */
-const signatures: Readonly<Record<string, string | null>> = {
-  '2a864886f70d010105': 'sha1', '2a864886f70d01010b': 'sha256', '2a864886f70d01010c': 'sha384', '2a864886f70d01010d': 'sha512',
-  '2a8648ce3d040302': 'sha256', '2a8648ce3d040303': 'sha384', '2a8648ce3d040304': 'sha512', '2b6570': null,
-}
 
 /** Where to ask, of the authority information access; only plain HTTP, as responders have it. */
 export function responderOf(certificate: X509Certificate): string | undefined {
@@ -80,10 +77,12 @@ export function ocspFactsOf(response: Uint8Array): OcspFacts | undefined {
 
 function judge(fields: readonly DerValue[], nowEpochMs: number): OcspCheck {
   const status = fields[1]?.tag
-  if (status === 0xa1) return no('says that the certificate is revoked')
-  if (status !== 0x80) return no('says that the responder does not know the certificate')
   const thisUpdateEpochMs = readTime(fields[2])
   if (thisUpdateEpochMs === undefined) return no('is not an OCSP response')
+  if (status === 0xa1) {
+    return { ok: false, message: 'says that the certificate is revoked', revoked: { thisUpdateEpochMs } }
+  }
+  if (status !== 0x80) return no('says that the responder does not know the certificate')
   const nextUpdateEpochMs = readTime(inside(fields[3], 0xa0)?.[0])
   if (thisUpdateEpochMs > nowEpochMs + skewMs) return no('is of the future')
   if (nextUpdateEpochMs !== undefined && nextUpdateEpochMs < nowEpochMs) return no(`was to be replaced by ${new Date(nextUpdateEpochMs).toISOString()}`)
@@ -92,25 +91,18 @@ function judge(fields: readonly DerValue[], nowEpochMs: number): OcspCheck {
 
 function isAbout(id: DerValue | undefined, leaf: X509Certificate, issuer: X509Certificate): boolean {
   const [algorithm, name, key, serial] = inside(id, tags.sequence) ?? []
-  const oid = inside(algorithm, tags.sequence)?.[0]
-  const hash = oid === undefined ? undefined : idHashes[hexOf(oid)]
+  const hash = hashOf(algorithm)
   if (hash === undefined || name === undefined || key === undefined || serial === undefined) return false
   const own = hashesOf(issuer, hash)
   return own.name.equals(name.content) && own.key.equals(key.content) && hexOf(serial) === leaf.serialNumber.toLowerCase().replace(/^(00)+(?=..)/, '')
 }
 
-interface SignedData {
-  readonly data: DerValue
-  readonly algorithm: DerValue
-  readonly signature: DerValue
+interface SignedData extends Signed {
   readonly certificates: DerValue | undefined
 }
 
 /** By the issuer itself, or by a certificate in the response that the issuer has made for this (RFC 6960 §4.2.2.2). */
-function signedBy({ data, algorithm, signature, certificates }: SignedData, issuer: X509Certificate, nowEpochMs: number): boolean {
-  const oid = inside(algorithm, tags.sequence)?.[0]
-  const hash = oid === undefined ? undefined : signatures[hexOf(oid)]
-  if (hash === undefined) return false
+function signedBy({ certificates, ...signed }: SignedData, issuer: X509Certificate, nowEpochMs: number): boolean {
   const candidates = [issuer]
   for (const { whole } of (inside(inside(certificates, 0xa0)?.[0], tags.sequence) ?? []).slice(0, 5)) {
     try {
@@ -121,13 +113,7 @@ function signedBy({ data, algorithm, signature, certificates }: SignedData, issu
       continue
     }
   }
-  return candidates.some(({ publicKey }) => {
-    try {
-      return verify(hash, data.whole, publicKey, signature.content.subarray(1))
-    } catch {
-      return false
-    }
-  })
+  return candidates.some(({ publicKey }) => isSignedWith(signed, publicKey))
 }
 
 /** Of the issuer's name and public key (RFC 6960 §4.1.1). */
@@ -137,12 +123,6 @@ function hashesOf(issuer: X509Certificate, algorithm: string): { readonly name: 
   const name = parts[first + 4]?.whole ?? new Uint8Array()
   const key = inside(parts[first + 5], tags.sequence)?.[1]?.content.subarray(1) ?? new Uint8Array()
   return { name: createHash(algorithm).update(name).digest(), key: createHash(algorithm).update(key).digest() }
-}
-
-function der(tag: number, ...contents: readonly Uint8Array[]): Buffer {
-  const content = Buffer.concat(contents)
-  const length = content.length < 0x80 ? [content.length] : content.length < 0x100 ? [0x81, content.length] : [0x82, content.length >> 8, content.length & 0xff]
-  return Buffer.concat([Buffer.of(tag, ...length), content])
 }
 
 function no(message: string): OcspCheck {

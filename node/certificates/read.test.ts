@@ -130,7 +130,8 @@ test('authorities: several, with revocation lists of theirs', async (t) => {
   const list = await makeRevocations(root, [leaf], 7)
   const authority = (certificates: string, revocations = ''): Promise<ReadResult> => readCertificate({ kind: 'authority', certificates, revocations, nowEpochMs: Date.now() })
   const result = await authority(root.pem + middle.pem + root.pem, list)
-  t.deepEqual(result, { ok: true, value: { kind: 'authority', certificates: root.pem + middle.pem, revocations: list }, warnings: [] })
+  const warnings = ['Certificates under CN=Middle are refused until its revocation list is added to the other lists.']
+  t.deepEqual(result, { ok: true, value: { kind: 'authority', certificates: root.pem + middle.pem, revocations: list }, warnings })
   t.true(Math.abs(nextUpdateOf(list)! - (Date.now() + 7 * dayMs)) < 60_000)
   t.deepEqual(await authority(root.pem + middle.pem, list.replaceAll('X509 CRL', 'CRL')), result, 'another label that is in use')
   refused(t, await authority(leaf.pem), '/certificates', /not the certificate of an authority/)

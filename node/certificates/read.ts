@@ -2,11 +2,13 @@
  * Takes in what an operator brings: PEM texts or a PKCS#12 file, checked so that what is stored works. Runs in a thread of its
  * own (`import.ts`), because a passphrase can be made to take long. What is wrong is told with the field of the request.
  */
-import { createPrivateKey, createPublicKey, webcrypto, X509Certificate, type KeyObject } from 'node:crypto'
+import { createPrivateKey, createPublicKey, X509Certificate, type KeyObject } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
-import { derOf, factsOf, keyTypeOf, pemBlocks, revocationTimes, type PemBlock } from './facts.ts'
+import { authorityWarnings } from './authority-warnings.ts'
+import { day, derOf, factsOf, keyTypeOf, pemBlocks, type PemBlock } from './facts.ts'
 import { hexOf, inside, tags, walk, type DerValue } from './der.ts'
 import { readPkcs12 } from './pkcs12.ts'
+import { revocationBlocks, revocationFaults } from './revocation-list.ts'
 
 /** A fault of the input: JSON pointer of the field, and what is wrong with it. */
 export interface Fault {
@@ -69,7 +71,7 @@ class Refused extends Error {
 
 export async function readCertificate(input: ReadInput): Promise<ReadResult> {
   try {
-    return input.kind === 'authority' ? await readAuthority(input) : readKeyPair(input)
+    return input.kind === 'authority' ? readAuthority(input) : readKeyPair(input)
   } catch (error) {
     if (error instanceof Refused) return { ok: false, faults: [{ field: error.field, message: error.message }] }
     throw error
@@ -248,58 +250,33 @@ function checkTimes(chain: readonly X509Certificate[], nowEpochMs: number, field
 
 // — authorities —
 
-async function readAuthority(input: AuthorityInput & { readonly nowEpochMs: number }): Promise<ReadResult> {
-  const warnings: string[] = []
+function readAuthority(input: AuthorityInput & { readonly nowEpochMs: number }): ReadResult {
   const seen = new Map<string, X509Certificate>()
   for (const certificate of x509Of(pemBlocks(input.certificates), '/certificates', maxAuthorities)) seen.set(certificate.fingerprint256, certificate)
   const certificates = [...seen.values()]
   for (const certificate of certificates) {
-    const { subject, notAfterEpochMs } = factsOf(certificate)
+    const { subject } = factsOf(certificate)
     if (!certificate.ca) throw new Refused('/certificates', `${subject} is not the certificate of an authority`)
-    if (notAfterEpochMs < input.nowEpochMs) warnings.push(`${subject} has expired on ${day(notAfterEpochMs)}.`)
   }
   if (certificates.every((certificate) => certificate.validToDate.getTime() < input.nowEpochMs)) throw new Refused('/certificates', 'have all expired')
-  const lists = pemBlocks(input.revocations ?? '').filter(({ label }) => label === 'X509 CRL' || label === 'CRL').map(asOpensslHasIt)
+  const lists = revocationBlocks(input.revocations ?? '')
   if ((input.revocations ?? '').trim() !== '' && lists.length === 0) throw new Refused('/revocations', 'holds no PEM block of a revocation list (-----BEGIN X509 CRL-----)')
-  for (const [at, list] of lists.entries()) await checkList(list, at, certificates, input.nowEpochMs, warnings)
-  return {
-    ok: true,
-    value: {
-      kind: 'authority',
-      certificates: certificates.map((certificate) => certificate.toString().replaceAll('\r', '').trimEnd()).join('\n') + '\n',
-      revocations: lists.map(({ text }) => text).join(''),
-    },
-    warnings,
-  }
-}
-
-function asOpensslHasIt({ text }: PemBlock): PemBlock {
-  return { label: 'X509 CRL', text: text.replaceAll(/^-----(BEGIN|END) CRL-----$/gm, '-----$1 X509 CRL-----') }
-}
-
-async function checkList({ text }: PemBlock, at: number, issuers: readonly X509Certificate[], nowEpochMs: number, warnings: string[]): Promise<void> {
-  const times = revocationTimes(text)
-  if (times === undefined) throw new Refused('/revocations', `list ${at + 1} cannot be read`)
-  await import('reflect-metadata')
-  const x509 = await import('@peculiar/x509')
-  const crypto = webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0]
-  let by: X509Certificate | undefined
-  try {
-    const list = new x509.X509Crl(text)
-    for (const issuer of issuers) {
-      if (await list.verify({ publicKey: new x509.X509Certificate(issuer.toString()) }, crypto)) by = issuer
+  for (const [at, list] of lists.entries()) {
+    try {
+      // OpenSSL reads the entries, as it will for each listener.
+      createSecureContext({ ca: certificates[0]!.toString(), crl: list })
+    } catch (error) {
+      throw new Refused('/revocations', `list ${at + 1} cannot be read: ${reasonOf(error)}`)
     }
-  } catch (error) {
-    throw new Refused('/revocations', `list ${at + 1} cannot be read: ${reasonOf(error)}`)
   }
-  if (by === undefined) throw new Refused('/revocations', `list ${at + 1} is not signed by any of the authorities`)
-  if (times.nextUpdateEpochMs !== undefined && times.nextUpdateEpochMs < nowEpochMs) {
-    warnings.push(`The revocation list of ${factsOf(by).subject} was to be replaced by ${day(times.nextUpdateEpochMs)}: client certificates of it are refused until it is.`)
-  }
-}
-
-function day(epochMs: number): string {
-  return new Date(epochMs).toISOString().slice(0, 10)
+  const [fault] = revocationFaults(lists, certificates)
+  if (fault !== undefined) throw new Refused('/revocations', fault)
+  const value = {
+    kind: 'authority',
+    certificates: certificates.map((certificate) => certificate.toString().replaceAll('\r', '').trimEnd()).join('\n') + '\n',
+    revocations: lists.join(''),
+  } as const
+  return { ok: true, value, warnings: authorityWarnings(value, input.nowEpochMs) }
 }
 
 /** The first line of what OpenSSL says. Never has anything of a key in it. */

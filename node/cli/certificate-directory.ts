@@ -6,8 +6,10 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { authorityWarnings } from '../certificates/authority-warnings.ts'
 import { certificatesOf } from '../certificates/facts.ts'
 import { checkOcspResponse, ocspFactsOf } from '../certificates/ocsp.ts'
+import { revocationBlocks, revocationFaults } from '../certificates/revocation-list.ts'
 import { namePattern } from '../config/schema.ts'
 import { pemBlocks, type AuthorityMaterial, type KeyPairMaterial, type TlsMaterial } from '../proxy/tls/material.ts'
 
@@ -16,7 +18,7 @@ const ticketKeyBytes = 48
 /** More in one file is no certificate. */
 const maxFileBytes = 16 * 1024 * 1024
 
-/** `warnings`: what is left out, a sentence each. */
+/** `warnings`: what is left out or cannot work, a sentence each. */
 export type CertificatesRead = { readonly material: TlsMaterial; readonly warnings: readonly string[] } | { readonly error: string }
 
 /** Names the file at fault; says nothing of a key. */
@@ -38,8 +40,13 @@ export function readCertificates(directory: string, nowEpochMs: number = Date.no
       if (entry === 'ticket.key') {
         ticketKeys = read(entry)
         if (ticketKeys.length !== ticketKeyBytes) throw new Error(`has ${ticketKeys.length} bytes, expected ${ticketKeyBytes}`)
-      } else if (entry.endsWith('.ca.pem')) authorities.push(authorityOf(nameOf(entry, '.ca.pem'), read(entry).toString('latin1')))
-      else if (entry.endsWith('.pem')) {
+      } else if (entry.endsWith('.ca.pem')) {
+        const authority = authorityOf(nameOf(entry, '.ca.pem'), read(entry).toString('latin1'))
+        const faults = revocationFaults(revocationBlocks(authority.revocations), certificatesOf(authority.certificates))
+        const problems = [...faults, ...authorityWarnings(authority, nowEpochMs)]
+        warnings.push(...problems.map((problem) => `${file}: ${problem}`))
+        authorities.push(authority)
+      } else if (entry.endsWith('.pem')) {
         const name = nameOf(entry, '.pem')
         const pair = keyPairOf(name, read(entry).toString('latin1'))
         const ocspResponse = files.includes(`${name}.ocsp`) ? read(`${name}.ocsp`) : undefined
@@ -82,5 +89,7 @@ function authorityOf(name: string, text: string): AuthorityMaterial {
   const certificates = pemBlocks(text, 'CERTIFICATE')
   if (certificates.length === 0) throw new Error('has no certificate')
   for (const certificate of certificates) void new X509Certificate(certificate)
-  return { name, certificates: `${certificates.join('\n')}\n`, revocations: pemBlocks(text, 'X509 CRL').map((list) => `${list}\n`).join('') }
+  // Some tools write the label `CRL`, which OpenSSL does not read.
+  const lists = pemBlocks(text.replaceAll(/(BEGIN|END) CRL-/g, '$1 X509 CRL-'), 'X509 CRL').map((list) => `${list}\n`)
+  return { name, certificates: `${certificates.join('\n')}\n`, revocations: lists.join('') }
 }

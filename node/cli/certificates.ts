@@ -204,6 +204,7 @@ function detailText(terminal: Terminal, detail: CertificateDetail): string {
   if (detail.kind === 'authority') lines.push(['revocations', detail.revocationLists === 0 ? 'none' : `${detail.revocationLists}, to be replaced by ${localTime(detail.revocationsNextUpdateEpochMs ?? 0)}`])
   else lines.push(['OCSP response', `${detail.ocsp === null ? 'none' : `until ${localTime(detail.ocsp.nextUpdateEpochMs ?? 0)}`}${detail.ocspFetch ? '' : ', not fetched'}`])
   lines.push(['used by', detail.usedBy.length === 0 ? 'nothing' : detail.usedBy.join(', ')])
+  for (const warning of detail.warnings ?? []) lines.push(['warning', warning])
   const { replaced } = detail
   if (replaced !== null) {
     const { subject = '', issuer = '', names = [] } = replaced.certificates[0] ?? {}

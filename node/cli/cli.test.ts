@@ -8,6 +8,8 @@ import { memberOf, overviewOf, poolOf } from '../alarms/test-overview.ts'
 import { createApi, type Api } from '../api/server.ts'
 import { passwords, storedUser, TestNode } from '../api/test-node.ts'
 import { makeCertificate } from '../certificates/test-chain.ts'
+import { Openssl } from '../certificates/test-openssl.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { caFingerprint, initCluster } from '../../consensus/identity.ts'
 import { createAuthority } from '../../consensus/certificates.ts'
 import { signatureOf, signed } from '../drills/signature.ts'
@@ -669,6 +671,19 @@ test('upgrade: status says who is behind, finish refuses until nobody is, and as
   t.like(done, { code: 0, out: 'The upgrade is finished: the level of commands is 2 now.\n' }, done.err)
   t.regex(asked, /from 1 to 2\? No member can go back/)
   t.is(JSON.parse((await haechi('upgrade status --json')).out).level, 2)
+})
+
+skipIf(test, whyNoPrograms('openssl'))('certificate: put and show warn of an authority without its root', async (t) => {
+  const { haechi, node, file } = t.context
+  const openssl = new Openssl(t)
+  const root = openssl.authority('Root')
+  file('ca.key', root.key)
+  file('middle.pem', openssl.authority('Middle', { issuer: root }).pem)
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  const put = await haechi('certificate put staff middle.pem --authority')
+  t.regex(put.out, /\nnote: Certificates under CN=Middle are refused until its issuer CN=Root is added/)
+  t.regex((await haechi('certificate show staff')).out, /\nwarning +Certificates under CN=Middle are refused/)
 })
 
 test('certificate: put, list, show and remove; the passphrase is asked for when one is needed', async (t) => {

@@ -17,6 +17,7 @@ import { Status, type StatusKind } from '../display/Status.tsx'
 import { Copy } from '../display/Values.tsx'
 import { useEditing } from '../draft/document.tsx'
 import { placeOf } from '../draft/places.ts'
+import { said } from '../words/said.ts'
 import { CertificateChange, CertificateRollBack, namesOf } from './CertificateChange.tsx'
 
 type Dialog = { readonly kind: 'put'; readonly known: CertificateView | undefined } | { readonly kind: 'remove' | 'rollBack'; readonly known: CertificateView }
@@ -140,7 +141,7 @@ function Details({ certificate: { name, kind, version, certificates, ocsp, ocspF
   const { t } = useTranslation()
   const format = useFormat()
   const { current } = useEditing()
-  const replaced = useCertificate(name, version).data?.replaced ?? null
+  const { replaced = null, warnings = [] } = useCertificate(name, version).data ?? {}
   const day = (epochMs: number) => <span className="h-nowrap" title={format.instant(epochMs)}>{format.instant(epochMs).slice(0, 10)}</span>
   const columns: Column<CertificateFacts>[] = [
     { key: 'subject', title: t('certificate.subject'), cell: ({ subject, names }) => <>{subject}{names.length > 0 && <div className="h-dim">{names.join(', ')}</div>}</> },
@@ -173,6 +174,12 @@ function Details({ certificate: { name, kind, version, certificates, ocsp, ocspF
             })}
           </dd>
         </div>
+        {warnings.length > 0 && (
+          <div data-testid={`certificate-warnings-${name}`}>
+            <dt>{t('certificate.warnings')}</dt>
+            {warnings.map((warning) => <dd key={warning}><Status kind="warn">{said(warning)}</Status></dd>)}
+          </div>
+        )}
         {replaced !== null && (
           <div data-testid={`certificate-replaced-${name}`}>
             <dt>{t('certificate.replaced')}</dt>

@@ -649,7 +649,7 @@ export const en = {
   certificate: {
     note: 'What listeners and pools name for TLS. Replacing one cuts no connection.', add: 'Add certificate', authority: 'Authority', for: 'For', issuer: 'Issuer', left: 'Expires in', until: 'Expires on',
     usedBy: 'Used by', unused: 'nothing', more: 'and {{count}} more',
-    days_one: '{{count}} day', days_other: '{{count}} days', expired: 'Expired', notYet: 'Not valid yet', listOld: 'Revocation list is overdue',
+    days_one: '{{count}} day', days_other: '{{count}} days', expired: 'Expired', notYet: 'Not valid yet', listOld: 'Revocation list is overdue', warnings: 'Warnings',
     replace: 'Replace', replaceOf: 'Replace {{name}}', replaceTitle: 'Replace {{name}}', removeOf: 'Remove {{name}}', inUse: 'The configuration uses it: {{field}}',
     removeTitle: 'Remove certificate {{name}}?', removeAction: 'Remove certificate', removePair: 'Its private key is kept nowhere else in the cluster and cannot be read back.', removeAuthority: 'It can be added again at any time.',
     none: 'There is no certificate yet', noneNext: 'Listeners that end TLS need a certificate with its key; checking clients or servers needs an authority.',

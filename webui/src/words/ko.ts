@@ -646,7 +646,7 @@ export const ko: Translation = {
   certificate: {
     note: '리스너와 풀이 TLS에 사용하는 인증서입니다. 교체해도 연결은 끊기지 않습니다.', add: '인증서 추가', authority: '인증 기관', for: '대상', issuer: '발급자', left: '남은 기간', until: '만료 시각',
     usedBy: '사용처', unused: '없음', more: '외 {{count}}개',
-    days_other: '{{count}}일', expired: '만료됨', notYet: '아직 유효하지 않음', listOld: '폐기 목록 갱신 기한이 지남',
+    days_other: '{{count}}일', expired: '만료됨', notYet: '아직 유효하지 않음', listOld: '폐기 목록 갱신 기한이 지남', warnings: '경고',
     replace: '교체', replaceOf: '{{name}} 교체', replaceTitle: '{{name}} 교체', removeOf: '{{name}} 삭제', inUse: '구성에서 사용 중입니다: {{field}}',
     removeTitle: '인증서 {{name}}을(를) 삭제하시겠습니까?', removeAction: '인증서 삭제', removePair: '개인 키는 클러스터의 다른 곳에 보관되지 않으며 다시 꺼낼 수 없습니다.', removeAuthority: '언제든지 다시 추가할 수 있습니다.',
     none: '아직 인증서가 없습니다', noneNext: 'TLS를 종료하는 리스너에는 키가 있는 인증서가, 클라이언트나 서버 검증에는 인증 기관이 필요합니다.',

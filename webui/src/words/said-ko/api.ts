@@ -250,6 +250,19 @@ export const api: Templates = {
   'list {at} cannot be read: <reason>': '{at}번째 목록을 읽을 수 없습니다: <reason>',
   'list {at} is not signed by any of the authorities': '{at}번째 목록은 이 인증 기관들이 서명한 것이 아닙니다.',
   'The revocation list of <subject> was to be replaced by <day>: client certificates of it are refused until it is': '<subject>의 폐기 목록은 <day>까지 갱신해야 했습니다. 갱신할 때까지 이 기관의 클라이언트 인증서를 거부합니다.',
+  'list {at} has an unsupported signature algorithm': '{at}번째 목록의 서명 알고리즘은 지원하지 않습니다.',
+  'Certificates under <subject> are refused until its issuer <issuer> is added to the authority':
+    '발급자 <issuer>의 인증서를 인증 기관에 추가할 때까지 <subject> 아래의 인증서를 거부합니다.',
+  'Certificates under <subject> are refused until its revocation list is added to the other lists':
+    '<subject>의 폐기 목록을 다른 목록과 함께 추가할 때까지 이 기관 아래의 인증서를 거부합니다.',
+  'Certificates under <subject> are refused until its revocation list becomes valid at {time}':
+    '<subject>의 폐기 목록이 유효해지는 {time}까지 이 기관 아래의 인증서를 거부합니다.',
+  'The certificate is revoked, so its OCSP response is no longer stapled': '인증서가 폐기되어 OCSP 응답을 더 이상 첨부하지 않습니다.',
+  'Replace the certificate': '인증서를 교체하십시오.',
+  'is not newer than the response that reported the revocation': '폐기를 알린 응답보다 새로운 응답이 아닙니다.',
+  'it is not protected by a passphrase': '암호로 보호된 파일이 아닙니다.',
+  'its MAC algorithm {oid} is not supported': 'MAC 알고리즘 {oid}은(는) 지원하지 않습니다.',
+  'its structure is malformed': '파일 구조가 올바르지 않습니다.',
   'is not a PKCS#12 file': 'PKCS#12 파일이 아닙니다.',
   'does not open the PKCS#12 file': '이 암호로 PKCS#12 파일을 열 수 없습니다.',
   'certificates are not in use: <reason>': '인증서를 적용하지 못했습니다: <reason>',
@@ -502,7 +515,6 @@ export const api: Templates = {
   'identity provider changed': 'ID 공급자 변경',
   'the identity provider has been changed meanwhile': '그사이 ID 공급자 설정이 변경되었습니다.',
   'No earlier version of the certificate {name} is kept': '인증서 {name}의 이전 버전이 없습니다.',
-  'A revocation list was to be replaced by {day}: client certificates are refused until it is': '폐기 목록의 갱신 기한({day})이 지났습니다. 갱신할 때까지 클라이언트 인증서를 거부합니다.',
   'certificate {name} back to the version before': '인증서 {name}: 이전 버전으로 되돌림',
   'authority {name} back to the version before': '인증 기관 {name}: 이전 버전으로 되돌림',
   '{kind} {name} back to the version before': '{kind} {name}: 이전 버전으로 되돌림',
