@@ -22,7 +22,7 @@ const sources: readonly Source[] = [
     except: /schemas|join-secret|events|idempotency|live|effects|console|server|claimant|guard|signed-session|provider|try/,
     without: [...ownWords, 'problemCodes', 'precondition', 'conflict', 'refusedRead', 'answerClientError', 'sealed', 'open', 'update', 'TOTP', 'type', 'header'],
   },
-  { files: ['node/api/{provider,try}.ts'], without: [...ownWords, 'refuse', 'failed', 'next', 'inTurn', 'what'] },
+  { files: ['node/api/{provider,try}.ts'], without: [...ownWords, 'refuse', 'failed', 'next', 'inTurn', 'what', 'overageAdvice'] },
   // Destinations are told in English.
   { files: ['node/alarms/*.ts'], except: /catalogue|notices/, without: ['subjectOf', 'textOf', 'syslogMessage', 'bodyOf', 'test'] },
   { files: ['node/drills/{plan,observation,runner}.ts'], without: ['drills', 'requestTo'], errors: true },

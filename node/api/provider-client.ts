@@ -2,6 +2,7 @@
 import { request as requestHttp } from 'node:http'
 import { request as requestHttps } from 'node:https'
 import * as oidc from 'openid-client'
+import { isComplete, isRoleClaimOmitted, userNameOf } from './provider-claims.ts'
 import type { ProviderSettings } from './types.ts'
 
 /** Of one answer of the provider. */
@@ -50,9 +51,18 @@ export class ProviderClient {
     const tokens = await oidc.authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce, idTokenExpected: true })
     const claims = tokens.claims()
     if (claims === undefined) throw new Error('the provider gave no ID token')
-    // Many say no more than who it is in the token itself.
-    const more = configuration.serverMetadata().userinfo_endpoint === undefined ? {} : await oidc.fetchUserInfo(configuration, tokens.access_token, claims.sub)
-    return { ...more, ...claims }
+    const { settings } = access
+    // Userinfo only fills gaps in the ID token, and some providers refuse their own access tokens there.
+    if (isComplete(claims, settings) || configuration.serverMetadata().userinfo_endpoint === undefined) return claims
+    try {
+      return { ...(await oidc.fetchUserInfo(configuration, tokens.access_token, claims.sub)), ...claims }
+    } catch (error) {
+      const hasName = userNameOf(claims, settings) !== undefined
+      // The token itself explains the missing role claim, and the caller reports that.
+      if (hasName && isRoleClaimOmitted(claims, settings)) return claims
+      const claim = hasName ? settings.roleClaim : settings.nameClaim
+      throw new Error(`the ID token has no usable claim ${claim}, and the userinfo request failed`, { cause: error })
+    }
   }
 
   #configuration(access: Access): Promise<oidc.Configuration> {
@@ -71,12 +81,22 @@ export class ProviderClient {
 
 async function discover({ settings, secret, authorities }: Access): Promise<oidc.Configuration> {
   const issuer = new URL(settings.issuer)
-  return await oidc.discovery(issuer, settings.clientId, undefined, secret === '' ? oidc.None() : oidc.ClientSecretBasic(secret), {
+  return await oidc.discovery(issuer, settings.clientId, undefined, secret === '' ? oidc.None() : secretAuthentication(secret), {
     [oidc.customFetch]: fetchTrusting(authorities),
     timeout: timeoutS,
     // `isIssuer` lets http through on loopback only.
     execute: issuer.protocol === 'http:' ? [oidc.allowInsecureRequests] : [],
   })
+}
+
+/** HTTP Basic, the default of OpenID Connect Discovery §3, unless the provider takes the secret only in the form. */
+function secretAuthentication(secret: string): oidc.ClientAuth {
+  return (server, ...request) => {
+    const methods = server.token_endpoint_auth_methods_supported
+    const offers = (method: string): boolean => Array.isArray(methods) && methods.includes(method)
+    const inForm = offers('client_secret_post') && !offers('client_secret_basic')
+    return (inForm ? oidc.ClientSecretPost(secret) : oidc.ClientSecretBasic(secret))(server, ...request)
+  }
 }
 
 /** Whether it can be an issuer: https, or http on this machine. */

@@ -9,7 +9,7 @@ import { isIssuer } from './provider-client.ts'
 import { type Api, createApi } from './server.ts'
 import { call, problemOf, test, type World } from './test-api.ts'
 import { passwords } from './test-node.ts'
-import { startTestProvider, testClient, type TestProvider } from './test-provider.ts'
+import { startTestProvider, testClient, type TestAccount, type TestProvider, type TestProviderOptions } from './test-provider.ts'
 import type { AuditView, ProviderView, SessionInfo } from './types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 
@@ -17,12 +17,19 @@ const executablePath = '/usr/bin/chromium'
 const callback = '/api/v1/session/provider/callback'
 const kim = { sub: 'u-1', claims: { preferred_username: 'Kim', groups: ['staff', 'netops'] } }
 
+const olderLevel = 4
+const duringUpgrade = 'during an upgrade'
+
 test.beforeEach(async (t) => {
   const { node, directory } = t.context
   writeFileSync(join(directory, 'ca.key'), generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }))
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  await raiseLevel(node, t.title.includes(duringUpgrade) ? olderLevel : commandLevel)
 })
+
+async function raiseLevel(node: World['node'], to: number): Promise<void> {
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to, support })
+}
 
 const settingsFor = ({ issuer }: TestProvider, more: object = {}) => ({
   label: 'Example staff', issuer, clientId: testClient.id, secret: testClient.secret, scopes: 'openid profile', roles: { operator: ['netops'], administrator: ['netadmins'] }, ...more,
@@ -35,8 +42,13 @@ async function change(world: World, method: 'PUT' | 'DELETE', body?: object) {
   return call(world.api, method, '/provider', { token, headers: { 'if-match': etag }, ...(body === undefined ? {} : { body }) })
 }
 
-async function withProvider(world: World, use: (provider: TestProvider) => Promise<void>, more: object = {}): Promise<void> {
-  const provider = await startTestProvider([`${world.api.url}${callback}`])
+async function withProvider(
+  world: World,
+  use: (provider: TestProvider) => Promise<void>,
+  more: object = {},
+  options: TestProviderOptions = {},
+): Promise<void> {
+  const provider = await startTestProvider([`${world.api.url}${callback}`], options)
   try {
     const put = await change(world, 'PUT', settingsFor(provider, more))
     if (put.status !== 200) throw new Error(put.text)
@@ -124,6 +136,71 @@ test('a user of the provider is let in with the role of the group, and stays apa
     problemOf(t, await call(world.api, 'GET', '/session/provider/begin'), 404, 'not-found')
   })
 })
+
+/** `name: role` of the new session, or the query with which the sign-in page is opened. */
+async function signIn(world: World, provider: TestProvider, account: TestAccount): Promise<string> {
+  provider.next = account
+  const visitor = new Visitor()
+  const { url } = await visitor.open(begin(world))
+  const session = await visitor.session(world.api)
+  return session === undefined ? new URL(url).search : `${session.user.name}: ${session.user.role}`
+}
+
+for (const authentication of ['client_secret_post', 'client_secret_basic'] as const) {
+  test(`bug: sign-in works with a provider that offers only ${authentication}`, async (t) => {
+    await withProvider(t.context, async (provider) => {
+      t.is(await signIn(t.context, provider, kim), 'kim@sso: operator')
+      t.deepEqual(provider.usedBasic, [authentication === 'client_secret_basic'])
+    }, {}, { authentication })
+  })
+}
+
+test('bug: a complete ID token is enough when userinfo responds with 401', async (t) => {
+  const lee = (more: object): TestAccount => ({ sub: 'u-2', claims: { preferred_username: 'lee', ...more } })
+  await withProvider(t.context, async (provider) => {
+    t.is(await signIn(t.context, provider, kim), 'kim@sso: operator')
+    const headers = { authorization: `Bearer ${provider.given.at(-1)}` }
+    t.is((await fetch(`${provider.issuer}/me`, { headers })).status, 401)
+    // Without the role claim the role is unknown: the default role would be a guess.
+    t.is(await signIn(t.context, provider, lee({})), '?refused=failed')
+    t.is(await signIn(t.context, provider, lee({ groups: [] })), 'lee@sso: viewer')
+    await change(t.context, 'PUT', settingsFor(provider, { roles: {}, others: 'viewer' }))
+    t.is(await signIn(t.context, provider, lee({})), 'lee@sso: viewer', 'no role depends on the claim')
+  }, { others: 'viewer' }, { fullIdTokens: true, refusesUserinfo: true })
+})
+
+test(`bug: an address with an apostrophe signs in, but not ${duringUpgrade}`, async (t) => {
+  const world = t.context
+  const pat = { sub: 'u-5', claims: { preferred_username: "Pat.O'Brien@example.com", groups: ['netops'] } }
+  const name = "pat.o'brien@example.com"
+  await withProvider(world, async (provider) => {
+    t.is(world.node.state().level, olderLevel)
+    t.is(await signIn(world, provider, pat), '?refused=upgrade')
+    t.is(world.node.state().user(name), undefined)
+    t.is(await signIn(world, provider, kim), 'kim@sso: operator')
+    await raiseLevel(world.node, commandLevel)
+    t.is(await signIn(world, provider, pat), `${name}: operator`)
+    const token = await world.token('administrator')
+    t.is((await call(world.api, 'DELETE', `/users/${encodeURIComponent(name)}`, { token })).status, 204)
+    const body = { role: 'viewer', password: 'long enough 1' }
+    problemOf(t, await call(world.api, 'PUT', "/users/o'brien", { token, body }), 400, 'invalid-request')
+  })
+})
+
+for (const refusesUserinfo of [false, true]) {
+  test(`bug: Entra ID's group overage has its own refusal; userinfo ${refusesUserinfo ? 401 : 200}`, async (t) => {
+    const lee = (more: object): TestAccount => ({ sub: 'u-2', claims: { preferred_username: 'lee', ...more } })
+    await withProvider(t.context, async (provider) => {
+      const source = { endpoint: `${provider.issuer}/getMemberObjects` }
+      const distributed = { _claim_names: { groups: 'src1' }, _claim_sources: { src1: source } }
+      t.is(await signIn(t.context, provider, lee(distributed)), '?refused=groups')
+      t.is(await signIn(t.context, provider, lee({ hasgroups: true })), '?refused=groups')
+      t.is(await signIn(t.context, provider, lee({ hasgroups: true, groups: ['staff'] })), '?refused=role')
+      await change(t.context, 'PUT', settingsFor(provider, { others: 'viewer' }))
+      t.is(await signIn(t.context, provider, lee(distributed)), 'lee@sso: viewer')
+    }, {}, { fullIdTokens: true, refusesUserinfo })
+  })
+}
 
 test('the way back may lead to another node, and only the browser that has left can come back', async (t) => {
   const world = t.context

@@ -12,7 +12,7 @@ import type { StoredUser } from '../state/types.ts'
 import { submit } from './change.ts'
 import { actorOf, clientAddress } from './guard.ts'
 import { problem } from './problems.ts'
-import { roleOf, settingsOf, userNameOf } from './provider-claims.ts'
+import { isRoleClaimOmitted, levelOfName, roleOf, settingsOf, userNameOf } from './provider-claims.ts'
 import { type Access, isIssuer, type Journey, ProviderClient } from './provider-client.ts'
 import { apiPrefix, type RouteOptions } from './routes.ts'
 import { ProviderBeginQuery, ProviderBody, ProviderOffer, ProviderView } from './schemas.ts'
@@ -26,8 +26,12 @@ const journeyMs = 10 * 60_000
 /** Conversations with the provider at once. */
 const maxConversations = 16
 
+/** For the log, when Entra ID omits the groups of a user. */
+const overageAdvice =
+  'the user is in too many groups (group overage): emit only the groups assigned to the application, or use app roles'
+
 /** Why somebody who comes back is not let in; the sign-in page says it in words. */
-type Refusal = 'cancelled' | 'expired' | 'name' | 'role' | 'quorum' | 'failed'
+type Refusal = 'cancelled' | 'expired' | 'name' | 'role' | 'groups' | 'upgrade' | 'quorum' | 'failed'
 
 export function providerRoutes(app: FastifyInstance, options: RouteOptions): void {
   const { context, log } = options
@@ -122,6 +126,13 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
       if (name === undefined) return refuse(reply, 'name', `no name can be made of the claim ${known.nameClaim}`)
       const role = roleOf(claims, known)
       const address = clientAddress(request)
+      if (isRoleClaimOmitted(claims, known)) {
+        if (role === undefined) {
+          options.signInAudit.failed('unknown', address, `the identity provider omitted the groups of ${name}`)
+          return refuse(reply, 'groups', `${name}: the claim ${known.roleClaim} is omitted; ${overageAdvice}`)
+        }
+        log('warn', `${name} gets the default role ${role}: the claim ${known.roleClaim} is omitted; ${overageAdvice}`)
+      }
       if (role === undefined) {
         options.signInAudit.failed('unknown', address, `the identity provider knows ${name}, who has no role here`)
         return refuse(reply, 'role', name)
@@ -130,8 +141,10 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
       // The name has gone to somebody else at the provider: what the first one had must not go along.
       if (user !== undefined && user.external !== external) return refuse(reply, 'name', `${name} is another person of the identity provider`)
       if (user?.role !== role) {
+        const level = levelOfName(name)
+        if (context.state().level < level) return refuse(reply, 'upgrade', `${name} needs haechi upgrade finish first`)
         const changed: StoredUser = { name, role, passwordHash: '', mustChangePassword: false, generation: user === undefined ? Date.now() : user.generation + 1, external }
-        const result = await context.submit({ kind: 'user-put', level: providerLevel, actor: { name, from: address, node: context.selfId }, user: changed })
+        const result = await context.submit({ kind: 'user-put', level, actor: { name, from: address, node: context.selfId }, user: changed })
         if (!result.ok) return refuse(reply, 'quorum', result.refusal.detail)
         if (result.outcome.code !== 'ok') return refuse(reply, 'failed', result.outcome.detail)
       }

@@ -33,7 +33,7 @@ export const userNamePattern = '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'
 export const NodeName = Type.String({ pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$', maxLength: 63 })
 export const NameParameter = Type.Object({ name: Name })
 /** Those of the identity provider have an @ in their names. */
-export const UserParameter = Type.Object({ name: Type.String({ pattern: '^[a-z0-9]([a-z0-9._+@-]{0,126}[a-z0-9])?$', maxLength: 128 }) })
+export const UserParameter = Type.Object({ name: Type.String({ pattern: "^[a-z0-9]([a-z0-9._+'@-]{0,126}[a-z0-9])?$", maxLength: 128 }) })
 export const NodeParameter = Type.Object({ id: NodeName })
 export const RevisionParameter = Type.Object({ revision: Type.Integer({ minimum: 1 }) })
 

@@ -15,6 +15,8 @@ export interface TestProvider {
   next: TestAccount | undefined
   /** Authorization codes and tokens that it has given out. */
   readonly given: string[]
+  /** For each token request, whether it had an Authorization header. */
+  readonly usedBasic: boolean[]
   close(): Promise<void>
 }
 
@@ -57,20 +59,39 @@ class Memory implements Adapter {
   }
 }
 
+export interface TestProviderOptions {
+  /** The only method of client authentication that it offers. */
+  readonly authentication?: 'client_secret_basic' | 'client_secret_post'
+  /** ID tokens hold all claims, not only `sub`. */
+  readonly fullIdTokens?: boolean
+  /** Access tokens are revoked at once, so that userinfo responds with 401. */
+  readonly refusesUserinfo?: boolean
+}
+
 /** `redirectUris` as they would be registered by hand. */
-export async function startTestProvider(redirectUris: readonly string[]): Promise<TestProvider> {
+export async function startTestProvider(
+  redirectUris: readonly string[],
+  { authentication, fullIdTokens = false, refusesUserinfo = false }: TestProviderOptions = {},
+): Promise<TestProvider> {
   const accounts = new Map<string, TestAccount>()
   const server = createServer()
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   // By its name: 127.0.0.1 and localhost are different sites to a browser, as a provider and a console are.
   const issuer = `http://localhost:${(server.address() as AddressInfo).port}`
   const provider = new Provider(issuer, {
-    clients: [{ client_id: testClient.id, client_secret: testClient.secret, redirect_uris: [...redirectUris] }],
+    clients: [{
+      client_id: testClient.id,
+      client_secret: testClient.secret,
+      redirect_uris: [...redirectUris],
+      token_endpoint_auth_method: authentication ?? 'client_secret_basic',
+    }],
+    ...(authentication === undefined ? {} : { clientAuthMethods: [authentication] }),
+    conformIdTokenClaims: !fullIdTokens,
     jwks: { keys: [{ ...generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' }), use: 'sig', alg: 'RS256' }] } as never,
     cookies: { keys: [randomBytes(16).toString('hex')] },
     adapter: Memory,
     ttl: { AccessToken: 600, AuthorizationCode: 60, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
-    claims: { openid: ['sub'], profile: ['preferred_username', 'groups', 'realm_access'] },
+    claims: { openid: ['sub'], profile: ['preferred_username', 'groups', 'hasgroups', 'realm_access'] },
     features: { devInteractions: { enabled: false } },
     interactions: { url: (_context, interaction) => `/interaction/${interaction.uid}` },
     findAccount: (_context, id) => ({ accountId: id, claims: async () => ({ sub: id, ...accounts.get(id)?.claims }) }),
@@ -87,6 +108,7 @@ export async function startTestProvider(redirectUris: readonly string[]): Promis
     issuer,
     next: undefined,
     given: [],
+    usedBasic: [],
     close: async () => {
       server.closeAllConnections()
       await new Promise((resolve) => server.close(resolve))
@@ -95,7 +117,9 @@ export async function startTestProvider(redirectUris: readonly string[]): Promis
   const answer = provider.callback()
   provider.on('authorization_code.saved', (code) => test.given.push(code.jti))
   provider.on('access_token.saved', (token) => test.given.push(token.jti))
+  if (refusesUserinfo) provider.on('access_token.saved', (token) => void token.destroy())
   server.on('request', (request, response) => {
+    if (request.url === '/token') test.usedBasic.push(request.headers.authorization !== undefined)
     if (request.url?.startsWith('/interaction/') !== true) return void answer(request, response)
     const { next } = test
     if (next !== undefined) accounts.set(next.sub, next)

@@ -14,6 +14,7 @@ import { LanguageMenu, Mark, ThemeMenu } from '../shell/Menus.tsx'
 function refusedText(t: TFunction<'console'>): string {
   const why = new URLSearchParams(location.search).get('refused')
   if (why === null) return ''
+  if (why === 'groups' || why === 'upgrade') return t(`signIn.refused.${why}`)
   return why === 'role' || why === 'name' || why === 'quorum' || why === 'cancelled' ? t(`signIn.refused.${why}`) : t('signIn.refused.failed')
 }
 

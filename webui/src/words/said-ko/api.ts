@@ -250,6 +250,7 @@ export const api: Templates = {
   'list {at} cannot be read: <reason>': '{at}번째 목록을 읽을 수 없습니다: <reason>',
   'list {at} is not signed by any of the authorities': '{at}번째 목록은 이 인증 기관들이 서명한 것이 아닙니다.',
   'The revocation list of <subject> was to be replaced by <day>: client certificates of it are refused until it is': '<subject>의 폐기 목록은 <day>까지 갱신해야 했습니다. 갱신할 때까지 이 기관의 클라이언트 인증서를 거부합니다.',
+  'the identity provider omitted the groups of {name}': 'ID 공급자가 {name}의 그룹 정보를 보내지 않았습니다.',
   'list {at} has an unsupported signature algorithm': '{at}번째 목록의 서명 알고리즘은 지원하지 않습니다.',
   'Certificates under <subject> are refused until its issuer <issuer> is added to the authority':
     '발급자 <issuer>의 인증서를 인증 기관에 추가할 때까지 <subject> 아래의 인증서를 거부합니다.',
