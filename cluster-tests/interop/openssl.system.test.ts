@@ -2,8 +2,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
+import test from 'ava'
 import { Openssl, serialNumbers, type Issued } from '../../node/certificates/test-openssl.ts'
-import { freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { chooseTransport } from '../../node/proxy/transport/choose.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
+import { freePort, scratchDirectory, startProgram } from './programs.ts'
 
 const main = join(import.meta.dirname, '../../node/cli/main.ts')
 
@@ -19,8 +22,9 @@ function visit(port: number, cert: string, key: string): Promise<{ served: boole
   })
 }
 
-for (const transport of ['net', 'io_uring']) {
-  testWith('openssl')(`${transport}: revocation lists, authority warnings and OCSP stapling`, async (t) => {
+for (const transport of ['net', 'io_uring'] as const) {
+  const declare = skipIf(test.serial, whyNoPrograms('openssl'), chooseTransport(transport).reason)
+  declare(`${transport}: revocation lists, authority warnings and OCSP stapling`, async (t) => {
     const openssl = new Openssl(t)
     const root = openssl.authority('Root', { type: 'rsa' })
     const middle = openssl.authority('Middle', { issuer: root })

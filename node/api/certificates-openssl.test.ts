@@ -133,7 +133,8 @@ withOpenssl('bug: uploading a "revoked" OCSP response removes the stapled good o
   const openssl = new Openssl(t)
   const issuer = openssl.authority('Issuer')
   const web = openssl.leaf('web.test', { issuer })
-  const status = (of: 'good' | 'revoked') => ({ ocspResponse: openssl.ocspResponse(issuer, web, of).toString('base64') })
+  const status = (of: 'good' | 'revoked') =>
+    ({ ocspResponse: openssl.ocspResponse(issuer, web, of).toString('base64') })
   const first = await put(t.context, { certificate: web.pem + issuer.pem, key: web.key, ...status('good') })
   t.not((first.body as CertificateResult).certificate.ocsp, null)
   const { certificate, warnings } = (await put(t.context, status('revoked'))).body as CertificateResult

@@ -1003,7 +1003,7 @@ export const CertificateDetail = Type.Object({
   pem: Type.String({ description: 'PEM: the chain, or the authorities. Never a key.' }),
   revocations: Type.String({ description: 'PEM: revocation lists.' }),
   replaced: Nullable(Type.Object(certificateVersion, { description: 'The version that this one has replaced: it is kept with its key and can be put back. Null: none.' })),
-  warnings: Type.Optional(List(Type.String({ description: 'A current problem, such as a missing root or revocation list.' }))),
+  warnings: Type.Optional(List(Type.String({ description: 'A current problem, such as a missing root.' }))),
 })
 export const CertificateResult = Type.Object({
   certificate: CertificateView,
