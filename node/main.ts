@@ -32,6 +32,7 @@ import { createApi } from './api/server.ts'
 import type { ClusterOverview, NodeReport, NodeTrouble } from './api/types.ts'
 import { expiries } from './certificates/describe.ts'
 import { CertificateFeed } from './certificates/feed.ts'
+import { openPassword } from './certificates/passwords.ts'
 import { sealerOf } from './certificates/seal.ts'
 import { durationMs } from './config/duration.ts'
 import { pairObstacle } from './config/pair-rules.ts'
@@ -201,7 +202,9 @@ class Child {
       propose: (id, entries) => this.#proposeSessions(id, entries),
     })
     this.#sessions.watch(this.#state)
+    const sealer = sealerOf(options.directory)
     this.#health = createHealthMonitor({
+      openPassword: (password) => openPassword(password, sealer, 'check-password'),
       log: this.#log,
       checksDirectory: joinPath(this.#directory, 'checks'),
       onChange: (pool, member, health) => {

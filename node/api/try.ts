@@ -74,7 +74,7 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
         return problem(reply, 'invalid-request', 'One member is tried at a time.', { problems: [{ field: '/pool/members', message: 'must have one member' }] })
       }
       const { healthCheck } = pool
-      const what = `${healthCheck.type} ${healthCheck.address ?? member.address} port ${healthCheck.port ?? member.port}`
+      const what = `${healthCheck.type} ${healthCheck.address ?? member.address} port ${member.checkPort ?? healthCheck.port ?? member.port}`
       const result = await inTurn(request, reply, what, () => context.tryMember(pool, member, limitMs))
       if (result === undefined) return reply
       return { node: context.selfId, ok: result.success, detail: result.detail, durationMs: Math.round(result.durationMs * 10) / 10 }

@@ -1,5 +1,5 @@
 /**
- * Secrets in the configuration document, of BGP sessions and of the destinations of alarms (the path of a webhook's address is one, too: chat services know
+ * Secrets in the configuration document, of BGP sessions, of health checks and of the destinations of alarms (the path of a webhook's address is one, too: chat services know
  * their users by it): sealed before it is stored, so that neither
  * revisions, differences and the audit log nor the witness have them in clear. Who sends the sealed text back leaves the secret as it is.
  */
@@ -9,7 +9,7 @@ import { type Sealer, sealerOf } from './seal.ts'
 const prefix = 'sealed:'
 
 /** What a secret is for: one cannot be put in the place of the other. */
-type Purpose = 'bgp-password' | 'alarm-secret' | 'webhook-path'
+type Purpose = 'bgp-password' | 'alarm-secret' | 'webhook-path' | 'check-password'
 
 /**
  * The document with every secret sealed. One that is the same as before keeps its sealed text: the same file applied twice
@@ -21,11 +21,20 @@ export function withSealedPasswords(document: ConfigurationDocument, before: Con
   if (!secretsOf(document).some((secret) => !secret.startsWith(prefix))) return document
   const sealer = sealerOf(directory)
   if (sealer === undefined) throw new Error('this machine has no key to seal passwords with')
-  const known = secretsOf(before)
+  // By purpose and clear text. New secrets are added too: one that stands in two places must get one sealed text, or the
+  // next application of the same file would replace the second with the first.
+  const known = new Map<string, string>()
+  withSecrets(before, (sealed, purpose) => {
+    const clear = sealed.startsWith(prefix) ? openPassword(sealed, sealer, purpose) : undefined
+    if (clear !== undefined && !known.has(`${purpose}:${clear}`)) known.set(`${purpose}:${clear}`, sealed)
+    return sealed
+  })
   return withSecrets(document, (secret, purpose) => {
     if (secret.startsWith(prefix)) return secret
-    const same = known.find((sealed) => sealed.startsWith(prefix) && openPassword(sealed, sealer, purpose) === secret)
-    return same ?? prefix + Buffer.from(sealer.seal(purpose, Buffer.from(secret))).toString('base64url')
+    const key = `${purpose}:${secret}`
+    const sealed = known.get(key) ?? prefix + Buffer.from(sealer.seal(purpose, Buffer.from(secret))).toString('base64url')
+    known.set(key, sealed)
+    return sealed
   })
 }
 
@@ -80,6 +89,7 @@ function withSecrets(document: ConfigurationDocument, change: (secret: string, p
   }
   return {
     ...document,
+    pools: document.pools.map((pool) => ({ ...pool, healthCheck: of(pool.healthCheck, 'password', 'check-password') })),
     ...(bgp === undefined ? {} : { bgp: { ...bgp, neighbors: bgp.neighbors.map((neighbor) => of(neighbor, 'password', 'bgp-password')) } }),
     ...(alarms === undefined ? {} : {
       alarms: {

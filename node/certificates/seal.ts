@@ -15,7 +15,7 @@ const tagBytes = 16
 const keyInfo = 'haechi certificate store: key-encryption key, version 1'
 
 /** What a ciphertext is of. */
-export type SealedFor = { readonly keyPair: string } | { readonly ticketKeys: number } | { readonly secondFactor: string } | 'bgp-password' | 'alarm-secret' | 'webhook-path' | 'provider-secret' | 'provider-journey'
+export type SealedFor = { readonly keyPair: string } | { readonly ticketKeys: number } | { readonly secondFactor: string } | 'bgp-password' | 'alarm-secret' | 'check-password' | 'webhook-path' | 'provider-secret' | 'provider-journey'
 
 export class Sealer {
   readonly #key: Uint8Array

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { readDocument, YamlText } from '../api/document.ts'
+import { openPassword } from '../certificates/passwords.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
@@ -96,6 +97,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   })
   const health = createHealthMonitor({
     log,
+    openPassword: (password) => openPassword(password, undefined, 'check-password'),
     ...(options.checksDirectory === undefined ? {} : { checksDirectory: options.checksDirectory }),
     onChange: (pool, member, state, detail) => {
       proxy.setMemberHealth(pool, member, state)

@@ -23,7 +23,7 @@ export const alarmPatternText: Readonly<Record<string, string>> = {
 
 const Host = (description: string) => Type.String({ pattern: hostPattern, minLength: 1, maxLength: 253, description })
 const Mailbox = (description: string) => Type.String({ pattern: mailboxPattern, maxLength: 320, description })
-const Secret = (description: string) =>
+export const Secret = (description: string) =>
   Type.String({ pattern: secretPattern, maxLength: 317, description: `${description} Write-only: the API stores and shows it sealed, and takes the sealed text back.` })
 
 const commonFields = {

@@ -28,6 +28,7 @@ const ofPool = {
   maintenance: 'there is nobody to answer',
   slowStart: 'a member has its whole share at once',
   drainTimeout: 'connections to a draining member go on until they end',
+  closeOnDown: 'the kernel keeps forwarding established connections',
   retries: 'a member that refuses, refuses the client',
   connectTimeout: 'the client connects by itself, for as long as it likes',
   queue: 'nobody waits for a member',

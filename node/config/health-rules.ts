@@ -4,6 +4,8 @@ import { durationMs } from './duration.ts'
 import { HealthCheck, type Maintenance } from './health-schema.ts'
 import { isGiven } from './parts.ts'
 import { compilePattern } from './pattern.ts'
+import { checkProtocolCheck } from './protocol-check-rules.ts'
+import { protocolCheckTypes } from './protocol-check-schema.ts'
 import type { Pool } from './schema.ts'
 
 /** UTF-8 bytes of an answer of Haechi's own. */
@@ -13,12 +15,15 @@ const ownHeaders = ['host', 'connection', 'content-length', 'transfer-encoding',
 
 type CheckType = HealthCheck['type']
 const requests: readonly CheckType[] = ['http', 'https']
-const handshakes: readonly CheckType[] = ['https', 'tls']
+const handshakes: readonly CheckType[] = ['https', 'tls', ...protocolCheckTypes]
+const databases: readonly CheckType[] = ['postgresql', 'mysql', 'redis']
+const logins: readonly CheckType[] = [...databases, 'ldap']
 const dialogues: readonly CheckType[] = ['tcp', 'tls', 'udp']
 /** The types that have a use for a field; all have one for the others. */
 const usedBy = {
   path: requests, host: requests, expectStatus: requests, method: requests, headers: requests, expectBody: requests, expectBodyPattern: requests,
   verify: handshakes, sni: handshakes, send: dialogues, expect: dialogues, script: ['script'],
+  steps: ['tcp', 'tls'], user: logins, password: logins, database: ['postgresql'], role: databases, tls: protocolCheckTypes,
 } as const satisfies { readonly [field in keyof HealthCheck]?: readonly CheckType[] }
 
 /** A check that looks at less than was written would call members healthy that are not. With type none it is switched off, whatever it says. */
@@ -36,7 +41,9 @@ export function checkPoolHealth(pool: Pool, field: string, out: ProblemList): vo
   const check = pool.healthCheck
   const at = `${field}/healthCheck`
   checkUses(check, at, out)
-  if (check.type === 'http' && pool.tls?.enabled === true && check.port === undefined && check.address === undefined) {
+  checkProtocolCheck(pool, field, out)
+  const ownPorts = pool.members.length > 0 && pool.members.every(({ checkPort }) => checkPort !== undefined)
+  if (check.type === 'http' && pool.tls?.enabled === true && check.port === undefined && check.address === undefined && !ownPorts) {
     out.add(`${at}/type`, 'expected "https": the members of this pool speak TLS (or name the `port` of the check, if that one does not)')
   }
   checkStatusRanges(check.expectStatus, `${at}/expectStatus`, out)

@@ -7,6 +7,7 @@
  */
 import Type, { type Static } from 'typebox'
 import { closed, Duration, durationPattern, pathPattern, Port, printablePattern, statusPattern } from './parts.ts'
+import { bytesPattern, linePattern, protocolCheckFields } from './protocol-check-schema.ts'
 
 /** A client can bring about 501 and 505 by itself, so they say nothing of the member. */
 export const defaultFailures = '500,502-504'
@@ -14,8 +15,7 @@ export const defaultFailures = '500,502-504'
 export const methodPattern = '^[A-Z]{1,20}$'
 export const headerNamePattern = "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"
 export const headerValuePattern = '^([!-~]([ -~]*[!-~])?)?$'
-export const linePattern = '^[ -~]*$'
-const bytesPattern = '^([ -\\[\\]-~]|\\\\([rnt0\\\\]|x[0-9A-Fa-f]{2}))*$'
+export { linePattern }
 const scriptPattern = '^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?$'
 export const bodyPattern = '^[\\t\\n\\r -~\\u00a0-\\ud7ff\\ue000-\\ufffd]*$'
 
@@ -59,11 +59,12 @@ export const HealthCheck = Type.Object(
       [
         Type.Literal('http'), Type.Literal('https'), Type.Literal('tcp'), Type.Literal('tls'), Type.Literal('udp'),
         Type.Literal('script'), Type.Literal('none'),
+        Type.Literal('postgresql'), Type.Literal('mysql'), Type.Literal('redis'), Type.Literal('smtp'), Type.Literal('ldap'),
       ],
       {
         default: 'tcp',
         description:
-          'What a probe does. http, https: a request. tcp, tls: a connection (and handshake). udp: a datagram. script: runs a program of the checks directory. none: members are taken to be up.',
+          'What a probe does. http, https: a request. tcp, tls: a connection (and handshake). udp: a datagram. script: runs a program of the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. none: members are taken to be up.',
       },
     ),
     path: Type.String({ default: '/', pattern: pathPattern, maxLength: 2048, description: 'http, https: request target of the probe.' }),
@@ -88,10 +89,10 @@ export const HealthCheck = Type.Object(
     ),
     maxLatency: optionalDuration('An answer (or connection) that takes longer counts as a failure, although it is right. Left out: only `timeout` counts.'),
     verify: Type.Optional(
-      Type.Boolean({ description: 'https, tls: whether the member’s certificate must be valid for `sni` (else its address) and come from `tls.authority` of the pool (else an authority that this machine trusts). Left out: false.' }),
+      Type.Boolean({ description: 'https, tls, and checks with `tls: true`: whether the member’s certificate must be valid for `sni` (else its address) and come from `tls.authority` of the pool (else an authority that this machine trusts). Left out: false.' }),
     ),
     sni: Type.Optional(
-      Type.String({ pattern: printablePattern, minLength: 1, maxLength: 253, description: 'https, tls: server name in the handshake. Left out: `tls.serverName` of the pool; else for https the name in `host`, if it is one; else none.' }),
+      Type.String({ pattern: printablePattern, minLength: 1, maxLength: 253, description: 'https, tls, and checks with `tls: true`: server name in the handshake. Left out: `tls.serverName` of the pool; else for https the name in `host`, if it is one; else none.' }),
     ),
     send: Type.Optional(
       Type.String({ pattern: bytesPattern, maxLength: 1024, description: 'tcp, tls, udp: what is sent once connected, with \\r, \\n, \\t, \\0, \\\\ and \\xHH for other bytes. udp sends an empty datagram without it.' }),
@@ -103,8 +104,9 @@ export const HealthCheck = Type.Object(
       Type.String({ pattern: scriptPattern, maxLength: 63, description: 'script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy.' }),
     ),
     address: Type.Optional(Type.String({ minLength: 2, maxLength: 45, format: 'ip-address', description: 'Address that is probed. Left out: the address of the member.' })),
-    port: Type.Optional(Port('Port that is probed. Left out: the port of the member.')),
+    port: Type.Optional(Port('Port that is probed, unless the member has a `checkPort`. Left out: the port of the member.')),
     downInterval: optionalDuration('Time between two probes of a member that is down. Left out: `interval`.'),
+    ...protocolCheckFields,
   },
   { ...closed, default: {}, description: 'Active health check of every member of the pool.' },
 )
@@ -163,6 +165,9 @@ export const poolHealthFields = {
   ),
   slowStart: optionalDuration('How long the share of a member grows from an eighth to the whole after it came up. Left out: it has the whole at once.'),
   drainTimeout: optionalDuration('How long what a draining member still has may go on; then its connections are closed. Left out or 0s: as long as it takes.'),
+  closeOnDown: Type.Optional(
+    Type.Boolean({ description: 'Whether the open connections of a member are closed when its health check marks it down. Left out: false.' }),
+  ),
   circuitBreaker: Type.Optional(CircuitBreaker),
   maintenance: Type.Optional(Maintenance),
 }

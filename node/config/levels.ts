@@ -3,6 +3,7 @@
  * the document, so until all members have it the others must refuse it, too: else the nodes of one cluster differ for good.
  */
 import { pointerToken } from './complete.ts'
+import { isProtocolCheck } from './protocol-check-schema.ts'
 import type { ConfigurationDocument } from './schema.ts'
 
 export interface FieldLevel {
@@ -35,6 +36,15 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/failover/gateway', level: 2 },
   { field: '/alarms', level: 2 },
   { field: '/console', level: 2 },
+  { field: '/pools/[]/healthCheck/type', when: isProtocolCheck, level: 5 },
+  { field: '/pools/[]/healthCheck/steps', level: 5 },
+  { field: '/pools/[]/healthCheck/user', level: 5 },
+  { field: '/pools/[]/healthCheck/password', level: 5 },
+  { field: '/pools/[]/healthCheck/database', level: 5 },
+  { field: '/pools/[]/healthCheck/role', level: 5 },
+  { field: '/pools/[]/healthCheck/tls', level: 5 },
+  { field: '/pools/[]/members/[]/checkPort', level: 5 },
+  { field: '/pools/[]/closeOnDown', level: 5 },
   { field: '/pools/[]/members/[]/port', when: (port) => port === 0, level: 5 },
   { field: '/pools/[]/connectionReuse', level: 5 },
   { field: '/listeners/[]/via', level: 5 },

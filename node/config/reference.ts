@@ -67,6 +67,7 @@ const sections: readonly { readonly title: string; readonly path: readonly strin
   { title: 'Members', path: ['pools', 'members'], where: 'Entries of `members` of a pool.' },
   { title: 'Health checks', path: ['pools', 'healthCheck'], where: '`healthCheck` of a pool.' },
   { title: 'Headers of health checks', path: ['pools', 'healthCheck', 'headers'], where: 'Entries of `headers` of a health check.' },
+  { title: 'Steps of health checks', path: ['pools', 'healthCheck', 'steps'], where: 'Entries of `steps` of a health check.' },
   { title: 'Passive health', path: ['pools', 'passiveHealth'], where: '`passiveHealth` of a pool.' },
   { title: 'Circuit breakers', path: ['pools', 'circuitBreaker'], where: '`circuitBreaker` of a pool.' },
   { title: 'Maintenance', path: ['pools', 'maintenance'], where: '`maintenance` of a pool.' },

@@ -119,6 +119,7 @@ export const Member = Type.Object(
       description: 'drain: finishes what it has, gets nothing new. disabled: gets nothing and is not probed.',
     }),
     ...memberBalanceFields,
+    checkPort: Type.Optional(Port('Port that the health check probes on this member. Left out: `port` of the check, else of the member.')),
   },
   { ...closed, description: 'One server of a pool.' },
 )

@@ -12,6 +12,7 @@ import { checkForwarding } from './forward-rules.ts'
 import { checkGroups } from './group-rules.ts'
 import { checkTaking } from './failover-rules.ts'
 import { checkPair } from './pair-rules.ts'
+import { patternsOfCheck } from './protocol-check-rules.ts'
 import { checkPoolHealth } from './health-rules.ts'
 import { checkHttp } from './http-rules.ts'
 import { checkLayer4, checkPorts, lastPortOf, transportOf } from './layer4-rules.ts'
@@ -71,7 +72,7 @@ function limits(document: ConfigurationDocument, text: string, out: ProblemList)
   if (routes > documentLimits.routes) {
     out.add('/listeners', `expected at most ${documentLimits.routes} routes on all listeners together, found ${routes}`)
   }
-  const inChecks = document.pools.filter(({ healthCheck }) => healthCheck.expectBodyPattern !== undefined).length
+  const inChecks = document.pools.reduce((sum, { healthCheck }) => sum + patternsOfCheck(healthCheck).length, 0)
   const patterns = document.listeners.reduce((sum, listener) => sum + listener.routes.reduce((inner, route) => inner + patternsOfRoute(route), 0), inChecks)
   if (patterns > maxPatterns) out.add('/listeners', `expected at most ${maxPatterns} regular expressions in all routes and health checks together, found ${patterns}`)
   // Only the bodies of fixed answers may have characters that are more than a byte.
@@ -123,7 +124,7 @@ function checkPools(document: ConfigurationDocument, out: ProblemList): void {
     for (const [position, member] of pool.members.entries()) {
       const field = `/pools/${index}/members/${position}`
       checkAddress(member.address, `${field}/address`, false, out)
-      if (member.port === 0 && pool.healthCheck.type !== 'none' && pool.healthCheck.port === undefined) {
+      if (member.port === 0 && pool.healthCheck.type !== 'none' && (member.checkPort ?? pool.healthCheck.port) === undefined) {
         out.add(`${field}/port`, 'is missing or 0; expected a port from 1 to 65535, or a port for the health check if the member uses the port of the listener')
       }
       const target = `${member.address} port ${member.port}`

@@ -34,6 +34,8 @@ export class AnswerReader {
   /** What has come and is not used yet, a character for each byte. */
   #text = ''
   #headBytes = 0
+  /** The header field that was read last; a folded line may still continue it. */
+  #lastField = ''
   #chunked = false
   /** Bytes of the body, or of the chunk, that are still to come; Infinity: until the connection ends. */
   #left = Infinity
@@ -90,14 +92,20 @@ export class AnswerReader {
           const line = this.#line()
           if (line === undefined) return this.#text.length > maxHeadBytes ? invalid('a head without end') : more
           if ((this.#headBytes += line.length + 1) > maxHeadBytes) return invalid('a head without end')
-          if (line !== '') this.#field(line)
-          else this.#part = this.#chunked ? 'chunk-size' : 'body'
+          // RFC 9112 §5.2: a line that starts with white space continues the field before it.
+          if (line.startsWith(' ') || line.startsWith('\t')) {
+            this.#lastField += ` ${line.trim()}`
+            break
+          }
+          this.#field(this.#lastField)
+          this.#lastField = line
+          if (line === '') this.#part = this.#chunked ? 'chunk-size' : 'body'
           break
         }
         case 'chunk-size': {
           const line = this.#line()
           if (line === undefined) return this.#text.length > maxChunkLineBytes ? invalid('a chunk without size') : more
-          const match = /^([0-9A-Fa-f]{1,8})[ \t]*(?:;.*)?$/.exec(line)
+          const match = /^[ \t]*0*([0-9A-Fa-f]{1,8})[ \t]*(?:;.*)?$/.exec(line)
           if (match === null) return invalid('a chunk without size')
           this.#left = Number.parseInt(match[1]!, 16)
           if (this.#left === 0) return this.#verdict()
@@ -141,7 +149,7 @@ export class AnswerReader {
     const name = line.slice(0, colon).toLowerCase()
     const value = line.slice(colon + 1).trim().toLowerCase()
     if (name === 'transfer-encoding' && value === 'chunked') this.#chunked = true
-    else if (name === 'content-length' && /^[0-9]{1,15}$/.test(value)) this.#left = Number(value)
+    else if (name === 'content-length' && /^([0-9]{1,15})(?:[ \t]*,[ \t]*\1)*$/.test(value)) this.#left = Number.parseInt(value, 10)
   }
 
   #verdict(): AnswerResult {

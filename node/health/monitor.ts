@@ -3,11 +3,13 @@
  * keeps probes of many members, and of many nodes, from falling into step.
  */
 import { durationMs } from '../config/duration.ts'
+import { patternsOfCheck } from '../config/protocol-check-rules.ts'
 import { regexOf, type Regex } from '../config/regex.ts'
 import type { HealthCheck, Member, Pool } from '../config/schema.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { bytesOf } from './payload.ts'
 import { createProbe, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'
+import { protocolSettings, type OpenPassword } from './protocols/settings.ts'
 import { afterProbe, unchecked, type Transitions } from './transitions.ts'
 
 export interface HealthMonitorOptions {
@@ -25,6 +27,8 @@ export interface HealthMonitorOptions {
   readonly probe?: Probe
   /** Where the programs of script checks are. Without it such checks fail. */
   readonly checksDirectory?: string
+  /** Decrypts the password of a check. Left out: passwords are used as they are written. */
+  readonly openPassword?: OpenPassword
   /** Probes at once. Default 64. */
   readonly concurrency?: number
 }
@@ -113,7 +117,7 @@ class Monitor implements HealthMonitor {
   configure(pools: readonly Pool[]): void {
     if (this.#stopped) return
     const wanted = new Set<string>()
-    const patterns = new Set(pools.map(({ healthCheck }) => healthCheck.expectBodyPattern))
+    const patterns = new Set(pools.flatMap(({ healthCheck }) => patternsOfCheck(healthCheck)))
     for (const text of this.#patterns.keys()) if (!patterns.has(text)) this.#patterns.delete(text)
     for (const pool of pools) {
       for (const member of pool.members) {
@@ -149,8 +153,9 @@ class Monitor implements HealthMonitor {
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
     const { healthCheck: check, tls, sendProxyProtocol: proxyProtocol } = pool
     const target = targetOf({ member, check, tls, proxyProtocol }, this.#certificates, check.expectBodyPattern === undefined ? undefined : regexOf(check.expectBodyPattern))
+    const settings = protocolSettings(check, tls, member, regexOf, this.#options.openPassword)
     // The time that a program waits for its turn does not count against its own.
-    return this.#probe({ ...target, timeoutMs: Math.min(target.timeoutMs, limitMs) }, this.#monotonic, AbortSignal.timeout(2 * limitMs))
+    return this.#probe({ ...target, ...settings, timeoutMs: Math.min(target.timeoutMs, limitMs) }, this.#monotonic, AbortSignal.timeout(2 * limitMs))
   }
 
   stop(): void {
@@ -180,7 +185,8 @@ class Monitor implements HealthMonitor {
 
   #update(watched: Watched, pool: Pool, member: Member): void {
     const moved = member.address !== watched.member.address || member.port !== watched.member.port
-    const otherCheck = JSON.stringify(pool.healthCheck) !== JSON.stringify(watched.check)
+    const otherPort = member.checkPort !== watched.member.checkPort
+    const otherCheck = otherPort || JSON.stringify(pool.healthCheck) !== JSON.stringify(watched.check)
     const unprobedBefore = watched.check.type === 'none'
     const disabled = member.state === 'disabled'
     const enabledAgain = watched.member.state === 'disabled' && !disabled
@@ -244,7 +250,9 @@ class Monitor implements HealthMonitor {
     const startedMs = this.#monotonic()
     const { expectBodyPattern } = watched.check
     const target = targetOf(watched, this.#certificates, expectBodyPattern === undefined ? undefined : this.#patternOf(expectBodyPattern))
-    const result = await this.#probe(target, this.#monotonic, controller.signal)
+    const compile = (text: string): Regex => this.#patternOf(text)
+    const settings = protocolSettings(watched.check, watched.tls, watched.member, compile, this.#options.openPassword)
+    const result = await this.#probe({ ...target, ...settings }, this.#monotonic, controller.signal)
     if (counts) this.#active--
     this.#next()
     if (watched.running !== controller) return
@@ -315,14 +323,15 @@ function countsAsProbe({ check }: Watched): boolean {
 
 function targetOf({ member, check, tls, proxyProtocol = 'off' }: Pick<Watched, 'member' | 'check' | 'tls' | 'proxyProtocol'>, certificates: CheckCertificates, expectBodyPattern: Regex | undefined): ProbeTarget {
   const { maxLatency, method, headers, expectBody, verify, sni, send, expect, script } = check
+  const checkPort = member.checkPort ?? check.port
   return {
-    ...(check.type === 'tls' || check.type === 'https' ? trustOf(tls, verify ?? false, certificates) : {}),
+    ...(check.type === 'tls' || check.type === 'https' || check.tls === true ? trustOf(tls, verify ?? false, certificates) : {}),
     // A member without a check is not probed.
     type: check.type === 'none' ? 'tcp' : check.type,
     address: check.address ?? member.address,
-    port: check.port ?? member.port,
+    port: checkPort ?? member.port,
     // A port of its own for checks is not the one that expects the header.
-    ...(proxyProtocol === 'off' || check.port !== undefined || check.address !== undefined ? {} : { proxyProtocol }),
+    ...(proxyProtocol === 'off' || checkPort !== undefined || check.address !== undefined ? {} : { proxyProtocol }),
     path: check.path,
     host: check.host,
     expectStatus: check.expectStatus,

@@ -1,18 +1,22 @@
 /**
  * One probe of one member, by type of check: an HTTP request, a TCP connection or a TLS handshake on a socket of its own here; a
- * datagram in `udp-probe.ts`, a program in `script-probe.ts`.
+ * datagram in `udp-probe.ts`, a program in `script-probe.ts`, an exchange of several messages in `protocols/`.
  */
-import { connect, isIP, type Socket } from 'node:net'
-import { connect as connectTls, type TLSSocket } from 'node:tls'
+import type { Socket } from 'node:net'
+import type { TLSSocket } from 'node:tls'
+import type { ProtocolCheckType } from '../config/protocol-check-schema.ts'
 import type { Regex } from '../config/regex.ts'
 import { AnswerReader, type AnswerResult } from './answer.ts'
 import { beginsWith } from './payload.ts'
+import { probeProtocol } from './protocols/probe.ts'
+import type { ProtocolSettings } from './protocols/settings.ts'
 import { ScriptProbes } from './script-probe.ts'
+import { errorText, openPlain, openTls, printable, tlsText } from './sockets.ts'
 import { statusExpected } from './status-line.ts'
 import { probeUdp } from './udp-probe.ts'
 
-export interface ProbeTarget {
-  readonly type: 'http' | 'https' | 'tcp' | 'tls' | 'udp' | 'script'
+export interface ProbeTarget extends ProtocolSettings {
+  readonly type: 'http' | 'https' | 'tcp' | 'tls' | 'udp' | 'script' | ProtocolCheckType
   readonly address: string
   readonly port: number
   /** http, https, tcp, tls: begins with a PROXY header of this version that names nobody: the connection is Haechi’s own. */
@@ -97,8 +101,13 @@ async function probeOnce(target: ProbeTarget, now: () => number, signal: AbortSi
         turn()
       }
     }
+    case 'http':
+    case 'https':
+    case 'tcp':
+    case 'tls':
+      return attempt(now, signal, (one) => (target.steps === undefined ? probeStream : probeProtocol)(target, one))
     default:
-      return attempt(now, signal, (one) => probeStream(target, one))
+      return attempt(now, signal, (one) => probeProtocol(target, one))
   }
 }
 
@@ -200,40 +209,6 @@ function readBanner(socket: Socket, expected: Uint8Array, one: Attempt): void {
   socket.on('close', ended)
 }
 
-/** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
-const proxyHeaders = { v1: Buffer.from('PROXY UNKNOWN\r\n'), v2: Buffer.from('0d0a0d0a000d0a515549540a20000000', 'hex') }
-
-/** A header that is written now goes out first, once the connection stands. */
-function openPlain({ address, port, proxyProtocol }: ProbeTarget): Socket {
-  const socket = connect({ host: address, port, noDelay: true, autoSelectFamily: false })
-  if (proxyProtocol !== undefined) socket.write(proxyHeaders[proxyProtocol])
-  return socket
-}
-
-function openTls(target: ProbeTarget): TLSSocket {
-  const servername = serverName(target)
-  const raw = target.proxyProtocol === undefined ? undefined : openPlain(target)
-  const socket = connectTls({
-    ...(raw === undefined ? { host: target.address, port: target.port } : { socket: raw }),
-    rejectUnauthorized: target.verify === true,
-    ...(target.authorities === undefined ? {} : { ca: target.authorities }),
-    ...(target.keyPair === undefined ? {} : { cert: target.keyPair.chain, key: target.keyPair.key }),
-    ...(target.type === 'https' ? { ALPNProtocols: ['http/1.1'] } : {}),
-    ...(servername === '' ? {} : { servername }),
-  })
-  // Why there is no connection is told to the socket beneath alone.
-  raw?.on('error', (error) => socket.destroy(error))
-  return socket
-}
-
-function serverName({ type, sni = '', host }: ProbeTarget): string {
-  if (sni !== '') return sni
-  if (type !== 'https') return ''
-  const name = host.replace(/:[0-9]*$/, '')
-  // RFC 6066 §3: an address is no server name.
-  return isIP(name) !== 0 || name.startsWith('[') ? '' : name
-}
-
 function requestOf({ type, path, host, address, port, method = 'GET', headers = [] }: ProbeTarget): string {
   const usual = type === 'https' ? 443 : 80
   const authority = host !== '' ? host : `${address.includes(':') ? `[${address}]` : address}${port === usual ? '' : `:${port}`}`
@@ -249,34 +224,4 @@ function requestOf({ type, path, host, address, port, method = 'GET', headers = 
 function timeoutText({ timeoutMs, type }: ProbeTarget, connected: boolean, ready: boolean): string {
   if (!connected) return `no connection within ${timeoutMs} ms`
   return !ready && (type === 'tls' || type === 'https') ? `no handshake within ${timeoutMs} ms` : `no answer within ${timeoutMs} ms`
-}
-
-function errorText(error: NodeJS.ErrnoException, connected: boolean, handshake: boolean): string {
-  switch (error.code) {
-    case 'ECONNREFUSED':
-      return 'connection refused'
-    case 'ECONNRESET':
-    case 'EPIPE':
-      return connected ? (handshake ? 'connection reset in the handshake' : 'connection reset') : 'connection reset while connecting'
-    case 'EHOSTUNREACH':
-      return 'host unreachable'
-    case 'ENETUNREACH':
-      return 'network unreachable'
-    case 'ETIMEDOUT':
-      return 'no connection: timed out'
-    default:
-      return connected && handshake ? `TLS: ${tlsText(error)}` : (error.code ?? error.message.slice(0, 100))
-  }
-}
-
-/** OpenSSL's message begins with numbers of no use; certificate errors have a code that says it all. */
-function tlsText({ code, message }: NodeJS.ErrnoException): string {
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'the certificate is for another name'
-  if (code !== undefined && !code.startsWith('ERR_SSL')) return code.toLowerCase().replaceAll('_', ' ')
-  return (code ?? message).replace(/^ERR_SSL_/, '').toLowerCase().replaceAll('_', ' ').slice(0, 100)
-}
-
-/** At most 40 characters, nothing that a terminal or a log would act on. */
-function printable(bytes: Uint8Array): string {
-  return JSON.stringify(Buffer.from(bytes.subarray(0, 40)).toString('latin1').replaceAll(/[^\x20-\x7e]/g, '.'))
 }

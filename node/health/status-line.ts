@@ -5,7 +5,7 @@
 
 export type StatusResult =
   | { readonly kind: 'more' }
-  /** Final status code, 200 to 599, or 101. */
+  /** Final status code, 200 to 999, or 101. */
   | { readonly kind: 'status'; readonly status: number }
   /** `reason`: what came instead, in words. */
   | { readonly kind: 'invalid'; readonly reason: string }
@@ -75,9 +75,9 @@ export class StatusReader {
   }
 }
 
-/** `HTTP/1.x SP 3DIGIT SP [reason] CRLF`; the space before an empty reason is often left out, and nothing hangs on it. */
+/** `HTTP/1.x SP 3DIGIT SP [reason] CRLF`, or a bare LF (RFC 9112 §2.2); the space before an empty reason is often left out, and nothing hangs on it. */
 function statusOf(line: string): number | undefined {
-  const match = /^HTTP\/1\.[01] ([1-5][0-9]{2})(?: [\t\x20-\x7e\x80-\xff]*)?\r\n$/.exec(line)
+  const match = /^HTTP\/1\.[01] ([1-9][0-9]{2})(?: [\t\x20-\x7e\x80-\xff]*)?\r?\n$/.exec(line)
   return match === null ? undefined : Number(match[1])
 }
 

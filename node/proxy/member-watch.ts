@@ -78,10 +78,12 @@ export class MemberWatch {
         if (pool.health.drainMs > 0) this.#leaving.set(slot, nowMs + pool.health.drainMs)
       }
     }
-    for (const slot of wanted) {
-      this.#leaving.delete(slot)
-      // Also one that was cut off when it left, and had nothing any more since then.
-      if (!this.#draining.has(slot)) this.#shared.cut(slot, false)
+    for (const { members, health } of pools) {
+      for (const { slot } of members) {
+        this.#leaving.delete(slot)
+        // Also one that was cut off when it left, and had nothing any more since then.
+        if (!this.#draining.has(slot)) this.#shared.cut(slot, health.closeOnDown && this.#members.get(slot)?.base === 'down')
+      }
     }
     const before = new Map(this.#pools.map((pool) => [pool.slot, pool]))
     for (const { slot, health, members } of pools) {
@@ -134,6 +136,7 @@ export class MemberWatch {
       one.drainingMs = out ? (one.drainingMs ?? nowMs) : undefined
       one.upMs = health === 'up' ? (this.#firstVerdicts.get(slot) ?? nowMs) : undefined
       this.#firstVerdicts.delete(slot)
+      if (one.base === 'down') this.#shared.cut(slot, false)
       one.base = health
       if (out) this.#draining.add(slot)
       else if (this.#draining.delete(slot)) this.#shared.cut(slot, false)
@@ -142,6 +145,8 @@ export class MemberWatch {
       if (health === 'up' && pool !== undefined) this.#comesUp(pool, slot, one, nowMs)
     }
     this.#show(slot, one)
+    // After the health is published: workers read the reason for the cut from it.
+    if (health === 'down' && this.#poolOf.get(slot)?.health.closeOnDown === true) this.#shared.cut(slot, true)
   }
 
   /** One look at everything. */

@@ -36,6 +36,7 @@ export const errorCodes = [
   'route-timeout',
   'tls-handshake-failed', 'tls-handshake-timeout', 'tls-handshake-limit', 'tls-name-refused', 'tls-certificate-refused', 'tls-hello-invalid', 'member-tls-failed',
   'body-too-large',
+  'member-down',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {
@@ -404,7 +405,7 @@ export class Shared {
 
   // — health and factors: written by the main thread —
 
-  /** What the member still has is to be closed (its drain timeout has passed), or not. */
+  /** What the member still has is to be closed (its drain timeout has passed, or it is down with `closeOnDown`), or not. */
   cut(slot: number, now: boolean): void {
     this.#cuts[slot] = now ? 1 : 0
   }
@@ -415,6 +416,10 @@ export class Shared {
   }
   isCut(slot: number): boolean {
     return this.#cuts[slot] === 1
+  }
+  /** The error code for a connection that is closed because `isCut`. */
+  cutReason(slot: number): 'member-down' | 'member-drained' {
+    return this.health(slot) === 'down' ? 'member-down' : 'member-drained'
   }
 
   /** @param factor one of `Factor`. @param value 1 to 16 sixteenths of the weight */

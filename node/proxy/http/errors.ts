@@ -26,6 +26,7 @@ const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'member-tls-failed': [502, 'Bad Gateway'],
   'circuit-open': [503, 'Service Unavailable'],
   'member-drained': [503, 'Service Unavailable'],
+  'member-down': [503, 'Service Unavailable'],
   'queue-full': [503, 'Service Unavailable'],
   'descriptor-limit': [503, 'Service Unavailable'],
   'queue-timeout': [503, 'Service Unavailable'],

@@ -378,12 +378,13 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     this.reader.reset()
   }
 
-  /** Ends the exchange if its member has been draining for too long. @returns whether it has */
+  /** Ends the exchange if its member has been draining for too long, or is down with `closeOnDown`. @returns whether it has */
   endIfDrained(): boolean {
     if (this.index < 0 || !this.runtime.shared.isCut(this.slot())) return false
+    const reason = this.runtime.shared.cutReason(this.slot())
     this.abandon()
     this.client.lastExchange = true
-    this.client.exchangeFailed('member-drained')
+    this.client.exchangeFailed(reason)
     return true
   }
 

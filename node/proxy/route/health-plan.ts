@@ -16,13 +16,15 @@ export interface HealthPlan {
   readonly slowStartMs: number
   /** How long a draining member keeps what it has; 0: no limit. */
   readonly drainMs: number
+  /** Whether the connections of a member are closed when its check marks it down. */
+  readonly closeOnDown: boolean
   readonly circuit: CircuitLimits | undefined
   readonly maintenance: Maintenance | undefined
 }
 
 const optionalMs = (duration: string | undefined): number => (duration === undefined ? 0 : durationMs(duration))
 
-export function healthPlan({ passiveHealth, panicThreshold, slowStart, drainTimeout, circuitBreaker, maintenance }: Pool): HealthPlan {
+export function healthPlan({ passiveHealth, panicThreshold, slowStart, drainTimeout, closeOnDown, circuitBreaker, maintenance }: Pool): HealthPlan {
   return {
     ejection: passiveHealth === undefined ? undefined : {
       failures: passiveHealth.failures,
@@ -39,6 +41,7 @@ export function healthPlan({ passiveHealth, panicThreshold, slowStart, drainTime
     panicThreshold: panicThreshold ?? 0,
     slowStartMs: optionalMs(slowStart),
     drainMs: optionalMs(drainTimeout),
+    closeOnDown: closeOnDown ?? false,
     circuit: circuitBreaker === undefined ? undefined : {
       failures: circuitBreaker.failures,
       openMs: durationMs(circuitBreaker.openTime),

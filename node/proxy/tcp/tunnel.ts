@@ -9,7 +9,7 @@ import { SlowPeer } from '../slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 
 /** Why it ended before both sides did; empty: they did, or one closed in order. */
-type TunnelError = 'tunnel-timeout' | 'member-timeout' | 'member-drained' | 'client-reset' | 'member-reset' | ''
+type TunnelError = 'tunnel-timeout' | 'member-timeout' | 'member-drained' | 'member-down' | 'client-reset' | 'member-reset' | ''
 
 export class Tunnel implements ConnectionOwner, Timed {
   #timed = noEntry
@@ -135,7 +135,7 @@ export class Tunnel implements ConnectionOwner, Timed {
 
   sweep(nowMs: number): void {
     this.#count()
-    if (this.#runtime.shared.isCut(this.#memberSlot)) this.#finish('member-drained')
+    if (this.#runtime.shared.isCut(this.#memberSlot)) this.#finish(this.#runtime.shared.cutReason(this.#memberSlot))
     else if (this.#isSilent(nowMs)) this.#finish('tunnel-timeout')
     else return
     this.#client.close()

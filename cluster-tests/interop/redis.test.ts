@@ -1,0 +1,75 @@
+/** The Redis check and send/expect steps against real servers, and a promotion seen by redis-cli through Haechi. */
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import type { ExecutionContext } from 'ava'
+import { startText, until } from '../examples/example.ts'
+import { probeOnce, selfSigned, untilHealth } from './checks.ts'
+import { accepts, freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+
+const test = testWith('redis-server', 'redis-cli', 'openssl')
+const password = 'redis-password'
+const login = (port: number): string[] => ['-p', String(port), '-a', password, '--no-auth-warning']
+
+async function redis(port: number, ...command: string[]): Promise<string> {
+  return (await promisify(execFile)('redis-cli', [...login(port), ...command])).stdout.trim()
+}
+
+async function startRedis(t: ExecutionContext, ...args: string[]): Promise<number> {
+  const port = await freePort()
+  const server = startProgram(t, 'redis-server', [
+    '--bind', '127.0.0.1', '--port', String(port), '--dir', scratchDirectory(t), '--save', '', '--requirepass', password,
+    '--masterauth', password, '--repl-diskless-sync-delay', '0', ...args,
+  ])
+  t.teardown(() => server.stop('SIGKILL'))
+  await server.until('Redis listens', () => accepts(port))
+  return port
+}
+
+for (const transport of ['net', 'io_uring']) {
+  test(`${transport}: promoting a Redis replica moves writes and closes old connections`, async (t) => {
+    const a = await startRedis(t)
+    const b = await startRedis(t, '--replicaof', '127.0.0.1', String(a))
+    const port = await freePort()
+    const haechi = await startText(t, 'redis', `haechi: 1
+pools:
+  - name: writes
+    members: [{name: a, address: 127.0.0.1, port: ${a}}, {name: b, address: 127.0.0.1, port: ${b}}]
+    healthCheck: {type: redis, password: ${password}, role: primary, interval: 100ms, timeout: 30s}
+    closeOnDown: true
+listeners: [{name: writes, address: 127.0.0.1, port: ${port}, protocol: tcp, pool: writes}]
+`, { members: false, arguments: ['--transport', transport] })
+    await untilHealth(haechi, { 'writes/a': 'up', 'writes/b': 'down' })
+    t.is(await redis(port, 'SET', 'key', 'before'), 'OK')
+    await until('the write is replicated', async () => (await redis(b, 'GET', 'key')) === 'before')
+    // Redis keeps subscribers connected when it is demoted, so only Haechi can close this connection.
+    const subscriber = startProgram(t, 'redis-cli', [...login(port), 'SUBSCRIBE', 'news'])
+    await subscriber.until('it has subscribed', async () => (await redis(a, 'PUBSUB', 'CHANNELS')) === 'news')
+
+    await redis(b, 'REPLICAOF', 'NO', 'ONE')
+    await redis(a, 'REPLICAOF', '127.0.0.1', String(b))
+    await untilHealth(haechi, { 'writes/a': 'down', 'writes/b': 'up' })
+    await until('the old connection is closed', () => subscriber.process.exitCode !== null)
+    t.is(await redis(port, 'SET', 'key', 'after'), 'OK')
+    t.is(await redis(b, 'GET', 'key'), 'after')
+    t.false(haechi.log().includes(password))
+  })
+}
+
+test('the Redis check with a password, an ACL user and TLS; steps', async (t) => {
+  const { certificate, key } = selfSigned(t)
+  const tlsPort = await freePort()
+  const tls = ['--tls-port', String(tlsPort), '--tls-cert-file', certificate, '--tls-key-file', key]
+  const port = await startRedis(t, ...tls, '--tls-auth-clients', 'no')
+  await redis(port, 'ACL', 'SETUSER', 'haechi', 'on', '>a b', '+ping', '+info')
+  t.regex(await probeOnce(port, { type: 'redis', user: 'haechi', password: 'a b', role: 'primary' }), /^up/)
+  t.regex(await probeOnce(tlsPort, { type: 'redis', password, tls: true }), /^up/)
+  t.is(await probeOnce(port, { type: 'redis', password: 'wrong' }), 'down: login failed: WRONGPASS')
+  t.regex(await probeOnce(port, { type: 'redis' }), /^down: server error: "NOAUTH/)
+  const steps = [
+    { send: `AUTH ${password}\\r\\n`, expect: '+OK\\x0d\\x0a' },
+    { send: 'INFO replication\\r\\n', contains: 'role:master' },
+    { pattern: 'connected_slaves:\\d+' },
+  ]
+  t.regex(await probeOnce(port, { type: 'tcp', steps }), /^up/)
+  t.regex(await probeOnce(tlsPort, { type: 'tls', steps }), /^up/)
+})

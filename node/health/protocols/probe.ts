@@ -1,0 +1,71 @@
+/** Runs one probe of a check with steps, or of a ready-made protocol check: connection, timeout, role and closing. */
+import type { Attempt, ProbeTarget } from '../probes.ts'
+import { printable } from '../sockets.ts'
+import { Channel, CheckFailure, type Protocol } from './channel.ts'
+import { checkLdap } from './ldap.ts'
+import { checkMysql } from './mysql.ts'
+import { checkPostgresql } from './postgresql.ts'
+import { checkRedis } from './redis.ts'
+import { checkSmtp } from './smtp.ts'
+import { runSteps } from './steps.ts'
+
+const protocols: Readonly<Partial<Record<ProbeTarget['type'], Protocol>>> = {
+  postgresql: checkPostgresql, mysql: checkMysql, redis: checkRedis, smtp: checkSmtp, ldap: checkLdap,
+}
+
+/** How long the server has to close its side after a finished probe. */
+const closeMs = 1000
+/** How long a MySQL login may go on after its probe has ended: the default `connect_timeout` of the server. */
+const mysqlLoginMs = 10_000
+/** Connections that outlive their probes, in this process. Further ones are closed at once. */
+const maxLingering = 256
+let lingering = 0
+
+/** Returns the function that cleans up once the attempt is settled. */
+export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
+  const channel = new Channel(target)
+  const timer = setTimeout(() => one.end(false, timeoutText(channel, target)), target.timeoutMs)
+  let finished = false
+  const outcome = converse(channel, target, one).catch((error: unknown) => ({ success: false, detail: failureText(error) }))
+  void outcome.then(({ success, detail }) => {
+    finished = true
+    one.end(success, detail)
+  })
+  return () => {
+    clearTimeout(timer)
+    // MySQL counts every interrupted handshake towards `max_connect_errors`, and then blocks this host and all its traffic.
+    const mayLinger = finished || (target.type === 'mysql' && channel.state !== 'connecting')
+    if (!mayLinger || lingering >= maxLingering) return channel.destroy()
+    lingering++
+    channel.unref()
+    const limit = setTimeout(() => channel.destroy(), finished ? closeMs : mysqlLoginMs).unref()
+    const closed = (): void => {
+      lingering--
+      clearTimeout(limit)
+    }
+    void outcome.then(() => channel.end(closed))
+  }
+}
+
+async function converse(channel: Channel, target: ProbeTarget, one: Attempt): Promise<{ success: boolean; detail: string }> {
+  await channel.ready()
+  if (target.type === 'tls' || target.tls === 'direct') await channel.startTls()
+  const role = await (protocols[target.type] ?? runSteps)(channel, target)
+  if (target.role === undefined) return { success: true, detail: `check passed ${one.took()}` }
+  if (role === target.role) return { success: true, detail: `role is ${target.role} ${one.took()}` }
+  return { success: false, detail: `role is ${String(role)}, expected ${target.role}` }
+}
+
+/** Anything but a `CheckFailure` comes from reading a truncated message, or from an unusable key. */
+function failureText(error: unknown): string {
+  if (error instanceof CheckFailure) return error.message
+  const { code, name } = error as NodeJS.ErrnoException
+  return `protocol error: ${code ?? name}`
+}
+
+function timeoutText({ state, buffered }: Channel, { timeoutMs }: ProbeTarget): string {
+  if (state === 'connecting') return `no connection within ${timeoutMs} ms`
+  if (state === 'handshake') return `no handshake within ${timeoutMs} ms`
+  if (buffered.length === 0) return `no response within ${timeoutMs} ms`
+  return `no matching response within ${timeoutMs} ms: ${printable(buffered)}`
+}

@@ -1,0 +1,60 @@
+/** Turns the configured steps and login of a check into what a probe uses. Pure. */
+import { probesTrafficPort } from '../../config/protocol-check-rules.ts'
+import { isProtocolCheck } from '../../config/protocol-check-schema.ts'
+import type { Regex } from '../../config/regex.ts'
+import type { HealthCheck, Member, Pool } from '../../config/schema.ts'
+import { bytesOf } from '../payload.ts'
+
+export type Role = NonNullable<HealthCheck['role']>
+
+export interface Step {
+  readonly send?: Uint8Array | undefined
+  readonly expect?: Uint8Array | undefined
+  readonly contains?: Uint8Array | undefined
+  readonly pattern?: Regex | undefined
+}
+
+export interface ProtocolSettings {
+  readonly steps?: readonly Step[]
+  readonly user?: string | undefined
+  /** In clear. */
+  readonly password?: string | undefined
+  readonly database?: string | undefined
+  readonly role?: Role | undefined
+  /** direct: the connection begins with the handshake. negotiated: the protocol asks the server for TLS first. */
+  readonly tls?: 'direct' | 'negotiated' | undefined
+}
+
+/** The password in clear, or undefined when it cannot be decrypted. */
+export type OpenPassword = (password: string) => string | undefined
+
+/** With `fault`, the probe fails without connecting. */
+export function protocolSettings(
+  check: HealthCheck,
+  poolTls: Pool['tls'],
+  member: Member,
+  compile: (pattern: string) => Regex,
+  open: OpenPassword = (password) => password,
+): ProtocolSettings & { readonly fault?: string } {
+  const { type, steps = [], user, database, role } = check
+  if (!isProtocolCheck(type)) {
+    if (type === 'none' || steps.length === 0) return {}
+    const bytes = (text: string | undefined): Uint8Array | undefined => (text === undefined ? undefined : bytesOf(text))
+    return {
+      steps: steps.map(({ send, expect, contains, pattern }) => ({
+        send: bytes(send),
+        expect: bytes(expect),
+        contains: bytes(contains),
+        pattern: pattern === undefined ? undefined : compile(pattern),
+      })),
+    }
+  }
+  const password = check.password === undefined ? undefined : open(check.password)
+  if (check.password !== undefined && password === undefined) {
+    return { fault: 'the password was sealed by another cluster; enter it again' }
+  }
+  // The proxy begins its connections to a pool with `tls` with the handshake, whatever the protocol inside.
+  const wrapped = poolTls?.enabled === true && probesTrafficPort(check, member)
+  const negotiates = (type === 'postgresql' || type === 'mysql') && !wrapped
+  return { user, password, database, role, tls: check.tls !== true ? undefined : negotiates ? 'negotiated' : 'direct' }
+}

@@ -1,0 +1,69 @@
+/** Opens the TCP and TLS connections of probes, and describes their errors. */
+import { connect, isIP, type Socket } from 'node:net'
+import { connect as connectTls, type TLSSocket } from 'node:tls'
+import type { ProbeTarget } from './probes.ts'
+
+/** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
+const proxyHeaders = { v1: Buffer.from('PROXY UNKNOWN\r\n'), v2: Buffer.from('0d0a0d0a000d0a515549540a20000000', 'hex') }
+
+/** A header that is written now goes out first, once the connection stands. */
+export function openPlain({ address, port, proxyProtocol }: ProbeTarget): Socket {
+  const socket = connect({ host: address, port, noDelay: true, autoSelectFamily: false })
+  if (proxyProtocol !== undefined) socket.write(proxyHeaders[proxyProtocol])
+  return socket
+}
+
+/** @param open a connection that changes to TLS; left out: a new one is made */
+export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
+  const servername = serverName(target)
+  const raw = open ?? (target.proxyProtocol === undefined ? undefined : openPlain(target))
+  const socket = connectTls({
+    ...(raw === undefined ? { host: target.address, port: target.port } : { host: target.address, socket: raw }),
+    rejectUnauthorized: target.verify === true,
+    ...(target.authorities === undefined ? {} : { ca: target.authorities }),
+    ...(target.keyPair === undefined ? {} : { cert: target.keyPair.chain, key: target.keyPair.key }),
+    ...(target.type === 'https' ? { ALPNProtocols: ['http/1.1'] } : {}),
+    ...(servername === '' ? {} : { servername }),
+  })
+  // Why there is no connection is told to the socket beneath alone.
+  raw?.on('error', (error) => socket.destroy(error))
+  return socket
+}
+
+function serverName({ type, sni = '', host }: ProbeTarget): string {
+  if (sni !== '') return sni
+  if (type !== 'https') return ''
+  const name = host.replace(/:[0-9]*$/, '')
+  // RFC 6066 §3: an address is no server name.
+  return isIP(name) !== 0 || name.startsWith('[') ? '' : name
+}
+
+export function errorText(error: NodeJS.ErrnoException, connected: boolean, handshake: boolean): string {
+  switch (error.code) {
+    case 'ECONNREFUSED':
+      return 'connection refused'
+    case 'ECONNRESET':
+    case 'EPIPE':
+      return connected ? (handshake ? 'connection reset in the handshake' : 'connection reset') : 'connection reset while connecting'
+    case 'EHOSTUNREACH':
+      return 'host unreachable'
+    case 'ENETUNREACH':
+      return 'network unreachable'
+    case 'ETIMEDOUT':
+      return 'no connection: timed out'
+    default:
+      return connected && handshake ? `TLS: ${tlsText(error)}` : (error.code ?? error.message.slice(0, 100))
+  }
+}
+
+/** OpenSSL's message begins with numbers of no use; certificate errors have a code that says it all. */
+export function tlsText({ code, message }: NodeJS.ErrnoException): string {
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'the certificate is for another name'
+  if (code !== undefined && !code.startsWith('ERR_SSL')) return code.toLowerCase().replaceAll('_', ' ')
+  return (code ?? message).replace(/^ERR_SSL_/, '').toLowerCase().replaceAll('_', ' ').slice(0, 100)
+}
+
+/** At most `limit` characters, nothing that a terminal or a log would act on. */
+export function printable(bytes: Uint8Array, limit = 40): string {
+  return JSON.stringify(Buffer.from(bytes.subarray(0, limit)).toString('latin1').replaceAll(/[^\x20-\x7e]/g, '.'))
+}
