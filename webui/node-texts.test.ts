@@ -26,7 +26,7 @@ const sources: readonly Source[] = [
   // Destinations are told in English.
   { files: ['node/alarms/*.ts'], except: /catalogue|notices/, without: ['subjectOf', 'textOf', 'syslogMessage', 'bodyOf', 'test'] },
   { files: ['node/drills/{plan,observation,runner}.ts'], without: ['drills', 'requestTo'], errors: true },
-  { files: ['node/health/*.ts'], without: ['requestOf', 'proxyHeaders'] },
+  { files: ['node/health/*.ts', 'node/health/protocols/*.ts'], without: ['requestOf', 'proxyHeaders'] },
   { files: ['node/updates/*.ts', 'node/backup/*.ts'], without: ['authorizationFor'], errors: true },
   { files: ['node/state/*.ts'] },
   { files: ['node/*.ts'], except: /join-secret|working-set|heart-process|become-heart/, without: ['watchStarter'] },

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema.ts'
 import { validateDocument } from '../config/validate.ts'
+import { withoutSecrets } from '../support/cleaned.ts'
 import { openPassword, withSealedPasswords } from './passwords.ts'
 import { sealerOf } from './seal.ts'
 
@@ -32,4 +33,22 @@ test('sealed once, valid as sealed, the same when nothing has changed', (t) => {
   t.is(passwordsOf(changed)[0], passwordsOf(sealed)[0])
   t.not(passwordsOf(changed)[2], passwordsOf(sealed)[2])
   t.is(openPassword(passwordsOf(sealed)[0]!, undefined), undefined)
+})
+
+test('a check password is sealed for checks only, and two pools that share it apply twice without a change', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'haechi-passwords-'))
+  t.teardown(() => rmSync(directory, { recursive: true, force: true }))
+  const { privateKey } = generateKeyPairSync('ed25519')
+  writeFileSync(join(directory, 'ca.key'), privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  const password = 'hunter2 '.repeat(25)
+  const pools = ['reads', 'writes'].map((name) => ({ name, healthCheck: { type: 'redis', password } }))
+  const result = validateDocument({ haechi: 1, pools })
+  if (!result.ok) return t.fail(JSON.stringify(result.problems))
+  const sealed = withSealedPasswords(result.document, documentWith('other'), directory)
+  t.false(JSON.stringify([sealed, withoutSecrets(result.document, () => undefined)]).includes('hunter2'))
+  t.true(validateDocument(sealed).ok)
+  t.deepEqual(withSealedPasswords(result.document, sealed, directory), sealed)
+  const text = sealed.pools[1]!.healthCheck.password!
+  t.is(openPassword(text, sealerOf(directory), 'check-password'), password)
+  t.is(openPassword(text, sealerOf(directory), 'alarm-secret'), undefined)
 })

@@ -347,6 +347,39 @@ test('drain: tunnels end, too; without a deadline they go on', async (t) => {
   }
 })
 
+test('closeOnDown: tunnels of a member that goes down are closed; without it they stay', async (t) => {
+  for (const closeOnDown of [true, false]) {
+    const bench = new Bench(1, { ...base, closeOnDown }, { protocol: 'tcp' })
+    const { proxy } = bench
+    const client = bench.tcpClient()
+    proxy.last.connects()
+    bench.watch.setHealth(0, 'down', bench.nowMs)
+    bench.passes(250)
+    proxy.passes(100)
+    await settled()
+    t.is(client.isClosed, closeOnDown)
+    t.deepEqual(proxy.errors(), closeOnDown ? { 'member-down': 1 } : {})
+  }
+})
+
+test('closeOnDown: a waiting request gets 503, and the member serves again when it is up', (t) => {
+  const bench = new Bench(1, { ...base, closeOnDown: true })
+  const { proxy } = bench
+  const waiting = proxy.client()
+  waiting.receives(request)
+  proxy.last.connects()
+  bench.watch.setHealth(0, 'down', bench.nowMs)
+  proxy.passes(100)
+  t.regex(waiting.sent, /^HTTP\/1\.1 503 [^]*X-Haechi-Error: member-down\r\n/)
+  bench.watch.setHealth(0, 'up', bench.nowMs)
+  const next = proxy.client()
+  next.receives(request)
+  proxy.last.connects()
+  proxy.passes(100)
+  proxy.last.receives('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n')
+  t.regex(next.sent, /^HTTP\/1\.1 200 /)
+})
+
 test('drain: the deadline holds for disabled members, and goes away with its setting', (t) => {
   const bench = new Bench(1, { ...base, drainTimeout: '10s' })
   bench.watch.setHealth(0, 'draining', bench.nowMs)

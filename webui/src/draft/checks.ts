@@ -94,6 +94,7 @@ export function check(document: ConfigurationDocument): Finding[] {
     pool.members.forEach((member, m) => {
       address(`${at}/members/${m}/address`, member.address)
       integer(`${at}/members/${m}/port`, member.port, 0, 65535)
+      if (member.checkPort !== undefined) integer(`${at}/members/${m}/checkPort`, member.checkPort, 1, 65535)
       integer(`${at}/members/${m}/weight`, member.weight, 0, 256)
       if (member.maxConnections !== undefined) integer(`${at}/members/${m}/maxConnections`, member.maxConnections, 0, 1000000)
       if (member.priority !== undefined) integer(`${at}/members/${m}/priority`, member.priority, 0, 255)

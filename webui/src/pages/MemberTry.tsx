@@ -15,8 +15,8 @@ import { said } from '../words/said.ts'
 const againMs = 5000
 
 /** `enabled`: at once and again when anything of it changes; else only by `refetch`. */
-export function useTriedMember({ name, healthCheck, tls, sendProxyProtocol }: Pool, { address, port }: Member, enabled: boolean) {
-  const pool = { name, healthCheck, ...(tls === undefined ? {} : { tls }), ...(sendProxyProtocol === undefined ? {} : { sendProxyProtocol }), members: [{ name: 'tried', address, port }] }
+export function useTriedMember({ name, healthCheck, tls, sendProxyProtocol }: Pool, { address, port, checkPort }: Member, enabled: boolean) {
+  const pool = { name, healthCheck, ...(tls === undefined ? {} : { tls }), ...(sendProxyProtocol === undefined ? {} : { sendProxyProtocol }), members: [{ name: 'tried', address, port, checkPort }] }
   return useQuery({
     queryKey: ['try-member', pool],
     queryFn: ({ signal }) => call<TriedMemberView>('POST', '/try/member', { body: { pool }, signal }),

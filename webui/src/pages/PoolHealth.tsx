@@ -10,14 +10,15 @@ import { useEditing } from '../draft/document.tsx'
 import { ChoiceField, DurationField, LongTextField, NumberField, SwitchField, TextField } from '../draft/Fields.tsx'
 import { FoldingPanel, FoldingPart } from '../draft/Fold.tsx'
 import { editPool, withOptional } from '../draft/operations.ts'
-import { withProbeType } from '../draft/probe.ts'
+import { probeUses, withProbeType } from '../draft/probe.ts'
+import { CheckPorts, CheckSteps, ProtocolFields } from './ProtocolCheck.tsx'
 
 type Passive = NonNullable<Pool['passiveHealth']>
 type Breaker = NonNullable<Pool['circuitBreaker']>
 type Maintenance = NonNullable<Pool['maintenance']>
 type Headers = NonNullable<HealthCheck['headers']>
 
-const types = ['http', 'https', 'tcp', 'tls', 'udp', 'script', 'none'] as const
+const types = ['http', 'https', 'tcp', 'tls', 'udp', 'postgresql', 'mysql', 'redis', 'smtp', 'ldap', 'script', 'none'] as const
 const methods = ['GET', 'HEAD', 'OPTIONS', 'POST'] as const
 // As the schema has them: what is switched on begins with the node's own defaults.
 const newPassive: Passive = { failures: 5, statuses: '500,502-504', window: '10s', minimumRequests: 20, ejectionTime: '30s', maxEjectionTime: '5m', maxEjected: 50 }
@@ -33,8 +34,10 @@ export function PoolCheck({ pool, pointer: poolPointer }: { readonly pool: Pool;
   const pointer = `${poolPointer}/healthCheck`
   const put = <K extends keyof HealthCheck>(field: K, value: HealthCheck[K] | undefined) =>
     edit(`${pointer}/${field}`, editPool(pool.name, (before) => ({ ...before, healthCheck: withOptional(before.healthCheck, field, value) })))
+  const change = (field: string, next: (before: HealthCheck) => HealthCheck) =>
+    edit(field, editPool(pool.name, (before) => ({ ...before, healthCheck: next(before.healthCheck) })))
   const http = probe.type === 'http' || probe.type === 'https'
-  const secure = probe.type === 'https' || probe.type === 'tls'
+  const secure = probe.type === 'https' || probe.type === 'tls' || (probeUses(probe.type, 'tls') && probe.tls === true)
   const bytes = probe.type === 'tcp' || probe.type === 'tls' || probe.type === 'udp'
   return (
     <Panel title={t('pool.check')} testId="health-check">
@@ -60,7 +63,8 @@ export function PoolCheck({ pool, pointer: poolPointer }: { readonly pool: Pool;
             <TextField mono pointer={`${pointer}/expectStatus`} label={t('probe.status')} hint={t('probe.statusHint')} value={probe.expectStatus} onChange={(value) => put('expectStatus', value)} />
           </>
         )}
-        {bytes && (
+        <ProtocolFields check={probe} pointer={pointer} change={change} />
+        {bytes && (probe.steps ?? []).length === 0 && (
           <>
             <TextField mono pointer={`${pointer}/send`} label={t('probe.send')} hint={t('probe.sendHint')} value={probe.send ?? ''} onChange={(value) => put('send', given(value))} />
             <TextField mono pointer={`${pointer}/expect`} label={t('probe.expect')} hint={t(probe.type === 'udp' ? 'probe.expectUdpHint' : 'probe.expectHint')} value={probe.expect ?? ''} onChange={(value) => put('expect', given(value))} />
@@ -120,6 +124,8 @@ export function PoolCheck({ pool, pointer: poolPointer }: { readonly pool: Pool;
           {http && <ProbeHeaders pointer={`${pointer}/headers`} headers={probe.headers ?? []} onChange={(headers) => put('headers', headers.length === 0 ? undefined : headers)} />}
         </FoldingPart>
       )}
+      {probeUses(probe.type, 'steps') && <CheckSteps check={probe} pointer={pointer} change={change} />}
+      {probe.type !== 'none' && <CheckPorts pool={pool} pointer={poolPointer} />}
       {probe.type === 'none' && (
         <Group mt="sm">
           <Status kind="warn">{t('probe.noneWarning')}</Status>
@@ -184,12 +190,13 @@ export function PoolTraffic({ pool, pointer }: { readonly pool: Pool; readonly p
       title={t('passive.title')}
       note={t('passive.note')}
       testId="pool-traffic"
-      pointers={['passiveHealth', 'panicThreshold', 'slowStart', 'drainTimeout', 'circuitBreaker'].map((field) => `${pointer}/${field}`)}
+      pointers={['passiveHealth', 'panicThreshold', 'slowStart', 'drainTimeout', 'closeOnDown', 'circuitBreaker'].map((field) => `${pointer}/${field}`)}
       holds={[
         passive !== undefined && t('passive.eject'),
         pool.panicThreshold !== undefined && t('passive.panic'),
         pool.slowStart !== undefined && t('passive.slowStart'),
         pool.drainTimeout !== undefined && t('passive.drain'),
+        pool.closeOnDown === true && t('protocolCheck.closeOnDown'),
         breaker !== undefined && t('passive.breaker'),
       ]}
     >
@@ -215,7 +222,7 @@ export function PoolTraffic({ pool, pointer }: { readonly pool: Pool; readonly p
         <NumberField pointer={`${pointer}/panicThreshold`} label={t('passive.panic')} hint={t('passive.panicHint')} unit="%" value={pool.panicThreshold ?? 0} onChange={(value) => put('panicThreshold', value === 0 ? undefined : value)} />
         <DurationField pointer={`${pointer}/slowStart`} label={t('passive.slowStart')} hint={t('passive.slowStartHint')} value={pool.slowStart ?? ''} onChange={(value) => put('slowStart', given(value))} />
         <DurationField pointer={`${pointer}/drainTimeout`} label={t('passive.drain')} hint={t('passive.drainHint')} value={pool.drainTimeout ?? ''} onChange={(value) => put('drainTimeout', given(value))} />
-        <span />
+        <SwitchField pointer={`${pointer}/closeOnDown`} label={t('protocolCheck.closeOnDown')} hint={t('protocolCheck.closeOnDownHint')} value={pool.closeOnDown ?? false} onChange={(value) => put('closeOnDown', value ? true : undefined)} />
         <SwitchField pointer={`${pointer}/circuitBreaker`} label={t('passive.breaker')} hint={t('passive.breakerHint')} value={breaker !== undefined} onChange={(value) => put('circuitBreaker', value ? newBreaker : undefined)} testId="breaker" />
         {circuit === 'none' ? <span /> : <Group><Status kind={circuitKinds[circuit]}>{t(`passive.circuit.${circuit}`)}</Status></Group>}
         {breaker !== undefined && (

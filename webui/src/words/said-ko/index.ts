@@ -5,8 +5,9 @@ import { api } from './api.ts'
 import { config } from './config.ts'
 import { importNotes } from './import.ts'
 import { node } from './node.ts'
+import { protocolChecks } from './protocol-checks.ts'
 
-export const translator = new Translator({ ...config, ...node, ...api, ...importNotes })
+export const translator = new Translator({ ...config, ...node, ...api, ...importNotes, ...protocolChecks })
 
 /** Tables say the same again every second. */
 const kept = new Map<string, string>()
