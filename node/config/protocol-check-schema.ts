@@ -19,6 +19,8 @@ const bytes = (description: string) =>
 const line = (maxLength: number, description: string) =>
   Type.Optional(Type.String({ pattern: linePattern, minLength: 1, maxLength, description }))
 
+const secret = (description: string) => Type.Optional(Secret(description))
+
 const CheckStep = Type.Object(
   {
     send: bytes('Bytes to send, with \\r, \\n, \\t, \\0, \\\\ and \\xHH. Discards what was received before.'),
@@ -37,7 +39,7 @@ export const protocolCheckFields = {
     }),
   ),
   user: line(256, 'postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN.'),
-  password: Type.Optional(Secret('postgresql, mysql, redis, ldap: password to log in with.')),
+  password: secret('postgresql, mysql, redis, ldap: password to log in with.'),
   database: line(63, 'postgresql: database to connect to. Left out: postgres.'),
   role: Type.Optional(
     Type.Union([Type.Literal('primary'), Type.Literal('replica')], {

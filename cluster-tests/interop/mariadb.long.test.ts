@@ -1,0 +1,45 @@
+/** The MySQL check against a real MariaDB. */
+import { execFile } from 'node:child_process'
+import { userInfo } from 'node:os'
+import { promisify } from 'node:util'
+import { probeOnce, selfSigned } from './checks.ts'
+import { freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+
+const run = promisify(execFile)
+
+testWith('mariadbd', 'mariadb-install-db', 'mariadb', 'openssl')('MariaDB: login, role and TLS', async (t) => {
+  const directory = scratchDirectory(t)
+  const port = await freePort()
+  const { certificate, key, pem } = selfSigned(t)
+  const socket = `--socket=${directory}/socket`
+  const common = [
+    '--no-defaults', `--datadir=${directory}/data`, `--user=${userInfo().username}`, '--innodb-log-file-size=4M',
+    '--skip-name-resolve',
+  ]
+  await run('mariadb-install-db', [...common, '--skip-test-db', '--auth-root-authentication-method=normal'])
+  const server = startProgram(t, 'mariadbd', [
+    ...common, socket, '--bind-address=127.0.0.1', `--port=${port}`, `--ssl-cert=${certificate}`, `--ssl-key=${key}`,
+  ])
+  t.teardown(() => server.stop('SIGKILL'))
+  await server.until('MariaDB is ready', () => server.output().includes('ready for connections'))
+  const sql = async (text: string): Promise<string> =>
+    (await run('mariadb', ['--no-defaults', socket, '-uroot', '-Ne', text])).stdout.trim()
+  await sql(`CREATE USER haechi IDENTIFIED BY 'a b'; CREATE USER open; CREATE USER secure IDENTIFIED BY 'a b' REQUIRE SSL;
+    INSTALL SONAME 'auth_ed25519'; CREATE USER edwards IDENTIFIED VIA ed25519 USING PASSWORD('a b')`)
+  const probe = (check: object, authority?: string): Promise<string> =>
+    probeOnce(port, { type: 'mysql', user: 'haechi', password: 'a b', ...check }, authority)
+
+  t.regex(await probe({ role: 'primary' }), /^up: role is primary/)
+  t.regex(await probe({ user: 'open', password: undefined }), /^up/)
+  t.regex(await probe({ user: 'secure', tls: true, verify: true, sni: 'db.example.com' }, pem), /^up/)
+  await sql('SET GLOBAL read_only = 1')
+  t.is(await probe({ role: 'primary' }), 'down: role is replica, expected primary')
+  t.regex(await probe({ role: 'replica' }), /^up: role is replica/)
+  t.is(await sql("SHOW GLOBAL STATUS LIKE 'Aborted_c%s'"), 'Aborted_clients\t0\nAborted_connects\t0')
+
+  t.regex(await probe({ password: 'wrong' }), /^down: server error: "1045 Access denied/)
+  t.is(await probe({ user: 'edwards' }), 'down: unsupported authentication method: "client_ed25519"')
+  t.is(await probe({ tls: true, verify: true }, pem), 'down: TLS: the certificate is for another name')
+  // All three were denied logins, which do not count towards max_connect_errors as broken handshakes do.
+  t.is(await sql("SHOW GLOBAL STATUS LIKE 'Access_denied_errors'"), 'Access_denied_errors\t3')
+})
