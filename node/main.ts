@@ -37,6 +37,11 @@ import { sealerOf } from './certificates/seal.ts'
 import { durationMs } from './config/duration.ts'
 import { pairObstacle } from './config/pair-rules.ts'
 import type { ConfigurationDocument } from './config/schema.ts'
+import { ActiveMembers } from './discovery/active-members.ts'
+import { DnsLookup } from './discovery/dns-lookup.ts'
+import { DnsWatcher } from './discovery/dns-watcher.ts'
+import type { Expansion } from './discovery/expand.ts'
+import { tryResolved } from './discovery/try-member.ts'
 import { DrillRunner } from './drills/runner.ts'
 import { createHealthMonitor } from './health/monitor.ts'
 import { Reach } from './health/reach.ts'
@@ -59,6 +64,7 @@ import { memberQuestion, persistenceSecret } from './sessions/keys.ts'
 import { defaultGroup } from './placement.ts'
 import { Newcomers } from './newcomers.ts'
 import { SnapshotFeed } from './snapshot-transfer.ts'
+import { discoveryLevel } from './state/discovery.ts'
 import { LevelError } from './state/level.ts'
 import { hasVoted } from './state/membership.ts'
 import { ClusterState, encodeCommand } from './state/state.ts'
@@ -124,6 +130,10 @@ class Child {
   readonly #sessions: ClusterSessions
   readonly #health
   readonly #certificates
+  readonly #dns = new DnsLookup()
+  readonly #dnsWatcher: DnsWatcher
+  readonly #members: ActiveMembers
+  #isMemberRefreshQueued = false
   #keyPairs: TlsMaterial['keyPairs'] = []
   readonly #activeActive: ActiveActive
   /** The cluster has confirmed since the start that what is in force here is not old: until then clients are not asked to come. */
@@ -210,7 +220,25 @@ class Child {
       onChange: (pool, member, health) => {
         this.#proxy.setMemberHealth(pool, member, health)
         this.#forwarding.setMemberHealth(pool, member, health)
+        if (this.#members.hasOverlap) this.#refreshMembers()
         this.#changed()
+      },
+    })
+    this.#members = new ActiveMembers({
+      log: this.#log,
+      health: () => this.#health.snapshot(),
+      nodeAddresses: () => {
+        const { voters, learners } = this.#state.membership
+        const nodes = [...voters, ...learners].filter(({ role }) => role === 'node')
+        return nodes.map(({ address }) => parseHostPort(address)?.host ?? '')
+      },
+    })
+    this.#dnsWatcher = new DnsWatcher({
+      lookup: (...parameters) => this.#dns.lookup(...parameters),
+      results: () => this.#state.discovery,
+      publish: async (updates) => {
+        const actor = { name: 'system', from: '', node: this.#identity.id }
+        return (await this.#submit({ kind: 'discovery', level: discoveryLevel, actor, updates })).ok
       },
     })
     this.#forwarding = new Forwarding({
@@ -431,10 +459,12 @@ class Child {
 
   #apply(entry: Entry): void {
     const before = this.#state.revision
+    const { discovery } = this.#state
     const outcome = this.#state.apply(entry)
     if (outcome !== undefined) this.#settle(outcome)
     if (entry.type === 'membership') this.#changed()
     if (this.#state.revision !== before && this.#caughtUp) this.#reconcile()
+    else if (this.#state.discovery !== discovery && this.#caughtUp) this.#refreshMembers()
   }
 
   #settle(outcome: Outcome): void {
@@ -457,6 +487,7 @@ class Child {
   #statusArrived(status: HeartStatus): void {
     const before = this.#heart
     this.#heart = status
+    this.#watchNames()
     this.#forwarding.hold(status.vips.filter(({ state }) => state === 'held').map(({ address }) => address))
     const holdings = (s: HeartStatus | undefined): string => s?.vips.map((vip) => `${vip.name}=${vip.state}`).join() ?? ''
     if (
@@ -473,9 +504,11 @@ class Child {
 
   #reconcile(): void {
     const { revision, document } = this.#state
+    this.#watchNames()
     // After a turn: whoever has made the change is answered first.
     this.#applying = this.#applying.then(() => turn()).then(async () => {
       if (revision !== this.#state.revision) return // A newer one is queued behind.
+      const { discovery } = this.#state
       await this.#activeActive.release(document)
       this.#link.send(groupsOf(document))
       this.#sendVips(document)
@@ -484,10 +517,11 @@ class Child {
       this.#link.send({ type: 'pair', wanted: document.failover?.pair !== undefined, gateway: document.failover?.gateway ?? '' })
       // First, so that no listener starts without what it names.
       await this.#certificates.feed(this.#state)
-      const report = await this.#proxy.apply(revision, forProxy(document))
+      const expanded = this.#members.update(document, discovery)
+      const report = await this.#proxy.apply(revision, forProxy(expanded))
       await this.#forwarding.apply(document)
       if (this.#bindModeVips(document).length > 0) await this.#proxy.setHeld(this.#heldAddresses(document))
-      this.#health.configure(document.pools)
+      this.#health.configure(expanded.pools)
       this.#revisionInForce = report.revision
       this.#logFailures(report.failures, revision)
       this.#applyFailed = ''
@@ -500,6 +534,33 @@ class Child {
       this.#applyFailed = `revision ${revision} is not in force: ${error.message}`
       this.#log('error', this.#applyFailed, { stack: error.stack })
     }).then(() => this.#reportSoon())
+  }
+
+  /** The leader resolves the members' DNS names for all nodes. */
+  #watchNames(): void {
+    const resolves = this.#heart?.consensus.role === 'leader' && this.#caughtUp && this.#outdated === '' && !this.#stopping
+    this.#dnsWatcher.watch(resolves ? this.#state.document : undefined)
+  }
+
+  /** Applies changed discovery results to the revision that is applied already. */
+  #refreshMembers(): void {
+    if (this.#isMemberRefreshQueued) return
+    this.#isMemberRefreshQueued = true
+    this.#applying = this.#applying.then(() => turn()).then(async () => {
+      this.#isMemberRefreshQueued = false
+      const { revision, document, discovery } = this.#state
+      // A newer revision is queued behind, and expands the names itself.
+      if (revision !== this.#revisionInForce || this.#stopping) return
+      const expanded = this.#members.update(document, discovery)
+      await this.#proxy.apply(revision, forProxy(expanded))
+      this.#health.configure(expanded.pools)
+    }).catch((error: Error) => {
+      this.#log('error', `discovered members were not applied: ${error.message}`, { stack: error.stack })
+    }).then(() => this.#reportSoon())
+  }
+
+  get #expansion(): Expansion {
+    return this.#members.view(this.#state.document, this.#state.discovery)
   }
 
   /** A report lists all members: of many changes in a row not every one is told. */
@@ -868,7 +929,7 @@ class Child {
     const own = this.#report()
     const { id, members } = own
     const others = [...this.#freshReports().values()].filter((report) => report.id !== id)
-    this.#outOfReach = this.#reach.look(this.#state.document, members, others.map((report) => report.members), performance.now())
+    this.#outOfReach = this.#reach.look(this.#expansion.document, members, others.map((report) => report.members), performance.now())
     this.#considerImpairment()
     // The machine may have started before its network.
     if (this.#homeless > 0 && homelessIn(this.#vipSpecs(this.#state.document)) < this.#homeless) this.#sendVips(this.#state.document)
@@ -913,7 +974,7 @@ class Child {
       clusterId: this.#identity.clusterId,
       atEpochMs: Date.now(),
       revision: this.#state.revision,
-      document: this.#state.document,
+      ...this.#expansion,
       heart: this.#heart,
       reports: this.#freshReports(),
       rates: this.#rates,
@@ -956,12 +1017,13 @@ class Child {
       }),
       sessionTable: () => this.#proxy.sessions,
       logs: this.#logs(),
-      tryMember: (pool, member, limitMs) => this.#health.tryMember(pool, member, limitMs),
+      tryMember: (pool, member, limitMs) =>
+        tryResolved(this.#dns, this.#state.document, pool, member, (one) => this.#health.tryMember(pool, one, limitMs)),
       memberQuestion: this.#memberQuestion,
       metrics: () => {
         const { revision, sessionCount: sessions } = this.#state
         const certificates = expiries(this.#state.certificates)
-        return metricsText({ report: this.#ownReport(), heart: this.#heart, revision, sessions, sessionTable: this.#sessions.counters, certificates, traffic: this.#proxy.traffic() })
+        return metricsText({ report: this.#ownReport(), heart: this.#heart, revision, sessions, sessionTable: this.#sessions.counters, certificates, traffic: this.#proxy.traffic(), discovery: this.#expansion.sources })
       },
       onChange: (listener) => {
         this.#changeListeners.add(listener)
@@ -1004,6 +1066,7 @@ class Child {
 
   async #stop(): Promise<void> {
     this.#stopping = true
+    this.#watchNames()
     await this.#activeActive.withdraw()
     await Promise.all([this.#closeApi?.(), this.#proxy.stop(drainMs), this.#forwarding.stop(), this.#history.close()])
     await this.#activeActive.stop()

@@ -140,7 +140,7 @@ function valueOf(given: Described, contract: Contract, depth = 0): fc.Arbitrary<
 }
 
 function textOf({ pattern, format, minLength = 0, maxLength = 40 }: { readonly pattern?: string; readonly format?: string; readonly minLength?: number; readonly maxLength?: number }): fc.Arbitrary<string> {
-  if (format === 'ip-address') return fc.constantFrom('192.0.2.7', '10.1.2.3', '::1', '2001:db8::7')
+  if (format === 'ip-address' || format === 'ip-address-or-name') return fc.constantFrom('192.0.2.7', '10.1.2.3', '::1', '2001:db8::7')
   const any = fc.string({ minLength, maxLength: Math.max(minLength, Math.min(maxLength, 40)) })
   const names = ['web', 'n2', 'cluster', 'default'].filter((text) => text.length >= minLength && text.length <= maxLength)
   if (pattern === undefined) return names.length === 0 ? any : fc.oneof(any, fc.constantFrom(...names))

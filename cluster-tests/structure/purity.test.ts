@@ -22,6 +22,8 @@ const pure = [
   'node/config/layer4-{schema,rules}.ts',
   'node/config/pair-{schema,rules}.ts',
   'node/config/forward-rules.ts',
+  'node/config/{dns-schema,dns-rules,host-name}.ts',
+  'node/discovery/{dns-message,expand,loops,overlap}.ts',
   'node/nat/{plan,ruleset,flow,flow-table,replication}.ts',
   'node/proxy/tcp/proxy-protocol.ts',
   'node/config/certificate-names.ts',

@@ -10,7 +10,7 @@ export type Severity = (typeof severities)[number]
 export const conditions = [
   'no-quorum', 'witness-gone', 'node-gone', 'node-lagging', 'node-degraded', 'workers-missing', 'fence-missing', 'disk-full', 'clock-off',
   'vip-unheld', 'foreign-claim', 'pool-empty', 'member-down', 'certificate-expiring', 'certificate-expired', 'destination-failing', 'schedule-refused',
-  'release-given-up',
+  'release-given-up', 'discovery-failing',
 ] as const
 export type Condition = (typeof conditions)[number]
 
@@ -93,6 +93,11 @@ export const catalogue: Readonly<Record<Condition, Entry>> = {
     raiseMs: 10_000, clearMs: 60_000,
     title: (object, detail) => `Member ${object} is down${because(detail)}`,
     next: 'The other members take its traffic. Check the server.',
+  },
+  'discovery-failing': {
+    raiseMs: 15_000, clearMs: 60_000,
+    title: (object, detail) => `The DNS name of member ${object} does not resolve${because(detail)}`,
+    next: 'The last known addresses stay in use. Check the DNS records, and that the leader reaches the resolvers.',
   },
   'certificate-expiring': {
     raiseMs: 0, clearMs: 0,

@@ -43,6 +43,12 @@ export function findingsOf(overview: ClusterOverview, clocks: ReadonlyMap<string
     if (wanted.length > 0 && down.length === wanted.length) add('critical', 'pool-empty', pool, down[0]!.lastProbe)
     else for (const { name, lastProbe } of down) add('warning', 'member-down', `${pool}/${name}`, lastProbe)
   }
+  for (const { name: pool, discovery = [] } of overview.pools) {
+    for (const { member, state, members, error } of discovery) {
+      const severity = members === 0 ? 'critical' : 'warning'
+      if (state === 'failing') add(severity, 'discovery-failing', `${pool}/${member}`, error, severity)
+    }
+  }
   for (const { name, state, what, notAfterEpochMs } of overview.expiring ?? []) {
     const leftMs = notAfterEpochMs - overview.atEpochMs
     const until = `${what}, ${new Date(notAfterEpochMs).toISOString().slice(0, 16)}Z`

@@ -757,6 +757,13 @@ const MemberView = Type.Object({
   requestsPerSecond: Type.Number(),
   errorsPerSecond: Type.Number(),
 })
+const DiscoveryView = Type.Object({
+  member: Type.String({ description: 'The configured member. The members that it expands to are named `member@address`.' }),
+  name: Type.String({ description: 'Its DNS name.' }),
+  state: Type.Union([Type.Literal('pending'), Type.Literal('ok'), Type.Literal('failing')]),
+  members: Type.Integer({ description: 'How many members it expands to.' }),
+  error: Type.String({ description: 'Why it is failing. The last addresses stay in use.' }),
+})
 const PoolView = Type.Object({
   name: Type.String(),
   balance: Type.String(),
@@ -766,6 +773,7 @@ const PoolView = Type.Object({
   circuit: Type.Union([...CircuitState, Type.Literal('none')]),
   latency: Type.Union([Type.Object({ p50Ms: Type.Number(), p90Ms: Type.Number(), p99Ms: Type.Number() }), Type.Null()]),
   members: List(MemberView),
+  discovery: Type.Optional(List(DiscoveryView)),
 })
 const TrafficPoint = Type.Object({
   atEpochMs: EpochMs,

@@ -754,6 +754,17 @@ export interface MemberView {
   readonly requestsPerSecond: number
   readonly errorsPerSecond: number
 }
+/** A configured member with a DNS name. The members that it expands to are named `member@address`. */
+export interface DiscoveryView {
+  readonly member: string
+  /** The DNS name. */
+  readonly name: string
+  /** `pending`: not looked up yet. `failing`: see `error`; the last addresses stay in use. */
+  readonly state: 'pending' | 'ok' | 'failing'
+  /** How many members it expands to. */
+  readonly members: number
+  readonly error: string
+}
 export interface PoolView {
   readonly name: string
   readonly balance: string
@@ -765,6 +776,8 @@ export interface PoolView {
   /** Time to the first byte of answers within the last half minute, on the node that takes the traffic; null: there were none. */
   readonly latency: { readonly p50Ms: number; readonly p90Ms: number; readonly p99Ms: number } | null
   readonly members: readonly MemberView[]
+  /** Absent: no member has a DNS name. */
+  readonly discovery?: readonly DiscoveryView[]
 }
 /** One second of the whole cluster. */
 export interface TrafficPoint {

@@ -7,6 +7,7 @@ import { hostname } from 'node:os'
 import { readDocument, YamlText } from '../api/document.ts'
 import { openPassword } from '../certificates/passwords.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
+import { StandaloneDiscovery } from '../discovery/standalone.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../nat/plan.ts'
@@ -101,7 +102,16 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     ...(options.checksDirectory === undefined ? {} : { checksDirectory: options.checksDirectory }),
     onChange: (pool, member, state, detail) => {
       proxy.setMemberHealth(pool, member, state)
+      discovery.healthChanged()
       log(state === 'down' ? 'warn' : 'info', `member ${pool}/${member} is ${state}`, { detail })
+    },
+  })
+  const discovery: StandaloneDiscovery = new StandaloneDiscovery({
+    log,
+    health: () => health.snapshot(),
+    apply: async (document) => {
+      await proxy.apply(revision, forProxy(document))
+      health.configure(document.pools)
     },
   })
   await proxy.start()
@@ -122,7 +132,8 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     void proxy.setTlsMaterial(current)
   }, staleEveryMs).unref()
   let revision = 0
-  const apply = async (document: ConfigurationDocument): Promise<number> => {
+  const apply = (document: ConfigurationDocument): Promise<number> => discovery.configure(document, applyExpanded)
+  const applyExpanded = async (document: ConfigurationDocument): Promise<number> => {
     const served = forProxy(document)
     const report = await proxy.apply(++revision, served)
     health.configure(document.pools)
@@ -150,6 +161,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     if (stopping) process.exit(1)
     stopping = true
     log('info', `draining, at most ${drainMs / 1000} s; a second signal ends it at once`)
+    discovery.stop()
     health.stop()
     await proxy.stop(drainMs)
     process.exit(0)

@@ -150,6 +150,16 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
   if (members.length > 0) {
     text += `\n${table(terminal, ['POOL', 'MEMBER', 'ADDRESS', 'HEALTH', '>ACTIVE', '>REQUESTS/S', '>ERRORS/S', 'LAST PROBE'], members)}`
   }
+  const names = overview.pools.flatMap((pool) =>
+    (pool.discovery ?? []).map(({ member, name, members: count, state: lookup, error }) => [
+      pool.name,
+      member,
+      name,
+      String(count),
+      lookup === 'failing' ? paint(terminal, 'red', `failing: ${printable(error)}`) : lookup,
+    ]),
+  )
+  if (names.length > 0) text += `\n${table(terminal, ['POOL', 'MEMBER', 'DNS NAME', '>MEMBERS', 'STATE'], names)}`
   for (const { name, circuit } of overview.pools) {
     if (circuit === 'open') text += `\n${paint(terminal, 'red', `The circuit of pool ${name} is open: its requests get 503.`)}\n`
     else if (circuit === 'half-open') text += `\n${paint(terminal, 'yellow', `The circuit of pool ${name} is half-open: a few requests try whether it works again.`)}\n`

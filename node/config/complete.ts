@@ -8,6 +8,7 @@
  */
 import { readAddress } from './address.ts'
 import { formatDuration, parseDuration } from './duration.ts'
+import { hostText, readHost } from './host-name.ts'
 import { durationLimits, durationPattern, patternText, type Problem } from './schema.ts'
 import { nearest } from './suggest.ts'
 
@@ -166,7 +167,8 @@ function compileInteger(schema: SchemaNode): Reader {
 function compileString(schema: SchemaNode, fieldName: string): Reader {
   const { pattern, format, minLength = 0, maxLength } = schema
   if (maxLength === undefined && pattern === undefined) throw new Error(`the string ${fieldName} has no limit`)
-  if (format !== undefined && format !== 'ip-address') throw new Error(`the format ${format} of ${fieldName} is not understood`)
+  const takesNames = format === 'ip-address-or-name'
+  if (format !== undefined && format !== 'ip-address' && !takesNames) throw new Error(`the format ${format} of ${fieldName} is not understood`)
   const expression = pattern === undefined ? undefined : new RegExp(pattern)
   const text = pattern === undefined ? 'text' : patternText[pattern]
   if (text === undefined) throw new Error(`patternText has no words for the pattern of ${fieldName}`)
@@ -175,9 +177,9 @@ function compileString(schema: SchemaNode, fieldName: string): Reader {
   if (duration && limits === undefined) throw new Error(`the duration ${fieldName} has no limits`)
   const lowerCase = fieldName === 'hosts'
   return scalar((value, field, out) => {
-    if (typeof value !== 'string') return wrong(out, field, format === undefined ? text : 'an IPv4 or IPv6 address', value)
+    if (typeof value !== 'string') return wrong(out, field, format === undefined ? text : words(schema), value)
     if (format !== undefined) {
-      const result = readAddress(value)
+      const result = takesNames ? readHost(value) : readAddress(value)
       return result.ok ? result.address : wrong(out, field, result.expected, value)
     }
     if (maxLength !== undefined && value.length > maxLength) {
@@ -281,6 +283,7 @@ function unknownField(out: ProblemList, field: string, key: string, keys: readon
 
 function words(schema: SchemaNode): string {
   if (schema.format === 'ip-address') return 'an IPv4 or IPv6 address'
+  if (schema.format === 'ip-address-or-name') return hostText
   if (schema.pattern !== undefined) return patternText[schema.pattern] ?? 'text'
   if (schema.type === 'integer') return `a whole number from ${schema.minimum} to ${schema.maximum}`
   if (schema.type === 'array') return 'a list'

@@ -4,6 +4,7 @@
  */
 import { familyOf, kindOf } from './address.ts'
 import type { ProblemList } from './complete.ts'
+import { isHostName } from './host-name.ts'
 import { isGiven } from './parts.ts'
 import { Listener, Pool, type ConfigurationDocument, type Vip } from './schema.ts'
 
@@ -78,7 +79,9 @@ function checkPool(pool: Pool, vip: Vip | undefined, field: string, out: Problem
   if (pool.members.length > maxForwardMembers) refuse(`${pool.members.length} members`, `expected at most ${maxForwardMembers}`)
   if (pool.members.some(({ maxConnections = 0 }) => maxConnections > 0)) refuse('members.maxConnections', 'connections to members are not counted in time')
   for (const { name, address } of pool.members) {
-    if (vip !== undefined && familyOf(address) !== familyOf(vip.address)) {
+    if (isHostName(address)) {
+      out.add(field, `member ${name} of pool ${pool.name} has a DNS name: \`forward: nat\` needs IP addresses`)
+    } else if (vip !== undefined && familyOf(address) !== familyOf(vip.address)) {
       out.add(field, `member ${name} of pool ${pool.name} has an IPv${familyOf(address)} address and VIP ${vip.name} an IPv${familyOf(vip.address)} one: with \`forward: nat\` both must be of one kind`)
     } else if (kindOf(address) === 'loopback') {
       out.add(field, `member ${name} of pool ${pool.name} is at a loopback address, which cannot be forwarded to`)

@@ -3,6 +3,7 @@
  * the document, so until all members have it the others must refuse it, too: else the nodes of one cluster differ for good.
  */
 import { pointerToken } from './complete.ts'
+import { isHostName } from './host-name.ts'
 import { isProtocolCheck } from './protocol-check-schema.ts'
 import type { ConfigurationDocument } from './schema.ts'
 
@@ -45,6 +46,9 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/pools/[]/healthCheck/tls', level: 5 },
   { field: '/pools/[]/members/[]/checkPort', level: 5 },
   { field: '/pools/[]/closeOnDown', level: 5 },
+  { field: '/dns', level: 5 },
+  { field: '/pools/[]/members/[]/address', when: (address) => isHostName(address as string), level: 5 },
+  { field: '/pools/[]/members/[]/overrides', level: 5 },
   { field: '/pools/[]/members/[]/port', when: (port) => port === 0, level: 5 },
   { field: '/pools/[]/connectionReuse', level: 5 },
   { field: '/listeners/[]/via', level: 5 },

@@ -10,6 +10,7 @@ import Type, { type Static } from 'typebox'
 import { alarmPatternText, documentAlarmFields } from './alarm-schema.ts'
 import { bgpDurationLimits, bgpPatternText, documentBgpFields } from './bgp-schema.ts'
 import { Balance, balancePatternText, memberBalanceFields, poolBalanceFields } from './balance-schema.ts'
+import { dnsDurationLimits, dnsPatternText, documentDnsFields, MemberAddress, memberDnsFields } from './dns-schema.ts'
 import { failoverGroupFields, vipGroupFields } from './group-schema.ts'
 import { failoverFields, vipFields } from './failover-schema.ts'
 import { failoverPairFields } from './pair-schema.ts'
@@ -44,6 +45,7 @@ export const patternText: Readonly<Record<string, string>> = {
   ...limitsPatternText,
   ...tlsPatternText,
   ...bgpPatternText,
+  ...dnsPatternText,
   ...alarmPatternText,
 }
 
@@ -70,6 +72,7 @@ export const durationLimits: Readonly<Record<string, DurationLimits>> = {
   ...limitsDurationLimits,
   ...tlsDurationLimits,
   ...bgpDurationLimits,
+  ...dnsDurationLimits,
 }
 
 /** Limits of a whole document, beside those of its lists. */
@@ -111,7 +114,7 @@ export type Vip = Static<typeof Vip>
 export const Member = Type.Object(
   {
     name: Name,
-    address: Address,
+    address: MemberAddress,
     port: Type.Integer({ minimum: 0, maximum: 65535, default: 0, description: 'Port of the server. 0: the port that the client connected to; the health check then needs a port of its own.' }),
     weight: Type.Integer({ minimum: 0, maximum: 256, default: 1, description: 'Relative share of the traffic; 0: none.' }),
     state: Type.Union([Type.Literal('enabled'), Type.Literal('drain'), Type.Literal('disabled')], {
@@ -120,10 +123,13 @@ export const Member = Type.Object(
     }),
     ...memberBalanceFields,
     checkPort: Type.Optional(Port('Port that the health check probes on this member. Left out: `port` of the check, else of the member.')),
+    ...memberDnsFields,
   },
   { ...closed, description: 'One server of a pool.' },
 )
 export type Member = Static<typeof Member>
+/** A member as the data plane gets it. `hostName`: the DNS name that a discovered member has for TLS and health checks. */
+export type ExpandedMember = Member & { readonly hostName?: string }
 
 export const Pool = Type.Object(
   {
@@ -222,6 +228,7 @@ export const ConfigurationDocument = Type.Object(
     ...documentLimitFields,
     ...documentBgpFields,
     ...documentAlarmFields,
+    ...documentDnsFields,
     console: Type.Optional(ConsoleSettings),
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },

@@ -8,6 +8,8 @@ import { documentLimits, type ConfigurationDocument, type Listener } from './sch
 import { checkAlarms } from './alarm-rules.ts'
 import { checkBgp } from './bgp-rules.ts'
 import { checkHashedInput, checkPoolBalance } from './balance-rules.ts'
+import { checkDns } from './dns-rules.ts'
+import { isHostName, isServiceName } from './host-name.ts'
 import { checkForwarding } from './forward-rules.ts'
 import { checkGroups } from './group-rules.ts'
 import { checkTaking } from './failover-rules.ts'
@@ -42,6 +44,7 @@ export function checkSemantics(document: ConfigurationDocument, text: string, ou
   checkForwarding(document, out)
   checkLimits(document, out)
   checkBgp(document, out)
+  checkDns(document, out)
   checkAlarms(document, out)
 }
 
@@ -123,8 +126,8 @@ function checkPools(document: ConfigurationDocument, out: ProblemList): void {
     const byTarget = new Map<string, string>()
     for (const [position, member] of pool.members.entries()) {
       const field = `/pools/${index}/members/${position}`
-      checkAddress(member.address, `${field}/address`, false, out)
-      if (member.port === 0 && pool.healthCheck.type !== 'none' && (member.checkPort ?? pool.healthCheck.port) === undefined) {
+      if (!isHostName(member.address)) checkAddress(member.address, `${field}/address`, false, out)
+      if (member.port === 0 && !isServiceName(member.address) && pool.healthCheck.type !== 'none' && (member.checkPort ?? pool.healthCheck.port) === undefined) {
         out.add(`${field}/port`, 'is missing or 0; expected a port from 1 to 65535, or a port for the health check if the member uses the port of the listener')
       }
       const target = `${member.address} port ${member.port}`
@@ -231,7 +234,8 @@ function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
     }
   }
   const target = (transport: string, address: string, port: number): number | undefined => {
-    if (!listened.has(port)) return undefined
+    // The addresses of a DNS name are checked when they are known (`../discovery/loops.ts`).
+    if (!listened.has(port) || isHostName(address)) return undefined
     const exact = listening.get(`${transport} ${address} ${port}`)
     if (exact !== undefined || !(local.has(address) || kindOf(address) === 'loopback')) return exact
     const wildcard = familyOf(address) === 4 ? listening.get(`${transport} 0.0.0.0 ${port}`) : undefined

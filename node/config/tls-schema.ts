@@ -68,7 +68,7 @@ export const PoolTls = Type.Object(
       default: '',
       pattern: serverNamePattern,
       maxLength: 253,
-      description: 'Name that is asked for (SNI), and that the certificate must have. Empty: no name is asked for, and the certificate must have the address of the member.',
+      description: 'Name that is asked for (SNI), and that the certificate must have. Empty: the DNS name of the member; for a member with an IP address no name is asked for, and the certificate must have that address.',
     }),
     certificate: AuthorityName('Name of the certificate that is shown to members (mutual TLS).'),
     alpn: Alpn('Protocols offered to members (ALPN).'),

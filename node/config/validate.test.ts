@@ -3,6 +3,7 @@ import { Ajv } from 'ajv'
 import test from 'ava'
 import * as fc from 'fast-check'
 import { readAddress } from './address.ts'
+import { readHost } from './host-name.ts'
 import { compile, ProblemList, type SchemaNode } from './complete.ts'
 import { arbitraryDocument, randomness } from './fixture/documents.ts'
 import { ConfigurationDocument } from './schema.ts'
@@ -269,6 +270,7 @@ test('validating a completed document changes nothing; stripping and completing 
 test('a general JSON Schema validator has the same verdict on the shape', (t) => {
   const ajv = new Ajv({ strict: false, useDefaults: true })
   ajv.addFormat('ip-address', (text: string) => readAddress(text).ok)
+  ajv.addFormat('ip-address-or-name', (text: string) => readHost(text).ok)
   const check = ajv.compile(JSON.parse(JSON.stringify(ConfigurationDocument)))
   const reader = compile(ConfigurationDocument as unknown as SchemaNode)
   const leaf = fc.constantFrom<unknown>(0, 1, 80, 70_000, -1, 1.5, null, true, '', 'web', 'Web', 'tcp', '5s', '0', '/', '10.0.0.1', '::1', '200', [], {}, ['a'], [{}])

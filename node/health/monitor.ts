@@ -5,7 +5,7 @@
 import { durationMs } from '../config/duration.ts'
 import { patternsOfCheck } from '../config/protocol-check-rules.ts'
 import { regexOf, type Regex } from '../config/regex.ts'
-import type { HealthCheck, Member, Pool } from '../config/schema.ts'
+import type { ExpandedMember, HealthCheck, Member, Pool } from '../config/schema.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { bytesOf } from './payload.ts'
 import { createProbe, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'
@@ -69,7 +69,7 @@ export interface HealthMonitor {
 
 interface Watched {
   readonly pool: string
-  member: Member
+  member: ExpandedMember
   check: HealthCheck
   tls: Pool['tls']
   proxyProtocol: Pool['sendProxyProtocol']
@@ -325,6 +325,7 @@ function targetOf({ member, check, tls, proxyProtocol = 'off' }: Pick<Watched, '
   const { maxLatency, method, headers, expectBody, verify, sni, send, expect, script } = check
   const checkPort = member.checkPort ?? check.port
   return {
+    ...(member.hostName === undefined || check.address !== undefined ? {} : { hostName: member.hostName }),
     ...(check.type === 'tls' || check.type === 'https' || check.tls === true ? trustOf(tls, verify ?? false, certificates) : {}),
     // A member without a check is not probed.
     type: check.type === 'none' ? 'tcp' : check.type,

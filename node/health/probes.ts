@@ -25,6 +25,8 @@ export interface ProbeTarget extends ProtocolSettings {
   readonly path: string
   /** http: Host header; empty: address and port of the target. */
   readonly host: string
+  /** DNS name of a discovered member: the default for the Host header and the TLS server name. */
+  readonly hostName?: string
   /** http: status codes of success, such as `200-399`. */
   readonly expectStatus: string
   /** For the whole probe, connecting included. Milliseconds. */
@@ -209,9 +211,9 @@ function readBanner(socket: Socket, expected: Uint8Array, one: Attempt): void {
   socket.on('close', ended)
 }
 
-function requestOf({ type, path, host, address, port, method = 'GET', headers = [] }: ProbeTarget): string {
+function requestOf({ type, path, host, hostName, address, port, method = 'GET', headers = [] }: ProbeTarget): string {
   const usual = type === 'https' ? 443 : 80
-  const authority = host !== '' ? host : `${address.includes(':') ? `[${address}]` : address}${port === usual ? '' : `:${port}`}`
+  const authority = host !== '' ? host : `${hostName ?? (address.includes(':') ? `[${address}]` : address)}${port === usual ? '' : `:${port}`}`
   const own = headers.map(({ name, value }) => `${name}: ${value}\r\n`).join('')
   const given = (name: string): boolean => headers.some((header) => header.name.toLowerCase() === name)
   const length = method === 'POST' || method === 'PUT' || method === 'PATCH' ? 'Content-Length: 0\r\n' : ''

@@ -30,9 +30,9 @@ export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   return socket
 }
 
-function serverName({ type, sni = '', host }: ProbeTarget): string {
+function serverName({ type, sni = '', host, hostName = '' }: ProbeTarget): string {
   if (sni !== '') return sni
-  if (type !== 'https') return ''
+  if (type !== 'https' || host === '') return hostName
   const name = host.replace(/:[0-9]*$/, '')
   // RFC 6066 §3: an address is no server name.
   return isIP(name) !== 0 || name.startsWith('[') ? '' : name

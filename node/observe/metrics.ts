@@ -2,7 +2,7 @@
  * Prometheus metrics of one node: the counters of the data plane and the state of consensus and VIPs as text.
  * Pure: values in, text out. Format: Prometheus text exposition 0.0.4; base units (seconds, bytes) in the names.
  */
-import type { BgpReport, NodeReport } from '../api/types.ts'
+import type { BgpReport, DiscoveryView, NodeReport } from '../api/types.ts'
 import type { HeartStatus } from '../link.ts'
 import type { ClusterSessionCounters } from '../sessions/cluster.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
@@ -24,6 +24,8 @@ export interface MetricsInput {
   readonly sessionTable?: ClusterSessionCounters | undefined
   /** What is counted by route, pool and member; left out when it is not known. */
   readonly traffic?: TrafficReport
+  /** The state of the members' DNS names, by pool. */
+  readonly discovery?: ReadonlyMap<string, readonly DiscoveryView[]>
   /** Certificates of the store; left out when there is none. */
   readonly certificates?: readonly { readonly name: string; readonly kind: string; readonly notAfterEpochMs: number }[]
 }
@@ -34,7 +36,7 @@ const memberStates = ['checking', 'up', 'down', 'draining', 'disabled', 'ejected
 const circuitStates = ['closed', 'open', 'half-open'] as const
 
 /** The metrics page of one node. */
-export function metricsText({ report, heart, revision, sessions, sessionTable, traffic, certificates = [] }: MetricsInput): string {
+export function metricsText({ report, heart, revision, sessions, sessionTable, traffic, discovery, certificates = [] }: MetricsInput): string {
   const page = new Page()
   page.gauge('haechi_build_info', 'Version of this node; always 1.', [
     [{ version: report.version, node: report.id }, 1],
@@ -63,6 +65,7 @@ export function metricsText({ report, heart, revision, sessions, sessionTable, t
   listenerMetrics(page, report.listeners)
   memberMetrics(page, report.members)
   circuitMetrics(page, report.circuits ?? [])
+  if (discovery !== undefined) discoveryMetrics(page, discovery)
   if (traffic !== undefined) trafficMetrics(page, traffic)
   page.gauge(
     'haechi_certificate_expiry_seconds',
@@ -72,6 +75,18 @@ export function metricsText({ report, heart, revision, sessions, sessionTable, t
   if (heart !== undefined) heartMetrics(page, heart, report.vips)
   if (report.bgp !== undefined) bgpMetrics(page, report.bgp)
   return page.text()
+}
+
+function discoveryMetrics(page: Page, discovery: NonNullable<MetricsInput['discovery']>): void {
+  const each = (value: (view: DiscoveryView) => number): Sample[] =>
+    [...discovery].flatMap(([pool, views]) =>
+      views.map((view): Sample => [{ pool, member: view.member, name: view.name }, value(view)]))
+  page.gauge(
+    'haechi_discovery_failing',
+    '1 when the DNS name of a member failed to resolve or an address was dropped, else 0.',
+    each(({ state }) => Number(state === 'failing')),
+  )
+  page.gauge('haechi_discovery_members', 'Members that a DNS name expands to.', each(({ members }) => members))
 }
 
 function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): void {

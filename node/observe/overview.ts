@@ -6,6 +6,7 @@
  */
 import type {
   ClusterOverview,
+  DiscoveryView,
   ExpiringCertificate,
   ListenerView,
   MemberView,
@@ -31,7 +32,10 @@ export interface OverviewInput {
   /** Wall-clock milliseconds since the epoch: when the overview is made. */
   readonly atEpochMs: number
   readonly revision: number
+  /** With discovered members in the place of DNS names. */
   readonly document: ConfigurationDocument
+  /** The state of the DNS names, by pool. */
+  readonly sources?: ReadonlyMap<string, readonly DiscoveryView[]>
   /** Undefined until the heart has spoken. */
   readonly heart: HeartStatus | undefined
   /** The newest report of every node by id, this node's own included; without those that are too old to be a fact. */
@@ -67,7 +71,10 @@ export function buildOverview(input: OverviewInput): ClusterOverview {
     nodes: nodeViews(input),
     vips,
     listeners: listenerViews(document.listeners, document, byWord, rates),
-    pools: poolViews(document.pools, byWord, rates),
+    pools: poolViews(document.pools, byWord, rates).map((pool) => {
+      const discovery = input.sources?.get(pool.name)
+      return discovery === undefined ? pool : { ...pool, discovery }
+    }),
     ...(expiring.length === 0 ? {} : { expiring: expiring.slice(0, maxExpiring) }),
     traffic: rates.traffic(input.history),
   }

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ConfigurationDocument, ExpandedMember } from '../config/schema.ts'
 import type { ListenerCounters, MemberCounters, MemberHealth, PoolCircuit } from '../observe/counters.ts'
 import { AccessLog } from '../observe/access-log.ts'
 import { AbsentWorkers } from './absent-workers.ts'
@@ -241,6 +241,7 @@ class Manager implements Proxy {
     const work = this.#working.then(async () => {
       // A newer one waits behind: it will report for this one too.
       if (mine !== this.#newest) return { revision: this.#table.revision, failures: this.#failures }
+      const known = new Set(this.#table.pools.flatMap(({ members }) => members.map(({ slot }) => slot)))
       this.#slots.begin()
       this.#table = compileTable(revision, document, this.#slots, this.#filterMemory)
       this.#slots.settle()
@@ -253,8 +254,11 @@ class Manager implements Proxy {
       for (const pool of document.pools) {
         for (const member of pool.members) {
           if (member.state === 'enabled') {
-            const before = this.#shared.health(this.#slots.member(pool.name, member.name))
-            if (before === 'draining' || before === 'disabled') this.setMemberHealth(pool.name, member.name, 'checking')
+            const slot = this.#slots.member(pool.name, member.name)
+            const before = this.#shared.health(slot)
+            // An address that returns to a DNS name must not start with the health it had when it left.
+            const isDiscovered = (member as ExpandedMember).hostName !== undefined && !known.has(slot)
+            if (before === 'draining' || before === 'disabled' || isDiscovered) this.setMemberHealth(pool.name, member.name, 'checking')
           } else this.setMemberHealth(pool.name, member.name, member.state === 'drain' ? 'draining' : 'disabled')
         }
       }

@@ -147,7 +147,7 @@ class ProxyWorker {
       if (error === '' && old !== undefined) this.#remove(...old, false)
     }
     // Prepared now, not when a request waits for it.
-    for (const { members } of table.pools) if (members[0] !== undefined) this.#runtime.memberTls(members[0])
+    for (const { members } of table.pools) for (const member of members) this.#runtime.memberTls(member)
     this.#runtime.tls.settle()
     this.#clearLeaving()
     const members = new Map<number, MemberPlan>(table.pools.flatMap((pool) => pool.members.map((member): [number, MemberPlan] => [member.slot, member])))

@@ -7,6 +7,7 @@ import { decodeMsgpack, FormatError } from './msgpack.ts'
 import { readSecondFactor, readSecondFactorUse, secondFactorLevel } from './second-factors.ts'
 import { decodeSessions, encodeSessions, type SessionBlockLimits } from './session-block.ts'
 import { documentLimits } from '../config/schema.ts'
+import { discoveryLevel, maxDiscoveryUpdates, readDiscoveryUpdate } from './discovery.ts'
 import { editLevel } from './edit.ts'
 import type { Peer } from '../../consensus/core/types.ts'
 import { stateLimits } from './bounded.ts'
@@ -179,6 +180,9 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       return { ...base, kind, action: fields.text('action', commandLimits.name, 1), detail: fields.prose('detail') }
     case 'sessions':
       return { ...base, kind, entries: readSessions(fields.any('entries')) }
+    case 'discovery':
+      needs(level, discoveryLevel)
+      return { ...base, kind, updates: fields.list('updates', maxDiscoveryUpdates).map(readDiscoveryUpdate) }
     case 'certificate-put':
       needs(level, certificateLevel)
       return { ...base, kind, certificate: readCertificate(fields.fields('certificate')), summary: fields.prose('summary'), ...readExpectation(fields) }

@@ -8,6 +8,7 @@ import { ApiTokenStore, readStoredApiToken } from './api-tokens.ts'
 import { AuditLog, CommandIds, stateLimits, type Fate } from './bounded.ts'
 import { CertificateStore, readStoredCertificate, readStoredTicketKeys } from './certificates.ts'
 import { encode, readActor, readPeer, readProvider, readSecrets, readUser, sessionLimits } from './command.ts'
+import { readDiscoveryUpdate, type DiscoveryResult, type DiscoveryResults } from './discovery.ts'
 import { Fields } from './fields.ts'
 import { DocumentHistory, type RevisionGroup, type Splice } from './history.ts'
 import { commandLevel, LevelError } from './level.ts'
@@ -73,6 +74,7 @@ export interface Parts {
   readonly schedules: Schedules
   /** The one under way, else the last one. */
   update: UpdateJob | undefined
+  discovery: DiscoveryResults
 }
 
 export function emptyParts(): Parts {
@@ -99,6 +101,7 @@ export function emptyParts(): Parts {
     ticketKeys: undefined,
     schedules: new Schedules(),
     update: undefined,
+    discovery: new Map(),
   }
 }
 
@@ -131,7 +134,7 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
   const sessions = parts.sessions.freeze()
   const certificates = parts.certificates.list
   const replaced = parts.certificates.allReplaced
-  const { ticketKeys, provider, update } = parts
+  const { ticketKeys, provider, update, discovery } = parts
   const apiTokens = parts.apiTokens.list
   const secondFactors = [...parts.secondFactors.values()]
   const schedules = parts.schedules.list
@@ -158,6 +161,7 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
     if (provider !== undefined) yield ['provider', provider]
     for (const schedule of schedules) yield ['schedule', schedule]
     if (update !== undefined) yield ['update', update]
+    for (const [key, result] of discovery) yield ['discovery', { key, ...result }]
   }
   return { [Symbol.iterator]: () => chunks(records()) }
 }
@@ -266,7 +270,8 @@ function joined(parts: readonly Uint8Array[], length: number): Uint8Array {
 
 class Restorer {
   readonly #understood: number
-  readonly #parts = emptyParts()
+  readonly #discovery = new Map<string, DiscoveryResult>()
+  readonly #parts: Parts = { ...emptyParts(), discovery: this.#discovery }
   readonly #groups: { first: number; base: string; splices: Splice[] }[] = []
   #records = 0
   #ended = false
@@ -343,6 +348,11 @@ class Restorer {
       case 'update':
         parts.update = readUpdateJob(fields(), readActor)
         break
+      case 'discovery': {
+        const { key, endpoints, error } = readDiscoveryUpdate(record[1])
+        this.#discovery.set(key, { endpoints: endpoints ?? [], error })
+        break
+      }
       case 'end':
         if (record[1] !== this.#records) throw new FormatError(`the snapshot has ${this.#records} records instead of ${String(record[1])}`)
         this.#ended = true

@@ -4,6 +4,7 @@
  */
 import { canonicalText } from '../config/canonical.ts'
 import { diffDocuments } from '../config/diff.ts'
+import { discoveryKeysOf } from '../config/dns-rules.ts'
 import { fieldLevels, newerFields, type FieldLevel } from '../config/levels.ts'
 import type { ConfigurationDocument } from '../config/schema.ts'
 import { sha256Hex } from '../config/sha256.ts'
@@ -13,6 +14,7 @@ import { applyApiTokenCommand } from './api-tokens.ts'
 import { stateLimits, type Fate } from './bounded.ts'
 import { applyCertificateCommand, certificateLevel } from './certificates.ts'
 import { decodeCommand, type DecodeResult, type ReadCommand } from './command.ts'
+import { withUpdates, type DiscoveryResults } from './discovery.ts'
 import { edited, editLevel, editOf } from './edit.ts'
 import type { Splice } from './history.ts'
 import { commandLevel, lacking, LevelError, supportText } from './level.ts'
@@ -304,6 +306,11 @@ export class ClusterState {
     return this.#parts.update
   }
 
+  /** What service discovery has found for the document's names. Another object after every change. */
+  get discovery(): DiscoveryResults {
+    return this.#parts.discovery
+  }
+
   session(key: string): SessionEntry | undefined {
     return this.#parts.sessions.get(key)
   }
@@ -376,7 +383,8 @@ export class ClusterState {
   #applyCommand(index: number, decoded: DecodeResult): Outcome {
     if (!decoded.ok) return { id: '', index, code: 'invalid', detail: decoded.detail, revision: this.revision }
     const { command } = decoded
-    const ids = command.kind === 'sessions' ? this.#parts.sessionCommandIds : this.#parts.commandIds
+    // Frequent automatic commands must not push the ids of users' commands out of their window.
+    const ids = command.kind === 'sessions' || command.kind === 'discovery' ? this.#parts.sessionCommandIds : this.#parts.commandIds
     const before = ids.get(command.id)
     if (before !== undefined) {
       const code = before.code === 'ok' ? 'duplicate' : before.code
@@ -419,6 +427,9 @@ export class ClusterState {
           this.#parts.sessions.apply(update)
           this.#sessionApplied?.(update)
         }
+        return ok
+      case 'discovery':
+        this.#parts.discovery = withUpdates(this.#parts.discovery, command.updates, discoveryKeysOf(this.#document))
         return ok
       case 'schedule-put':
         return this.#schedulePut(command, index)
@@ -633,6 +644,7 @@ export class ClusterState {
     const gone = parts.history.oldest - parts.revisions[0]!.revision
     if (gone > 0) parts.revisions = parts.revisions.slice(gone)
     this.#document = frozen(document)
+    if (parts.discovery.size > 0) parts.discovery = withUpdates(parts.discovery, [], discoveryKeysOf(document))
     this.#hash = undefined
   }
 

@@ -5,6 +5,7 @@
  */
 import type { ConfigurationDocument } from '../config/schema.ts'
 import type { NodeId, Peer } from '../../consensus/core/types.ts'
+import type { DiscoveryUpdate } from './discovery.ts'
 import type { Splice } from './history.ts'
 import type { Support } from './level.ts'
 import type { UpdateMachine, UpdateStep } from './update-job.ts'
@@ -54,6 +55,8 @@ export type Command = Base &
     | { readonly kind: 'raise-level'; readonly to: number; readonly support: readonly Support[] }
     | { readonly kind: 'audit'; readonly action: string; readonly detail: string }
     | { readonly kind: 'sessions'; readonly entries: readonly SessionUpdate[] }
+    /** Changed results of service discovery (`discovery.ts`). No revision, and not in the audit log. Level 5. */
+    | { readonly kind: 'discovery'; readonly updates: readonly DiscoveryUpdate[] }
     /** Adds or replaces. `expect`: index of the entry that it replaces, 0: there is none yet; absent: whatever is there.
      *  `summary`: for the audit log; never anything of a key. Level 2, like all that follow unless they say otherwise. */
     | { readonly kind: 'certificate-put'; readonly certificate: CertificateContent; readonly summary: string; readonly expect?: number }

@@ -170,6 +170,7 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
   'foreign-claim': [(object) => `다른 장비가 VIP ${object}의 주소를 사용하고 있습니다`, 'MAC 주소로 장비를 찾아 주소를 회수하십시오.'],
   'pool-empty': [(object) => `풀 ${object}에 정상 멤버가 없습니다`, '요청에 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.'],
   'member-down': [(object) => `멤버 ${object}이(가) 다운되었습니다`, '다른 멤버가 트래픽을 처리합니다. 서버를 확인하십시오.'],
+  'discovery-failing': [(object) => `멤버 ${object}의 DNS 이름을 조회할 수 없습니다`, '마지막으로 조회한 주소를 계속 사용합니다. DNS 레코드와 리졸버를 확인하십시오.'],
   'certificate-expiring': [(object) => `인증서 ${object}이(가) 곧 만료됩니다`, '갱신한 인증서로 교체하십시오. 연결은 끊기지 않습니다.'],
   'certificate-expired': [(object) => `인증서 ${object}이(가) 만료되었습니다`, '클라이언트가 거부합니다. 새 인증서로 교체하십시오.'],
   'destination-failing': [(object) => `알림 대상 ${object}에 경보가 전달되지 않습니다`, '주소와 네트워크를 확인한 뒤 시험 전송을 하십시오.'],

@@ -3,14 +3,14 @@
  * choice of a route is in `matcher.ts`. Pure.
  */
 import type { Balance, HashOn } from '../../config/balance-schema.ts'
-import type { ConfigurationDocument, Pool } from '../../config/schema.ts'
+import type { ConfigurationDocument, ExpandedMember, Pool } from '../../config/schema.ts'
 import type { ErrorPage, RewriteResponse } from '../../config/http-schema.ts'
 import { durationMs } from '../../config/duration.ts'
 import { healthPlan, type HealthPlan } from './health-plan.ts'
 import { persistencePlan, type PersistencePlan } from './persistence-plan.ts'
 import { filtersOf, queueOf, type FilterMemory, type FiltersPlan, type QueuePlan } from '../filters/plan.ts'
 import { layer4Of, proxyVersionOf, type Layer4Plan } from './layer4.ts'
-import { listenerTlsOf, poolTlsOf, type ListenerTlsPlan, type PoolTlsPlan } from './tls-plan.ts'
+import { listenerTlsOf, memberTlsOf, type ListenerTlsPlan, type PoolTlsPlan } from './tls-plan.ts'
 import { headerEditsOf, routePlanOf, type HeaderEditsPlan, type RoutePlan } from './plan.ts'
 
 export interface RouteTable {
@@ -120,7 +120,7 @@ export function compileTable(revision: number, document: ConfigurationDocument, 
   const vips = new Map(document.vips.map((vip) => [vip.name, vip.address]))
   return {
     revision,
-    pools: document.pools.map((pool) => ({ pool, tls: poolTlsOf(pool) })).map(({ pool, tls }) => ({
+    pools: document.pools.map((pool) => ({ pool, tlsOf: memberTlsOf(pool) })).map(({ pool, tlsOf }) => ({
       name: pool.name,
       slot: slots.pool(pool.name),
       balance: pool.balance,
@@ -129,7 +129,7 @@ export function compileTable(revision: number, document: ConfigurationDocument, 
       loadFactor: (pool.hash?.balanceFactor ?? 0) / 100,
       dynamicWeights: pool.dynamicWeights ?? false,
       minimumMembers: pool.minimumMembers ?? 1,
-      members: pool.members.map((member) => ({
+      members: pool.members.map((member: ExpandedMember) => ({
         name: member.name,
         slot: slots.member(pool.name, member.name),
         address: member.address,
@@ -138,7 +138,7 @@ export function compileTable(revision: number, document: ConfigurationDocument, 
         maxConnections: member.maxConnections ?? 0,
         priority: member.priority ?? 0,
         backup: member.backup ?? false,
-        tls,
+        tls: tlsOf(member.hostName),
       })),
       connectMs: durationMs(pool.connectTimeout),
       serverIdleMs: durationMs(pool.serverIdleTimeout),

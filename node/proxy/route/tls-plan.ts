@@ -46,8 +46,19 @@ export function listenerTlsOf(listener: Listener): ListenerTlsPlan | undefined {
   }
 }
 
+/** TLS for each member of a pool. Without `serverName`, a discovered member is verified by its DNS name. */
+export function memberTlsOf(pool: Pool): (hostName: string | undefined) => PoolTlsPlan | undefined {
+  const plan = poolTlsOf(pool)
+  const byName = new Map<string, PoolTlsPlan>()
+  return (hostName) => {
+    if (plan === undefined || plan.serverName !== '' || hostName === undefined) return plan
+    if (!byName.has(hostName)) byName.set(hostName, { ...plan, serverName: hostName })
+    return byName.get(hostName)
+  }
+}
+
 /** Undefined: connections to its members are plain. */
-export function poolTlsOf(pool: Pool): PoolTlsPlan | undefined {
+function poolTlsOf(pool: Pool): PoolTlsPlan | undefined {
   const { tls } = pool
   if (tls === undefined || !tls.enabled) return undefined
   return {

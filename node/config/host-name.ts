@@ -1,0 +1,49 @@
+/** DNS names as member addresses, and the names of the members that they expand to. Pure. */
+import { readAddress } from './address.ts'
+
+const label = '[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9_])?'
+const hostName = new RegExp(`^${label}(?:\\.${label})*\\.?$`)
+/** Other programs read a name that ends in a number as an IPv4 address (`10.1`, `0x7f.1`). */
+const endsInNumber = /(?:^|\.)(?:[0-9]+|0x[0-9a-f]*)\.?$/
+const servicePrefix = /^_[^.]+\._[^.]+\.(?=.)/
+
+/** Longest DNS name in text form, without the final dot (RFC 1035 §2.3.4). */
+export const maxHostNameLength = 253
+
+export type HostResult =
+  | { readonly ok: true; readonly address: string }
+  /** `expected` completes “expected …”. */
+  | { readonly ok: false; readonly expected: string }
+
+export const hostText = 'an IPv4 or IPv6 address, or a DNS name'
+
+/** The canonical spelling of an IP address or a DNS name (lower case), or what is wrong with it. */
+export function readHost(text: string): HostResult {
+  if (/^[0-9.]+$/.test(text) || /:.*:/.test(text)) return readAddress(text)
+  const name = /^[!-~]*$/.test(text) ? text.toLowerCase() : ''
+  if (name.length <= maxHostNameLength && hostName.test(name) && !endsInNumber.test(name)) {
+    return { ok: true, address: name }
+  }
+  return { ok: false, expected: hostText }
+}
+
+/** Whether a canonical member address is a DNS name. */
+export function isHostName(address: string): boolean {
+  return !address.includes(':') && /[^0-9.]/.test(address)
+}
+
+/** Whether a name has the form `_service._protocol.domain` (RFC 2782). */
+export function isServiceName(address: string): boolean {
+  return servicePrefix.test(address)
+}
+
+/** The name for SNI and certificate verification. For SRV it is the domain, because DNS could forge the target. */
+export function serverNameOf(address: string): string {
+  return address.replace(servicePrefix, '').replace(/\.$/, '')
+}
+
+/** The configured member behind a member name: `app` for `app@10.0.0.1`, and for `app` itself. */
+export function configuredNameOf(memberName: string): string {
+  const at = memberName.indexOf('@')
+  return at < 0 ? memberName : memberName.slice(0, at)
+}

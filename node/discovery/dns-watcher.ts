@@ -1,0 +1,120 @@
+/** Looks up the DNS names of a document again and again, and publishes each result that differs from the stored one. */
+import { dnsKey, hostNamesOf } from '../config/dns-rules.ts'
+import { defaultDns, type Dns } from '../config/dns-schema.ts'
+import { same } from '../config/same.ts'
+import type { ConfigurationDocument } from '../config/schema.ts'
+import { maxDiscoveryUpdates, type DiscoveryResults, type DiscoveryUpdate } from '../state/discovery.ts'
+import type { DnsLookup } from './dns-lookup.ts'
+
+export interface DnsWatcherOptions {
+  readonly lookup: DnsLookup['lookup']
+  readonly results: () => DiscoveryResults
+  /** Stores the updates. Resolves with true once `results` has them; else they are published again later. */
+  readonly publish: (updates: readonly DiscoveryUpdate[]) => Promise<boolean>
+}
+
+interface Watched {
+  readonly name: string
+  timer?: NodeJS.Timeout
+  /** The outcome of the latest lookup. */
+  latest?: DiscoveryUpdate
+}
+
+const lookupsAtOnce = 32
+/** Endpoints in one command, so that it stays small. */
+const endpointsPerBatch = 512
+const publishRetryMs = 1000
+
+export class DnsWatcher {
+  readonly #options: DnsWatcherOptions
+  readonly #watched = new Map<string, Watched>()
+  /** Names whose lookup is due, in order. */
+  readonly #due = new Set<Watched>()
+  #document: ConfigurationDocument | undefined
+  #settings: Dns = defaultDns
+  #running = 0
+  #isPublishing = false
+  #publishTimer: NodeJS.Timeout | undefined
+
+  constructor(options: DnsWatcherOptions) {
+    this.#options = options
+  }
+
+  /** Follows the names of this document from now on. Undefined: none, because another node resolves them. */
+  watch(document: ConfigurationDocument | undefined): void {
+    if (document === this.#document) return
+    this.#document = document
+    const settings = document?.dns ?? defaultDns
+    const names = document === undefined ? new Set<string>() : hostNamesOf(document)
+    const hasNewSettings = !same(settings, this.#settings)
+    this.#settings = settings
+    for (const watched of this.#watched.values()) {
+      if (names.has(watched.name) && !hasNewSettings) continue
+      clearTimeout(watched.timer)
+      this.#due.delete(watched)
+      this.#watched.delete(watched.name)
+    }
+    for (const name of names) {
+      if (this.#watched.has(name)) continue
+      const watched = { name }
+      this.#watched.set(name, watched)
+      this.#due.add(watched)
+    }
+    this.#startLookups()
+    // A revision in between may have dropped the stored result of a name that is still watched.
+    this.#publishIn(0)
+  }
+
+  #startLookups(): void {
+    for (const watched of this.#due) {
+      if (this.#running >= lookupsAtOnce) return
+      this.#due.delete(watched)
+      this.#running++
+      void this.#refresh(watched).finally(() => {
+        this.#running--
+        this.#startLookups()
+      })
+    }
+  }
+
+  async #refresh(watched: Watched): Promise<void> {
+    const key = dnsKey(watched.name)
+    const previous = this.#options.results().get(key)?.endpoints
+    const { endpoints, error, refreshMs } = await this.#options.lookup(watched.name, this.#settings, previous)
+      .catch(({ message }: Error) => ({ endpoints: null, error: message, refreshMs: publishRetryMs }))
+    if (this.#watched.get(watched.name) !== watched) return
+    watched.latest = { key, endpoints, error }
+    watched.timer = setTimeout(() => {
+      this.#due.add(watched)
+      this.#startLookups()
+    }, refreshMs).unref()
+    if (this.#differs(watched.latest)) this.#publishIn(0)
+  }
+
+  #differs({ key, endpoints, error }: DiscoveryUpdate): boolean {
+    const stored = this.#options.results().get(key)
+    return stored === undefined || stored.error !== error || (endpoints !== null && !same(stored.endpoints, endpoints))
+  }
+
+  #publishIn(delayMs: number): void {
+    if (this.#isPublishing || this.#publishTimer !== undefined) return
+    this.#publishTimer = setTimeout(() => void this.#publish(), delayMs)
+  }
+
+  async #publish(): Promise<void> {
+    this.#publishTimer = undefined
+    const updates: DiscoveryUpdate[] = []
+    let endpoints = 0
+    for (const { latest } of this.#watched.values()) {
+      if (latest === undefined || !this.#differs(latest)) continue
+      updates.push(latest)
+      endpoints += latest.endpoints?.length ?? 0
+      if (updates.length === maxDiscoveryUpdates || endpoints >= endpointsPerBatch) break
+    }
+    if (updates.length === 0) return
+    this.#isPublishing = true
+    const isStored = await this.#options.publish(updates)
+    this.#isPublishing = false
+    this.#publishIn(isStored && !updates.some((update) => this.#differs(update)) ? 0 : publishRetryMs)
+  }
+}

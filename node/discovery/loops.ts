@@ -1,0 +1,43 @@
+/** Finds discovered members that would send traffic back into the listener it came from. Pure. */
+import { familyOf, kindOf } from '../config/address.ts'
+import { lastPortOf, transportOf } from '../config/layer4-rules.ts'
+import { poolsOfRoute } from '../config/route-rules.ts'
+import type { ConfigurationDocument, ExpandedMember, Listener } from '../config/schema.ts'
+
+/**
+ * The discovered members that lie on a cycle of listeners. A member that leads to another listener and no further is fine.
+ * @param document with all members expanded
+ * @param ownAddresses of the nodes: a wildcard listener accepts connections there, as on VIPs and loopback
+ */
+export function loopingMembers(document: ConfigurationDocument, ownAddresses: readonly string[]): Set<ExpandedMember> {
+  const vips = new Map(document.vips.map(({ name, address }) => [name, address]))
+  const own = new Set([...ownAddresses, ...vips.values()])
+  const byAddress = Map.groupBy(document.listeners, ({ address, vip }) => address ?? vips.get(vip ?? ''))
+  const listenersAt = (address: string): Listener[] => {
+    const isOwn = own.has(address) || (/^(127\.|::1$)/.test(address) && kindOf(address) === 'loopback')
+    const wildcards = !isOwn ? [] : familyOf(address) === 4 ? ['0.0.0.0', '::'] : ['::']
+    return [address, ...wildcards].flatMap((one) => byAddress.get(one) ?? [])
+  }
+  const localMembers = new Map(document.pools.map(({ name, members }) => [
+    name,
+    members.flatMap((member: ExpandedMember) => listenersAt(member.address).map((to) => ({ member, to }))),
+  ]))
+  const hops = new Map(document.listeners.map((from) => {
+    const pools = new Set([from.pool ?? '', ...from.routes.flatMap(poolsOfRoute)])
+    return [from, [...pools].flatMap((pool) => localMembers.get(pool) ?? []).filter(({ member, to }) => {
+      const isSamePort = from.memberPort === 'same' || member.port === 0
+      const [first, last] = isSamePort ? [from.port, lastPortOf(from)] : [member.port, member.port]
+      return transportOf(to) === transportOf(from) && first <= lastPortOf(to) && last >= to.port
+    })]
+  }))
+  const reaches = (start: Listener, goal: Listener): boolean => {
+    const seen = new Set([start])
+    for (const listener of seen) for (const { to } of hops.get(listener)!) seen.add(to)
+    return seen.has(goal)
+  }
+  const looping = new Set<ExpandedMember>()
+  for (const [from, list] of hops) {
+    for (const { member, to } of list) if (member.hostName !== undefined && reaches(to, from)) looping.add(member)
+  }
+  return looping
+}

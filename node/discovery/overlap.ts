@@ -1,0 +1,38 @@
+/** Keeps replaced members in service until their successors have passed or failed their first health checks. Pure. */
+import { configuredNameOf } from '../config/host-name.ts'
+import { documentLimits, type ConfigurationDocument, type Pool } from '../config/schema.ts'
+import type { MemberHealth } from '../observe/counters.ts'
+import { maxPoolMembers, type Expansion } from './expand.ts'
+
+/** Undefined: the member is not being checked yet. */
+export type HealthOf = (pool: string, member: string) => MemberHealth | undefined
+
+/**
+ * The expanded document plus the healthy members of `active` that a name cannot do without yet: it is still being looked
+ * up, or none of its members is up and some are being checked. Without such members it is `next.document` itself.
+ */
+export function withOverlap(next: Expansion, active: readonly Pool[], healthOf: HealthOf): ConfigurationDocument {
+  const { document, sources } = next
+  if (sources.size === 0) return document
+  const before = new Map(active.map(({ name, members }) => [name, members]))
+  let room = documentLimits.members - document.pools.reduce((sum, { members }) => sum + members.length, 0)
+  const pools = document.pools.map((pool) => {
+    const views = sources.get(pool.name)
+    if (views === undefined) return pool
+    const bySource = Map.groupBy(pool.members, ({ name }) => configuredNameOf(name))
+    const unchecked = pool.healthCheck.type === 'none' ? 'up' : 'checking'
+    const waiting = new Set(views.filter(({ member, state }) => {
+      const enabled = (bySource.get(member) ?? []).filter((one) => one.state === 'enabled')
+      const health = enabled.map(({ name }) => healthOf(pool.name, name) ?? unchecked)
+      return state === 'pending' || (health.includes('checking') && !health.includes('up'))
+    }).map(({ member }) => member))
+    const present = new Set(pool.members.map(({ name }) => name))
+    const kept = (before.get(pool.name) ?? [])
+      .filter(({ name }) => waiting.has(configuredNameOf(name)) && !present.has(name))
+      .filter(({ name }) => healthOf(pool.name, name) === 'up')
+      .slice(0, Math.min(room, maxPoolMembers - pool.members.length))
+    room -= kept.length
+    return kept.length === 0 ? pool : { ...pool, members: [...pool.members, ...kept] }
+  })
+  return pools.every((pool, index) => pool === document.pools[index]) ? document : { ...document, pools }
+}

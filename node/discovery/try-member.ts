@@ -1,0 +1,25 @@
+/** Probes a member once on request. A member with a DNS name is resolved first, and its first address is probed. */
+import { dnsKey } from '../config/dns-rules.ts'
+import { defaultDns } from '../config/dns-schema.ts'
+import { isHostName } from '../config/host-name.ts'
+import type { ConfigurationDocument, Member, Pool } from '../config/schema.ts'
+import type { ProbeResult } from '../health/probes.ts'
+import type { DnsLookup } from './dns-lookup.ts'
+import { expandDocument } from './expand.ts'
+
+/** `document`: the applied one, for its DNS settings. */
+export async function tryResolved(
+  dns: DnsLookup,
+  document: ConfigurationDocument,
+  pool: Pool,
+  member: Member,
+  probe: (member: Member) => Promise<ProbeResult>,
+): Promise<ProbeResult> {
+  if (!isHostName(member.address)) return probe(member)
+  const startedMs = performance.now()
+  const { endpoints, error } = await dns.lookup(member.address, document.dns ?? defaultDns)
+  if (endpoints === null) return { success: false, detail: error, durationMs: performance.now() - startedMs }
+  const alone = { ...document, listeners: [], pools: [{ ...pool, members: [member] }] }
+  const expanded = expandDocument(alone, new Map([[dnsKey(member.address), { endpoints, error }]]), [])
+  return probe(expanded.document.pools[0]!.members[0]!)
+}
