@@ -29,6 +29,7 @@ const sources: readonly Source[] = [
   { files: ['node/health/*.ts', 'node/health/protocols/*.ts'], without: ['requestOf', 'proxyHeaders'] },
   { files: ['node/updates/*.ts', 'node/backup/*.ts'], without: ['authorizationFor'], errors: true },
   { files: ['node/state/*.ts'] },
+  { files: ['node/discovery/*.ts'] },
   { files: ['node/*.ts'], except: /join-secret|working-set|heart-process|become-heart/, without: ['watchStarter'] },
   { files: ['vip/{manager,addresses,rivals}.ts', 'vip/fence/fence.ts', 'vip/announce/{anycast,bind,bird,stray}.ts'], without: ['ask'] },
   { files: ['node/proxy/*.ts'], except: /explain|fake/ },

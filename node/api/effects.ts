@@ -3,6 +3,7 @@
  * two documents and the live counters. Pure.
  */
 import { durationMs } from '../config/duration.ts'
+import { configuredNameOf } from '../config/host-name.ts'
 import { defaultListenerDrain } from '../config/layer4-schema.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../config/schema.ts'
 import type { ClusterOverview, Effect } from './types.ts'
@@ -74,7 +75,12 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
   const counters = byName(live.pools)
   return before.pools.flatMap((pool): Effect[] => {
     const next = kept.get(pool.name)
-    const now = byName(counters.get(pool.name)?.members ?? [])
+    // A member with a DNS name stands for all that it expands to.
+    const bySource = Map.groupBy(counters.get(pool.name)?.members ?? [], ({ name }) => configuredNameOf(name))
+    const now = new Map([...bySource].map(([name, all]) => {
+      const { health } = all.find((one) => one.health === 'up') ?? all.find((one) => one.health !== 'down') ?? all[0]!
+      return [name, { health, active: sum(all.map(({ active }) => active)) }]
+    }))
     const members = byName(next?.members ?? [])
     const drained = takesNew(pool).flatMap((member): Effect[] => {
       const other = members.get(member.name)

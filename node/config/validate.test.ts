@@ -70,7 +70,7 @@ const bad: readonly (readonly [string, unknown, string, RegExp])[] = [
   ['negative weight', withMember({ weight: -1 }), '/pools/0/members/0/weight', /from 0 to 256, found -1/],
   ['unknown state', withMember({ state: 'draining' }), '/pools/0/members/0/state', /one of "enabled", "drain", "disabled", found "draining"/],
   ['unknown member field', withMember({ adress: '10.0.0.2' }), '/pools/0/members/0/adress', /did you mean "address"/],
-  ['host name as address', withMember({ address: 'web.example.com' }), '/pools/0/members/0/address', /expected an IPv4 or IPv6 address, found "web.example.com"/],
+  ['URL as address', withMember({ address: 'http://web.example.com' }), '/pools/0/members/0/address', /expected an IPv4 or IPv6 address, or a DNS name, found "http:..web.example.com"/],
   ['address with leading zero', withMember({ address: '010.0.0.1' }), '/pools/0/members/0/address', /without leading zeros/],
   ['short IPv4', withMember({ address: '10.1' }), '/pools/0/members/0/address', /four numbers/],
   ['IPv4 octet 256', withMember({ address: '10.0.0.256' }), '/pools/0/members/0/address', /from 0 to 255/],

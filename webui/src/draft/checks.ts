@@ -5,7 +5,7 @@
 import type { ConfigurationDocument } from '../../../node/api/types.ts'
 
 export type CheckCode =
-  | 'required' | 'name' | 'duplicateName' | 'address' | 'addressAndPortTaken' | 'duration' | 'integer'
+  | 'required' | 'name' | 'duplicateName' | 'address' | 'addressOrName' | 'addressAndPortTaken' | 'duration' | 'integer'
   | 'path' | 'host' | 'status' | 'unknownPool' | 'unknownVip' | 'noPlace' | 'twoPlaces' | 'tcpNeedsPool' | 'duplicateAddress' | 'fieldOrCookie'
 export interface Finding {
   readonly field: string
@@ -28,6 +28,12 @@ export const isDuration = (text: unknown): boolean => typeof text === 'string' &
 /** IPv4 dotted quad without leading zeroes, or IPv6 without zone. */
 export function isAddress(text: string): boolean {
   return isIpv4(text) || isIpv6(text)
+}
+/** An IP address or a DNS name, as a member may have. */
+export function isHost(text: string): boolean {
+  const labels = text.replace(/\.$/, '').split('.')
+  const isDnsName = labels.every((label) => /^\w([\w-]{0,61}\w)?$/.test(label)) && !/^\d+$/.test(labels.at(-1)!)
+  return isAddress(text) || (isDnsName && text.length <= 253)
 }
 function isIpv4(text: string): boolean {
   const parts = text.split('.')
@@ -92,7 +98,7 @@ export function check(document: ConfigurationDocument): Finding[] {
     names(`${at}/members`, pool.members)
     const places = new Set<string>()
     pool.members.forEach((member, m) => {
-      address(`${at}/members/${m}/address`, member.address)
+      if (!isHost(member.address)) add(`${at}/members/${m}/address`, member.address === '' ? 'required' : 'addressOrName')
       integer(`${at}/members/${m}/port`, member.port, 0, 65535)
       if (member.checkPort !== undefined) integer(`${at}/members/${m}/checkPort`, member.checkPort, 1, 65535)
       integer(`${at}/members/${m}/weight`, member.weight, 0, 256)

@@ -11,10 +11,12 @@ import { DataTable, type Column } from '../display/DataTable.tsx'
 import { useFormat } from '../display/format.ts'
 import { notify } from '../display/notify.ts'
 import { Rate } from '../display/Values.tsx'
+import { discoveredOf, liveMembersOf, withMemberState } from '../draft/discovered.ts'
 import { useEditing } from '../draft/document.tsx'
 import { moveDraft, type Draft } from '../draft/draft.ts'
 import { rebase } from '../draft/rebase.ts'
 import { Health } from '../overview/health.tsx'
+import { NameState } from './Dns.tsx'
 import { place } from './Overview.tsx'
 
 type Step = 'drain' | 'disable' | 'enable'
@@ -26,19 +28,30 @@ export function MemberSteps({ pool, live }: { readonly pool: Pool; readonly live
   const format = useFormat()
   const [asked, setAsked] = useState<{ readonly step: Step; readonly member: Member }>()
   const now = new Map(live.members.map((member) => [member.name, member]))
+  const sources = new Map((live.discovery ?? []).map((source) => [source.member, source]))
+  const rows = pool.members.flatMap((member) => (sources.has(member.name) ? [member, ...discoveredOf(member, live.members)] : [member]))
+  const total = ({ name }: Member, field: 'active' | 'requestsPerSecond'): number =>
+    liveMembersOf(name, live.members).reduce((sum, member) => sum + member[field], 0)
+  const healthOf = ({ name, address }: Member) => {
+    const source = sources.get(name)
+    if (source !== undefined) return <NameState source={source} members={liveMembersOf(name, live.members)} />
+    return address === '' ? <span className="h-dim">{t('dns.notInDns')}</span> : <Health health={now.get(name)?.health ?? 'checking'} />
+  }
+  /** A discovered member has a state of its own only while the configured one is enabled. */
+  const mayStep = ({ name }: Member): boolean => !pool.members.some((one) => one.state !== 'enabled' && name.startsWith(`${one.name}@`))
   const columns: Column<Member>[] = [
     { key: 'name', title: t('word.member'), cell: (member) => member.name, width: '18%' },
     { key: 'place', title: t('column.address'), wide: true, cell: (member) => <span className="h-mono">{place(member.address, member.port)}</span>, width: '20%' },
-    { key: 'health', title: t('pool.health'), cell: (member) => <Health health={now.get(member.name)?.health ?? 'checking'} />, width: '13%' },
-    { key: 'active', title: t('column.active'), numeric: true, cell: (member) => format.count(now.get(member.name)?.active ?? 0) },
-    { key: 'requests', title: t('column.requests'), numeric: true, wide: true, cell: (member) => <Rate value={now.get(member.name)?.requestsPerSecond ?? 0} /> },
+    { key: 'health', title: t('pool.health'), cell: healthOf, width: '13%' },
+    { key: 'active', title: t('column.active'), numeric: true, cell: (member) => format.count(total(member, 'active')) },
+    { key: 'requests', title: t('column.requests'), numeric: true, wide: true, cell: (member) => <Rate value={total(member, 'requestsPerSecond')} /> },
     {
       key: 'steps',
       title: t('column.actions'),
       width: 190,
       cell: (member) => (
         <Group gap={6} wrap="nowrap">
-          {(['drain', 'disable', 'enable'] as const).filter((step) => stateAfter[step] !== member.state).map((step) => (
+          {(['drain', 'disable', 'enable'] as const).filter((step) => stateAfter[step] !== member.state && mayStep(member)).map((step) => (
             <RoleButton key={step} role="operator" variant="default" size="compact-xs" label={t(`memberStep.${step}Of`, { name: member.name })} onClick={() => setAsked({ step, member })} testId={`${step}-${member.name}`}>
               {t(`memberStep.${step}`)}
             </RoleButton>
@@ -49,7 +62,7 @@ export function MemberSteps({ pool, live }: { readonly pool: Pool; readonly live
   ]
   return (
     <>
-      <DataTable caption={t('pool.members', { name: pool.name })} columns={columns} rows={pool.members} rowKey={(member) => member.name} searchText={(member) => `${member.name} ${member.address}`} pageSize={20} testId={`members-${pool.name}`} />
+      <DataTable caption={t('pool.members', { name: pool.name })} columns={columns} rows={rows} rowKey={(member) => member.name} searchText={(member) => `${member.name} ${member.address}`} pageSize={20} testId={`members-${pool.name}`} />
       <AskStep pool={pool} asked={asked} members={live.members} close={() => setAsked(undefined)} />
     </>
   )
@@ -61,11 +74,12 @@ function AskStep({ pool, asked, members, close }: { readonly pool: Pool; readonl
   if (asked === undefined) return null
   const { step, member } = asked
   const title = t(`memberStep.${step}Of`, { name: member.name })
-  const active = members.find(({ name }) => name === member.name)?.active ?? 0
-  const others = members.filter(({ name, health }) => name !== member.name && health === 'up').length
+  const affected = liveMembersOf(member.name, members)
+  const active = affected.reduce((sum, one) => sum + one.active, 0)
+  const others = members.filter((one) => !affected.includes(one) && one.health === 'up').length
   const run = async () => {
     if (current === undefined) return
-    const next = { ...pool, members: pool.members.map((one) => (one.name === member.name ? { ...one, state: stateAfter[step] } : one)) }
+    const next = withMemberState(pool, member.name, stateAfter[step])
     const { revision } = await call<ApplyResult>('PUT', `/pools/${pool.name}?comment=${encodeURIComponent(title)}`, { body: next, ifMatch: current.revision })
     notify(t('memberStep.done', { name: title, revision }))
     await followed(draft)

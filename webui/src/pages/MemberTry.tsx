@@ -8,7 +8,7 @@ import { call } from '../api/client.ts'
 import { useMay } from '../api/session.ts'
 import { useFailureText } from '../display/Panel.tsx'
 import { Status } from '../display/Status.tsx'
-import { isAddress } from '../draft/checks.ts'
+import { isHost } from '../draft/checks.ts'
 import { said } from '../words/said.ts'
 
 /** One that does not answer is asked again: its operator is at work on it. Milliseconds. */
@@ -33,7 +33,7 @@ export function MemberTry({ pool, member, children }: { readonly pool: Pool; rea
   const failureText = useFailureText()
   const mayTry = useMay('operator')
   const tried = useTriedMember(pool, member, false)
-  if (!mayTry || !isAddress(member.address)) return children
+  if (!mayTry || !isHost(member.address)) return children
   return (
     <>
       <span className="h-inline">

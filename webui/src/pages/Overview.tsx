@@ -353,7 +353,7 @@ function Pools({ pools }: { readonly pools: readonly PoolView[] }) {
   )
 }
 
-function Members({ pool }: { readonly pool: PoolView }) {
+export function Members({ pool }: { readonly pool: PoolView }) {
   const { t } = useTranslation()
   const format = useFormat()
   const columns: Column<MemberView>[] = [

@@ -9,12 +9,14 @@ import { DataTable, type Column } from '../display/DataTable.tsx'
 import { EmptyState, Panel } from '../display/Panel.tsx'
 import { Status } from '../display/Status.tsx'
 import { Rate } from '../display/Values.tsx'
+import { liveMembersOf, withMemberField } from '../draft/discovered.ts'
 import { useEditing } from '../draft/document.tsx'
 import { ChoiceField, DurationField, NumberField, TextField } from '../draft/Fields.tsx'
 import { ObjectPage } from '../draft/ObjectPage.tsx'
 import { changePool, freeName, newMember, removePool, renamePool, usersOfPool } from '../draft/operations.ts'
 import { Health } from '../overview/health.tsx'
 import { Traffic } from '../overview/Traffic.tsx'
+import { DiscoveredMembers, NameState } from './Dns.tsx'
 import { MemberTry } from './MemberTry.tsx'
 import { BalanceFields, MemberShares } from './PoolBalancing.tsx'
 import { PoolCheck, PoolMaintenance, PoolTraffic } from './PoolHealth.tsx'
@@ -52,6 +54,7 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
   return (
     <>
       <Members pool={pool} pointer={pointer} />
+      <Discovered name={pool.name} />
       {isApplied === true && <Traffic series={`pool/${pool.name}`} />}
       <MemberShares pool={pool} pointer={pointer} />
       <div className="h-columns">
@@ -98,6 +101,11 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
   )
 }
 
+function Discovered({ name }: { readonly name: string }) {
+  const live = useOverviewPart((overview) => overview.pools.find((pool) => pool.name === name))
+  return live === undefined ? null : <DiscoveredMembers pool={live} />
+}
+
 function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: string }) {
   const { t } = useTranslation()
   const { edit, mayEdit } = useEditing()
@@ -105,8 +113,11 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
   const live = new Map<string, MemberView>((livePool?.members ?? []).map((member) => [member.name, member]))
   const put = (field: string, members: readonly Member[]) => edit(field, changePool(pool.name, { members: [...members] }))
   const set = (at: number, field: keyof Member, value: Member[keyof Member]) =>
-    put(`${pointer}/members/${at}/${field}`, pool.members.map((member, index) => (index === at ? { ...member, [field]: value } : member)))
+    put(`${pointer}/members/${at}/${field}`, pool.members.map((member, index) => (index === at ? withMemberField(member, field, value) : member)))
   const addMember = () => put('', [...pool.members, { ...newMember(freeName(`${pool.name}-${pool.members.length + 1}`, pool.members)), port: pool.members.at(-1)?.port ?? 80 }])
+
+  const requestsOf = ({ name }: Member): number =>
+    liveMembersOf(name, livePool?.members ?? []).reduce((sum, one) => sum + one.requestsPerSecond, 0)
 
   /** Why it is not simply up, and what is left to wait for. */
   const reasonOf = ({ health, lastProbe, active, weightFactor }: MemberView): string => {
@@ -163,6 +174,11 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
       key: 'health',
       title: t('member.now'),
       cell: ({ member }) => {
+        const source = livePool?.discovery?.find((one) => one.member === member.name)
+        if (source !== undefined) {
+          const members = liveMembersOf(member.name, livePool?.members ?? [])
+          return <MemberTry pool={pool} member={member}><span><NameState source={source} members={members} /></span></MemberTry>
+        }
         const now = live.get(member.name)
         if (now === undefined) return <MemberTry pool={pool} member={member}><Status kind="off">{t('state.notApplied')}</Status></MemberTry>
         const willDrain = member.state !== 'enabled' && now.health !== 'draining' && now.health !== 'disabled' && now.active > 0
@@ -179,7 +195,7 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
         )
       },
     },
-    { key: 'requests', title: t('column.requests'), numeric: true, cell: ({ member }) => <Rate value={live.get(member.name)?.requestsPerSecond ?? 0} /> },
+    { key: 'requests', title: t('column.requests'), numeric: true, cell: ({ member }) => <Rate value={requestsOf(member)} /> },
     {
       key: 'remove',
       title: <span className="h-hidden">{t('action.remove')}</span>,

@@ -17,6 +17,7 @@ import { NameDialog } from '../draft/NameDialog.tsx'
 import { DraftMark, ReadOnlyNote, WithDocument } from '../draft/ObjectPage.tsx'
 import { freeName, newPool, putPool, usersByPool } from '../draft/operations.ts'
 import { PoolState } from '../overview/health.tsx'
+import { DnsSettings } from './Dns.tsx'
 import { MemberSteps } from './MemberSteps.tsx'
 
 export function Pools() {
@@ -110,6 +111,7 @@ export function Pools() {
                 />
               )}
             </Panel>
+            <DnsSettings document={document} />
             <NameDialog
               opened={creating}
               title={t('pool.create')}

@@ -6,7 +6,7 @@ import { useDebouncedValue } from '@mantine/hooks'
 import { useSearch } from 'wouter'
 import type { SessionEntryView, SessionPurgeView } from '../../../node/api/types.ts'
 import { call } from '../api/client.ts'
-import { queries, useConfig, useSessions } from '../api/queries.ts'
+import { queries, useConfig, useOverviewPart, useSessions } from '../api/queries.ts'
 import { RoleButton } from '../display/Allowed.tsx'
 import { Confirm } from '../display/Confirm.tsx'
 import { DataTable, type Column } from '../display/DataTable.tsx'
@@ -37,7 +37,8 @@ export function Sessions() {
   const rows = sessions.data?.pages.flatMap((page) => page.entries) ?? []
   const total = sessions.data?.pages.at(-1)?.total ?? 0
   const pools = (config.data?.document.pools ?? []).filter(({ persistence }) => persistence !== undefined && persistence.type !== 'none' && persistence.type !== 'cookie')
-  const members = pools.find(({ name }) => name === pool)?.members ?? []
+  // The live ones: a member with a DNS name stands for several.
+  const members = useOverviewPart((overview) => overview.pools.find(({ name }) => name === pool)?.members.map(({ name }) => name)) ?? []
   const filtered = filter.size > 0
   const remaining = ({ remainingMs }: SessionEntryView) => (remainingMs === null ? '–' : remainingMs === 0 ? t('sessions.expired') : format.span(remainingMs))
   const forgetOne = (row: SessionEntryView) => setPurge({ query: new URLSearchParams({ pool: row.pool, client: row.client }), title: t('sessions.forgetTitle', { client: row.client }) })
@@ -78,7 +79,7 @@ export function Sessions() {
           />
           <Select
             label={t('sessions.member')}
-            data={members.map(({ name }) => name)}
+            data={members}
             value={member === '' ? null : member}
             placeholder={t('sessions.everyMember')}
             disabled={pool === ''}

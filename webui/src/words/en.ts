@@ -1,5 +1,8 @@
 /** English. The keys of this file are the keys of every language. */
+import { dnsEn } from './dns-en.ts'
+
 export const en = {
+  dns: dnsEn,
   unit: { d: 'd', h: 'h', min: 'min', s: 's', ms: 'ms', bytes: 'bytes', entries_one: 'entry', entries_other: 'entries' },
   action: {
     retry: 'Try again', cancel: 'Cancel', close: 'Close', create: 'Create', rename: 'Rename', remove: 'Remove',
@@ -166,6 +169,7 @@ export const en = {
       'node-degraded': 'Node {{object}} is degraded.', 'workers-missing': 'Proxy workers are missing on node {{object}}.', 'fence-missing': 'Node {{object}} has no fence and cannot hold VIPs.',
       'disk-full': 'The disk of node {{object}} is nearly full.', 'clock-off': 'Clocks are off: {{object}}.', 'vip-unheld': 'VIP {{object}} is held by nobody.', 'foreign-claim': 'Another machine claims the address of VIP {{object}}.',
       'pool-empty': 'Pool {{object}} has no member that is up.', 'member-down': 'Member {{object}} is down.', 'certificate-expiring': 'Certificate {{object}} expires soon.', 'certificate-expired': 'Certificate {{object}} has expired.',
+      'discovery-failing': 'The DNS name of member {{object}} does not resolve.',
       'destination-failing': 'Alarms do not reach the destination {{object}}.', 'schedule-refused': 'The scheduled change {{object}} was not applied.', 'release-given-up': 'Node {{object}} runs its older release again.',
     },
     next: {
@@ -175,6 +179,7 @@ export const en = {
       'clock-off': 'Check time synchronisation (NTP) on the nodes.', 'vip-unheld': 'Check that a node is fit and that its interface is up.', 'foreign-claim': 'Find it by its MAC address and take the address away from it.',
       'pool-empty': 'Requests are answered with 503. Check the servers and the health check.', 'member-down': 'The others take its traffic. Check the server.', 'certificate-expiring': 'Put the renewed one in its place; no connection is cut.',
       'certificate-expired': 'Clients refuse it. Put a new one in its place.', 'destination-failing': 'Check its address and the network, then send it a test.',
+      'discovery-failing': 'The last known addresses stay in use. Check the DNS records, and that the leader reaches the resolvers.',
       'schedule-refused': 'On the page of the revisions put it back into the draft, compare and apply it; then dismiss it there.', 'release-given-up': 'It serves. Look at its log for the reason, and update it anew.',
     },
   },
@@ -353,7 +358,7 @@ export const en = {
     sourceHint: 'A client stays on one member.', uriHint: 'Path and query.', pathHint: 'Without the query.', headerHint: 'The value of a header field.', cookieHint: 'The value of a cookie.',
   },
   member: {
-    note: 'servers of this pool', state: 'State', weight: 'Weight', address: 'IP address', now: 'Now', since: 'For', lastProbe: 'Last probe',
+    note: 'servers of this pool', state: 'State', weight: 'Weight', address: 'IP address or DNS name', now: 'Now', since: 'For', lastProbe: 'Last probe',
     nameOf: 'Name of member {{n}}', addressOf: 'Address of {{name}}', portOf: 'Port of {{name}}', weightOf: 'Weight of {{name}}', stateOf: 'State of {{name}}', removeOf: 'Remove {{name}}',
     add: 'Add member', none: 'This pool has no members yet', noneNext: 'Add the servers that traffic should go to. Without members, requests are answered with 503.',
     probe: 'Last probe: {{text}}', noProbe: 'Not probed yet.', try: 'Try', tryOf: 'Try {{name}} now', tried: '{{detail}}, from {{node}}',
@@ -558,6 +563,7 @@ export const en = {
   },
   check: {
     required: 'Required.', name: 'Only lower-case letters, digits and hyphens, not at the ends; up to 63.', duplicateName: '“{{value}}” exists already.',
+    addressOrName: 'Not an IP address or a DNS name.',
     address: 'Not an IPv4 or IPv6 address.', addressAndPortTaken: 'This address and port is taken already.', duplicateAddress: 'Another VIP has this address.',
     duration: 'A number with a unit: 250ms, 5s, 1m, 1h.', integer: 'A whole number from {{min}} to {{max}}.',
     path: 'Must begin with / and contain no spaces.', host: '“{{value}}” is not a host name. Write it without a port; *. is allowed in front.', status: 'Status codes such as 200-299,401.',

@@ -1,7 +1,9 @@
 /** Korean. Labels are nouns; sentences are in the formal style. */
 import type { Translation } from './en.ts'
+import { dnsKo } from './dns-ko.ts'
 
 export const ko: Translation = {
+  dns: dnsKo,
   unit: { d: '일', h: '시간', min: '분', s: '초', ms: 'ms', bytes: '바이트', entries_other: '건' },
   action: { retry: '다시 시도', cancel: '취소', close: '닫기', create: '만들기', rename: '이름 변경', remove: '삭제' },
   state: { loading: '불러오는 중', copied: '복사됨', notApplied: '적용 전' },
@@ -164,6 +166,7 @@ export const ko: Translation = {
       'node-degraded': '노드 {{object}}의 기능이 저하되었습니다.', 'workers-missing': '노드 {{object}}의 프록시 워커가 부족합니다.', 'fence-missing': '노드 {{object}}에 펜스가 없어 VIP를 보유할 수 없습니다.',
       'disk-full': '노드 {{object}}의 디스크가 거의 찼습니다.', 'clock-off': '시계가 어긋났습니다: {{object}}.', 'vip-unheld': 'VIP {{object}}을(를) 보유한 노드가 없습니다.', 'foreign-claim': '다른 장비가 VIP {{object}}의 주소를 사용하고 있습니다.',
       'pool-empty': '풀 {{object}}에 정상 멤버가 없습니다.', 'member-down': '멤버 {{object}}이(가) 다운되었습니다.', 'certificate-expiring': '인증서 {{object}}이(가) 곧 만료됩니다.', 'certificate-expired': '인증서 {{object}}이(가) 만료되었습니다.',
+      'discovery-failing': '멤버 {{object}}의 DNS 이름을 조회할 수 없습니다.',
       'destination-failing': '알림 대상 {{object}}에 경보가 전달되지 않습니다.', 'schedule-refused': '예약된 변경 {{object}}이(가) 적용되지 않았습니다.', 'release-given-up': '노드 {{object}}이(가) 이전 릴리스로 돌아갔습니다.',
     },
     next: {
@@ -173,6 +176,7 @@ export const ko: Translation = {
       'clock-off': '노드의 시각 동기화(NTP)를 확인하십시오.', 'vip-unheld': '정상 노드가 있는지, 인터페이스가 연결되어 있는지 확인하십시오.', 'foreign-claim': 'MAC 주소로 장비를 찾아 주소를 회수하십시오.',
       'pool-empty': '요청에 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.', 'member-down': '다른 멤버가 트래픽을 처리합니다. 서버를 확인하십시오.', 'certificate-expiring': '갱신한 인증서로 교체하십시오. 연결은 끊기지 않습니다.',
       'certificate-expired': '클라이언트가 거부합니다. 새 인증서로 교체하십시오.', 'destination-failing': '주소와 네트워크를 확인한 뒤 시험 전송을 하십시오.',
+      'discovery-failing': '마지막으로 조회한 주소를 계속 사용합니다. DNS 레코드를 확인하고, 리더가 리졸버에 연결할 수 있는지 확인하십시오.',
       'schedule-refused': '리비전 페이지에서 변경을 초안으로 가져와 비교한 뒤 적용하고, 이 예약은 목록에서 삭제하십시오.', 'release-given-up': '서비스는 정상입니다. 로그에서 원인을 확인한 뒤 다시 업데이트하십시오.',
     },
   },
@@ -351,7 +355,7 @@ export const ko: Translation = {
     sourceHint: '클라이언트가 한 멤버에 머뭅니다.', uriHint: '경로와 쿼리.', pathHint: '쿼리를 제외한 경로.', headerHint: '헤더 필드의 값.', cookieHint: '쿠키의 값.',
   },
   member: {
-    note: '이 풀의 서버', state: '설정', weight: '가중치', address: 'IP 주소', now: '현재 상태', since: '지속 시간', lastProbe: '최근 점검',
+    note: '이 풀의 서버', state: '설정', weight: '가중치', address: 'IP 주소 또는 DNS 이름', now: '현재 상태', since: '지속 시간', lastProbe: '최근 점검',
     nameOf: '멤버 {{n}} 이름', addressOf: '{{name}} 주소', portOf: '{{name}} 포트', weightOf: '{{name}} 가중치', stateOf: '{{name}} 설정', removeOf: '{{name}} 삭제',
     add: '멤버 추가', none: '멤버가 없습니다', noneNext: '트래픽을 받을 서버를 추가하십시오. 멤버가 없으면 요청에 503으로 응답합니다.',
     probe: '최근 점검: {{text}}', noProbe: '아직 점검하지 않았습니다.', try: '점검', tryOf: '{{name}} 지금 점검', tried: '{{detail}}, 점검한 노드: {{node}}',
@@ -555,6 +559,7 @@ export const ko: Translation = {
   },
   check: {
     required: '필수 항목입니다.', name: '영문 소문자, 숫자, 하이픈만 사용할 수 있으며 하이픈으로 시작하거나 끝날 수 없습니다(최대 63자).', duplicateName: '‘{{value}}’은(는) 이미 있습니다.',
+    addressOrName: 'IP 주소 또는 DNS 이름이 아닙니다.',
     address: 'IPv4 또는 IPv6 주소가 아닙니다.', addressAndPortTaken: '이미 사용 중인 주소와 포트입니다.', duplicateAddress: '다른 VIP가 사용하는 주소입니다.',
     duration: '단위를 포함하여 입력하십시오. 예: 250ms, 5s, 1m, 1h', integer: '{{min}}~{{max}} 사이의 정수여야 합니다.',
     path: '/로 시작하고 공백이 없어야 합니다.', host: '‘{{value}}’은(는) 호스트 이름이 아닙니다. 포트 없이 입력하며 앞에 *.를 붙일 수 있습니다.', status: '상태 코드를 입력하십시오. 예: 200-299,401',

@@ -3,11 +3,12 @@ import { chooseParticles } from '../josa.ts'
 import { Translator } from '../translator.ts'
 import { api } from './api.ts'
 import { config } from './config.ts'
+import { dns } from './dns.ts'
 import { importNotes } from './import.ts'
 import { node } from './node.ts'
 import { protocolChecks } from './protocol-checks.ts'
 
-export const translator = new Translator({ ...config, ...node, ...api, ...importNotes, ...protocolChecks })
+export const translator = new Translator({ ...config, ...node, ...api, ...importNotes, ...protocolChecks, ...dns })
 
 /** Tables say the same again every second. */
 const kept = new Map<string, string>()

@@ -1,0 +1,71 @@
+/** A real cluster follows a DNS name without a revision, and keeps its members through a failover while DNS is down. */
+import { execFile } from 'node:child_process'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import type { ClusterOverview, ConfigView, TriedMemberView } from '../../node/api/types.ts'
+import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
+import { startDnsmasq } from './dnsmasq.ts'
+import { freePort, testWith } from './programs.ts'
+import { startWebServer } from './web-server.ts'
+
+testWith('dnsmasq')('a standby and a restarted node keep the members and cookies while DNS is down', async (t) => {
+  const port = await freePort()
+  const addresses = ['127.19.7.11', '127.19.7.12', '127.19.7.13']
+  for (const address of addresses) await startWebServer(t, address, port)
+  const dnsmasq = await startDnsmasq(t, { 'app.internal': addresses.slice(0, 1) })
+  const cluster = new DevCluster({ vip: '127.19.7.1:18097', basePort: 17_760 })
+  t.teardown(() => cluster.destroy())
+  await cluster.ready()
+  const status = async (node: string) => (await cluster.api<ClusterOverview>(node, 'GET', '/status')).body
+  const haechi = async (node: string, ...words: string[]): Promise<string> => {
+    const main = join(import.meta.dirname, '../../node/cli/main.ts')
+    return (await promisify(execFile)(process.execPath, [main, '--dir', join(cluster.directory, 'data', node), ...words])).stdout
+  }
+  const metrics = async (node: string): Promise<string> => {
+    const socketPath = join(cluster.directory, 'data', node, 'api.sock')
+    return (await fetchOnce('http://localhost/metrics', { socketPath })).body
+  }
+  /** By the node's own data plane and health checks. */
+  const hasUp = (node: string, wanted: readonly string[]) => until(`${node} has ${wanted.join()}`, async () => {
+    const up = (await metrics(node)).matchAll(/^haechi_member_health\{pool="dns",member="app@(.*)",state="up"\} 1$/gm)
+    return [...up].map(([, address]) => address).join() === wanted.join()
+  })
+
+  const { document, revision } = (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
+  const pool = { name: 'dns', members: [{ name: 'app', address: 'app.internal', port }], persistence: { type: 'cookie' } }
+  const applied = await cluster.api('node1', 'PUT', '/config', {
+    ...document,
+    dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }], minTtl: '1s' },
+    pools: [pool],
+    listeners: [{ name: 'front', vip: document.vips[0]!.name, port: 18097, pool: 'dns' }],
+  }, { 'if-match': `"${revision}"` })
+  t.is(applied.status, 200, JSON.stringify(applied.body))
+  await hasUp('node1', addresses.slice(0, 1))
+  t.like((await cluster.api<TriedMemberView>('node2', 'POST', '/try/member', { pool })).body, { ok: true })
+  await dnsmasq.setRecords({ 'app.internal': addresses.slice(1) })
+  for (const node of ['node1', 'node2']) await hasUp(node, addresses.slice(1))
+  const first = await until('the VIP serves', () => fetchOnce(cluster.vipUrl))
+  const cookie = first.headers['set-cookie']![0]!.split(';')[0]!
+
+  await dnsmasq.stop()
+  const holder = await until('a node holds the VIP', async () => (await status('node1')).vips[0]!.holder || false)
+  const standby = holder === 'node1' ? 'node2' : 'node1'
+  await until('the failure shows', async () => (await status(standby)).pools[0]!.discovery?.[0]?.state === 'failing')
+  const child = cluster.childPid(holder)
+  process.kill(cluster.heartPid(holder), 'SIGKILL')
+  await until('the standby holds the VIP', async () => (await status(standby)).vips[0]!.holder === standby)
+  for (let count = 0; count < 4; count++) {
+    const response = await until('the VIP serves', () => fetchOnce(cluster.vipUrl, { headers: { cookie } }))
+    t.like(response, { status: 200, body: first.body })
+  }
+  await until('the node has restarted', async () => cluster.childPid(holder) !== child)
+  await hasUp(holder, addresses.slice(1))
+  t.is((await status(holder)).revision, revision + 1)
+  t.regex(await metrics(holder), /^haechi_discovery_failing\{pool="dns",member="app",name="app.internal"\} 1$/m)
+  t.regex(await haechi(standby, 'status'), /dns +app +app\.internal +2 +failing: DNS server .* is unreachable/)
+
+  await haechi(standby, 'member', 'drain', 'dns/app@127.19.7.12')
+  await hasUp(standby, addresses.slice(2))
+  await haechi(standby, 'member', 'enable', 'dns/app@127.19.7.12')
+  await hasUp(standby, addresses.slice(1))
+})

@@ -1,0 +1,59 @@
+/** Discovery results in the replicated state. */
+import test from 'ava'
+import type { DiscoveryUpdate } from './discovery.ts'
+import { ClusterState, encodeCommand } from './state.ts'
+import type { Command, Outcome } from './types.ts'
+
+const key = 'dns:app.internal'
+const endpoints = [{ address: '10.0.0.1', port: 0, priority: 0, weight: 0, target: '' }]
+
+function run(state: ClusterState, body: object): Outcome {
+  const index = state.appliedIndex + 1
+  const command = { id: `c${index}`, actor: { name: 'system', from: '', node: 'n1' }, atEpochMs: index, ...body }
+  return state.apply({ index, term: 1, type: 'command', data: encodeCommand(command as Command) })!
+}
+const configure = (state: ClusterState, address: string): Outcome => run(state, {
+  kind: 'config-apply',
+  expectRevision: state.revision,
+  comment: '',
+  document: { pools: [{ name: 'web', members: [{ name: 'app', address, port: 80 }] }] },
+})
+const publish = (state: ClusterState, ...updates: DiscoveryUpdate[]): Outcome =>
+  run(state, { kind: 'discovery', level: 5, updates })
+
+function stateAt(level: number): ClusterState {
+  const state = ClusterState.empty()
+  const membership = { voters: [{ id: 'n1', role: 'node', address: 'n1:1', apiAddress: '' }], learners: [] }
+  state.apply({ index: 1, term: 1, type: 'membership', data: new TextEncoder().encode(JSON.stringify(membership)) })
+  run(state, { kind: 'raise-level', to: level, support: [{ id: 'n1', commandLevel: level, version: '' }] })
+  return state
+}
+
+test('results make no revision or audit entry, outlive a failed lookup, and are in snapshots', (t) => {
+  const state = stateAt(5)
+  configure(state, 'app.internal')
+  const { auditTotal } = state
+  t.like(publish(state, { key, endpoints, error: '' }), { code: 'ok', revision: 1 })
+  publish(state, { key, endpoints: null, error: 'timeout' }, { key: 'dns:unused', endpoints, error: '' })
+  t.is(state.auditTotal, auditTotal)
+  const restored = ClusterState.restore(state.snapshot())
+  t.deepEqual([...restored.discovery], [[key, { endpoints, error: 'timeout' }]])
+  t.deepEqual([...restored.snapshot()], [...state.snapshot()])
+  configure(restored, 'other.internal')
+  t.is(restored.discovery.size, 0)
+})
+
+test('malformed endpoints are refused', (t) => {
+  const state = stateAt(5)
+  configure(state, 'app.internal')
+  for (const wrong of [{ address: 'app.internal' }, { port: 65536 }]) {
+    t.is(publish(state, { key, endpoints: [{ ...endpoints[0]!, ...wrong }], error: '' }).code, 'invalid')
+  }
+  t.is(state.discovery.size, 0)
+})
+
+test('names and results are refused during a rolling upgrade', (t) => {
+  const state = stateAt(4)
+  t.is(configure(state, 'app.internal').code, 'invalid')
+  t.is(publish(state, { key, endpoints, error: '' }).code, 'not-supported')
+})
