@@ -19,7 +19,8 @@ testWith('dnsmasq')('a standby and a restarted node keep the members and cookies
   const status = async (node: string) => (await cluster.api<ClusterOverview>(node, 'GET', '/status')).body
   const haechi = async (node: string, ...words: string[]): Promise<string> => {
     const main = join(import.meta.dirname, '../../node/cli/main.ts')
-    return (await promisify(execFile)(process.execPath, [main, '--dir', join(cluster.directory, 'data', node), ...words])).stdout
+    const directory = join(cluster.directory, 'data', node)
+    return (await promisify(execFile)(process.execPath, [main, '--dir', directory, ...words])).stdout
   }
   const metrics = async (node: string): Promise<string> => {
     const socketPath = join(cluster.directory, 'data', node, 'api.sock')
@@ -32,7 +33,8 @@ testWith('dnsmasq')('a standby and a restarted node keep the members and cookies
   })
 
   const { document, revision } = (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
-  const pool = { name: 'dns', members: [{ name: 'app', address: 'app.internal', port }], persistence: { type: 'cookie' } }
+  const members = [{ name: 'app', address: 'app.internal', port }]
+  const pool = { name: 'dns', members, persistence: { type: 'cookie' } }
   const applied = await cluster.api('node1', 'PUT', '/config', {
     ...document,
     dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }], minTtl: '1s' },

@@ -115,7 +115,8 @@ for (const transport of ['net', 'io_uring']) {
     await until('the new server has failed two checks', () => next.checks >= 2)
     next.isHealthy = true
     const [first, second] = [`200 127.19.6.1:${port}`, `200 127.19.6.2:${port}`]
-    await until('only the new server serves', () => outcomes.length > 30 && outcomes.slice(-30).every((one) => one === second))
+    await until('only the new server serves', () =>
+      outcomes.length > 30 && outcomes.slice(-30).every((one) => one === second))
     old.held[0]!.end('finished')
     t.like(await slow, { status: 200, text: 'finished' })
 
@@ -135,6 +136,7 @@ for (const transport of ['net', 'io_uring']) {
     const authority = await TestAuthority.create('backend')
     const { chain: cert, key } = await authority.issue('app', ['app.internal'])
     const seen = await secureMember(t, '127.19.6.3', port, 'secure', { cert, key })
+    const certificates = certificateDirectory(t, { 'backend.ca.pem': authority.pem })
     const pool = (name: string, healthCheck: object) =>
       ({ name, members: [{ name, address: `${name}.internal`, port }], tls: { authority: 'backend' }, healthCheck })
     const haechi = await startText(t, 'dns', JSON.stringify({
@@ -146,7 +148,7 @@ for (const transport of ['net', 'io_uring']) {
       ],
     }), {
       members: false,
-      arguments: ['--transport', transport, '--certificates', certificateDirectory(t, { 'backend.ca.pem': authority.pem })],
+      arguments: ['--transport', transport, '--certificates', certificates],
     })
     await until('the check has passed', () => haechi.log().includes('member app/app@127.19.6.3 is up'))
     t.like(await haechi.request({ listener: 'good' }), { status: 200, text: 'secure' })

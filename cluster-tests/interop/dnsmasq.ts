@@ -20,7 +20,9 @@ export interface DnsmasqOptions {
   readonly arguments?: readonly string[]
 }
 
-export async function startDnsmasq(t: ExecutionContext, records: Records, options: DnsmasqOptions = {}): Promise<Dnsmasq> {
+export async function startDnsmasq(
+  t: ExecutionContext, records: Records, options: DnsmasqOptions = {},
+): Promise<Dnsmasq> {
   const { address = '127.0.0.1', port = await freePort(), ttlSeconds = 1 } = options
   const file = join(scratchDirectory(t), 'hosts')
   const write = (all: Records): void => {

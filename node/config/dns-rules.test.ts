@@ -22,7 +22,8 @@ const nat = {
   vips: [{ name: 'main', address: '192.0.2.1' }],
   listeners: [{ name: 'front', vip: 'main', port: 80, protocol: 'tcp', forward: 'nat', pool: 'web' }],
 }
-const manyNames = Array.from({ length: 1025 }, (_, index) => ({ name: `m${index}`, address: `m${index}.internal`, port: 80 }))
+const multicast = { resolvers: [{ address: '224.0.0.251' }] }
+const manyNames = Array.from({ length: 1025 }, (_, at) => ({ name: `m${at}`, address: `m${at}.internal`, port: 80 }))
 const refused: readonly (readonly [string, object, string, RegExp])[] = [
   ['an empty label', documentOf({ address: 'a..b' }), `${member}/address`, /or a DNS name/],
   ['a long label', documentOf({ address: 'a'.repeat(64) }), `${member}/address`, /or a DNS name/],
@@ -34,7 +35,7 @@ const refused: readonly (readonly [string, object, string, RegExp])[] = [
   ['a foreign override', documentOf({ name: 'b', overrides: [override] }), `${member}/overrides/0/name`, /"b@"/],
   ['an override twice', documentOf({ overrides: [override, override] }), `${member}/overrides/1/name`, /already/],
   ['crossed TTL bounds', documentOf({}, { dns: { minTtl: '1h' } }), '/dns/minTtl', /maxTtl/],
-  ['a multicast resolver', documentOf({}, { dns: { resolvers: [{ address: '224.0.0.251' }] } }), '/dns/resolvers/0/address', /multicast/],
+  ['a multicast resolver', documentOf({}, { dns: multicast }), '/dns/resolvers/0/address', /multicast/],
   ['a bad search domain', documentOf({}, { dns: { search: ['a..b'] } }), '/dns/search/0', /labels/],
   ['forward: nat', documentOf({}, nat), '/listeners/0/pool', /`forward: nat` needs IP addresses/],
   ['too many names', { pools: [{ name: 'web', members: manyNames }] }, '/pools', /at most 1024 DNS names/],

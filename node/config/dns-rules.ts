@@ -31,7 +31,8 @@ export function checkDns(document: ConfigurationDocument, out: ProblemList): voi
     }
   }
   const { size } = hostNamesOf(document)
-  if (size > discoveryLimits.names) out.add('/pools', `expected at most ${discoveryLimits.names} DNS names, found ${size}`)
+  const limit = discoveryLimits.names
+  if (size > limit) out.add('/pools', `expected at most ${limit} DNS names, found ${size}`)
   const { dns } = document
   if (dns === undefined) return
   if (durationMs(dns.minTtl) > durationMs(dns.maxTtl)) out.add('/dns/minTtl', 'must not be longer than `maxTtl`')
@@ -47,10 +48,13 @@ export function checkDns(document: ConfigurationDocument, out: ProblemList): voi
 }
 
 function checkNamedMember({ name, address, port, overrides = [] }: Member, field: string, out: ProblemList): void {
-  if (name.length > discoveryLimits.memberName) {
-    out.add(`${field}/name`, `a member with a DNS name can have a name of at most ${discoveryLimits.memberName} characters`)
+  const limit = discoveryLimits.memberName
+  if (name.length > limit) {
+    out.add(`${field}/name`, `a member with a DNS name can have a name of at most ${limit} characters`)
   }
-  if (isServiceName(address) && port !== 0) out.add(`${field}/port`, 'must be left out or 0: SRV records give the ports')
+  if (isServiceName(address) && port !== 0) {
+    out.add(`${field}/port`, 'must be left out or 0: SRV records give the ports')
+  }
   const seen = new Set<string>()
   for (const [index, override] of overrides.entries()) {
     const at = `${field}/overrides/${index}/name`

@@ -1,10 +1,10 @@
 /** The expanded document that one node serves. Logs what discovery changes, and tells when to expand again. */
 import { networkInterfaces } from 'node:os'
+import { configuredNameOf } from '../config/host-name.ts'
 import type { ConfigurationDocument } from '../config/schema.ts'
 import type { HealthMonitor } from '../health/monitor.ts'
 import type { Log } from '../observe/log.ts'
 import type { DiscoveryResults } from '../state/discovery.ts'
-import { configuredNameOf } from '../config/host-name.ts'
 import { expandDocument, type Expansion } from './expand.ts'
 import { withOverlap } from './overlap.ts'
 
@@ -40,7 +40,8 @@ export class ActiveMembers {
     const next = this.#expand(configured, results)
     const snapshot = next.sources.size === 0 ? [] : this.#options.health()
     const health = new Map(snapshot.map((one) => [`${one.pool}/${one.member}`, one.health]))
-    const document = withOverlap(next, this.#active?.document.pools ?? [], (pool, name) => health.get(`${pool}/${name}`))
+    const active = this.#active?.document.pools ?? []
+    const document = withOverlap(next, active, (pool, name) => health.get(`${pool}/${name}`))
     this.#configured = configured
     this.#active = { document, sources: next.sources }
     this.#hasOverlap = document !== next.document

@@ -45,7 +45,8 @@ export class DnsLookup {
 
   /** `previous`: the last endpoints of this name; an SRV target whose own lookup fails keeps its addresses. */
   async lookup(name: string, settings: Dns, previous: readonly Endpoint[] = []): Promise<Lookup> {
-    const base = settings.resolvers.length > 0 ? { servers: settings.resolvers, search: [], ndots: 1 } : this.#system.read()
+    const { resolvers } = settings
+    const base = resolvers.length > 0 ? { servers: resolvers, search: [], ndots: 1 } : this.#system.read()
     const configuration = settings.search.length > 0 ? { ...base, search: settings.search } : base
     const query: Query = (one, type) => this.#client.query(one, type, base.servers, durationMs(settings.queryTimeout))
     const names = candidates(name, configuration)

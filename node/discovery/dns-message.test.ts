@@ -39,20 +39,27 @@ test('pointer loops, alias loops, wrong lengths and cut messages are rejected', 
   t.is(decodeResponse(response(record([1, 0x78, 0xc0, start], 1, [10, 0, 0, 1])), question), undefined)
   t.is(decodeResponse(response(record(questionName, 5, questionName)), question), undefined)
   t.is(decodeResponse(response(record(questionName, 1, [10, 0, 0])), question), undefined)
-  for (let length = 0; length < good.length; length++) t.is(decodeResponse(good.subarray(0, length), question), undefined)
+  for (let length = 0; length < good.length; length++) {
+    t.is(decodeResponse(good.subarray(0, length), question), undefined)
+  }
 })
 
 test('no change of a single byte makes the decoder throw', (t) => {
   t.notThrows(() => {
-    for (let at = 0; at < good.length; at++) for (let byte = 0; byte < 256; byte++) decodeResponse(good.with(at, byte), question)
+    for (let at = 0; at < good.length; at++) {
+      for (let byte = 0; byte < 256; byte++) decodeResponse(good.with(at, byte), question)
+    }
   })
 })
 
 test('resolv.conf gives servers, search domains and ndots', (t) => {
   const configuration = parseResolverConfiguration(
-    '# comment\nnameserver 192.0.2.1\nnameserver bad\ndomain old\nsearch A.example. b.example .\noptions rotate ndots:2\n',
+    '# comment\nnameserver 192.0.2.1\nnameserver bad\n' +
+    'domain old\nsearch A.example. b.example .\noptions rotate ndots:2\n',
   )
-  t.deepEqual(configuration, { servers: [{ address: '192.0.2.1', port: 53 }], search: ['a.example', 'b.example'], ndots: 2 })
+  t.deepEqual(configuration, {
+    servers: [{ address: '192.0.2.1', port: 53 }], search: ['a.example', 'b.example'], ndots: 2,
+  })
   t.deepEqual(candidates('x.y', configuration), ['x.y.a.example', 'x.y.b.example', 'x.y'])
   t.deepEqual(candidates('x.y.z', configuration), ['x.y.z', 'x.y.z.a.example', 'x.y.z.b.example'])
   t.deepEqual(candidates('x.', configuration), ['x'])

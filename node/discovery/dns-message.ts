@@ -107,7 +107,8 @@ function readData(view: DataView, { type, start, length }: ResourceRecord): DnsR
   if (type === recordTypes.SRV) {
     const { name: value, end } = readName(view, start + 6)
     if (end !== start + length) throw new RangeError('SRV record of the wrong length')
-    return { value, priority: view.getUint16(start), weight: view.getUint16(start + 2), port: view.getUint16(start + 4) }
+    const port = view.getUint16(start + 4)
+    return { value, priority: view.getUint16(start), weight: view.getUint16(start + 2), port }
   }
   if (length !== (type === recordTypes.A ? 4 : 16)) throw new RangeError('address record of the wrong length')
   const value = type === recordTypes.A

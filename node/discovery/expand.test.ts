@@ -67,7 +67,10 @@ test('an address that leads back to the listener is dropped; one that leads to a
   t.like(sourceOf(direct), { state: 'failing', error: '127.0.0.1 leads back to the listener and is not used' })
 
   const chained = (port: number): string[] => names(expandDocument(documentOf([], {
-    pools: [{ name: 'web', members: [{ ...app, port: 81 }] }, { name: 'inner', members: [{ name: 'a', address: '127.0.0.1', port }] }],
+    pools: [
+      { name: 'web', members: [{ ...app, port: 81 }] },
+      { name: 'inner', members: [{ name: 'a', address: '127.0.0.1', port }] },
+    ],
     listeners: [...listeners, { name: 'inner', address: '127.0.0.1', port: 81, pool: 'inner' }],
   }), results([at('127.0.0.1')]), []).document)
   t.deepEqual(chained(9000), ['app@127.0.0.1'])
@@ -88,7 +91,9 @@ test('a replaced member stays until its successor is up or down', (t) => {
   const next = expandDocument(document, results([at('10.0.0.2')]), [])
   const served = (old: MemberHealth, fresh: MemberHealth | undefined): string[] =>
     names(withOverlap(next, pools, (_, member) => (member === 'app@10.0.0.1' ? old : fresh)))
-  for (const fresh of [undefined, 'checking'] as const) t.deepEqual(served('up', fresh), ['app@10.0.0.2', 'app@10.0.0.1'])
+  for (const fresh of [undefined, 'checking'] as const) {
+    t.deepEqual(served('up', fresh), ['app@10.0.0.2', 'app@10.0.0.1'])
+  }
   for (const fresh of ['up', 'down'] as const) t.deepEqual(served('up', fresh), ['app@10.0.0.2'])
   t.deepEqual(served('down', 'checking'), ['app@10.0.0.2'])
 })

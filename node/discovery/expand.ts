@@ -5,7 +5,9 @@
 import type { DiscoveryView } from '../api/types.ts'
 import { dnsKey } from '../config/dns-rules.ts'
 import { configuredNameOf, isHostName, serverNameOf } from '../config/host-name.ts'
-import { documentLimits, type ConfigurationDocument, type ExpandedMember, type Member, type Pool } from '../config/schema.ts'
+import {
+  documentLimits, type ConfigurationDocument, type ExpandedMember, type Member, type Pool,
+} from '../config/schema.ts'
 import { sha256Hex } from '../config/sha256.ts'
 import type { DiscoveryResults, Endpoint } from '../state/discovery.ts'
 import { loopingMembers } from './loops.ts'
@@ -103,5 +105,6 @@ function membersOf({ overrides = [], ...member }: Member, endpoints: readonly En
 function nameOf(configured: string, { address, port }: Endpoint): string {
   const place = port === 0 ? address : address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
   const name = `${configured}@${place}`
-  return name.length <= maxNameLength ? name : `${configured}@${sha256Hex(new TextEncoder().encode(place)).slice(0, 16)}`
+  if (name.length <= maxNameLength) return name
+  return `${configured}@${sha256Hex(new TextEncoder().encode(place)).slice(0, 16)}`
 }

@@ -5,7 +5,7 @@ import { poolsOfRoute } from '../config/route-rules.ts'
 import type { ConfigurationDocument, ExpandedMember, Listener } from '../config/schema.ts'
 
 /**
- * The discovered members that lie on a cycle of listeners. A member that leads to another listener and no further is fine.
+ * The discovered members that lie on a cycle of listeners. Leading to another listener alone is fine.
  * @param document with all members expanded
  * @param ownAddresses of the nodes: a wildcard listener accepts connections there, as on VIPs and loopback
  */

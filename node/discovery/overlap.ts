@@ -8,8 +8,8 @@ import { maxPoolMembers, type Expansion } from './expand.ts'
 export type HealthOf = (pool: string, member: string) => MemberHealth | undefined
 
 /**
- * The expanded document plus the healthy members of `active` that a name cannot do without yet: it is still being looked
- * up, or none of its members is up and some are being checked. Without such members it is `next.document` itself.
+ * The expanded document plus the healthy members of `active` that a name cannot do without yet: it is still being
+ * looked up, or none of its members is up and some are being checked. Without any, it is `next.document` itself.
  */
 export function withOverlap(next: Expansion, active: readonly Pool[], healthOf: HealthOf): ConfigurationDocument {
   const { document, sources } = next

@@ -78,7 +78,8 @@ export class StandaloneDiscovery {
     this.#isRefreshQueued = true
     this.#inTurn(async () => {
       this.#isRefreshQueued = false
-      if (this.#configured !== undefined) await this.#options.apply(this.#members.update(this.#configured, this.#results))
+      if (this.#configured === undefined) return
+      await this.#options.apply(this.#members.update(this.#configured, this.#results))
     }).catch(({ message }: Error) => this.#options.log('error', `discovered members were not applied: ${message}`))
   }
 

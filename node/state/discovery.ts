@@ -1,6 +1,6 @@
 /**
- * What service discovery has found, by key (`../config/dns-rules.ts`). The results are replicated, so every node has the
- * same members and keeps them while the source is down. They make no revision and no audit entry. Bounded; pure.
+ * What service discovery has found, by key (`../config/dns-rules.ts`). The results are replicated, so every node has
+ * the same members and keeps them while the source is down. They make no revision and no audit entry. Bounded; pure.
  */
 import { readAddress } from '../config/address.ts'
 import { discoveryLimits } from '../config/dns-schema.ts'

@@ -16,7 +16,7 @@ withBrowser('a pool and a listener are added, reviewed and applied; then rolled 
     await name('web')
     await page.getByTestId('add-member').click()
     await page.getByLabel('Address of web-1').fill('10.0.0.300')
-    await page.getByText('Not an IPv4 or IPv6 address.').waitFor()
+    await page.getByText('Not an IP address or a DNS name.').waitFor()
     await page.getByText('1 problem').waitFor()
     await page.getByLabel('Address of web-1').fill('10.0.0.30')
     await page.getByRole('link', { name: 'Listeners' }).click()

@@ -6,7 +6,8 @@ import { discoveredOf, liveMembersOf, withMemberField, withMemberState } from '.
 import { newMember, newPool } from './operations.ts'
 
 const app: Member = { ...newMember('app'), address: 'app.internal', port: 80 }
-const live = ['app@10.0.0.1', 'app-2', 'app-2@10.0.0.3'].map((name) => ({ name, address: '10.0.0.1', port: 80 }) as MemberView)
+const live = ['app@10.0.0.1', 'app-2', 'app-2@10.0.0.3']
+  .map((name) => ({ name, address: '10.0.0.1', port: 80 }) as MemberView)
 
 test('a member address may be a DNS name, but not a mistyped IP address', (t) => {
   for (const good of ['10.0.0.1', '::1', 'App.internal.', '_http._tcp.app.internal']) t.true(isHost(good), good)

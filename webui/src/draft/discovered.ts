@@ -38,6 +38,7 @@ export function withMemberField(member: Member, field: keyof Member, value: Memb
     return withOptional(isServiceName(next.address) ? { ...next, port: 0 } : next, 'overrides', undefined)
   }
   if (field !== 'name') return next
-  const renamed = member.overrides?.map((one) => ({ ...one, name: next.name + one.name.slice(one.name.lastIndexOf('@')) }))
+  const renamed = member.overrides?.map(({ name, state }) =>
+    ({ name: next.name + name.slice(name.lastIndexOf('@')), state }))
   return withOptional(next, 'overrides', renamed)
 }

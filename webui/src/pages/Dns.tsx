@@ -14,7 +14,9 @@ import { Members, place } from './Overview.tsx'
 type Dns = NonNullable<ConfigurationDocument['dns']>
 
 const families = ['prefer-ipv4', 'prefer-ipv6', 'ipv4', 'ipv6', 'both'] as const
-const defaults: Dns = { resolvers: [], search: [], family: 'prefer-ipv4', minTtl: '5s', maxTtl: '5m', queryTimeout: '2s' }
+const defaults: Dns = {
+  resolvers: [], search: [], family: 'prefer-ipv4', minTtl: '5s', maxTtl: '5m', queryTimeout: '2s',
+}
 
 /** `192.0.2.1`, `192.0.2.1:5353`, `2001:db8::1` or `[2001:db8::1]:5353`. */
 function resolverOf(text: string): Dns['resolvers'][number] {
@@ -28,7 +30,8 @@ export function DnsSettings({ document }: { readonly document: ConfigurationDocu
   const dns = document.dns ?? defaults
   const set = <K extends keyof Dns>(field: K, value: Dns[K]) =>
     edit(`/dns/${field}`, (before) => ({ ...before, dns: { ...(before.dns ?? defaults), [field]: value } }))
-  const bound = (field: keyof Dns) => ({ pointer: `/dns/${field}`, label: t(`dns.${field}`), hint: t(`dns.${field}Hint`) })
+  const bound = (field: keyof Dns) =>
+    ({ pointer: `/dns/${field}`, label: t(`dns.${field}`), hint: t(`dns.${field}Hint`) })
   const resolvers = dns.resolvers.map(({ address, port }) => (port === 53 ? address : place(address, port)))
   return (
     <FoldingPanel title={t('dns.title')} testId="dns" pointers={['/dns']} holds={resolvers}>
@@ -39,7 +42,12 @@ export function DnsSettings({ document }: { readonly document: ConfigurationDocu
           values={resolvers}
           onChange={(values) => set('resolvers', values.map(resolverOf))}
         />
-        <ListField {...bound('search')} placeholder="example.com" values={dns.search} onChange={(values) => set('search', values)} />
+        <ListField
+          {...bound('search')}
+          placeholder="example.com"
+          values={dns.search}
+          onChange={(values) => set('search', values)}
+        />
         <ChoiceField
           {...bound('family')}
           value={dns.family}
@@ -55,13 +63,18 @@ export function DnsSettings({ document }: { readonly document: ConfigurationDocu
 }
 
 /** How many of a name's `members` are up, and why its lookup fails. */
-export function NameState({ source, members }: { readonly source: DiscoveryView; readonly members: readonly MemberView[] }) {
+export function NameState({ source, members }: {
+  readonly source: DiscoveryView
+  readonly members: readonly MemberView[]
+}) {
   const { t } = useTranslation()
   if (source.state === 'pending') return <Status kind="off">{t('dns.pending')}</Status>
   return (
     <>
       <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
-      {source.state === 'failing' && <Text fz="xs" className="h-status-bad">{t('dns.failing', { detail: said(source.error) })}</Text>}
+      {source.state === 'failing' && (
+        <Text fz="xs" className="h-status-bad">{t('dns.failing', { detail: said(source.error) })}</Text>
+      )}
     </>
   )
 }

@@ -13,7 +13,8 @@ export const dns: Templates = {
   'must be left out or 0: SRV records give the ports': '생략하거나 0이어야 합니다. 포트는 SRV 레코드에서 가져옵니다.',
   'must begin with {prefix}': '{prefix}(으)로 시작해야 합니다.',
   '{name} has an override already': '{name}의 상태는 이미 지정되어 있습니다.',
-  'member {member} of pool {pool} has a DNS name: `forward: nat` needs IP addresses': '풀 {pool}의 멤버 {member}은(는) DNS 이름으로 지정되어 있습니다. `forward: nat`에는 IP 주소가 필요합니다.',
+  'member {member} of pool {pool} has a DNS name: `forward: nat` needs IP addresses':
+    '풀 {pool}의 멤버 {member}은(는) DNS 이름으로 지정되어 있습니다. `forward: nat`에는 IP 주소가 필요합니다.',
   'DNS server {server} sent a truncated response': 'DNS 서버 {server}의 응답이 잘렸습니다.',
   'DNS server {server} returned {code}': 'DNS 서버 {server}의 응답: {code}',
   'DNS server {server} did not respond': 'DNS 서버 {server}이(가) 응답하지 않습니다.',
