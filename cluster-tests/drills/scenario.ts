@@ -3,8 +3,8 @@
  * Pure: text comes in, a scenario or what is wrong with it comes out; and the verdict on a report.
  */
 import Type, { type Static } from 'typebox'
-import { parse } from 'yaml'
 import { compile, ProblemList, type SchemaNode } from '../../node/config/complete.ts'
+import { readYaml } from '../../node/config/yaml.ts'
 import { parseDuration } from '../../node/config/duration.ts'
 import { closed, Name } from '../../node/config/parts.ts'
 import { faults, type FaultKind, type FaultWords } from './faults.ts'
@@ -87,12 +87,11 @@ export type ScenarioResult =
 
 /** Reads a file's text. Never throws. */
 export function readScenario(text: string): ScenarioResult {
-  let value: unknown
-  try {
-    value = parse(text)
-  } catch (error) {
-    return { ok: false, problems: [(error as Error).message.split('\n', 1)[0]!] }
+  const read = readYaml(text)
+  if (!read.ok) {
+    return { ok: false, problems: read.problems.map(({ line, field, message }) => `line ${line}: ${`${field} ${message}`.trim()}`) }
   }
+  const { value } = read
   const out = new ProblemList()
   const file = reader.read(value, '', out) as Static<typeof ScenarioFile>
   const scenario = out.problems.length === 0 ? build(file, out) : undefined

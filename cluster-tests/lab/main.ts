@@ -9,7 +9,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { parse } from 'yaml'
+import { readYaml } from '../../node/config/yaml.ts'
 import type { ClusterOverview } from '../../node/api/types.ts'
 import { routedDocument, startRouter } from './bgp.ts'
 import { createLab, labExists, openLab, type Lab } from './lab.ts'
@@ -27,8 +27,14 @@ Options: --name NAME (default lab; labs of different names do not collide)
 
 const log = (line: string): void => void process.stderr.write(`${line}\n`)
 
+function readSeed(file: string): unknown {
+  const read = readYaml(readFileSync(file, 'utf8'))
+  if (read.ok) return read.value
+  throw new Error(read.problems.map(({ line, field, message }) => `${file}:${line}: ${field} ${message}`).join('\n'))
+}
+
 async function up(lab: Lab, networkOnly: boolean, seedFile: string | undefined, routed: boolean): Promise<void> {
-  const document = seedFile === undefined ? (routed ? routedDocument() : undefined) : (parse(readFileSync(seedFile, 'utf8')) as unknown)
+  const document = seedFile === undefined ? (routed ? routedDocument() : undefined) : readSeed(seedFile)
   const made = await createLab({ name: lab.plan.name, ...(routed ? { kind: 'routed' as const } : {}), log })
   if (routed) startRouter(made)
   if (networkOnly) return

@@ -216,3 +216,21 @@ test('GET /config?consistency=linearizable: confirmed by a majority, else 503, a
   node.barrier = () => ({ ok: false, code: 'not-ready', detail: 'behind' })
   problemOf(t, await get('?consistency=linearizable'), 503, 'not-ready')
 })
+
+test('bug: 6 KB of YAML aliases from a viewer stalled the node', async (t) => {
+  const list = (item: string): string => `[${Array.from({ length: 1000 }, () => item).join()}]`
+  const texts = [
+    [`a: &a []\nb: &b ${list('*a')}\nc: ${list('*b')}\n`, 'aliases expand to more than 300000 values'],
+    ['- '.repeat(2 * 1024 * 1024), 'nested deeper than 32 levels'],
+  ] as const
+  const headers = { 'content-type': 'application/yaml', 'if-match': '"1"' }
+  const [viewer, operator] = [await t.context.token('viewer'), await t.context.token('operator')]
+  for (const [body, message] of texts) {
+    const validated = await call(t.context.api, 'POST', '/config/validate', { token: viewer, headers, body })
+    t.like(validated.body, { valid: false, problems: [{ message }] })
+    for (const method of ['PUT', 'PATCH']) {
+      const response = await call(t.context.api, method, '/config', { token: operator, headers, body })
+      t.like(problemOf(t, response, 422, 'invalid-document').problems, [{ message }])
+    }
+  }
+})

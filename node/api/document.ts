@@ -7,7 +7,7 @@ import { Worker } from 'node:worker_threads'
 import { validateDocument, type ValidationResult } from '../config/validate.ts'
 import { parsePart, validatePart } from '../config/merge.ts'
 import type { ConfigurationDocument } from '../config/schema.ts'
-import { parseYaml } from '../config/yaml.ts'
+import { parseYaml, refuseOverLimit } from '../config/yaml.ts'
 
 export const yamlTypes: readonly string[] = ['application/yaml', 'application/x-yaml', 'text/yaml', 'text/x-yaml']
 
@@ -53,7 +53,7 @@ let last: Promise<unknown> = Promise.resolve()
  * @param check how what is no text is validated
  */
 export async function readDocument(body: unknown, check: (value: unknown) => ValidationResult = validateDocument): Promise<ValidationResult> {
-  if (body instanceof YamlText) return body.text.length <= inlineLength ? parseYaml(body.text) : readApart(documentWorker, { text: body.text } satisfies DocumentWork, unread)
+  if (body instanceof YamlText) return readText({ text: body.text })
   if (body === null || body === undefined)
     return { ok: false, problems: [{ field: '', message: 'the body is empty; expected a configuration document' }] }
   return inTurn(() => check(body))
@@ -61,11 +61,17 @@ export async function readDocument(body: unknown, check: (value: unknown) => Val
 
 /** Validates a body as a part that is laid over `base`. As `readDocument` else. */
 export async function readPart(body: unknown, base: ConfigurationDocument, prune: readonly string[]): Promise<ValidationResult> {
-  if (body instanceof YamlText) {
-    if (body.text.length <= inlineLength) return parsePart(body.text, base, prune)
-    return readApart(documentWorker, { text: body.text, part: { base, prune } } satisfies DocumentWork, unread)
-  }
+  if (body instanceof YamlText) return readText({ text: body.text, part: { base, prune } })
   return inTurn(() => validatePart(base, body ?? null, prune))
+}
+
+async function readText(work: DocumentWork): Promise<ValidationResult> {
+  const { text, part } = work
+  if (text.length <= inlineLength) {
+    return inTurn(() => (part === undefined ? parseYaml(text) : parsePart(text, part.base, part.prune)))
+  }
+  // Starting a thread costs more than the scan, so a text over a limit gets none.
+  return (await inTurn(() => refuseOverLimit(text))) ?? readApart(documentWorker, work, unread)
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml'
 import { objectLists } from './plan.ts'
 import type { ConfigurationDocument, Problem } from './schema.ts'
 import { withoutDefaults } from './validate.ts'
+import { plainValue, type AliasTargets } from './yaml-aliases.ts'
 import { needsQuotes, readYaml } from './yaml.ts'
 
 export type YamlUpdate = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problems: readonly Problem[] }
@@ -24,7 +25,7 @@ export function updateYaml(text: string, document: ConfigurationDocument, part =
   if (!isMap(contents)) return { ok: false, problems: [{ field: '', message: 'expected a configuration document', line: 1, column: 1 }] }
   const now = part ? partOf(document, read.value as Fields) : document
   const { haechi: _, ...said } = withoutDefaults(now as ConfigurationDocument)
-  const update = new Update(read.document)
+  const update = new Update(read.document, read.aliases)
   update.map(contents as YAMLMap, { haechi: document.haechi, ...now }, said)
   return { ok: true, text: update.changed ? read.document.toString({ lineWidth: 0, ...styleOf(text) }) : text }
 }
@@ -43,8 +44,10 @@ function partOf(document: ConfigurationDocument, part: Fields): Fields {
 class Update {
   changed = false
   readonly #document: Document
+  readonly #aliases: AliasTargets
 
-  constructor(document: Document) {
+  constructor(document: Document, aliases: AliasTargets) {
+    this.#aliases = aliases
     this.#document = document
   }
 
@@ -109,7 +112,7 @@ class Update {
     const by = isFields(now[0]) ? ('name' in now[0] ? 'name' : Object.keys(now[0])[0]) : undefined
     const places = new Map<string, number[]>()
     for (const [index, item] of old.entries()) {
-      const identity = identityOf(isNode(item) ? item.toJS(this.#document) : item, by)
+      const identity = identityOf(plainValue(item, this.#aliases), by)
       places.set(identity, [...(places.get(identity) ?? []), index])
     }
     const from = now.map((value) => places.get(identityOf(value, by))?.shift())

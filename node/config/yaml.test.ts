@@ -24,7 +24,7 @@ const bad: readonly (readonly [string, string, string, RegExp, number, number])[
   ['second document', 'haechi: 1\n---\nhaechi: 1\n', '', /found a second one/, 2, 1],
   ['tab', 'pools:\n\t- name: a\n', '', /[Tt]ab/, 2, 1],
   ['unclosed bracket', 'pools: [\n', '', /[Ff]low sequence|end with a \]/, 2, 1],
-  ['unknown alias', 'pools: *no\n', '', /alias/, 1, 1],
+  ['unknown alias', 'pools: *no\n', '', /alias \*no has no anchor/, 1, 8],
   ['merge key', 'pools:\n  - &a\n    name: a\n  - <<: *a\n    name: b\n', '/pools/1/<<', /not a known field/, 4, 5],
   ['key that is a list', '? [a]\n: 1\n', '', /expected a plain key/, 1, 3],
   ['semantic problem', 'pools:\n  - name: web\nlisteners:\n  - name: front\n    address: 10.0.0.1\n    port: 80\n    pool: wbe\n', '/listeners/0/pool', /did you mean "web"/, 7, 11],

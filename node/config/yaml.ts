@@ -3,19 +3,13 @@
  * differ only where they differ. YAML 1.2 core schema, strict: no duplicate keys, no unknown tags, one document; text that
  * other programs read differently is refused or, when writing, quoted.
  */
-import { Composer, isAlias, isMap, isScalar, isSeq, LineCounter, Parser } from 'yaml'
+import { Composer, isMap, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml'
 import type { CST, Document, Node, Pair } from 'yaml'
 import { pointerToken, ProblemList, unknownFieldText } from './complete.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from './schema.ts'
 import { validateDocument, withoutDefaults, type ValidationResult } from './validate.ts'
-
-/** Deeper than any valid document, shallower than any stack. */
-const maxDepth = 32
-/** How many nodes the aliases of a text may stand for. */
-const maxAliasNodes = 10_000
-/** The largest valid document has fewer; the parser's time is bounded by these rather than by the bytes. */
-const maxLines = 300_000
-const maxFlowCollections = 100_000
+import { followAlias, plainValue, resolveAliases, type AliasTargets } from './yaml-aliases.ts'
+import { findExcess, tooDeepAt, yamlLimits, type Excess } from './yaml-limits.ts'
 
 /** A text as it was read, before anything is checked that is about documents. */
 export type YamlReading =
@@ -25,6 +19,7 @@ export type YamlReading =
       /** Where a problem of the value is in the text, 1-based. */
       locate(problem: Problem): { readonly line: number; readonly column: number }
       readonly document: Document.Parsed
+      readonly aliases: AliasTargets
     }
   | Unread
 
@@ -41,15 +36,11 @@ export function parseYaml(text: string): ValidationResult {
 
 /** Reads a text that is a document or a part of one. Never throws; every problem has a 1-based line and column. */
 export function readYaml(text: string): YamlReading {
-  const bytes = new TextEncoder().encode(text).length
-  if (bytes > documentLimits.yamlBytes) {
-    return refused(`expected at most ${documentLimits.yamlBytes} bytes of YAML, found ${bytes}`)
-  }
+  const overLimit = refuseOverLimit(text)
+  if (overLimit !== undefined) return overLimit
   const lines = new LineCounter()
   const parsed = parse(text, lines)
-  if (!Array.isArray(parsed)) {
-    return { ok: false, problems: [{ field: '', message: parsed.message, ...position(lines, parsed.offset) }] }
-  }
+  if (!Array.isArray(parsed)) return refusedAt(text, parsed)
   const [document, second] = parsed
   if (document === undefined) return refused('the text is empty; expected at least `haechi: 1`')
   if (second !== undefined) {
@@ -66,14 +57,31 @@ export function readYaml(text: string): YamlReading {
   const structure = checkStructure(document, lines)
   if (structure.length > 0) return { ok: false, problems: structure }
 
-  let value: unknown
-  try {
-    value = document.toJS({ maxAliasCount: maxAliasNodes })
-  } catch (error) {
-    return refused(`cannot be read as YAML: ${firstLine((error as Error).message)}`)
-  }
+  const aliases = resolveAliases(document.contents)
+  if ('message' in aliases) return refusedAt(text, aliases)
+  const value = plainValue(document.contents, aliases)
   if (value === null || value === undefined) return refused('the text is empty; expected at least `haechi: 1`')
-  return { ok: true, value, document, locate: (problem) => position(lines, locate(document, problem)) }
+  return { ok: true, value, document, aliases, locate: (problem) => position(lines, locate(document, aliases, problem)) }
+}
+
+/** The refusal of a text that exceeds a limit, if it does. Does not parse the text, and is fast at any size. */
+export function refuseOverLimit(text: string): Unread | undefined {
+  const bytes = new TextEncoder().encode(text).length
+  if (bytes > documentLimits.yamlBytes) {
+    return refused(`expected at most ${documentLimits.yamlBytes} bytes of YAML, found ${bytes}`)
+  }
+  const excess = findExcess(text)
+  return excess === undefined ? undefined : refusedAt(text, excess)
+}
+
+function refusedAt(text: string, { message, offset }: Excess): Unread {
+  let line = 1
+  let lineStart = 0
+  for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', at + 1)) {
+    line++
+    lineStart = at + 1
+  }
+  return { ok: false, problems: [{ field: '', message, line, column: offset - lineStart + 1 }] }
 }
 
 function refused(message: string): Unread {
@@ -89,24 +97,25 @@ function position(lines: LineCounter, offset: number): { line: number; column: n
   return { line: Math.max(line, 1), column: Math.max(col, 1) }
 }
 
-interface Unreadable {
-  readonly message: string
-  readonly offset: number
-}
-
 /**
  * Tokens first, without recursion; then their depth; only then the composer, which recurses. At most two documents are
  * composed.
  */
-function parse(text: string, lines: LineCounter): Document.Parsed[] | Unreadable {
-  const crowd = tooMany(text)
-  if (crowd !== undefined) return crowd
+function parse(text: string, lines: LineCounter): Document.Parsed[] | Excess {
   const tokens: CST.Token[] = []
+  const parser = new Parser(lines.addNewLine)
+  lines.addNewLine(0)
   let documents = 0
-  for (const token of new Parser(lines.addNewLine).parse(text)) {
-    tokens.push(token)
-    if (token.type === 'document' && ++documents === 2) break
+  for (const lexeme of new Lexer().lex(text)) {
+    for (const token of parser.next(lexeme)) {
+      tokens.push(token)
+      if (token.type === 'document') documents++
+    }
+    if (documents >= 2) break
+    // Besides the open collections, the stack holds the document and a scalar.
+    if (parser.stack.length > yamlLimits.depth + 2) return tooDeepAt(parser.offset)
   }
+  if (documents < 2) tokens.push(...parser.end())
   const deep = tooDeep(tokens)
   if (deep !== undefined) return deep
   // Unique keys are checked below: the library compares each key with each.
@@ -114,24 +123,11 @@ function parse(text: string, lines: LineCounter): Document.Parsed[] | Unreadable
   return [...composer.compose(tokens)] as Document.Parsed[]
 }
 
-function tooMany(text: string): Unreadable | undefined {
-  let newLines = 0
-  let flow = 0
-  for (let offset = 0; offset < text.length; offset++) {
-    const code = text.charCodeAt(offset)
-    if (code === 0x0a && ++newLines > maxLines) return { message: `expected at most ${maxLines} lines`, offset }
-    if ((code === 0x5b || code === 0x7b) && ++flow > maxFlowCollections) {
-      return { message: `expected at most ${maxFlowCollections} opening brackets`, offset }
-    }
-  }
-  return undefined
-}
-
-function tooDeep(tokens: readonly CST.Token[]): Unreadable | undefined {
+function tooDeep(tokens: readonly CST.Token[]): Excess | undefined {
   const stack: { token: CST.Token; depth: number }[] = tokens.map((token) => ({ token, depth: 0 }))
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { token, depth } = next
-    if (depth > maxDepth) return { message: `nested deeper than ${maxDepth} levels`, offset: token.offset }
+    if (depth > yamlLimits.depth) return tooDeepAt(token.offset)
     const push = (child: CST.Token | null | undefined): void => {
       if (child !== null && child !== undefined) stack.push({ token: child, depth: depth + 1 })
     }
@@ -146,7 +142,7 @@ function tooDeep(tokens: readonly CST.Token[]): Unreadable | undefined {
   return undefined
 }
 
-/** Duplicate keys, keys that are no text, and aliases of something that does not exist. */
+/** Duplicate keys, and keys that are not text. */
 function checkStructure(document: Document.Parsed, lines: LineCounter): Problem[] {
   const problems: Problem[] = []
   const visit = (node: unknown, field: string): void => {
@@ -183,14 +179,14 @@ function startOf(node: unknown): number | undefined {
  * Offset of the field that a JSON pointer names: of its value; of its key when it is not known there or has no value; of
  * the object around it when it is missing.
  */
-function locate(document: Document.Parsed, { field, message }: Problem): number {
+function locate(document: Document.Parsed, aliases: AliasTargets, { field, message }: Problem): number {
   const ofKey = message.startsWith(unknownFieldText)
   let node: unknown = document.contents
   let offset = startOf(node) ?? 0
   const tokens = field.split('/').slice(1)
   for (const [index, token] of tokens.entries()) {
     const key = token.replaceAll('~1', '/').replaceAll('~0', '~')
-    if (isAlias(node)) node = node.resolve(document)
+    node = followAlias(node, aliases)
     if (isSeq(node)) {
       node = node.items[Number(key)]
       offset = startOf(node) ?? offset

@@ -3,7 +3,7 @@ import { useEffect, useMemo, useRef, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Group, Text } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
-import { LineCounter, isNode, parseDocument, stringify, type Document } from 'yaml'
+import { Lexer, LineCounter, Parser, isNode, parseDocument, stringify, type Document } from 'yaml'
 import type { ConfigurationDocument, ValidateResult } from '../../../node/api/types.ts'
 import { ApiFailure, call, configurationAsYaml } from '../api/client.ts'
 import { RoleButton } from '../display/Allowed.tsx'
@@ -96,11 +96,29 @@ interface Parsed {
   readonly lineOf: (pointer: string) => { readonly line: number; readonly column: number }
 }
 
+/** The node's limit. */
+const maxDepth = 32
+
+/** Stops at the first level too many: a tree of a million levels would take the page's memory. */
+function isTooDeep(text: string): boolean {
+  const parser = new Parser()
+  for (const lexeme of new Lexer().lex(text)) {
+    Array.from(parser.next(lexeme))
+    // Besides the open collections, the stack holds the document and a scalar.
+    if (parser.stack.length > maxDepth + 2) return true
+  }
+  return false
+}
+
 function parse(text: string): Parsed {
   const nowhere = () => ({ line: 1, column: 1 })
   if (text.length > textLimit) return { document: undefined, problems: [{ line: 1, column: 1, field: '', text: `> ${textLimit}` }], lineOf: nowhere }
+  if (isTooDeep(text)) {
+    const problem = { ...nowhere(), field: '', text: `nested deeper than ${maxDepth} levels` }
+    return { document: undefined, problems: [problem], lineOf: nowhere }
+  }
   const lines = new LineCounter()
-  // Aliases are refused by the node as well: a few lines of them can stand for gigabytes.
+  // The editor refuses aliases: a few lines of them can stand for gigabytes.
   const parsed: Document = parseDocument(text, { lineCounter: lines, uniqueKeys: true })
   const at = (offset: number) => {
     const { line, col } = lines.linePos(offset)
