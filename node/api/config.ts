@@ -8,6 +8,7 @@ import { diffDocuments, unifiedDiff } from '../config/diff.ts'
 import { pairProblems } from '../config/pair-rules.ts'
 import { planOf } from '../config/plan.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
+import { prependProblems } from '../config/bgp-prepend.ts'
 import { toYaml } from '../config/yaml.ts'
 import { summaryOf, type ClusterState } from '../state/state.ts'
 import type { Revision } from '../state/types.ts'
@@ -162,7 +163,7 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
     async (request): Promise<ValidateResultType> => {
       const read = await readDocument(request.body)
       if (!read.ok) return { valid: false, problems: read.problems, changes: [] }
-      const unfit = unfitHere(read.document, context)
+      const unfit = submissionProblems(read.document, context)
       if (unfit.length > 0) return { valid: false, problems: unfit, changes: [] }
       // To whoever is no administrator every secret counts as a new one: a guess that changes nothing would be a right one.
       const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
@@ -303,6 +304,11 @@ export function unfitHere(document: ConfigurationDocument, context: NodeContext,
   return [...unknownCertificates(document, store), ...unreadableUrls(document), ...newerThanCluster(document, context), ...pairProblems(document, membership)]
 }
 
+/** Why a newly written document is refused. A rollback or restore brings back a stored one, and needs `unfitHere` only. */
+export function submissionProblems(document: ConfigurationDocument, context: NodeContext): Problem[] {
+  return [...unfitHere(document, context), ...prependProblems(document, context.state().document)]
+}
+
 /** Not a rule of the document: versions of Node may read URLs differently, and what one node takes all have to. */
 function unreadableUrls({ alarms }: ConfigurationDocument): Problem[] {
   return (alarms?.webhooks ?? []).flatMap(({ url }, i) => (URL.canParse(url) ? [] : [{ field: `/alarms/webhooks/${i}/url`, message: `${url} is no URL that can be called` }]))
@@ -333,7 +339,7 @@ export async function applyDocument(
   document = withSealedPasswords(document, known, context.directory)
   const changes = diffDocuments(context.state().document, document)
   if (changes.length === 0) return dryRun ? planned(reply, context, document) : unchanged(reply, expected)
-  const unfit = unfitHere(document, context)
+  const unfit = submissionProblems(document, context)
   if (unfit.length > 0) return invalid(reply, unfit)
   if (dryRun) return planned(reply, context, document)
   const outcome = await submit(

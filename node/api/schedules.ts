@@ -8,7 +8,7 @@ import type { ConfigurationDocument } from '../config/schema.ts'
 import { scheduleLevel } from '../state/schedules.ts'
 import type { Schedule } from '../state/types.ts'
 import { precondition, submit } from './change.ts'
-import { changeHeaders, changesAlarms, emptyDocument, invalid, maxDocumentBytes, unfitHere } from './config.ts'
+import { changeHeaders, changesAlarms, emptyDocument, invalid, maxDocumentBytes, submissionProblems } from './config.ts'
 import { readDocument } from './document.ts'
 import { actorOf, identityOfRequest } from './guard.ts'
 import { problem } from './problems.ts'
@@ -109,7 +109,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       // `it would change nothing` must not tell who is no administrator that a guessed password is right.
       const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
       const document = withSealedPasswords(read.document, known, context.directory)
-      const unfit = unfitHere(document, context)
+      const unfit = submissionProblems(document, context)
       if (unfit.length > 0) return invalid(reply, unfit)
       const scheduleId = randomBytes(4).toString('hex')
       const made = await submit(context, { kind: 'schedule-put', level: scheduleLevel, actor: actorOf(request, context), scheduleId, dueEpochMs, expectRevision, document, comment }, reply)

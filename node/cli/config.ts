@@ -5,6 +5,7 @@ import { type Command, InvalidArgumentError } from 'commander'
 import type { ApplyResult, Change, ConfigView, DiffView, Effect, Plan, RevisionSummary, ValidateResult } from '../api/types.ts'
 import { planOf, planWords } from '../config/plan.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
+import { prependProblems } from '../config/bgp-prepend.ts'
 import { updateYaml } from '../config/yaml-update.ts'
 import { toYaml } from '../config/yaml.ts'
 import { type FileProblem, problemLines, readFiles } from './config-files.ts'
@@ -81,9 +82,10 @@ export function addConfigCommands(program: Command, context: CommandContext): vo
     .argument('<file>', fileHelp)
     .action(async (file: string, _options: unknown, command: Command) => {
       const result = await readFiles(file, terminal)
-      const problems = result.ok ? [] : result.problems
-      context.print(command, { valid: result.ok, problems }, () => (result.ok ? `${file}: valid\n` : ''))
-      if (!result.ok) throw new Failure(command.optsWithGlobals().json === true ? '' : problemLines(result.problems))
+      const problems = result.ok ? result.locate(prependProblems(result.document)) : result.problems
+      const valid = problems.length === 0
+      context.print(command, { valid, problems }, () => (valid ? `${file}: valid\n` : ''))
+      if (!valid) throw new Failure(command.optsWithGlobals().json === true ? '' : problemLines(problems))
     })
 
   config

@@ -23,7 +23,7 @@ export interface BirdPlan {
   readonly holdTimeS: number
   readonly bfd: { readonly intervalMs: number; readonly multiplier: number } | undefined
   readonly med: number | undefined
-  /** So many times more the AS number stands in the path. */
+  /** So many times more the AS number stands in the path, on eBGP sessions. */
   readonly prepend: number
   /** With the community GRACEFUL_SHUTDOWN (RFC 8326): routers move to other ways before this one ends. */
   readonly leaving: boolean
@@ -61,11 +61,10 @@ export function birdConfig(plan: BirdPlan): string {
     const routes = of(family).map((one) => ` route ${one}/${family === 4 ? 32 : 128} blackhole;`)
     lines.push(`protocol static vips${family} { ipv${family};${routes.join('')} }`)
   }
-  lines.push('filter announce {', '  if source != RTS_STATIC then reject;')
-  if (plan.med !== undefined) lines.push(`  bgp_med = ${whole(plan.med)};`)
-  for (let i = 0; i < plan.prepend; i++) lines.push(`  bgp_path.prepend(${whole(plan.localAs)});`)
-  if (plan.leaving) lines.push('  bgp_community.add((65535, 0));')
-  lines.push('  accept;', '}')
+  // A router in our own AS would discard a path with that AS in it as a loop (RFC 4271 §9.1.2).
+  const skipsPrepend = ({ remoteAs }: BirdNeighbor): boolean => plan.prepend > 0 && remoteAs === plan.localAs
+  lines.push(...exportFilter('announce', plan))
+  if (neighbors.some(skipsPrepend)) lines.push(...exportFilter('announce_internal', { ...plan, prepend: 0 }))
   // A router that kept the routes of a node that has ended would send clients to nobody.
   const common = `graceful restart off; long lived graceful restart off; hold time ${whole(plan.holdTimeS)}; direct;`
   const retry = 'connect delay time 1; connect retry time 2; error wait time 1, 10;'
@@ -73,9 +72,10 @@ export function birdConfig(plan: BirdPlan): string {
     lines.push(`protocol bgp ${protocolName(index)} {`, `  local as ${whole(plan.localAs)};`, `  ${peer(neighbor, index)}`, `  ${common}`, `  ${retry}`)
     if (bfd !== undefined) lines.push('  bfd on;')
     if (neighbor.password !== undefined) lines.push(`  password ${quoted(neighbor.password)};`)
+    const filter = skipsPrepend(neighbor) ? 'announce_internal' : 'announce'
     for (const family of channels(neighbor)) {
       const extended = family === 4 && linkLocal(neighbor) ? ' extended next hop on;' : ''
-      lines.push(`  ipv${family} { import none; export filter announce; next hop self;${extended} };`)
+      lines.push(`  ipv${family} { import none; export filter ${filter}; next hop self;${extended} };`)
     }
     lines.push('}')
   }
@@ -86,6 +86,14 @@ export function birdConfig(plan: BirdPlan): string {
     lines.push(`protocol radv {${each.join('')} }`)
   }
   return `${lines.join('\n')}\n`
+}
+
+function exportFilter(name: string, { med, prepend, localAs, leaving }: BirdPlan): string[] {
+  const lines = [`filter ${name} {`, '  if source != RTS_STATIC then reject;']
+  if (med !== undefined) lines.push(`  bgp_med = ${whole(med)};`)
+  for (let i = 0; i < prepend; i++) lines.push(`  bgp_path.prepend(${whole(localAs)});`)
+  if (leaving) lines.push('  bgp_community.add((65535, 0));')
+  return [...lines, '  accept;', '}']
 }
 
 function peer(neighbor: BirdNeighbor, index: number): string {

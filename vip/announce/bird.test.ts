@@ -68,9 +68,9 @@ function announcer(t: Context): { readonly child: ChildProcessByStdio<Writable, 
   }
 }
 
-function router(t: Context): void {
+function router(t: Context, config = routerConfig): void {
   const file = join(t.context.folder, 'router.conf')
-  writeFileSync(file, routerConfig)
+  writeFileSync(file, config)
   start(t, 'client', 'bird', '-f', '-c', file, '-s', join(t.context.folder, 'router.ctl')).stdout.resume()
 }
 
@@ -181,4 +181,11 @@ test('without BIRD it says so', async (t) => {
   await bird.configure(plan)
   t.like(bird.status(), { state: 'failed', routers: [] })
   t.regex(bird.status().error, /BIRD 2 is not installed on this node.*apt-get install bird2/)
+})
+
+onHosts('bug: with prepend, an iBGP router discarded the route', async (t) => {
+  router(t, routerConfig.replace('local as 65000;', 'local as 65001; direct;'))
+  const internal: BirdPlan = { ...plan, prepend: 2, neighbors: [{ ...plan.neighbors[0]!, remoteAs: 65001 }] }
+  t.is((await announcer(t).ask(JSON.stringify(internal))).error, '')
+  t.true(await until('the route', () => hasRoute(t)))
 })

@@ -230,6 +230,7 @@ export const config: Templates = {
   'expected none: {address} says by itself where the router is': '{address}만으로 라우터의 위치를 알 수 있으므로 비워 두십시오.',
   'this is the router {name} already': '이미 있는 라우터 {name}입니다.',
   'expected a router identifier such as 192.0.2.1, found {id}': '192.0.2.1과 같은 라우터 ID를 입력하십시오. 현재 값: {id}',
+  'cannot be used with iBGP: router {name} is also in AS {number} and would discard the route; use `med`': 'iBGP에서는 쓸 수 없습니다. 라우터 {name}도 AS {number}에 속하므로 경로를 버립니다. `med`를 사용하십시오.',
   '{id} is the router identifier of {name} already': '{id}은(는) 이미 {name}의 라우터 ID입니다.',
 
   // Listeners that the kernel forwards.
