@@ -20,6 +20,8 @@ const RTM_GETROUTE = 26
 const RTM_NEWNEIGH = 28
 const RTM_DELNEIGH = 29
 const RTMGRP_LINK = 1
+const RTMGRP_IPV4_IFADDR = 0x10
+const RTMGRP_IPV6_IFADDR = 0x100
 const AF_BRIDGE = 7
 const NUD_PERMANENT = 0x80
 const NTF_SELF = 0x02
@@ -43,6 +45,9 @@ const RT_SCOPE_HOST = 254
 /** The kernel may count an address as up to this much older than it is (ADDRCONF_TIMER_FUZZ, a quarter of a second), and a
  *  renewal may come late. */
 const lifetimeReserveMs = 500
+/** No address of Haechi's has a longer lifetime, in any version. */
+const maxLifetimeS = 60
+const forever = 0xffff_ffff
 
 /** A held address's lifetime is renewed no more often than this. */
 export const addressRenewMs = 900
@@ -91,34 +96,42 @@ export interface PresentAddress {
   readonly address: string
   readonly prefixLength: number
   readonly index: number
-  /** Has no lifetime: somebody configured it, not Haechi. */
-  readonly permanent: boolean
+  /** `static`: it has no lifetime. `dynamic`: another program or the kernel renews it (DHCP, SLAAC). */
+  readonly origin: 'haechi' | 'static' | 'dynamic'
 }
 
 export class Addresses {
   readonly #netlink = new Netlink(NETLINK_ROUTE)
-  readonly #changes = new Netlink(NETLINK_ROUTE, RTMGRP_LINK)
+  readonly #changes = new Netlink(NETLINK_ROUTE, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR)
   #sequence = 1
+  #dynamicChanged = false
 
-  /** Adds the address, or renews its lifetime. Returns an error for people, or empty. */
+  /** Adds the address, or renews its lifetime; refuses one that the host has by DHCP or SLAAC. Returns an error for people, or empty. */
   put(address: string, prefixLength: number, device: string, lifetimeS: number): string {
     const index = interfaceIndex(device)
     if (index === 0) return `there is no interface ${device}`
+    const present = this.present()
+    if (present.some((one) => one.address === address && one.origin === 'dynamic')) return occupiedText(address)
     const lifetime = Buffer.alloc(16)
     // Preferred lifetime 0, so "deprecated": the node's own connections are not made from an address that may move away.
     lifetime.writeUInt32LE(0, 0)
-    lifetime.writeUInt32LE(lifetimeS, 4)
+    lifetime.writeUInt32LE(Math.min(lifetimeS, maxLifetimeS), 4)
     const flags = Buffer.alloc(4)
     // Without duplicate detection: the lease keeps duplicates away, and detection would cost a second per takeover.
-    flags.writeUInt32LE((address.includes(':') ? IFA_F_NODAD : 0) | (this.#routed(address, index) ? IFA_F_NOPREFIXROUTE : 0), 0)
+    flags.writeUInt32LE((address.includes(':') ? IFA_F_NODAD : 0) | (this.#routed(present, address, index) ? IFA_F_NOPREFIXROUTE : 0), 0)
     const body = [addressBody(address, prefixLength, index), attribute(IFA_CACHEINFO, lifetime), attribute(IFA_FLAGS, flags)]
     return this.#request(RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, Buffer.concat(body), `${address} on ${device}`)
   }
 
-  /** Removes the address; that it was not there is no error. Returns an error for people, or empty. */
+  /**
+   * Removes the address, unless DHCP or SLAAC has taken it over; that it was not there is no error. Returns an error
+   * for people, or empty.
+   */
   remove(address: string, prefixLength: number, device: string | number): string {
     const index = typeof device === 'number' ? device : interfaceIndex(device)
     if (index === 0) return ''
+    const same = this.present().filter((one) => one.address === address && one.index === index)
+    if (same.some((one) => one.prefixLength === prefixLength && one.origin === 'dynamic')) return ''
     const error = this.#request(RTM_DELADDR, 0, addressBody(address, prefixLength, index), `${address} on ${device}`)
     return /(EADDRNOTAVAIL|ENODEV)$/.test(error) ? '' : error
   }
@@ -170,7 +183,18 @@ export class Addresses {
 
   /** Whether any link changed since the last call. Costs one system call when none did. */
   linksChanged(): boolean {
-    return this.#changes.receive().some(({ type }) => type === RTM_NEWLINK || type === RTM_DELLINK)
+    const overruns = this.#changes.overruns
+    const changes = this.#changes.receive()
+    this.#dynamicChanged ||= this.#changes.overruns > overruns
+      || changes.some(({ type, body }) => type === RTM_NEWADDR && parseAddress(body)[0]?.origin === 'dynamic')
+    return changes.some(({ type }) => type === RTM_NEWLINK || type === RTM_DELLINK)
+  }
+
+  /** Whether `linksChanged` has heard of a new or renewed dynamic address since the last call. */
+  dynamicChanged(): boolean {
+    const changed = this.#dynamicChanged
+    this.#dynamicChanged = false
+    return changed
   }
 
   dispose(): void {
@@ -180,9 +204,9 @@ export class Addresses {
 
   /** Another address of the interface has made the way to its subnet already; a second one through the VIP would give the
    *  node's own connections the VIP as their source. */
-  #routed(address: string, index: number): boolean {
+  #routed(present: readonly PresentAddress[], address: string, index: number): boolean {
     const wanted = ipaddr.parse(address)
-    return this.present().some((one) => one.index === index && one.address !== address && contains(`${one.address}/${one.prefixLength}`, wanted))
+    return present.some((one) => one.index === index && one.address !== address && contains(`${one.address}/${one.prefixLength}`, wanted))
   }
 
   #request(type: number, flags: number, body: Buffer, what: string): string {
@@ -208,9 +232,24 @@ function parseAddress(body: Buffer): PresentAddress[] {
   const fields = new Map(attributesOf(body, 8))
   const bytes = fields.get(IFA_LOCAL) ?? fields.get(IFA_ADDRESS)
   if (bytes === undefined || (bytes.length !== 4 && bytes.length !== 16)) return []
-  const validS = fields.get(IFA_CACHEINFO)?.readUInt32LE(4) ?? 0xffff_ffff
   const address = ipaddr.fromByteArray([...bytes]).toString()
-  return [{ address, prefixLength: body[1]!, index: body.readUInt32LE(4), permanent: validS === 0xffff_ffff }]
+  return [{ address, prefixLength: body[1]!, index: body.readUInt32LE(4), origin: originOf(body, fields.get(IFA_CACHEINFO)) }]
+}
+
+/**
+ * Every version of Haechi adds an address as deprecated, with a short lifetime, and for IPv6 without duplicate
+ * detection. A DHCP or SLAAC address is preferred for most of its life, and SLAAC uses duplicate detection.
+ */
+function originOf(body: Buffer, lifetimes: Buffer | undefined): PresentAddress['origin'] {
+  if (lifetimes === undefined || lifetimes.readUInt32LE(4) === forever) return 'static'
+  const [preferredS, validS] = [lifetimes.readUInt32LE(0), lifetimes.readUInt32LE(4)]
+  const hasOurFlags = body[0] === AF_INET || (body[2]! & IFA_F_NODAD) !== 0
+  return preferredS === 0 && validS <= maxLifetimeS && hasOurFlags ? 'haechi' : 'dynamic'
+}
+
+/** Why an address of the host cannot be a VIP. */
+export function occupiedText(address: string): string {
+  return `${address} is configured on this node by another program: take it out of the network configuration, or choose another VIP`
 }
 
 function parseLink(body: Buffer): Link {

@@ -4,7 +4,7 @@
  * Everything in kernel mode happens synchronously inside the call that caused it.
  */
 import ipaddr from 'ipaddr.js'
-import { addressLifetimeS, addressRenewMs, Addresses, type Link } from './addresses.ts'
+import { addressLifetimeS, addressRenewMs, Addresses, occupiedText, type Link, type PresentAddress } from './addresses.ts'
 import { BindAnnouncer, defaultBindLockPort } from './announce/bind.ts'
 import { macText } from './announce/claims.ts'
 import { Latecomers } from './announce/latecomers.ts'
@@ -103,6 +103,8 @@ class Manager implements VipManager {
   #poll: NodeJS.Timeout | undefined
   /** VIPs that another program has configured on this node. */
   #occupied: ReadonlySet<string> = new Set()
+  /** VIPs that this node has by DHCP or SLAAC. One stays here until it is gone: about to expire, it looks like ours. */
+  #dynamic: ReadonlySet<string> = new Set()
   #setUpRetry: NodeJS.Timeout | undefined
   #stopped = false
 
@@ -338,8 +340,8 @@ class Manager implements VipManager {
     this.#lookAtLinks()
     this.#watchForRivals(specs)
     for (const spec of specs) {
-      const refusal = occupied.has(spec.address)
-        ? `${spec.address} is configured on this node by another program: take it out of the network configuration, or choose another VIP`
+      const refusal = occupied.has(spec.address) || this.#dynamic.has(spec.address)
+        ? occupiedText(spec.address)
         : this.#refusalOf(spec)
       this.#handle(refusal === '' ? { type: 'guarded', name: spec.name } : { type: 'refused', name: spec.name, error: refusal })
     }
@@ -380,20 +382,33 @@ class Manager implements VipManager {
     }
     const { fence, addresses } = this.#kernel
     const present = addresses.present()
-    for (const { address, permanent } of present) if (permanent && !fence.guarded.has(address)) occupied.add(address)
-    const wanted = specs.map(({ address }) => address).filter((address) => !occupied.has(address))
+    for (const { address, origin } of present) if (origin === 'static' && !fence.guarded.has(address)) occupied.add(address)
+    this.#dynamic = this.#dynamicVips(present)
+    const wanted = this.#guardable()
     let failed = this.#fenced ? fence.guard(wanted) : 'not set up yet'
     if (failed !== '') failed = this.#install(this.#kernel, wanted)
     if (failed !== '') return failed
     // Nothing that is guarded may be on an interface without a lease of this process. Removed while guarded.
     const own = new Set([...this.#present.values()].map(({ spec }) => spec.address))
     let left = false
-    for (const { address, prefixLength, index, permanent } of present) {
-      if (!fence.guarded.has(address) || own.has(address) || permanent) continue
+    for (const { address, prefixLength, index, origin } of present) {
+      if (!fence.guarded.has(address) || own.has(address) || origin !== 'haechi' || this.#dynamic.has(address)) continue
       this.#log('warn', `${address} is still on an interface, from an earlier process: removed`)
       left = addresses.remove(address, prefixLength, index) !== '' || left
     }
     return left ? '' : fence.unguard([...fence.guarded].filter((address) => !wanted.includes(address) && !occupied.has(address)))
+  }
+
+  /** Addresses of the kernel-mode VIPs that are not this node's own. */
+  #guardable(): string[] {
+    const addresses = this.#specs.filter(({ announcer }) => announcer === 'kernel').map(({ address }) => address)
+    return addresses.filter((address) => !this.#occupied.has(address) && !this.#dynamic.has(address))
+  }
+
+  #dynamicVips(present: readonly PresentAddress[]): Set<string> {
+    const isVip = (address: string): boolean => this.#specs.some((spec) => spec.announcer === 'kernel' && spec.address === address)
+    const dynamic = present.filter(({ address, origin }) => origin === 'dynamic' || this.#dynamic.has(address))
+    return new Set(dynamic.map(({ address }) => address).filter(isVip))
   }
 
   /**
@@ -446,8 +461,7 @@ class Manager implements VipManager {
   /** The tables are gone. Sets them up again, closed; false when that failed. */
   #fenceLost(): boolean {
     this.#fenced = false
-    const wanted = this.#specs.filter(({ announcer }) => announcer === 'kernel').map(({ address }) => address)
-    const error = this.#kernel === undefined ? 'no permission' : this.#install(this.#kernel, wanted)
+    const error = this.#kernel === undefined ? 'no permission' : this.#install(this.#kernel, this.#guardable())
     this.#log('error', 'the fence was removed by another program', { restored: error === '', error })
     if (error !== '') this.#setUpRetry = setTimeout(() => this.#setUp(), setUpRetryMs)
     return error === ''
@@ -458,9 +472,15 @@ class Manager implements VipManager {
     this.#kernel?.addresses.linksChanged()
     this.#lookAtLinks()
     this.#lookForRivals()
-    const present = this.#occupied.size === 0 ? [] : (this.#kernel?.addresses.present() ?? [])
-    // Another program has let go of one.
-    if ([...this.#occupied].some((wanted) => !present.some(({ address, permanent }) => permanent && address === wanted))) this.#setUp()
+    const addresses = this.#kernel?.addresses
+    if (addresses === undefined) return
+    if (!addresses.dynamicChanged() && this.#occupied.size === 0 && this.#dynamic.size === 0) return
+    const present = addresses.present()
+    const dynamic = this.#dynamicVips(present)
+    const isGone = (wanted: string): boolean => !present.some(({ address, origin }) => origin === 'static' && address === wanted)
+    // Another program has let go of an address, or DHCP or SLAAC has given this node that of a VIP.
+    const changed = dynamic.size !== this.#dynamic.size || [...dynamic].some((address) => !this.#dynamic.has(address))
+    if (changed || [...this.#occupied].some(isGone)) this.#setUp()
   }
 
   /** Without a timer of its own: a renewal wakes this process up anyway. */

@@ -35,8 +35,8 @@ export class AnycastAddresses {
     const loopback = interfaceIndex('lo')
     const elsewhere = this.#kernel.present()
     for (const address of due) {
-      const found = elsewhere.find((one) => one.address === address && (one.permanent || one.index !== loopback))
-      // Somebody put it on the loopback interface for good, which serves as well.
+      const found = elsewhere.find((one) => one.address === address && (one.origin !== 'haechi' || one.index !== loopback))
+      // Somebody put it on the loopback interface, which serves as well.
       const error = found === undefined ? quiet || this.#kernel.put(address, bits(address), 'lo', lifetimeS)
         : found.index === loopback ? quiet
         : `${address} is on another interface of this node: take it out of the network configuration there, the loopback interface gets it`
@@ -57,7 +57,7 @@ export class AnycastAddresses {
   #remove(kernel: Addresses, address: string): void {
     this.#present.delete(address)
     const loopback = interfaceIndex('lo')
-    if (kernel.present().some((one) => one.address === address && one.index === loopback && !one.permanent)) kernel.remove(address, bits(address), 'lo')
+    if (kernel.present().some((one) => one.address === address && one.index === loopback && one.origin === 'haechi')) kernel.remove(address, bits(address), 'lo')
   }
 }
 
