@@ -8,6 +8,8 @@ import { createSocket, type Socket } from 'node:dgram'
 export interface DatagramPeer {
   readonly address: string
   readonly port: number
+  /** On a wildcard socket: the address that the peer sent to, which is the source of replies to it. */
+  readonly local?: string
 }
 
 /** Who hears of a socket. */
@@ -97,9 +99,20 @@ function socketFor(host: string, listens: boolean): Socket {
   })
 }
 
+export function isWildcard(host: string): boolean {
+  return host === '0.0.0.0' || host === '::'
+}
+
+/** `DatagramTransport.bind` for a wildcard address, on every transport. */
+export async function bindWildcard(host: string, port: number, owner: DatagramOwner): Promise<DatagramSocket> {
+  const { WildcardDatagrams } = await import('./wildcard-datagrams.ts')
+  return new WildcardDatagrams({ host, port, receiveBufferBytes }, owner)
+}
+
 export function createNodeDatagrams(): DatagramTransport {
   return {
     bind(host, port, owner) {
+      if (isWildcard(host)) return bindWildcard(host, port, owner)
       return new Promise((resolve, reject) => {
         const socket = socketFor(host, true)
         const failed = (error: Error): void => {

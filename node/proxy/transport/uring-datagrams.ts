@@ -1,6 +1,7 @@
 /** UDP on io_uring: one operation receives for the life of a socket, and what is sent in a turn goes in one system call. */
 import { getSystemErrorName } from 'node:util'
-import { maxQueuedBytes, type DatagramOwner, type DatagramPeer, type DatagramSocket, type DatagramTransport } from './datagrams.ts'
+import { bindWildcard, isWildcard, maxQueuedBytes } from './datagrams.ts'
+import type { DatagramOwner, DatagramPeer, DatagramSocket, DatagramTransport } from './datagrams.ts'
 import { hasMore, Op, threadRing, type Ring, type RingUser } from './uring/ring.ts'
 
 /** What the kernel writes in front of a datagram: four numbers (`struct io_uring_recvmsg_out`), then who it is from (`struct sockaddr_in6`, or `_in` and nothing). */
@@ -129,7 +130,8 @@ export function createRingDatagrams(): DatagramTransport {
     throw Object.assign(new Error(`${listens === 1 ? 'bind' : 'connect'} ${code} ${host}:${port}`), { code })
   }
   return {
-    bind: async (host, port, owner) => socketFor(host, port, 1, owner),
+    bind: async (host, port, owner) =>
+      isWildcard(host) ? bindWildcard(host, port, owner) : socketFor(host, port, 1, owner),
     connect: (host, port, owner) => socketFor(host, port, 0, owner),
   }
 }

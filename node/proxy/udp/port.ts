@@ -64,7 +64,8 @@ export class UdpPort implements DatagramOwner, Timed {
     shared.addListener(plan.slot, ListenerField.bytesIn, data.length)
     // Nobody can be answered there.
     if (from.port === 0) return
-    const key = `${from.address} ${from.port}`
+    // One client socket may talk to several addresses of a wildcard listener, and expects each to reply as itself.
+    const key = from.local === undefined ? `${from.address} ${from.port}` : `${from.address} ${from.port} ${from.local}`
     const session = this.#sessions.get(key) ?? this.#open(key, from)
     session?.send(data)
   }
