@@ -53,7 +53,7 @@ export interface Example {
   stopMember(pool: string, member: string): Promise<void>
   startMember(pool: string, member: string): Promise<void>
   /** Replaces text in the running configuration, as an editor does, and has it read again (SIGHUP); resolves when it is in force. */
-  change(changes: Changes): Promise<void>
+  change(changes: Changes, failingListener?: string): Promise<void>
 }
 
 /** New text by old text; each old one is there. */
@@ -201,12 +201,12 @@ export async function startText(t: ExecutionContext, name: string, original: str
       outgoing.end(what.body)
     })
   }
-  const change = async (changes: Changes): Promise<void> => {
+  const change = async (changes: Changes, failingListener = ''): Promise<void> => {
     text = changed(text, changes)
     writeFileSync(file, text)
     const before = log.length
     child.kill('SIGHUP')
-    const { listeners } = documentOf(name, text)
+    const listeners = documentOf(name, text).listeners.filter((listener) => listener.name !== failingListener)
     await until('the change is in force', () => listeners.every((listener) => log.includes(`listener ${listener.name}: `, before)))
   }
   return { document, pid: child.pid!, log: () => log, seen, request, startMember, stopMember, change }

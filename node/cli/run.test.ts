@@ -214,3 +214,14 @@ test('bug: a long access list held up health checks when its file was read again
   t.regex('error' in faulty ? faulty.error : '', /haechi\.yaml:3005:9: \/accessLists\/0\/prefixes\/3000: /)
   t.true(turns > 5, `${turns} turns`)
 })
+
+test('--metrics with an address that is malformed or taken ends the start and names the option', async (t) => {
+  const taken = await Backend.answering('')
+  t.teardown(() => taken.close())
+  for (const [address, message, code] of [['9100', 'expected HOST:PORT', 2], [`127.0.0.1:${taken.port}`, 'cannot listen', 1]] as const) {
+    const running = new Running(config(await freePort(), taken.port), ['--metrics', address])
+    t.teardown(() => running.end())
+    await running.says(`--metrics: ${message}`)
+    t.is(await running.exits(), code)
+  }
+})

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
+import type { HostPort } from '../../consensus/transport/address.ts'
 import { readDocument, YamlText } from '../api/document.ts'
 import { openPassword } from '../certificates/passwords.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
@@ -29,7 +30,15 @@ export interface RunOptions {
   readonly checksDirectory?: string
   /** Directory of certificates (`certificate-directory.ts`); without it there are none. */
   readonly certificates?: string
+  /** Where `/metrics` and `/health` are served; without it they are not. */
+  readonly metricsAddress?: HostPort
   readonly log?: Log
+}
+
+/** How many listeners of a document listen, and how many do not. */
+interface Applied {
+  readonly listening: number
+  readonly failed: number
 }
 
 const minSecretBytes = 16
@@ -85,11 +94,12 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     process.stderr.write(`${options.secretFile} is too short for a secret: it has ${secret.length} bytes, and ${minSecretBytes} are the least\n`)
     process.exit(1)
   }
+  const nodeId = hostname().toLowerCase().replace(/[^a-z0-9-]/g, '-') || 'haechi'
   const proxy = createProxy({
     ...(secret === undefined ? {} : { persistenceSecret: persistenceSecret(secret, '') }),
     ...(options.workers === undefined ? {} : { workers: options.workers }),
     ...(options.accessLogPath === undefined ? {} : { accessLogPath: options.accessLogPath }),
-    nodeId: hostname().toLowerCase().replace(/[^a-z0-9-]/g, '-') || 'haechi',
+    nodeId,
     log,
     failed: (reason) => {
       log('error', `the proxy failed: ${reason}`)
@@ -132,8 +142,8 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     void proxy.setTlsMaterial(current)
   }, staleEveryMs).unref()
   let revision = 0
-  const apply = (document: ConfigurationDocument): Promise<number> => discovery.configure(document, applyExpanded)
-  const applyExpanded = async (document: ConfigurationDocument): Promise<number> => {
+  const apply = (document: ConfigurationDocument): Promise<Applied> => discovery.configure(document, applyExpanded)
+  const applyExpanded = async (document: ConfigurationDocument): Promise<Applied> => {
     const served = forProxy(document)
     const report = await proxy.apply(++revision, served)
     health.configure(document.pools)
@@ -147,10 +157,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
       const address = listener.address ?? document.vips.find((vip) => vip.name === listener.vip)?.address ?? ''
       log('info', `listener ${listener.name}: ${listener.protocol} on ${address.includes(':') ? `[${address}]` : address}:${listener.port}${listener.portEnd === undefined ? '' : `-${listener.portEnd}`}`)
     }
-    return listening.length
+    return { listening: listening.length, failed: document.listeners.length - listening.length }
   }
-  const count = await apply(first.document)
-  if (count === 0 && first.document.listeners.length > 0) {
+  const started = await apply(first.document)
+  if (started.listening === 0 && first.document.listeners.length > 0) {
     process.stderr.write('No listener could be started (see above).\n')
     process.exit(1)
   }
@@ -173,9 +183,22 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     if (fresh !== undefined && 'error' in fresh) log('error', `${fresh.error}; the certificates before stay in force`)
     else if (fresh !== undefined) void useCertificates(fresh).then(() => log('info', 'certificates read again'))
     // One after the other: a long file must not come into force after a shorter one that was written later.
-    reading = reading.then(() => readConfiguration(options.file)).then((again) => {
-      if ('error' in again) log('error', `${options.file} was not taken over; the configuration before stays in force`, { problems: again.error })
-      else void apply(again.document)
+    reading = reading.then(() => readConfiguration(options.file)).then(async (again) => {
+      if ('error' in again) return log('error', `${options.file} was not taken over; the configuration before stays in force`, { problems: again.error })
+      const { failed } = await apply(again.document)
+      if (failed === 0) log('info', `configuration reloaded from ${options.file}`, { revision })
+      else log('warn', `configuration partly reloaded from ${options.file}: some listeners failed`, { revision, failed })
     })
   })
+
+  if (options.metricsAddress === undefined) return
+  const [{ serveMetrics }, { formatHostPort }] = await Promise.all([import('./run-metrics.ts'), import('../../consensus/transport/address.ts')])
+  const state = () => ({ revision, draining: stopping, certificates: inUse, discovery: discovery.sources })
+  try {
+    const address = await serveMetrics({ address: options.metricsAddress, nodeId, proxy, state, log })
+    log('info', `metrics and health on http://${formatHostPort(address)}`)
+  } catch (error) {
+    process.stderr.write(`--metrics: cannot listen on ${formatHostPort(options.metricsAddress)}: ${(error as Error).message}\n`)
+    process.exit(1)
+  }
 }

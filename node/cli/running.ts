@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import type { HostPort } from '../../consensus/transport/address.ts'
 import { transportNames, type TransportName } from '../proxy/transport/names.ts'
 import { checkDirectory, checkIdentity, firstUser, initNode } from './init.ts'
 import type { CommandContext, GlobalOptions } from './program.ts'
@@ -80,18 +81,27 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .option('--certificates <directory>', 'certificates and keys: NAME.pem, NAME.ca.pem, NAME.ocsp, ticket.key')
     .option('--checks <directory>', 'programs that health checks of type script may run')
     .option('--secret <file>', 'secret of persistence (16 bytes or more), so that cookies outlive a restart (default: a new one each time)')
-    .action(async (options: { config: string; workers?: number; transport?: TransportName; checks?: string; secret?: string; certificates?: string; accessLog?: string }) => {
+    .option('--metrics <host:port>', 'serve /metrics (Prometheus) and /health here, without authentication (default: off)')
+    .action(async (options: { config: string; metrics?: string; workers?: number; transport?: TransportName; checks?: string; secret?: string; certificates?: string; accessLog?: string }) => {
       useTransport(options.transport)
       const { runStandalone } = await import('./run.ts')
       await runStandalone({
         file: resolve(terminal.cwd, options.config),
         accessLogPath: resolve(terminal.cwd, options.accessLog ?? 'access.log'),
         ...(options.workers === undefined ? {} : { workers: options.workers }),
+        ...(options.metrics === undefined ? {} : { metricsAddress: await parseMetricsAddress(options.metrics) }),
         ...(options.secret === undefined ? {} : { secretFile: resolve(terminal.cwd, options.secret) }),
         ...(options.certificates === undefined ? {} : { certificates: resolve(terminal.cwd, options.certificates) }),
         ...(options.checks === undefined ? {} : { checksDirectory: resolve(terminal.cwd, options.checks) }),
       })
     })
+}
+
+async function parseMetricsAddress(text: string): Promise<HostPort> {
+  const { parseHostPort } = await import('../../consensus/transport/address.ts')
+  const address = parseHostPort(text)
+  if (address === undefined) throw new Failure(`--metrics: expected HOST:PORT, such as 127.0.0.1:9100, found ${text}`, exit.usage)
+  return address
 }
 
 function transportOption(): Option {

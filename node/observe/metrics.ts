@@ -11,9 +11,15 @@ import type { ListenerCounters, MemberCounters, PoolCircuit } from './counters.t
 
 export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8'
 
+/** What the page needs of a node's report. `haechi run` has no log, and so no `appliedIndex`. */
+type MetricsReport = Partial<NodeReport> & Pick<
+  NodeReport,
+  'id' | 'version' | 'atEpochMs' | 'startedEpochMs' | 'residentBytes' | 'degraded' | 'revisionInForce' | 'listeners' | 'members' | 'vips'
+>
+
 export interface MetricsInput {
   /** What this node reports about itself. */
-  readonly report: NodeReport
+  readonly report: MetricsReport
   /** Undefined for a node without a heart (`haechi run`), and until the heart has spoken. */
   readonly heart: HeartStatus | undefined
   /** Committed configuration revision as known here; left out when there is none. */
@@ -51,9 +57,8 @@ export function metricsText({ report, heart, revision, sessions, sessionTable, t
   page.gauge('haechi_degraded', '1 when this node does not serve all that it should, else 0.', [
     [{}, report.degraded === '' ? 0 : 1],
   ])
-  page.gauge('haechi_applied_index', 'Log index up to which the replicated state is applied.', [
-    [{}, report.appliedIndex],
-  ])
+  if (report.appliedIndex !== undefined)
+    page.gauge('haechi_applied_index', 'Log index up to which the replicated state is applied.', [[{}, report.appliedIndex]])
   if (revision !== undefined)
     page.gauge('haechi_config_revision', 'Committed configuration revision as known here.', [[{}, revision]])
   if (sessions !== undefined)
