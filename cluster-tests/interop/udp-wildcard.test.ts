@@ -65,5 +65,7 @@ for (const transport of ['net', 'io_uring'] as const) {
     ] as const
     const remote = await hosts.script('client', client([...unicast, ['10.77.0.255', 8304], ['10.77.0.255', 8306]]))
     t.deepEqual(remote.trim().split(' '), [...unicast.map(([address]) => address), '10.77.0.1', '10.77.0.1'])
+    // SIGTERM would wait for the sessions to time out.
+    await haechi.stop('SIGKILL')
   })
 }

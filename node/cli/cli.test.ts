@@ -107,6 +107,14 @@ test('config check: names file, line, column and field; works without a cluster'
   t.like(await haechi('config check -', { readInput: async () => JSON.stringify({ haechi: 1 }) }), { code: 0 })
 })
 
+test('config check: refuses prepend with an iBGP router, and names its line', async (t) => {
+  const router = '{name: tor, address: 10.0.0.254, remoteAs: 65001}'
+  t.context.file('bgp.yaml', `bgp:\n  localAs: 65001\n  neighbors: [${router}]\n  nodes: [{name: n1, prepend: 1}]\n`)
+  const { code, err } = await t.context.haechi('config check bgp.yaml', { env: {} })
+  t.is(code, 1)
+  t.regex(err, /bgp\.yaml:4:\d+: \/bgp\/nodes\/0\/prepend: cannot be used with iBGP/)
+})
+
 test('config apply: shows the plan, asks or wants --yes, applies, and is done when there is nothing to change', async (t) => {
   const { haechi, file, node } = t.context
   file('c.yaml', good)
