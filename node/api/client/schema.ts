@@ -2664,7 +2664,7 @@ export interface paths {
                 content: {
                     "application/json": {
                         /** @enum {unknown} */
-                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up";
+                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
                         /** @description As GET /alarms has it: a name; of members `pool/member`. */
                         object: string;
                         /** @default  */
@@ -2730,7 +2730,7 @@ export interface paths {
                 content: {
                     "application/json": {
                         /** @enum {unknown} */
-                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up";
+                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
                         /** @description As GET /alarms has it: a name; of members `pool/member`. */
                         object?: string;
                         /** @description Until then nobody is told; at most 30 days. */
@@ -2750,7 +2750,7 @@ export interface paths {
                         "application/json": {
                             id: string;
                             /** @enum {unknown} */
-                            condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up";
+                            condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
                             /** @description Empty: of all objects. */
                             object: string;
                             /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
@@ -6776,6 +6776,50 @@ export interface components {
                     authority?: string;
                 }[];
             };
+            /** @description How the DNS names of members are resolved. Left out: the defaults. */
+            dns?: {
+                /**
+                 * @description DNS servers, tried in order. Empty: the servers and search domains of /etc/resolv.conf.
+                 * @default []
+                 */
+                resolvers: {
+                    /**
+                     * Format: ip-address
+                     * @description IP address of the DNS server.
+                     */
+                    address: string;
+                    /**
+                     * @description Its UDP and TCP port.
+                     * @default 53
+                     */
+                    port: number;
+                }[];
+                /**
+                 * @description Search domains for names that do not end in a dot. They replace those of /etc/resolv.conf.
+                 * @default []
+                 */
+                search: string[];
+                /**
+                 * @description Which addresses become members. prefer-ipv4: A records, or AAAA records if there are none.
+                 * @default prefer-ipv4
+                 */
+                family: "prefer-ipv4" | "prefer-ipv6" | "ipv4" | "ipv6" | "both";
+                /**
+                 * @description Shortest time between two lookups of a name, and the retry interval after a failure.
+                 * @default 5s
+                 */
+                minTtl: string;
+                /**
+                 * @description Longest time between two lookups of a name, whatever its TTL.
+                 * @default 5m
+                 */
+                maxTtl: string;
+                /**
+                 * @description Longest wait for one response. Each server is tried twice.
+                 * @default 2s
+                 */
+                queryTimeout: string;
+            };
             /** @description How nodes present their console and API. */
             console?: {
                 /** @description Name of a key pair in the certificate store, for clients that open the console or the API by a name. Left out, and by address: the one of the cluster’s own authority. */
@@ -6827,8 +6871,8 @@ export interface components {
                 /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
                 name: string;
                 /**
-                 * Format: ip-address
-                 * @description IPv4 or IPv6 address.
+                 * Format: ip-address-or-name
+                 * @description IPv4 or IPv6 address, or a DNS name, which expands to one member for each address. A name such as `_http._tcp.example.com` is looked up as SRV and takes no `port`.
                  */
                 address: string;
                 /**
@@ -6852,6 +6896,15 @@ export interface components {
                 priority?: number;
                 /** @description Gets traffic only while no other member is available. Left out: false. */
                 backup?: boolean;
+                /** @description Port that the health check probes on this member. Left out: `port` of the check, else of the member. */
+                checkPort?: number;
+                /** @description With a DNS name: discovered members that are drained or disabled. Left out: none. */
+                overrides?: {
+                    /** @description Name of the discovered member, as `haechi status` shows it. */
+                    name: string;
+                    /** @description Its state. */
+                    state: "drain" | "disabled";
+                }[];
             }[];
             /**
              * @description Active health check of every member of the pool.
@@ -6859,10 +6912,10 @@ export interface components {
              */
             healthCheck: {
                 /**
-                 * @description What a probe does. http, https: a request. tcp, tls: a connection (and handshake). udp: a datagram. script: runs a program of the checks directory. none: members are taken to be up.
+                 * @description What a probe does. http, https: a request. tcp, tls: a connection (and handshake). udp: a datagram. script: runs a program of the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. none: members are taken to be up.
                  * @default tcp
                  */
-                type: "http" | "https" | "tcp" | "tls" | "udp" | "script" | "none";
+                type: "http" | "https" | "tcp" | "tls" | "udp" | "script" | "none" | "postgresql" | "mysql" | "redis" | "smtp" | "ldap";
                 /**
                  * @description http, https: request target of the probe.
                  * @default /
@@ -6916,9 +6969,9 @@ export interface components {
                 expectBodyPattern?: string;
                 /** @description An answer (or connection) that takes longer counts as a failure, although it is right. Left out: only `timeout` counts. */
                 maxLatency?: string;
-                /** @description https, tls: whether the member’s certificate must be valid for `sni` (else its address) and come from `tls.authority` of the pool (else an authority that this machine trusts). Left out: false. */
+                /** @description https, tls, and checks with `tls: true`: whether the member’s certificate must be valid for `sni` (else its address) and come from `tls.authority` of the pool (else an authority that this machine trusts). Left out: false. */
                 verify?: boolean;
-                /** @description https, tls: server name in the handshake. Left out: `tls.serverName` of the pool; else for https the name in `host`, if it is one; else none. */
+                /** @description https, tls, and checks with `tls: true`: server name in the handshake. Left out: `tls.serverName` of the pool; else for https the name in `host`, if it is one; else none. */
                 sni?: string;
                 /** @description tcp, tls, udp: what is sent once connected, with \r, \n, \t, \0, \\ and \xHH for other bytes. udp sends an empty datagram without it. */
                 send?: string;
@@ -6931,10 +6984,31 @@ export interface components {
                  * @description Address that is probed. Left out: the address of the member.
                  */
                 address?: string;
-                /** @description Port that is probed. Left out: the port of the member. */
+                /** @description Port that is probed, unless the member has a `checkPort`. Left out: the port of the member. */
                 port?: number;
                 /** @description Time between two probes of a member that is down. Left out: `interval`. */
                 downInterval?: string;
+                /** @description tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`. */
+                steps?: {
+                    /** @description Bytes to send, with \r, \n, \t, \0, \\ and \xHH. Discards what was received before. */
+                    send?: string;
+                    /** @description Bytes that the response must begin with, written as `send`. */
+                    expect?: string;
+                    /** @description Bytes that the first 16 KiB of the response must contain, written as `send`. */
+                    contains?: string;
+                    /** @description Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md. */
+                    pattern?: string;
+                }[];
+                /** @description postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN. */
+                user?: string;
+                /** @description postgresql, mysql, redis, ldap: password to log in with. Write-only: the API stores and shows it sealed, and takes the sealed text back. */
+                password?: string;
+                /** @description postgresql: database to connect to. Left out: postgres. */
+                database?: string;
+                /** @description postgresql, mysql, redis: only a member with this replication role is healthy. Left out: any role. */
+                role?: "primary" | "replica";
+                /** @description postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. Left out: false. */
+                tls?: boolean;
             };
             /**
              * @description Longest time to connect to a member.
@@ -7009,6 +7083,8 @@ export interface components {
             slowStart?: string;
             /** @description How long what a draining member still has may go on; then its connections are closed. Left out or 0s: as long as it takes. */
             drainTimeout?: string;
+            /** @description Whether the open connections of a member are closed when its health check marks it down. Left out: false. */
+            closeOnDown?: boolean;
             /** @description Gives a pool that only fails a rest. Left out: every request is tried. */
             circuitBreaker?: {
                 /**
@@ -7173,7 +7249,7 @@ export interface components {
                 /** @description Name of the authority that must have issued the certificates of members. Left out: those that the system trusts. */
                 authority?: string;
                 /**
-                 * @description Name that is asked for (SNI), and that the certificate must have. Empty: no name is asked for, and the certificate must have the address of the member.
+                 * @description Name that is asked for (SNI), and that the certificate must have. Empty: the DNS name of the member; for a member with an IP address no name is asked for, and the certificate must have that address.
                  * @default
                  */
                 serverName: string;
@@ -8138,6 +8214,17 @@ export interface components {
                     requestsPerSecond: number;
                     errorsPerSecond: number;
                 }[];
+                discovery?: {
+                    /** @description The configured member. The members that it expands to are named `member@address`. */
+                    member: string;
+                    /** @description Its DNS name. */
+                    name: string;
+                    state: "pending" | "ok" | "failing";
+                    /** @description How many members it expands to. */
+                    members: number;
+                    /** @description Why it is failing. The last addresses stay in use. */
+                    error: string;
+                }[];
             }[];
             expiring?: {
                 name: string;
@@ -8186,7 +8273,7 @@ export interface components {
                 degraded: string;
                 troubles?: {
                     /** @enum {unknown} */
-                    condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up";
+                    condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
                     object: string;
                     /** @enum {unknown} */
                     severity: "info" | "warning" | "critical";
@@ -8373,7 +8460,7 @@ export interface components {
         AlarmsView: {
             present: {
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
                 object: string;
                 /** @enum {unknown} */
                 severity: "info" | "warning" | "critical";
@@ -8394,7 +8481,7 @@ export interface components {
             }[];
             recent: {
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
                 object: string;
                 /** @enum {unknown} */
                 severity: "info" | "warning" | "critical";
@@ -8416,7 +8503,7 @@ export interface components {
             silences: {
                 id: string;
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
                 /** @description Empty: of all objects. */
                 object: string;
                 /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
@@ -8535,6 +8622,7 @@ export interface components {
                     keyType: string;
                 }[];
             } | null;
+            warnings?: string[];
         };
         SessionEntriesView: {
             entries: {
@@ -8796,6 +8884,50 @@ export interface components {
                     authority?: string;
                 }[];
             };
+            /** @description How the DNS names of members are resolved. Left out: the defaults. */
+            dns?: {
+                /**
+                 * @description DNS servers, tried in order. Empty: the servers and search domains of /etc/resolv.conf.
+                 * @default []
+                 */
+                resolvers?: {
+                    /**
+                     * Format: ip-address
+                     * @description IP address of the DNS server.
+                     */
+                    address: string;
+                    /**
+                     * @description Its UDP and TCP port.
+                     * @default 53
+                     */
+                    port?: number;
+                }[];
+                /**
+                 * @description Search domains for names that do not end in a dot. They replace those of /etc/resolv.conf.
+                 * @default []
+                 */
+                search?: string[];
+                /**
+                 * @description Which addresses become members. prefer-ipv4: A records, or AAAA records if there are none.
+                 * @default prefer-ipv4
+                 */
+                family?: "prefer-ipv4" | "prefer-ipv6" | "ipv4" | "ipv6" | "both";
+                /**
+                 * @description Shortest time between two lookups of a name, and the retry interval after a failure.
+                 * @default 5s
+                 */
+                minTtl?: string;
+                /**
+                 * @description Longest time between two lookups of a name, whatever its TTL.
+                 * @default 5m
+                 */
+                maxTtl?: string;
+                /**
+                 * @description Longest wait for one response. Each server is tried twice.
+                 * @default 2s
+                 */
+                queryTimeout?: string;
+            };
             /** @description How nodes present their console and API. */
             console?: {
                 /** @description Name of a key pair in the certificate store, for clients that open the console or the API by a name. Left out, and by address: the one of the cluster’s own authority. */
@@ -8847,8 +8979,8 @@ export interface components {
                 /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
                 name: string;
                 /**
-                 * Format: ip-address
-                 * @description IPv4 or IPv6 address.
+                 * Format: ip-address-or-name
+                 * @description IPv4 or IPv6 address, or a DNS name, which expands to one member for each address. A name such as `_http._tcp.example.com` is looked up as SRV and takes no `port`.
                  */
                 address: string;
                 /**
@@ -8872,6 +9004,15 @@ export interface components {
                 priority?: number;
                 /** @description Gets traffic only while no other member is available. Left out: false. */
                 backup?: boolean;
+                /** @description Port that the health check probes on this member. Left out: `port` of the check, else of the member. */
+                checkPort?: number;
+                /** @description With a DNS name: discovered members that are drained or disabled. Left out: none. */
+                overrides?: {
+                    /** @description Name of the discovered member, as `haechi status` shows it. */
+                    name: string;
+                    /** @description Its state. */
+                    state: "drain" | "disabled";
+                }[];
             }[];
             /**
              * @description Active health check of every member of the pool.
@@ -8879,10 +9020,10 @@ export interface components {
              */
             healthCheck?: {
                 /**
-                 * @description What a probe does. http, https: a request. tcp, tls: a connection (and handshake). udp: a datagram. script: runs a program of the checks directory. none: members are taken to be up.
+                 * @description What a probe does. http, https: a request. tcp, tls: a connection (and handshake). udp: a datagram. script: runs a program of the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. none: members are taken to be up.
                  * @default tcp
                  */
-                type?: "http" | "https" | "tcp" | "tls" | "udp" | "script" | "none";
+                type?: "http" | "https" | "tcp" | "tls" | "udp" | "script" | "none" | "postgresql" | "mysql" | "redis" | "smtp" | "ldap";
                 /**
                  * @description http, https: request target of the probe.
                  * @default /
@@ -8936,9 +9077,9 @@ export interface components {
                 expectBodyPattern?: string;
                 /** @description An answer (or connection) that takes longer counts as a failure, although it is right. Left out: only `timeout` counts. */
                 maxLatency?: string;
-                /** @description https, tls: whether the member’s certificate must be valid for `sni` (else its address) and come from `tls.authority` of the pool (else an authority that this machine trusts). Left out: false. */
+                /** @description https, tls, and checks with `tls: true`: whether the member’s certificate must be valid for `sni` (else its address) and come from `tls.authority` of the pool (else an authority that this machine trusts). Left out: false. */
                 verify?: boolean;
-                /** @description https, tls: server name in the handshake. Left out: `tls.serverName` of the pool; else for https the name in `host`, if it is one; else none. */
+                /** @description https, tls, and checks with `tls: true`: server name in the handshake. Left out: `tls.serverName` of the pool; else for https the name in `host`, if it is one; else none. */
                 sni?: string;
                 /** @description tcp, tls, udp: what is sent once connected, with \r, \n, \t, \0, \\ and \xHH for other bytes. udp sends an empty datagram without it. */
                 send?: string;
@@ -8951,10 +9092,31 @@ export interface components {
                  * @description Address that is probed. Left out: the address of the member.
                  */
                 address?: string;
-                /** @description Port that is probed. Left out: the port of the member. */
+                /** @description Port that is probed, unless the member has a `checkPort`. Left out: the port of the member. */
                 port?: number;
                 /** @description Time between two probes of a member that is down. Left out: `interval`. */
                 downInterval?: string;
+                /** @description tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`. */
+                steps?: {
+                    /** @description Bytes to send, with \r, \n, \t, \0, \\ and \xHH. Discards what was received before. */
+                    send?: string;
+                    /** @description Bytes that the response must begin with, written as `send`. */
+                    expect?: string;
+                    /** @description Bytes that the first 16 KiB of the response must contain, written as `send`. */
+                    contains?: string;
+                    /** @description Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md. */
+                    pattern?: string;
+                }[];
+                /** @description postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN. */
+                user?: string;
+                /** @description postgresql, mysql, redis, ldap: password to log in with. Write-only: the API stores and shows it sealed, and takes the sealed text back. */
+                password?: string;
+                /** @description postgresql: database to connect to. Left out: postgres. */
+                database?: string;
+                /** @description postgresql, mysql, redis: only a member with this replication role is healthy. Left out: any role. */
+                role?: "primary" | "replica";
+                /** @description postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. Left out: false. */
+                tls?: boolean;
             };
             /**
              * @description Longest time to connect to a member.
@@ -9029,6 +9191,8 @@ export interface components {
             slowStart?: string;
             /** @description How long what a draining member still has may go on; then its connections are closed. Left out or 0s: as long as it takes. */
             drainTimeout?: string;
+            /** @description Whether the open connections of a member are closed when its health check marks it down. Left out: false. */
+            closeOnDown?: boolean;
             /** @description Gives a pool that only fails a rest. Left out: every request is tried. */
             circuitBreaker?: {
                 /**
@@ -9193,7 +9357,7 @@ export interface components {
                 /** @description Name of the authority that must have issued the certificates of members. Left out: those that the system trusts. */
                 authority?: string;
                 /**
-                 * @description Name that is asked for (SNI), and that the certificate must have. Empty: no name is asked for, and the certificate must have the address of the member.
+                 * @description Name that is asked for (SNI), and that the certificate must have. Empty: the DNS name of the member; for a member with an IP address no name is asked for, and the certificate must have that address.
                  * @default
                  */
                 serverName?: string;
