@@ -106,7 +106,10 @@ export class Addresses {
   #sequence = 1
   #dynamicChanged = false
 
-  /** Adds the address, or renews its lifetime; refuses one that the host has by DHCP or SLAAC. Returns an error for people, or empty. */
+  /**
+   * Adds the address, or renews its lifetime; refuses one that the host has by DHCP or SLAAC. Returns an error for
+   * people, or empty.
+   */
   put(address: string, prefixLength: number, device: string, lifetimeS: number): string {
     const index = interfaceIndex(device)
     if (index === 0) return `there is no interface ${device}`
@@ -233,7 +236,8 @@ function parseAddress(body: Buffer): PresentAddress[] {
   const bytes = fields.get(IFA_LOCAL) ?? fields.get(IFA_ADDRESS)
   if (bytes === undefined || (bytes.length !== 4 && bytes.length !== 16)) return []
   const address = ipaddr.fromByteArray([...bytes]).toString()
-  return [{ address, prefixLength: body[1]!, index: body.readUInt32LE(4), origin: originOf(body, fields.get(IFA_CACHEINFO)) }]
+  const origin = originOf(body, fields.get(IFA_CACHEINFO))
+  return [{ address, prefixLength: body[1]!, index: body.readUInt32LE(4), origin }]
 }
 
 /**

@@ -77,7 +77,7 @@ withBird('a VIP equal to an address from a router advertisement is refused', asy
     await ended
     rmSync(folder, { recursive: true, force: true })
   })
-  const address = await until('SLAAC', async () => /inet6 (fd78:\S+)\/64/.exec(await ip(t, 'address show dev eth0'))?.[1])
+  const address = await until('SLAAC', async () => /inet6 (fd78:\S+)\/64/.exec(await ip(t, 'address show'))?.[1])
   const holder = await hosts.holder('a', { vips: [{ ...vip(address), prefixLength: 64 }] })
   holder.renew(1)
   await refused(holder)

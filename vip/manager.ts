@@ -4,7 +4,8 @@
  * Everything in kernel mode happens synchronously inside the call that caused it.
  */
 import ipaddr from 'ipaddr.js'
-import { addressLifetimeS, addressRenewMs, Addresses, occupiedText, type Link, type PresentAddress } from './addresses.ts'
+import { addressLifetimeS, addressRenewMs, Addresses, occupiedText } from './addresses.ts'
+import type { Link, PresentAddress } from './addresses.ts'
 import { BindAnnouncer, defaultBindLockPort } from './announce/bind.ts'
 import { macText } from './announce/claims.ts'
 import { Latecomers } from './announce/latecomers.ts'
@@ -382,7 +383,9 @@ class Manager implements VipManager {
     }
     const { fence, addresses } = this.#kernel
     const present = addresses.present()
-    for (const { address, origin } of present) if (origin === 'static' && !fence.guarded.has(address)) occupied.add(address)
+    for (const { address, origin } of present) {
+      if (origin === 'static' && !fence.guarded.has(address)) occupied.add(address)
+    }
     this.#dynamic = this.#dynamicVips(present)
     const wanted = this.#guardable()
     let failed = this.#fenced ? fence.guard(wanted) : 'not set up yet'
@@ -406,7 +409,8 @@ class Manager implements VipManager {
   }
 
   #dynamicVips(present: readonly PresentAddress[]): Set<string> {
-    const isVip = (address: string): boolean => this.#specs.some((spec) => spec.announcer === 'kernel' && spec.address === address)
+    const isVip = (address: string): boolean =>
+      this.#specs.some((spec) => spec.announcer === 'kernel' && spec.address === address)
     const dynamic = present.filter(({ address, origin }) => origin === 'dynamic' || this.#dynamic.has(address))
     return new Set(dynamic.map(({ address }) => address).filter(isVip))
   }
@@ -477,7 +481,8 @@ class Manager implements VipManager {
     if (!addresses.dynamicChanged() && this.#occupied.size === 0 && this.#dynamic.size === 0) return
     const present = addresses.present()
     const dynamic = this.#dynamicVips(present)
-    const isGone = (wanted: string): boolean => !present.some(({ address, origin }) => origin === 'static' && address === wanted)
+    const isGone = (wanted: string): boolean =>
+      !present.some(({ address, origin }) => origin === 'static' && address === wanted)
     // Another program has let go of an address, or DHCP or SLAAC has given this node that of a VIP.
     const changed = dynamic.size !== this.#dynamic.size || [...dynamic].some((address) => !this.#dynamic.has(address))
     if (changed || [...this.#occupied].some(isGone)) this.#setUp()

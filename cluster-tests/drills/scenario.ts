@@ -89,7 +89,8 @@ export type ScenarioResult =
 export function readScenario(text: string): ScenarioResult {
   const read = readYaml(text)
   if (!read.ok) {
-    return { ok: false, problems: read.problems.map(({ line, field, message }) => `line ${line}: ${`${field} ${message}`.trim()}`) }
+    const problems = read.problems.map(({ line, field, message }) => `line ${line}: ${`${field} ${message}`.trim()}`)
+    return { ok: false, problems }
   }
   const { value } = read
   const out = new ProblemList()

@@ -29,7 +29,7 @@ test('metrics and health follow traffic, reloads and the drain', async (t) => {
   t.is((await fetch(`${base}/metrics`, { method: 'POST' })).status, 405)
 
   await example.request()
-  await until('it is counted', async () => (await metrics()).includes('haechi_pool_duration_seconds_count{pool="web"} 1'))
+  await until('counted', async () => (await metrics()).includes('haechi_pool_duration_seconds_count{pool="web"} 1'))
   const page = await metrics()
   t.regex(page, /^haechi_listener_requests_total\{listener="front"\} 1$/m)
   t.regex(page, /^haechi_member_health\{pool="web",member="web1",state="up"\} 1$/m)

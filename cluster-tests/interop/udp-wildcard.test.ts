@@ -46,7 +46,8 @@ for (const transport of ['net', 'io_uring'] as const) {
     writeFileSync(file, configuration)
     const node = ['netns', 'exec', hosts.namespace('a'), process.execPath]
     const echo = startProgram(t, 'ip', [...node, '--input-type=commonjs', '-e', member])
-    const haechi = startProgram(t, 'ip', [...node, main, 'run', '--config', file, '--workers', '2', '--transport', transport])
+    const run = [main, 'run', '--config', file, '--workers', '2', '--transport', transport]
+    const haechi = startProgram(t, 'ip', [...node, ...run])
     await echo.until('the member listens', () => echo.output().includes('ready'))
     await haechi.until('Haechi listens', () => haechi.output().includes('listener six: udp'))
 

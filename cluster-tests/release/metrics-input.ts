@@ -17,6 +17,7 @@ const counters: TrafficCounters = { ...totals, failuresTotal: { [name]: 1 }, fir
 const report = {
   id: name,
   version: name,
+  appliedIndex: 1,
   vips: [],
   listeners: [{ ...totals, name, errorsTotal: { [name]: 1 }, routing: {} }],
   members: [{ pool: name, member: name, ejectionsTotal: 1, weightFactor: 1 }],

@@ -304,7 +304,7 @@ export function unfitHere(document: ConfigurationDocument, context: NodeContext,
   return [...unknownCertificates(document, store), ...unreadableUrls(document), ...newerThanCluster(document, context), ...pairProblems(document, membership)]
 }
 
-/** Why a newly written document is refused. A rollback or restore brings back a stored one, and needs `unfitHere` only. */
+/** Why a newly written document is refused. A stored one (rollback, restore) needs `unfitHere` only. */
 export function submissionProblems(document: ConfigurationDocument, context: NodeContext): Problem[] {
   return [...unfitHere(document, context), ...prependProblems(document, context.state().document)]
 }

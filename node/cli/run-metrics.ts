@@ -45,7 +45,8 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<HostP
 function respond(request: IncomingMessage, response: ServerResponse, options: MetricsServerOptions): void {
   const send = (status: number, type: string, body: string): void => {
     const length = Buffer.byteLength(body)
-    response.writeHead(status, { 'content-type': type, 'content-length': length, 'cache-control': 'no-store' }).end(body)
+    response.writeHead(status, { 'content-type': type, 'content-length': length, 'cache-control': 'no-store' })
+    response.end(body)
   }
   const path = request.url?.split('?', 1)[0]
   if (path !== '/metrics' && path !== '/health') return send(404, 'text/plain', 'Not found. Use /metrics or /health.\n')

@@ -218,7 +218,8 @@ test('bug: a long access list held up health checks when its file was read again
 test('--metrics with an address that is malformed or taken ends the start and names the option', async (t) => {
   const taken = await Backend.answering('')
   t.teardown(() => taken.close())
-  for (const [address, message, code] of [['9100', 'expected HOST:PORT', 2], [`127.0.0.1:${taken.port}`, 'cannot listen', 1]] as const) {
+  const cases = [['9100', 'expected HOST:PORT', 2], [`127.0.0.1:${taken.port}`, 'cannot listen', 1]] as const
+  for (const [address, message, code] of cases) {
     const running = new Running(config(await freePort(), taken.port), ['--metrics', address])
     t.teardown(() => running.end())
     await running.says(`--metrics: ${message}`)

@@ -15,6 +15,7 @@ import { forProxy } from '../nat/plan.ts'
 import { createProxy } from '../proxy/manager.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import { readCertificates, withoutStale, type CertificatesRead } from './certificate-directory.ts'
+import type { StandaloneState } from './run-metrics.ts'
 import { persistenceSecret } from '../sessions/keys.ts'
 import { raiseThisThread } from '../proxy/thread-priority.ts'
 
@@ -184,21 +185,26 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     else if (fresh !== undefined) void useCertificates(fresh).then(() => log('info', 'certificates read again'))
     // One after the other: a long file must not come into force after a shorter one that was written later.
     reading = reading.then(() => readConfiguration(options.file)).then(async (again) => {
-      if ('error' in again) return log('error', `${options.file} was not taken over; the configuration before stays in force`, { problems: again.error })
+      if ('error' in again) {
+        const message = `${options.file} was not taken over; the configuration before stays in force`
+        return log('error', message, { problems: again.error })
+      }
       const { failed } = await apply(again.document)
       if (failed === 0) log('info', `configuration reloaded from ${options.file}`, { revision })
-      else log('warn', `configuration partly reloaded from ${options.file}: some listeners failed`, { revision, failed })
+      else log('warn', `configuration partly reloaded from ${options.file}: listeners failed`, { revision, failed })
     })
   })
 
   if (options.metricsAddress === undefined) return
-  const [{ serveMetrics }, { formatHostPort }] = await Promise.all([import('./run-metrics.ts'), import('../../consensus/transport/address.ts')])
-  const state = () => ({ revision, draining: stopping, certificates: inUse, discovery: discovery.sources })
+  const { serveMetrics } = await import('./run-metrics.ts')
+  const { formatHostPort } = await import('../../consensus/transport/address.ts')
+  const state = (): StandaloneState => ({ revision, draining: stopping, certificates: inUse, discovery: discovery.sources })
   try {
     const address = await serveMetrics({ address: options.metricsAddress, nodeId, proxy, state, log })
     log('info', `metrics and health on http://${formatHostPort(address)}`)
   } catch (error) {
-    process.stderr.write(`--metrics: cannot listen on ${formatHostPort(options.metricsAddress)}: ${(error as Error).message}\n`)
+    const place = formatHostPort(options.metricsAddress)
+    process.stderr.write(`--metrics: cannot listen on ${place}: ${(error as Error).message}\n`)
     process.exit(1)
   }
 }

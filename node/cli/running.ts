@@ -81,7 +81,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .option('--certificates <directory>', 'certificates and keys: NAME.pem, NAME.ca.pem, NAME.ocsp, ticket.key')
     .option('--checks <directory>', 'programs that health checks of type script may run')
     .option('--secret <file>', 'secret of persistence (16 bytes or more), so that cookies outlive a restart (default: a new one each time)')
-    .option('--metrics <host:port>', 'serve /metrics (Prometheus) and /health here, without authentication (default: off)')
+    .option('--metrics <host:port>', 'serve /metrics and /health here, without authentication (default: off)')
     .action(async (options: { config: string; metrics?: string; workers?: number; transport?: TransportName; checks?: string; secret?: string; certificates?: string; accessLog?: string }) => {
       useTransport(options.transport)
       const { runStandalone } = await import('./run.ts')
@@ -100,8 +100,8 @@ export function addRunCommands(program: Command, context: CommandContext): void 
 async function parseMetricsAddress(text: string): Promise<HostPort> {
   const { parseHostPort } = await import('../../consensus/transport/address.ts')
   const address = parseHostPort(text)
-  if (address === undefined) throw new Failure(`--metrics: expected HOST:PORT, such as 127.0.0.1:9100, found ${text}`, exit.usage)
-  return address
+  if (address !== undefined) return address
+  throw new Failure(`--metrics: expected HOST:PORT, such as 127.0.0.1:9100, found ${text}`, exit.usage)
 }
 
 function transportOption(): Option {

@@ -12,7 +12,8 @@ export function prependProblems(document: ConfigurationDocument, current?: Confi
   const known = new Set(current === undefined ? [] : internalPrepends(current).map(({ key }) => key))
   return internalPrepends(document).filter(({ key }) => !known.has(key)).map(({ index, router, localAs }) => ({
     field: `/bgp/nodes/${index}/prepend`,
-    message: `cannot be used with iBGP: router ${router} is also in AS ${localAs} and would discard the route; use \`med\``,
+    message:
+      `cannot be used with iBGP: router ${router} is also in AS ${localAs} and would discard the route; use \`med\``,
   }))
 }
 

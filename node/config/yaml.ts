@@ -61,7 +61,8 @@ export function readYaml(text: string): YamlReading {
   if ('message' in aliases) return refusedAt(text, aliases)
   const value = plainValue(document.contents, aliases)
   if (value === null || value === undefined) return refused('the text is empty; expected at least `haechi: 1`')
-  return { ok: true, value, document, aliases, locate: (problem) => position(lines, locate(document, aliases, problem)) }
+  const offsetOf = (problem: Problem): number => locate(document, aliases, problem)
+  return { ok: true, value, document, aliases, locate: (problem) => position(lines, offsetOf(problem)) }
 }
 
 /** The refusal of a text that exceeds a limit, if it does. Does not parse the text, and is fast at any size. */

@@ -14,7 +14,8 @@ export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8'
 /** What the page needs of a node's report. `haechi run` has no log, and so no `appliedIndex`. */
 type MetricsReport = Partial<NodeReport> & Pick<
   NodeReport,
-  'id' | 'version' | 'atEpochMs' | 'startedEpochMs' | 'residentBytes' | 'degraded' | 'revisionInForce' | 'listeners' | 'members' | 'vips'
+  | 'id' | 'version' | 'atEpochMs' | 'startedEpochMs' | 'residentBytes' | 'degraded' | 'revisionInForce'
+  | 'listeners' | 'members' | 'vips'
 >
 
 export interface MetricsInput {
@@ -58,7 +59,9 @@ export function metricsText({ report, heart, revision, sessions, sessionTable, t
     [{}, report.degraded === '' ? 0 : 1],
   ])
   if (report.appliedIndex !== undefined)
-    page.gauge('haechi_applied_index', 'Log index up to which the replicated state is applied.', [[{}, report.appliedIndex]])
+    page.gauge('haechi_applied_index', 'Log index up to which the replicated state is applied.', [
+      [{}, report.appliedIndex],
+    ])
   if (revision !== undefined)
     page.gauge('haechi_config_revision', 'Committed configuration revision as known here.', [[{}, revision]])
   if (sessions !== undefined)
