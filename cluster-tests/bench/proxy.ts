@@ -3,7 +3,7 @@
  * core 0, load and servers on core 1; user and system time of the proxy's process from /proc. And the latency that it adds.
  * All of them run throughout a case and take short turns: a shared machine's speed changes by a third within seconds.
  *
- * `npm run bench -- proxy [--case NAME[,NAME…]] [--runs N] [--seconds S] [--features all|few] [--json FILE]`
+ * `npm run bench -- proxy [--case NAME[,NAME…]] [--runs N] [--seconds S] [--features all|few] [--baseline COMMIT] [--json FILE]`
  */
 import { spawnSync, type ChildProcess } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -11,11 +11,12 @@ import { connect } from 'node:net'
 import { cpus, loadavg, release, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { checkOut } from '../release/checkout.ts'
 import { addedLatency, atRate, cases, cpuUs, onCore, saturated, type Case, type Load } from './proxy/loads.ts'
 import { backendConfiguration, backendPort, echoPort, hosts, ports, systems, type System } from './proxy/systems.ts'
 
 const { values } = parseArgs({
-  options: { json: { type: 'string' }, runs: { type: 'string', default: '9' }, seconds: { type: 'string', default: '2' }, case: { type: 'string', default: '' }, features: { type: 'string', default: 'all' } },
+  options: { json: { type: 'string' }, runs: { type: 'string', default: '9' }, seconds: { type: 'string', default: '2' }, case: { type: 'string', default: '' }, features: { type: 'string', default: 'all' }, baseline: { type: 'string' } },
 })
 /** Until code is compiled and the heap has its size, on the one core that also serves. */
 const warmUpSeconds = 8
@@ -125,7 +126,14 @@ function median(numbers: readonly number[]): number {
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN
 }
 
-const compared = systems(folder, features)
+/** The source of an earlier commit, with its own addon. */
+function baselineOf(commit: string): string {
+  const { directory } = checkOut(commit, join(folder, 'baseline'))
+  spawnSync(process.execPath, ['-e', "require('./node/cli/bootstrap.cjs').buildRing()"], { cwd: directory, stdio: 'inherit' })
+  return directory
+}
+
+const compared = systems(folder, features, values.baseline === undefined ? undefined : baselineOf(values.baseline))
 start(1, ['haproxy', '-db', '-f', backendConfiguration(folder)])
 start(1, [process.execPath, '--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'proxy/echo.ts'), String(echoPort)])
 await ready('127.0.0.1', backendPort, 'the server')
@@ -143,6 +151,8 @@ for (const what of cases.filter(({ name }) => only === undefined || only.include
     const rate = median(list.map((one) => one.perSecond)).toFixed(0).padStart(7)
     console.log(`  ${name.padEnd(8)} ${of((f) => f.userUs)} + ${of((f) => f.systemUs)} = ${of((f) => f.totalUs)}   ${rate} /s   p99 ${of((f) => f.p99Ms)} ms   failed ${failed}`)
   }
+  const toBaseline = figures.get('baseline')?.map((one, i) => figures.get('haechi')![i]!.totalUs / one.totalUs)
+  if (toBaseline !== undefined) console.log(`  Haechi ÷ ${values.baseline} ${median(toBaseline).toFixed(3)} (${Math.min(...toBaseline).toFixed(2)} to ${Math.max(...toBaseline).toFixed(2)})`)
   const ratio = median(ratios)
   const limit = process.env['HAECHI_TRANSPORT'] === 'io_uring' ? what.ringLimit : what.limit
   const spread = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`

@@ -14,12 +14,12 @@ export const backendPort = 21_080
 export const echoPort = 21_082
 export const ports = { http: 21_081, tls: 21_083, tcp: 21_084, socket: 21_085 } as const
 /** Each listens on an address of its own, so that all can run and take turns. */
-export const hosts = { haechi: '127.0.0.1', haproxy: '127.0.0.11', nginx: '127.0.0.12' } as const
+export const hosts = { haechi: '127.0.0.1', haproxy: '127.0.0.11', nginx: '127.0.0.12', baseline: '127.0.0.13' } as const
 export const smallBody = 'x'.repeat(96)
 export const largeBytes = 100_000
 
 export interface System {
-  readonly name: 'haproxy' | 'nginx' | 'haechi'
+  readonly name: keyof typeof hosts
   readonly argv: readonly string[]
 }
 
@@ -67,12 +67,16 @@ function deniedPrefixes(): string[] {
   return Array.from({ length: 1000 }, (_, i) => `198.${18 + (i >> 9)}.${(i >> 1) & 255}.${(i & 1) * 128}/25`)
 }
 
-/** @param features few: no access log, ids, traces, edits or limits */
-export function systems(folder: string, features: Features): System[] {
+/**
+ * @param features few: no access log, ids, traces, edits or limits
+ * @param baseline the directory of another version of Haechi, which then takes part too
+ */
+export function systems(folder: string, features: Features, baseline?: string): System[] {
   makeCertificate(join(folder, 'certificates'))
   const pem = join(folder, 'certificates', 'site.pem')
   writeFileSync(join(folder, 'denied.txt'), `${deniedPrefixes().join('\n')}\n`)
-  return [haproxy(folder, pem, features), nginx(folder, features), haechi(folder, features)]
+  const all = [haproxy(folder, pem, features), nginx(folder, features), haechi('haechi', root, folder, features)]
+  return baseline === undefined ? all : [...all, haechi('baseline', baseline, folder, features)]
 }
 
 function haproxy(folder: string, pem: string, features: Features): System {
@@ -212,7 +216,7 @@ ${rules}
   return { name: 'nginx', argv: ['nginx', '-c', file] }
 }
 
-function haechi(folder: string, features: Features): System {
+function haechi(name: 'haechi' | 'baseline', source: string, folder: string, features: Features): System {
   const all = features === 'all'
   const connections = all
     ? `
@@ -227,7 +231,7 @@ function haechi(folder: string, features: Features): System {
     trace: {sample: 100}
     headers: {setResponse: [{name: X-Served-By, value: bench}]}`
     : ''
-  const file = join(folder, 'haechi.yaml')
+  const file = join(folder, `${name}.yaml`)
   const a = `{name: a, address: 127.0.0.1, port: ${backendPort}}`
   const b = `{name: b, address: 127.0.0.2, port: ${backendPort}}`
   const routes = `    routes:
@@ -251,28 +255,28 @@ ${all ? `accessLists: [{name: denied, prefixes: [${deniedPrefixes().join(', ')}]
     healthCheck: {type: none}
 listeners:
   - name: web
-    address: ${hosts.haechi}
+    address: ${hosts[name]}
     port: ${ports.http}
 ${routes}
   - name: secure
-    address: ${hosts.haechi}
+    address: ${hosts[name]}
     port: ${ports.tls}
     protocol: https
     tls: {certificates: [site]}
 ${routes}
   - name: socket
-    address: ${hosts.haechi}
+    address: ${hosts[name]}
     port: ${ports.socket}
     pool: echo${connections}${requests}
   - name: plain
-    address: ${hosts.haechi}
+    address: ${hosts[name]}
     port: ${ports.tcp}
     protocol: tcp
     pool: plain${connections}
 `)
   const argv = [
-    process.execPath, '--disable-warning=ExperimentalWarning', join(root, 'node/cli/main.ts'), 'run', '--config', file, '--workers', '1', '--access-log', join(folder, 'haechi-access.log'),
+    process.execPath, '--disable-warning=ExperimentalWarning', join(source, 'node/cli/main.ts'), 'run', '--config', file, '--workers', '1', '--access-log', join(folder, `${name}-access.log`),
     '--certificates', join(folder, 'certificates'),
   ]
-  return { name: 'haechi', argv }
+  return { name, argv }
 }
