@@ -6,6 +6,10 @@ var fs = require('node:fs')
 var path = require('node:path')
 
 var args = process.argv.slice(2)
+/** The first word that is neither an option nor the value of a global one. */
+var command = args.find(function (word, index) {
+  return !word.startsWith('-') && !['--dir', '--server', '--ca'].includes(args[index - 1])
+})
 
 /** False for a clone that another user prepared, such as root for a service account. */
 function isWritable() {
@@ -22,10 +26,10 @@ async function main() {
   var installed = fs.existsSync(bootstrap.pinnedNode())
   if (!installed) await bootstrap.install()
   // Only the commands that serve traffic need the console and the addon; checking them would slow down all others.
-  if ((args.includes('start') || args.includes('run')) && isWritable()) {
+  if ((command === 'start' || command === 'run') && isWritable()) {
     // An installation without development packages (`npm ci --omit=dev`) is enough for a standalone proxy.
-    if (args.includes('start') || fs.existsSync(path.join(bootstrap.root, 'node_modules', 'vite'))) await bootstrap.install()
-    if (args.includes('start')) bootstrap.buildConsole()
+    if (command === 'start' || fs.existsSync(path.join(bootstrap.root, 'node_modules', 'vite'))) await bootstrap.install()
+    if (command === 'start') bootstrap.buildConsole()
     bootstrap.buildRing()
   }
   bootstrap.run('node/cli/main.ts', args)

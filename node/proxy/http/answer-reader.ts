@@ -1,6 +1,6 @@
 /** Reads the heads of a member's answers as their bytes arrive: interim ones and the final one, however they are split. */
 import { ascii, find } from './bytes.ts'
-import { Fault, HeadScanner, maxFields, responseFaultText, type Head } from './head.ts'
+import { Fault, HeadScanner, responseFaultText, type Head } from './head.ts'
 import { findLenientHeadEnd, normalizeResponseHead } from './normalize-response.ts'
 
 const nothing = Buffer.alloc(0)
@@ -21,6 +21,8 @@ export class AnswerReader {
   #sloppyBytes = -1
   /** Why `next` refused a head. */
   fault = ''
+  /** A head since the last `reset` was sloppy, so the connection is not to be shared again. */
+  normalized = false
 
   /** Nothing has come yet. */
   get empty(): boolean {
@@ -79,8 +81,8 @@ export class AnswerReader {
     this.buffer = Buffer.concat([normalized, buffer.subarray(headEnd, end)])
     this.start = normalized.length
     this.end = this.buffer.length
-    // The normalized head has one more field: Connection.
-    const fault = head.parseResponse(this.buffer, 0, normalized.length, Math.min(maxFields, maxHeaders + 1))
+    this.normalized = true
+    const fault = head.parseResponse(this.buffer, 0, normalized.length, maxHeaders)
     return fault === Fault.none ? 1 : this.#refuse(responseFaultText[fault] ?? 'invalid header')
   }
 
@@ -116,6 +118,7 @@ export class AnswerReader {
     this.#kept = nothing
     this.#scanner.reset()
     this.#sloppyBytes = -1
+    this.normalized = false
   }
 }
 

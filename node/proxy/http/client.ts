@@ -342,6 +342,8 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
 
   exchangeFailed(code: ErrorCode): void {
     if (!this.#exchange.started) return this.#answer(code)
+    // The whole response is out, and must not be lost to a reset.
+    if (this.#exchange.awaitsRequest) return this.exchangeDropped(code)
     // Part of an answer is out: only a failure of the connection tells the client that it is not whole.
     this.#runtime.error(this.#listener, code)
     this.#exchange.finish(code)
@@ -497,6 +499,12 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   /** The client has ended. A half-close after the whole request is allowed; the rest of a body that is not here will never come. */
   #bodyCutShort(): void {
     if (this.#request !== Request.body || this.#pending.length > 0 || this.#lingering || this.#finished) return
+    if (this.#exchange.awaitsRequest) {
+      // A client may stop its upload when it has the response (RFC 9112 §9.5).
+      this.#exchange.abandon()
+      this.#exchange.finish('')
+      return this.#next()
+    }
     this.#runtime.error(this.#listener, 'client-closed')
     this.#exchange.finish('client-closed')
     this.#breakOff()

@@ -42,6 +42,7 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
   protected minor = 1
   protected upgrade = false
   protected hasBody = false
+  /** The client waits for `100 Continue` before it sends the body. */
   protected expectsContinue = false
   /** The request has NTLM or Negotiate credentials. */
   protected signsIn = false

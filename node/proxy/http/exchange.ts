@@ -28,8 +28,10 @@ export class Exchange extends ExchangeRequest {
   /** As `Head.idleSeconds`. */
   #memberIdleSeconds = -1
   #chunksToClient = true
+  /** The response had to be normalized. */
+  #sloppy = false
   /** The response is complete, and the rest of the request still goes to the member. */
-  #awaitsRequest = false
+  awaitsRequest = false
   /** A member that had not taken all of a request at a sweep. */
   #slow: { readonly connection: Connection; readonly peer: SlowPeer } | undefined
 
@@ -53,6 +55,7 @@ export class Exchange extends ExchangeRequest {
       if (found === 0) return
       const { buffer, start, end } = reader
       if (head.status >= 200 || head.status === 101) {
+        this.#sloppy = reader.normalized
         reader.reset()
         const { health } = this.pool!
         if (health.counts) health.answered(this.slot(), head.status)
@@ -66,6 +69,7 @@ export class Exchange extends ExchangeRequest {
   }
 
   #passInterim(head: Head, buffer: Buffer): void {
+    if (head.status === 100) this.expectsContinue = false
     if (head.status === 100 && head.count === 0) {
       if (!this.client.connection.write(continueLine)) this.client.congested = true
       return
@@ -142,7 +146,7 @@ export class Exchange extends ExchangeRequest {
     const to = body.read(buffer, start, end)
     if (to < 0) return this.#badResponse('invalid chunked encoding')
     const repaired = body.repaired(buffer, start, to)
-    if (repaired !== undefined) this.#memberKeeps = false
+    if (repaired !== undefined) this.#sloppy = true
     let ok = true
     if (body.framing === Framing.chunked && !this.#chunksToClient) {
       const { spans } = body
@@ -194,7 +198,7 @@ export class Exchange extends ExchangeRequest {
 
   override sendBody(buffer: Buffer, start: number, end: number): boolean {
     const ok = super.sendBody(buffer, start, end)
-    if (!this.#awaitsRequest || !this.client.requestComplete) return ok
+    if (!this.awaitsRequest || !this.client.requestComplete) return ok
     this.#done(false)
     return true
   }
@@ -202,7 +206,7 @@ export class Exchange extends ExchangeRequest {
   // — ends —
 
   memberEnded(): void {
-    if (this.phase === Phase.body && (this.#body.framing === Framing.close || this.#awaitsRequest)) {
+    if (this.phase === Phase.body && (this.#body.framing === Framing.close || this.awaitsRequest)) {
       this.#memberKeeps = false
       return this.#done(false)
     }
@@ -216,7 +220,7 @@ export class Exchange extends ExchangeRequest {
       this.abandon()
       return this.client.exchangeFailed('descriptor-limit')
     }
-    if (this.phase === Phase.body && ((this.#body.framing === Framing.close && error === '') || this.#awaitsRequest)) {
+    if (this.phase === Phase.body && ((this.#body.framing === Framing.close && error === '') || this.awaitsRequest)) {
       this.#memberKeeps = false
       return this.#done(false)
     }
@@ -334,9 +338,9 @@ export class Exchange extends ExchangeRequest {
   #done(excess: boolean): void {
     const member = this.connected
     const { client } = this
-    const keeps = member !== undefined && this.#memberKeeps && !excess && member.usable
-    this.#awaitsRequest = keeps && !client.requestComplete && !client.lastExchange
-    if (this.#awaitsRequest) return
+    const keeps = member !== undefined && this.#memberKeeps && !excess && member.usable && (!this.#sloppy || member.signedIn)
+    this.awaitsRequest = keeps && !client.requestComplete && !client.lastExchange
+    if (this.awaitsRequest) return
     // What the kernel has not taken yet may be in this exchange's buffer, which the next request overwrites.
     if (keeps && client.requestComplete && (member.connection.flushed || member.signedIn)) {
       if (member.signedIn && !member.connection.flushed) this.head.disown()
@@ -382,7 +386,7 @@ export class Exchange extends ExchangeRequest {
   /** Between exchanges: keeps no table, and no large buffer. */
   rest(): void {
     this.#slow = undefined
-    this.#awaitsRequest = false
+    this.awaitsRequest = false
     this.pool = undefined
     this.action = this.listener.actions.at(-1)!
     this.keptBody?.rest()

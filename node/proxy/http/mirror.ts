@@ -132,7 +132,7 @@ class Copy implements MemberUser {
     if (measures) this.#measured(head.status < 500)
     const framing = framingOfAnswer(head, this.#method)
     this.#body.begin(framing, head.contentLength)
-    this.#keeps = isKept(head, framing)
+    this.#keeps = isKept(head, framing) && !reader.normalized
     this.#idleSeconds = head.idleSeconds
     const rest = reader.start
     const last = reader.end
@@ -145,6 +145,7 @@ class Copy implements MemberUser {
   #skip(buffer: Buffer, start: number, end: number): void {
     const to = this.#body.read(buffer, start, end)
     if (to < 0) return this.#fail(MemberField.errors)
+    if (this.#body.repaired(buffer, start, to) !== undefined) this.#keeps = false
     if (this.#body.done) this.#done(end > to)
   }
 

@@ -22,7 +22,7 @@ export function findLenientHeadEnd(buffer: Buffer, start: number, from: number, 
   return -1
 }
 
-/** The head `[start, end)` in its strict form. It says `Connection: close`, so that the connection is not reused. */
+/** The head `[start, end)` in its strict form. */
 export function normalizeResponseHead(buffer: Buffer, start: number, end: number): Buffer {
   const [statusLine = '', ...lines] = buffer.toString('latin1', start, end).split(/\r?\n/).filter((line) => line !== '')
   const unfolded: string[] = []
@@ -49,7 +49,7 @@ export function normalizeResponseHead(buffer: Buffer, start: number, end: number
   }
   // Transfer-Encoding overrides Content-Length, which a proxy then removes (RFC 9112 §6.3).
   if (!hasCoding) for (const length of lengths) fields.push(`Content-Length: ${length}`)
-  return ascii([statusLine.replace(/^(HTTP\/1\.[01])[ \t]+/, '$1 '), ...fields, 'Connection: close', '', ''].join('\r\n'))
+  return ascii([statusLine.replace(/^(HTTP\/1\.[01])[ \t]+/, '$1 '), ...fields, '', ''].join('\r\n'))
 }
 
 /** Removes spaces and tabs only: other control characters must reach the strict parser. */

@@ -103,6 +103,33 @@ test('a member that closes after an early challenge does not take the challenge 
   t.is(proxy.active(), 0)
 })
 
+test('a client that stops its upload after an early response still gets all of it', (t) => {
+  const proxy = FakeProxy.with(1)
+  const client = proxy.client()
+  client.stuck = true
+  const member = exchange(proxy, client, 'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nContent-Length: 4\r\n\r\nab', challenge)
+  client.peerEnds()
+  t.like(client, { sent: challenge, isEnded: true, isClosed: false })
+  t.deepEqual([member.isClosed, proxy.errors(), proxy.active()], [true, {}, 0])
+})
+
+test('an early challenge keeps the connections after 100 Continue, and not while the client waits for it', (t) => {
+  const isKept = (interim) => {
+    const proxy = FakeProxy.with(1)
+    const client = proxy.client()
+    const member = exchange(proxy, client, 'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n', interim + challenge)
+    client.receives('ab')
+    return !client.isEnded && !member.isClosed
+  }
+  t.deepEqual([isKept('HTTP/1.1 100 Continue\r\n\r\n'), isKept('')], [true, false])
+})
+
+test('a sloppy challenge keeps a signed-in connection, and a sloppy interim response ends a shared one', (t) => {
+  const proxy = FakeProxy.with(1)
+  t.false(exchange(proxy, proxy.client(), get('Authorization: NTLM b25l\r\n'), challenge.replaceAll('\r', '')).isClosed)
+  t.true(exchange(proxy, proxy.client(), get(), `HTTP/1.1 100 Continue\n\n${ok}`).isClosed)
+})
+
 for (const [connectionReuse, expected] of [[undefined, [true, false, true]], ['retryable', [true, false, false]], ['always', [true, true, true]], ['never', [false, false, false]]]) {
   test(`connectionReuse ${connectionReuse ?? 'by default'}: whether a GET, a first POST and a later POST use an idle connection`, (t) => {
     const proxy = FakeProxy.with(1, {}, connectionReuse === undefined ? {} : { connectionReuse })
