@@ -47,3 +47,8 @@ export function configuredNameOf(memberName: string): string {
   const at = memberName.indexOf('@')
   return at < 0 ? memberName : memberName.slice(0, at)
 }
+
+/** Whether a member name was made by discovery. No configured name has an `@`. */
+export function isDiscoveredName(memberName: string): boolean {
+  return memberName.includes('@')
+}

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto'
 import ipaddr from 'ipaddr.js'
 import type { NodeId } from '../../consensus/core/types.ts'
 import { SyscallError } from '../../vip/syscalls.ts'
+import { isDiscoveredName } from '../config/host-name.ts'
 import type { ConfigurationDocument } from '../config/schema.ts'
 import type { ListenerCounters, MemberHealth } from '../observe/counters.ts'
 import type { Log } from '../observe/log.ts'
@@ -93,6 +94,8 @@ export class Forwarding {
   }
 
   setMemberHealth(pool: string, member: string, health: MemberHealth): void {
+    // `forward: nat` has no discovered members, and their names would pile up here.
+    if (isDiscoveredName(member)) return
     this.#health.set(`${pool}/${member}`, health)
     if (this.#services.some((service) => service.pool === pool)) void this.#refresh()
   }

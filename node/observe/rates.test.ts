@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { NodeReport } from '../api/types.ts'
-import { Rates, trafficPoints } from './rates.ts'
+import { absentMemberMs, Rates, trafficPoints } from './rates.ts'
 
 function report(id: string, atEpochMs: number, requests: number, more: Partial<NodeReport> = {}): NodeReport {
   return {
@@ -134,4 +134,19 @@ test('routes have rates while they are taken, summed over the nodes', (t) => {
   t.deepEqual(rates.route('web', 'api'), { requestsPerSecond: 30, errorsPerSecond: 3 })
   rates.add(3000, all(taken('n1', 3000, 520), taken('n2', 3000, 10)))
   t.deepEqual(rates.route('web', 'api'), { requestsPerSecond: 0, errorsPerSecond: 0 })
+})
+
+test('bug: the totals of an absent member are dropped, and its return causes no spike', (t) => {
+  const ratesAfter = (absentMs: number): number[] => {
+    const rates = new Rates()
+    rates.add(1000, all(report('n', 1000, 5000)))
+    rates.add(1000 + absentMs, all(report('n', 1000 + absentMs, 5000, { members: [] })))
+    return [1, 2].map((second) => {
+      const atMs = 1000 + absentMs + second * 1000
+      rates.add(atMs, all(report('n', atMs, 5000 + second * 10)))
+      return rates.member('p', 'a').requestsPerSecond
+    })
+  }
+  t.deepEqual(ratesAfter(absentMemberMs), [10, 10])
+  t.deepEqual(ratesAfter(absentMemberMs + 1), [0, 10])
 })

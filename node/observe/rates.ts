@@ -21,6 +21,8 @@ export interface MemberRates {
 export const trafficPoints = 300
 /** A node whose last report is older than this contributes nothing. */
 export const staleReportMs = 3000
+/** The totals of a member are dropped when it has been in no report for this long. Reports come in pages. */
+export const absentMemberMs = 60_000
 
 const noListener: ListenerRates = {
   requestsPerSecond: 0,
@@ -40,8 +42,11 @@ interface NodeRates {
   routes: Map<string, MemberRates>
   /** Last totals of everything seen since that node's start: what was removed and comes back goes on counting there. */
   readonly listenerTotals: Map<string, ListenerCounters>
-  readonly memberTotals: Map<string, MemberCounters>
   readonly routeTotals: Map<string, RouteCounters>
+  /** Likewise, but only for `absentMemberMs`: DNS can produce new member names without end. */
+  readonly memberTotals: Map<string, { readonly counters: MemberCounters; readonly seenMs: number }>
+  /** Whether totals were dropped. An unknown member may then be one that returns with its old counts. */
+  hasDroppedMembers: boolean
 }
 
 export class Rates {
@@ -100,8 +105,9 @@ export class Rates {
     if (known === undefined) {
       const first: NodeRates = {
         report, seenMs: nowMs, listeners: new Map(), members: new Map(), routes: new Map(), listenerTotals: new Map(), memberTotals: new Map(), routeTotals: new Map(),
+        hasDroppedMembers: false,
       }
-      remember(first, report)
+      remember(first, report, nowMs)
       this.#nodes.set(id, first)
       return
     }
@@ -120,6 +126,7 @@ export class Rates {
     if (restarted) {
       known.listenerTotals.clear()
       known.memberTotals.clear()
+      known.hasDroppedMembers = false
       known.routeTotals.clear()
     }
     const routes = new Map<string, MemberRates>()
@@ -141,7 +148,7 @@ export class Rates {
     const members = new Map<string, MemberRates>()
     for (const member of report.members) {
       const key = `${member.pool}/${member.member}`
-      const old = known.memberTotals.get(key)
+      const old = known.memberTotals.get(key)?.counters ?? (known.hasDroppedMembers ? member : undefined)
       members.set(key, {
         requestsPerSecond: increase(old?.requestsTotal, member.requestsTotal) / seconds,
         errorsPerSecond:
@@ -151,7 +158,7 @@ export class Rates {
           ) / seconds,
       })
     }
-    remember(known, report)
+    remember(known, report, nowMs)
     this.#nodes.set(id, { ...known, report, seenMs: nowMs, listeners, members, routes })
   }
 
@@ -168,12 +175,19 @@ export class Rates {
   }
 }
 
-function remember(node: NodeRates, report: NodeReport): void {
+function remember(node: NodeRates, report: NodeReport, nowMs: number): void {
   for (const listener of report.listeners) {
     node.listenerTotals.set(listener.name, listener)
     for (const route of listener.routes ?? []) node.routeTotals.set(`${listener.name}/${route.name}`, route)
   }
-  for (const member of report.members) node.memberTotals.set(`${member.pool}/${member.member}`, member)
+  for (const counters of report.members) {
+    node.memberTotals.set(`${counters.pool}/${counters.member}`, { counters, seenMs: nowMs })
+  }
+  for (const [key, { seenMs }] of node.memberTotals) {
+    if (nowMs - seenMs <= absentMemberMs) continue
+    node.memberTotals.delete(key)
+    node.hasDroppedMembers = true
+  }
 }
 
 /**
