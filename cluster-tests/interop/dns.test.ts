@@ -80,6 +80,22 @@ test('lookups: families, aliases, SRV, TTL bounds, the hosts file, TCP fallback 
   t.like(silent, { addresses: undefined, error: `DNS server 127.0.0.1:${server.port} did not respond` })
 })
 
+test('bug: an SRV target with NXDOMAIN or an empty response keeps its last addresses', async (t) => {
+  const records = { 'a.internal': ['10.0.0.1'], 'b.internal': ['10.0.0.2'], 'c.internal': ['10.0.0.3'] }
+  const dnsmasq = await startDnsmasq(t, records, {
+    arguments: Object.keys(records).map((target) => `--srv-host=_db._tcp.internal,${target},81`),
+  })
+  const dns = new DnsLookup(join(scratchDirectory(t), 'hosts'))
+  const resolvers = [{ address: '127.0.0.1', port: dnsmasq.port }]
+  const settings: Dns = { ...defaultDns, resolvers, family: 'ipv4', queryTimeout: '20s' }
+  const { endpoints } = await dns.lookup('_db._tcp.internal', settings)
+  t.is(endpoints?.length, 3)
+  await dnsmasq.setRecords({ 'a.internal': ['10.0.0.1'], 'c.internal': ['fd00::3'] })
+  t.deepEqual(await dns.lookup('_db._tcp.internal', settings, endpoints!), {
+    endpoints, error: 'SRV target b.internal failed: the name has no records', refreshMs: 5000,
+  })
+})
+
 for (const transport of ['net', 'io_uring']) {
   test(`${transport}: a changed record is followed with no failed request, and outlives the DNS server`, async (t) => {
     const [port, front] = [await freePort(), await freePort()]

@@ -41,7 +41,7 @@ export class ActiveMembers {
     const snapshot = next.sources.size === 0 ? [] : this.#options.health()
     const health = new Map(snapshot.map((one) => [`${one.pool}/${one.member}`, one.health]))
     const active = this.#active?.document.pools ?? []
-    const document = withOverlap(next, active, (pool, name) => health.get(`${pool}/${name}`))
+    const document = withOverlap(configured, next, active, (pool, name) => health.get(`${pool}/${name}`))
     this.#configured = configured
     this.#active = { document, sources: next.sources }
     this.#hasOverlap = document !== next.document

@@ -43,7 +43,7 @@ export class DnsLookup {
     this.#hosts = new SystemFile(hostsPath, parseHosts)
   }
 
-  /** `previous`: the last endpoints of this name; an SRV target whose own lookup fails keeps its addresses. */
+  /** `previous`: the last endpoints of this name; an SRV target that fails or has no records keeps its addresses. */
   async lookup(name: string, settings: Dns, previous: readonly Endpoint[] = []): Promise<Lookup> {
     const { resolvers } = settings
     const base = resolvers.length > 0 ? { servers: resolvers, search: [], ndots: 1 } : this.#system.read()
@@ -108,7 +108,7 @@ export class DnsLookup {
         const host = hosts.get(target)!
         ttlSeconds = Math.min(ttlSeconds, host.ttlSeconds)
         if (host.values.length === 0) error ||= `SRV target ${target} failed: ${host.error || noRecords}`
-        const addresses = host.error === '' ? host.values : previous.filter((one) => one.target === target)
+        const addresses = host.values.length > 0 ? host.values : previous.filter((one) => one.target === target)
         return addresses.map(({ address }) => ({ address, port, priority, weight, target }))
       })
       return { values, ttlSeconds, error }

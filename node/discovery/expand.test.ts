@@ -90,7 +90,7 @@ test('a replaced member stays until its successor is up or down', (t) => {
   const { pools } = expandDocument(document, results([at('10.0.0.1')]), []).document
   const next = expandDocument(document, results([at('10.0.0.2')]), [])
   const served = (old: MemberHealth, fresh: MemberHealth | undefined): string[] =>
-    names(withOverlap(next, pools, (_, member) => (member === 'app@10.0.0.1' ? old : fresh)))
+    names(withOverlap(document, next, pools, (_, member) => (member === 'app@10.0.0.1' ? old : fresh)))
   for (const fresh of [undefined, 'checking'] as const) {
     t.deepEqual(served('up', fresh), ['app@10.0.0.2', 'app@10.0.0.1'])
   }
@@ -100,7 +100,22 @@ test('a replaced member stays until its successor is up or down', (t) => {
 
 test('a member whose address becomes a name keeps its server during the first lookup', (t) => {
   const { pools } = documentOf([{ ...app, address: '10.0.0.1' }, { name: 'gone', address: '10.0.0.2', port: 80 }])
-  t.deepEqual(names(withOverlap(expandDocument(documentOf([app]), new Map(), []), pools, () => 'up')), ['app'])
+  const document = documentOf([app])
+  t.deepEqual(names(withOverlap(document, expandDocument(document, new Map(), []), pools, () => 'up')), ['app'])
+})
+
+test('bug: a replaced member that is drained or disabled is not kept in service', (t) => {
+  const { pools } = expandDocument(documentOf([app]), results([at('10.0.0.1'), at('10.0.0.2')]), []).document
+  const served = (member: object, found: DiscoveryResults): string[] => {
+    const document = documentOf([{ ...app, ...member }])
+    const next = expandDocument(document, found, [])
+    return names(withOverlap(document, next, pools, (_, name) => (name === 'app@10.0.0.3' ? 'checking' : 'up')))
+  }
+  for (const state of ['drain', 'disabled']) {
+    const overrides = [{ name: 'app@10.0.0.1', state }]
+    t.deepEqual(served({ overrides }, results([at('10.0.0.3')])), ['app@10.0.0.3', 'app@10.0.0.2'])
+    t.deepEqual(served({ state, address: 'pending.internal' }, new Map()), [])
+  }
 })
 
 test('a failing name raises an alarm, which is critical without members', (t) => {

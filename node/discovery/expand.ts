@@ -80,11 +80,18 @@ function withCandidates(pool: Pool, results: DiscoveryResults): Pool {
   return { ...pool, members }
 }
 
-function membersOf({ overrides = [], ...member }: Member, endpoints: readonly Endpoint[]): ExpandedMember[] {
+/** Returns the state of each discovered member of a configured one, by its name. */
+export function statesOf({ state, overrides = [] }: Member): (name: string) => Member['state'] {
+  const states = new Map(overrides.map((one) => [one.name, one.state]))
+  return (name) => (state === 'disabled' ? state : (states.get(name) ?? state))
+}
+
+function membersOf(configured: Member, endpoints: readonly Endpoint[]): ExpandedMember[] {
+  const { overrides: _overrides, ...member } = configured
   const priorities = [...new Set(endpoints.map(({ priority }) => priority))].toSorted((a, b) => a - b)
   const weightOf = ({ weight }: Endpoint): number => Math.max(1, weight) * member.weight
   const scale = Math.min(1, maxWeight / Math.max(...endpoints.map(weightOf)))
-  const states = new Map(overrides.map(({ name, state }) => [name, state]))
+  const stateOf = statesOf(configured)
   return endpoints.map((endpoint) => {
     const name = nameOf(member.name, endpoint)
     const rank = priorities.indexOf(endpoint.priority)
@@ -95,7 +102,7 @@ function membersOf({ overrides = [], ...member }: Member, endpoints: readonly En
       address: endpoint.address,
       port: endpoint.port || member.port,
       weight: member.weight === 0 ? 0 : Math.max(1, Math.round(weightOf(endpoint) * scale)),
-      state: member.state === 'disabled' ? 'disabled' : (states.get(name) ?? member.state),
+      state: stateOf(name),
       ...(rank === 0 ? {} : { priority: Math.min(maxPriority, (member.priority ?? 0) + rank) }),
     }
   })
