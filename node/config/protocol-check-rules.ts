@@ -9,7 +9,12 @@ export function patternsOfCheck({ expectBodyPattern, steps = [] }: HealthCheck):
   return [expectBodyPattern, ...steps.map(({ pattern }) => pattern)].filter((pattern) => pattern !== undefined)
 }
 
-/** Whether the check connects to the address and port that the member's traffic goes to. */
+/** Whether only members with a certain replication role pass the check. */
+export function checksRole({ type, role }: HealthCheck): boolean {
+  return type !== 'none' && role !== undefined
+}
+
+/** Whether the check connects to the address and port that the member's traffic goes to. Never for port 0. */
 export function probesTrafficPort(check: HealthCheck, member: Member): boolean {
   return check.address === undefined && (member.checkPort ?? check.port ?? member.port) === member.port
 }

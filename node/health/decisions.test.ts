@@ -31,6 +31,12 @@ for (const [what, members, threshold, expected] of eligibility) {
   })
 }
 
+test('bug: with a role check, members that are checking are never eligible, not even in panic', (t) => {
+  t.deepEqual(eligibleMembers(['down', 'checking'], 0, true), [false, false])
+  t.deepEqual(eligibleMembers(['ejected', 'checking'], 0, true), [true, false])
+  t.deepEqual(eligibleMembers(['up', 'down', 'checking'], 100, true), [true, true, false])
+})
+
 // — ejection —
 
 const policy: EjectionPolicy = { failures: 5, ejectionMs: 1000, maxEjectionMs: 3000, maxEjected: 50 }

@@ -9,8 +9,11 @@ import type { MemberHealth } from '../observe/counters.ts'
  * `panicThreshold`, all of them are used. When nearly everything seems down, either the check is wrong, or the few that are left
  * could not carry the load alone.
  * @param panicThreshold percent; 0: never
+ * @param checksRole members that are still being checked are never used: they may have the wrong replication role
  */
-export function eligibleMembers(health: readonly MemberHealth[], panicThreshold: number): boolean[] {
+export function eligibleMembers(
+  health: readonly MemberHealth[], panicThreshold: number, checksRole = false,
+): boolean[] {
   const serving = (now: MemberHealth): boolean => now !== 'draining' && now !== 'disabled'
   if (panicThreshold > 0) {
     let all = 0
@@ -21,8 +24,11 @@ export function eligibleMembers(health: readonly MemberHealth[], panicThreshold:
       // Nobody has said yet that those are not well.
       if (now === 'up' || now === 'checking') healthy++
     }
-    if (healthy * 100 < panicThreshold * all) return health.map(serving)
+    if (healthy * 100 < panicThreshold * all) {
+      return health.map((now) => serving(now) && !(checksRole && now === 'checking'))
+    }
   }
-  const used: MemberHealth = health.includes('up') ? 'up' : health.includes('checking') ? 'checking' : 'ejected'
+  const fallback = !checksRole && health.includes('checking') ? 'checking' : 'ejected'
+  const used: MemberHealth = health.includes('up') ? 'up' : fallback
   return health.map((now) => now === used)
 }

@@ -10,7 +10,7 @@ import type { MemberHealth } from '../observe/counters.ts'
 import { bytesOf } from './payload.ts'
 import { createProbe, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'
 import { protocolSettings, type OpenPassword } from './protocols/settings.ts'
-import { afterProbe, unchecked, type Transitions } from './transitions.ts'
+import { afterProbe, afterWrongRole, unchecked, type Transitions } from './transitions.ts'
 
 export interface HealthMonitorOptions {
   /** A member has another health than before, or is new. Called synchronously, also from within `configure`. */
@@ -258,7 +258,9 @@ class Monitor implements HealthMonitor {
     if (watched.running !== controller) return
     watched.running = undefined
     watched.lastProbe = result.detail
-    watched.transitions = afterProbe(watched.transitions, result.success, watched.check)
+    watched.transitions = result.wrongRole === true
+      ? afterWrongRole(watched.transitions, watched.check)
+      : afterProbe(watched.transitions, result.success, watched.check)
     const { pool, member } = watched
     this.#options.onProbe?.(pool, member.name, result)
     this.#show(watched, result.detail)

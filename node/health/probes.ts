@@ -62,6 +62,8 @@ export interface ProbeResult {
   /** For people: `200 in 3 ms`, `connection refused`. */
   readonly detail: string
   readonly durationMs: number
+  /** The probe failed because the server reported another replication role. */
+  readonly wrongRole?: true
 }
 
 /**
@@ -75,7 +77,7 @@ export interface Attempt {
   readonly settled: boolean
   /** `in 3 ms`, for the detail. */
   took(): string
-  end(success: boolean, detail: string): void
+  end(success: boolean, detail: string, wrongRole?: boolean): void
 }
 
 /** @param checksDirectory where the programs of script checks are; undefined: there are none */
@@ -125,12 +127,12 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
         return settled
       },
       took: () => `in ${Math.max(1, Math.round(now() - startedMs))} ms`,
-      end(success, detail) {
+      end(success, detail, wrongRole = false) {
         if (settled) return
         settled = true
         signal.removeEventListener('abort', abort)
         cleanUp?.()
-        resolve({ success, detail, durationMs: now() - startedMs })
+        resolve({ success, detail, durationMs: now() - startedMs, ...(wrongRole ? { wrongRole } : {}) })
       },
     }
     if (signal.aborted) return abort()

@@ -30,7 +30,8 @@ export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   return socket
 }
 
-function serverName({ type, sni = '', host, hostName = '' }: ProbeTarget): string {
+/** The name sent as SNI; empty: none. */
+export function serverName({ type, sni = '', host, hostName = '' }: ProbeTarget): string {
   if (sni !== '') return sni
   if (type !== 'https' || host === '') return hostName
   const name = host.replace(/:[0-9]*$/, '')

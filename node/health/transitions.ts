@@ -43,3 +43,8 @@ export function afterProbe(before: Transitions, success: boolean, { rise, fall }
       throw new Error(`unknown verdict ${String(verdict satisfies never)}`)
   }
 }
+
+/** The state after a probe that found the wrong replication role. For a member without a verdict, one is enough. */
+export function afterWrongRole(before: Transitions, thresholds: Thresholds): Transitions {
+  return afterProbe(before, false, before.verdict === 'checking' ? { ...thresholds, fall: 1 } : thresholds)
+}

@@ -7,6 +7,7 @@
 import { durationMs } from '../config/duration.ts'
 import { defaultListenerDrain, defaultUdpTimeout } from '../config/layer4-schema.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../config/schema.ts'
+import { checksRole } from '../config/protocol-check-rules.ts'
 import { eligibleMembers } from '../health/eligible.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { inForce } from '../proxy/balance/groups.ts'
@@ -99,7 +100,8 @@ function placesOf(pool: Pool, health: readonly MemberHealth[]): number[] {
   const members = pool.members.map(({ priority = 0, backup = false }) => ({ priority, backup }))
   const weights = pool.members.map(({ weight }) => weight)
   // Without a weight it serves nobody: it is not what others are waited for.
-  const eligible = eligibleMembers(health.map((now, member) => (weights[member] === 0 ? 'disabled' : now)), pool.panicThreshold ?? 0)
+  const weighted = health.map((now, member) => (weights[member] === 0 ? 'disabled' : now))
+  const eligible = eligibleMembers(weighted, pool.panicThreshold ?? 0, checksRole(pool.healthCheck))
   const used = inForce(members, eligible, pool.minimumMembers ?? 1)
   if (pool.balance !== 'hash') return [...schedule(weights.map((weight, member) => (used[member] === 1 ? weight : 0)), maxPlaces)]
   const table = maglevTable(pool.members.map(({ address, port }) => `${address} ${port}`), weights, Math.min(maxPlaces, tableSize(weights)))

@@ -64,3 +64,10 @@ test('a node that was no router lets nothing else pass', (t) => {
   t.deepEqual(rules({}).chains.get('forward')?.slice(2), ['meta nfproto ipv4 drop'])
   t.deepEqual(rules({}, { closed: [] }).chains.get('forward')?.slice(2), [])
 })
+
+test('bug: with a role check, nothing is forwarded to members that are checking', (t) => {
+  const places = (healthCheck: object): readonly number[] =>
+    services({ pool: { healthCheck }, health: { a: 'down', b: 'checking' } })[0]!.places
+  t.deepEqual(places({ type: 'redis', role: 'primary' }), [])
+  t.deepEqual(places({ type: 'redis' }), [1])
+})

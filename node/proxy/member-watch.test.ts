@@ -380,6 +380,41 @@ test('closeOnDown: a waiting request gets 503, and the member serves again when 
   t.regex(next.sent, /^HTTP\/1\.1 200 /)
 })
 
+test('bug: with a role check, a member that is checking gets neither new nor persistent clients', (t) => {
+  const bench = new Bench(1, { ...base, healthCheck: { type: 'redis', role: 'primary' } })
+  const { proxy } = bench
+  const pool = proxy.listener.pools[0]!
+  bench.watch.setHealth(0, 'checking', bench.nowMs)
+  t.regex(bench.answers(200), /^HTTP\/1\.1 503 /)
+  t.is(proxy.connections.length, 0)
+  t.false(pool.keeps(0))
+  bench.watch.setHealth(0, 'up', bench.nowMs)
+  t.true(pool.keeps(0))
+})
+
+test('bug: closeOnDown closes the connections of a member that discovery removes', async (t) => {
+  const closedAfterMs = async (name: string, settings: object): Promise<number | undefined> => {
+    const bench = new Bench(1, { ...base, ...settings }, { protocol: 'tcp' })
+    const { proxy, watch } = bench
+    const pool = proxy.table.pools[0]!
+    watch.configure({ ...proxy.table, pools: [{ ...pool, members: [{ ...pool.members[0]!, name }] }] }, bench.nowMs)
+    const client = bench.tcpClient()
+    proxy.last.connects()
+    watch.configure({ ...proxy.table, pools: [{ ...pool, members: [] }] }, bench.nowMs)
+    for (let ms = 250; ms <= 2000; ms += 250) {
+      bench.passes(250)
+      proxy.passes(100)
+      await settled()
+      if (client.isClosed) return ms
+    }
+    return undefined
+  }
+  t.is(await closedAfterMs('db@192.0.2.10', { closeOnDown: true }), 250)
+  t.is(await closedAfterMs('db@192.0.2.10', { closeOnDown: true, drainTimeout: '1s' }), 1000)
+  t.is(await closedAfterMs('db@192.0.2.10', {}), undefined)
+  t.is(await closedAfterMs('db', { closeOnDown: true }), undefined)
+})
+
 test('drain: the deadline holds for disabled members, and goes away with its setting', (t) => {
   const bench = new Bench(1, { ...base, drainTimeout: '10s' })
   bench.watch.setHealth(0, 'draining', bench.nowMs)

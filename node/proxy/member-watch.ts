@@ -3,6 +3,7 @@
  * those that came up grow, ends what draining members still have, and moves the circuit breakers on. Looks at the shared counters
  * a few times a second; what it decides is in shared memory for the workers' next choice.
  */
+import { isDiscoveredName } from '../config/host-name.ts'
 import { circuitCells, resetCircuit, watchCircuit, type CircuitState, type CircuitWatch } from '../health/circuit.ts'
 import { ejectMembers, failsTooOften, neverEjected, type Ejection } from '../health/ejection.ts'
 import { slowStartFactors } from '../health/slow-start.ts'
@@ -69,13 +70,16 @@ export class MemberWatch {
   /** Another table is about to come into force. */
   configure({ pools }: RouteTable, nowMs: number): void {
     const wanted = new Set(pools.flatMap((pool) => pool.members.map((member) => member.slot)))
+    const closing = new Set(pools.filter(({ health }) => health.closeOnDown).map(({ slot }) => slot))
     for (const pool of this.#pools) {
-      for (const { slot } of pool.members) {
+      for (const { slot, name } of pool.members) {
         if (wanted.has(slot)) continue
         this.#members.delete(slot)
         this.#firstVerdicts.delete(slot)
         this.#draining.delete(slot)
-        if (pool.health.drainMs > 0) this.#leaving.set(slot, nowMs + pool.health.drainMs)
+        // A removed member is no longer probed, so it would never go down and have its connections closed.
+        const closes = closing.has(pool.slot) && isDiscoveredName(name)
+        if (pool.health.drainMs > 0 || closes) this.#leaving.set(slot, nowMs + pool.health.drainMs)
       }
     }
     for (const { members, health } of pools) {
@@ -163,8 +167,9 @@ export class MemberWatch {
       this.#shared.cut(slot, drainMs > 0 && nowMs - since >= drainMs)
     }
     for (const [slot, atMs] of this.#leaving) {
+      // Also when it is idle: a worker that still has the old table may connect to it.
+      if (nowMs >= atMs) this.#shared.cut(slot, true)
       if (this.#shared.active(slot) === 0) this.#leaving.delete(slot)
-      else if (nowMs >= atMs) this.#shared.cut(slot, true)
     }
   }
 
@@ -189,7 +194,9 @@ export class MemberWatch {
   }
 
   #show(slot: number, { base, ejection }: Watched): void {
-    const health = ejection.untilMs > 0 && (base === 'up' || base === 'checking') ? 'ejected' : base
+    // Ejected members are the last resort, which a member of unknown role must not be.
+    const mayServe = base === 'up' || (base === 'checking' && this.#poolOf.get(slot)?.health.checksRole !== true)
+    const health = ejection.untilMs > 0 && mayServe ? 'ejected' : base
     if (this.#shared.health(slot) !== health) this.#shared.setHealth(slot, health)
   }
 

@@ -134,7 +134,9 @@ export class PoolRuntime {
 
   /** Whether the member keeps the clients that belong to it: also one that drains (until its deadline), has weight 0, or is not in force. */
   keeps(member: number): boolean {
-    return this.#shared.keepsClients(this.plan.members[member]!.slot)
+    const { slot } = this.plan.members[member]!
+    if (this.plan.health.checksRole && this.#shared.health(slot) === 'checking') return false
+    return this.#shared.keepsClients(slot)
   }
 
   /** Whether there are members in force. After `pick` has found none: all of them are at their limits, so waiting may help. */
@@ -256,7 +258,7 @@ export class PoolRuntime {
   #eligible(): boolean[] {
     // Without a weight it serves nobody: it is not what others are waited for, or what the pool is well by.
     const health = this.plan.members.map(({ slot, weight }) => (weight === 0 ? 'disabled' : this.#shared.health(slot)))
-    return eligibleMembers(health, this.plan.health.panicThreshold)
+    return eligibleMembers(health, this.plan.health.panicThreshold, this.plan.health.checksRole)
   }
 
   #refresh(): void {

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { checkServerIdentity } from 'node:tls'
 import type { ProbeTarget } from '../probes.ts'
-import { errorText, openPlain, openTls, printable, tlsText } from '../sockets.ts'
+import { errorText, openPlain, openTls, printable, serverName, tlsText } from '../sockets.ts'
 import type { Role } from './settings.ts'
 
 /** What one probe may receive in all. */
@@ -67,7 +67,7 @@ export class Channel {
   async startTlsUnverified(): Promise<CheckFailure | undefined> {
     // Bytes from before the handshake must not pass for protected ones.
     if (this.#buffer.length > 0) throw unexpected(this.#buffer)
-    const { verify, sni, address } = this.#target
+    const { verify, address } = this.#target
     this.#socket.off('data', this.#received)
     this.#state = 'handshake'
     const socket = openTls({ ...this.#target, verify: false }, this.#socket).on('secureConnect', () => this.#opened())
@@ -76,7 +76,7 @@ export class Channel {
     await this.ready()
     if (verify !== true) return undefined
     const error = socket.authorized
-      ? checkServerIdentity(sni ?? address, socket.getPeerCertificate())
+      ? checkServerIdentity(serverName(this.#target) || address, socket.getPeerCertificate())
       : Object.assign(new Error(), { code: String(socket.authorizationError) })
     return error === undefined ? undefined : new CheckFailure(`TLS: ${tlsText(error)}`)
   }

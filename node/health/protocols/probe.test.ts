@@ -1,8 +1,10 @@
 /** Steps, and protocol checks against servers that misbehave. Real servers are in cluster-tests/interop. */
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
+import { createServer as createTlsServer } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
 import { validateDocument } from '../../config/validate.ts'
+import { TestAuthority } from '../../proxy/tls/test-certificates.ts'
 import { createHealthMonitor } from '../monitor.ts'
 import { createProbe } from '../probes.ts'
 import { maxReceivedBytes } from './channel.ts'
@@ -91,4 +93,46 @@ test('SCRAM refuses a foreign nonce, excessive iterations and a wrong server sig
   await t.throwsAsync(scram.clientFinal(`r=${nonce}x,s=AAAA,i=100001`, 'a'), { message: /SCRAM iterations/ })
   await scram.clientFinal(`r=${nonce}x,s=AAAA,i=1`, 'a')
   t.throws(() => scram.verify('v=AAAA'), { message: /signature/ })
+})
+
+test('bug: a verified TLS check accepts the certificate for the DNS name of a member', async (t) => {
+  const authority = await TestAuthority.create('backend')
+  const { chain: cert, key } = await authority.issue('db', ['db.internal'])
+  const server = createTlsServer({ cert, key }, (socket) => {
+    socket.on('error', () => socket.destroy()).once('data', () => socket.end('+PONG\r\n'))
+  }).listen(0, '127.0.0.1')
+  t.teardown(() => void server.close())
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const target = { address: '127.0.0.1', port, path: '', host: '', expectStatus: '', timeoutMs: 60_000 }
+  const trust = { verify: true, authorities: authority.pem }
+  const steps = [{ send: bytes('PING'), expect: bytes('+PONG') }]
+  for (const check of [{ type: 'redis', tls: 'direct' }, { type: 'tls', steps }] as const) {
+    const detail = async (names: object): Promise<string> =>
+      (await createProbe(undefined)({ ...target, ...trust, ...check, ...names }, () => 0, new AbortController().signal))
+        .detail
+    t.regex(await detail({ hostName: 'db.internal' }), /^check passed/)
+    t.regex(await detail({ hostName: 'other.internal', sni: 'db.internal' }), /^check passed/)
+    for (const names of [{}, { hostName: 'other.internal' }, { hostName: 'db.internal', sni: 'other.internal' }]) {
+      t.is(await detail(names), 'TLS: the certificate is for another name')
+    }
+  }
+})
+
+test('bug: the wrong role takes a member from checking to down with one probe', async (t) => {
+  const info = 'role:slave\r\n'
+  const port = await listen(t, (socket) => socket.on('data', (data) => {
+    if (data.includes('PING')) socket.write('+PONG\r\n')
+    if (data.includes('INFO')) socket.write(`$${info.length}\r\n${info}\r\n`)
+  }))
+  const healthCheck = { type: 'redis', role: 'primary', fall: 3, timeout: '60s' }
+  const members = [{ name: 'a', address: '127.0.0.1', port }]
+  const result = validateDocument({ pools: [{ name: 'p', members, healthCheck }] })
+  if (!result.ok) throw new Error(JSON.stringify(result.problems))
+  const probed = Promise.withResolvers<void>()
+  const monitor = createHealthMonitor({ onChange: () => undefined, onProbe: () => probed.resolve(), random: () => 0 })
+  t.teardown(() => monitor.stop())
+  monitor.configure(result.document.pools)
+  await probed.promise
+  t.like(monitor.snapshot(), [{ health: 'down', lastProbe: 'role is replica, expected primary' }])
 })

@@ -1,5 +1,5 @@
 /** Runs one probe of a check with steps, or of a ready-made protocol check: connection, timeout, role and closing. */
-import type { Attempt, ProbeTarget } from '../probes.ts'
+import type { Attempt, ProbeResult, ProbeTarget } from '../probes.ts'
 import { printable } from '../sockets.ts'
 import { Channel, CheckFailure, type Protocol } from './channel.ts'
 import { checkLdap } from './ldap.ts'
@@ -12,6 +12,8 @@ import { runSteps } from './steps.ts'
 const protocols: Readonly<Partial<Record<ProbeTarget['type'], Protocol>>> = {
   postgresql: checkPostgresql, mysql: checkMysql, redis: checkRedis, smtp: checkSmtp, ldap: checkLdap,
 }
+
+type Outcome = Omit<ProbeResult, 'durationMs'>
 
 /** How long the server has to close its side after a finished probe. */
 const closeMs = 1000
@@ -26,10 +28,11 @@ export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
   const channel = new Channel(target)
   const timer = setTimeout(() => one.end(false, timeoutText(channel, target)), target.timeoutMs)
   let finished = false
-  const outcome = converse(channel, target, one).catch((error: unknown) => ({ success: false, detail: failureText(error) }))
-  void outcome.then(({ success, detail }) => {
+  const outcome = converse(channel, target, one)
+    .catch((error: unknown): Outcome => ({ success: false, detail: failureText(error) }))
+  void outcome.then(({ success, detail, wrongRole }) => {
     finished = true
-    one.end(success, detail)
+    one.end(success, detail, wrongRole)
   })
   return () => {
     clearTimeout(timer)
@@ -47,13 +50,13 @@ export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
   }
 }
 
-async function converse(channel: Channel, target: ProbeTarget, one: Attempt): Promise<{ success: boolean; detail: string }> {
+async function converse(channel: Channel, target: ProbeTarget, one: Attempt): Promise<Outcome> {
   await channel.ready()
   if (target.type === 'tls' || target.tls === 'direct') await channel.startTls()
   const role = await (protocols[target.type] ?? runSteps)(channel, target)
   if (target.role === undefined) return { success: true, detail: `check passed ${one.took()}` }
   if (role === target.role) return { success: true, detail: `role is ${target.role} ${one.took()}` }
-  return { success: false, detail: `role is ${String(role)}, expected ${target.role}` }
+  return { success: false, detail: `role is ${String(role)}, expected ${target.role}`, wrongRole: true }
 }
 
 /** Anything but a `CheckFailure` comes from reading a truncated message, or from an unusable key. */

@@ -1,6 +1,7 @@
 /** What the workers and the main thread need of a pool's health settings. Pure. */
 import { durationMs } from '../../config/duration.ts'
 import { defaultFailures } from '../../config/health-schema.ts'
+import { checksRole } from '../../config/protocol-check-rules.ts'
 import type { Maintenance, Pool } from '../../config/schema.ts'
 import type { CircuitLimits } from '../../health/circuit.ts'
 import type { EjectionPolicy, ErrorRate } from '../../health/ejection.ts'
@@ -18,13 +19,16 @@ export interface HealthPlan {
   readonly drainMs: number
   /** Whether the connections of a member are closed when its check marks it down. */
   readonly closeOnDown: boolean
+  /** The check asks for a replication role: members that are still `checking` get no traffic. */
+  readonly checksRole: boolean
   readonly circuit: CircuitLimits | undefined
   readonly maintenance: Maintenance | undefined
 }
 
 const optionalMs = (duration: string | undefined): number => (duration === undefined ? 0 : durationMs(duration))
 
-export function healthPlan({ passiveHealth, panicThreshold, slowStart, drainTimeout, closeOnDown, circuitBreaker, maintenance }: Pool): HealthPlan {
+export function healthPlan(pool: Pool): HealthPlan {
+  const { passiveHealth, panicThreshold, slowStart, drainTimeout, closeOnDown, circuitBreaker, maintenance } = pool
   return {
     ejection: passiveHealth === undefined ? undefined : {
       failures: passiveHealth.failures,
@@ -42,6 +46,7 @@ export function healthPlan({ passiveHealth, panicThreshold, slowStart, drainTime
     slowStartMs: optionalMs(slowStart),
     drainMs: optionalMs(drainTimeout),
     closeOnDown: closeOnDown ?? false,
+    checksRole: checksRole(pool.healthCheck),
     circuit: circuitBreaker === undefined ? undefined : {
       failures: circuitBreaker.failures,
       openMs: durationMs(circuitBreaker.openTime),
