@@ -98,12 +98,12 @@ export function stepsOf(tier: Tier): readonly Step[] {
     ]
   }
   return [
+    image('build', 'build', '--any-packages'),
+    image('three machines become a cluster, and the holder loses its power', 'test'),
     { name: 'long tests', files, concurrency: 2 },
     { name: 'randomized tests with a fresh seed', files: all.filter((file) => tierOf(file) === 'fast' && isRandomized(file)), concurrency: 2 },
     sim('two minutes of fresh seeds', '--minutes', '2'),
     sim('every mutant is caught', '--mutants'),
     script('the data plane under AddressSanitizer and UBSan', 'cluster-tests/sanitized.ts', [], ringNeeds()),
-    image('build', 'build', '--any-packages'),
-    image('three machines become a cluster, and the holder loses its power', 'test'),
   ]
 }
