@@ -50,7 +50,7 @@ withBrowser('the balancing of a pool is edited: a hash with its options, limits 
     await page.goto('/pools/shop')
     await settled(page)
     await unfold(page)
-    await page.getByRole('switch', { name: 'Dynamic weights' }).click({ force: true })
+    await page.getByRole('switch', { name: 'Dynamic weights' }).press('Space')
     await choose('Balancing', 'Hash')
     await page.getByRole('switch', { name: 'Dynamic weights' }).waitFor({ state: 'detached' })
     await choose('Key', 'Header')
@@ -61,16 +61,16 @@ withBrowser('the balancing of a pool is edited: a hash with its options, limits 
     await page.getByLabel('Most connections of shop-1').fill('50')
     await page.getByLabel('Priority of shop-2').fill('1')
     await page.getByText('Backup', { exact: true }).waitFor()
-    await page.getByRole('switch', { name: 'shop-2 is a backup' }).click({ force: true })
+    await page.getByRole('switch', { name: 'shop-2 is a backup' }).press('Space')
     const hashed = await apply()
     t.like(hashed, { balance: 'hash', hash: { on: 'header', name: 'X-Tenant', balanceFactor: 125 }, minimumMembers: 2, dynamicWeights: undefined })
     t.like(hashed.members.find(({ name }) => name === 'shop-1'), { maxConnections: 50, backup: undefined })
     t.like(hashed.members.find(({ name }) => name === 'shop-2'), { priority: 1, backup: true })
 
     await choose('Balancing', 'Least response time')
-    await page.getByRole('switch', { name: 'Dynamic weights' }).click({ force: true })
+    await page.getByRole('switch', { name: 'Dynamic weights' }).press('Space')
     await page.getByLabel('Minimum members').fill('1')
-    await page.getByRole('switch', { name: 'shop-2 is a backup' }).click({ force: true })
+    await page.getByRole('switch', { name: 'shop-2 is a backup' }).press('Space')
     const measured = await apply()
     t.like(measured, { balance: 'least-response-time', hash: undefined, minimumMembers: undefined, dynamicWeights: true })
     t.false('backup' in measured.members.find(({ name }) => name === 'shop-2')!)
@@ -143,7 +143,7 @@ withBrowser('the health of a pool is edited: check, passive health, circuit brea
       await page.getByTestId('applied-close').click()
       return fixture.current.document.pools.find((pool) => pool.name === 'shop')!
     }
-    const flip = async (name: string) => await page.getByRole('switch', { name }).click({ force: true })
+    const flip = async (name: string) => await page.getByRole('switch', { name }).press('Space')
     await page.goto('/pools/shop')
     await settled(page)
     await unfold(page)
@@ -245,7 +245,7 @@ withBrowser('what holds only defaults is folded away, says what it holds, and op
     await head.focus()
     await page.keyboard.press('Enter')
     await page.getByTestId('listener-per-source').fill('0')
-    await page.getByTestId('listener-rate-limit').click({ force: true })
+    await page.getByTestId('listener-rate-limit').press('Space')
     await page.keyboard.press('Tab')
     await panel.getByLabel('Requests').fill('0')
     await panel.locator('.mantine-InputWrapper-error').waitFor()
@@ -299,7 +299,7 @@ withBrowser('a route is edited: further rules, weighted pools, rewrites, retries
     await page.getByLabel('Path, regular expression').last().fill('^/v([0-9]+)')
     await page.getByLabel('Replacement').fill('/version/$1')
     await page.getByLabel('Whole exchange').fill('20s')
-    await page.getByTestId('route-retries').click({ force: true })
+    await page.getByTestId('route-retries').press('Space')
     await tag('After statuses', '503')
     await page.getByLabel('Set in requests').first().fill('X-Version: new')
     const route = (await apply()).routes.at(-1)!
@@ -322,6 +322,35 @@ withBrowser('a route is edited: further rules, weighted pools, rewrites, retries
     t.like(listener, { redirectToHttps: 443, normalizePath: 'forward' })
     const redirected = listener.routes.at(-1)!
     t.like(redirected, { redirect: { status: 302, scheme: 'https', keepQuery: true }, pools: undefined, retries: undefined, rewrite: undefined })
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('a listener gets Via, a body limit, header variables, rewrites and an error page', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    await page.goto('/listeners/web')
+    await settled(page)
+    await unfold(page)
+    const panel = page.getByTestId('listener-requests')
+    await panel.getByTestId('listener-via').press('Space')
+    await panel.getByTestId('body-limit').fill('10485760')
+    await panel.getByLabel('Set in requests').fill('X-Real-IP: $client_ip')
+    await panel.getByLabel('Location').fill('http://app:8080/ /')
+    await panel.getByTestId('add-error-page').click()
+    await panel.getByLabel('Page', { exact: true }).fill('<h1>Back soon</h1>')
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(panel, 'listener-http-settings')
+    await page.getByTestId('draft-review').click()
+    await page.getByTestId('changes').waitFor()
+    await page.getByTestId('apply').click()
+    await page.getByTestId('applied').waitFor()
+    t.like(fixture.current.document.listeners.find(({ name }) => name === 'web'), {
+      via: true,
+      maxRequestBodyBytes: 10_485_760,
+      headers: { setRequest: [{ name: 'X-Real-IP', value: '$client_ip', variables: true }] },
+      rewriteResponse: { location: [{ from: 'http://app:8080/', to: '/' }] },
+      errorPages: [{ statuses: [502, 503, 504], body: '<h1>Back soon</h1>' }],
+    })
     t.deepEqual(errors, [])
   })
 })

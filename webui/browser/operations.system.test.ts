@@ -149,7 +149,7 @@ withBrowser('why a member is not simply up, why requests failed, and what a cert
     // The stapling alone may change: certificate and key stay.
     await page.getByRole('button', { name: 'Replace shop' }).click()
     t.true(await page.getByTestId('certificate-put').isDisabled())
-    await page.getByTestId('certificate-ocsp-fetch').click({ force: true })
+    await page.getByTestId('certificate-ocsp-fetch').press('Space')
     const sent = page.waitForRequest((request) => request.method() === 'PUT')
     await page.getByTestId('certificate-put').click()
     t.deepEqual((await sent).postDataJSON(), { kind: 'key-pair', ocspFetch: false })
