@@ -10,7 +10,14 @@ import { freePort, scratchDirectory, startProgram, testWith } from '../interop/p
 
 const execute = promisify(execFile)
 export const root = join(import.meta.dirname, '../..')
-export const withTools = testWith('nginx', 'git', 'cc', 'c++')
+
+/** Declares a test that installs packages, which takes minutes without output when the registry is slow. */
+export function withTools(title: string, run: (t: ExecutionContext) => Promise<void>): void {
+  testWith('nginx', 'git', 'cc', 'c++')(title, (t) => {
+    t.timeout(900_000)
+    return run(t)
+  })
+}
 
 /** As in a user's shell: without the checkout's programs, and without what `npm test` has set. */
 const environment = {
