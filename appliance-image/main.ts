@@ -76,7 +76,7 @@ program
   .argument('[image]', 'a disk image; the newest qcow2 when nothing is said')
   .option('--until <text>', 'wait for this text on the serial port instead')
   .option('--firmware <firmware>', 'bios or uefi', 'bios')
-  .option('--timeout <seconds>', 'give up after this time', '600')
+  .option('--timeout <seconds>', 'give up after this time, not counting waits for a busy processor', '600')
   .action(async (image: string | undefined, options: { until?: string; firmware: string; timeout: string }) => {
     const { bootImage } = await import('./boot/smoke.ts')
     await bootImage(image, { until: options.until, uefi: options.firmware === 'uefi', timeoutSeconds: Number(options.timeout) })

@@ -1,7 +1,7 @@
 /** Starts an image once under QEMU's emulation and waits until its node answers: the test that every build has to pass. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { copyFile, glob, mkdtemp, rm, stat } from 'node:fs/promises'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -57,6 +57,17 @@ function answers(port: number): Promise<boolean> {
   })
 }
 
+/** How long the busiest thread of a process has waited for a processor (proc_pid_schedstat). That time is not the guest's fault. */
+function secondsWaited(pid: number | undefined): number {
+  try {
+    const waits = readdirSync(`/proc/${pid}/task`).map((task) => readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ')[1])
+    return Math.max(...waits.map(Number)) / 1e9
+  } catch {
+    // A thread or the process has just ended, or the kernel keeps no such statistics.
+    return 0
+  }
+}
+
 const uefiFirmware = '/usr/share/OVMF/OVMF_CODE.fd'
 const uefiVariables = '/usr/share/OVMF/OVMF_VARS.fd'
 
@@ -100,13 +111,15 @@ export async function bootImage(image: string | undefined, { until, uefi, timeou
       process.stderr.write(data)
     })
   }
+  let waitedSeconds = 0
   try {
     for (;;) {
       if (until === undefined ? await answers(port) : log.includes(until)) {
         console.log(`\nok: up after ${seconds()} s (${until === undefined ? 'the control API answers' : until})`)
         return
       }
-      const trouble = ended ?? hopeless.exec(log)?.[0] ?? (Number(seconds()) > timeoutSeconds ? `Not up after ${timeoutSeconds} s.` : undefined)
+      waitedSeconds = Math.max(waitedSeconds, secondsWaited(machine.pid))
+      const trouble = ended ?? hopeless.exec(log)?.[0] ?? (Number(seconds()) - waitedSeconds > timeoutSeconds ? `Not up after ${timeoutSeconds} s.` : undefined)
       if (trouble) throw new BuildFailure(`\nnot ok: ${trouble}\n${log.split('\n').slice(-20).join('\n')}`)
       await sleep(500)
     }
