@@ -1,9 +1,10 @@
 /** `haechi import FILE`: a haproxy.cfg or nginx.conf as a configuration document, and line by line what could not be taken over. */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { basename, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
 import type { CertificateNeed, NoteKind } from './import/draft.ts'
 import { convert, formatOf, type Conversion, type Format } from './import/import.ts'
+import { diskFiles } from './import-files.ts'
 import type { CommandContext } from './program.ts'
 import { exit, Failure, paint, printable, type Colour, type Terminal } from './terminal.ts'
 
@@ -34,7 +35,7 @@ async function run(file: string, options: Options, command: Command, context: Co
   if (output !== undefined && options.force !== true && existsSync(output)) throw new Failure(`${options.output} is there already; nothing was written`, exit.usage, 'Add --force to overwrite it.')
   const format = options.format ?? formatOf(text)
   if (format === undefined) throw new Failure(`${file} is neither a haproxy.cfg nor an nginx.conf, as far as can be seen`, exit.error, 'Say which with --format.')
-  const made = convert(text, format)
+  const made = convert(text, format, diskFiles(file === '-' ? terminal.cwd : dirname(resolve(terminal.cwd, file)), terminal.cwd))
   if (typeof made === 'string') throw new Failure(`${file} cannot be read: ${printable(made)}`)
   const json = command.optsWithGlobals<Options>().json === true
   if (json) {

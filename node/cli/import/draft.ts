@@ -15,12 +15,18 @@ export interface Note {
   readonly line: number
   readonly text: string
   readonly why: string
+  /** The included file that has the line; absent: the imported file itself. */
+  readonly file?: string
+  /** An access rule could not be translated, so its route or listener refuses traffic until the operator edits it. */
+  readonly blocks?: true
 }
 
 /** A line of the imported file. */
 export interface Source {
   readonly line: number
   readonly text: string
+  /** The included file that has the line; absent: the imported file itself. */
+  readonly file?: string
 }
 
 /** Parts of the document as plain values; the whole is validated at last. */
@@ -50,15 +56,20 @@ export class Draft {
 
   /** The same note for the same line is made once: a line of defaults is read for each section that it applies to. */
   note(kind: NoteKind, source: Source, why: string): void {
-    if (this.notes.length > maxNotes) return
-    if (this.notes.length === maxNotes) {
-      this.notes.push({ kind: 'skipped', line: source.line, text: '', why: `there are more than ${maxNotes} notes: the others are left out` })
-      return
-    }
-    const key = `${source.line} ${why}`
+    if (this.notes.length < maxNotes) this.#add(kind, source, why)
+    else this.#add('skipped', { line: 0, text: '' }, `there are more than ${maxNotes} notes: the others are left out`)
+  }
+
+  /** Reports an access rule that cannot be translated. The caller makes what it guards refuse traffic. */
+  block(source: Source, why: string): void {
+    if (this.notes.length < 2 * maxNotes) this.#add('skipped', source, why, { blocks: true })
+  }
+
+  #add(kind: NoteKind, { line, text, file }: Source, why: string, more: Pick<Note, 'blocks'> = {}): void {
+    const key = `${file ?? ''} ${line} ${why}`
     if (this.#noted.has(key)) return
     this.#noted.add(key)
-    this.notes.push({ kind, line: source.line, text: source.text.trim().slice(0, 200), why })
+    this.notes.push({ kind, line, text: text.trim().slice(0, 200), why, ...(file === undefined ? {} : { file }), ...more })
   }
 
   /** The name of an object here for its name there; the same for the same `kind` and name, and no other's. */
@@ -95,8 +106,9 @@ export class Draft {
     const last = parts.at(-1) ?? 'certificate'
     // Certbot's are all called fullchain.pem, in a directory that is called after the site.
     const base = /^(fullchain|cert|chain|privkey|server|tls)\d*\.(pem|crt|cer)$/i.test(last) && parts.length > 1 ? parts.at(-2)! : last
-    const name = this.name('certificate', `${base.replace(/\.(pem|crt|cer|key)$/i, '')}${authority ? ' authority' : ''}`)
-    const known = this.certificates.get(name)
+    // Files of one name in different directories are different certificates.
+    const known = [...this.certificates.values()].find((need) => need.file === file && need.authority === authority)
+    const name = known?.name ?? this.fresh('certificate', `${base.replace(/\.(pem|crt|cer|key)$/i, '')}${authority ? ' authority' : ''}`)
     this.certificates.set(name, { name, file, keyFile: keyFile ?? known?.keyFile, authority })
     return name
   }

@@ -1,5 +1,6 @@
 /** Reads a haproxy.cfg and says, line by line, what could not be taken over. Pure. */
 import { Draft, whole } from './draft.ts'
+import { noFiles, type Files } from './files.ts'
 import { readBind, type Bind } from './haproxy-bind.ts'
 import { Acls } from './haproxy-conditions.ts'
 import { readSections, timeMs, type Line, type Section } from './haproxy-lines.ts'
@@ -27,7 +28,7 @@ export interface Proxy {
   stats: boolean
 }
 
-export function importHaproxy(text: string): Draft {
+export function importHaproxy(text: string, _files: Files = noFiles): Draft {
   const draft = new Draft()
   const sections = readSections(text)
   const defaults = new Map<string, Section>()

@@ -3,6 +3,7 @@ import type { Problem } from '../../config/schema.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { toYaml } from '../../config/yaml.ts'
 import type { CertificateNeed, Note } from './draft.ts'
+import { noFiles, type Files } from './files.ts'
 import { importHaproxy } from './haproxy.ts'
 import { importNginx } from './nginx.ts'
 
@@ -31,11 +32,11 @@ export interface Conversion {
 }
 
 /** @returns a text: why it cannot be read */
-export function convert(text: string, format: Format): Conversion | string {
-  const draft = format === 'haproxy' ? importHaproxy(text) : importNginx(text)
+export function convert(text: string, format: Format, files: Files = noFiles): Conversion | string {
+  const draft = format === 'haproxy' ? importHaproxy(text, files) : importNginx(text, files)
   if (typeof draft === 'string') return draft
   const result = validateDocument(draft.document())
-  const common = { format, notes: draft.notes, certificates: [...draft.certificates.values()] }
+  const common = { format, notes: draft.notes.toSorted((a, b) => Number(b.blocks === true) - Number(a.blocks === true)), certificates: [...draft.certificates.values()] }
   return result.ok
     ? { ...common, problems: [], yaml: toYaml(result.document, { omitDefaults: true }), document: result.document }
     : { ...common, problems: result.problems, yaml: '', document: draft.document() }

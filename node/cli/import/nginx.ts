@@ -1,5 +1,6 @@
 /** Reads an nginx.conf (http and stream) and says, line by line, what could not be taken over. Pure. */
 import { Draft, Names, patternFault, type Part } from './draft.ts'
+import { noFiles, type Files } from './files.ts'
 import { readListen, type Listen } from './nginx-listen.ts'
 import { readDirectives, type Directive } from './nginx-lines.ts'
 import { locationsOf } from './nginx-locations.ts'
@@ -24,7 +25,7 @@ interface Place {
 }
 
 /** @returns in words what is wrong, if the file cannot be read */
-export function importNginx(text: string): Draft | string {
+export function importNginx(text: string, _files: Files = noFiles): Draft | string {
   const directives = readDirectives(text)
   if (typeof directives === 'string') return directives
   const draft = new Draft()
