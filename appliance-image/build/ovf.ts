@@ -10,12 +10,13 @@ export interface Ovf {
 
 /** Two processors, 2 GiB, one network card: enough for a node; docs/appliance.md has the sizing. */
 export function ovfDescriptor({ version, disk, diskFileBytes, diskBytes }: Ovf): string {
-  const item = (id: number, type: number, name: string, more = ''): string => `      <Item>
-        <rasd:ElementName>${name}</rasd:ElementName>
-        <rasd:InstanceID>${id}</rasd:InstanceID>
-        <rasd:ResourceType>${type}</rasd:ResourceType>${more}
-      </Item>`
-  const field = (name: string, value: string | number): string => `\n        <rasd:${name}>${value}</rasd:${name}>`
+  // CIM_ResourceAllocationSettingData is an xs:sequence in alphabetical order, and strict importers validate it.
+  const item = (id: number, type: number, name: string, more: Readonly<Record<string, string | number>>): string => {
+    const elements = Object.entries({ ElementName: name, InstanceID: id, ResourceType: type, ...more })
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([element, value]) => `        <rasd:${element}>${value}</rasd:${element}>\n`)
+    return `      <Item>\n${elements.join('')}      </Item>`
+  }
   return `<?xml version="1.0" encoding="UTF-8"?>
 <Envelope xmlns="http://schemas.dmtf.org/ovf/envelope/1" xmlns:ovf="http://schemas.dmtf.org/ovf/envelope/1" xmlns:rasd="http://schemas.dmtf.org/wbem/wscim/1/cim-schema/2/CIM_ResourceAllocationSettingData" xmlns:vssd="http://schemas.dmtf.org/wbem/wscim/1/cim-schema/2/CIM_VirtualSystemSettingData">
   <References>
@@ -47,11 +48,11 @@ export function ovfDescriptor({ version, disk, diskFileBytes, diskBytes }: Ovf):
         <vssd:InstanceID>0</vssd:InstanceID>
         <vssd:VirtualSystemType>vmx-13</vssd:VirtualSystemType>
       </System>
-${item(1, 3, '2 processors', field('VirtualQuantity', 2))}
-${item(2, 4, '2048 MB of memory', field('AllocationUnits', 'byte * 2^20') + field('VirtualQuantity', 2048))}
-${item(3, 6, 'SCSI controller', field('Address', 0) + field('ResourceSubType', 'lsilogic'))}
-${item(4, 17, 'Disk', field('AddressOnParent', 0) + field('HostResource', 'ovf:/disk/disk1') + field('Parent', 3))}
-${item(5, 10, 'Network card', field('AutomaticAllocation', 'true') + field('Connection', 'service') + field('ResourceSubType', 'E1000'))}
+${item(1, 3, '2 processors', { VirtualQuantity: 2 })}
+${item(2, 4, '2048 MB of memory', { AllocationUnits: 'byte * 2^20', VirtualQuantity: 2048 })}
+${item(3, 6, 'SCSI controller', { Address: 0, ResourceSubType: 'lsilogic' })}
+${item(4, 17, 'Disk', { AddressOnParent: 0, HostResource: 'ovf:/disk/disk1', Parent: 3 })}
+${item(5, 10, 'Network card', { AutomaticAllocation: 'true', Connection: 'service', ResourceSubType: 'E1000' })}
     </VirtualHardwareSection>
   </VirtualSystem>
 </Envelope>
