@@ -184,3 +184,29 @@ test('bug: a card that was replaced had no address, when the seed had named it b
   t.like(fake.applied[1]!.network.cards, [{ card: 1, addresses: ['10.0.0.11/24'] }])
   t.false('mac' in fake.applied[1]!.network.cards[0]!)
 })
+
+test('notices about the seed are left for the menu', async (t) => {
+  await using fake = await machine()
+  await fake.start('network: { config: disabled }')
+  const notices = await readFile(join(fake.root, 'seed-notices'), 'utf8')
+  t.is(notices, 'haechi.yaml: "network: {config: disabled}" has no effect here\n')
+})
+
+test('the network file of a Proxmox config drive is read from the volume', async (t) => {
+  await using fake = await machine()
+  const [sys, mountPoint] = [join(fake.root, 'sys'), join(fake.root, 'seed')]
+  await mkdir(join(sys, 'class/block/sr0'), { recursive: true })
+  await writeFile(join(sys, 'class/block/sr0/size'), '9\n')
+  const drive = join(mountPoint, 'openstack')
+  const run = async (program: string): Promise<string> => {
+    if (program === 'umount') await rm(drive, { recursive: true })
+    if (program === 'mount') {
+      for (const folder of ['latest', 'content']) await mkdir(join(drive, folder), { recursive: true })
+      await writeFile(join(drive, 'latest/meta_data.json'), '{ "network_config": { "content_path": "/content/0001" } }')
+      await writeFile(join(drive, 'content/0001'), 'iface eth0 inet static\n address 10.0.0.11/24\n')
+    }
+    return 'LABEL=config-2\nTYPE=iso9660\n'
+  }
+  const found = await findSeed({ sys, run, mountPoint, ownDevice: '253:3' })
+  t.like(found?.seed, { settings: { network: { cards: [{ card: 1, addresses: ['10.0.0.11/24'] }] } } })
+})

@@ -66,6 +66,7 @@ export async function boot(options: BootOptions = {}): Promise<void> {
       if (seed.ok) {
         say(`Settings taken from ${seed.file} on ${device}.`)
         for (const notice of seed.notices) say(notice)
+        await leaveNotices(dirname(dataLostFile), seed.notices).catch((error: Error) => say(error.message))
         const { cluster = {}, ...rest } = seed.settings
         const hostname = rest.hostname ?? kept?.hostname ?? newName()
         kept = { ...rest, hostname }
@@ -94,6 +95,13 @@ export async function boot(options: BootOptions = {}): Promise<void> {
   if (before === undefined && existsSync(join(directory, 'log'))) return
   const order = orderOf(settings, before?.cluster ?? settings.cluster ?? {}, cards)
   await writeOrder({ ...order, ...(fault === undefined ? {} : { fault }) }, directory)
+}
+
+/** The menu clears the screen when it starts, and shows this file until the next restart. */
+async function leaveNotices(runDirectory: string, notices: readonly string[]): Promise<void> {
+  if (notices.length === 0) return
+  await mkdir(runDirectory, { recursive: true })
+  await writeFile(join(runDirectory, 'seed-notices'), `${notices.join('\n')}\n`, { mode: 0o644 })
 }
 
 /** Cards are known by their numbers from now on: one that is replaced has its place and number, but another MAC address. */

@@ -5,15 +5,21 @@
 import type { Problem } from '../../node/config/schema.ts'
 import { readYaml, type YamlReading } from '../../node/config/yaml.ts'
 import { problemText, readSettings } from '../settings/read.ts'
-import type { Settings } from '../settings/schema.ts'
-import { type CloudNetworkResult, readNetworkConfig, readOpenStackNetwork } from './cloud-network.ts'
+import { isHost, withoutFinalDot } from '../settings/rules.ts'
+import { type Settings, SettingsSchema } from '../settings/schema.ts'
+import { type CloudNetworkResult, type Fields, usableValues } from './cloud-cards.ts'
+import { readInterfacesFile } from './cloud-interfaces.ts'
+import { readCloudKeys } from './cloud-keys.ts'
+import { readNetworkConfig, readOpenStackNetwork } from './cloud-network.ts'
 
 /** Paths that are read from a volume when they are there. */
 export const seedPaths = [
   'haechi.yaml', 'user-data', 'meta-data', 'network-config',
   'openstack/latest/user_data', 'openstack/latest/meta_data.json', 'openstack/latest/network_data.json',
 ] as const
-export type SeedFiles = Partial<Readonly<Record<(typeof seedPaths)[number], string>>>
+type ContentPath = `openstack/content/${string}`
+export type SeedPath = (typeof seedPaths)[number] | ContentPath
+export type SeedFiles = Partial<Readonly<Record<SeedPath, string>>>
 
 export type Seed =
   /** `named`: fields of the settings that it names; the others have their defaults. `notices`: what is in it and has no effect, for people. */
@@ -21,71 +27,87 @@ export type Seed =
   /** Each problem is a line for people that names file, line and field. */
   | { readonly ok: false; readonly file: string; readonly problems: readonly string[] }
 
-type Fields = Record<string, unknown>
+const metaDataPath = 'openstack/latest/meta_data.json'
+const networkDataPath = 'openstack/latest/network_data.json'
+/** What fits on a few pages of the screen. */
+const noticeLimits = { count: 20, characters: 400 }
 
 /** Undefined when the volume holds no seed. `label`: of the file system. */
 export function readSeed(label: string, files: SeedFiles): Seed | undefined {
-  if (files['haechi.yaml'] !== undefined) return combine('haechi.yaml', files['haechi.yaml'], {})
+  const base: Base = { notices: [] }
+  if (files['haechi.yaml'] !== undefined) return combine('haechi.yaml', files['haechi.yaml'], base)
   const isNoCloud = label.toLowerCase() === 'cidata'
   if (isNoCloud && (files['user-data'] !== undefined || files['network-config'] !== undefined)) {
-    const base: Base = {}
     const meta = yamlFields('meta-data', files['meta-data'])
     if ('problems' in meta) return meta
     hostnameFrom(base, meta.fields['local-hostname'] ?? meta.fields['hostname'])
-    keysFrom(base, meta.fields['public-keys'])
-    const network = yamlFields('network-config', files['network-config'])
-    if ('problems' in network) return network
-    const fault = networkFrom(base, 'network-config', files['network-config'], () => readNetworkConfig(network.fields))
+    keysFrom(base, 'meta-data', meta.fields['public-keys'])
+    const interfaces = meta.fields['network-interfaces']
+    if (typeof interfaces === 'string' && isEmpty(files['network-config'])) interfacesFrom(base, 'meta-data', interfaces)
+    const fault = networkFrom(base, 'network-config', files['network-config'], readNetworkConfig)
     return fault ?? combine('user-data', files['user-data'], base)
   }
   if (label.toLowerCase() === 'config-2') {
-    const base: Base = {}
-    const meta = yamlFields('openstack/latest/meta_data.json', files['openstack/latest/meta_data.json'])
+    const meta = yamlFields(metaDataPath, files[metaDataPath])
     if ('problems' in meta) return meta
     hostnameFrom(base, meta.fields['hostname'] ?? meta.fields['name'])
-    keysFrom(base, meta.fields['public_keys'])
-    const path = 'openstack/latest/network_data.json'
-    const network = yamlFields(path, files[path])
-    if ('problems' in network) return network
-    const fault = networkFrom(base, path, files[path], () => readOpenStackNetwork(network.fields))
+    keysFrom(base, metaDataPath, meta.fields['public_keys'])
+    const content = networkContentPath(files)
+    if (content !== undefined) interfacesFrom(base, content, files[content])
+    const fault = networkFrom(base, networkDataPath, files[networkDataPath], readOpenStackNetwork)
     return fault ?? combine('openstack/latest/user_data', files['openstack/latest/user_data'], base)
   }
   return undefined
+}
+
+/** The further file to read from a config drive without network_data.json: the one that meta_data.json points to. */
+export function networkContentPath(files: SeedFiles): ContentPath | undefined {
+  const meta = yamlFields(metaDataPath, files[metaDataPath])
+  if ('problems' in meta || !isEmpty(files[networkDataPath])) return undefined
+  const path = (meta.fields['network_config'] as Fields | null | undefined)?.['content_path']
+  const name = /^\/?content\/([\w-]{1,64})$/.exec(String(path))?.[1]
+  return name === undefined ? undefined : `openstack/content/${name}`
 }
 
 /** What other files than the user's own say. */
 interface Base {
   hostname?: string
   keys?: readonly string[]
+  keysFile?: string
   network?: Fields
   networkFile?: string
+  readonly notices: string[]
 }
 
 /** `text`: settings as in haechi.yaml, or a #cloud-config that has them under `haechi`. What it says counts more than the base. */
 function combine(file: string, text: string | undefined, base: Base): Seed {
   const refuse = (problems: readonly string[]): Seed => ({ ok: false, file, problems })
-  const notices: string[] = []
+  const { notices } = base
   let own: Fields = {}
   let prefix = ''
   let locate: Extract<YamlReading, { ok: true }>['locate'] | undefined
-  if (text !== undefined && text.trim() !== '') {
-    if (/^(?:#!|content-type:|mime-version:)/i.test(text)) return refuse([`${file}: is a script or a MIME message; expected the settings as in haechi.yaml, or #cloud-config with them under "haechi"`])
+  if (/^(?:#!|content-type:|mime-version:)/i.test(text ?? '')) return refuse([`${file}: is a script or a MIME message; expected the settings as in haechi.yaml, or #cloud-config with them under "haechi"`])
+  if (text !== undefined && (file === 'haechi.yaml' ? text.trim() !== '' : !isEmpty(text))) {
     const read = readYaml(text)
     if (!read.ok) return refuse(read.problems.map((problem) => `${file}: ${problemText(problem)}`))
     locate = read.locate
-    const isCloudConfig = text.startsWith('#cloud-config')
     if (typeof read.value !== 'object' || read.value === null || Array.isArray(read.value)) return refuse([`${file}: expected settings such as "hostname: node1"`])
     own = read.value as Fields
-    if (isCloudConfig) {
+    if (isCloudConfig(text, own)) {
       const { haechi, hostname, fqdn, ssh_authorized_keys: keys, ntp, ...others } = own
       hostnameFrom(base, hostname ?? fqdn)
-      keysFrom(base, keys)
+      keysFrom(base, file, keys)
       if (Object.keys(others).length > 0) notices.push(`${file}: ${Object.keys(others).join(', ').slice(0, 300)} ${Object.keys(others).length === 1 ? 'has' : 'have'} no effect here`)
-      const servers = (ntp as { servers?: unknown } | null | undefined)?.servers
+      const servers = timeServersOf(file, ntp, notices)
       if (haechi !== undefined && (typeof haechi !== 'object' || haechi === null || Array.isArray(haechi))) return refuse([`${file}: haechi: expected settings as in haechi.yaml`])
       own = { ...(servers === undefined ? {} : { time: { servers } }), ...(haechi as Fields | undefined) }
       prefix = '/haechi'
     }
+  }
+  if (JSON.stringify(own['network']) === '{"config":"disabled"}') {
+    const { network: _, ...rest } = own
+    own = rest
+    notices.push(`${file}: "network: {config: disabled}" has no effect here`)
   }
   const value: Fields = {
     ...(base.hostname === undefined ? {} : { hostname: base.hostname }),
@@ -98,30 +120,85 @@ function combine(file: string, text: string | undefined, base: Base): Seed {
   const { ssh } = own as { ssh?: Fields | null }
   if (base.keys !== undefined && typeof ssh === 'object' && ssh !== null && ssh['keys'] === undefined) value['ssh'] = { ...ssh, keys: base.keys }
   const result = readSettings(value)
-  if (result.ok) return { ok: true, settings: result.settings, named: Object.keys(value), file, notices }
+  if (result.ok) return { ok: true, settings: result.settings, named: Object.keys(value), file, notices: limited(notices) }
   return refuse(result.problems.map((problem) => {
     const section = problem.field.split('/')[1] ?? ''
     if (section === 'network' && own['network'] === undefined && base.networkFile !== undefined) return `${base.networkFile}: ${problemText(problem)}`
+    const isCloudKey = problem.field.startsWith('/ssh/keys/') && ssh?.['keys'] === undefined
+    if (isCloudKey && base.keysFile !== undefined) return `${base.keysFile}: ${problemText(problem)}`
     const at: Problem = locate === undefined ? problem : { ...problem, ...locate({ ...problem, field: prefix + problem.field }) }
     return `${file}: ${problemText(at)}`
   }))
 }
 
+/** Behind a byte order mark or blank lines the header counts too, unless the file consists of our own settings. */
+function isCloudConfig(text: string, fields: Fields): boolean {
+  if (text.startsWith('#cloud-config')) return true
+  const isOurs = Object.keys(fields).every((key) => Object.hasOwn(SettingsSchema.properties, key))
+  return !isOurs && text.trimStart().startsWith('#cloud-config')
+}
+
+/** Whether a file is missing, or has nothing but comments and document markers. */
+function isEmpty(text = ''): boolean {
+  return text.split(/[\r\n]/).every((line) => /^(?:---|\.\.\.|null|~)?\s*(?:#|$)/.test(line.trim()))
+}
+
+function limited(notices: readonly string[]): string[] {
+  const { count, characters } = noticeLimits
+  const lines = notices.slice(0, count).map((notice) => notice.replaceAll(/\p{Cc}/gu, ' ').slice(0, characters))
+  return notices.length > count ? [...lines, `and ${notices.length - count} more notices`] : lines
+}
+
+/** `servers`, then `pools`: systemd-timesyncd takes the name of a pool like that of a server. */
+function timeServersOf(file: string, ntp: unknown, notices: string[]): string[] | undefined {
+  if (typeof ntp !== 'object' || ntp === null) return undefined
+  const { servers, pools, ...others } = ntp as Fields
+  const unused = Object.keys(others).filter((key) => key !== 'enabled' || others[key] === false)
+  const skipped = unused.length === 0 ? [] : [`skipped ${unused.map((key) => `ntp.${key}`).join(', ')}`]
+  const names = [servers ?? [], pools ?? []].flat().map((name) => withoutFinalDot(String(name)))
+  const usable = usableValues('NTP servers', names, isHost, skipped)
+  notices.push(...skipped.map((notice) => `${file}: ${notice}`))
+  return usable.length === 0 && !Array.isArray(servers) ? undefined : usable
+}
+
 function yamlFields(file: string, text: string | undefined): { readonly fields: Fields } | Extract<Seed, { ok: false }> {
-  if (text === undefined || text.trim() === '') return { fields: {} }
+  if (text === undefined || isEmpty(text)) return { fields: {} }
   const read = readYaml(text)
   if (!read.ok) return { ok: false, file, problems: read.problems.map((problem) => `${file}: ${problemText(problem)}`) }
   // meta-data may be a bare text to some programs; ours needs fields.
   return { fields: typeof read.value === 'object' && read.value !== null && !Array.isArray(read.value) ? (read.value as Fields) : {} }
 }
 
-function networkFrom(base: Base, file: string, text: string | undefined, read: () => CloudNetworkResult): Seed | undefined {
-  if (text === undefined || text.trim() === '') return undefined
-  const result = read()
+function networkFrom(
+  base: Base, file: string, text: string | undefined, read: (value: unknown) => CloudNetworkResult,
+): Seed | undefined {
+  if (isEmpty(text)) return undefined
+  const parsed = yamlFields(file, text)
+  if ('problems' in parsed) return parsed
+  const result = read(parsed.fields)
   if (!result.ok) return { ok: false, file, problems: [`${file}: ${result.message}`] }
-  base.network = { ...result.network }
-  base.networkFile = file
+  takeNetwork(base, file, result)
   return undefined
+}
+
+/** A fault in this file does not reject the seed: the network is skipped with a notice, and the machine uses DHCP. */
+function interfacesFrom(base: Base, file: string, text: string | undefined): void {
+  const skip = (cause: string): void => void base.notices.push(`${file}: the network settings were skipped: ${cause}`)
+  if (text === undefined) return skip('the file is missing')
+  // Proxmox puts a custom network snippet in the same place, whatever its format.
+  const yaml = /^\s*(?:network|version):/m.test(text) ? yamlFields(file, text) : undefined
+  if (yaml !== undefined && 'problems' in yaml) return skip(yaml.problems[0]!)
+  const result = yaml === undefined ? readInterfacesFile(text) : readNetworkConfig(yaml.fields)
+  if (!result.ok) return skip(result.message)
+  const checked = readSettings({ network: result.network ?? {} })
+  return checked.ok ? takeNetwork(base, file, result) : skip(problemText(checked.problems[0]!))
+}
+
+function takeNetwork(base: Base, file: string, { network, notices }: Extract<CloudNetworkResult, { ok: true }>): void {
+  for (const notice of notices) base.notices.push(`${file}: ${notice}`)
+  if (network === undefined) return
+  base.network = { ...network }
+  base.networkFile = file
 }
 
 /** The first label of a name, as far as it can be a node's name. */
@@ -131,9 +208,11 @@ function hostnameFrom(base: Base, name: unknown): void {
   if (label !== '') base.hostname = label
 }
 
-function keysFrom(base: Base, keys: unknown): void {
-  const list = Array.isArray(keys) ? keys : typeof keys === 'object' && keys !== null ? Object.values(keys) : []
-  // OpenStack and EC2 wrap some of them: {"openssh-key": "…"}.
-  const texts = list.flatMap((key) => (typeof key === 'string' ? [key] : typeof key === 'object' && key !== null ? Object.values(key) : [])).filter((key) => typeof key === 'string')
-  if (texts.length > 0) base.keys = texts.map((key) => key.trim())
+function keysFrom(base: Base, file: string, value: unknown): void {
+  const notices: string[] = []
+  const keys = readCloudKeys(value, notices)
+  base.notices.push(...notices.map((notice) => `${file}: ${notice}`))
+  if (keys === undefined) return
+  base.keys = keys
+  base.keysFile = file
 }

@@ -4,7 +4,7 @@ import { mkdir, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Run, runProgram } from '../settings/apply.ts'
-import { type Seed, type SeedFiles, readSeed, seedPaths } from './seed.ts'
+import { networkContentPath, type Seed, type SeedFiles, type SeedPath, readSeed, seedPaths } from './seed.ts'
 
 /** More than the longest configuration document. */
 const maxFileBytes = 5 * 1024 * 1024
@@ -94,8 +94,8 @@ async function readVolume(device: string, type: string, mountPoint: string, run:
     return {}
   }
   try {
-    const files: Partial<Record<(typeof seedPaths)[number], string>> = {}
-    for (const path of seedPaths) {
+    const files: Partial<Record<SeedPath, string>> = {}
+    const read = (path: SeedPath): void => {
       const file = join(mountPoint, path)
       // No links: they would lead into this machine.
       const isPlain = path.split('/').every((_, index, parts) => {
@@ -104,6 +104,9 @@ async function readVolume(device: string, type: string, mountPoint: string, run:
       })
       if (isPlain) files[path] = readFileSync(file, 'utf8')
     }
+    for (const path of seedPaths) read(path)
+    const content = networkContentPath(files)
+    if (content !== undefined) read(content)
     return files
   } finally {
     await run('umount', [mountPoint])

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { readSettings } from '../settings/read.ts'
 import type { Settings } from '../settings/schema.ts'
-import { updateFacts, withCard } from './agent-client.ts'
+import { shownGateway, updateFacts, withCard } from './agent-client.ts'
 
 const settingsOf = (network: unknown): Settings => {
   const read = readSettings({ network })
@@ -34,4 +34,15 @@ test('an update that was given up says why until the next one', (t) => {
   const idle = { state: 'none', version: '', percent: 0, text: '' } as const
   t.like(updateFacts({ slot: 'A', otherVersion: '0.2.0', refusal: '', installation: idle, update: { version: '0.2.0', state: 'rolled-back', reason: 'the node does not answer' } }), { activity: '', failure: '0.2.0: the node does not answer' })
   t.like(updateFacts({ slot: 'A', otherVersion: '', refusal: '', installation: { state: 'running', version: '0.2.0', percent: 40, text: 'writing' }, update: null }), { activity: '0.2.0: writing', percent: 40, failure: '' })
+})
+
+test('an on-link gateway is shown in the form, and stays until it is replaced or cleared', (t) => {
+  const onLinkRoutes = [{ to: '0.0.0.0/0', via: '10.9.0.1' }]
+  const before = settingsOf({ cards: [{ card: 1, addresses: ['10.0.0.12/24'], onLinkRoutes }] })
+  t.is(shownGateway(before.network.cards[0]), '10.9.0.1')
+  const after = (gateway: string) => cards(withCard(before, { ...fixed, gateway }, first))
+  const card = { card: 1, dhcp: false, addresses: ['10.0.0.12/24'] }
+  t.deepEqual(after('10.9.0.1'), [{ ...card, onLinkRoutes }])
+  t.deepEqual(after('10.0.0.1'), [{ ...card, gateway: '10.0.0.1' }])
+  t.deepEqual(after(''), [card])
 })

@@ -65,7 +65,7 @@ export function openAgent(socketPath: string): Agent {
         card: name,
         dhcp: card === undefined ? isFirst : (card.dhcp ?? card.addresses.length === 0),
         addresses: card?.addresses ?? [],
-        gateway: card?.gateway ?? card?.gateway6 ?? '',
+        gateway: shownGateway(card),
         dns: network.dns,
       }
     },
@@ -97,18 +97,35 @@ export function updateFacts({ slot, otherVersion, refusal, installation, update 
 /** The card in the settings that is meant: by its number, or its MAC address. */
 const isCard = ({ card, mac }: CardSettings, place: Place): boolean => card === place.index || mac?.toLowerCase().replaceAll('-', ':') === place.mac
 
+/** Without the settings' rules, which the menu does not load. */
+const isDefault = ({ to }: { readonly to: string }): boolean => to.endsWith('/0')
+
+/** The one gateway that the form has a field for: that of IPv4, else that of IPv6. */
+export function shownGateway(card: CardSettings | undefined): string {
+  const onLink = (card?.onLinkRoutes ?? []).filter(isDefault).flatMap(({ via }) => via ?? [])
+  return card?.gateway ?? onLink.find((via) => !via.includes(':')) ?? card?.gateway6 ?? onLink[0] ?? ''
+}
+
 /** The settings with what was chosen for one card; what the menu has no field for stays. */
 export function withCard(settings: Settings, { dhcp, addresses, gateway, dns }: CardChoice, place: Place): Settings {
   const { cards } = settings.network
   const old = cards.find((card) => isCard(card, place))
-  const { gateway: oldGateway, gateway6: oldGateway6, ...kept } = old ?? { card: place.index, addresses: [], routes: [] }
+  const { gateway: oldGateway, gateway6: oldGateway6, onLinkRoutes: oldOnLink = [], ...kept }: CardSettings =
+    old ?? { card: place.index, addresses: [], routes: [] }
   const isSix = gateway.includes(':')
+  // An on-link gateway stays one until the form replaces or clears it.
+  const onLinkRoutes = oldOnLink.filter((route) =>
+    !isDefault(route) || (!dhcp && (route.via === gateway || route.to.includes(':') !== isSix)))
+  const isOnLink = onLinkRoutes.some((route) => isDefault(route) && route.via === gateway)
   const routers = {
-    ...(gateway !== '' && !isSix ? { gateway } : isSix && oldGateway !== undefined ? { gateway: oldGateway } : {}),
-    ...(isSix ? { gateway6: gateway } : oldGateway6 === undefined ? {} : { gateway6: oldGateway6 }),
+    ...(gateway !== '' && !isSix && !isOnLink ? { gateway } : isSix && oldGateway !== undefined ? { gateway: oldGateway } : {}),
+    ...(isSix && !isOnLink ? { gateway6: gateway } : oldGateway6 === undefined ? {} : { gateway6: oldGateway6 }),
   }
   // Fixed addresses beside DHCP come from a seed; the menu has no place for them and leaves them alone.
-  const card = { ...kept, dhcp, addresses: dhcp && old?.dhcp === true ? old.addresses : [...addresses], ...(dhcp ? {} : routers) }
+  const card = {
+    ...kept, dhcp, addresses: dhcp && old?.dhcp === true ? old.addresses : [...addresses], ...(dhcp ? {} : routers),
+    ...(onLinkRoutes.length === 0 ? {} : { onLinkRoutes }),
+  }
   // Without any card named the first one has DHCP: that must stay so when another one is added.
   const others = cards.length === 0 && place.index !== 1 ? [{ card: 1, dhcp: true, addresses: [], routes: [] }] : cards.filter((one) => one !== old)
   return { ...settings, network: { ...settings.network, dns: [...dns], cards: [...others, card].sort((a, b) => (a.card ?? 99) - (b.card ?? 99)) } }

@@ -24,6 +24,7 @@ export const upNode: NodeFacts & { readonly state: 'up' } = {
 
 export const well: Facts = {
   version: '0.1.0', hostname: 'node1', consolePort: 8443, nodeAddress: '10.0.0.11', firstPassword: null, machineFault: '', dataFault: '', machine, node: upNode,
+  seedNotices: [],
   cards: [
     { name: 'card1', mac: '52:54:00:12:34:01', hasLink: true, addresses: ['10.0.0.11/24'] },
     { name: 'card2', mac: '52:54:00:12:34:02', hasLink: false, addresses: [] },

@@ -73,6 +73,8 @@ export interface Facts {
   readonly machineFault: string
   /** Why the machine runs without its data; empty: it has them. */
   readonly dataFault: string
+  /** Parts that were skipped of the seed that this start took. */
+  readonly seedNotices: readonly string[]
 }
 
 /** VIPs that this node answers for. */

@@ -20,7 +20,10 @@ const few: Limits = { cards: 3, vips: 4, members: 2 }
 export function homeLines(facts: Facts, words: Words, columns: number, rows: number, nowEpochMs: number): readonly Line[] {
   for (const limits of [{ cards: 8, vips: 12, members: 6 }, few, { cards: 2, vips: 2, members: 1 }]) {
     const lines = [...factLines(facts, words, columns, limits), '', ...troubleLines(facts, words, columns, nowEpochMs)]
-    if (lines.length <= rows) return lines
+    if (lines.length > rows) continue
+    const notices = seedNoticeLines(facts, words, columns)
+    if (lines.length + notices.length <= rows) return [...lines, ...notices]
+    if (lines.length < rows) return [...lines, [span('warning', words.seedNoticeCount(facts.seedNotices.length))]]
   }
   const top = factLines(facts, words, columns, { cards: 1, vips: 1, members: 1 })
   return [...top, '', ...troubleLines(facts, words, columns, nowEpochMs).slice(0, Math.max(0, rows - top.length - 1))]
@@ -137,6 +140,13 @@ export function troubleLines(facts: Facts, words: Words, columns: number, nowEpo
   if (machine?.update.hasFallenBack === true) say('warning', words.fallenBack(printable(machine.update.failure)), words.fallenBackNext)
   if (machine === null && machineFault !== '') say('bad', words.agentSilent(printable(machineFault)), words.agentSilentNext)
   return lines.length === 0 ? [words.allWell] : lines
+}
+
+/** What was skipped of the seed, after a blank line; empty when nothing was. */
+export function seedNoticeLines({ seedNotices }: Facts, words: Words, columns: number): readonly Line[] {
+  if (seedNotices.length === 0) return []
+  const lines = seedNotices.flatMap((notice) => wrapped(printable(notice), columns - 2)).map((line) => `  ${line}`)
+  return ['', [span('warning', words.seedNotices)], ...lines]
 }
 
 function alarmTexts({ condition, object, title, next }: Alarm, words: Words): { readonly title: string; readonly next: string } {

@@ -47,6 +47,8 @@ const run = promisify(execFile)
 
 /** Left by the start of the machine when the data partition could not be read. */
 const dataLostFile = '/run/haechi/data-lost'
+/** Left by the start of the machine that took a seed. */
+const seedNoticesFile = '/run/haechi/seed-notices'
 
 export function openMachine({ directory, agentSocket, releaseFile, terminal }: Places, memory: Memory): Machine {
   const agent: Agent = openAgent(agentSocket)
@@ -188,6 +190,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
       version: release, hostname: hostname(), cards: readCards(vips), consolePort: Number.isInteger(port) ? port : null,
       nodeAddress: parseHostPort(identity?.address ?? '')?.host ?? '',
       firstPassword: await firstPassword(node.state === 'up'), node, machine, machineFault, dataFault: readText(dataLostFile),
+      seedNotices: readText(seedNoticesFile).split('\n').filter((line) => line !== ''),
     }
     return facts
   }

@@ -283,3 +283,12 @@ test('bug: the page of updates had no word of a refused release, and only the fi
     t.true(text.includes(failure) && text.includes(refusal), text)
   }
 })
+
+test('skipped parts of the seed are on the first page, or counted there when they do not fit', (t) => {
+  const one = { ...well, seedNotices: ['user-data: runcmd has no effect here'] }
+  t.regex(dense(start(one)), /Nothing is wrong\.\nParts of the seed were skipped:\n {2}user-data: runcmd has no effect/)
+  t.regex(dense(start(one, 'ko')), /시드의 일부를 건너뛰었습니다:\n {2}user-data/)
+  const many = start({ ...well, seedNotices: Array.from({ length: 9 }, (_, index) => `notice ${index}`) })
+  t.regex(dense(many), /Parts of the seed were skipped: 9 notices \(0 shows all\)/)
+  t.regex(dense(press(many, '0')), /notice 0\n {2}notice 1/)
+})

@@ -3,7 +3,7 @@ import { printable, textWidth } from '../../node/cli/terminal.ts'
 import { fitted, type Line, type Picture, type Size, span, wrapped } from './canvas.ts'
 import { hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
 import { type Form, shownFields } from './form.ts'
-import { everything, factLines, homeLines, troubleLines } from './home.ts'
+import { everything, factLines, homeLines, seedNoticeLines, troubleLines } from './home.ts'
 import { type Action, type Confirmed, keyOf, type Model, offered, type Page, wordsOf } from './menu.ts'
 
 interface Body {
@@ -50,7 +50,10 @@ function body(model: Model, columns: number, room: number): Body {
       return { lines: [...shown, ...Array.from({ length: above - shown.length }, () => ''), '-'.repeat(columns), ...menu], hint: hints.home }
     }
     case 'details': {
-      const lines = facts === undefined ? [words.state.looking] : [...factLines(facts, words, columns, everything), '', ...troubleLines(facts, words, columns, nowEpochMs)]
+      const lines = facts === undefined ? [words.state.looking] : [
+        ...factLines(facts, words, columns, everything), '', ...troubleLines(facts, words, columns, nowEpochMs),
+        ...seedNoticeLines(facts, words, columns),
+      ]
       const perPage = room - 2
       const pages = Math.ceil(lines.length / perPage)
       const at = page.page % pages
@@ -156,7 +159,9 @@ function seedBody(model: Model, { seed, page }: Page & { readonly kind: 'seed' }
   // Keys are long, and known by their end.
   const short = (value: string): string => (textWidth(value) <= columns - 4 ? value : `${value.slice(0, 20)}...${value.slice(27 - columns)}`)
   const changes = seed.changes.flatMap(({ field, removed, added }) => [field, ...removed.map((value) => `  - ${short(value)}`), ...added.map((value) => `  + ${short(value)}`)])
-  const notes = [words.stays, ...(isNetwork ? [network.note] : []), ...seed.notices].flatMap((note) => wrapped(note, columns))
+  // On the pages, because many notices would push the question off the screen.
+  changes.unshift(...seed.notices.flatMap((notice) => wrapped(notice, columns)))
+  const notes = [words.stays, ...(isNetwork ? [network.note] : [])].flatMap((note) => wrapped(note, columns))
   const from = wrapped(words.from(seed.from), columns)
   const perPage = Math.max(1, room - from.length - notes.length - 6)
   const pages = Math.ceil(changes.length / perPage)

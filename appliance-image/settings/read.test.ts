@@ -143,3 +143,32 @@ test('the examples of docs/seed.md are valid', (t) => {
   t.is(examples.length, 3)
   for (const example of examples) t.deepEqual(problems(example), [])
 })
+
+test('after a rollback the stored addresses are valid, and no restricted ssh key has lost its options', async (t) => {
+  const directory = await mkdtemp(join(tmpdir(), 'haechi-settings-'))
+  t.teardown(() => rm(directory, { recursive: true }))
+  const file = join(directory, 'settings.json')
+  const other = `ssh-ed25519 ${'C'.repeat(68)}`
+  const network = { cards: [{ card: 1, addresses: ['192.0.2.7/32'], gateway: '10.0.0.1' }], search: ['example.com.'] }
+  for (const [keys, left] of [[[`restrict ${key}`, key], []], [[`from="10.0.0.1" ${key}`, other], [other]]]) {
+    const result = readSettings({ network, ssh: { enabled: true, keys } })
+    if (!result.ok) return t.fail()
+    await saveSettings(result.settings, file)
+    t.deepEqual(await loadSettings(file), result.settings)
+    // The fields that the first release knows.
+    const stored = JSON.parse(readFileSync(file, 'utf8'), (name, value: unknown) =>
+      (name === 'onLinkRoutes' || name === 'sshWithOptions' ? undefined : value)) as Record<string, unknown>
+    t.deepEqual(stored['ssh'], { enabled: left!.length > 0, keys: left })
+    t.deepEqual(stored['network'], {
+      cards: [{ card: 1, dhcp: false, addresses: ['192.0.2.7/32'], routes: [] }], dns: [], search: ['example.com'],
+    })
+  }
+})
+
+test('an on-link route is checked like any other', (t) => {
+  const card = (route: string) =>
+    problems(`network: { cards: [{ card: 1, addresses: [10.0.0.11/24], gateway: 10.0.0.1, onLinkRoutes: [${route}] }] }`)
+  t.regex(card('{ to: nowhere }').join(), /onLinkRoutes\[0\]\.to: expected/)
+  t.regex(card('{ to: 10.9.0.0/16, via: "fe80::1" }').join(), /via: expected the IPv4 address of a router/)
+  t.regex(card('{ to: 0.0.0.0/0, via: 10.9.0.1 }').join(), /a default router for IPv4 is there twice/)
+})

@@ -2,6 +2,7 @@
 import { compile, ProblemList, type SchemaNode } from '../../node/config/complete.ts'
 import type { Problem } from '../../node/config/schema.ts'
 import { readYaml } from '../../node/config/yaml.ts'
+import { canonicalSettings } from './canonical.ts'
 import { checkSettings } from './rules.ts'
 import { type Settings, SettingsSchema } from './schema.ts'
 
@@ -18,8 +19,7 @@ export function readSettings(value: unknown): SettingsResult {
   const read = reader.read(value, '', out) as Settings
   if (out.problems.length === 0) checkSettings(read, out)
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
-  const cards = read.network.cards.map((card) => ({ ...card, dhcp: card.dhcp ?? card.addresses.length === 0 }))
-  return { ok: true, settings: { ...read, network: { ...read.network, cards } } }
+  return { ok: true, settings: canonicalSettings(read) }
 }
 
 /** The same of YAML (or JSON) text. */

@@ -1,6 +1,6 @@
 /** The settings as the files that systemd and sshd read. Pure: cards come in, files go out. */
 import type { NumberedCard } from './cards.ts'
-import { normalMac } from './rules.ts'
+import { isDefaultRoute, normalMac } from './rules.ts'
 import type { CardSettings, Settings } from './schema.ts'
 
 export interface RenderedFile {
@@ -49,7 +49,9 @@ export function renderSettings(settings: Settings, cards: readonly NumberedCard[
 /** `isFirst`: the start of the machine waits for this card, and for no other. */
 function networkFile(card: CardSettings, { name, number }: NumberedCard, isFirst: boolean): string {
   const { dhcp = card.addresses.length === 0 } = card
-  const { slaac = card.gateway6 === undefined && (dhcp || card.addresses.some((address) => address.includes(':'))) } = card
+  const { onLinkRoutes = [] } = card
+  const hasRouter6 = card.gateway6 !== undefined || onLinkRoutes.some(({ to }) => to.includes(':') && isDefaultRoute(to))
+  const { slaac = !hasRouter6 && (dhcp || card.addresses.some((address) => address.includes(':'))) } = card
   return [
     `${heading}[Match]\nName=${name}\n`,
     `[Link]\n${card.mtu === undefined ? '' : `MTUBytes=${card.mtu}\n`}RequiredForOnline=${isFirst ? 'yes' : 'no'}\n`,
@@ -61,6 +63,8 @@ function networkFile(card: CardSettings, { name, number }: NumberedCard, isFirst
     // Where it needs none that announces itself, nobody else can pose as its router.
     `IPv6AcceptRA=${slaac ? 'yes' : 'no'}\n`,
     ...card.routes.map(({ to, via }) => `\n[Route]\nDestination=${to}\nGateway=${via}\n`),
+    ...onLinkRoutes.map(({ to, via }) => `\n[Route]\nDestination=${to}\n${
+      via !== undefined ? `Gateway=${via}\nGatewayOnLink=yes\n` : to.includes(':') ? '' : 'Scope=link\n'}`),
     // Reservations are made by MAC address; the name comes from the settings; of several default routes the first card's counts.
     dhcp ? `\n[DHCPv4]\nClientIdentifier=mac\nUseHostname=no\nUseDomains=yes\nRouteMetric=${1000 + number}\n` : '',
   ].join('')

@@ -5,6 +5,7 @@ import { ProblemList } from '../../node/config/complete.ts'
 import { canonicalText } from '../../node/config/canonical.ts'
 import { checkSemantics } from '../../node/config/semantics.ts'
 import type { CardSettings, ClusterSettings, Settings } from './schema.ts'
+import { readAuthorizedKey } from './ssh-keys.ts'
 
 /** An address of a card with the length of its network's prefix, bits. */
 export interface InterfaceAddress {
@@ -44,17 +45,45 @@ export function networkOf({ address, prefix }: InterfaceAddress): Network {
   return { bytes, bits: prefix }
 }
 
+export const defaultRoute = { 4: '0.0.0.0/0', 6: '::/0' } as const
+
+export function isDefaultRoute(to: string): boolean {
+  const read = readNetwork(to)
+  return read.ok && read.network.bits === 0
+}
+
+/** Whether a card with these fixed addresses reaches `router` without a further route. */
+export function isNeighbour(addresses: readonly string[], router: string): boolean {
+  return kindOf(router) === 'link-local' || addresses.map(readInterfaceAddress)
+    .some((read) => 'address' in read && contains(networkOf(read), addressBytes(router)!))
+}
+
+/** Whether the routers in `routes` must be in the card's networks. Those of a DHCP lease are not known beforehand. */
+export function isRouterChecked({ dhcp, addresses }: Pick<CardSettings, 'dhcp' | 'addresses'>): boolean {
+  return dhcp !== true && addresses.length > 0
+}
+
+/** Whether `router` is a neighbour, or can only be on the link because the card has nothing but a /32 or a /128. */
+function isReachable(addresses: readonly string[], router: string): boolean {
+  const own = addresses.filter((text) => familyOf(text) === familyOf(router))
+  const isHostOnly = own.length > 0 && own.every((text) => text.endsWith(familyOf(router) === 4 ? '/32' : '/128'))
+  return isNeighbour(addresses, router) || (isHostOnly && kindOf(router) === 'unicast')
+}
+
+/** `example.com.` as `example.com`, and the root domain as the empty text. */
+export const withoutFinalDot = (name: string): string => name.replace(/\.$/, '')
+
 /** Adds a problem for every rule that complete settings break. */
 export function checkSettings(settings: Settings, out: ProblemList): void {
   checkCards(settings.network.cards, out)
   for (const [index, domain] of settings.network.search.entries()) {
-    if (!isHostName(domain)) out.add(`/network/search/${index}`, `expected a domain, found ${JSON.stringify(domain)}`)
+    if (domain !== '.' && !isHostName(withoutFinalDot(domain))) out.add(`/network/search/${index}`, `expected a domain, found ${JSON.stringify(domain)}`)
   }
   for (const [index, server] of settings.time.servers.entries()) {
-    if (!isHost(server)) out.add(`/time/servers/${index}`, `expected an address or a host name, found ${JSON.stringify(server)}`)
+    if (!isHost(withoutFinalDot(server))) out.add(`/time/servers/${index}`, `expected an address or a host name, found ${JSON.stringify(server)}`)
   }
   for (const [index, key] of settings.ssh.keys.entries()) {
-    if (!publicKey.test(key)) out.add(`/ssh/keys/${index}`, 'expected a public key as in authorized_keys, such as "ssh-ed25519 AAAA… name"')
+    if (readAuthorizedKey(key) === undefined) out.add(`/ssh/keys/${index}`, 'expected a public key as in authorized_keys, such as "ssh-ed25519 AAAA… name"')
   }
   if (settings.ssh.enabled && settings.ssh.keys.length === 0) out.add('/ssh/keys', 'is empty, but ssh is enabled and takes keys only; add a public key')
   if (settings.cluster === undefined) return
@@ -65,8 +94,6 @@ export function checkSettings(settings: Settings, out: ProblemList): void {
   const isAllKnown = cards.length > 0 && cards.every(({ dhcp, addresses }) => addresses.length > 0 && dhcp !== true)
   if (ownAddress !== undefined && isAllKnown && !fixed.includes(ownAddress)) out.add('/cluster/ownAddress', `no network card has ${ownAddress}; the cards have ${fixed.join(', ')}`)
 }
-
-const publicKey = /^(?:ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp(?:256|384|521)|sk-ssh-ed25519@openssh\.com|sk-ecdsa-sha2-nistp256@openssh\.com) [A-Za-z0-9+/]{40,}={0,3}(?: [^\p{Cc}]*)?$/u
 
 function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
   const seen = new Map<string, string>()
@@ -85,16 +112,14 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
       if (/^[0-9a-f]{2}(?:[:-][0-9a-f]{2}){5}$/i.test(card.mac)) only(`mac ${normalMac(card.mac)}`, `${at}/mac`, 'the MAC address')
       else out.add(`${at}/mac`, `expected a MAC address such as "52:54:00:12:34:56", found ${JSON.stringify(card.mac)}`)
     }
-    const networks: Network[] = []
+    let wellFormed = true
     for (const [place, text] of card.addresses.entries()) {
       const read = readInterfaceAddress(text)
-      if ('expected' in read) out.add(`${at}/addresses/${place}`, `expected ${read.expected}, found ${JSON.stringify(text)}`)
-      else {
-        only(`address ${read.address}`, `${at}/addresses/${place}`, read.address)
-        networks.push(networkOf(read))
-      }
+      if ('expected' in read) {
+        out.add(`${at}/addresses/${place}`, `expected ${read.expected}, found ${JSON.stringify(text)}`)
+        wellFormed = false
+      } else only(`address ${read.address}`, `${at}/addresses/${place}`, read.address)
     }
-    const wellFormed = networks.length === card.addresses.length
     checkRouter(card.gateway, 4, `${at}/gateway`)
     checkRouter(card.gateway6, 6, `${at}/gateway6`)
     for (const [place, { to, via }] of card.routes.entries()) {
@@ -102,9 +127,18 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
       if (!network.ok) out.add(`${at}/routes/${place}/to`, `expected ${network.expected}, found ${JSON.stringify(to)}`)
       else if (network.network.bits === 0) out.add(`${at}/routes/${place}/to`, 'is the default route; write it as gateway')
       else if ((network.network.bytes.length === 4 ? 4 : 6) !== familyOf(via)) out.add(`${at}/routes/${place}/via`, `expected an IPv${network.network.bytes.length === 4 ? 4 : 6} address, found ${via}`)
-      else if (card.dhcp !== true && networks.length > 0 && wellFormed && kindOf(via) !== 'link-local' && !networks.some((one) => contains(one, addressBytes(via)!))) {
+      else if (isRouterChecked(card) && wellFormed && kindOf(via) !== 'unspecified' && !isReachable(card.addresses, via)) {
         out.add(`${at}/routes/${place}/via`, `${via} is in no network of this card; check it, and the prefix lengths in addresses`)
       }
+    }
+    for (const [place, { to, via }] of (card.onLinkRoutes ?? []).entries()) {
+      const field = `${at}/onLinkRoutes/${place}`
+      const network = readNetwork(to)
+      const family = familyOf(to)
+      if (!network.ok) out.add(`${field}/to`, `expected ${network.expected}, found ${JSON.stringify(to)}`)
+      else if (via !== undefined && (familyOf(via) !== family || !['unicast', 'link-local'].includes(kindOf(via)))) {
+        out.add(`${field}/via`, `expected the IPv${family} address of a router, found ${via}`)
+      } else if (network.network.bits === 0) only(`gateway ${family}`, field, `a default router for IPv${family}`)
     }
 
     function checkRouter(router: string | undefined, family: 4 | 6, field: string): void {
@@ -114,8 +148,7 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
         return
       }
       only(`gateway ${family}`, field, `a default router for IPv${family}`)
-      if (!wellFormed || kindOf(router) === 'link-local') return
-      if (!networks.some((network) => contains(network, addressBytes(router)!))) {
+      if (wellFormed && !isReachable(card.addresses, router)) {
         out.add(field, `${router} is in no network of this card; check it, and the prefix lengths in addresses`)
       }
     }
@@ -187,11 +220,11 @@ function estimatedBits(text: string): number {
   return text.length * Math.log2(alphabet)
 }
 
-function isHost(text: string): boolean {
+export function isHost(text: string): boolean {
   return readAddress(text).ok || (isHostName(text) && !/^[0-9.]+$/.test(text))
 }
 
-function isHostName(text: string): boolean {
+export function isHostName(text: string): boolean {
   return text.length <= 253 && /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)*$/i.test(text)
 }
 

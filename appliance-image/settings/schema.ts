@@ -19,6 +19,17 @@ export const Route = Type.Object(
   { ...closed, description: 'A route beside the default one.' },
 )
 
+export const OnLinkRoute = Type.Object(
+  {
+    to: Text(49, 'Network, such as "10.20.0.0/16"; "0.0.0.0/0" or "::/0" for the default route.'),
+    via: Type.Optional(Address),
+  },
+  { ...closed, description: "A route without a router, or via one on the link but outside the card's networks." },
+)
+
+/** Most DNS servers, search domains and NTP servers, each. */
+export const maxListedServers = 8
+
 export const Card = Type.Object(
   {
     card: Type.Optional(Type.Integer({ minimum: 1, maximum: 64, description: 'Number of the network card: 1 is the first by PCI address. Its name in the system is "card1". Either this or `mac`.' })),
@@ -30,6 +41,7 @@ export const Card = Type.Object(
     slaac: Type.Optional(Type.Boolean({ description: 'Whether the card takes IPv6 addresses and a router that are announced (SLAAC). Default: not with `gateway6`, and not when all its addresses are fixed IPv4 ones.' })),
     routes: Type.Array(Route, { maxItems: 64, default: [], description: 'Further routes.' }),
     mtu: Type.Optional(Type.Integer({ minimum: 1280, maximum: 9216, description: 'Largest packet, bytes. Default: as the card has it.' })),
+    onLinkRoutes: Type.Optional(Type.Array(OnLinkRoute, { maxItems: 256, description: 'On-link routes.' })),
   },
   { ...closed, description: 'A network card.' },
 )
@@ -37,8 +49,8 @@ export const Card = Type.Object(
 export const Network = Type.Object(
   {
     cards: Type.Array(Card, { maxItems: 64, default: [], description: 'The network cards that are used. None: DHCP on the first one.' }),
-    dns: Type.Array(Address, { maxItems: 8, default: [], description: 'DNS servers, beside those that DHCP names.' }),
-    search: Type.Array(Text(253, 'Domain.'), { maxItems: 8, default: [], description: 'Domains that are tried behind short names.' }),
+    dns: Type.Array(Address, { maxItems: maxListedServers, default: [], description: 'DNS servers, beside those that DHCP names.' }),
+    search: Type.Array(Text(253, 'Domain.'), { maxItems: maxListedServers, default: [], description: 'Domains that are tried behind short names.' }),
   },
   { ...closed, default: {}, description: 'Network cards, their addresses, DNS.' },
 )
@@ -77,7 +89,7 @@ export const SettingsSchema = Type.Object(
     hostname: Type.Optional(Name),
     network: Network,
     time: Type.Object(
-      { servers: Type.Array(Text(253, 'Address or host name.'), { maxItems: 8, default: [], description: 'NTP servers. None: those that DHCP names, else those of the Debian project.' }) },
+      { servers: Type.Array(Text(253, 'Address or host name.'), { maxItems: maxListedServers, default: [], description: 'NTP servers. None: those that DHCP names, else those of the Debian project.' }) },
       { ...closed, default: {}, description: 'Where the time comes from.' },
     ),
     ssh: Type.Object(
@@ -106,4 +118,5 @@ export const SettingsSchema = Type.Object(
 /** Complete settings: every default filled in. Without `hostname` the machine takes one of its own at the first boot. */
 export type Settings = Static<typeof SettingsSchema>
 export type CardSettings = Static<typeof Card>
+export type OnLinkRouteSettings = Static<typeof OnLinkRoute>
 export type ClusterSettings = Static<typeof Cluster>

@@ -5,6 +5,7 @@ import { replaceFile } from '../../consensus/durable-file.ts'
 import { unknownFieldText } from '../../node/config/complete.ts'
 import { problemText, readSettings } from './read.ts'
 import type { Settings } from './schema.ts'
+import { unrestrictedKeys } from './ssh-keys.ts'
 
 export const settingsFile = '/data/appliance/settings.json'
 
@@ -23,6 +24,11 @@ export async function loadSettings(file = settingsFile): Promise<Settings | unde
   } catch (error) {
     throw new Error(`${file} is damaged: ${(error as Error).message}`, { cause: error })
   }
+  const stored = value as StoredSettings | null
+  if (stored?.sshWithOptions !== undefined) {
+    const { sshWithOptions, ...rest } = stored
+    value = { ...rest, ssh: sshWithOptions }
+  }
   let result = readSettings(value)
   if (!result.ok && result.problems.every(({ message }) => message.startsWith(unknownFieldText))) {
     // Of a newer release, from which this machine has come back: its address must not go with what that has added.
@@ -31,6 +37,19 @@ export async function loadSettings(file = settingsFile): Promise<Settings | unde
   }
   if (!result.ok) throw new Error(`${file} is damaged: ${problemText(result.problems[0]!)}`)
   return result.settings
+}
+
+type StoredSettings = Settings & { readonly sshWithOptions?: Settings['ssh'] }
+
+/**
+ * A release that knows no key options rejects a file that has them in `ssh.keys`, and would start without its
+ * addresses after a rollback. It drops `sshWithOptions` as unknown, and finds only the unrestricted keys in `ssh`.
+ */
+function storedForm(settings: Settings): StoredSettings {
+  const { ssh } = settings
+  const keys = unrestrictedKeys(ssh.keys)
+  if (keys.length === ssh.keys.length) return settings
+  return { ...settings, ssh: { enabled: ssh.enabled && keys.length > 0, keys }, sshWithOptions: ssh }
 }
 
 /** `pointer`: RFC 6901. */
@@ -44,5 +63,5 @@ function removeField(value: unknown, pointer: string): void {
 /** Durable when the promise resolves; only root can read it, since a secret for joining may be in it. */
 export async function saveSettings(settings: Settings, file = settingsFile): Promise<void> {
   await mkdir(dirname(file), { recursive: true, mode: 0o755 })
-  await replaceFile(dirname(file), basename(file), `${JSON.stringify(settings, undefined, 2)}\n`, 0o600)
+  await replaceFile(dirname(file), basename(file), `${JSON.stringify(storedForm(settings), undefined, 2)}\n`, 0o600)
 }

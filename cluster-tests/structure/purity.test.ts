@@ -37,11 +37,11 @@ const pure = [
   'node/drills/{plan,record,trace,page,neighbour-frames}.ts',
   'node/api/{pace,vip-address}.ts',
   'node/proxy/filters/{address-set,token-bucket,plan}.ts',
-  'appliance-image/settings/{schema,rules,read,render}.ts',
+  'appliance-image/settings/{schema,rules,read,render,canonical,ssh-keys}.ts',
   'appliance-image/menu/{canvas,keys,form,facts,menu,home,screens}.ts',
   'appliance-image/menu/words/*.ts',
   'appliance-image/deb/contents.ts',
-  'appliance-image/first-boot/{seed,cloud-network}.ts',
+  'appliance-image/first-boot/{seed,cloud-*}.ts',
 ]
 
 const forbidden: readonly [RegExp, string][] = [

@@ -38,6 +38,8 @@ export const en = {
   unreachable: 'UNREACHABLE',
   more: (count: number) => `and ${count} more (0 shows all)`,
   severity: { critical: 'Critical', warning: 'Warning', info: 'Note' },
+  seedNotices: 'Parts of the seed were skipped:',
+  seedNoticeCount: (count: number) => `Parts of the seed were skipped: ${plural(count, 'notice')} (0 shows all)`,
   allWell: 'Nothing is wrong.',
   agentSilent: (why: string) => `Nothing can be changed here: the agent of this machine does not answer (${why}).`,
   agentSilentNext: 'It starts when it is asked. If this stays so, switch the machine off and on.',

@@ -36,6 +36,8 @@ export const ko: Words = {
   unreachable: '연결 안 됨',
   more: (count) => `외 ${count}개 (0: 모두 보기)`,
   severity: { critical: '심각', warning: '경고', info: '알림' },
+  seedNotices: '시드의 일부를 건너뛰었습니다:',
+  seedNoticeCount: (count: number) => `시드의 일부를 건너뛰었습니다: 알림 ${count}개 (0: 모두 보기)`,
   allWell: '문제가 없습니다.',
   agentSilent: (why) => `여기서 아무것도 변경할 수 없습니다. 장비의 에이전트가 응답하지 않습니다(${why}).`,
   agentSilentNext: '요청하면 시작됩니다. 계속되면 장비의 전원을 껐다 켜십시오.',

@@ -1,0 +1,188 @@
+/**
+ * What all network formats of clouds have in common: a reader collects interfaces, routes and DNS settings, and
+ * `finishNetwork` turns them into the `network` section of the settings. Pure.
+ */
+import { familyOf, kindOf, readAddress } from '../../node/config/address.ts'
+import { addressBytes, contains, readNetwork } from '../../node/config/cidr.ts'
+import {
+  defaultRoute, isDefaultRoute, isHostName, isNeighbour, isRouterChecked, withoutFinalDot,
+} from '../settings/rules.ts'
+import { maxListedServers } from '../settings/schema.ts'
+
+export type Fields = Record<string, unknown>
+
+/** Not checked yet: the settings' schema does that. */
+export interface CloudNetwork {
+  readonly cards: readonly Fields[]
+  readonly dns: readonly string[]
+  readonly search: readonly string[]
+}
+
+export type CloudNetworkResult =
+  /** `network`: undefined when the file configures nothing. `notices`: the parts that were skipped. */
+  | { readonly ok: true; readonly network: CloudNetwork | undefined; readonly notices: readonly string[] }
+  | { readonly ok: false; readonly message: string }
+
+export interface DraftRoute {
+  readonly to: string
+  /** Undefined: the destination is on the link itself. */
+  readonly via: string | undefined
+  readonly metric: number
+  /** The file says that the router is on the link, whatever its address. */
+  readonly isOnLink: boolean
+}
+
+export interface DraftCard {
+  /** `card` or `mac`, and `mtu`, `dhcp`, `slaac`. */
+  readonly fields: Fields
+  readonly addresses: string[]
+  readonly routes: DraftRoute[]
+}
+
+export interface Draft {
+  readonly cards: DraftCard[]
+  readonly dns: string[]
+  readonly search: string[]
+  readonly notices: string[]
+}
+
+/** A fault in the file. */
+export class NetworkFault extends Error {}
+
+/** Runs a reader on an empty draft. It returns `disabled` when the file configures no network. */
+export function readNetworkWith(read: (draft: Draft) => 'disabled' | void): CloudNetworkResult {
+  const draft: Draft = { cards: [], dns: [], search: [], notices: [] }
+  try {
+    return { ok: true, network: read(draft) === 'disabled' ? undefined : finishNetwork(draft), notices: draft.notices }
+  } catch (error) {
+    if (error instanceof NetworkFault) return { ok: false, message: error.message }
+    throw error
+  }
+}
+
+export const isAbsent = (value: unknown): boolean => value === undefined || value === null || value === ''
+
+/** Without a MAC address the card is found by `number`. */
+export function addCard(draft: Draft, mac: unknown, number = draft.cards.length + 1): DraftCard {
+  const card: DraftCard = { fields: isAbsent(mac) ? { card: number } : { mac: String(mac) }, addresses: [], routes: [] }
+  draft.cards.push(card)
+  return card
+}
+
+export function setMtu(draft: Draft, card: DraftCard, mtu: unknown): void {
+  if (isAbsent(mtu)) return
+  const bytes = Number(mtu)
+  if (Number.isInteger(bytes) && bytes >= 1280 && bytes <= 9216) card.fields['mtu'] = bytes
+  else draft.notices.push(`MTU ${String(mtu)} of ${nameOf(card)} was skipped: expected 1280 to 9216`)
+}
+
+/** DHCP for IPv4. For IPv6, router advertisements, which also start DHCPv6 where the network uses it. */
+export function setAutomatic(card: DraftCard, family: 4 | 6): void {
+  card.fields[family === 6 ? 'slaac' : 'dhcp'] = true
+}
+
+/** `to`: a network, or `default`. A router of 0.0.0.0 or :: means none. */
+export function addRoute(card: DraftCard, to: string, router: unknown, metric?: unknown, isOnLink = false): void {
+  const via = isAbsent(router) ? undefined : addressOf(router)
+  card.routes.push({
+    to: to === 'default' ? defaultRoute[familyOf(via ?? '')] : to,
+    via: via === undefined || kindOf(via) === 'unspecified' ? undefined : via,
+    metric: Number(metric ?? 0) || 0,
+    isOnLink,
+  })
+}
+
+export function addGateway(card: DraftCard, router: unknown, metric?: unknown, isOnLink = false): void {
+  if (isAbsent(router) || kindOf(addressOf(router)) === 'unspecified') return
+  addRoute(card, 'default', router, metric, isOnLink)
+}
+
+export function addressOf(router: unknown): string {
+  // Version 1 of network-config allows a prefix length behind a gateway.
+  const read = readAddress(String(router).replace(/\/\d+$/, ''))
+  if (!read.ok) throw new NetworkFault(`gateway: expected ${read.expected}, found ${shown(router)}`)
+  return read.address
+}
+
+/** An address with its prefix length, from whatever the mask is written as. */
+export function withPrefix(address: unknown, mask: unknown): string {
+  const text = String(address)
+  if (text.includes('/') || isAbsent(mask)) return text
+  if (/^\d{1,3}$/.test(String(mask))) return `${text}/${String(mask)}`
+  const read = readAddress(String(mask))
+  const bits = read.ok ? addressBytes(read.address)!.map((byte) => byte.toString(2).padStart(8, '0')).join('') : ''
+  if (!read.ok || !/^1*0*$/.test(bits)) throw new NetworkFault(`${String(mask)} is no netmask`)
+  return `${text}/${bits.replaceAll('0', '').length}`
+}
+
+/** The distinct values that are usable, as many as the settings take. Each of the others gets a notice. */
+export function usableValues(
+  what: string, values: readonly string[], isUsable: (value: string) => boolean, notices: string[],
+): string[] {
+  const distinct = [...new Set(values)]
+  const [usable, invalid] = [distinct.filter(isUsable), distinct.filter((value) => !isUsable(value))]
+  if (invalid.length > 0) notices.push(`skipped ${what} that are not valid: ${invalid.join(', ')}`)
+  const excess = usable.splice(maxListedServers)
+  if (excess.length > 0) notices.push(`only ${maxListedServers} ${what} are used; skipped ${excess.join(', ')}`)
+  return usable
+}
+
+export const shown = (value: unknown): string => String(JSON.stringify(value)).slice(0, 60)
+
+const nameOf = ({ fields }: DraftCard): string => `card ${String(fields['card'] ?? fields['mac'])}`
+
+function finishNetwork(draft: Draft): CloudNetwork {
+  const gateways = [chooseGateway(draft, 4), chooseGateway(draft, 6)]
+  // Proxmox passes on the search line of its host, where "." means no domain.
+  const domains = draft.search.flatMap((text) => text.split(/[\s,]+/)).map(withoutFinalDot).filter(Boolean)
+  const servers = draft.dns.flatMap((text) => text.split(/[\s,]+/)).filter(Boolean)
+  return {
+    cards: draft.cards.map((card) =>
+      finishCard(card, card.routes.filter((route) => !isDefaultRoute(route.to) || gateways.includes(route)))),
+    dns: usableValues('DNS servers', servers, (server) => readAddress(server).ok, draft.notices),
+    search: usableValues('search domains', domains, isHostName, draft.notices),
+  }
+}
+
+/** The machine has one default route per family: the lowest metric, then the first card, then that card's last one. */
+function chooseGateway({ cards, notices }: Draft, family: 4 | 6): DraftRoute | undefined {
+  const [chosen, ...others] = cards
+    .flatMap((card) => card.routes.toReversed().map((route) => ({ card, route })))
+    .filter(({ route }) => isDefaultRoute(route.to) && familyOf(route.to) === family)
+    .sort(({ route: a }, { route: b }) => Number(!a.via) - Number(!b.via) || a.metric - b.metric)
+  if (chosen === undefined) return undefined
+  const text = ({ card, route }: typeof chosen): string => `${route.via ?? 'the link'} on ${nameOf(card)}`
+  for (const other of new Set(others.map(text))) {
+    if (other !== text(chosen)) notices.push(`the default route via ${other} was skipped: ${text(chosen)} is used`)
+  }
+  return chosen.route
+}
+
+function finishCard(card: DraftCard, wanted: readonly DraftRoute[]): Fields {
+  const { addresses } = card
+  const dhcp = card.fields['dhcp'] === true
+  const fields: Fields = { ...card.fields, dhcp, addresses }
+  const [routes, onLinkRoutes]: [Fields[], Fields[]] = [[], []]
+  for (const { to, via, isOnLink } of wanted) {
+    const isDefault = isDefaultRoute(to)
+    // Behind DHCP, a further route waits for the lease that makes its router reachable.
+    const waitsForLease = !isDefault && !isOnLink && !isRouterChecked({ dhcp, addresses })
+    if (via === undefined) onLinkRoutes.push({ to })
+    else if (!waitsForLease && !isNeighbour(addresses, via) && (isOnLink || isImpliedOnLink(card, via))) {
+      onLinkRoutes.push({ to, via })
+    } else if (isDefault) fields[familyOf(via) === 6 ? 'gateway6' : 'gateway'] = via
+    else routes.push({ to, via })
+  }
+  return { ...fields, routes, ...(onLinkRoutes.length === 0 ? {} : { onLinkRoutes }) }
+}
+
+/** Whether a router outside the card's fixed networks is meant that way. Otherwise it is rejected as a typing error. */
+function isImpliedOnLink({ fields, addresses, routes }: DraftCard, via: string): boolean {
+  const family = familyOf(via)
+  if (fields[family === 6 ? 'slaac' : 'dhcp'] === true) return true
+  if (addresses.some((text) => familyOf(text) === family && text.endsWith(family === 6 ? '/128' : '/32'))) return true
+  return routes.some((route) => {
+    const read = readNetwork(route.to)
+    return route.via === undefined && read.ok && contains(read.network, addressBytes(via)!)
+  })
+}
