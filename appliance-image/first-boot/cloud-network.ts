@@ -76,7 +76,8 @@ function versionOne(draft: Draft, entries: readonly Fields[]): void {
   // These routes name no interface: the one that reaches the router gets them.
   for (const route of entries.filter(({ type }) => type === 'route')) {
     const { gateway } = route
-    const reaches = ({ addresses }: DraftCard): boolean => !isAbsent(gateway) && isNeighbour(addresses, addressOf(gateway))
+    const reaches = ({ addresses }: DraftCard): boolean =>
+      !isAbsent(gateway) && isNeighbour(addresses, addressOf(gateway))
     const card = draft.cards.length === 1 ? draft.cards[0] : draft.cards.find(reaches)
     if (card !== undefined) addRoute(card, destinationOf(route), gateway, route['metric'])
     else draft.notices.push(`the route to ${destinationOf(route)} was skipped: its gateway is in no card's network`)
@@ -109,6 +110,7 @@ function versionTwo(draft: Draft, config: Fields): void {
   }
   for (const kind of ['tunnels', 'vrfs']) if (config[kind] !== undefined) draft.notices.push(`${kind} were skipped`)
   for (const [name, value] of Object.entries(fieldsOf(config['ethernets']))) {
+    if (name === 'renderer' && typeof value === 'string') continue
     const entry = fieldsOf(value)
     const card = addCard(draft, fieldsOf(entry['match'])['macaddress'] ?? entry['macaddress'])
     setMtu(draft, card, entry['mtu'])

@@ -106,7 +106,8 @@ test('a route via 0.0.0.0 has no router', (t) => {
     openStack(port(0, { network: '10.9.0.0', netmask: '255.255.0.0', gateway: '0.0.0.0' })),
     subnet('address: 10.0.0.11/24, gateway: 0.0.0.0, routes: [{ destination: 10.9.0.0/16, gateway: 0.0.0.0 }]'),
     ethernets('a: { addresses: [10.0.0.11/24], routes: [{ to: 10.9.0.0/16, via: 0.0.0.0 }] }'),
-    userData('network: { cards: [{ card: 1, addresses: [10.0.0.11/24], routes: [{ to: 10.9.0.0/16, via: 0.0.0.0 }] }] }'),
+    userData(`network: { cards: [{ card: 1, addresses: [10.0.0.11/24],
+      routes: [{ to: 10.9.0.0/16, via: 0.0.0.0 }] }] }`),
   ]
   for (const { cards, file } of seeds) {
     t.deepEqual([cards[0]!.routes, cards[0]!.onLinkRoutes], [[], [{ to: '10.9.0.0/16' }]])
@@ -153,7 +154,9 @@ test('#cloud-config behind a byte order mark or a blank line', (t) => {
 
 test('network: {config: disabled} leaves the default network, with a notice', (t) => {
   const text = 'network: { config: disabled }'
-  const seeds = [networkConfig(text), networkConfig('config: disabled'), userData(text), userData(`#cloud-config\n${text}`)]
+  const seeds = [
+    networkConfig(text), networkConfig('config: disabled'), userData(text), userData(`#cloud-config\n${text}`),
+  ]
   for (const { named, notices } of seeds) t.deepEqual([named, notices.length], [[], 1])
 })
 
@@ -167,7 +170,8 @@ for (const options of ['from="10.0.0.0/8,192.0.2.1"', 'restrict,pty', String.raw
 
 test('options that were split from their ssh key reject the seed', (t) => {
   for (const keys of [`[from="10.0.0.1",no-pty ${key}]`, `\n  - |\n    from="10.0.0.1"\n    ${key}`]) {
-    t.regex(rejected({ 'user-data': `#cloud-config\nssh_authorized_keys: ${keys}` }), /^user-data: ssh\.keys\[0\]: expected/)
+    const problems = rejected({ 'user-data': `#cloud-config\nssh_authorized_keys: ${keys}` })
+    t.regex(problems, /^user-data: ssh\.keys\[0\]: expected/)
   }
 })
 
@@ -218,7 +222,8 @@ iface eth2 inet6 auto
 })
 
 test('Proxmox configdrive2: a custom snippet in YAML is used', (t) => {
-  t.like(proxmox('version: 2\nethernets: { a: { addresses: [10.0.0.11/24] } }').cards, [{ addresses: ['10.0.0.11/24'] }])
+  const { cards } = proxmox('version: 2\nethernets: { renderer: networkd, a: { addresses: [10.0.0.11/24] } }')
+  t.like(cards, [{ addresses: ['10.0.0.11/24'] }])
 })
 
 test('Proxmox configdrive2: an unusable or missing network file is skipped with a notice', (t) => {

@@ -43,7 +43,9 @@ export function readSeed(label: string, files: SeedFiles): Seed | undefined {
     hostnameFrom(base, meta.fields['local-hostname'] ?? meta.fields['hostname'])
     keysFrom(base, 'meta-data', meta.fields['public-keys'])
     const interfaces = meta.fields['network-interfaces']
-    if (typeof interfaces === 'string' && isEmpty(files['network-config'])) interfacesFrom(base, 'meta-data', interfaces)
+    if (typeof interfaces === 'string' && isEmpty(files['network-config'])) {
+      interfacesFrom(base, 'meta-data', interfaces)
+    }
     const fault = networkFrom(base, 'network-config', files['network-config'], readNetworkConfig)
     return fault ?? combine('user-data', files['user-data'], base)
   }

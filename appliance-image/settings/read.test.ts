@@ -167,7 +167,8 @@ test('after a rollback the stored addresses are valid, and no restricted ssh key
 
 test('an on-link route is checked like any other', (t) => {
   const card = (route: string) =>
-    problems(`network: { cards: [{ card: 1, addresses: [10.0.0.11/24], gateway: 10.0.0.1, onLinkRoutes: [${route}] }] }`)
+    problems(`network: { cards: [{ card: 1, addresses: [10.0.0.11/24], gateway: 10.0.0.1,
+      onLinkRoutes: [${route}] }] }`)
   t.regex(card('{ to: nowhere }').join(), /onLinkRoutes\[0\]\.to: expected/)
   t.regex(card('{ to: 10.9.0.0/16, via: "fe80::1" }').join(), /via: expected the IPv4 address of a router/)
   t.regex(card('{ to: 0.0.0.0/0, via: 10.9.0.1 }').join(), /a default router for IPv4 is there twice/)

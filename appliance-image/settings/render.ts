@@ -50,7 +50,8 @@ export function renderSettings(settings: Settings, cards: readonly NumberedCard[
 function networkFile(card: CardSettings, { name, number }: NumberedCard, isFirst: boolean): string {
   const { dhcp = card.addresses.length === 0 } = card
   const { onLinkRoutes = [] } = card
-  const hasRouter6 = card.gateway6 !== undefined || onLinkRoutes.some(({ to }) => to.includes(':') && isDefaultRoute(to))
+  const hasRouter6 = card.gateway6 !== undefined
+    || onLinkRoutes.some(({ to }) => to.includes(':') && isDefaultRoute(to))
   const { slaac = !hasRouter6 && (dhcp || card.addresses.some((address) => address.includes(':'))) } = card
   return [
     `${heading}[Match]\nName=${name}\n`,
