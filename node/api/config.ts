@@ -9,6 +9,7 @@ import { pairProblems } from '../config/pair-rules.ts'
 import { planOf } from '../config/plan.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
 import { prependProblems } from '../config/bgp-prepend.ts'
+import { pathProblems } from '../config/route-paths.ts'
 import { toYaml } from '../config/yaml.ts'
 import { summaryOf, type ClusterState } from '../state/state.ts'
 import type { Revision } from '../state/types.ts'
@@ -16,7 +17,7 @@ import { withSealedPasswords } from '../certificates/passwords.ts'
 import { unknownCertificates } from './certificates.ts'
 import { precondition, submit } from './change.ts'
 import type { NodeContext, ReadBarrier } from './context.ts'
-import { inTurn, readDocument, readPart, YamlText, yamlTypes } from './document.ts'
+import { inTurn, readDocument, readPart, withLines, YamlText, yamlTypes } from './document.ts'
 import { effectsOf } from './effects.ts'
 import { actorOf, identityOfRequest } from './guard.ts'
 import { type AnswerAgain, idempotencyKeyHeader } from './idempotency.ts'
@@ -65,8 +66,8 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
   const diffs = new Diffs()
   const state = () => context.state()
 
-  app.addContentTypeParser([...yamlTypes], { parseAs: 'string' }, (_request, body, done) =>
-    done(null, new YamlText(String(body))),
+  app.addContentTypeParser([...yamlTypes], { parseAs: 'buffer' }, (_request, body: Buffer, done) =>
+    done(null, new YamlText(body)),
   )
 
   app.get<{ Querystring: Static<typeof ConsistencyQuery> }>(
@@ -164,7 +165,7 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       const read = await readDocument(request.body)
       if (!read.ok) return { valid: false, problems: read.problems, changes: [] }
       const unfit = submissionProblems(read.document, context)
-      if (unfit.length > 0) return { valid: false, problems: unfit, changes: [] }
+      if (unfit.length > 0) return { valid: false, problems: withLines(request.body, unfit), changes: [] }
       // To whoever is no administrator every secret counts as a new one: a guess that changes nothing would be a right one.
       const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
       return inTurn(() => {
@@ -172,7 +173,8 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
         const { document, revision } = state()
         const effects = effectsOf(document, read.document, context.overview(false))
         const plan = request.query.plan === true ? { plan: planOf(document, sealed, `revision ${revision}`, 'new') } : {}
-        return { valid: true, problems: [], changes: diffDocuments(document, sealed), ...(effects.length === 0 ? {} : { effects }), ...plan }
+        const canonical = request.query.document === true ? { document: read.document } : {}
+        return { valid: true, problems: [], changes: diffDocuments(document, sealed), ...(effects.length === 0 ? {} : { effects }), ...plan, ...canonical }
       })
     },
   )
@@ -306,7 +308,8 @@ export function unfitHere(document: ConfigurationDocument, context: NodeContext,
 
 /** Why a newly written document is refused. A stored one (rollback, restore) needs `unfitHere` only. */
 export function submissionProblems(document: ConfigurationDocument, context: NodeContext): Problem[] {
-  return [...unfitHere(document, context), ...prependProblems(document, context.state().document)]
+  const current = context.state().document
+  return [...unfitHere(document, context), ...prependProblems(document, current), ...pathProblems(document, current)]
 }
 
 /** Not a rule of the document: versions of Node may read URLs differently, and what one node takes all have to. */
@@ -340,7 +343,8 @@ export async function applyDocument(
   const changes = diffDocuments(context.state().document, document)
   if (changes.length === 0) return dryRun ? planned(reply, context, document) : unchanged(reply, expected)
   const unfit = submissionProblems(document, context)
-  if (unfit.length > 0) return invalid(reply, unfit)
+  // The fields of a PATCH are those of the merged document, not of its body.
+  if (unfit.length > 0) return invalid(reply, request.method === 'PUT' ? withLines(request.body, unfit) : unfit)
   if (dryRun) return planned(reply, context, document)
   const outcome = await submit(
     context,

@@ -4,18 +4,20 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
+import { decodeText, type DecodedText } from '../config/text.ts'
+import { validateInput } from '../config/typed.ts'
 import { validateDocument, type ValidationResult } from '../config/validate.ts'
 import { parsePart, validatePart } from '../config/merge.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
-import { parseYaml, refuseOverLimit } from '../config/yaml.ts'
+import type { ConfigurationDocument, Problem } from '../config/schema.ts'
+import { parseYaml, readYaml, refuseOverLimit } from '../config/yaml.ts'
 
 export const yamlTypes: readonly string[] = ['application/yaml', 'application/x-yaml', 'text/yaml', 'text/x-yaml']
 
 /** A YAML body, not parsed yet. */
 export class YamlText {
-  readonly text: string
-  constructor(text: string) {
-    this.text = text
+  readonly decoded: DecodedText
+  constructor(content: string | Uint8Array) {
+    this.decoded = typeof content === 'string' ? { ok: true, text: content } : decodeText(content)
   }
 }
 
@@ -53,20 +55,32 @@ let last: Promise<unknown> = Promise.resolve()
  * @param check how what is no text is validated
  */
 export async function readDocument(body: unknown, check: (value: unknown) => ValidationResult = validateDocument): Promise<ValidationResult> {
-  if (body instanceof YamlText) return readText({ text: body.text })
+  if (body instanceof YamlText) return readText(body)
   if (body === null || body === undefined)
     return { ok: false, problems: [{ field: '', message: 'the body is empty; expected a configuration document' }] }
-  return inTurn(() => check(body))
+  return inTurn(() => validateInput(body, { check }))
 }
 
 /** Validates a body as a part that is laid over `base`. As `readDocument` else. */
 export async function readPart(body: unknown, base: ConfigurationDocument, prune: readonly string[]): Promise<ValidationResult> {
-  if (body instanceof YamlText) return readText({ text: body.text, part: { base, prune } })
+  if (body instanceof YamlText) return readText(body, { base, prune })
   return inTurn(() => validatePart(base, body ?? null, prune))
 }
 
-async function readText(work: DocumentWork): Promise<ValidationResult> {
-  const { text, part } = work
+/** Adds line and column to problems of a whole document, if it came as YAML that is short enough to read again here. */
+export function withLines(body: unknown, problems: readonly Problem[]): readonly Problem[] {
+  if (!(body instanceof YamlText) || !body.decoded.ok || body.decoded.text.length > inlineLength) return problems
+  const read = readYaml(body.decoded.text)
+  return read.ok ? problems.map((problem) => ({ ...problem, ...read.locate(problem) })) : problems
+}
+
+async function readText({ decoded }: YamlText, part?: DocumentWork['part']): Promise<ValidationResult> {
+  if (!decoded.ok) {
+    const { message, line, column } = decoded
+    return { ok: false, problems: [{ field: '', message, line, column }] }
+  }
+  const { text } = decoded
+  const work: DocumentWork = part === undefined ? { text } : { text, part }
   if (text.length <= inlineLength) {
     return inTurn(() => (part === undefined ? parseYaml(text) : parsePart(text, part.base, part.prune)))
   }

@@ -101,7 +101,7 @@ function isDryRun(request: FastifyRequest): boolean {
 
 /** What has to be the same for a request to be the same. */
 function contentOf({ method, url, headers, body }: FastifyRequest): string {
-  const text = body instanceof YamlText ? body.text : JSON.stringify(body ?? null)
+  const text = body instanceof YamlText && body.decoded.ok ? body.decoded.text : JSON.stringify(body ?? null)
   return [method, url, headers['if-match'] ?? '', text].join('\n')
 }
 

@@ -4,6 +4,7 @@
  */
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { type Static, Type } from 'typebox'
+import { validateInput } from '../config/typed.ts'
 import { precondition } from './change.ts'
 import { appliedBefore, applyDocument, changeHeaders, invalid, maxDocumentBytes } from './config.ts'
 import { problem } from './problems.ts'
@@ -96,7 +97,8 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, one,
           },
         ])
       }
-      const changed = state().check({ ...state().document, [kind]: parts.toSpliced(index, 1, { ...value, name }) })
+      const typed = { ...state().document, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
+      const changed = validateInput(typed, { check: (document) => state().check(document) })
       if (!changed.ok) return invalid(reply, changed.problems)
       return applyDocument(request, reply, options, expected, changed.document)
     },

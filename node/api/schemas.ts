@@ -211,7 +211,10 @@ export const PartQuery = Type.Object(
   closed,
 )
 export const ValidateQuery = Type.Object(
-  { plan: Type.Optional(Type.Boolean({ description: 'Answer with the plan, too.' })) },
+  {
+    plan: Type.Optional(Type.Boolean({ description: 'Answer with the plan, too.' })),
+    document: Type.Optional(Type.Boolean({ description: 'Include the submitted document in its canonical form.' })),
+  },
   closed,
 )
 
@@ -330,6 +333,7 @@ export const ValidateResult = Type.Object({
   changes: List(Change),
   effects: Type.Optional(List(Effect)),
   plan: Type.Optional(Plan),
+  document: Type.Optional(ConfigurationDocument),
 })
 const RouteHeader = Type.Object({ name: Type.String({ minLength: 1, maxLength: 256 }), value: Type.String({ maxLength: 8192 }) }, closed)
 export const RouteTestBody = Type.Object(

@@ -19,6 +19,7 @@ import ipaddr from 'ipaddr.js'
 import { hostNamesOf } from '../certificates/facts.ts'
 import { covers } from '../certificates/hosts.ts'
 import type { Log } from '../observe/log.ts'
+import { decodeText } from '../config/text.ts'
 import { ApiTokens } from './api-token.ts'
 import { apiTokenRoutes } from './api-tokens.ts'
 import { alarmRoutes } from './alarms.ts'
@@ -170,10 +171,12 @@ export async function build(
   limitBodies(app)
   app.removeContentTypeParser(['text/plain', 'application/json'])
   const parseJson = app.getDefaultJsonParser('error', 'error')
-  app.addContentTypeParser('application/json', { parseAs: 'string' }, (request, body: string, done) => {
+  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
+    const body = decodeText(bytes)
+    if (!body.ok) return done(Object.assign(new Error(`Line ${body.line}: ${body.message}.`), { statusCode: 400 }))
     // Clients name a content type for a DELETE too; an empty body is no body.
-    if (body === '') done(null, undefined)
-    else parseJson(request, body, done)
+    if (body.text === '') done(null, undefined)
+    else parseJson(request, body.text, done)
   })
   app.setErrorHandler(errorHandler(options.log))
   app.setValidatorCompiler(validatorCompiler())

@@ -10,7 +10,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { parseHostPort } from '../../consensus/transport/address.ts'
 import { kindOf, readAddress } from '../config/address.ts'
-import { validateDocument } from '../config/validate.ts'
+import { validateInput } from '../config/typed.ts'
 import { claimant } from './claimant.ts'
 import { clientAddress, identityOfRequest } from './guard.ts'
 import { Pace } from './pace.ts'
@@ -63,7 +63,7 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       },
     },
     async (request, reply): Promise<TriedMemberViewType | FastifyReply> => {
-      const checked = validateDocument({ haechi: 1, pools: [request.body.pool] })
+      const checked = validateInput({ haechi: 1, pools: [request.body.pool] })
       if (!checked.ok) {
         const problems = checked.problems.map((fault) => ({ ...fault, field: fault.field.replace(/^\/pools\/0/, '/pool') }))
         return problem(reply, 'invalid-request', 'The pool is not valid.', { problems })

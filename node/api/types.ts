@@ -197,6 +197,8 @@ export interface ValidateResult {
   readonly effects?: readonly Effect[]
   /** When it was asked for and the document is valid. */
   readonly plan?: Plan
+  /** The submitted document in its canonical form, when it was asked for and is valid. */
+  readonly document?: ConfigurationDocument
 }
 /** What became of a haproxy.cfg or nginx.conf. */
 export interface ImportView {

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import type { ApplyResult, ConfigView } from '../api/types.ts'
+import { readAccessList } from './access-list-file.ts'
+import { inputBytes, problemLines, textOf } from './config-files.ts'
 import type { CommandContext } from './program.ts'
 import { exit, Failure, table } from './terminal.ts'
 
@@ -32,16 +34,19 @@ export function addAccessListCommands(program: Command, context: CommandContext)
     .command('put')
     .description('add a list, or replace all of its addresses')
     .argument('<name>')
-    .argument('<file>', 'an address or prefix a line; what follows # or ; is not read; - for standard input')
+    .argument('<file>', 'addresses, prefixes, ranges or networks with a netmask; # starts a comment; - for standard input')
     .option('-m, --comment <text>', 'why; kept with the revision', '')
     .action(async (name: string, file: string, { comment }: { comment: string }, command: Command) => {
-      let text: string
+      let bytes: Uint8Array
       try {
-        text = file === '-' ? await terminal.readInput() : readFileSync(resolve(terminal.cwd, file), 'utf8')
+        bytes = file === '-' ? await inputBytes(terminal) : readFileSync(resolve(terminal.cwd, file))
       } catch (error) {
         throw new Failure(`${file} cannot be read: ${(error as Error).message}`)
       }
-      const prefixes = text.split('\n').map((line) => line.replace(/[#;].*/, '').trim()).filter((line) => line !== '')
+      const { prefixes, problems } = readAccessList(textOf(file, bytes))
+      if (problems.length > 0) {
+        throw new Failure(`${problemLines(problems.map((problem) => ({ ...problem, file })))}\nNothing was changed.`)
+      }
       if (prefixes.length === 0) throw new Failure(`${file} has no address; nothing was changed`, exit.error, 'An empty list in `allow` would shut everybody out. To take a list away: haechi access-list remove.')
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')

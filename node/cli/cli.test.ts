@@ -442,7 +442,7 @@ test('access-list: a block list as it comes, a list that is named, one that is n
   t.regex((await haechi('access-list list')).out, /^drop +1 +- +front$/m)
   t.regex((await haechi('access-list remove drop')).err, /still in use/)
   t.like(await haechi('access-list put drop -', { readInput: async () => '192.0.2.7\n' }), { code: 0 })
-  t.regex((await haechi('access-list put drop -', { readInput: async () => '192.0.2.777\n' })).err, /accessLists\/0\/prefixes\/0/)
+  t.regex((await haechi('access-list put drop -', { readInput: async () => '192.0.2.777\n' })).err, /-:1:1: expected an IPv4 address .* found "192.0.2.777"/)
   t.regex((await haechi('access-list put drop -', { readInput: async () => '# nobody\n' })).err, /has no address; nothing was changed/)
   t.is((await haechi('access-list put other -', { readInput: async () => '192.0.2.7\n' })).code, 0)
   t.is((await haechi('access-list remove other')).code, 0)

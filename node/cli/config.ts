@@ -6,9 +6,10 @@ import type { ApplyResult, Change, ConfigView, DiffView, Effect, Plan, RevisionS
 import { planOf, planWords } from '../config/plan.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
 import { prependProblems } from '../config/bgp-prepend.ts'
+import { pathProblems } from '../config/route-paths.ts'
 import { updateYaml } from '../config/yaml-update.ts'
 import { toYaml } from '../config/yaml.ts'
-import { type FileProblem, problemLines, readFiles } from './config-files.ts'
+import { type FileProblem, problemLines, readFiles, textOf } from './config-files.ts'
 import type { Connection } from './connection.ts'
 import type { CommandContext } from './program.ts'
 import { parseCount } from './status.ts'
@@ -82,7 +83,9 @@ export function addConfigCommands(program: Command, context: CommandContext): vo
     .argument('<file>', fileHelp)
     .action(async (file: string, _options: unknown, command: Command) => {
       const result = await readFiles(file, terminal)
-      const problems = result.ok ? result.locate(prependProblems(result.document)) : result.problems
+      const problems = result.ok
+        ? result.locate([...prependProblems(result.document), ...pathProblems(result.document)])
+        : result.problems
       const valid = problems.length === 0
       context.print(command, { valid, problems }, () => (valid ? `${file}: valid\n` : ''))
       if (!valid) throw new Failure(command.optsWithGlobals().json === true ? '' : problemLines(problems))
@@ -272,7 +275,7 @@ async function exportTo(file: string | undefined, { part, revision }: ExportOpti
   const api = await context.connect(command)
   const view = await api.call<ConfigView>('GET', revision === undefined ? '/config' : `/config/revisions/${revision}`)
   if (path === undefined) return terminal.out(toYaml(view.document, { omitDefaults: true }))
-  const before = existsSync(path) ? readFileSync(path, 'utf8') : ''
+  const before = existsSync(path) ? textOf(file!, readFileSync(path)) : ''
   const update = before.trim() === '' ? { ok: true as const, text: toYaml(view.document, { omitDefaults: true }) } : updateYaml(before, view.document, part === true)
   if (!update.ok) {
     const problems = update.problems.map((problem) => ({ ...problem, file: file! }))

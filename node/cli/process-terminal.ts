@@ -22,16 +22,8 @@ export function processTerminal(): Terminal {
     colour: wantsColour(env, stdout.isTTY === true),
     cwd: process.cwd(),
     ...(stdin.isTTY === true && stdout.isTTY === true ? { openScreen: () => openScreen(stdin, stdout) } : {}),
-    readInput: async () => {
-      const parts: Buffer[] = []
-      let length = 0
-      for await (const part of stdin as AsyncIterable<Buffer>) {
-        parts.push(part)
-        length += part.length
-        if (length > maxInputBytes) throw new Error(`standard input is longer than ${maxInputBytes} bytes`)
-      }
-      return Buffer.concat(parts).toString('utf8')
-    },
+    readInput: async () => (await readAll(stdin)).toString('utf8'),
+    readInputBytes: () => readAll(stdin),
     askPassword: async (message) => {
       const { password, isCancel } = await import('@clack/prompts')
       const answer = await password({ message })
@@ -48,4 +40,15 @@ export function processTerminal(): Terminal {
       return isCancel(answer) ? false : answer
     },
   }
+}
+
+async function readAll(input: AsyncIterable<Buffer>): Promise<Buffer> {
+  const parts: Buffer[] = []
+  let length = 0
+  for await (const part of input) {
+    parts.push(part)
+    length += part.length
+    if (length > maxInputBytes) throw new Error(`standard input is longer than ${maxInputBytes} bytes`)
+  }
+  return Buffer.concat(parts)
 }

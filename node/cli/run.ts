@@ -5,8 +5,9 @@
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { HostPort } from '../../consensus/transport/address.ts'
-import { readDocument, YamlText } from '../api/document.ts'
+import { readDocument, withLines, YamlText } from '../api/document.ts'
 import { openPassword } from '../certificates/passwords.ts'
+import { pathProblems } from '../config/route-paths.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
 import { StandaloneDiscovery } from '../discovery/standalone.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
@@ -60,14 +61,16 @@ function describe(file: string, problems: readonly Problem[]): string {
 
 /** Large files are parsed in a thread of their own: health checks go on meanwhile. */
 export async function readConfiguration(file: string): Promise<{ readonly document: ConfigurationDocument } | { readonly error: string }> {
-  let text: string
+  let text: YamlText
   try {
-    text = readFileSync(file, 'utf8')
+    text = new YamlText(readFileSync(file))
   } catch (error) {
     return { error: `${file} cannot be read: ${(error as Error).message}` }
   }
-  const result = await readDocument(new YamlText(text))
-  return result.ok ? { document: result.document } : { error: describe(file, result.problems) }
+  const result = await readDocument(text)
+  if (!result.ok) return { error: describe(file, result.problems) }
+  const problems = pathProblems(result.document)
+  return problems.length === 0 ? { document: result.document } : { error: describe(file, withLines(text, problems)) }
 }
 
 /** Resolves when it serves; then runs until a signal ends it. A file that is not valid ends the process with code 1. */

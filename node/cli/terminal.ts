@@ -16,6 +16,8 @@ export interface Terminal {
   readonly cwd: string
   /** All of standard input. */
   readInput(): Promise<string>
+  /** The same, not decoded. Absent where the input is text already. */
+  readInputBytes?(): Promise<Uint8Array>
   /** Undefined when the question was cancelled. */
   askPassword(question: string): Promise<string | undefined>
   askText(question: string, initial: string): Promise<string | undefined>

@@ -18,6 +18,7 @@ export interface FieldLevel {
 }
 
 const isVia = (name: unknown): boolean => String(name).toLowerCase() === 'via'
+const hasUnderscoreOrBracket = (host: unknown): boolean => /[_[]/.test(String(host))
 
 /**
  * One line for each field and value that is younger than the first release. Such a field is optional and has no default: older versions
@@ -51,6 +52,9 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/pools/[]/members/[]/overrides', level: 5 },
   { field: '/pools/[]/members/[]/port', when: (port) => port === 0, level: 5 },
   { field: '/pools/[]/connectionReuse', level: 5 },
+  { field: '/listeners/[]/routes/[]/hosts/[]', when: hasUnderscoreOrBracket, level: 5 },
+  { field: '/listeners/[]/routes/[]/redirect/host', when: hasUnderscoreOrBracket, level: 5 },
+  { field: '/listeners/[]/routes/[]/rewrite/host', when: hasUnderscoreOrBracket, level: 5 },
   { field: '/listeners/[]/via', level: 5 },
   { field: '/listeners/[]/errorPages', level: 5 },
   ...['/listeners/[]', '/listeners/[]/routes/[]'].flatMap((owner) => [

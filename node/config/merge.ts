@@ -7,7 +7,8 @@
 import { pointerToken, ProblemList } from './complete.ts'
 import { objectLists } from './plan.ts'
 import type { Problem } from './schema.ts'
-import { validateDocument, type ValidationResult } from './validate.ts'
+import { isExtensionKey, validateInput, type InputOptions } from './typed.ts'
+import type { ValidationResult } from './validate.ts'
 import { readYaml } from './yaml.ts'
 
 /** A field of a part. */
@@ -51,6 +52,7 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
       continue
     }
     for (const [key, value] of Object.entries(content)) {
+      if (isExtensionKey(key)) continue
       const field = `/${pointerToken(key)}`
       if (isObjectList(key, value)) {
         const list = lists.get(key) ?? new ObjectList([])
@@ -91,7 +93,8 @@ export function parsePart(text: string, base: object, prune: readonly string[]):
   const read = readYaml(text)
   if (!read.ok) return read
   const merged = mergeParts(base, [read.value], prune)
-  const result = validateMerged(merged)
+  const spelling = (field: string): string | undefined => read.spelling(merged.origin(field)?.field ?? '')
+  const result = validateMerged(merged, { spelling })
   if (result.ok) return result
   const located = result.problems.map((problem) => {
     const place = merged.problems.length > 0 ? problem : merged.origin(problem.field)
@@ -100,8 +103,8 @@ export function parsePart(text: string, base: object, prune: readonly string[]):
   return { ok: false, problems: located }
 }
 
-function validateMerged({ value, problems }: Merged): ValidationResult {
-  if (problems.length === 0) return validateDocument(value)
+function validateMerged({ value, problems }: Merged, options?: InputOptions): ValidationResult {
+  if (problems.length === 0) return validateInput(value, options)
   return { ok: false, problems: problems.slice(0, ProblemList.limit).map(({ field, message }): Problem => ({ field, message })) }
 }
 
@@ -142,7 +145,7 @@ function isObjectList(key: string, value: unknown): value is readonly unknown[] 
 
 function nameOf(value: unknown): string | undefined {
   const name = typeof value === 'object' && value !== null ? (value as { readonly name?: unknown }).name : undefined
-  return typeof name === 'string' ? name : undefined
+  return typeof name === 'string' || typeof name === 'number' ? String(name) : undefined
 }
 
 function matches(pattern: string, name: string): boolean {

@@ -3,11 +3,14 @@
  * `toJS` searches the document again for every alias, and its alias limit counts an empty collection as nothing.
  */
 import { isAlias, isCollection, isMap, isPair, isScalar, isSeq } from 'yaml'
-import type { Node } from 'yaml'
+import type { Node, Pair, YAMLMap } from 'yaml'
 import { scalarWeight, tooDeepAt, tooManyAliasValuesAt, yamlLimits, type Excess } from './yaml-limits.ts'
 
 /** The node that each alias refers to, by the alias's offset in the text, so that it holds for clones too. */
 export type AliasTargets = ReadonlyMap<number, Node>
+
+export const unquotedStarText =
+  'YAML reads a value that starts with "*" as an alias; put it in quotes, as in "*.example.com"'
 
 /** Of a node with its aliases expanded. */
 interface Size {
@@ -31,7 +34,8 @@ export function resolveAliases(root: unknown): AliasTargets | Excess {
       const size = target === undefined ? undefined : sizes.get(target)
       if (target === undefined || size === undefined) {
         const name = node.source.slice(0, 64)
-        if (target === undefined) excess ??= { message: `the alias *${name} has no anchor before it`, offset }
+        if (target === undefined && !/^[\w-]+$/.test(name)) excess ??= { message: unquotedStarText, offset }
+        else if (target === undefined) excess ??= { message: `the alias *${name} has no anchor before it`, offset }
         else excess ??= { message: `the alias *${name} is inside its own anchor`, offset }
         return { weight: 1, height: 0 }
       }
@@ -74,6 +78,24 @@ export function plainValue(node: unknown, targets: AliasTargets): unknown {
   if (isSeq(target)) return target.items.map((item) => plainValue(item, targets))
   if (!isMap(target)) return isScalar(target) ? target.value : (target ?? null)
   return Object.fromEntries(
-    target.items.map(({ key, value }) => [String(plainValue(key, targets) ?? ''), plainValue(value, targets)]),
+    pairsOf(target, targets).map(({ key, value }) => [String(plainValue(key, targets) ?? ''), plainValue(value, targets)]),
   )
+}
+
+/**
+ * The pairs of a map with its merge key (`<<`) applied: the map's own keys win, then those of earlier merged maps.
+ * A merge key whose value is neither a map nor a list of maps stays an ordinary key.
+ */
+export function pairsOf(map: YAMLMap, targets: AliasTargets): readonly Pair[] {
+  const merge = map.items.find(({ key }) => isScalar(key) && key.value === '<<' && key.type === 'PLAIN')
+  if (merge === undefined) return map.items
+  const value = followAlias(merge.value, targets)
+  const sources = isSeq(value) ? value.items.map((item) => followAlias(item, targets)) : [value]
+  if (!sources.every((source) => isMap(source))) return map.items
+  const pairs = new Map<unknown, Pair>()
+  for (const pair of [...map.items, ...sources.flatMap((source) => pairsOf(source, targets))]) {
+    const key = plainValue(pair.key, targets)
+    if (pair !== merge && !pairs.has(key)) pairs.set(key, pair)
+  }
+  return [...pairs.values()]
 }

@@ -4,11 +4,14 @@
  */
 import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, visit } from 'yaml'
 import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml'
+import { parsePart } from './merge.ts'
 import { objectLists } from './plan.ts'
+import { same } from './same.ts'
 import type { ConfigurationDocument, Problem } from './schema.ts'
+import { isExtensionKey } from './typed.ts'
 import { withoutDefaults } from './validate.ts'
 import { plainValue, type AliasTargets } from './yaml-aliases.ts'
-import { needsQuotes, readYaml } from './yaml.ts'
+import { needsQuotes, parseYaml, readYaml } from './yaml.ts'
 
 export type YamlUpdate = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problems: readonly Problem[] }
 
@@ -23,6 +26,9 @@ export function updateYaml(text: string, document: ConfigurationDocument, part =
   if (!read.ok) return read
   const { contents } = read.document
   if (!isMap(contents)) return { ok: false, problems: [{ field: '', message: 'expected a configuration document', line: 1, column: 1 }] }
+  // Other spellings of the same values, and merge keys, stay as long as nothing has to change.
+  const meant = part ? parsePart(text, document, []) : parseYaml(text)
+  if (meant.ok && same(meant.document, document)) return { ok: true, text }
   const now = part ? partOf(document, read.value as Fields) : document
   const { haechi: _, ...said } = withoutDefaults(now as ConfigurationDocument)
   const update = new Update(read.document, read.aliases)
@@ -54,9 +60,11 @@ class Update {
   /** `now`: what it has to mean, with every default. `said`: the same without defaults, which is what is written anew. */
   map(map: YAMLMap, now: Fields, said: Fields): void {
     const pairs = map.items as Pair[]
-    const stay = pairs.filter(({ key }) => now[nameOf(key)] !== undefined)
+    const holdsAnchors = (key: unknown): boolean => map === this.#document.contents && isExtensionKey(nameOf(key))
+    const stay = pairs.filter(({ key }) => now[nameOf(key)] !== undefined || holdsAnchors(key))
     if (stay.length < pairs.length) this.changed = true
     for (const pair of stay) {
+      if (holdsAnchors(pair.key)) continue
       const name = nameOf(pair.key)
       pair.value = this.#node(pair.value, now[name], said[name] ?? now[name])
     }

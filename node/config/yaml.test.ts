@@ -25,7 +25,7 @@ const bad: readonly (readonly [string, string, string, RegExp, number, number])[
   ['tab', 'pools:\n\t- name: a\n', '', /[Tt]ab/, 2, 1],
   ['unclosed bracket', 'pools: [\n', '', /[Ff]low sequence|end with a \]/, 2, 1],
   ['unknown alias', 'pools: *no\n', '', /alias \*no has no anchor/, 1, 8],
-  ['merge key', 'pools:\n  - &a\n    name: a\n  - <<: *a\n    name: b\n', '/pools/1/<<', /not a known field/, 4, 5],
+  ['merge key without an object', 'pools:\n  - name: &a a\n  - <<: *a\n    name: b\n', '/pools/1/<<', /merge key needs an object/, 3, 5],
   ['key that is a list', '? [a]\n: 1\n', '', /expected a plain key/, 1, 3],
   ['semantic problem', 'pools:\n  - name: web\nlisteners:\n  - name: front\n    address: 10.0.0.1\n    port: 80\n    pool: wbe\n', '/listeners/0/pool', /did you mean "web"/, 7, 11],
   ['behind an alias', 'pools:\n  - name: a\n    members: &m\n      - {name: x, address: 10.0.0.1, port: -1}\n  - name: b\n    members: *m\n', '/pools/0/members/0/port', /found -1/, 4, 44],

@@ -4,11 +4,12 @@
  * other programs read differently is refused or, when writing, quoted.
  */
 import { Composer, isMap, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml'
-import type { CST, Document, Node, Pair } from 'yaml'
+import type { CST, Document, Node, Pair, YAMLError } from 'yaml'
 import { pointerToken, ProblemList, unknownFieldText } from './complete.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from './schema.ts'
-import { validateDocument, withoutDefaults, type ValidationResult } from './validate.ts'
-import { followAlias, plainValue, resolveAliases, type AliasTargets } from './yaml-aliases.ts'
+import { validateInput } from './typed.ts'
+import { withoutDefaults, type ValidationResult } from './validate.ts'
+import { followAlias, pairsOf, plainValue, resolveAliases, unquotedStarText, type AliasTargets } from './yaml-aliases.ts'
 import { findExcess, tooDeepAt, yamlLimits, type Excess } from './yaml-limits.ts'
 
 /** A text as it was read, before anything is checked that is about documents. */
@@ -18,6 +19,8 @@ export type YamlReading =
       readonly value: unknown
       /** Where a problem of the value is in the text, 1-based. */
       locate(problem: Problem): { readonly line: number; readonly column: number }
+      /** How the scalar at a JSON pointer is written. */
+      spelling(field: string): string | undefined
       readonly document: Document.Parsed
       readonly aliases: AliasTargets
     }
@@ -25,11 +28,11 @@ export type YamlReading =
 
 type Unread = Extract<ValidationResult, { ok: false }>
 
-/** Reads and validates. Never throws; every problem has a 1-based line and column. */
+/** Reads, normalizes and validates. Never throws; every problem has a 1-based line and column. */
 export function parseYaml(text: string): ValidationResult {
   const read = readYaml(text)
   if (!read.ok) return read
-  const result = validateDocument(read.value)
+  const result = validateInput(read.value, { spelling: read.spelling })
   if (result.ok) return result
   return { ok: false, problems: result.problems.map((problem) => ({ ...problem, ...read.locate(problem) })) }
 }
@@ -51,7 +54,7 @@ export function readYaml(text: string): YamlReading {
   if (faults.length > 0) {
     const problems = faults
       .slice(0, ProblemList.limit)
-      .map((fault) => ({ field: '', message: firstLine(fault.message), ...position(lines, fault.pos[0]) }))
+      .map((fault) => ({ field: '', message: faultText(fault, text), ...position(lines, fault.pos[0]) }))
     return { ok: false, problems }
   }
   const structure = checkStructure(document, lines)
@@ -62,7 +65,8 @@ export function readYaml(text: string): YamlReading {
   const value = plainValue(document.contents, aliases)
   if (value === null || value === undefined) return refused('the text is empty; expected at least `haechi: 1`')
   const offsetOf = (problem: Problem): number => locate(document, aliases, problem)
-  return { ok: true, value, document, aliases, locate: (problem) => position(lines, offsetOf(problem)) }
+  const spelling = (field: string): string | undefined => spellingAt(document, aliases, field)
+  return { ok: true, value, document, aliases, spelling, locate: (problem) => position(lines, offsetOf(problem)) }
 }
 
 /** The refusal of a text that exceeds a limit, if it does. Does not parse the text, and is fast at any size. */
@@ -87,6 +91,10 @@ function refusedAt(text: string, { message, offset }: Excess): Unread {
 
 function refused(message: string): Unread {
   return { ok: false, problems: [{ field: '', message, line: 1, column: 1 }] }
+}
+
+function faultText({ code, message, pos }: YAMLError, text: string): string {
+  return code === 'BAD_ALIAS' && text[pos[0]] === '*' ? unquotedStarText : firstLine(message)
 }
 
 function firstLine(text: string): string {
@@ -192,7 +200,7 @@ function locate(document: Document.Parsed, aliases: AliasTargets, { field, messa
       node = node.items[Number(key)]
       offset = startOf(node) ?? offset
     } else if (isMap(node)) {
-      const pair = (node.items as Pair<Node, Node | null>[]).find((item) => isScalar(item.key) && String(item.key.value) === key)
+      const pair = pairsOf(node, aliases).find((item) => isScalar(item.key) && String(item.key.value) === key)
       if (pair === undefined) return offset
       node = pair.value
       offset = startOf(pair.key) ?? offset
@@ -201,6 +209,17 @@ function locate(document: Document.Parsed, aliases: AliasTargets, { field, messa
     } else return offset
   }
   return offset
+}
+
+/** The source of the scalar at a pointer of schema fields. A scalar may stand for a list of one. */
+function spellingAt(document: Document.Parsed, aliases: AliasTargets, field: string): string | undefined {
+  let node: unknown = document.contents
+  for (const token of field.split('/').slice(1)) {
+    if (isSeq(node)) node = node.items[Number(token)]
+    else if (isMap(node)) node = pairsOf(node, aliases).find(({ key }) => isScalar(key) && key.value === token)?.value
+    node = followAlias(node, aliases)
+  }
+  return isScalar(node) ? node.source : undefined
 }
 
 export interface YamlOptions {

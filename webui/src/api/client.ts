@@ -30,6 +30,8 @@ export class ApiFailure extends Error {
 
 export interface CallOptions {
   readonly body?: unknown
+  /** A body of YAML text, in place of `body`. */
+  readonly yaml?: string
   /** Revision or version that the change was made against; sent as `If-Match`. */
   readonly ifMatch?: number | string
   readonly signal?: AbortSignal
@@ -56,6 +58,7 @@ export async function send(method: string, path: string, accept: string, options
   if (method !== 'GET' && csrfToken !== '') headers['x-csrf-token'] = csrfToken
   if (options.ifMatch !== undefined) headers['if-match'] = `"${options.ifMatch}"`
   if (options.body !== undefined) headers['content-type'] = 'application/json'
+  if (options.yaml !== undefined) headers['content-type'] = 'application/yaml'
   const limit = AbortSignal.timeout(options.patienceMs ?? patienceMs)
   let response: Response
   try {
@@ -65,6 +68,7 @@ export async function send(method: string, path: string, accept: string, options
       credentials: 'same-origin',
       cache: 'no-store',
       ...(options.body === undefined ? {} : { body: JSON.stringify(options.body) }),
+      ...(options.yaml === undefined ? {} : { body: options.yaml }),
       signal: options.signal === undefined ? limit : AbortSignal.any([limit, options.signal]),
     })
   } catch (error) {

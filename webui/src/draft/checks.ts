@@ -18,7 +18,7 @@ export interface Finding {
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 const durationPattern = /^(0|[1-9][0-9]{0,8})(ms|s|m|h)$/
 const pathPattern = /^\/[!-~]*$/
-const hostPattern = /^(\*\.)?[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/
+const hostPattern = /^(?:(\*\.)?[\p{L}\p{N}_]([\p{L}\p{M}\p{N}._-]{0,251}[\p{L}\p{M}\p{N}_])?\.?|\[[0-9A-Fa-f:]+\])$/u
 const fieldOrCookiePattern = /^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,128}$/
 const statusPattern = /^[1-5][0-9]{2}(-[1-5][0-9]{2})?(,[1-5][0-9]{2}(-[1-5][0-9]{2})?)*$/
 

@@ -74,6 +74,16 @@ function renamed(at: number, name: string) {
 }
 
 /** What is being typed is the page's until it is given over: a draft with half an address in it would be refused at every key. */
+/** A range, and an address with its netmask, stay one entry: the node turns them into prefixes. */
+function entriesOf(text: string): string[] {
+  return text
+    .replaceAll(/[ \t]+/g, ' ')
+    .replaceAll(/ ?([-–/]) ?/g, '$1')
+    .replaceAll(/(?<=\.\d{1,3}) (?=(?:255|0)\.[\d.]+(?:[\s,]|$))/g, '/')
+    .split(/[\s,]+/)
+    .filter((word) => word !== '')
+}
+
 function Prefixes({ list, pointer, onChange }: { readonly list: AccessList; readonly pointer: string; readonly onChange: (prefixes: string[]) => void }) {
   const { t } = useTranslation()
   const format = useFormat()
@@ -85,7 +95,7 @@ function Prefixes({ list, pointer, onChange }: { readonly list: AccessList; read
   if (list.prefixes.length > maxShown) return <Text fz="sm" mt={28} style={{ flex: 1 }}>{t('accessList.long', { count: list.prefixes.length, shown: format.count(list.prefixes.length) })}</Text>
   const problem = problemOf(pointer) ?? list.prefixes.map((_, at) => problemOf(`${pointer}/${at}`)).find((found) => found !== undefined)
   const save = () => {
-    if (typed !== undefined && text !== undefined) onChange(mergedPrefixes(typed.of.prefixes, text.split(/[\s,]+/).filter((word) => word !== ''), list.prefixes))
+    if (typed !== undefined && text !== undefined) onChange(mergedPrefixes(typed.of.prefixes, entriesOf(text), list.prefixes))
     setTyped(undefined)
   }
   return (

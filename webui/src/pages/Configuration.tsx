@@ -91,7 +91,6 @@ function save(text: string, name: string): void {
 }
 
 interface Parsed {
-  readonly document: ConfigurationDocument | undefined
   readonly problems: readonly TextProblem[]
   readonly lineOf: (pointer: string) => { readonly line: number; readonly column: number }
 }
@@ -110,30 +109,24 @@ function isTooDeep(text: string): boolean {
   return false
 }
 
+/** Syntax errors, which need no request. The node reads the values: it expands aliases and normalizes spellings. */
 function parse(text: string): Parsed {
   const nowhere = () => ({ line: 1, column: 1 })
-  if (text.length > textLimit) return { document: undefined, problems: [{ line: 1, column: 1, field: '', text: `> ${textLimit}` }], lineOf: nowhere }
+  if (text.length > textLimit) return { problems: [{ line: 1, column: 1, field: '', text: `> ${textLimit}` }], lineOf: nowhere }
   if (isTooDeep(text)) {
     const problem = { ...nowhere(), field: '', text: `nested deeper than ${maxDepth} levels` }
-    return { document: undefined, problems: [problem], lineOf: nowhere }
+    return { problems: [problem], lineOf: nowhere }
   }
   const lines = new LineCounter()
-  // The editor refuses aliases: a few lines of them can stand for gigabytes.
   const parsed: Document = parseDocument(text, { lineCounter: lines, uniqueKeys: true })
   const at = (offset: number) => {
     const { line, col } = lines.linePos(offset)
     return { line, column: col }
   }
-  const problems = parsed.errors.map((error) => ({ ...at(error.pos[0]), field: '', text: (error.message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, '') }))
-  if (problems.length > 0) return { document: undefined, problems, lineOf: nowhere }
-  let value: unknown
-  try {
-    value = parsed.toJS({ maxAliasCount: 0 })
-  } catch (error) {
-    return { document: undefined, problems: [{ ...nowhere(), field: '', text: error instanceof Error ? error.message : String(error) }], lineOf: nowhere }
-  }
+  // The node explains an unquoted `*` better.
+  const problems = parsed.errors.filter(({ code }) => code !== 'BAD_ALIAS').map((error) => ({ ...at(error.pos[0]), field: '', text: (error.message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, '') }))
+  if (problems.length > 0) return { problems, lineOf: nowhere }
   return {
-    document: value as ConfigurationDocument,
     problems: [],
     lineOf: (pointer) => {
       const keys = pointer.split('/').slice(1).map((key) => (/^\d+$/.test(key) ? Number(key) : key.replaceAll('~1', '/').replaceAll('~0', '~')))
@@ -161,25 +154,28 @@ function Editor({ edited }: { readonly edited: EditedText }) {
   }, [text])
   const parsed = useMemo(() => parse(settled), [settled])
   const validation = useQuery({
-    queryKey: ['validate-text', parsed.document],
+    queryKey: ['validate-text', settled],
     queryFn: async ({ signal }): Promise<ValidateResult> => {
       try {
-        return await call<ValidateResult>('POST', '/config/validate', { body: parsed.document, signal })
+        return await call<ValidateResult>('POST', '/config/validate?document=true', { yaml: settled, signal })
       } catch (error) {
         if (error instanceof ApiFailure && error.problem?.problems !== undefined) return { valid: false, problems: error.problem.problems, changes: [] }
         throw error
       }
     },
-    enabled: parsed.document !== undefined && parsed.document !== null,
+    enabled: parsed.problems.length === 0 && settled.trim() !== '',
     gcTime: 0,
   })
   const problems: TextProblem[] = [
     ...parsed.problems,
-    ...(validation.data?.problems ?? []).map((problem) => ({ ...parsed.lineOf(problem.field), field: problem.field, text: problem.message })),
+    ...(validation.data?.problems ?? []).map(({ field, message, line, column = 1 }) => ({
+      ...(line === undefined ? parsed.lineOf(field) : { line, column }), field, text: message,
+    })),
   ]
-  const ready = text === settled && validation.data?.valid === true && parsed.document !== undefined
+  const canonical = validation.data?.document
+  const ready = text === settled && canonical !== undefined
   const take = (chosen?: ReadonlyMap<string, Side>) => {
-    if (parsed.document !== undefined) setOverlaps(takeText(edited, completed(parsed.document), chosen))
+    if (canonical !== undefined) setOverlaps(takeText(edited, completed(canonical), chosen))
   }
   const lines = text.split('\n').length
   const goTo = (line: number) => {

@@ -7,8 +7,9 @@ import { dns } from './dns.ts'
 import { importNotes } from './import.ts'
 import { node } from './node.ts'
 import { protocolChecks } from './protocol-checks.ts'
+import { typed } from './typed.ts'
 
-export const translator = new Translator({ ...config, ...node, ...api, ...importNotes, ...protocolChecks, ...dns })
+export const translator = new Translator({ ...config, ...node, ...api, ...importNotes, ...protocolChecks, ...dns, ...typed })
 
 /** Tables say the same again every second. */
 const kept = new Map<string, string>()

@@ -1,0 +1,63 @@
+/** Address ranges and netmasks, as firewalls and block lists write them, turned into prefixes. Pure. */
+import ipaddr from 'ipaddr.js'
+import { readAddress } from './address.ts'
+import { Refusal } from './typed-values.ts'
+
+/** The prefix length of a netmask such as `255.255.255.0`; undefined for anything else. */
+export function netmaskLength(text: string): number | undefined {
+  const mask = readAddress(text)
+  if (!mask.ok || mask.family !== 4) return undefined
+  return ipaddr.IPv4.parse(mask.address).prefixLengthFromSubnetMask() ?? undefined
+}
+
+/** The prefixes that cover exactly a range, a network with a netmask, or `192.0.2.*`. Other text stays as it is. */
+export function typedNetworks(typed: string): readonly string[] | Refusal {
+  if (typed.length > 128 || /^[0-9A-Fa-f:.]+(?:\/[0-9]+)?$/.test(typed)) return [typed]
+  const text = typed.trim().replaceAll(/\s*([-–/])\s*/g, '$1')
+  const [, first, last] = /^([0-9A-Fa-f:.]+)[-–]([0-9A-Fa-f:.]+)$/.exec(text) ?? []
+  if (first !== undefined && last !== undefined) {
+    const isLastOctet = first.includes('.') && /^[0-9]+$/.test(last)
+    return rangePrefixes(first, isLastOctet ? first.replace(/[0-9]+$/, last) : last)
+  }
+  const [, network, mask] = /^([0-9.]+)(?:\/|\s+)([0-9]+(?:\.[0-9]+){3})$/.exec(text) ?? []
+  if (mask !== undefined) {
+    const length = netmaskLength(mask)
+    // As a wildcard mask, 0.0.0.0 means one host; as a netmask, every address.
+    if (length !== undefined && (length > 0 || network === '0.0.0.0')) return [`${network}/${length}`]
+    return new Refusal(`${mask} is not a netmask such as 255.255.255.0; write a prefix length such as /24`)
+  }
+  const octets = text.split('.')
+  if (octets.length === 4 && /^(?:[0-9]+\.)+\*(?:\.\*)*$/.test(text)) {
+    return [`${text.replaceAll('*', '0')}/${8 * octets.indexOf('*')}`]
+  }
+  return [text]
+}
+
+function rangePrefixes(firstText: string, lastText: string): readonly string[] | Refusal {
+  const [first, last] = [readAddress(firstText), readAddress(lastText)]
+  if (!first.ok || !last.ok || first.family !== last.family) {
+    return new Refusal('expected a range of two IPv4 or two IPv6 addresses, such as "192.0.2.10-192.0.2.20"')
+  }
+  const bits = first.family === 4 ? 32 : 128
+  const end = numberOf(last.address)
+  let start = numberOf(first.address)
+  if (start > end) return new Refusal('the range ends before it starts')
+  const prefixes: string[] = []
+  while (start <= end) {
+    let hostBits = 0
+    let size = 1n
+    for (; start % (2n * size) === 0n && start + 2n * size - 1n <= end; size *= 2n) hostBits++
+    prefixes.push(hostBits === 0 ? addressOf(start, bits) : `${addressOf(start, bits)}/${bits - hostBits}`)
+    start += size
+  }
+  return prefixes
+}
+
+function numberOf(address: string): bigint {
+  return ipaddr.parse(address).toByteArray().reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n)
+}
+
+function addressOf(value: bigint, bits: number): string {
+  const bytes = Array.from({ length: bits / 8 }, (_, index) => Number((value >> BigInt(bits - 8 - 8 * index)) & 0xffn))
+  return ipaddr.fromByteArray(bytes).toString()
+}

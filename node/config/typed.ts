@@ -1,0 +1,226 @@
+/**
+ * Normalizes a document as a user typed it, in front of `validateDocument`. What has one meaning is rewritten to the
+ * schema's form, what has several is refused, and everything else is left for the validation to describe.
+ * The replicated state never calls this, so it may become more lenient without a new command level. Pure.
+ */
+import { ProblemList, type SchemaNode } from './complete.ts'
+import { HealthCheck } from './health-schema.ts'
+import { limitsOfLimits } from './limits-schema.ts'
+import { durationPattern, statusPattern } from './parts.ts'
+import { ConfigurationDocument, type Problem } from './schema.ts'
+import { netmaskLength, typedNetworks } from './typed-networks.ts'
+import {
+  asciiHostName, Refusal, typedBoolean, typedBytes, typedDuration, typedHostName, typedInteger, typedRouteHost,
+  typedStatuses,
+} from './typed-values.ts'
+import { validateDocument, type ValidationResult } from './validate.ts'
+
+export interface InputOptions {
+  /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
+  readonly spelling?: (field: string) => string | undefined
+  /** Validates the normalized value. Default: `validateDocument`. */
+  readonly check?: (value: unknown) => ValidationResult
+}
+
+/** Normalizes and validates. Never throws and does not change `value`; problems name the fields of `value`. */
+export function validateInput(value: unknown, { spelling, check = validateDocument }: InputOptions = {}): ValidationResult {
+  const normalizer = new Normalizer(spelling)
+  const document = isFields(value)
+    ? Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key)))
+    : value
+  const result = check(normalizer.value(document, ConfigurationDocument as unknown as SchemaNode, '', ''))
+  const refused = normalizer.refused.problems
+  if (result.ok && refused.length === 0) return result
+  const explained = new Set(refused.map(({ field }) => field))
+  const others = (result.ok ? [] : result.problems)
+    .map((problem): Problem => ({ ...problem, field: normalizer.typedField(problem.field) }))
+    .filter(({ field }) => !explained.has(field))
+  return { ok: false, problems: [...refused, ...others].slice(0, ProblemList.limit) }
+}
+
+/** A top-level key such as `x-defaults` only holds YAML anchors, as in Compose files. */
+export function isExtensionKey(key: string): boolean {
+  return key.startsWith('x-')
+}
+
+type Fields = Record<string, unknown>
+
+const bytesPattern = (HealthCheck as unknown as SchemaNode).properties!.send!.pattern
+const networkLists: ReadonlySet<string> = new Set(['prefixes', 'sources', 'trustedSources'])
+const hostFields: ReadonlySet<string> = new Set(['host', 'sni', 'serverName', 'search'])
+const maxAddressLength = 300
+
+class Normalizer {
+  readonly refused = new ProblemList()
+  readonly #spelling: InputOptions['spelling']
+  /** For lists that ranges have made longer: the typed index of each entry. */
+  readonly #typedIndexes = new Map<string, readonly number[]>()
+  /** Prefixes that ranges may still add to the document: one IPv6 range can stand for 254. */
+  #spareNetworks: number = limitsOfLimits.prefixes
+
+  constructor(spelling: InputOptions['spelling']) {
+    this.#spelling = spelling
+  }
+
+  /** The pointer into the typed value for a pointer into the normalized one. */
+  typedField(field: string): string {
+    const list = field.slice(0, field.lastIndexOf('/'))
+    const index = this.#typedIndexes.get(list)?.[Number(field.slice(list.length + 1))]
+    return index === undefined ? field : `${list}/${index}`
+  }
+
+  /** Returns `value` itself where nothing changes. `name`: of the property, which the items of a list share. */
+  value(value: unknown, schema: SchemaNode, parent: string, name: string, key: string | number = name): unknown {
+    if (value === null || value === undefined || isInSchemaForm(value, schema, name)) return value
+    const field = key === '' ? '' : `${parent}/${key}`
+    if (schema.type === 'object') return this.#object(value, schema, field, name)
+    if (schema.type === 'array') return this.#list(value, schema, field, name)
+    const result = this.#scalar(value, schema, field, name)
+    if (!(result instanceof Refusal)) return result
+    this.refused.add(field, result.message)
+    return value
+  }
+
+  #object(value: unknown, schema: SchemaNode, field: string, name: string): unknown {
+    const typed = name === 'members' && typeof value === 'string' ? memberAt(value) : value
+    if (!isFields(typed)) return value
+    const properties = schema.properties!
+    let result = typed
+    for (const key of Object.keys(typed)) {
+      if (key === '<<') this.refused.add(`${field}/<<`, 'a merge key needs an object or a list of objects, in YAML')
+      if (!Object.hasOwn(properties, key)) continue
+      const child = this.value(typed[key], properties[key]!, field, key)
+      if (child !== typed[key]) result = { ...result, [key]: child }
+    }
+    return 'address' in properties ? this.#splitAddress(result, properties, field) : result
+  }
+
+  /** Moves the port of `host:port`, and the length of `address/24`, to their own fields. */
+  #splitAddress(object: Fields, properties: object, field: string): Fields {
+    const text = object.address
+    if (typeof text !== 'string' || text.length > maxAddressLength) return object
+    const move = (address: string, key: string, number: number): Fields => {
+      if (object[key] === undefined || object[key] === number) return { ...object, address, [key]: number }
+      this.refused.add(`${field}/address`, `ends in ${number}, but \`${key}\` has another value; keep one of them`)
+      return object
+    }
+    if ('prefixLength' in properties) {
+      const [, address, suffix = ''] = /^([^/]+)\/([0-9.]+)$/.exec(text) ?? []
+      const length = /^[0-9]{1,3}$/.test(suffix) ? Number(suffix) : text.includes(':') ? undefined : netmaskLength(suffix)
+      if (address !== undefined && length !== undefined) return move(address, 'prefixLength', length)
+    }
+    const [, ipv6, host = ipv6, port] = /^(?:\[([^\]]*:[^\]]*)\]|([^:]+))(?::([1-9][0-9]{0,4}))?$/.exec(text) ?? []
+    if (host === undefined || host === text) return object
+    if (port === undefined) return { ...object, address: host }
+    return 'port' in properties ? move(host, 'port', Number(port)) : object
+  }
+
+  #list(value: unknown, schema: SchemaNode, field: string, name: string): unknown {
+    const items = schema.items!
+    const typed = typeof value !== 'object' && value !== '' && items.type !== 'object' ? [value] : value
+    if (!Array.isArray(typed) || typed.length > schema.maxItems!) return value
+    if (networkLists.has(name)) return this.#networks(typed, schema.maxItems!, field)
+    const result = typed.map((item, index) => this.value(item, items, field, name, index))
+    return result.every((item, index) => item === typed[index]) ? typed : result
+  }
+
+  #networks(typed: readonly unknown[], maxItems: number, field: string): readonly unknown[] {
+    const result: unknown[] = []
+    const typedIndexes: number[] = []
+    for (const [index, item] of typed.entries()) {
+      if (this.refused.full || this.#spareNetworks < 0) return typed
+      const networks = typeof item === 'string' ? typedNetworks(item) : [item]
+      if (networks instanceof Refusal) {
+        this.refused.add(`${field}/${index}`, networks.message)
+        continue
+      }
+      this.#spareNetworks -= networks.length - 1
+      if (result.length + networks.length > maxItems || this.#spareNetworks < 0) {
+        this.refused.add(field, 'the ranges expand to more prefixes than the list can hold')
+        return []
+      }
+      for (const network of networks) {
+        result.push(network)
+        typedIndexes.push(index)
+      }
+    }
+    this.#typedIndexes.set(field, typedIndexes)
+    return result
+  }
+
+  #scalar(value: unknown, schema: SchemaNode, field: string, name: string): unknown {
+    if (schema.anyOf !== undefined) return choiceOf(value, schema.anyOf)
+    if (schema.const !== undefined) return choiceOf(value, [schema])
+    if (schema.type !== 'string') {
+      if (typeof value !== 'string') return value
+      return schema.type === 'boolean' ? typedBoolean(value.trim()) : typedInteger(value.trim(), name.endsWith('Bytes'))
+    }
+    const isStatusList = schema.pattern === statusPattern && Array.isArray(value)
+    const text = isStatusList && value.every((item) => typeof item !== 'object') ? value.join(',') : this.#text(value, field)
+    return text === undefined ? value : typedText(text, schema, name)
+  }
+
+  /** A scalar as it was written. Without its spelling a fraction may have lost digits, and is not taken. */
+  #text(value: unknown, field: string): string | undefined {
+    if (typeof value === 'string') return value
+    if (typeof value !== 'number' && typeof value !== 'boolean') return undefined
+    return this.#spelling?.(field) ?? (typeof value === 'boolean' || Number.isSafeInteger(value) ? String(value) : undefined)
+  }
+}
+
+const expressions = new Map<string, RegExp>()
+
+function fits(text: string, { pattern, maxLength = Infinity }: SchemaNode): boolean {
+  if (pattern === undefined) return true
+  if (!expressions.has(pattern)) expressions.set(pattern, new RegExp(pattern))
+  return text.length <= maxLength && expressions.get(pattern)!.test(text)
+}
+
+/** Whether a scalar needs no normalization. A valid value is never changed, so a stored document keeps its meaning. */
+function isInSchemaForm(value: unknown, schema: SchemaNode, name: string): boolean {
+  if (schema.anyOf !== undefined) return schema.anyOf.some((choice) => choice.const === value)
+  if (schema.type === 'integer') return typeof value === 'number'
+  if (schema.type !== 'string' || typeof value !== 'string') return false
+  // An IPv6 literal is matched as text, so it needs its canonical spelling.
+  if (name === 'hosts' && value.startsWith('[')) return false
+  return schema.format === undefined ? fits(value, schema) : /^[!-~]*$/.test(value)
+}
+
+function typedText(typed: string, schema: SchemaNode, name: string): string | Refusal {
+  if (typed.length > (schema.maxLength ?? 0) + maxAddressLength) return typed
+  if (schema.pattern === bytesPattern) return typedBytes(typed)
+  const text = typed.trim()
+  if (schema.format !== undefined) return asciiHostName(text)
+  if (schema.pattern === durationPattern) return typedDuration(text)
+  const result = respelled(text, schema, name)
+  if (result instanceof Refusal) return result
+  // Where a trailing space is valid, white space is part of the value.
+  return fits(result, schema) && !fits(`${result} `, schema) ? result : typed
+}
+
+function respelled(text: string, { pattern }: SchemaNode, name: string): string | Refusal {
+  if (pattern === statusPattern) return typedStatuses(text)
+  if (name === 'hosts') return typedRouteHost(text)
+  if (name === 'method' || name === 'methods') return text.toUpperCase()
+  // Clients ignore the leading dot of a cookie domain (RFC 6265 §5.2.3).
+  if (name === 'domain') return asciiHostName(text.replace(/^\./, ''))
+  return hostFields.has(name) ? typedHostName(text) : text
+}
+
+/** Ignores case and word separators. Tools for YAML 1.1 save `off` as `false`. */
+function choiceOf(value: unknown, choices: readonly SchemaNode[]): unknown {
+  if (typeof value === 'object') return value
+  const letters = (word: unknown): string => String(word).toLowerCase().replaceAll(/(?<=[a-z])[-_ ]/g, '').trim()
+  const typed = value === false ? 'off' : letters(value)
+  return choices.find((choice) => letters(choice.const) === typed)?.const ?? value
+}
+
+/** A member that is only `host:port` is named after it. */
+function memberAt(address: string): Fields {
+  const words = asciiHostName(address.trim()).toLowerCase().split(/[^a-z0-9]+/)
+  return { name: words.filter((word) => word !== '').join('-'), address }
+}
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
