@@ -90,6 +90,18 @@ for (const [within, typed, message] of refused) {
   })
 }
 
+test('a syntax error from pasting names its cause first', (t) => {
+  const first = (text: string): string => {
+    const result = parseYaml(text)
+    return result.ok ? 'accepted' : `${result.problems[0]!.line} ${result.problems[0]!.message}`
+  }
+  t.regex(first('```yaml\nhaechi: 1\npools: []\n```\n'), /^1 found a Markdown code fence/)
+  t.regex(first('# a\nhaechi:\u00a01\npools: []\n'), /^2 found a no-break/)
+  t.regex(first('pools:\n\u00a0\u00a0- name: a\n'), /^2 found a no-break/)
+  t.regex(first('pools:\n  - name: a\n\tretries: 1\n'), /^3 found a tab/)
+  t.notRegex(first('x-a: |\n  a\n  \tb\n\n\npools: [\n'), /tab/)
+})
+
 test('stored documents are validated as strictly as before', (t) => {
   const typed = { pools: [{ name: 'web', connectTimeout: '1.5s' }] }
   t.true(validateInput(typed).ok)

@@ -3,7 +3,7 @@
  * schema's form, what has several is refused, and everything else is left for the validation to describe.
  * The replicated state never calls this, so it may become more lenient without a new command level. Pure.
  */
-import { ProblemList, type SchemaNode } from './complete.ts'
+import { pointerToken, ProblemList, type SchemaNode } from './complete.ts'
 import { HealthCheck } from './health-schema.ts'
 import { limitsOfLimits } from './limits-schema.ts'
 import { durationPattern, statusPattern } from './parts.ts'
@@ -14,6 +14,7 @@ import {
   typedStatuses,
 } from './typed-values.ts'
 import { validateDocument, type ValidationResult } from './validate.ts'
+import { oddSpace, oddSpaceText } from './yaml-causes.ts'
 
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
@@ -88,6 +89,7 @@ class Normalizer {
     let result = typed
     for (const key of Object.keys(typed)) {
       if (key === '<<') this.refused.add(`${field}/<<`, 'a merge key needs an object or a list of objects, in YAML')
+      else if (oddSpace.test(key)) this.refused.add(`${field}/${pointerToken(key.slice(0, 200))}`, oddSpaceText)
       if (!Object.hasOwn(properties, key)) continue
       const child = this.value(typed[key], properties[key]!, field, key)
       if (child !== typed[key]) result = { ...result, [key]: child }

@@ -10,6 +10,7 @@ import { documentLimits, type ConfigurationDocument, type Problem } from './sche
 import { validateInput } from './typed.ts'
 import { withoutDefaults, type ValidationResult } from './validate.ts'
 import { followAlias, pairsOf, plainValue, resolveAliases, unquotedStarText, type AliasTargets } from './yaml-aliases.ts'
+import { syntaxCause } from './yaml-causes.ts'
 import { findExcess, tooDeepAt, yamlLimits, type Excess } from './yaml-limits.ts'
 
 /** A text as it was read, before anything is checked that is about documents. */
@@ -55,7 +56,8 @@ export function readYaml(text: string): YamlReading {
     const problems = faults
       .slice(0, ProblemList.limit)
       .map((fault) => ({ field: '', message: faultText(fault, text), ...position(lines, fault.pos[0]) }))
-    return { ok: false, problems }
+    const cause = syntaxCause(text, problems.map(({ line }) => line))
+    return { ok: false, problems: cause === undefined ? problems : [cause, ...problems].slice(0, ProblemList.limit) }
   }
   const structure = checkStructure(document, lines)
   if (structure.length > 0) return { ok: false, problems: structure }

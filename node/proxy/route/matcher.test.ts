@@ -109,6 +109,14 @@ test('hosts and paths by regular expression', (t) => {
   t.is(take(matcher, get('/users/17/x')), -1)
 })
 
+test('hosts with an underscore, and IPv6 literals', (t) => {
+  const matcher = matcherOf([{ hosts: ['my_app.example'] }, { hosts: ['[2001:db8::1]'] }])
+  t.is(take(matcher, get('/', 'My_App.example.:8080')), 0)
+  t.is(take(matcher, get('/', '[2001:DB8::1]:8080')), 1)
+  t.is(take(matcher, get('/', '[2001:db8::1]')), 1)
+  t.is(take(matcher, get('/', '[2001:db8::2]')), -1)
+})
+
 test('header fields', (t) => {
   const matcher = matcherOf([
     { match: { headers: [{ name: 'X-Version', equals: '2' }, { name: 'X-Off', not: true }] } },

@@ -123,8 +123,9 @@ function parse(text: string): Parsed {
     const { line, col } = lines.linePos(offset)
     return { line, column: col }
   }
-  // The node explains an unquoted `*` better.
-  const problems = parsed.errors.filter(({ code }) => code !== 'BAD_ALIAS').map((error) => ({ ...at(error.pos[0]), field: '', text: (error.message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, '') }))
+  // The node names the cause of these: an unquoted `*`, a code fence, a tab, a no-break space.
+  const errors = /^```|^ *\t|\u00a0/m.test(text) ? [] : parsed.errors.filter(({ code }) => code !== 'BAD_ALIAS')
+  const problems = errors.map((error) => ({ ...at(error.pos[0]), field: '', text: (error.message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, '') }))
   if (problems.length > 0) return { problems, lineOf: nowhere }
   return {
     problems: [],

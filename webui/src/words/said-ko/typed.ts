@@ -8,6 +8,10 @@ export const typed: Templates = {
   'the text is damaged or truncated UTF-16; save it as UTF-8': '손상되었거나 잘린 UTF-16 텍스트입니다. UTF-8로 저장하세요.',
   'found a NUL byte: the file is binary or mixes encodings; save it as UTF-8':
     'NUL 바이트가 있습니다. 바이너리 파일이거나 인코딩이 섞여 있습니다. UTF-8로 저장하세요.',
+  'found a no-break or invisible space; replace it with an ordinary space':
+    '줄 바꿈 없는 공백 또는 보이지 않는 공백이 있습니다. 일반 공백으로 바꾸세요.',
+  'found a tab in the indentation; YAML is indented with spaces': '들여쓰기에 탭이 있습니다. YAML은 공백으로 들여씁니다.',
+  'found a Markdown code fence; remove the lines of backticks': 'Markdown 코드 블록 표시가 있습니다. 백틱 줄을 지우세요.',
   '{value} has no unit; write {first} or {second}': '{value}에 단위가 없습니다. {first} 또는 {second} 형식으로 쓰세요.',
   'the unit "M" can mean minutes or months; write "m" for minutes': '단위 "M"은 분일 수도 개월일 수도 있습니다. 분은 "m"으로 쓰세요.',
   'expected a whole number of milliseconds': '밀리초 단위의 정수여야 합니다.',
