@@ -9,7 +9,8 @@ const text = 'pools:\r  - {name: web, keepAlive: 1m30s, members: [{name: a, addr
 const pools = [{ keepAlive: '90s', members: [{ address: '192.0.2.11', port: 8080 }] }]
 const utf16 = (content: string): Buffer => Buffer.from(`\ufeff${content}`, 'utf16le')
 const latin1 = Buffer.from(`${text}# caf\xe9\r`, 'latin1')
-const wildcard = `${text}listeners:\r  - {name: l, address: 127.0.0.1, port: 80, routes: [{name: r, pool: web, paths: [/a/*]}]}\r`
+const wildcard = `${text}listeners:
+  - {name: l, address: 127.0.0.1, port: 80, routes: [{name: r, pool: web, paths: [/a/*]}]}`
 
 test('bodies are decoded and normalized; refusals name the line', async (t) => {
   const token = await t.context.token('operator')
@@ -22,7 +23,7 @@ test('bodies are decoded and normalized; refusals name the line', async (t) => {
   const json = '{"pools": [{"name": "web", "retries": "3"}]}'
   t.like(await validate(utf16(json), 'application/json'), { document: { pools: [{ retries: 3 }] } })
   t.like(await validate(latin1), { valid: false, problems: [{ line: 3, column: 6 }] })
-  t.regex(JSON.stringify(await validate(latin1, 'application/json')), /malformed-body.*not UTF-8|not UTF-8.*malformed-body/)
+  t.regex(JSON.stringify(await validate(latin1, 'application/json')), /Line 3: the text is not UTF-8/)
   t.like(await validate(Buffer.from(wildcard)), { problems: [{ field: '/listeners/0/routes/0/paths/0', line: 4 }] })
 })
 
@@ -31,7 +32,8 @@ test('documents and single objects are stored canonically', async (t) => {
   const pool = { name: 'web', keepAlive: '1m30s', members: ['192.0.2.11:8080'] }
   t.is((await putConfig(t.context, { pools: [pool] }, '"1"')).status, 200)
   const options = { token: await t.context.token('operator'), headers: { 'if-match': '"2"' } }
-  t.is((await call(api, 'PUT', '/access-lists/a', { ...options, body: { prefixes: ['10.0.0.0-10.0.0.7'] } })).status, 200)
+  const body = { prefixes: ['10.0.0.0-10.0.0.7'] }
+  t.is((await call(api, 'PUT', '/access-lists/a', { ...options, body })).status, 200)
   t.like(node.state().document, { pools, accessLists: [{ prefixes: ['10.0.0.0/29'] }] })
 })
 

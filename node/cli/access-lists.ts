@@ -34,7 +34,7 @@ export function addAccessListCommands(program: Command, context: CommandContext)
     .command('put')
     .description('add a list, or replace all of its addresses')
     .argument('<name>')
-    .argument('<file>', 'addresses, prefixes, ranges or networks with a netmask; # starts a comment; - for standard input')
+    .argument('<file>', 'addresses, prefixes, ranges or netmasks; # starts a comment; - for standard input')
     .option('-m, --comment <text>', 'why; kept with the revision', '')
     .action(async (name: string, file: string, { comment }: { comment: string }, command: Command) => {
       let bytes: Uint8Array

@@ -1,6 +1,6 @@
 /**
  * Route paths that are valid but do not match what their author means, such as `/api/*`.
- * This is checked when a change is submitted, not in `validateDocument`: stored documents may have them and must replay.
+ * Checked when a change is submitted, not in `validateDocument`: stored documents may have them and must replay.
  */
 import { ProblemList } from './complete.ts'
 import type { ConfigurationDocument, Problem } from './schema.ts'
@@ -18,7 +18,8 @@ export function pathProblems(document: ConfigurationDocument, current?: Configur
 }
 
 const wildcardText =
-  'paths are prefixes and "*" is not a wildcard: "/api" in `paths` matches "/api/users"; use `match.pathRegex` for patterns'
+  'paths are prefixes and "*" is not a wildcard: "/api" in `paths` matches "/api/users"; ' +
+  'use `match.pathRegex` for patterns'
 const queryText = 'a path never contains "?" or "#"; use `match.query` for query parameters'
 
 interface MisleadingPath {
@@ -31,7 +32,8 @@ function misleadingPaths({ listeners }: ConfigurationDocument): MisleadingPath[]
   const found: MisleadingPath[] = []
   for (const [listenerIndex, listener] of listeners.entries()) {
     for (const [routeIndex, route] of listener.routes.entries()) {
-      for (const [list, paths] of [['paths', route.paths], ['match/pathsExact', route.match?.pathsExact ?? []]] as const) {
+      const lists = { paths: route.paths, 'match/pathsExact': route.match?.pathsExact ?? [] }
+      for (const [list, paths] of Object.entries(lists)) {
         for (const [index, path] of paths.entries()) {
           if (!/[*?#]/.test(path)) continue
           const field = `/listeners/${listenerIndex}/routes/${routeIndex}/${list}/${index}`

@@ -27,7 +27,8 @@ export function typedDuration(text: string): string | Refusal {
   let totalMs = 0n
   let previousUnitMs: bigint | undefined
   let end = 0
-  for (const [term, whole = '', fraction = '', unit = ''] of text.matchAll(/([0-9]*)(?:\.([0-9]+))?\s*([a-z]+)\s*/giy)) {
+  const terms = text.matchAll(/([0-9]*)(?:\.([0-9]+))?\s*([a-z]+)\s*/giy)
+  for (const [term, whole = '', fraction = '', unit = ''] of terms) {
     const unitMs = durationUnits.find(([names]) => names.test(unit))?.[1]
     if (unitMs === undefined || whole + fraction === '') return text
     if (previousUnitMs !== undefined && unitMs >= previousUnitMs) return text
@@ -102,7 +103,9 @@ export function typedRouteHost(text: string): string | Refusal {
   if (address.ok && address.family === 6) return `[${address.address}]`
   if (text === '*') return new Refusal('leave `hosts` out to match every host')
   if (/^\.[^.]/.test(text)) {
-    return new Refusal('a leading dot may or may not include the domain itself; list "*.example.com", "example.com" or both')
+    return new Refusal(
+      'a leading dot may or may not include the domain itself; list "*.example.com", "example.com" or both',
+    )
   }
   if (text.replace(/^\*\./, '').includes('*')) {
     return new Refusal('a wildcard is allowed only as "*." at the start; use `match.hostRegex` for other patterns')

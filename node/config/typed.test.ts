@@ -1,4 +1,4 @@
-/** Configuration as people type it: what is accepted and stored canonically, and what is refused with line and cause. */
+/** Configuration as people type it: what is accepted, and what is refused with line and cause. */
 import test from 'ava'
 import fc from 'fast-check'
 import { addressBytes, contains, readNetwork } from './cidr.ts'
@@ -117,14 +117,16 @@ test('a range covers its addresses and no others', (t) => {
   fc.assert(fc.property(fc.nat(1023), fc.nat(1023), fc.nat(1023), (a, b, probe) => {
     const [low, high] = [Math.min(a, b), Math.max(a, b)]
     const networks = (typedNetworks(`${address(low)}-${address(high)}`) as string[]).map(readNetwork)
-    const covers = (n: number): boolean => networks.some((one) => one.ok && contains(one.network, addressBytes(address(n))!))
+    const covers = (n: number): boolean =>
+      networks.some((one) => one.ok && contains(one.network, addressBytes(address(n))!))
     return [low, high, high + 1, probe].every((n) => covers(n) === (n >= low && n <= high))
   }))
   t.pass()
 })
 
 test('a problem behind a range names the entry as typed, and expansion is limited', (t) => {
-  t.like(parseYaml(list('192.0.2.1-192.0.2.6,\n    192.0.2.1/24')), { problems: [{ field: '/accessLists/0/prefixes/1', line: 3 }] })
+  const text = list('192.0.2.1-192.0.2.6,\n    192.0.2.1/24')
+  t.like(parseYaml(text), { problems: [{ field: '/accessLists/0/prefixes/1', line: 3 }] })
   const prefixes = Array.from({ length: 5000 }, () => '::1:0:0:1-ffff:ffff:ffff:ffff:ffff:ffff:ffff:fffe')
   t.like(validateInput({ accessLists: [{ name: 'a', prefixes }] }), { problems: [{ field: '/accessLists/0/prefixes' }] })
 })

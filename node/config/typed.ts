@@ -24,7 +24,8 @@ export interface InputOptions {
 }
 
 /** Normalizes and validates. Never throws and does not change `value`; problems name the fields of `value`. */
-export function validateInput(value: unknown, { spelling, check = validateDocument }: InputOptions = {}): ValidationResult {
+export function validateInput(value: unknown, options: InputOptions = {}): ValidationResult {
+  const { spelling, check = validateDocument } = options
   const normalizer = new Normalizer(spelling)
   const document = isFields(value)
     ? Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key)))
@@ -108,7 +109,8 @@ class Normalizer {
     }
     if ('prefixLength' in properties) {
       const [, address, suffix = ''] = /^([^/]+)\/([0-9.]+)$/.exec(text) ?? []
-      const length = /^[0-9]{1,3}$/.test(suffix) ? Number(suffix) : text.includes(':') ? undefined : netmaskLength(suffix)
+      const ofMask = text.includes(':') ? undefined : netmaskLength(suffix)
+      const length = /^[0-9]{1,3}$/.test(suffix) ? Number(suffix) : ofMask
       if (address !== undefined && length !== undefined) return move(address, 'prefixLength', length)
     }
     const [, ipv6, host = ipv6, port] = /^(?:\[([^\]]*:[^\]]*)\]|([^:]+))(?::([1-9][0-9]{0,4}))?$/.exec(text) ?? []
@@ -158,7 +160,9 @@ class Normalizer {
       return schema.type === 'boolean' ? typedBoolean(value.trim()) : typedInteger(value.trim(), name.endsWith('Bytes'))
     }
     const isStatusList = schema.pattern === statusPattern && Array.isArray(value)
-    const text = isStatusList && value.every((item) => typeof item !== 'object') ? value.join(',') : this.#text(value, field)
+    const text = isStatusList && value.every((item) => typeof item !== 'object')
+      ? value.join(',')
+      : this.#text(value, field)
     return text === undefined ? value : typedText(text, schema, name)
   }
 
@@ -166,7 +170,8 @@ class Normalizer {
   #text(value: unknown, field: string): string | undefined {
     if (typeof value === 'string') return value
     if (typeof value !== 'number' && typeof value !== 'boolean') return undefined
-    return this.#spelling?.(field) ?? (typeof value === 'boolean' || Number.isSafeInteger(value) ? String(value) : undefined)
+    const isExact = typeof value === 'boolean' || Number.isSafeInteger(value)
+    return this.#spelling?.(field) ?? (isExact ? String(value) : undefined)
   }
 }
 

@@ -77,8 +77,9 @@ export function plainValue(node: unknown, targets: AliasTargets): unknown {
   const target = followAlias(node, targets)
   if (isSeq(target)) return target.items.map((item) => plainValue(item, targets))
   if (!isMap(target)) return isScalar(target) ? target.value : (target ?? null)
+  const pairs = pairsOf(target, targets)
   return Object.fromEntries(
-    pairsOf(target, targets).map(({ key, value }) => [String(plainValue(key, targets) ?? ''), plainValue(value, targets)]),
+    pairs.map(({ key, value }) => [String(plainValue(key, targets) ?? ''), plainValue(value, targets)]),
   )
 }
 
