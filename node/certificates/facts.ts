@@ -29,23 +29,36 @@ export interface PemBlock {
 const maxNames = 100
 const maxTextLength = 300
 
-/** All blocks in order; text around them is left out. One pass, whatever the text. */
+/**
+ * All blocks in order; text around them is left out. Blocks may touch each other, be indented, or have lost their line
+ * ends. One pass, whatever the text.
+ */
 export function pemBlocks(text: string): PemBlock[] {
   const blocks: PemBlock[] = []
-  const lines = text.split(/\r?\n/)
   let label = ''
   let begun = -1
-  for (const [at, line] of lines.entries()) {
-    const [, word = '', name = ''] = /^-----(BEGIN|END) ([A-Z0-9 ]{1,40})-----\s*$/.exec(line) ?? []
+  for (const { 0: marker, 1: word, 2: name = '', index } of text.matchAll(
+    /-----(BEGIN|END) ([A-Z0-9 #]{1,40})-----/g,
+  )) {
     if (word === 'BEGIN') {
       label = name
-      begun = at
-    } else if (word === 'END' && begun >= 0 && name === label) {
-      blocks.push({ label, text: `${lines.slice(begun, at).map((part) => part.trimEnd()).join('\n')}\n-----END ${label}-----\n` })
+      begun = index + marker.length
+    } else if (begun >= 0 && name === label) {
+      blocks.push({
+        label, text: `-----BEGIN ${label}-----\n${bodyOf(text.slice(begun, index))}\n-----END ${label}-----\n`,
+      })
       begun = -1
     }
   }
   return blocks
+}
+
+/** With the line ends that OpenSSL expects. A traditional encrypted key has two header lines (RFC 1421 §4.6.1). */
+function bodyOf(saved: string): string {
+  const body = saved.replaceAll(/\\[rn]/g, '\n').trim()
+  const [head = '', cipher] = /^Proc-Type: *4, *ENCRYPTED\s+DEK-Info: *(\S+)\s+/.exec(body) ?? []
+  const lines = body.slice(head.length).split(/\s+/).join('\n')
+  return cipher === undefined ? lines : `Proc-Type: 4,ENCRYPTED\nDEK-Info: ${cipher}\n\n${lines}`
 }
 
 /** The certificates of a PEM text that was checked when it was taken in. */

@@ -5,8 +5,9 @@
 import { createPrivateKey, createPublicKey, X509Certificate, type KeyObject } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 import { authorityWarnings } from './authority-warnings.ts'
-import { day, derOf, factsOf, keyTypeOf, pemBlocks, type PemBlock } from './facts.ts'
-import { hexOf, inside, tags, walk, type DerValue } from './der.ts'
+import { day, factsOf, keyTypeOf } from './facts.ts'
+import { blocksOf } from './forms.ts'
+import { fromPem, isIssuer, leafOf, orderChain, pemOf, reasonOf, Refused, x509Of, type Parts } from './parts.ts'
 import { readPkcs12 } from './pkcs12.ts'
 import { revocationBlocks, revocationFaults } from './revocation-list.ts'
 
@@ -50,24 +51,11 @@ export type ReadResult =
     }
   | { readonly ok: false; readonly faults: readonly Fault[] }
 
-const maxChain = 10
 const maxAuthorities = 200
 const minRsaBits = 2048
 const knownCurves: ReadonlySet<string> = new Set(['prime256v1', 'secp384r1', 'secp521r1'])
-/** More rounds of a key derivation than any tool makes; they would keep a processor busy for minutes. */
-const maxIterations = 10_000_000
-const oidScrypt = '2b06010401da47040b'
 /** OpenSSL checks no signature with more, and each handshake would take seconds. */
 const maxRsaBits = 16_384
-
-/** Thrown in this file only. */
-class Refused extends Error {
-  readonly field: string
-  constructor(field: string, message: string) {
-    super(message)
-    this.field = field
-  }
-}
 
 export async function readCertificate(input: ReadInput): Promise<ReadResult> {
   try {
@@ -83,17 +71,13 @@ export async function readCertificate(input: ReadInput): Promise<ReadResult> {
 function readKeyPair(input: KeyPairInput & { readonly nowEpochMs: number }): ReadResult {
   const { certificates, key, field, keyField } = input.pkcs12 === undefined ? fromPem(input) : fromPkcs12(input)
   checkKey(key, keyField)
-  const leaf = certificates.find((certificate) => certificate.checkPrivateKey(key))
-  if (leaf === undefined) {
-    const subject = factsOf(certificates[0]!).subject
-    throw new Refused(keyField, `does not belong to ${certificates.length === 1 ? `the certificate ${subject}` : `any of the ${certificates.length} certificates`}`)
-  }
+  const leaf = leafOf(certificates, key, keyField)
   const warnings: string[] = []
   const chain = chainFrom(leaf, certificates, warnings)
   checkTimes(chain, input.nowEpochMs, field, warnings)
   if (leaf.ca) warnings.push('The certificate is one of a certificate authority: clients may refuse it.')
   if (factsOf(leaf).names.length === 0) warnings.push('The certificate names no host (subjectAltName): clients refuse it.')
-  const text = chain.map((certificate) => certificate.toString().replaceAll('\r', '').trimEnd()).join('\n') + '\n'
+  const text = pemOf(chain)
   const keyText = key.export({ type: 'pkcs8', format: 'pem' }) as string
   try {
     // The last word: what OpenSSL does not take could not be served.
@@ -102,25 +86,6 @@ function readKeyPair(input: KeyPairInput & { readonly nowEpochMs: number }): Rea
     throw new Refused(field, `cannot be used for TLS: ${reasonOf(error)}`)
   }
   return { ok: true, value: { kind: 'key-pair', chain: text, key: keyText }, warnings }
-}
-
-interface Parts {
-  readonly certificates: X509Certificate[]
-  readonly key: KeyObject
-  readonly field: string
-  readonly keyField: string
-}
-
-function fromPem({ certificate = '', key, passphrase }: KeyPairInput): Parts {
-  const blocks = pemBlocks(certificate)
-  const certificates = x509Of(blocks, '/certificate')
-  const keyField = key === undefined ? '/certificate' : '/key'
-  const keys = (key === undefined ? blocks : pemBlocks(key)).filter(({ label }) => label.endsWith('PRIVATE KEY'))
-  if (keys.length === 0) {
-    throw new Refused('/key', key === undefined ? 'is required: there is no private key among the certificates' : 'holds no PEM block of a private key')
-  }
-  if (keys.length > 1) throw new Refused(keyField, `holds ${keys.length} private keys; expected one`)
-  return { certificates, key: privateKey(keys[0]!, keyField, passphrase), field: '/certificate', keyField }
 }
 
 function fromPkcs12({ pkcs12 = '', passphrase, certificate, key }: KeyPairInput): Parts {
@@ -144,54 +109,6 @@ function fromPkcs12({ pkcs12 = '', passphrase, certificate, key }: KeyPairInput)
   }
 }
 
-function x509Of(blocks: readonly PemBlock[], field: string, most = maxChain): X509Certificate[] {
-  const found = blocks.filter(({ label }) => label === 'CERTIFICATE' || label === 'X509 CERTIFICATE' || label === 'TRUSTED CERTIFICATE')
-  if (found.length === 0) throw new Refused(field, 'holds no PEM block of a certificate (-----BEGIN CERTIFICATE-----)')
-  if (found.length > most) throw new Refused(field, `holds ${found.length} certificates; at most ${most} are taken`)
-  return found.map(({ label, text }, at) => {
-    try {
-      if (label !== 'CERTIFICATE') throw new Error(`it is a ${label}`)
-      return new X509Certificate(text)
-    } catch (error) {
-      throw new Refused(field, `certificate ${at + 1} cannot be read: ${reasonOf(error)}`)
-    }
-  })
-}
-
-function privateKey({ label, text }: PemBlock, field: string, passphrase: string | undefined): KeyObject {
-  const encrypted = label === 'ENCRYPTED PRIVATE KEY' || /Proc-Type: *4, *ENCRYPTED/.test(text)
-  if (encrypted && (passphrase ?? '') === '') throw new Refused('/passphrase', 'is required: the private key is encrypted')
-  if (label === 'ENCRYPTED PRIVATE KEY' && tooManyRounds(derOf(text))) throw new Refused(field, `is encrypted with more than ${maxIterations} rounds`)
-  try {
-    return createPrivateKey({ key: text, format: 'pem', ...(encrypted ? { passphrase: passphrase! } : {}) })
-  } catch (error) {
-    if (encrypted) throw new Refused('/passphrase', `does not open the private key (${reasonOf(error)})`)
-    throw new Refused(field, `holds a private key that cannot be read: ${reasonOf(error)}`)
-  }
-}
-
-/** Whether an EncryptedPrivateKeyInfo (RFC 5958 §3) asks for an absurd number of rounds. */
-function tooManyRounds(der: Uint8Array): boolean {
-  const algorithm = inside(inside({ tag: 0, content: der, whole: der }, 0)?.[0], tags.sequence)?.[0]
-  let most = 0
-  if (algorithm !== undefined) {
-    walk(algorithm.whole, (value) => {
-      if (value.tag === tags.integer) most = Math.max(most, numberOf(value))
-      const [oid, parameters] = inside(value, tags.sequence) ?? []
-      // N, r and p (RFC 7914 §7.1): all of them make it longer. The key's length after them does not.
-      if (oid?.tag === tags.oid && hexOf(oid) === oidScrypt) {
-        const [n = 1, r = 1, p = 1] = (inside(parameters, tags.sequence) ?? []).filter(({ tag }) => tag === tags.integer).map(numberOf)
-        most = Math.max(most, n * r * p)
-      }
-    })
-  }
-  return most > maxIterations
-}
-
-function numberOf({ content }: DerValue): number {
-  return content.length > 6 ? Infinity : Number(`0x${Buffer.from(content).toString('hex') || '0'}`)
-}
-
 function checkKey(key: KeyObject, field: string): void {
   const { modulusLength = 0, namedCurve = '' } = key.asymmetricKeyDetails ?? {}
   switch (key.asymmetricKeyType) {
@@ -209,35 +126,13 @@ function checkKey(key: KeyObject, field: string): void {
   }
 }
 
-/** The certificate, then whoever issued it, and so on. A root at the end is left out: who does not have it does not trust it. */
 function chainFrom(leaf: X509Certificate, given: readonly X509Certificate[], warnings: string[]): X509Certificate[] {
-  const rest = new Set(given.filter((certificate) => certificate.fingerprint256 !== leaf.fingerprint256))
-  const chain = [leaf]
-  for (;;) {
-    const last = chain.at(-1)!
-    const issuer = [...rest].find((candidate) => isIssuer(candidate, last))
-    if (issuer === undefined) break
-    rest.delete(issuer)
-    chain.push(issuer)
-  }
-  const inOrder = chain.every((certificate, at) => given[at]?.fingerprint256 === certificate.fingerprint256)
-  const top = chain.at(-1)!
-  // That which has issued the certificate itself stays: OCSP responses are checked with it.
-  if (chain.length > 2 && isIssuer(top, top)) chain.pop()
+  const { chain, rest, inOrder } = orderChain(leaf, given)
   if (!inOrder) warnings.push('The certificates were put in order, the one of the key first.')
   for (const certificate of rest) warnings.push(`${factsOf(certificate).subject} was left out: it is no part of the chain.`)
   if (isIssuer(leaf, leaf)) warnings.push('The certificate is signed by itself: clients trust it only when they were told to.')
   else if (chain.length === 1) warnings.push(`There is no certificate of the issuer (${factsOf(leaf).issuer}): clients that do not have it refuse the connection.`)
   return chain
-}
-
-function isIssuer(issuer: X509Certificate, of: X509Certificate): boolean {
-  if (!of.checkIssued(issuer)) return false
-  try {
-    return of.verify(issuer.publicKey)
-  } catch {
-    return false
-  }
 }
 
 function checkTimes(chain: readonly X509Certificate[], nowEpochMs: number, field: string, warnings: string[]): void {
@@ -252,7 +147,9 @@ function checkTimes(chain: readonly X509Certificate[], nowEpochMs: number, field
 
 function readAuthority(input: AuthorityInput & { readonly nowEpochMs: number }): ReadResult {
   const seen = new Map<string, X509Certificate>()
-  for (const certificate of x509Of(pemBlocks(input.certificates), '/certificates', maxAuthorities)) seen.set(certificate.fingerprint256, certificate)
+  for (const certificate of x509Of(blocksOf(input.certificates), '/certificates', maxAuthorities)) {
+    seen.set(certificate.fingerprint256, certificate)
+  }
   const certificates = [...seen.values()]
   for (const certificate of certificates) {
     const { subject } = factsOf(certificate)
@@ -273,13 +170,8 @@ function readAuthority(input: AuthorityInput & { readonly nowEpochMs: number }):
   if (fault !== undefined) throw new Refused('/revocations', fault)
   const value = {
     kind: 'authority',
-    certificates: certificates.map((certificate) => certificate.toString().replaceAll('\r', '').trimEnd()).join('\n') + '\n',
+    certificates: pemOf(certificates),
     revocations: lists.join(''),
   } as const
   return { ok: true, value, warnings: authorityWarnings(value, input.nowEpochMs) }
-}
-
-/** The first line of what OpenSSL says. Never has anything of a key in it. */
-function reasonOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).split('\n')[0]!.slice(0, 200)
 }

@@ -1,7 +1,8 @@
 /** Reads revocation lists (RFC 5280 §5) without decoding their entries, and finds the authority that issued one. */
 import type { X509Certificate } from 'node:crypto'
 import { hexOf, inside, readDer, readTime, tags, type DerValue } from './der.ts'
-import { derOf, pemBlocks } from './facts.ts'
+import { derOf } from './facts.ts'
+import { blocksOf } from './forms.ts'
 import { isSignedWith, isSupported, type Signed } from './signature.ts'
 
 export interface RevocationList extends Signed {
@@ -26,7 +27,7 @@ const teletexString = 0x14
 
 /** The lists of a PEM text, each with the label that OpenSSL expects. Some tools write `CRL` for `X509 CRL`. */
 export function revocationBlocks(text: string): string[] {
-  return pemBlocks(text)
+  return blocksOf(text)
     .filter(({ label }) => label === 'X509 CRL' || label === 'CRL')
     .map((block) => block.text.replaceAll(/^-----(BEGIN|END) CRL-----$/gm, '-----$1 X509 CRL-----'))
 }

@@ -41,12 +41,24 @@ test('pairs, authorities, responses and ticket keys, by file name', (t) => {
 })
 
 for (const [what, files, message] of [
-  ['a certificate without its key', { 'www.pem': pair.chain }, /www\.pem: expected one private key without a passphrase, found 0/],
-  ['a key of another certificate', { 'www.pem': pair.chain + other.key }, /www\.pem: the private key is not that of the first certificate/],
-  ['two keys', { 'www.pem': pair.chain + pair.key + other.key }, /found 2/],
-  ['a key alone', { 'www.pem': pair.key }, /www\.pem: has no certificate/],
+  [
+    'a certificate without its key',
+    { 'www.pem': pair.chain },
+    /www\.pem: the private key is required: there is no private key/,
+  ],
+  [
+    'a key of another certificate',
+    { 'www.pem': pair.chain + other.key },
+    /www\.pem: the private key does not belong to/,
+  ],
+  ['two keys', { 'www.pem': pair.chain + pair.key + other.key }, /www\.pem: holds 2 private keys; expected one/],
+  ['a key alone', { 'www.pem': pair.key }, /www\.pem: holds no PEM block of a certificate/],
   ['a name that no document can refer to', { 'WWW example.pem': pair.chain + pair.key }, /is not named after a certificate/],
-  ['an authority without certificates', { 'staff.ca.pem': revocations }, /staff\.ca\.pem: has no certificate/],
+  [
+    'an authority without certificates',
+    { 'staff.ca.pem': revocations },
+    /staff\.ca\.pem: holds no PEM block of a certificate/,
+  ],
   ['ticket keys of another length', { 'ticket.key': Buffer.alloc(80) }, /ticket\.key: has 80 bytes, expected 48/],
 ] as [string, Record<string, string | Buffer>, RegExp][]) {
   test(`refused: ${what}`, (t) => {

@@ -1,22 +1,29 @@
 /**
  * Certificates for `haechi run --certificates DIR`, by file name: `NAME.pem` is a certificate with its intermediates and its private
  * key, `NAME.ca.pem` an authority (with its revocation lists, if any), `NAME.ocsp` the OCSP response to staple to NAME (DER; checked as in a
- * cluster), and `ticket.key` the 48 bytes that several proxies share so that clients resume on any of them. Other files are not looked at.
+ * cluster), and `ticket.key` the 48 bytes that several proxies share so that clients resume on any of them. The key may
+ * be in `NAME.key`, and its passphrase in `NAME.passphrase`; with `NAME.key` the certificate may also be `NAME.p7b`,
+ * `.crt`, `.cer` or `.der`. Other files are not looked at.
  */
-import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { extname, join } from 'node:path'
 import { authorityWarnings } from '../certificates/authority-warnings.ts'
-import { certificatesOf } from '../certificates/facts.ts'
+import { certificatesOf, factsOf } from '../certificates/facts.ts'
+import { textOfFile } from '../certificates/file-text.ts'
+import { blocksOf } from '../certificates/forms.ts'
 import { checkOcspResponse, ocspFactsOf } from '../certificates/ocsp.ts'
+import { fromPem, leafOf, orderChain, pemOf, Refused, x509Of } from '../certificates/parts.ts'
 import { revocationBlocks, revocationFaults } from '../certificates/revocation-list.ts'
 import { namePattern } from '../config/schema.ts'
-import { pemBlocks, type AuthorityMaterial, type KeyPairMaterial, type TlsMaterial } from '../proxy/tls/material.ts'
+import type { AuthorityMaterial, KeyPairMaterial, TlsMaterial } from '../proxy/tls/material.ts'
 
 const isName = new RegExp(namePattern)
 const ticketKeyBytes = 48
 /** More in one file is no certificate. */
 const maxFileBytes = 16 * 1024 * 1024
+const maxChain = 100
+/** Of the files of one name, the first in this order is the certificate. */
+const endings = ['.pem', '.p7b', '.crt', '.cer', '.der']
 
 /** `warnings`: what is left out or cannot work, a sentence each. */
 export type CertificatesRead = { readonly material: TlsMaterial; readonly warnings: readonly string[] } | { readonly error: string }
@@ -41,14 +48,23 @@ export function readCertificates(directory: string, nowEpochMs: number = Date.no
         ticketKeys = read(entry)
         if (ticketKeys.length !== ticketKeyBytes) throw new Error(`has ${ticketKeys.length} bytes, expected ${ticketKeyBytes}`)
       } else if (entry.endsWith('.ca.pem')) {
-        const authority = authorityOf(nameOf(entry, '.ca.pem'), read(entry).toString('latin1'))
+        const authority = authorityOf(nameOf(entry, '.ca.pem'), textOfFile(read(entry)))
         const faults = revocationFaults(revocationBlocks(authority.revocations), certificatesOf(authority.certificates))
         const problems = [...faults, ...authorityWarnings(authority, nowEpochMs)]
         warnings.push(...problems.map((problem) => `${file}: ${problem}`))
         authorities.push(authority)
-      } else if (entry.endsWith('.pem')) {
-        const name = nameOf(entry, '.pem')
-        const pair = keyPairOf(name, read(entry).toString('latin1'))
+      } else if (isCertificateFile(entry, files)) {
+        const name = nameOf(entry, extname(entry))
+        let pair: KeyPairMaterial
+        try {
+          pair = keyPairOf(name, entry, (wanted) => (files.includes(wanted) ? read(wanted) : undefined), warnings)
+        } catch (error) {
+          if (error instanceof Refused) file = join(directory, entry)
+          if (entry.endsWith('.pem')) throw error
+          // The directory may hold such files for other programs.
+          warnings.push(`${file}: ${(error as Error).message}; it is left out`)
+          continue
+        }
         const ocspResponse = files.includes(`${name}.ocsp`) ? read(`${name}.ocsp`) : undefined
         const check = ocspResponse === undefined ? undefined : checkOcspResponse(ocspResponse, certificatesOf(pair.chain), nowEpochMs)
         // Clients refuse a certificate with a wrong response; without one they take it.
@@ -75,21 +91,35 @@ function nameOf(entry: string, ending: string): string {
   return name
 }
 
-function keyPairOf(name: string, text: string): KeyPairMaterial {
-  const chain = pemBlocks(text, 'CERTIFICATE')
-  const keys = pemBlocks(text, '(?:[A-Z]+ )?PRIVATE KEY')
-  if (chain.length === 0) throw new Error('has no certificate')
-  if (keys.length !== 1) throw new Error(`expected one private key without a passphrase, found ${keys.length}`)
-  const key = createPrivateKey(keys[0]!)
-  if (!new X509Certificate(chain[0]!).checkPrivateKey(key)) throw new Error('the private key is not that of the first certificate')
-  return { name, chain: `${chain.join('\n')}\n`, key: key.export({ type: 'pkcs8', format: 'pem' }) as string }
+function isCertificateFile(entry: string, files: readonly string[]): boolean {
+  if (entry.endsWith('.pem')) return true
+  const name = entry.slice(0, -extname(entry).length)
+  if (!isName.test(name) || name === 'ticket' || !files.includes(`${name}.key`)) return false
+  return endings.map((ending) => name + ending).find((one) => files.includes(one)) === entry
+}
+
+function keyPairOf(
+  name: string, entry: string, read: (file: string) => Buffer | undefined, warnings: string[],
+): KeyPairMaterial {
+  const certificate = textOfFile(read(entry)!)
+  const keyFile = certificate.includes('PRIVATE KEY-----') ? undefined : read(`${name}.key`)
+  const passphrase = read(`${name}.passphrase`)?.toString().replaceAll(/^\ufeff|\r?\n$/g, '')
+  try {
+    const { certificates, key } = fromPem({ certificate, key: keyFile && textOfFile(keyFile), passphrase }, maxChain)
+    const { chain, rest } = orderChain(leafOf(certificates, key, '/key'), certificates)
+    for (const one of rest) warnings.push(`${entry}: ${factsOf(one).subject} was left out: it is no part of the chain`)
+    return { name, chain: pemOf(chain), key: key.export({ type: 'pkcs8', format: 'pem' }) as string }
+  } catch (error) {
+    if (!(error instanceof Refused) || error.field === '/certificate') throw error
+    // The reader speaks of the fields of the API; here they are files.
+    const subject = error.field === '/passphrase'
+      ? `${name}.passphrase`
+      : keyFile === undefined ? 'the private key' : `${name}.key`
+    throw new Refused(error.field, `${subject} ${error.message}`)
+  }
 }
 
 function authorityOf(name: string, text: string): AuthorityMaterial {
-  const certificates = pemBlocks(text, 'CERTIFICATE')
-  if (certificates.length === 0) throw new Error('has no certificate')
-  for (const certificate of certificates) void new X509Certificate(certificate)
-  // Some tools write the label `CRL`, which OpenSSL does not read.
-  const lists = pemBlocks(text.replaceAll(/(BEGIN|END) CRL-/g, '$1 X509 CRL-'), 'X509 CRL').map((list) => `${list}\n`)
-  return { name, certificates: `${certificates.join('\n')}\n`, revocations: lists.join('') }
+  const certificates = pemOf(x509Of(blocksOf(text), '/certificates', Infinity))
+  return { name, certificates, revocations: revocationBlocks(text).join('') }
 }

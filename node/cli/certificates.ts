@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import type { CertificateDetail, CertificateResult, CertificateView } from '../api/types.ts'
+import { textOfFile } from '../certificates/file-text.ts'
 import type { CommandContext } from './program.ts'
 import { type Colour, exit, Failure, localTime, paint, printable, table, type Terminal } from './terminal.ts'
 
@@ -47,8 +48,11 @@ export function addCertificateCommands(program: Command, context: CommandContext
     .command('put')
     .description('add or replace a certificate; new handshakes use it at once, on every node')
     .argument('<name>')
-    .argument('[file]', 'PEM: the certificate and its intermediates, maybe with the key; with --authority the CA certificates; - for standard input')
-    .option('-k, --key <file>', 'PEM of the private key (default: in FILE, or the one stored already)')
+    .argument(
+      '[file]',
+      'PEM, DER or P7B: the certificate and its intermediates, maybe with the key; with --authority the CA certificates; - for standard input',
+    )
+    .option('-k, --key <file>', 'PEM or DER of the private key (default: in FILE, or the one stored already)')
     .option('--pkcs12 <file>', 'a PKCS#12 file with certificate and key instead')
     .option('--passphrase-stdin', 'read the passphrase of the key or PKCS#12 file from standard input')
     .option('--authority', 'certificates to verify others with, instead of a certificate with its key')
@@ -117,16 +121,16 @@ async function bodyOf(file: string | undefined, options: PutOptions, terminal: T
     if (key !== undefined || pkcs12 !== undefined || ocsp !== undefined || ocspFetch !== undefined) throw new Failure('--authority takes no key, no --pkcs12 and nothing of OCSP', exit.usage)
     return {
       kind: 'authority',
-      certificates: (await read(file, options, terminal)).toString(),
-      ...(revocations === undefined ? {} : { revocations: (await read(revocations, options, terminal)).toString() }),
+      certificates: textOfFile(await read(file, options, terminal)),
+      ...(revocations === undefined ? {} : { revocations: textOfFile(await read(revocations, options, terminal)) }),
     }
   }
   if (revocations !== undefined) throw new Failure('--revocations belongs to --authority', exit.usage)
   if (pkcs12 !== undefined && (file !== undefined || key !== undefined)) throw new Failure('--pkcs12 has certificate and key already: leave the others out', exit.usage)
   if (file === undefined && key === undefined && pkcs12 === undefined && ocsp === undefined && ocspFetch === undefined) throw new Failure('name the file with the certificate, or --pkcs12', exit.usage)
   return {
-    ...(file === undefined ? {} : { certificate: (await read(file, options, terminal)).toString() }),
-    ...(key === undefined ? {} : { key: (await read(key, options, terminal)).toString() }),
+    ...(file === undefined ? {} : { certificate: textOfFile(await read(file, options, terminal)) }),
+    ...(key === undefined ? {} : { key: textOfFile(await read(key, options, terminal)) }),
     ...(pkcs12 === undefined ? {} : { pkcs12: (await read(pkcs12, options, terminal)).toString('base64') }),
     ...(ocspFetch === undefined ? {} : { ocspFetch }),
     ...(ocsp === undefined ? {} : { ocspResponse: (await read(ocsp, options, terminal)).toString('base64') }),
@@ -136,7 +140,7 @@ async function bodyOf(file: string | undefined, options: PutOptions, terminal: T
 async function read(file: string, { passphraseStdin }: PutOptions, terminal: Terminal): Promise<Buffer> {
   if (file === '-') {
     if (passphraseStdin === true) throw new Failure('standard input has the passphrase: name a file', exit.usage)
-    return Buffer.from(await terminal.readInput())
+    return Buffer.from((await terminal.readInputBytes?.()) ?? Buffer.from(await terminal.readInput()))
   }
   try {
     return readFileSync(resolve(terminal.cwd, file))

@@ -19,6 +19,7 @@ import { useEditing } from '../draft/document.tsx'
 import { placeOf } from '../draft/places.ts'
 import { said } from '../words/said.ts'
 import { CertificateChange, CertificateRollBack, namesOf } from './CertificateChange.tsx'
+import { certificateText } from './chosen-file.ts'
 
 type Dialog = { readonly kind: 'put'; readonly known: CertificateView | undefined } | { readonly kind: 'remove' | 'rollBack'; readonly known: CertificateView }
 
@@ -324,7 +325,7 @@ function PemField(props: { readonly label: string; readonly hint: string; readon
         styles={{ input: { fontFamily: 'monospace', fontSize: 12 } }}
         data-testid={props.testId}
       />
-      <FileButton onChange={(file) => void file?.text().then(props.onChange)} accept=".pem,.crt,.cer,.key,.crl,.txt">
+      <FileButton onChange={(file) => void file?.arrayBuffer().then((bytes) => props.onChange(certificateText(new Uint8Array(bytes))))} accept=".pem,.crt,.cer,.der,.p7b,.p7c,.key,.crl,.txt">
         {(button) => <Button {...button} variant="subtle" size="compact-xs" mt={4} leftSection={<IconFileUpload size={13} aria-hidden />} aria-label={t('certificate.fileFor', { field: props.label })}>{t('certificate.chooseFile')}</Button>}
       </FileButton>
     </div>

@@ -264,6 +264,8 @@ export const api: Templates = {
   'it is not protected by a passphrase': '암호로 보호된 파일이 아닙니다.',
   'its MAC algorithm {oid} is not supported': 'MAC 알고리즘 {oid}은(는) 지원하지 않습니다.',
   'its structure is malformed': '파일 구조가 올바르지 않습니다.',
+  'is a PKCS#12 file; expected PEM, DER or P7B here': 'PKCS#12 파일입니다. 여기에는 PEM, DER 또는 P7B가 필요합니다.',
+  'is a certificate signing request, not a certificate': '인증서가 아니라 인증서 서명 요청(CSR)입니다.',
   'is not a PKCS#12 file': 'PKCS#12 파일이 아닙니다.',
   'does not open the PKCS#12 file': '이 암호로 PKCS#12 파일을 열 수 없습니다.',
   'certificates are not in use: <reason>': '인증서를 적용하지 못했습니다: <reason>',
