@@ -178,7 +178,8 @@ export async function startText(t: ExecutionContext, name: string, original: str
     return new Promise((resolve, reject) => {
       const outgoing = httpRequest(
         {
-          host: listener.address!, port: listener.port, method: what.method ?? 'GET', path: what.path ?? '/',
+          host: listener.address ?? document.vips.find(({ name }) => name === listener.vip)!.address,
+          port: listener.port, method: what.method ?? 'GET', path: what.path ?? '/',
           headers: what.headers ?? {}, agent: false, ...(what.from === undefined ? {} : { localAddress: what.from }),
         },
         (incoming) => {

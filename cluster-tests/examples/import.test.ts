@@ -31,3 +31,11 @@ test('import-nginx.conf', async (t) => {
   await until('who tries passwords is refused', async () => (await request({ headers, path: '/login' })).status === 429)
   t.is((await request({ headers })).status, 200)
 })
+
+test('import-keepalived.conf', async (t) => {
+  const { request, document } = await imported(t, 'import-keepalived.conf')
+  t.like(document, { listeners: [{ vip: 'web' }], failover: { preferredNode: 'lb1', preempt: true } })
+  const first = await request()
+  t.is(first.status, 200)
+  for (let i = 0; i < 4; i++) t.is((await request()).seen?.member, first.seen?.member)
+})

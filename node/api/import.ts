@@ -1,7 +1,10 @@
-/** A haproxy.cfg or nginx.conf as a configuration document, as `haechi import` makes it. Nothing is applied. */
+/**
+ * A haproxy.cfg, nginx.conf or keepalived.conf as a configuration document, as `haechi import` makes it. Nothing is
+ * applied.
+ */
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import type { Static } from 'typebox'
-import { formatOf, type Conversion } from '../cli/import/import.ts'
+import { blockedComment, formatOf, problemsOf, type Conversion } from '../cli/import/import.ts'
 import { readApart } from './document.ts'
 import { problem } from './problems.ts'
 import { ImportBody, ImportView } from './schemas.ts'
@@ -12,22 +15,43 @@ export function importRoutes(app: FastifyInstance): void {
     '/config/import',
     {
       config: { access: 'operator', changes: false },
-      bodyLimit: 2 * 1024 * 1024,
+      bodyLimit: 4 * 1024 * 1024,
       schema: {
         tags: ['configuration'],
-        summary: 'Convert a haproxy.cfg or nginx.conf; says line by line what could not be taken over',
+        summary: 'Convert a haproxy.cfg, nginx.conf or keepalived.conf; says line by line what could not be taken over',
         body: ImportBody,
         response: { 200: ImportView },
       },
     },
     async (request, reply): Promise<View | FastifyReply> => {
-      const { text, format = formatOf(text) } = request.body
-      const refuse = (message: string): FastifyReply => problem(reply, 'invalid-request', `The text ${message}.`, { problems: [{ field: '/text', message }] })
-      if (format === undefined) return refuse('is neither a haproxy.cfg nor an nginx.conf, as far as can be seen')
-      const made = await readApart<Conversion | string>(new URL('./import-worker.ts', import.meta.url), { text, format }, (message) => message)
-      if (typeof made === 'string') return refuse(`cannot be read: ${made}`)
-      const { document: _, certificates, ...view } = made
-      return { ...view, certificates: certificates.map(({ keyFile, ...need }) => (keyFile === undefined ? need : { ...need, keyFile })) }
+      const { text, format = formatOf(text), keepalived, node } = request.body
+      const refuse = (message: string, field = '/text'): FastifyReply => problem(
+        reply, 'invalid-request', `The text ${message}.`, { problems: [{ field, message }] },
+      )
+      if (format === undefined) {
+        return refuse('is neither a haproxy.cfg nor an nginx.conf nor a keepalived.conf, as far as can be seen')
+      }
+      if (keepalived !== undefined && (format === 'keepalived' || formatOf(keepalived) !== 'keepalived')) {
+        return refuse('must be a keepalived.conf that accompanies a haproxy.cfg or nginx.conf', '/keepalived')
+      }
+      const made = await readApart<Conversion | string>(
+        new URL('./import-worker.ts', import.meta.url), { text, format, keepalived, node }, (message) => message,
+      )
+      if (typeof made === 'string') {
+        return refuse(`cannot be read: ${made}`, made.startsWith('keepalived.conf:') ? '/keepalived' : '/text')
+      }
+      const { notes } = made
+      const problems = problemsOf(made)
+      const certificates = made.certificates.map(
+        ({ keyFile, ...need }) => (keyFile === undefined ? need : { ...need, keyFile }),
+      )
+      return {
+        format,
+        notes,
+        certificates,
+        problems,
+        yaml: problems.length > 0 ? '' : blockedComment(notes, format) + made.yaml,
+      }
     },
   )
 }

@@ -410,13 +410,19 @@ export const TestRequestView = Type.Object({
 export const ImportBody = Type.Object(
   {
     text: Type.String({ minLength: 1, maxLength: 1024 * 1024, description: 'The file.' }),
-    format: Type.Optional(Type.Union([Type.Literal('haproxy'), Type.Literal('nginx')], { description: 'Default: by the content.' })),
+    format: Type.Optional(Type.Union([Type.Literal('haproxy'), Type.Literal('nginx'), Type.Literal('keepalived')], { description: 'Default: by the content.' })),
+    keepalived: Type.Optional(Type.String({ minLength: 1, maxLength: 1024 * 1024, description: 'The keepalived.conf that belongs to a haproxy.cfg or nginx.conf in `text`.' })),
+    node: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'The node that replaces the machine of the keepalived.conf. Default: its router_id.' })),
   },
   closed,
 )
 export const ImportView = Type.Object({
-  format: Type.Union([Type.Literal('haproxy'), Type.Literal('nginx')]),
-  notes: List(Type.Object({ kind: Type.Union([Type.Literal('skipped'), Type.Literal('differs'), Type.Literal('needless')]), line: Type.Integer(), text: Type.String(), why: Type.String() })),
+  format: Type.Union([Type.Literal('haproxy'), Type.Literal('nginx'), Type.Literal('keepalived')]),
+  notes: List(Type.Object({
+    kind: Type.Union([Type.Literal('skipped'), Type.Literal('differs'), Type.Literal('needless')]), line: Type.Integer(), text: Type.String(), why: Type.String(),
+    file: Type.Optional(Type.String({ description: 'The file that has the line. Absent: `text`.' })),
+    blocks: Type.Optional(Type.Boolean({ description: 'An access rule was not translated, so what it guards refuses traffic. These notes come first.' })),
+  })),
   certificates: List(Type.Object({ name: Type.String(), file: Type.String(), keyFile: Type.Optional(Type.String()), authority: Type.Boolean() })),
   problems: List(ProblemSchema),
   yaml: Type.String({ description: 'The document; empty when there are problems.' }),
@@ -951,13 +957,13 @@ export const CertificateBody = Type.Object(
       }),
     ),
     certificate: Type.Optional(
-      Pem('key-pair: PEM of the certificate and its intermediates, in any order. Left out: those that are stored already.'),
+      Pem('key-pair: PEM (or base64 of DER or P7B) of the certificate and its intermediates, in any order. Left out: those that are stored already.'),
     ),
     key: Type.Optional(
       Type.String({
         maxLength: 32_768,
         description:
-          'key-pair: PEM of the private key (RSA, EC, Ed25519). Write-only. Left out: the one among the certificates, else the one that is stored already.',
+          'key-pair: PEM (or base64 of DER) of the private key (RSA, EC, Ed25519). Write-only. Left out: the one among the certificates, else the one that is stored already.',
       }),
     ),
     passphrase: Type.Optional(Type.String({ maxLength: 1024, description: 'Of an encrypted key or of the PKCS#12 file. Not stored.' })),

@@ -32,7 +32,7 @@
  *   POST   /try/vip-address                 {address?} → VipAddressView: whether it can become a VIP; asks the network who has it (operator)
  *   POST   /try/member                      {pool: with one member} → TriedMemberView: one probe as its check would (operator)
  *   POST   /try/request                     {listener,host?,path?} → TestRequestView: one request through a listener in force (operator)
- *   POST   /config/import                  {text,format?}: a haproxy.cfg or nginx.conf → ImportView; changes nothing (operator)
+ *   POST   /config/import                  {text,format?,keepalived?,node?}: a haproxy.cfg, nginx.conf or keepalived.conf → ImportView; changes nothing (operator)
  *   GET    /config/revisions?before=&limit= RevisionSummary[] newest first
  *   GET    /config/revisions/:n             ConfigView of that revision
  *   GET    /config/revisions/:n/diff?against=m   DiffView (against defaults to n-1)
@@ -200,11 +200,17 @@ export interface ValidateResult {
   /** The submitted document in its canonical form, when it was asked for and is valid. */
   readonly document?: ConfigurationDocument
 }
-/** What became of a haproxy.cfg or nginx.conf. */
+/** What became of a haproxy.cfg, nginx.conf or keepalived.conf. */
 export interface ImportView {
-  readonly format: 'haproxy' | 'nginx'
+  readonly format: 'haproxy' | 'nginx' | 'keepalived'
   /** `skipped`: has no counterpart here. `differs`: not the same in every case. `needless`: done by itself here. */
-  readonly notes: readonly { readonly kind: 'skipped' | 'differs' | 'needless'; readonly line: number; readonly text: string; readonly why: string }[]
+  readonly notes: readonly {
+    readonly kind: 'skipped' | 'differs' | 'needless'; readonly line: number; readonly text: string; readonly why: string
+    /** The file that has the line; absent: the text itself. */
+    readonly file?: string
+    /** An access rule was not translated, so what it guards refuses traffic. These notes come first. */
+    readonly blocks?: boolean
+  }[]
   /** What must be in the store before the document is applied, and where it was. */
   readonly certificates: readonly { readonly name: string; readonly file: string; readonly keyFile?: string; readonly authority: boolean }[]
   readonly problems: readonly Problem[]

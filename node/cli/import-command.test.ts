@@ -63,3 +63,45 @@ test('files that are none, are broken or are too large', async (t) => {
   t.regex((await run(t, ['a'], { a: '#'.repeat(4 * 1024 * 1024 + 1) })).err, /more than 4194304 bytes/)
   t.is((await run(t, ['a', '--format', 'apache'], { a: haproxy })).code, 2)
 })
+
+const vrrp = 'vrrp_instance one {\n  virtual_ipaddress {\n    127.0.0.1\n  }\n}\n'
+
+test('a proxy’s file and its keepalived.conf, in either order and with any line ends', async (t) => {
+  const files = { 'a.cfg': `\ufeff${haproxy.replaceAll('\n', '\r')}`, 'k.conf': vrrp.replaceAll('\n', '\r\n') }
+  for (const argv of [['a.cfg', 'k.conf'], ['k.conf', 'a.cfg']]) {
+    const { code, out, err } = await run(t, argv, files)
+    t.is(code, 0, err)
+    t.regex(out, /^ +vip: one$/m)
+  }
+  t.is((await run(t, ['k.conf'], files)).code, 0)
+  t.is((await run(t, ['a.cfg', 'a.cfg'], files)).code, 2)
+})
+
+test('blocking notes come first in the report, the YAML and JSON, and name the included file', async (t) => {
+  const files = {
+    'k.conf': 'novel\nvirtual_server 192.0.2.1 80 {\n  include db*.conf\n}\n',
+    'db.conf': 'real_server 192.0.2.2 80 {\n  MISC_CHECK {\n    misc_path /opt/primary\n  }\n}\n',
+  }
+  const { code, out, err } = await run(t, ['k.conf'], files)
+  t.is(code, 0, err)
+  t.regex(err, /^BLOCKED: .*\ndb\.conf:3: not taken over: misc_path /)
+  t.regex(out, /^# BLOCKED: .*\n# +db\.conf:3: misc_path /)
+  t.true(parseYaml(out).ok)
+  t.like(
+    JSON.parse((await run(t, ['k.conf', '--json'], files)).out),
+    { blocked: 1, notes: [{ blocks: true, file: 'db.conf', line: 3 }] },
+  )
+})
+
+test('a result with nothing to serve ends with 1, says why and is not written', async (t) => {
+  const files = { 'a.cfg': 'backend b\n  server a 127.0.0.1:81\n', 'k.conf': 'virtual_server 192.0.2.1 80 {\n}\n' }
+  for (const [file, why] of [
+    ['a.cfg', /no listener was imported/], ['k.conf', /no listener leads to a member or a response/],
+  ] as const) {
+    const { code, out, err } = await run(t, [file], files)
+    t.deepEqual([code, out], [1, ''])
+    t.regex(err, why)
+    const json = await run(t, [file, '--json'], files)
+    t.like({ code: json.code, ...JSON.parse(json.out) }, { code: 1, valid: false, problems: [{ field: '/listeners' }] })
+  }
+})

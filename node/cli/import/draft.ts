@@ -45,6 +45,8 @@ export const maxNotes = 10_000
 
 export class Draft {
   readonly notes: Note[] = []
+  readonly vips: Part[] = []
+  failover: Part | undefined
   readonly pools: Part[] = []
   readonly listeners: Part[] = []
   readonly accessLists: Part[] = []
@@ -53,11 +55,14 @@ export class Draft {
   readonly #names = new Map<string, string>()
   readonly #taken = new Set<string>()
   readonly #noted = new Set<string>()
+  #isFull = false
 
   /** The same note for the same line is made once: a line of defaults is read for each section that it applies to. */
   note(kind: NoteKind, source: Source, why: string): void {
-    if (this.notes.length < maxNotes) this.#add(kind, source, why)
-    else this.#add('skipped', { line: 0, text: '' }, `there are more than ${maxNotes} notes: the others are left out`)
+    if (this.notes.length < maxNotes) return this.#add(kind, source, why)
+    if (this.#isFull) return
+    this.#isFull = true
+    this.#add('skipped', { ...source, text: '' }, `there are more than ${maxNotes} notes: the others are left out`)
   }
 
   /** Reports an access rule that cannot be translated. The caller makes what it guards refuse traffic. */
@@ -124,6 +129,8 @@ export class Draft {
     return {
       haechi: 1,
       ...(this.accessLists.length === 0 ? {} : { accessLists: this.accessLists }),
+      ...(this.vips.length === 0 ? {} : { vips: this.vips }),
+      ...(this.failover === undefined ? {} : { failover: this.failover }),
       pools: this.pools,
       listeners: this.listeners,
     }

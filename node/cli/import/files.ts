@@ -9,9 +9,10 @@ export interface IncludedFile {
 export interface Files {
   /**
    * The files that a path or a glob pattern names, in alphabetical order. A relative one starts at the imported file.
+   * @param from the `path` of an included file, when a relative pattern starts at that one instead
    * @returns a text: why they cannot be read. A pattern that matches nothing in an existing directory is an empty list
    */
-  read(pattern: string): readonly IncludedFile[] | string
+  read(pattern: string, from?: string): readonly IncludedFile[] | string
 }
 
 /** For the API, which never reads the node's files. */

@@ -1,15 +1,16 @@
-/** A haproxy.cfg or nginx.conf on its way into the draft: the node converts it, and what could not be taken over is listed line by line. */
+/** A haproxy.cfg, nginx.conf or keepalived.conf on its way into the draft: the node converts it, and what could not be taken over is listed line by line. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Button, FileButton, Group, List, Modal, Stack, Text, Textarea } from '@mantine/core'
+import { Alert, Button, FileButton, Group, List, Modal, Stack, Text, Textarea, TextInput } from '@mantine/core'
 import { IconFileUpload } from '@tabler/icons-react'
-import { parse, stringify } from 'yaml'
 import type { ConfigurationDocument, ImportView } from '../../../node/api/types.ts'
 import { call } from '../api/client.ts'
 import { DataTable, type Column } from '../display/DataTable.tsx'
 import { FailureNote } from '../display/Panel.tsx'
 import { Status, type StatusKind } from '../display/Status.tsx'
 import { said } from '../words/said.ts'
+import { textOfBytes } from './chosen-file.ts'
+import { joined } from './import-join.ts'
 
 type Note = ImportView['notes'][number]
 
@@ -28,6 +29,8 @@ export function Import({ opened, document, close, done }: { readonly opened: boo
 function Body({ document, close, done }: { readonly document: ConfigurationDocument; readonly close: () => void; readonly done: (text: string) => void }) {
   const { t } = useTranslation()
   const [text, setText] = useState('')
+  const [keepalived, setKeepalived] = useState('')
+  const [node, setNode] = useState('')
   const [made, setMade] = useState<ImportView>()
   const [busy, setBusy] = useState(false)
   const [failure, setFailure] = useState<unknown>()
@@ -35,7 +38,8 @@ function Body({ document, close, done }: { readonly document: ConfigurationDocum
     setBusy(true)
     setFailure(undefined)
     try {
-      setMade(await call<ImportView>('POST', '/config/import', { body: { text } }))
+      const [first, second] = [text, keepalived].filter((one) => one.trim() !== '')
+      setMade(await call<ImportView>('POST', '/config/import', { body: { text: first, keepalived: second, node: node.trim() || undefined } }))
     } catch (error) {
       setFailure(error)
     } finally {
@@ -43,19 +47,21 @@ function Body({ document, close, done }: { readonly document: ConfigurationDocum
     }
   }
   if (made !== undefined) {
+    const blocked = made.notes.filter(({ blocks }) => blocks).length
     const columns: Column<Note>[] = [
       { key: 'line', title: t('import.line'), width: 64, numeric: true, cell: ({ line }) => line },
-      { key: 'kind', title: t('import.kind'), width: 150, cell: ({ kind }) => <Status kind={kinds[kind]}>{t(`import.${kind}`)}</Status> },
-      { key: 'text', title: t('import.text'), cell: (note) => <><code>{note.text}</code><div className="h-dim">{said(note.why)}</div></> },
+      { key: 'kind', title: t('import.kind'), width: 150, cell: ({ kind, blocks }) => <Status kind={kinds[kind]}>{t(`import.${blocks ? 'blocks' : kind}`)}</Status> },
+      { key: 'text', title: t('import.text'), cell: (note) => <>{note.file !== undefined && <div className="h-dim">{note.file}</div>}<code>{note.text}</code><div className="h-dim">{said(note.why)}</div></> },
     ]
     return (
       <Stack gap="sm" data-testid="import-made">
+        {blocked > 0 && <Alert color="red" variant="light" className="h-alert-bad" title={t('import.blocked', { count: blocked })} data-testid="import-blocked">{t('import.blockedNote')}</Alert>}
         {made.problems.length > 0 ? (
           <>
             <Status kind="bad">{t('import.invalid')}</Status>
             <List size="sm">{made.problems.map(({ field, message }) => <List.Item key={`${field} ${message}`}><code>{field}</code> {said(message)}</List.Item>)}</List>
           </>
-        ) : <Status kind="ok">{t('import.made', { count: made.notes.length })}</Status>}
+        ) : <Status kind={blocked > 0 ? 'warn' : 'ok'}>{t('import.made', { count: made.notes.length })}</Status>}
         {made.certificates.length > 0 && (
           <div>
             <Text>{t('import.certificates')}</Text>
@@ -64,7 +70,7 @@ function Body({ document, close, done }: { readonly document: ConfigurationDocum
         )}
         {made.notes.length > 0 && (
           <div className="h-scroll">
-            <DataTable caption={t('import.title')} columns={columns} rows={made.notes} rowKey={({ line, why }) => `${line} ${why}`} top />
+            <DataTable caption={t('import.title')} columns={columns} rows={made.notes} rowKey={({ file, line, why }) => `${file} ${line} ${why}`} top />
           </div>
         )}
         <Group justify="flex-end" gap="xs">
@@ -77,29 +83,39 @@ function Body({ document, close, done }: { readonly document: ConfigurationDocum
   return (
     <Stack gap="sm">
       <Text>{t('import.note')}</Text>
-      <Textarea label={t('import.file')} autosize minRows={8} maxRows={18} spellCheck={false} value={text} onChange={(event) => setText(event.currentTarget.value)} classNames={{ input: 'h-mono' }} data-autofocus data-testid="import-text" />
+      <FileField label={t('import.file')} rows={8} value={text} onChange={setText} testId="import-text" focus />
+      <FileField label={t('import.keepalived')} rows={3} value={keepalived} onChange={setKeepalived} testId="import-keepalived" />
+      {/vrrp_instance/.test(text + keepalived) && (
+        <TextInput label={t('import.node')} description={t('import.nodeHint')} maxLength={63} value={node} onChange={(event) => setNode(event.currentTarget.value)} />
+      )}
       {failure !== undefined && <FailureNote error={failure} />}
-      <Group justify="space-between">
-        <FileButton onChange={(file) => void file?.text().then(setText)} accept=".cfg,.conf,.txt">
-          {(button) => <Button {...button} variant="default" leftSection={<IconFileUpload size={15} aria-hidden />}>{t('certificate.chooseFile')}</Button>}
-        </FileButton>
-        <Group gap="xs">
-          <Button variant="default" onClick={close}>{t('action.cancel')}</Button>
-          <Button loading={busy} disabled={text.trim() === ''} onClick={() => void run()} data-testid="import-run">{t('import.run')}</Button>
-        </Group>
+      <Group justify="flex-end" gap="xs">
+        <Button variant="default" onClick={close}>{t('action.cancel')}</Button>
+        <Button loading={busy} disabled={(text + keepalived).trim() === ''} onClick={() => void run()} data-testid="import-run">{t('import.run')}</Button>
       </Group>
     </Stack>
   )
 }
 
-/** Nothing that is there goes: names that both have are shown as problems of the text. */
-function joined(document: ConfigurationDocument, yaml: string): string {
-  const made = parse(yaml) as Partial<ConfigurationDocument>
-  const accessLists = [...(document.accessLists ?? []), ...(made.accessLists ?? [])]
-  return stringify({
-    ...document,
-    pools: [...document.pools, ...(made.pools ?? [])],
-    listeners: [...document.listeners, ...(made.listeners ?? [])],
-    ...(accessLists.length === 0 ? {} : { accessLists }),
-  })
+interface FileFieldProps {
+  readonly label: string
+  readonly rows: number
+  readonly value: string
+  readonly onChange: (value: string) => void
+  readonly testId: string
+  readonly focus?: true
+}
+
+/** A text to paste or to take from a file. */
+function FileField({ label, rows, value, onChange, testId, focus }: FileFieldProps) {
+  const { t } = useTranslation()
+  const load = async (file: File) => onChange(textOfBytes(new Uint8Array(await file.arrayBuffer())))
+  return (
+    <div>
+      <Textarea label={label} autosize minRows={rows} maxRows={14} spellCheck={false} value={value} onChange={(event) => onChange(event.currentTarget.value)} classNames={{ input: 'h-mono' }} data-autofocus={focus} data-testid={testId} />
+      <FileButton onChange={(file) => file !== null && void load(file)}>
+        {(button) => <Button {...button} variant="subtle" size="compact-xs" mt={4} leftSection={<IconFileUpload size={13} aria-hidden />} aria-label={t('certificate.fileFor', { field: label })}>{t('certificate.chooseFile')}</Button>}
+      </FileButton>
+    </div>
+  )
 }

@@ -694,9 +694,11 @@ export const en = {
     ofText: 'Text', ofDraft: 'Draft', takeText: 'Take the text’s', takeDraft: 'Keep the draft’s',
   },
   import: {
-    open: 'Import', title: 'Import a haproxy.cfg or nginx.conf', note: 'It is converted, and shown before anything becomes of it. Listeners and pools that are there already stay.', file: 'The file', run: 'Convert',
-    made_one: 'Converted, with {{count}} note.', made_other: 'Converted, with {{count}} notes.', invalid: 'What came out is not valid. Change the file, then convert it again.', certificates: 'Add these certificates before you apply it:',
+    open: 'Import', title: 'Import a haproxy.cfg, nginx.conf or keepalived.conf', note: 'It is converted, and shown before anything becomes of it. Listeners and pools that are there already stay.', file: 'The file', run: 'Convert',
+    made_one: 'Converted, with {{count}} note.', made_other: 'Converted, with {{count}} notes.', invalid: 'The result cannot be used. Change the file, then convert it again.', certificates: 'Add these certificates before you apply it:',
     line: 'Line', kind: 'What', text: 'Text and reason', skipped: 'Not taken over', differs: 'Different here', needless: 'Not needed', back: 'Back to the file', goOn: 'Go on as text',
+    keepalived: 'Its keepalived.conf (optional)', node: 'Node name', nodeHint: 'The node that replaces the machine of the keepalived.conf. Empty: its router_id.', blocks: 'Blocks traffic',
+    blocked_one: '{{count}} access rule was not translated', blocked_other: '{{count}} access rules were not translated', blockedNote: 'The affected routes and listeners refuse traffic until you edit them. These rules are listed first.',
   },
   log: {
     note: 'What node {{node}} says, as it happens. Other nodes have their own console.', notAllowed: 'Logs are for operators', source: 'Which log', node: 'Node', access: 'Requests',

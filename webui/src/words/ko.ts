@@ -690,9 +690,11 @@ export const ko: Translation = {
     ofText: '텍스트', ofDraft: '초안', takeText: '텍스트 값 사용', takeDraft: '초안 값 유지',
   },
   import: {
-    open: '가져오기', title: 'haproxy.cfg 또는 nginx.conf 가져오기', note: '변환한 결과를 먼저 보여 줍니다. 기존 리스너와 풀은 그대로 유지됩니다.', file: '파일 내용', run: '변환',
-    made_other: '변환했습니다. 참고 사항 {{count}}건.', invalid: '변환 결과가 올바르지 않습니다. 파일을 고친 뒤 다시 변환하십시오.', certificates: '적용하기 전에 다음 인증서를 추가하십시오.',
+    open: '가져오기', title: 'haproxy.cfg, nginx.conf, keepalived.conf 가져오기', note: '변환한 결과를 먼저 보여 줍니다. 기존 리스너와 풀은 그대로 유지됩니다.', file: '파일 내용', run: '변환',
+    made_other: '변환했습니다. 참고 사항 {{count}}건.', invalid: '변환 결과를 사용할 수 없습니다. 파일을 고친 뒤 다시 변환하십시오.', certificates: '적용하기 전에 다음 인증서를 추가하십시오.',
     line: '행', kind: '구분', text: '내용과 이유', skipped: '가져오지 않음', differs: '동작이 다름', needless: '필요 없음', back: '파일로 돌아가기', goOn: '텍스트로 계속',
+    keepalived: '함께 쓰는 keepalived.conf(선택)', node: '노드 이름', nodeHint: 'keepalived.conf의 장비를 대체할 노드입니다. 비워 두면 router_id를 사용합니다.', blocks: '트래픽 차단',
+    blocked_other: '접근 규칙 {{count}}건을 변환하지 못했습니다', blockedNote: '해당 라우트와 리스너는 수정하기 전까지 트래픽을 거부합니다. 이 규칙들은 목록 맨 위에 있습니다.',
   },
   log: {
     note: '노드 {{node}}의 로그를 실시간으로 보여 줍니다. 다른 노드의 로그는 해당 노드의 콘솔에서 확인하십시오.', notAllowed: '로그는 운영자만 볼 수 있습니다', source: '로그 종류', node: '노드', access: '요청',
