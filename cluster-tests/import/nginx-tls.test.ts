@@ -11,9 +11,9 @@ test('nginx-tls', async (t) => {
   const inner = await authority.issue('member', ['member.example.com'])
   const directory = certificateDirectory(t, { 'shop.pem': shop.chain + shop.key, 'blog.pem': blog.chain + blog.key })
   const seen = await secureMember(t, '127.18.6.12', 9443, 'inner', { cert: inner.chain, key: inner.key })
-  const { request, notes } = await startImported(t, 'nginx-tls.conf', { arguments: ['--certificates', directory], members: ['app'] })
+  const { request, notes, document } = await startImported(t, 'nginx-tls.conf', { arguments: ['--certificates', directory], members: ['app'] })
   t.regex(notes, /haechi certificate put shop \/etc\/letsencrypt\/live\/shop\/fullchain\.pem --key \/etc\/letsencrypt\/live\/shop\/privkey\.pem\n/)
-  t.regex(notes, /:30: not taken over: client_max_body_size 10m;/)
+  t.is(document.listeners[1]!.routes.at(-1)!.maxRequestBodyBytes, 10 * 1024 * 1024)
 
   const moved = await request({ path: '/a?b', headers: { Host: 'shop.example.com' } })
   t.is(moved.status, 301)

@@ -163,7 +163,7 @@ test('nginx: a file of conf.d is read as the inside of an http block', (t) => {
 })
 
 test('nginx: blocks that are not understood are noted with everything in them', (t) => {
-  const draft = nginx('location / { proxy_pass http://a;\nif ($cookie_a) { set $b c;\nbreak; }\nlimit_except GET {\ndeny all; }\n}')
+  const draft = nginx('location / { proxy_pass http://a;\nif ($geoip_city) { set $b c;\nexpires 1h; }\nif ($time_local) {\nset $d e; }\n}')
   for (const line of [4, 5, 6, 7]) t.true(notesOf(draft).includes(`${line} skipped`), String(line))
 })
 
@@ -173,8 +173,8 @@ test('nginx: a queue in front of servers without a limit is noted and left out',
   t.like(documentOf(of('max_conns=5')).pools[0]!.queue, { maxLength: 10, timeout: '5s' })
 })
 
-test('nginx: an upstream that nobody uses, and one that is not there', (t) => {
-  const draft = importNginx('http {\nupstream a { server 127.0.0.2:80; }\nserver { listen 80;\nlocation / { proxy_pass http://nowhere; } } }')
+test('nginx: an upstream that nobody uses, and a target that cannot be a member', (t) => {
+  const draft = importNginx('http {\nupstream a { server 127.0.0.2:80; }\nserver { listen 80;\nlocation / { proxy_pass http://unix:/run/app.sock; } } }')
   t.deepEqual(notesOf(draft).filter((note) => note.includes('skipped')), ['2 skipped', '4 skipped'])
-  t.is(takenBy(documentOf(draft), '/'), '404')
+  t.is(takenBy(documentOf(draft), '/'), '502')
 })

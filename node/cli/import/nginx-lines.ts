@@ -67,7 +67,8 @@ function tokensOf(text: string): Token[] {
         word += char
         continue
       }
-      const lua = char === '{' && (word || tokens.at(-1)?.text || '').endsWith('_by_lua_block')
+      const lua = char === '{' && ((word || tokens.at(-1)?.text || '').endsWith('_by_lua_block')
+        || tokens.at(any ? -1 : -2)?.text === 'set_by_lua_block')
       end()
       tokens.push({ text: char, line, quoted: false })
       // Another language: nothing is read up to its closing brace.
@@ -92,10 +93,14 @@ function tokensOf(text: string): Token[] {
 /** Deepest nesting that is followed; a file of nothing but braces must not exhaust the stack. */
 const maxDepth = 50
 
-/** @returns the directives, or in words what is wrong with the file */
-export function readDirectives(text: string): Directive[] | string {
+/**
+ * @param file the path of an included file
+ * @returns the directives, or in words what is wrong with the file
+ */
+export function readDirectives(text: string, file: string | undefined = undefined): Directive[] | string {
   const tokens = tokensOf(text)
   const lines = text.split(/\r?\n/)
+  const origin = file === undefined ? {} : { file }
   let at = 0
   const block = (depth: number): Directive[] | string => {
     const directives: Directive[] = []
@@ -118,7 +123,7 @@ export function readDirectives(text: string): Directive[] | string {
         at++
         inner = result
       }
-      directives.push({ name: name.text, args: args.map((token) => token.text), block: inner, line: name.line, text: lines[name.line - 1] ?? '' })
+      directives.push({ name: name.text, args: args.map((token) => token.text), block: inner, line: name.line, text: lines[name.line - 1] ?? '', ...origin })
     }
     return directives
   }
@@ -127,13 +132,25 @@ export function readDirectives(text: string): Directive[] | string {
   return at < tokens.length ? `line ${tokens[at]!.line}: a brace too many` : result
 }
 
-/** Milliseconds of a time of nginx: `30s`, `1m30s`, `10` (seconds). */
+const dayMs = 86_400_000
+const unitMs: Readonly<Record<string, number>> = {
+  ms: 1, s: 1000, m: 60_000, h: 3600_000, d: dayMs, w: 7 * dayMs, M: 30 * dayMs, y: 365 * dayMs, '': 1000,
+}
+
+/** Milliseconds of a time of nginx: `30s`, `1m30s`, `1h 30m`, `10` (seconds). */
 export function nginxMs(text: string | undefined): number | undefined {
-  if (/^\d+$/.test(text ?? '')) return Number(text) * 1000
-  let total = 0
-  const rest = (text ?? '').replace(/(\d+)(ms|[smhdw])/g, (_, number: string, unit: 'ms') => {
-    total += Number(number) * { ms: 1, s: 1000, m: 60_000, h: 3600_000, d: 86_400_000, w: 604_800_000 }[unit]
-    return ''
-  })
-  return text === undefined || text === '' || rest !== '' ? undefined : total
+  if (text === undefined || !/^(?=\d)(\d{1,15}(ms|[smhdwMy]) *)*\d{0,15}$/.test(text)) return undefined
+  const parts = [...text.matchAll(/(\d+)(ms|[smhdwMy]|)/g)]
+  return parts.reduce((total, [, number, unit]) => total + Number(number) * unitMs[unit!]!, 0)
+}
+
+/** Bytes of a size of nginx: `512`, `8k`, `10M`, `1g`. */
+export function nginxBytes(text: string | undefined): number | undefined {
+  const [, number, unit = ''] = /^(\d{1,15})([kmg]?)$/i.exec(text ?? '') ?? []
+  return number === undefined ? undefined : Number(number) * 1024 ** ['', 'k', 'm', 'g'].indexOf(unit.toLowerCase())
+}
+
+/** The directives of a block at every depth. The lines of `types` are data. */
+export function descendants(block: readonly Directive[] | undefined): Directive[] {
+  return (block ?? []).flatMap((directive) => [directive, ...(directive.name === 'types' ? [] : descendants(directive.block))])
 }

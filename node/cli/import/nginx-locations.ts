@@ -1,267 +1,220 @@
-/** Locations of an nginx server as routes, in the order in which nginx would choose among them. Pure. */
-import { given, patternFault, type Part } from './draft.ts'
-import { actionOf, conditionOf, redirectOf, type PassTarget } from './nginx-actions.ts'
-import type { Directive } from './nginx-lines.ts'
-import { fresh, headersOf, noteBlock, take, type Context, type Settings } from './nginx-settings.ts'
-import { and, everything, ignoringCase, inFront, networkOf, type Branch, type Entry, type RouteMatch } from './route-match.ts'
+/** Locations of an nginx server as entries, in the order in which nginx chooses among them. Pure. */
+import { patternFault } from './draft.ts'
+import { withAccess } from './nginx-access.ts'
+import { passEntries, type Arrival } from './nginx-actions.ts'
+import { always, missingFile, notCombinable, reachable, refusesSome, within, type Context } from './nginx-context.ts'
+import { reportBlock } from './nginx-directives.ts'
+import { descendants, type Directive } from './nginx-lines.ts'
+import { encodedPath, intersect, portable, widened, withEncodedSpellings } from './nginx-patterns.ts'
+import { forbidden, lock, lockedName, type Scope } from './nginx-scope.ts'
+import { runScript, type State } from './nginx-script.ts'
+import { ignoringCase, literal, type Entry, type RouteMatch } from './route-match.ts'
 
-/** A rule in front of what a server or location does: `if (…) { return … }`, a `rewrite` that redirects. */
-interface Step {
-  readonly branch: Branch
-  readonly action: Part
-  readonly source: Directive
+interface Location {
+  readonly directive: Directive
+  readonly modifier: string
+  readonly path: string
+  readonly match: RouteMatch
+  /** For its requests, without its own path rule. */
+  readonly entries: readonly Entry[]
+  /** The regex locations that nginx tries when this is the longest prefix. */
+  readonly regexes: readonly Location[]
 }
 
-interface Inside {
-  pass: Directive | undefined
-  answer: Directive | undefined
-  tryFiles: Directive | undefined
-  readonly locations: Directive[]
-  readonly steps: Step[]
+interface Server {
+  readonly state: State
+  readonly named: ReadonlyMap<string, Directive>
 }
 
-/** Everything of a block that is no location: settings, and an action if it has one. */
-function readBlock(block: readonly Directive[], settings: Settings, context: Context, level: 'http' | 'server' | 'location'): Inside {
-  const { draft, quiet } = context
-  const inside: Inside = { pass: undefined, answer: undefined, tryFiles: undefined, locations: [], steps: [] }
-  // An own list of rules takes the place of an inherited one.
-  if (block.some(({ name }) => name === 'allow' || name === 'deny')) settings.access = []
-  if (block.some(({ name }) => name === 'add_header')) settings.setResponse.clear()
-  if (block.some(({ name }) => name === 'limit_req')) settings.rateLimit = undefined
-  if (block.some(({ name }) => name === 'proxy_hide_header')) settings.removeResponse.clear()
-  if (block.some(({ name }) => name === 'proxy_set_header')) {
-    settings.setRequest.clear()
-    settings.removeRequest.clear()
-    settings.host = undefined
-    settings.keepsHost = false
-  }
-  const before = JSON.stringify(settings.listener)
-  for (const directive of block) {
-    const { name } = directive
-    if (name === 'location') inside.locations.push(directive)
-    else if (name === 'proxy_pass') inside.pass = directive
-    else if (name === 'return') inside.answer ??= directive
-    else if (name === 'rewrite') rewrite(directive, settings, inside, context, level)
-    else if (name === 'if') conditional(directive, settings, inside, context)
-    else if (name === 'try_files') inside.tryFiles = directive
-    else if (take(directive, settings, context)) {
-      if (level === 'location' && JSON.stringify(settings.listener) !== before) {
-        draft.note('skipped', directive, 'it is a matter of the whole listener: say it of the server')
-        for (const key of Object.keys(settings.listener)) delete settings.listener[key]
-        Object.assign(settings.listener, JSON.parse(before))
-      }
-    } else if (!quiet) noteBlock(directive, context)
-  }
-  return inside
+const tooLarge = 'the configuration is too large to translate'
+const encodedSlash = 'paths with an encoded slash are refused, because they could get past this location'
+const listenerSettings = /^(keepalive_timeout|client_header_timeout|client_body_timeout|limit_conn)$/
+const maxInternalRedirects = 3
+/** A listener has no more routes. */
+const maxLocations = 1024
+
+const find = (block: readonly Directive[] | undefined, name: string): Directive | undefined => block?.find((one) => one.name === name)
+const isRegex = ({ modifier }: { readonly modifier: string }): boolean => modifier.startsWith('~')
+
+/** nginx also accepts a modifier without a space behind it. */
+export function headOf({ args }: Directive): { readonly modifier: string; readonly path: string } {
+  const [, modifier = '', path = ''] = args.length > 1 ? ['', ...args] : /^(=|~\*?|\^~|)([^]*)$/.exec(args[0] ?? '')!
+  return { modifier, path }
 }
 
-function conditional(directive: Directive, settings: Settings, inside: Inside, context: Context): void {
-  const { draft, quiet } = context
-  if (quiet) return
-  const branch = conditionOf(directive.args.join(' '))
-  const [answer, ...more] = directive.block ?? []
-  if (typeof branch === 'string' || answer === undefined || more.length > 0 || answer.name !== 'return') {
-    draft.note('skipped', directive, typeof branch === 'string' ? branch : 'what is inside of `if` can be one `return`')
-    for (const inner of directive.block ?? []) noteBlock(inner, context, 'within an `if` that is not understood')
-    return
-  }
-  // A condition looks at the header fields of answers as they have been said so far; those of the block count.
-  const action = answerOf(answer, settings, context)
-  if (action !== undefined) inside.steps.push({ branch, action, source: directive })
-}
-
-function rewrite(directive: Directive, settings: Settings, inside: Inside, context: Context, level: string): void {
-  const { draft, quiet } = context
-  if (quiet) return
-  const [regex = '', replacement = '', flag = ''] = directive.args
-  const fault = patternFault(regex)
-  if (fault !== undefined) return draft.note('skipped', directive, `the regular expression ${fault}`)
-  if (/^https?:|^\$scheme:/.test(replacement) || flag === 'redirect' || flag === 'permanent') {
-    // The whole path goes along: `^(.*)$ https://host$1`, `^/(.*)$ https://host/$1`.
-    const keeps = /^\^?\(\.\*\)\$?$/.test(regex) ? /\$1\??$/ : /^\^?\/\(\.\*\)\$?$/.test(regex) ? /\/\$1\??$/ : undefined
-    const place = keeps === undefined ? replacement.replace(/\?$/, '') : replacement.replace(keeps, '$request_uri')
-    const target = redirectOf(place, flag === 'permanent' ? 301 : 302, context)
-    if (target === undefined) return draft.note('skipped', directive, 'a redirect goes to a fixed place or keeps the path')
-    target['keepQuery'] = !replacement.endsWith('?') || replacement.includes('$request_uri')
-    inside.steps.push({ branch: { match: { pathRegex: regex }, except: [] }, action: given({ redirect: target, headers: headersOf(settings, true) }), source: directive })
-    return
-  }
-  if (level !== 'location') return draft.note('skipped', directive, 'paths are rewritten in locations, on their way to a member')
-  if (/\$[a-z]/i.test(replacement) || replacement.includes('?') || !/^[/$][!-"$->@-~]*$/.test(replacement)) return draft.note('skipped', directive, 'a new path is made of the old one alone')
-  if (settings.rewrite !== undefined) return draft.note('skipped', directive, 'one rewrite of the path is possible')
-  if (flag !== 'break') draft.note('differs', directive, 'the location is not looked for again with the new path')
-  // nginx replaces the whole path by the replacement, wherever the expression matched.
-  const all = `^.*?(?:${regex}).*$`
-  if (patternFault(all) !== undefined) return draft.note('skipped', directive, `the regular expression ${patternFault(all)}`)
-  settings.rewrite = { regex: all, replacement }
-}
-
-function answerOf(directive: Directive, settings: Settings, context: Context): Part | undefined {
-  const { draft } = context
-  const [code = '', ...rest] = directive.args
-  const status = Number(code)
-  const isStatus = /^\d+$/.test(code)
-  const place = isStatus ? rest.join(' ') : code
-  if (!isStatus || [301, 302, 303, 307, 308].includes(status)) {
-    const redirect = redirectOf(place, isStatus ? status : 302, context)
-    if (redirect === undefined) {
-      draft.note('skipped', directive, 'a redirect goes to a fixed place or keeps the path')
-      return undefined
-    }
-    return given({ redirect, headers: headersOf(settings, true) })
-  }
-  if (place.includes('$')) {
-    draft.note('skipped', directive, 'an answer is a fixed text')
-    return undefined
-  }
-  // 444: nginx closes the connection without an answer.
-  if (status === 444) draft.note('differs', directive, 'the answer is 403')
-  else if (!(status >= 200 && status <= 599)) {
-    draft.note('skipped', directive, 'an answer has a status from 200 to 599')
-    return undefined
-  }
-  const type = settings.setResponse.get('content-type')?.['value'] ?? settings.contentType
-  const headers = headersOf({ ...settings, setResponse: new Map([...settings.setResponse].filter(([name]) => name !== 'content-type')) }, true)
-  return given({ respond: given({ status: status === 444 ? 403 : status, contentType: place === '' ? undefined : type, body: place }), headers })
-}
-
-/** `allow` and `deny` in their order as routes: who is refused gets 403. */
-function withAccess(settings: Settings, match: RouteMatch, action: Part, base: string, context: Context): Entry[] {
-  const entries: Entry[] = []
-  const refuse: Part = { respond: { status: 403 } }
-  for (const { allow, source, directive } of settings.access) {
-    const own = allow ? action : refuse
-    if (source === 'all') return [...entries, { match, action: own, base }]
-    const network = networkOf(source)
-    const here = network === undefined ? undefined : and(match, { sources: [network] })
-    if (here === undefined) context.draft.note('skipped', directive, `${source} is no address or network`)
-    else if (here !== 'never') entries.push({ match: here, action: own, base })
-  }
-  return [...entries, { match, action, base }]
-}
-
-function passEntries(directive: Directive, match: RouteMatch, settings: Settings, context: Context, base: string, prefix: string | undefined): Entry[] | undefined {
-  const targets: readonly PassTarget[] | undefined = actionOf(directive, settings, context, prefix)
-  if (targets === undefined) return undefined
-  const entries: Entry[] = []
-  for (const { rule, action } of targets) {
-    const here = and(match, rule)
-    if (here === undefined) context.draft.note('skipped', directive, 'the variable asks about the same part of a request as the location')
-    else if (here !== 'never') entries.push(...withAccess(settings, here, action, base, context))
+/** What a server does with its requests, without the rule for its names. */
+export function serverEntries(server: Directive, scope: Scope, context: Context): Entry[] {
+  const all = descendants(server.block)
+  context.budget.left -= all.length + scope.size
+  if (context.budget.left < 0 || all.filter(({ name }) => name === 'location').length > maxLocations) return lock(context.draft, server, tooLarge)
+  const locations = (server.block ?? []).filter(({ name }) => name === 'location')
+  const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
+  const hasRestrictions = locations.some((location) => mayRefuse(location, scope))
+  const known = new Map<string, Entry[]>()
+  const start: State = { scope, context, arrival: undefined, pass: undefined, hasRestrictions }
+  const entries = runScript(server.block, start, (state) => {
+    const key = JSON.stringify([...state.context.variables])
+    if (!known.has(key)) known.set(key, locationEntries(server, { state: { ...state, scope }, named }))
+    return known.get(key)!
+  })
+  if (known.size === 0) {
+    for (const location of locations) context.draft.note('needless', location, 'the server answers everything before its locations are looked at')
   }
   return entries
 }
 
-/** `order`: how nginx would come to it; lower first. */
-interface Located {
-  readonly order: number
-  readonly length: number
-  readonly entries: readonly Entry[]
+/** Whether a block has anything that can refuse a request. */
+function mayRefuse(block: Directive, outer: Scope): boolean {
+  const all = descendants(block.block)
+  const refuses = ({ name, args }: Directive): boolean => /^(deny|internal|if)$/.test(name) || (name === 'return' && Number(args[0]) >= 400)
+  return all.some(refuses) || outer.inner(all).guards.length > 0
 }
 
-/** What a server does, as routes without its names, and what it says of the listener. */
-export function locationsOf(block: readonly Directive[], inherited: readonly Directive[], context: Context): { readonly entries: Entry[]; readonly listener: Part } {
-  const { draft, secure } = context
-  const base = fresh(undefined)
-  readBlock(inherited, base, { ...context, quiet: true }, 'http')
-  const settings = fresh(base)
-  const { answer, locations, steps, pass, tryFiles } = readBlock(block, settings, context, 'server')
-  for (const stray of [pass, tryFiles]) if (stray !== undefined) draft.note('skipped', stray, 'it stands in a location')
-  const nothing: Entry = { match: everything, action: { respond: { status: 404 } }, base: 'none' }
-  let entries: Entry[] = [nothing]
-  if (answer !== undefined) {
-    // `return` of the server comes before its locations are looked at.
-    const action = answerOf(answer, settings, context)
-    if (action !== undefined) entries = [{ match: everything, action, base: 'all' }]
-    for (const location of locations) draft.note('needless', location, 'the server answers everything before its locations are looked at')
-  } else {
-    const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@') === true).map((location) => [location.args[0]!, location]))
-    const used = new Set<string>()
-    const prefixes = locations.filter(({ args }) => args.length === 1).map(({ args }) => args[0]!)
-    const located: Located[] = []
-    for (const location of locations) {
-      const [modifier = '', path = ''] = location.args.length === 1 ? ['', location.args[0]!] : location.args
-      if (path.startsWith('@')) continue
-      located.push(locate(location, modifier, path, prefixes, named, used, settings, context))
-    }
-    for (const [name, location] of named) if (!used.has(name)) draft.note('skipped', location, 'nothing that is understood leads here')
-    // Array.prototype.toSorted is stable: expressions stay in their order.
-    const sorted = located.toSorted((a, b) => a.order - b.order || (a.order === 3 ? 0 : b.length - a.length)).flatMap((one) => one.entries)
-    const all = sorted.findIndex(({ match }) => Object.keys(match).length === 0)
-    entries = all < 0 ? [...sorted, nothing] : sorted.slice(0, all + 1)
-  }
-  return { entries: withSteps(steps, entries, secure, context), listener: settings.listener }
+function locationEntries(block: Directive, server: Server): Entry[] {
+  const { scope, context } = server.state
+  const { fixed, regexes } = readLocations(block, scope, [], server)
+  const exact = fixed.filter(({ modifier }) => modifier === '=')
+  const prefixes = fixed.filter(({ modifier }) => modifier !== '=').toSorted((a, b) => b.path.length - a.path.length)
+  // A prefix goes before the server's regex locations if other ones apply to it, or to a prefix around it.
+  const special = prefixes.filter((one) => one.regexes.length !== regexes.length || one.regexes.some((regex, at) => regex !== regexes[at]))
+  const early = new Set(prefixes.filter(({ path }) => special.some((one) => path.startsWith(one.path))))
+  const own = (location: Location): Entry[] => entriesOf(location, context)
+  return reachable([
+    ...exact.flatMap(own),
+    ...slashRedirects(fixed),
+    ...[...early].flatMap((one) => [...one.regexes.flatMap((regex) => regexWithin(one, regex, context)), ...own(one)]),
+    ...regexes.flatMap(own),
+    ...prefixes.filter((one) => !early.has(one)).flatMap(own),
+    ...(prefixes.some(({ path }) => path === '/') ? [] : withAccess(scope, always({ respond: { status: 404 } }, missingFile), context)),
+  ])
 }
 
-function withSteps(steps: readonly Step[], rest: readonly Entry[], secure: boolean, { draft }: Context): Entry[] {
-  let result = [...rest]
-  for (const { branch, action, source } of steps.toReversed()) {
-    const next = inFront([branch], [{ match: everything, action, base: 'if' }], result, secure)
-    if (next === undefined) draft.note('skipped', source, 'this condition and what stands behind it cannot be said in routes: THE RULE IS MISSING')
-    else result = next
-  }
-  return result
+/** nginx redirects `/app` to a proxied location `/app/`, unless a location `/app` exists. */
+function slashRedirects(fixed: readonly Location[]): Entry[] {
+  const paths = new Set(fixed.map(({ path }) => path))
+  return fixed
+    .filter(({ path, directive }) => /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1)) && find(directive.block, 'proxy_pass'))
+    .map(({ path }) => ({
+      match: { pathsExact: [encodedPath(path.slice(0, -1))] },
+      action: { redirect: { status: 301, path: encodedPath(path) } },
+      base: `${path}-slash`,
+    }))
 }
 
-function locate(location: Directive, modifier: string, path: string, prefixes: readonly string[], named: ReadonlyMap<string, Directive>, used: Set<string>, settings: Settings, context: Context): Located {
-  const { draft, secure } = context
-  let match: RouteMatch = path === '/' ? everything : { prefixes: [path] }
-  let order = 4
-  if (modifier === '=') {
-    match = /^\/[!-"$->@-~]*$/.test(path) ? { pathsExact: [path] } : { prefixes: [path] }
-    order = 1
-  } else if (modifier === '~' || modifier === '~*') {
-    const pattern = modifier === '~*' ? ignoringCase(path) : path
-    const fault = patternFault(pattern)
-    order = 3
-    if (fault !== undefined) {
-      draft.note('skipped', location, `the regular expression ${fault}`)
-      for (const inner of location.block ?? []) noteBlock(inner, context, 'within a location that is not understood')
-      return { order, length: 0, entries: [] }
+function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
+  const label = /[a-z0-9]/i.test(path) ? path : 'root'
+  const result = within(match, entries, directive, context).map((entry) => ({ ...entry, base: `${entry.base} ${label}` }))
+  const fixed = match.prefixes?.[0] ?? match.pathsExact?.[0]
+  if (match.pathRegex === undefined && match.pathsExact === undefined && refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))) {
+    context.draft.note('differs', directive, encodedSlash)
+    result.unshift({ match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` }, action: forbidden, base: `encoded ${label}` })
+  }
+  const pattern = fixed === undefined ? match.pathRegex : `^${literal(fixed)}${match.prefixes === undefined ? '$' : ''}`
+  if (pattern === undefined || !refusesSome(entries)) return result
+  // Routes see %2F as it is. Without this entry `/admin%2Fx` would get past `location /admin/`.
+  const encoded = withEncodedSpellings(pattern)
+  if (encoded === pattern) return result
+  if (patternFault(encoded) === undefined) return [...result, { match: { pathRegex: encoded }, action: forbidden, base: `encoded ${label}` }]
+  context.draft.note('differs', directive, encodedSlash)
+  return [...result, { match: { pathRegex: '%2[fF]' }, action: forbidden, base: 'encoded' }]
+}
+
+/** The entries of a regex location for the paths under a prefix. */
+function regexWithin(prefix: Location, regex: Location, context: Context): Entry[] {
+  const match = intersect(prefix.match, regex.match)
+  if (match === 'never') return []
+  if (match !== undefined) return entriesOf({ ...regex, match }, context)
+  if (refusesSome(regex.entries)) return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
+  context.draft.note('skipped', regex.directive, notCombinable)
+  return []
+}
+
+/** Reads the locations in a block. Nested exact and prefix locations are part of `fixed`. */
+function readLocations(block: Directive, outer: Scope, outerRegexes: readonly Location[], server: Server): { fixed: Location[]; regexes: Location[] } {
+  const heads = (block.block ?? []).filter(({ name, args }) => name === 'location' && args[0]?.startsWith('@') !== true)
+    .map((directive) => ({ directive, ...headOf(directive), scope: outer.inner(directive.block) }))
+  const regexes = heads.filter(isRegex).flatMap(({ scope, ...head }) => readRegex(head, scope, server))
+  const fixed = heads.filter((head) => !isRegex(head)).flatMap(({ scope, ...head }): Location[] => {
+    const { directive, modifier, path } = head
+    if (!path.startsWith('/') || !['', '=', '^~'].includes(modifier)) {
+      reportBlock(directive, server.state.context.draft, 'no request matches this location')
+      return []
     }
-    match = { pathRegex: pattern }
-  } else if (modifier === '^~') {
-    order = 2
-    if (prefixes.some((other) => other.length > path.length && other.startsWith(path))) draft.note('differs', location, 'a longer location within it is looked at after it')
-  }
-  const base = path.replace(/^\W+/, '') === '' ? 'root' : path
-  const own = fresh(settings)
-  const inside = readBlock(location.block ?? [], own, context, 'location')
-  for (const inner of inside.locations) {
-    draft.note('skipped', inner, 'a location within a location is not understood')
-    for (const one of inner.block ?? []) noteBlock(one, context, 'within a location that is not understood')
-  }
-  let pass = inside.pass
-  let settled = own
-  const last = inside.tryFiles?.args.at(-1)
-  const target = last === undefined ? undefined : named.get(last)
-  if (inside.tryFiles !== undefined) {
-    draft.note(target === undefined ? 'skipped' : 'differs', inside.tryFiles, target === undefined ? 'files are not served' : `files are not served: everything goes to ${last}`)
-    if (target !== undefined && pass === undefined) {
-      used.add(last!)
-      settled = fresh(settings)
-      pass = readBlock(target.block ?? [], settled, context, 'location').pass
+    const around = modifier === '^~' ? outerRegexes : [...regexes, ...outerRegexes]
+    const nested = readLocations(directive, scope, around, server)
+    const match = modifier === '=' ? { pathsExact: [encodedPath(path)] } : path === '/' ? {} : { prefixes: [encodedPath(path)] }
+    const entries = handle(directive, scope, { prefix: path }, server, 0)
+    return [...nested.fixed, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
+  })
+  return { fixed, regexes }
+}
+
+function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path'>, scope: Scope, server: Server): Location[] {
+  const { directive, modifier, path } = head
+  const { context } = server.state
+  const regex = modifier === '~*' ? ignoringCase(portable(path)) : portable(path)
+  const fault = patternFault(regex)
+  if (fault !== undefined) {
+    if (!mayRefuse(directive, scope) && !scope.all('allow').some(({ name }) => name === 'deny')) {
+      reportBlock(directive, context.draft, `the regular expression ${fault}`)
+      return []
     }
+    const wide = widened(regex)
+    const entries = lock(context.draft, directive, `the regular expression ${fault}`)
+    return [{ ...head, match: wide === undefined ? {} : { pathRegex: wide }, entries, regexes: [] }]
   }
-  let entries: Entry[] | undefined
-  if (inside.answer !== undefined) {
-    // nginx answers before it looks at who asks.
-    const action = answerOf(inside.answer, own, context)
-    entries = action === undefined ? undefined : [{ match, action, base }]
-  } else if (pass !== undefined) entries = passEntries(pass, match, settled, context, base, order === 3 || target !== undefined ? undefined : path)
-  if (entries === undefined) {
-    const refused = own.access.length === 1 && own.access[0]!.source === 'all' && !own.access[0]!.allow
-    if (!refused && inside.answer === undefined && pass === undefined) draft.note('skipped', location, 'it neither passes requests on nor answers them: the answer is 404')
-    entries = withAccess(own, match, { respond: { status: 404 } }, base, context)
+  const own = { ...head, match: { pathRegex: regex }, entries: handle(directive, scope, { regex }, server, 0), regexes: [] }
+  const nested = readLocations(directive, scope, [], server)
+  return [{ ...own, entries: [...[...nested.fixed, ...nested.regexes].flatMap((inner) => regexWithin(own, inner, context)), ...own.entries] }]
+}
+
+/** What one location does with the requests that reach it. @param redirects the number of internal redirects so far */
+function handle(location: Directive, scope: Scope, arrival: Arrival, server: Server, redirects: number): Entry[] {
+  const { context } = server.state
+  const { draft } = context
+  const { block = [] } = location
+  context.budget.left -= block.length + scope.size
+  if (context.budget.left < 0) return lock(draft, location, tooLarge)
+  const pass = find(block, 'proxy_pass')
+  for (const directive of block) {
+    if (listenerSettings.test(directive.name)) draft.note('skipped', directive, 'it is a matter of the whole listener: say it of the server')
+    if (directive.name === 'access_log') draft.note('differs', directive, 'the access log is set for the whole listener')
   }
-  // Rules of the location: within what it takes.
-  if (inside.steps.length > 0) {
-    const narrowed = inside.steps.flatMap((step) => {
-      const here = and(match, step.branch.match)
-      if (here === undefined) draft.note('skipped', step.source, 'the condition asks about the same part of a request as the location: THE RULE IS MISSING')
-      return here === undefined || here === 'never' ? [] : [{ ...step, branch: { ...step.branch, match: here } }]
-    })
-    entries = withSteps(narrowed, entries, secure, context)
+  const internal = scope.last('internal')
+  if (internal !== undefined && redirects === 0) {
+    if (pass === undefined) return always({ respond: { status: 404 } }, 'internal')
+    lock(draft, internal, 'there are no internal redirects')
+    return always({ respond: { status: 404 } }, lockedName)
   }
-  return { order, length: path.length, entries }
+  const start: State = { ...server.state, scope, arrival, pass }
+  const usual = runScript(block, start, (state) => withAccess(state.scope, content(location, state, server, redirects), state.context))
+  const limit = find(block, 'limit_except')
+  if (limit === undefined) return usual
+  // For the other methods nginx uses the inner block in place of the location, and keeps only its proxy_pass.
+  const inner = scope.inner(limit.block)
+  const others = { ...start, scope: inner, pass: find(limit.block, 'proxy_pass') ?? pass }
+  const listed = limit.args.map((method) => method.toUpperCase())
+  const methods = [...new Set(listed.includes('GET') ? [...listed, 'HEAD'] : listed)]
+  if (methods.length === 0) return lock(draft, limit, 'this condition is not understood')
+  return [...within({ methods }, usual, limit, context), ...withAccess(inner, content({ ...location, block: [] }, others, server, redirects), context)]
+}
+
+/** The content phase. No file exists, so `try_files` ends at its last argument. */
+function content(location: Directive, { scope, context, arrival, pass }: State, server: Server, redirects: number): Entry[] {
+  const { draft } = context
+  const tryFiles = find(location.block, 'try_files')
+  if (tryFiles === undefined && pass !== undefined) return passEntries(pass, scope, arrival ?? {}, context)
+  const source = tryFiles ?? scope.all('error_page').find(({ args }) => args.includes('404') && args.includes('='))
+  const last = source?.args.at(-1) ?? ''
+  const target = server.named.get(last)
+  if (source !== undefined && target !== undefined && redirects < maxInternalRedirects) {
+    draft.note('differs', source, `files are not served: everything goes to ${last}`)
+    const inner = { ...server, state: { ...server.state, context } }
+    const rewrite = arrival?.rewrite === undefined ? {} : { rewrite: arrival.rewrite }
+    return handle(target, server.state.scope.inner(target.block), rewrite, inner, redirects + 1)
+  }
+  if (tryFiles !== undefined) draft.note('skipped', tryFiles, 'files are not served')
+  const isRefused = scope.all('allow')[0]?.name === 'deny' && scope.all('allow')[0]!.args[0] === 'all'
+  if (!isRefused) draft.note('skipped', location, 'it neither passes requests on nor answers them: the answer is 404')
+  return always({ respond: { status: /^=[45]\d\d$/.test(last) ? Number(last.slice(1)) : 404 } }, missingFile)
 }

@@ -1,113 +1,98 @@
 /** The stream block of an nginx.conf: listeners of tcp, udp and tls-passthrough. Pure. */
-import { duration, whole, type Draft, type Part } from './draft.ts'
-import { readListen, type Listen } from './nginx-listen.ts'
-import { nginxMs, type Directive } from './nginx-lines.ts'
-import { noteBlock, type Variable } from './nginx-settings.ts'
+import { duration, given, type Draft, type Part } from './draft.ts'
+import { poolSettings } from './nginx-actions.ts'
+import { reportBlock } from './nginx-directives.ts'
+import { connectionLimitOf, zonesOf } from './nginx-http.ts'
+import type { Directive } from './nginx-lines.ts'
+import { isWildcard, readListens, type Listen } from './nginx-listen.ts'
+import { addressFault, countOf, lock, lockGuards, proxyProtocolOf, Scope } from './nginx-scope.ts'
+import { certificatesOf, tlsDirectives, tlsOf } from './nginx-tls.ts'
 import { Upstreams } from './nginx-upstreams.ts'
 import { networkOf } from './route-match.ts'
 
-/** What holds for the servers within, too. */
-const inheritable = new Set(['proxy_timeout', 'proxy_connect_timeout', 'allow', 'deny', 'access_log', 'proxy_protocol', 'proxy_responses'])
+/** The directives that the stream importer reads. */
+const translated = new Set([
+  'server', 'upstream', 'map', 'limit_conn_zone', 'listen', 'allow', 'deny', 'set_real_ip_from', 'limit_conn',
+  'access_log', 'ssl_preread', 'proxy_pass', 'proxy_timeout', 'proxy_connect_timeout', 'proxy_responses',
+  'proxy_protocol', 'proxy_next_upstream', 'proxy_next_upstream_tries', 'proxy_ssl', 'proxy_ssl_verify',
+  'proxy_ssl_name', 'proxy_ssl_server_name', 'proxy_ssl_trusted_certificate', 'proxy_ssl_certificate',
+  'proxy_ssl_certificate_key', 'proxy_ssl_session_reuse', ...tlsDirectives,
+])
 
-export function readStream(stream: Directive, draft: Draft): void {
-  const upstreams = new Upstreams(draft)
-  const variables = new Map<string, Variable>()
-  const zones = new Map<string, Directive>()
-  const block = stream.block ?? []
-  for (const directive of block) {
-    const { name, args } = directive
-    if (name === 'upstream') upstreams.read(directive)
-    else if (name === 'map') variables.set(args[1] ?? '', { kind: 'map', from: args[0] ?? '', directive })
-    else if (name === 'limit_conn_zone') zones.set(/zone=([^:\s]+)/.exec(args.join(' '))?.[1] ?? '', directive)
-    else if (name !== 'server' && !inheritable.has(name)) noteBlock(directive, { draft })
-  }
-  const shared = block.filter(({ name }) => inheritable.has(name))
-  for (const server of block) if (server.name === 'server') readServer(server, shared, variables, zones, draft, upstreams)
-  upstreams.noteUnused()
-  const text = block.filter(({ name }) => name === 'server').map((server) => JSON.stringify(server)).join()
-  for (const [name, { directive }] of variables) if (!text.includes(name)) noteBlock(directive, { draft }, 'nothing that is understood asks for this variable')
+interface Stream {
+  readonly draft: Draft
+  readonly upstreams: Upstreams
+  readonly maps: ReadonlyMap<string | undefined, Directive>
+  readonly zones: ReadonlyMap<string, Directive>
 }
 
-function readServer(server: Directive, shared: readonly Directive[], variables: ReadonlyMap<string, Variable>, zones: ReadonlyMap<string, Directive>, draft: Draft, upstreams: Upstreams): void {
-  const own = server.block ?? []
-  const listens: Listen[] = []
-  const listener: Part = {}
-  const udp: Part = {}
-  const files: string[] = []
-  const keys: string[] = []
-  const pool: Part = {}
-  const access: Directive[] = []
-  let target: Directive | undefined
-  let preread = false
-  let idleMs = 600_000
-  let secure = false
-  let tls: Part = { verify: false }
-  const ownAccess = own.some(({ name }) => name === 'allow' || name === 'deny')
-  const taken = shared.filter(({ name }) => (name === 'allow' || name === 'deny' ? !ownAccess : !own.some((other) => other.name === name)))
-  for (const directive of [...taken, ...own]) {
-    const [first = ''] = directive.args
-    switch (directive.name) {
-      case 'listen': {
-        const listen = readListen(directive, draft)
-        if (listen !== undefined) listens.push(listen)
-        break
-      }
-      case 'proxy_pass': target = directive; break
-      case 'proxy_timeout': idleMs = nginxMs(first) ?? idleMs; break
-      case 'proxy_connect_timeout': pool['connectTimeout'] = duration(nginxMs(first) ?? 60_000, 600_000); break
-      case 'proxy_responses': udp['udpResponses'] = whole(first, 0, 1000) ?? 0; break
-      case 'proxy_protocol': if (first === 'on') pool['sendProxyProtocol'] = 'v1'; break
-      case 'proxy_next_upstream': if (first === 'off') pool['retries'] = 0; break
-      case 'proxy_next_upstream_tries': if ((whole(first, 0, 11) ?? 0) > 0) pool['retries'] = whole(first, 1, 11)! - 1; break
-      case 'proxy_ssl': secure = first === 'on'; break
-      case 'proxy_ssl_verify': tls = { ...tls, verify: first === 'on' }; break
-      case 'proxy_ssl_name': tls = { ...tls, serverName: first }; break
-      case 'proxy_ssl_trusted_certificate': tls = { ...tls, authority: draft.authority(first) }; break
-      case 'ssl_preread': preread = first === 'on'; break
-      case 'ssl_certificate': files.push(first); break
-      case 'ssl_certificate_key': keys.push(first); break
-      case 'access_log':
-        if (first === 'off') break
-        listener['accessLog'] = { format: 'json' }
-        draft.note('differs', directive, 'it is access.log in the data directory, with JSON lines')
-        break
-      case 'limit_conn':
-        if (/^\$(binary_)?remote_addr$/.test(zones.get(first)?.args[0] ?? '$remote_addr')) listener['maxConnectionsPerSource'] = whole(directive.args[1], 1, 1_000_000) ?? 1
-        else draft.note('skipped', directive, 'connections are limited by address, by listener or by pool')
-        break
-      case 'allow': case 'deny': access.push(directive); break
-      default: noteBlock(directive, { draft })
-    }
+export function readStream(block: readonly Directive[], draft: Draft): void {
+  const upstreams = new Upstreams(draft)
+  for (const directive of block) if (directive.name === 'upstream') upstreams.read(directive)
+  const maps = new Map(block.filter(({ name }) => name === 'map').map((map) => [map.args[1], map]))
+  const outer = new Scope(draft, translated, block)
+  const servers = block.filter(({ name }) => name === 'server').map((server) => {
+    const scope = outer.inner(server.block)
+    return { server, scope, listens: withoutTwins(readListens(scope.all('listen'), draft)) }
+  })
+  const byPort = Map.groupBy(servers.flatMap(({ listens }) => listens), ({ port, udp }) => `${port}/${udp}`)
+  // Haechi cannot have a wildcard beside another address; the narrower listener stays.
+  const isPossible = (listen: Listen): boolean => {
+    const isShadowed = isWildcard(listen.address) && byPort.get(`${listen.port}/${listen.udp}`)!
+      .some(({ address }) => address !== listen.address && address !== '::')
+    if (isShadowed) draft.note('skipped', listen.source, 'another listener has this port on one address; name each address in place of the wildcard')
+    return !isShadowed
   }
-  if (target === undefined) return draft.note('skipped', server, 'it has no proxy_pass')
-  if (secure && tls['verify'] === false) delete tls['authority']
-  if (secure) pool['tls'] = tls
-  const place = target.args[0] ?? ''
-  const variable = variables.get(place)
+  const stream: Stream = { draft, upstreams, maps, zones: zonesOf(block) }
+  for (const { server, scope, listens } of servers) readServer(server, scope, listens.filter(isPossible), stream)
+  upstreams.noteUnused()
+}
+
+/** `0.0.0.0` and `::` on one port are one listener: `::` takes IPv4 too. */
+function withoutTwins(listens: readonly Listen[]): Listen[] {
+  const has = (address: string, { port, udp }: Listen): boolean => listens.some((one) => one.address === address && one.port === port && one.udp === udp)
+  return listens.filter((listen) => listen.address !== '0.0.0.0' || !has('::', listen))
+    .map((listen) => ({ ...listen, dualStack: listen.dualStack || has('0.0.0.0', listen) }))
+}
+
+function readServer(server: Directive, scope: Scope, listens: readonly Listen[], { draft, upstreams, maps, zones }: Stream): void {
+  const target = scope.last('proxy_pass')
+  if (target === undefined) return reportBlock(server, draft, 'it has no proxy_pass')
+  const [place = ''] = target.args
+  const pool = poolSettings(scope, scope.value('proxy_ssl') === 'on' ? place : undefined, draft)
+  if (scope.value('proxy_protocol') === 'on') pool['sendProxyProtocol'] = 'v1'
+  const map = maps.get(place)
   const routes: Part[] = []
-  let fallback: string | undefined
-  if (variable !== undefined) {
-    if (!preread || variable.from !== '$ssl_preread_server_name') return draft.note('skipped', target, 'connections are routed by the name that TLS clients ask for (ssl_preread)')
-    fallback = byName(variable.directive, pool, routes, draft, upstreams)
-  } else if (place.includes('$')) return draft.note('skipped', target, 'the place cannot depend on a variable')
-  else fallback = upstreams.use(place, target, pool)
-  Object.assign(listener, accessOf(access, server, draft))
+  if (map !== undefined && (scope.value('ssl_preread') !== 'on' || map.args[0] !== '$ssl_preread_server_name')) {
+    return draft.note('skipped', target, 'connections are routed by the name that TLS clients ask for (ssl_preread)')
+  }
+  if (map === undefined && place.includes('$')) return draft.note('skipped', target, 'the place cannot depend on a variable')
+  const fallback = map === undefined ? upstreams.use(place, target, pool) : byName(map, pool, routes, draft, upstreams)
+  const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
+  for (const log of logs) draft.note('differs', log, 'it is access.log in the data directory, with JSON lines')
+  const responses = scope.last('proxy_responses')
   for (const listen of listens) {
-    const protocol = listen.udp ? 'udp' : variable !== undefined ? 'tls-passthrough' : 'tcp'
+    const protocol = listen.udp ? 'udp' : map === undefined ? 'tcp' : 'tls-passthrough'
     if (routes.length === 0 && fallback === undefined) {
       draft.note('skipped', listen.source, 'nothing that is understood is behind it')
       continue
     }
-    draft.listeners.push({
-      name: draft.fresh('listener', `${protocol === 'tls-passthrough' ? 'tls' : protocol}-${listen.port}`),
-      address: listen.address, port: listen.port, ...(listen.portEnd === undefined ? {} : { portEnd: listen.portEnd }), protocol,
-      ...(protocol === 'tls-passthrough' ? { routes } : {}),
-      ...(fallback === undefined ? {} : { pool: fallback }),
-      ...listener,
-      ...(listen.udp ? { udpTimeout: duration(idleMs, 24 * 3600_000, 100), ...udp } : { tunnelTimeout: duration(idleMs) }),
-      ...(listen.proxyProtocol ? { proxyProtocol: 'accept' } : {}),
-      ...(listen.tls ? { tls: { certificates: files.map((file, index) => draft.certificate(file, keys[index])) } } : {}),
-    })
+    const tls = listen.tls ? tlsOf(scope, draft) : undefined
+    const idleMs = (listen.udp ? scope.time('proxy_timeout', 24 * 3600_000, 100) : scope.time('proxy_timeout')) ?? 600_000
+    const name = draft.fresh('listener', `${protocol === 'tls-passthrough' ? 'tls' : protocol}-${listen.port}`)
+    const access = tls?.isLocked === true ? undefined : accessOf(scope, listen, name, draft)
+    draft.listeners.push(given({
+      name, address: listen.address, port: listen.port, portEnd: listen.portEnd, protocol,
+      routes: protocol === 'tls-passthrough' ? routes : undefined,
+      pool: fallback,
+      ...(access ?? { deny: [draft.accessList(`locked-${name}`, everybody)] }),
+      accessLog: logs.length === 0 ? undefined : { format: 'json' },
+      maxConnectionsPerSource: connectionLimitOf(scope, zones, draft),
+      [listen.udp ? 'udpTimeout' : 'tunnelTimeout']: duration(idleMs),
+      udpResponses: listen.udp && responses !== undefined ? countOf(responses.args[0], responses, draft, 0, 1000) : undefined,
+      ...proxyProtocolOf(scope, listen.proxyProtocol, 'proxy_protocol', draft),
+      tls: tls && { certificates: certificatesOf(tls.certificates, listen.source, draft), ...tls.settings },
+    }))
   }
 }
 
@@ -139,28 +124,31 @@ function byName(map: Directive, pool: Part, routes: Part[], draft: Draft, upstre
   return fallback
 }
 
-/** `allow` and `deny` in their order, as lists: what is denied is denied whatever is allowed. */
-function accessOf(rules: readonly Directive[], server: Directive, draft: Draft): Part {
+const everybody = ['0.0.0.0/0', '::/0']
+
+/** `allow` and `deny` as access lists, in which a denial always wins. undefined: the listener must be locked. */
+function accessOf(scope: Scope, listen: Listen, name: string, draft: Draft): Part | undefined {
+  if (lockGuards(draft, scope.guards) !== undefined) return undefined
   const allow: string[] = []
-  const deny: string[] = []
+  const deny = listen.address === '::' && !listen.dualStack ? ['0.0.0.0/0'] : []
   let closed = false
-  for (const rule of rules) {
+  for (const rule of scope.all('allow')) {
     const [source = ''] = rule.args
+    if (source === 'unix:') continue
     if (source === 'all') {
       closed = rule.name === 'deny'
       break
     }
     const network = networkOf(source)
-    if (network === undefined) draft.note('skipped', rule, `${source} is no address or network`)
-    else if (rule.name === 'allow') allow.push(network)
-    else {
-      if (allow.length > 0) draft.note('differs', rule, 'whom it denies is denied, even if a line before allows it')
-      deny.push(network)
-    }
+    const fault = network === undefined ? `${source} is no address or network` : addressFault(scope, listen.proxyProtocol, 'proxy_protocol')
+    if (fault !== undefined) return void lock(draft, rule, fault)
+    if (rule.name === 'deny' && allow.length > 0) draft.note('differs', rule, 'whom it denies is denied, even if a line before allows it')
+    if (rule.name === 'allow') allow.push(network!)
+    else deny.push(network!)
   }
-  const base = `stream-${server.line}`
+  if (closed && allow.length === 0) return { deny: [draft.accessList(`${name}-deny`, everybody)] }
   return {
-    ...(closed ? { allow: [draft.accessList(`${base}-allow`, allow)] } : {}),
-    ...(deny.length === 0 ? {} : { deny: [draft.accessList(`${base}-deny`, deny)] }),
+    ...(closed ? { allow: [draft.accessList(`${name}-allow`, allow)] } : {}),
+    ...(deny.length === 0 ? {} : { deny: [draft.accessList(`${name}-deny`, deny)] }),
   }
 }

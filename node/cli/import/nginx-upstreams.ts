@@ -1,6 +1,20 @@
 /** Upstreams of nginx as pools: those with a name, and the servers that a proxy_pass names itself. Pure. */
-import { addressOf, duration, hostAndPort, Names, plainName, whole, type Draft, type Part } from './draft.ts'
+import { readHost } from '../../config/host-name.ts'
+import { addressOf, duration, hostAndPort, Names, whole, type Draft, type Part } from './draft.ts'
 import { nginxMs, type Directive } from './nginx-lines.ts'
+import { portOf } from './nginx-listen.ts'
+import { countOf, timeOf } from './nginx-scope.ts'
+
+const maxWeight = 256
+const notAMember = 'a member needs an IP address or a DNS name, and a TCP or UDP port'
+
+/** Address and port of `host:port`; undefined for a Unix socket and for bad text. */
+function memberOf(place: string, names: Names): Part | undefined {
+  const { host, port = '80' } = hostAndPort(place)
+  const read = readHost(addressOf(host) ?? host)
+  if (!read.ok || portOf(port) === undefined) return undefined
+  return { name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'), address: read.address, port: portOf(port) }
+}
 
 export class Upstreams {
   readonly #draft: Draft
@@ -24,32 +38,32 @@ export class Upstreams {
       const [first = '', ...options] = directive.args
       switch (directive.name) {
         case 'server': {
-          const { host, port } = hostAndPort(first)
-          const address = addressOf(host)
-          const number = whole(port ?? '80', 1, 65535)
-          if (address === undefined || number === undefined) {
-            this.#draft.note('skipped', directive, `a member has an IP address and a port; ${first} is not that`)
+          const member = memberOf(first, names)
+          if (member === undefined) {
+            this.#draft.note('skipped', directive, notAMember)
             break
           }
-          if (members.some((other) => other['address'] === address && other['port'] === number)) {
+          if (members.some((other) => other['address'] === member['address'] && other['port'] === member['port'])) {
             this.#draft.note('skipped', directive, 'the same address and port is a member already')
             break
           }
-          const member: Part = { name: names.fresh(`${address}-${number}`, 'member'), address, port: number }
           for (const option of options) {
             const [key, value = ''] = option.split('=')
-            if (key === 'weight') member['weight'] = whole(value, 0, 256) ?? 1
+            if (key === 'weight') member['weight'] = countOf(value, directive, this.#draft, 1, 1e9) ?? 1
+            else if (key === 'resolve') continue
             else if (key === 'backup') member['backup'] = true
             else if (key === 'down') member['state'] = 'disabled'
             else if (key === 'drain') member['state'] = 'drain'
-            else if (key === 'max_conns') member['maxConnections'] = whole(value, 0, 1_000_000) ?? 0
+            else if (key === 'max_conns') member['maxConnections'] = countOf(value, directive, this.#draft, 0, 1_000_000) ?? 0
             else if (key === 'max_fails' || key === 'fail_timeout') {
-              const said = key === 'max_fails' ? whole(value, 0, 1000) : nginxMs(value)
+              const said = key === 'max_fails'
+                ? countOf(value, directive, this.#draft, 0, 1000)
+                : timeOf(value, directive, this.#draft, 24 * 3600_000, 100)
               const before = key === 'max_fails' ? failures : ejectMs
               if (before !== undefined && before !== said) this.#draft.note('differs', directive, `${key} is that of the first server for all members of a pool`)
               else if (key === 'max_fails') failures = said
               else ejectMs = said
-            } else if (key === 'slow_start') pool['slowStart'] = duration(nginxMs(value) ?? 1000, 3600_000, 0)
+            } else if (key === 'slow_start') pool['slowStart'] = duration(timeOf(value, directive, this.#draft, 3600_000, 0) ?? 0, 3600_000, 0)
             else this.#draft.note('skipped', directive, `the option ${option} of a server has no counterpart`)
           }
           members.push(member)
@@ -68,8 +82,8 @@ export class Upstreams {
         case 'hash': this.#hash(directive, pool); break
         case 'sticky': this.#sticky(directive, pool); break
         case 'queue': pool['queue'] = { maxLength: whole(first, 1, 100_000) ?? 1000, timeout: duration(nginxMs(options[0]?.replace('timeout=', '')) ?? 60_000, 600_000) }; break
-        case 'keepalive': pool['maxIdleConnections'] = whole(first, 0, 10_000) ?? 128; break
-        case 'keepalive_timeout': pool['keepAlive'] = duration(nginxMs(first) ?? 60_000); break
+        case 'keepalive': pool['maxIdleConnections'] = countOf(first, directive, this.#draft, 0, 10_000) ?? 128; break
+        case 'keepalive_timeout': pool['keepAlive'] = duration(timeOf(first, directive, this.#draft) ?? 60_000); break
         case 'zone': case 'keepalive_requests': case 'keepalive_time':
           this.#draft.note('needless', directive, 'state is shared by all workers and nodes without it')
           break
@@ -77,6 +91,7 @@ export class Upstreams {
           this.#draft.note('skipped', directive, `${directive.name} of an upstream has no counterpart`)
       }
     }
+    this.#scaleWeights(members, upstream)
     if (pool['queue'] !== undefined && members.every((member) => !member['maxConnections'])) {
       delete pool['queue']
       this.#draft.note('differs', upstream, 'without max_conns nothing waits in a queue: requests are refused while no member is up')
@@ -85,6 +100,19 @@ export class Upstreams {
     const ejection = duration(ejectMs ?? 10_000, 24 * 3600_000, 100)
     if (failures !== 0 && members.length > 1) pool['passiveHealth'] = { failures: failures ?? 1, statuses: '599', ejectionTime: ejection, maxEjectionTime: ejection, maxEjected: 100 }
     this.#known.set(upstream.args[0] ?? '', { pool, directive: upstream })
+  }
+
+  /** Keeps the ratios when a weight is above Haechi's maximum. */
+  #scaleWeights(members: readonly Part[], upstream: Directive): void {
+    const weights = members.map((member) => Number(member['weight'] ?? 1))
+    const largest = weights.reduce((a, b) => Math.max(a, b), 1)
+    if (largest <= maxWeight) return
+    const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b))
+    const common = weights.reduce(gcd)
+    const isExact = largest / common <= maxWeight
+    const divisor = isExact ? common : largest / maxWeight
+    for (const [index, member] of members.entries()) member['weight'] = Math.max(1, Math.round(weights[index]! / divisor))
+    if (!isExact) this.#draft.note('differs', upstream, 'the weights are scaled to at most 256 and rounded')
   }
 
   #hash(directive: Directive, pool: Part): void {
@@ -115,6 +143,7 @@ export class Upstreams {
       else if (key === 'secure') cookie['secure'] = 'always'
       else if (key === 'expires') cookie['maxAge'] = duration(nginxMs(value) ?? 0, undefined, 0)
       else if (key === 'samesite') cookie['sameSite'] = value.toLowerCase()
+      else if (key !== 'httponly') this.#draft.note('skipped', directive, `the option ${option} has no counterpart`)
     }
     pool['persistence'] = { type: 'cookie', cookieName: name, cookie }
   }
@@ -130,7 +159,7 @@ export class Upstreams {
   }
 
   /**
-   * The pool for `NAME` or `ADDRESS:PORT` with what its user sets of connections.
+   * The pool for `NAME` or `HOST:PORT` with what its user sets of connections.
    * @returns its name, or undefined after a note
    */
   use(place: string, source: Directive, settings: Part): string | undefined {
@@ -141,14 +170,13 @@ export class Upstreams {
     this.#used.add(place)
     let base = place
     if (pool === undefined) {
-      const { host, port } = hostAndPort(place)
-      const address = addressOf(host)
-      if (address === undefined || port === undefined) {
-        this.#draft.note('skipped', source, `there is no upstream ${place}, and a member has an IP address and a port`)
+      const member = hostAndPort(place).port === undefined ? undefined : memberOf(place, new Names())
+      if (member === undefined) {
+        this.#draft.note('skipped', source, notAMember)
         return undefined
       }
-      base = `to-${host}-${port}`
-      pool = { members: [{ name: plainName(`${address}-${port}`) || 'member', address, port: whole(port, 1, 65535) ?? 80 }] }
+      base = `to-${place}`
+      pool = { members: [member] }
     }
     const name = this.#draft.fresh('pool', base)
     if (this.#bases.has(place)) this.#draft.note('differs', source, `it has settings of its own, so it is another pool (${name}): its members are counted apart`)

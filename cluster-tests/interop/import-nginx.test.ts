@@ -1,0 +1,121 @@
+/** nginx and Haechi on the same nginx.conf. The requests come from the file's own rules, and the results must agree. */
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer, request } from 'node:http'
+import { connect, type AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import type { ExecutionContext } from 'ava'
+import { convert } from '../../node/cli/import/import.ts'
+import { descendants, readDirectives, type Directive } from '../../node/cli/import/nginx-lines.ts'
+import { headOf } from '../../node/cli/import/nginx-locations.ts'
+import { testOnTransports, type Transport } from './haechi.ts'
+import { accepts, freePort, scratchDirectory, startProgram } from './programs.ts'
+
+interface Probe {
+  readonly path: string
+  readonly host: string
+  readonly method?: string
+  readonly from?: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly bodyBytes?: number
+}
+
+const streamModule = '/usr/lib/nginx/modules/ngx_stream_module.so'
+const forwarded = ['host', 'x-real-ip', 'x-forwarded-host', 'x-site', 'x-secret']
+
+/** A member that describes the request. It redirects to its own Host and sets a cookie, so that rewrites show. */
+async function startMember(t: ExecutionContext, name: string): Promise<string> {
+  const server = createServer((incoming, response) => {
+    const seen = JSON.stringify([name, incoming.method, incoming.url, ...forwarded.map((header) => incoming.headers[header])])
+    const headers = { 'x-seen': seen, location: `http://${incoming.headers.host}/login`, 'set-cookie': 'id=1; Path=/' }
+    incoming.resume().on('end', () => response.writeHead(200, headers).end())
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  t.teardown(() => void server.close().closeAllConnections())
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+/** Runs both programs on a file of `cluster-tests/import`, each with its own port in place of `PORT`. */
+async function startBoth(t: ExecutionContext, transport: Transport, name: string): Promise<{ ports: number[]; source: string }> {
+  const directory = scratchDirectory(t)
+  const source = readFileSync(join(import.meta.dirname, '../import', name), 'utf8')
+    .replaceAll('MEMBER_A', await startMember(t, 'a')).replaceAll('MEMBER_B', await startMember(t, 'b'))
+  const ports = [await freePort(), await freePort()]
+  const [forNginx, forHaechi] = ports.map((port) => source.replaceAll('PORT', String(port)))
+  writeFileSync(join(directory, 'nginx.conf'), forNginx!)
+  const conversion = convert(forHaechi!, 'nginx')
+  if (typeof conversion === 'string') throw new Error(conversion)
+  t.deepEqual([...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks)], [])
+  writeFileSync(join(directory, 'haechi.yaml'), conversion.yaml)
+  const nginx = startProgram(t, 'nginx', ['-p', directory, '-c', 'nginx.conf', '-e', 'stderr', '-g', 'daemon off; pid nginx.pid;'])
+  const main = join(import.meta.dirname, '../../node/cli/main.ts')
+  const haechi = startProgram(t, process.execPath, [main, 'run', '--config', join(directory, 'haechi.yaml'), '--workers', '1', '--transport', transport])
+  await nginx.until('nginx listens', () => accepts(ports[0]!))
+  await haechi.until('Haechi listens', () => /listener \S+: /.test(haechi.output()))
+  return { ports, source }
+}
+
+/** Paths at and around each location, each combined with the addresses, methods, names and headers of the rules. */
+function probesOf(source: string): Probe[] {
+  const all = descendants(readDirectives(source) as Directive[])
+  const argsOf = (pattern: RegExp): string[] => [...new Set(all.filter(({ name }) => pattern.test(name)).flatMap(({ args }) => args))]
+  const heads = all.filter(({ name }) => name === 'location').map(headOf)
+  const fixed = heads.filter(({ modifier, path }) => !modifier.startsWith('~') && path.startsWith('/')).map(({ path }) => path)
+  // A pattern without its operators is a text that it matches, or nearly does.
+  const samples = heads.filter(({ modifier }) => modifier.startsWith('~')).map(({ path }) => path.replace(/\(\?!|\.\*|\|\w+|[\\^$()]/g, ''))
+  const paths = fixed.flatMap((path) => [path, `${path}x?q=1`, path.slice(0, -1) || '/', ...samples.map((sample) => `${path}f${sample}`)])
+  const sources = argsOf(/^(allow|deny)$/).filter((source) => source !== 'all').map((source) => source.replace(/\.0\/\d+$/, '.9'))
+  const headers = [...source.matchAll(/\$http_(x_\w+)/g)].map(([, name]) => name!.replaceAll('_', '-'))
+  const variants: Partial<Probe>[] = [
+    ...sources.map((from) => ({ from })),
+    ...['POST', 'OPTIONS', 'HEAD'].map((method) => ({ method })),
+    ...[1024, 1025].map((bodyBytes) => ({ method: 'PUT', bodyBytes })),
+    ...[...new Set(headers)].flatMap((name) => ['yes', 'YES', '0'].map((value) => ({ headers: { [name]: value } }))),
+    ...argsOf(/^server_name$/).flatMap((name) => [name.replace('*', 'any').replace(/^\./, ''), `x${name.replace('*', 'any')}`]).map((host) => ({ host })),
+  ]
+  const host = 'other.test'
+  return [
+    ...new Set([...paths, ...samples.filter((sample) => sample.startsWith('/')).flatMap((sample) => [sample, `${sample}x`, sample.slice(0, -1)])]),
+  ].map((path): Probe => ({ path, host })).concat(fixed.flatMap((path) => variants.map((variant) => ({ path, host, ...variant }))))
+}
+
+function send(port: number, { path, host, method = 'GET', from = '127.0.0.1', headers, bodyBytes = 0 }: Probe): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const options = { host: '127.0.0.1', port, path, method, localAddress: from, agent: false }
+    request({ ...options, headers: { host: `${host}:${port}`, 'x-secret': 'forged', ...headers } }, (response) => {
+      const { location, 'x-seen': seen, 'set-cookie': cookie, 'x-added': added } = response.resume().headers
+      resolve([response.statusCode, seen, location, cookie, added].join(' ').replaceAll(`:${port}`, ':PORT'))
+    }).on('error', reject).end(Buffer.alloc(bodyBytes))
+  })
+}
+
+testOnTransports(['nginx'], 'an imported http block gives the same status, member, target and headers', async (t, transport) => {
+  const { ports, source } = await startBoth(t, transport, 'nginx-compared-http.conf')
+  const encoded = ['/admin%2Fx', '/%2Fadmin/', '/%61dmin/', '//admin/', '/x%2f.git', '/hidden%2Fx'].map((path) => ({ path, host: 'other.test' }))
+  const differences: string[] = []
+  const statuses = new Set<string>()
+  for (const probe of [...probesOf(source), ...encoded]) {
+    const [expected, actual] = await Promise.all(ports.map((port) => send(port, probe)))
+    statuses.add(expected!.slice(0, 3))
+    if (actual !== expected) differences.push(`${JSON.stringify(probe)}: nginx ${expected}, Haechi ${actual}`)
+  }
+  t.deepEqual(differences, [])
+  t.deepEqual([...statuses].sort(), ['200', '204', '301', '302', '401', '403', '404', '410', '413'], 'the probes reach every rule')
+})
+
+testOnTransports(['nginx', streamModule], 'an imported stream block admits the same clients', async (t, transport) => {
+  const { ports, source } = await startBoth(t, transport, 'nginx-compared-stream.conf')
+  const memberFor = async (port: number, from: string): Promise<string> => {
+    const socket = connect({ host: '127.0.0.1', port, localAddress: from })
+    socket.write('GET / HTTP/1.0\r\n\r\n')
+    return /x-seen: \["(\w)"/.exec(await text(socket).catch(() => ''))?.[1] ?? 'refused'
+  }
+  const results = new Set<string>()
+  for (const from of new Set(['127.0.0.1', ...probesOf(`${source} location / {}`).flatMap((probe) => probe.from ?? [])])) {
+    const [expected, actual] = await Promise.all(ports.map((port) => memberFor(port, from)))
+    t.is(actual, expected, from)
+    results.add(expected!)
+  }
+  t.deepEqual([...results].sort(), ['a', 'refused'])
+})
