@@ -1,5 +1,6 @@
 /** The access phase of nginx: `allow`, `deny`, `satisfy`, and the rules that cannot be translated. Pure. */
 import { always, reachable, within, type Context } from './nginx-context.ts'
+import { withResponseHeaders } from './nginx-headers.ts'
 import type { Directive } from './nginx-lines.ts'
 import { addressFault, forbidden, lock, lockGuards, type Scope } from './nginx-scope.ts'
 import { networkOf, type Entry } from './route-match.ts'
@@ -22,7 +23,7 @@ export function withAccess(scope: Scope, content: readonly Entry[], context: Con
   const locked = lockGuards(draft, scope.guards)
   // With `satisfy any` an allowed address needs no authentication.
   if (locked !== undefined && (scope.value('satisfy') !== 'any' || !scope.guards.every(isAuthentication))) return locked
-  const denied = locked ?? always(forbidden, 'deny')
+  const denied = locked ?? always(scope.last('allow') ? withResponseHeaders(forbidden, scope, context) : forbidden, 'deny')
   let others = locked ?? content
   const groups: { readonly rule: Directive; readonly sources: string[] }[] = []
   for (const rule of scope.all('allow')) {

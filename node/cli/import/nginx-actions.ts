@@ -2,7 +2,7 @@
 import { addressOf, duration, given, hostAndPort, patternFault, type Draft, type Part } from './draft.ts'
 import { casesOf } from './nginx-conditions.ts'
 import { always, expand, within, type Context } from './nginx-context.ts'
-import { hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites } from './nginx-headers.ts'
+import { hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites, withResponseHeaders } from './nginx-headers.ts'
 import { nginxBytes, type Directive } from './nginx-lines.ts'
 import { encodedPath, wholePath } from './nginx-patterns.ts'
 import { countOf, lock, type Scope } from './nginx-scope.ts'
@@ -77,6 +77,9 @@ function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arriva
   const isTls = scheme.toLowerCase() === 'https'
   const usualPort = isTls ? 443 : 80
   const target = upstreams.has(place) || /:\d+$/.test(place) ? place : `${place}:${usualPort}`
+  if (target !== place && /^(?!localhost$)[\w-]+$/.test(place)) {
+    draft.note('differs', pass, `there is no upstream ${place}, so it is taken as a DNS name`)
+  }
   const pool = upstreams.use(target, pass, poolSettings(scope, isTls ? place : undefined, draft))
   if (pool === undefined) return undefined
   const host = hostOf(scope, place.replace(new RegExp(`:${usualPort}$`), ''), context)
@@ -230,6 +233,5 @@ export function redirectEntries(url: string, status: number, source: Directive, 
     path: keepsPath ? undefined : (path ?? '/'),
     keepQuery: keepsQuery || (keepsPath && rest !== '${uri}'),
   })
-  const setResponse = responseHeaders(scope, context)
-  return always({ redirect, ...(setResponse.length === 0 ? {} : { headers: { setResponse } }) })
+  return always(withResponseHeaders({ redirect }, scope, context))
 }

@@ -44,6 +44,12 @@ export function responseHeaders(scope: Scope, context: Context): Part[] {
   return [...edits.values()]
 }
 
+/** A redirect or a fixed response, with the headers of `add_header`. */
+export function withResponseHeaders(action: Part, scope: Scope, context: Context): Part {
+  const setResponse = responseHeaders(scope, context)
+  return setResponse.length === 0 ? action : { ...action, headers: { setResponse } }
+}
+
 /** The Host that members get; undefined: that of the request. @param proxyHost the host in `proxy_pass` */
 export function hostOf(scope: Scope, proxyHost: string, context: Context): string | undefined {
   const directive = scope.all('proxy_set_header').findLast(({ args }) => args[0]?.toLowerCase() === 'host')

@@ -119,13 +119,20 @@ function listenersOf(sites: readonly Site[], draft: Draft): [string, Group[]][] 
   return [['::', [...groups, { sites: v4 ?? [], sources: ['0.0.0.0/0'] }, { sites: v6 }]]]
 }
 
-/** The rules for the names of a server. `order`: exact names, then the longest wildcard, then patterns. */
-function hostRules(site: Site, entries: readonly Entry[], draft: Draft): { match: RouteMatch; order: number; entries: readonly Entry[] }[] {
+interface HostRule {
+  readonly match: RouteMatch
+  /** Lower first: exact names, then the longest wildcard, then patterns. */
+  readonly order: number
+  readonly entries: readonly Entry[]
+}
+
+/** The rules for the names of a server. */
+function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRule[] {
   const isName = (name: string): boolean => /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(name)
   const source = site.scope.last('server_name') ?? site.server
   const names = site.names.flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : [name]))
   const exact = names.filter(isName)
-  const others = names.filter((name) => !isName(name) && name !== '_').flatMap((name) => {
+  const others = names.filter((name) => !isName(name) && name !== '_').flatMap((name): HostRule[] => {
     if (name.startsWith('*.') && isName(name.slice(2))) return [{ match: { hosts: [name] }, order: 500 - name.length, entries }]
     const isPattern = name.startsWith('~')
     const regex = isPattern ? portable(name.slice(1)) : `^${literal(name).replace('\\*', '.+')}$`

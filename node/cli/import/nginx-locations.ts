@@ -4,6 +4,7 @@ import { withAccess } from './nginx-access.ts'
 import { passEntries, type Arrival } from './nginx-actions.ts'
 import { always, missingFile, notCombinable, reachable, refusesSome, within, type Context } from './nginx-context.ts'
 import { reportBlock } from './nginx-directives.ts'
+import { withResponseHeaders } from './nginx-headers.ts'
 import { descendants, type Directive } from './nginx-lines.ts'
 import { encodedPath, intersect, portable, widened, withEncodedSpellings } from './nginx-patterns.ts'
 import { forbidden, lock, lockedName, type Scope } from './nginx-scope.ts'
@@ -14,6 +15,7 @@ interface Location {
   readonly directive: Directive
   readonly modifier: string
   readonly path: string
+  readonly scope: Scope
   readonly match: RouteMatch
   /** For its requests, without its own path rule. */
   readonly entries: readonly Entry[]
@@ -81,7 +83,7 @@ function locationEntries(block: Directive, server: Server): Entry[] {
   const own = (location: Location): Entry[] => entriesOf(location, context)
   return reachable([
     ...exact.flatMap(own),
-    ...slashRedirects(fixed),
+    ...slashRedirects(fixed, context),
     ...[...early].flatMap((one) => [...one.regexes.flatMap((regex) => regexWithin(one, regex, context)), ...own(one)]),
     ...regexes.flatMap(own),
     ...prefixes.filter((one) => !early.has(one)).flatMap(own),
@@ -90,31 +92,31 @@ function locationEntries(block: Directive, server: Server): Entry[] {
 }
 
 /** nginx redirects `/app` to a proxied location `/app/`, unless a location `/app` exists. */
-function slashRedirects(fixed: readonly Location[]): Entry[] {
+function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
   const paths = new Set(fixed.map(({ path }) => path))
   return fixed
     .filter(({ path, directive }) => /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1)) && find(directive.block, 'proxy_pass'))
-    .map(({ path }) => ({
+    .map(({ path, scope }) => ({
       match: { pathsExact: [encodedPath(path.slice(0, -1))] },
-      action: { redirect: { status: 301, path: encodedPath(path) } },
+      action: withResponseHeaders({ redirect: { status: 301, path: encodedPath(path) } }, scope, context),
       base: `${path}-slash`,
     }))
 }
 
 function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
   const label = /[a-z0-9]/i.test(path) ? path : 'root'
-  const result = within(match, entries, directive, context).map((entry) => ({ ...entry, base: `${entry.base} ${label}` }))
+  const result = within(match, entries, directive, context).map((entry) => ({ ...entry, base: `${entry.base}-${label}` }))
   const fixed = match.prefixes?.[0] ?? match.pathsExact?.[0]
   if (match.pathRegex === undefined && match.pathsExact === undefined && refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))) {
     context.draft.note('differs', directive, encodedSlash)
-    result.unshift({ match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` }, action: forbidden, base: `encoded ${label}` })
+    result.unshift({ match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` }, action: forbidden, base: `encoded-${label}` })
   }
   const pattern = fixed === undefined ? match.pathRegex : `^${literal(fixed)}${match.prefixes === undefined ? '$' : ''}`
   if (pattern === undefined || !refusesSome(entries)) return result
   // Routes see %2F as it is. Without this entry `/admin%2Fx` would get past `location /admin/`.
   const encoded = withEncodedSpellings(pattern)
   if (encoded === pattern) return result
-  if (patternFault(encoded) === undefined) return [...result, { match: { pathRegex: encoded }, action: forbidden, base: `encoded ${label}` }]
+  if (patternFault(encoded) === undefined) return [...result, { match: { pathRegex: encoded }, action: forbidden, base: `encoded-${label}` }]
   context.draft.note('differs', directive, encodedSlash)
   return [...result, { match: { pathRegex: '%2[fF]' }, action: forbidden, base: 'encoded' }]
 }
@@ -133,9 +135,9 @@ function regexWithin(prefix: Location, regex: Location, context: Context): Entry
 function readLocations(block: Directive, outer: Scope, outerRegexes: readonly Location[], server: Server): { fixed: Location[]; regexes: Location[] } {
   const heads = (block.block ?? []).filter(({ name, args }) => name === 'location' && args[0]?.startsWith('@') !== true)
     .map((directive) => ({ directive, ...headOf(directive), scope: outer.inner(directive.block) }))
-  const regexes = heads.filter(isRegex).flatMap(({ scope, ...head }) => readRegex(head, scope, server))
-  const fixed = heads.filter((head) => !isRegex(head)).flatMap(({ scope, ...head }): Location[] => {
-    const { directive, modifier, path } = head
+  const regexes = heads.filter(isRegex).flatMap((head) => readRegex(head, server))
+  const fixed = heads.filter((head) => !isRegex(head)).flatMap((head): Location[] => {
+    const { directive, modifier, path, scope } = head
     if (!path.startsWith('/') || !['', '=', '^~'].includes(modifier)) {
       reportBlock(directive, server.state.context.draft, 'no request matches this location')
       return []
@@ -149,13 +151,14 @@ function readLocations(block: Directive, outer: Scope, outerRegexes: readonly Lo
   return { fixed, regexes }
 }
 
-function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path'>, scope: Scope, server: Server): Location[] {
-  const { directive, modifier, path } = head
+function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'scope'>, server: Server): Location[] {
+  const { directive, modifier, path, scope } = head
   const { context } = server.state
   const regex = modifier === '~*' ? ignoringCase(portable(path)) : portable(path)
   const fault = patternFault(regex)
   if (fault !== undefined) {
-    if (!mayRefuse(directive, scope) && !scope.all('allow').some(({ name }) => name === 'deny')) {
+    const rules = [...scope.all('allow'), ...descendants(directive.block)]
+    if (!mayRefuse(directive, scope) && !rules.some(({ name }) => /^(deny|return|rewrite)$/.test(name))) {
       reportBlock(directive, context.draft, `the regular expression ${fault}`)
       return []
     }

@@ -123,7 +123,10 @@ function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, f
     return where(regex, lock(draft, step, 'the rewritten path may lead to a location with access rules'))
   }
   if (!isTranslatable) {
-    draft.note('skipped', step, 'a path can be rewritten once, inside a location, from its own parts')
+    const why = 'a path can be rewritten once, inside a location, from its own parts'
+    // Without the rewrite, clients would reach paths of the member that nginx never asks for.
+    if (arrival !== undefined) return where(regex, lock(draft, step, why))
+    draft.note('skipped', step, why)
     return next(state)
   }
   if (flag !== 'break') draft.note('differs', step, 'the location is not looked for again with the new path')

@@ -8,10 +8,10 @@ import { countOf, timeOf } from './nginx-scope.ts'
 const maxWeight = 256
 const notAMember = 'a member needs an IP address or a DNS name, and a TCP or UDP port'
 
-/** Address and port of `host:port`; undefined for a Unix socket and for bad text. */
+/** Address and port of `host:port`; undefined for a Unix socket and for bad text. Linux connects 0.0.0.0 to loopback. */
 function memberOf(place: string, names: Names): Part | undefined {
   const { host, port = '80' } = hostAndPort(place)
-  const read = readHost(addressOf(host) ?? host)
+  const read = readHost(host === '0.0.0.0' ? '127.0.0.1' : (addressOf(host) ?? host))
   if (!read.ok || portOf(port) === undefined) return undefined
   return { name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'), address: read.address, port: portOf(port) }
 }

@@ -38,7 +38,7 @@ for (const guard of [
   'include missing.conf;', 'allow office.test; deny all;', 'if ($invalid_referer) { return 403; }',
   'if ($request_uri ~ "token=") { return 403; }', 'if ($time_local) { set $no 1; } if ($no) { return 403; }',
   'return 302 /login?next=$request_uri;', 'set_real_ip_from 10.0.0.0/8; deny 198.51.100.1;',
-  'limit_except POST { auth_basic staff; }',
+  'limit_except POST { auth_basic staff; }', 'rewrite ^ /search?q=1 break;',
 ]) {
   test(`an untranslated rule locks its location alone: ${guard}`, (t) => {
     const { at, notes, listeners } = site(`location /x/ { ${guard} ${pass} }`)
@@ -129,13 +129,14 @@ test('body limits, tunnel timeouts, cookie flags, request ids and error pages', 
   t.like(route('proxy_set_header Upgrade $http_upgrade; proxy_read_timeout 1d;'), { timeouts: { serverIdle: '24h', tunnel: '24h' } })
   t.like(route('proxy_cookie_path / "/; Secure; SameSite=Lax";'), { rewriteResponse: { cookieSecure: true, cookieSameSite: 'lax' } })
   t.like(route('add_header X-Id $request_id always;'), { headers: { setResponse: [{ value: '$request_id', variables: true }] } })
+  t.like(route('proxy_set_header X-Request-ID $request_id;'), { headers: { setRequest: [{ value: '$request_id' }] } })
   const { listeners } = site('error_page 500 502 /50x.html; location = /50x.html { root /www; }', { '/www/50x.html': 'sorry' })
   t.like(listeners[0]!.errorPages, [{ statuses: [502], body: 'sorry' }])
 })
 
 test('members keep their DNS names and the ratios of their weights', (t) => {
-  const { pools } = imported(`upstream a { server App_1:81 weight=1000; server app2 weight=500; } server { location / { ${pass} } }`)
-  t.like(pools[0]!.members, [{ address: 'app_1', port: 81, weight: 2 }, { address: 'app2', port: 80, weight: 1 }])
+  const { pools } = imported(`upstream a { server App_1:81 weight=1000; server app2 weight=500; server 0.0.0.0:82 weight=500; } server { location / { ${pass} } }`)
+  t.like(pools[0]!.members, [{ address: 'app_1', port: 81, weight: 2 }, { address: 'app2', port: 80, weight: 1 }, { address: '127.0.0.1' }])
 })
 
 test('units, and values that are bad or out of range', (t) => {

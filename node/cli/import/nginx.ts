@@ -1,11 +1,13 @@
 /** Reads an nginx.conf, or a file that `http` or `stream` includes, and reports what cannot be translated. Pure. */
 import { Draft } from './draft.ts'
 import { noFiles, type Files } from './files.ts'
-import { report } from './nginx-directives.ts'
+import { report, reportBlock } from './nginx-directives.ts'
 import { readHttp } from './nginx-http.ts'
 import { withIncludes } from './nginx-includes.ts'
 import { readDirectives, type Directive } from './nginx-lines.ts'
 import { readStream } from './nginx-stream.ts'
+
+const needsServer = 'a location needs its server: import the file that includes this one'
 
 /** Only in `stream` does `proxy_pass` stand directly in a server. */
 const isStreamServer = ({ name, block }: Directive): boolean =>
@@ -23,6 +25,7 @@ export function importNginx(text: string, files: Files = noFiles): Draft | strin
     for (const directive of directives) {
       if (directive.name === 'http') readHttp(directive.block ?? [], files, draft)
       else if (directive.name === 'stream') readStream(directive.block ?? [], draft)
+      else if (directive.name === 'location') reportBlock(directive, draft, needsServer)
       else report(directive, draft)
     }
   }
