@@ -174,7 +174,7 @@ test('nginx: a queue in front of servers without a limit is noted and left out',
 })
 
 test('nginx: an upstream that nobody uses, and a target that cannot be a member', (t) => {
-  const draft = importNginx('http {\nupstream a { server 127.0.0.2:80; }\nserver { listen 80;\nlocation / { proxy_pass http://unix:/run/app.sock; } } }')
+  const draft = importNginx('http {\nupstream a { server 127.0.0.2:80; }\nserver { listen 80;\nlocation / { proxy_pass http://$unknown; } } }')
   t.deepEqual(notesOf(draft).filter((note) => note.includes('skipped')), ['2 skipped', '4 skipped'])
   t.is(takenBy(documentOf(draft), '/'), '502')
 })

@@ -68,7 +68,7 @@ function splitAction(table: Directive, actionFor: (value: string) => Part | unde
 /** @returns undefined after a note */
 function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arrival, context: Context): Part | undefined {
   const { draft, upstreams } = context
-  const [, scheme, place = '', path = ''] = /^(https?):\/\/([^/$]+)((?:\/|\$\{(?:request_uri|uri|\d)\}).*)?$/i.exec(url) ?? []
+  const [, scheme, place = '', path = ''] = /^(https?):\/\/(unix:[^:$]+|[^/$]+):?((?:\/|\$\{(?:request_uri|uri|\d)\}).*)?$/i.exec(url) ?? []
   const hasVariables = pass.args[0]?.includes('$') === true
   const rewrite = hasVariables ? variablePath(path, pass, arrival, draft) : arrival.rewrite ?? prefixRewrite(path, arrival)
   if (scheme === undefined || rewrite === undefined) {
@@ -76,13 +76,14 @@ function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arriva
   }
   const isTls = scheme.toLowerCase() === 'https'
   const usualPort = isTls ? 443 : 80
-  const target = upstreams.has(place) || /:\d+$/.test(place) ? place : `${place}:${usualPort}`
+  const isSocket = place.startsWith('unix:')
+  const target = isSocket || upstreams.has(place) || /:\d+$/.test(place) ? place : `${place}:${usualPort}`
   if (target !== place && /^(?!localhost$)[\w-]+$/.test(place)) {
     draft.note('differs', pass, `there is no upstream ${place}, so it is taken as a DNS name`)
   }
-  const pool = upstreams.use(target, pass, poolSettings(scope, isTls ? place : undefined, draft))
+  const pool = upstreams.use(target, pass, poolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft))
   if (pool === undefined) return undefined
-  const host = hostOf(scope, place.replace(new RegExp(`:${usualPort}$`), ''), context)
+  const host = hostOf(scope, isSocket ? 'localhost' : place.replace(new RegExp(`:${usualPort}$`), ''), context)
   const idleMs = scope.time('proxy_read_timeout')
   const upgrades = scope.all('proxy_set_header').some(({ args }) => args[0]?.toLowerCase() === 'upgrade')
   const timeouts = given({ serverIdle: idleMs && duration(idleMs), tunnel: upgrades ? duration(idleMs ?? 60_000) : undefined })

@@ -83,6 +83,7 @@ function mapCases({ args: [source = ''], block = [] }: Directive, { variables }:
     let test: Test = { equals: variable === 'host' ? key.toLowerCase() : key }
     if (pattern !== undefined) test = { regex: flag === '*' ? ignoringCase(portable(pattern)) : portable(pattern) }
     else if (isWildcard) test = { regex: `^${literal(key).replace(/^\\\./, '(?:.*\\.)?').replace('\\*', '.+')}$` }
+    else if (variable === 'request_method') test = { equals: key.toUpperCase() }
     else if (variable !== 'host' && /[a-z]/i.test(key)) test = { regex: `(?i)^${literal(key)}$` }
     const rules = variable === undefined ? (holds(test, known) ? [{}] : []) : rulesOf(variable, test)
     if (typeof rules === 'string') return rules
@@ -96,7 +97,24 @@ function mapCases({ args: [source = ''], block = [] }: Directive, { variables }:
 export function casesOf(table: Directive, context: Context): Case[] | string {
   if (table.name === 'split_clients' || (table.block ?? []).length > maxCases) return notUnderstood
   const cases = table.name === 'geo' ? geoCases(table) : mapCases(table, context)
-  return typeof cases === 'string' ? cases : cases.slice(0, cases.findIndex(({ match }) => Object.keys(match).length === 0) + 1)
+  if (typeof cases === 'string') return cases
+  const result: Case[] = []
+  for (const { match, value } of cases) {
+    const joined = result.at(-1)?.value === value ? union(result.at(-1)!.match, match) : undefined
+    if (joined !== undefined) result.pop()
+    result.push({ match: joined ?? match, value })
+    if (Object.keys(match).length === 0) break
+  }
+  return result
+}
+
+/** One rule for two lists of the same kind: each case that stays apart multiplies the routes behind it. */
+function union(a: RouteMatch, b: RouteMatch): RouteMatch | undefined {
+  for (const [key, limit] of [['methods', 16], ['sources', 256], ['hosts', 256]] as const) {
+    const [first, second] = [a[key], b[key]]
+    if (first !== undefined && second !== undefined && first.length + second.length <= limit) return { [key]: [...first, ...second] }
+  }
+  return undefined
 }
 
 /** The requests for which the condition of an `if` holds, a constant, or why it is not understood. */

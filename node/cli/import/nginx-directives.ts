@@ -46,7 +46,7 @@ const harmlessLoss = anyOf(
 /** Switches with the value at which nginx behaves as Haechi does. */
 const neutralValues = new Map([
   ['proxy_intercept_errors', 'off'], ['proxy_pass_request_headers', 'on'], ['proxy_pass_request_body', 'on'],
-  ['merge_slashes', 'on'], ['underscores_in_headers', 'on'], ['ignore_invalid_headers', 'on'],
+  ['merge_slashes', 'on'], ['underscores_in_headers', 'on'], ['ignore_invalid_headers', 'off'],
   ['port_in_redirect', 'on'], ['server_name_in_redirect', 'off'], ['absolute_redirect', 'on'],
 ])
 

@@ -15,16 +15,16 @@ const bare = (pattern: string): string => pattern.slice(flagOf(pattern).length)
 export function portable(pattern: string): string {
   if (pattern.length > 512) return pattern
   const plain = pattern.replace(/\(\?P?<\w+>/g, '(')
-  const [, before, words] = /^(.*)\(\?!((?:[\w/|-]|\\[./-])+)\)(?:\.\*\$?)?$/.exec(plain) ?? []
-  return words === undefined ? plain : `${before}${notStartingWith(words.replaceAll('\\', '').split('|'))}`
+  const [, before, words, rest] = /^(.*)\(\?!((?:[\w/|-]|\\[./-])+)\)(?:\.([*+])\$?)?$/.exec(plain) ?? []
+  return words === undefined ? plain : `${before}${notStartingWith(words.replaceAll('\\', '').split('|'), rest !== '+')}`
 }
 
-function notStartingWith(words: readonly string[]): string {
+function notStartingWith(words: readonly string[], mayBeEmpty = true): string {
   const byFirst = Map.groupBy(words, (word) => word.slice(0, 1))
   const others = `[^${[...byFirst.keys()].join('').replace('-', '\\-')}]`
   const longer = [...byFirst].filter(([, group]) => group.every((word) => word.length > 1))
     .map(([first, group]) => `${literal(first)}${notStartingWith(group.map((word) => word.slice(1)))}`)
-  return `(?:${['$', others, ...longer].join('|')})`
+  return `(?:${[...(mayBeEmpty ? ['$'] : []), others, ...longer].join('|')})`
 }
 
 /** A supported pattern that matches at least what an unsupported one does; undefined: only "everything" is safe. */

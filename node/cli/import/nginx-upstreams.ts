@@ -173,10 +173,11 @@ export class Upstreams {
       const member = hostAndPort(place).port === undefined ? undefined : memberOf(place, new Names())
       if (member === undefined) {
         this.#draft.note('skipped', source, notAMember)
-        return undefined
+        // The routes to a Unix socket are kept, so that only the member has to be added.
+        if (!place.startsWith('unix:')) return undefined
       }
       base = `to-${place}`
-      pool = { members: [member] }
+      pool = { members: member === undefined ? [] : [member] }
     }
     const name = this.#draft.fresh('pool', base)
     if (this.#bases.has(place)) this.#draft.note('differs', source, `it has settings of its own, so it is another pool (${name}): its members are counted apart`)

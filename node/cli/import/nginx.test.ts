@@ -152,3 +152,21 @@ test('conditions that multiply without end lock the server', (t) => {
   const result = convert(`server { ${steps.join(' ')} location / { proxy_pass http://10.0.0.1; } }`, 'nginx')
   t.true(typeof result !== 'string' && result.notes[0]!.blocks)
 })
+
+test('a final negative look-ahead for fixed words is translated', (t) => {
+  const { at, blocks } = site('location ~ /\\.(?!well-known/|ok).+ { return 410; }')
+  const paths = ['/.git', '/.well-known/x', '/.well', '/.okay', '/a/.o']
+  t.deepEqual([...paths.map((path) => at(path)), blocks], ['410', 'b', '410', 'b', '410', 0])
+})
+
+test('the methods of a map share their routes', (t) => {
+  const map = 'map $request_method $no { default 1; GET 0; post 0; }'
+  const { listeners } = imported(`${upstreams} ${map} server { if ($no) { return 405; } location / { ${pass} } }`)
+  t.like(listeners[0]!.routes, [{ match: { methods: ['GET', 'POST'] }, pool: 'a' }, { respond: { status: 405 } }])
+})
+
+test('a Unix socket gives a route to an empty pool, and a note', (t) => {
+  const { pools, listeners, notes } = imported('server { location / { proxy_pass http://unix:/run/app.sock:/v1/; } }')
+  t.like(listeners[0]!.routes, [{ pool: pools[0]!.name, rewrite: { replacement: '/v1/', host: 'localhost' } }])
+  t.deepEqual([pools[0]!.members, notes.map(({ kind }) => kind)], [[], ['skipped']])
+})
