@@ -2,7 +2,9 @@
 import { addressOf, duration, given, hostAndPort, patternFault, type Draft, type Part } from './draft.ts'
 import { casesOf } from './nginx-conditions.ts'
 import { always, expand, within, type Context } from './nginx-context.ts'
-import { hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites, withResponseHeaders } from './nginx-headers.ts'
+import {
+  hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites, withResponseHeaders,
+} from './nginx-headers.ts'
 import { nginxBytes, type Directive } from './nginx-lines.ts'
 import { encodedPath, wholePath } from './nginx-patterns.ts'
 import { countOf, lock, type Scope } from './nginx-scope.ts'
@@ -22,12 +24,16 @@ const defaultBodyLimit = 1024 * 1024
 const wholeTarget = /\$\{request_uri\}$|\$\{uri\}\$\{is_args\}\$\{(?:args|query_string)\}$/
 
 /** The entries for a `proxy_pass`. @param url its argument, with the variables that are resolved so far */
-export function passEntries(pass: Directive, scope: Scope, arrival: Arrival, context: Context, url = pass.args[0] ?? '', depth = 0): Entry[] {
+export function passEntries(
+  pass: Directive, scope: Scope, arrival: Arrival, context: Context, url = pass.args[0] ?? '', depth = 0,
+): Entry[] {
   const { draft } = context
   const expanded = expand(url, context.variables)
   const name = [...expanded.matchAll(/\$\{(\w+)\}/g)].map((found) => found[1]!).find((one) => context.tables.has(one))
   const table = context.tables.get(name ?? '')
-  if (table === undefined) return always(proxyAction(expanded, pass, scope, arrival, context) ?? { respond: { status: 502 } })
+  if (table === undefined) {
+    return always(proxyAction(expanded, pass, scope, arrival, context) ?? { respond: { status: 502 } })
+  }
   const withValue = (value: string): string => expanded.replaceAll(`\${${name}}`, () => value)
   if (table.name === 'split_clients') {
     return always(splitAction(table, (value) => proxyAction(withValue(value), pass, scope, arrival, context), draft))
@@ -61,18 +67,27 @@ function splitAction(table: Directive, actionFor: (value: string) => Part | unde
   if (rest === 1000) return { respond: { status: 502 } }
   const bySource = /^\$\{?(binary_)?remote_addr\}?\w*$/.test(table.args[0] ?? '')
   if (bySource) draft.note('differs', table, 'the shares are the same, but other clients are in them')
-  else draft.note('differs', table, 'each request is shared out anew (or by the address of the client: `split: source`)')
-  return { pools: [...shares].map(([pool, weight]) => ({ pool, weight })), ...(bySource ? { split: 'source' } : {}), ...common }
+  else {
+    draft.note('differs', table, 'each request is shared out anew (or by the address of the client: `split: source`)')
+  }
+  return {
+    pools: [...shares].map(([pool, weight]) => ({ pool, weight })), ...(bySource ? { split: 'source' } : {}), ...common,
+  }
 }
 
 /** @returns undefined after a note */
 function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arrival, context: Context): Part | undefined {
   const { draft, upstreams } = context
-  const [, scheme, place = '', path = ''] = /^(https?):\/\/(unix:[^:$]+|[^/$]+):?((?:\/|\$\{(?:request_uri|uri|\d)\}).*)?$/i.exec(url) ?? []
+  const [, scheme, place = '', path = ''] =
+    /^(https?):\/\/(unix:[^:$]+|[^/$]+):?((?:\/|\$\{(?:request_uri|uri|\d)\}).*)?$/i.exec(url) ?? []
   const hasVariables = pass.args[0]?.includes('$') === true
-  const rewrite = hasVariables ? variablePath(path, pass, arrival, draft) : arrival.rewrite ?? prefixRewrite(path, arrival)
+  const rewrite = hasVariables
+    ? variablePath(path, pass, arrival, draft)
+    : arrival.rewrite ?? prefixRewrite(path, arrival)
   if (scheme === undefined || rewrite === undefined) {
-    return void draft.note('skipped', pass, 'the target has a variable that Haechi does not have; the route responds with 502')
+    return void draft.note(
+      'skipped', pass, 'the target has a variable that Haechi does not have; the route responds with 502',
+    )
   }
   const isTls = scheme.toLowerCase() === 'https'
   const usualPort = isTls ? 443 : 80
@@ -81,12 +96,16 @@ function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arriva
   if (target !== place && /^(?!localhost$)[\w-]+$/.test(place)) {
     draft.note('differs', pass, `there is no upstream ${place}, so it is taken as a DNS name`)
   }
-  const pool = upstreams.use(target, pass, poolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft))
+  const pool = upstreams.use(
+    target, pass, poolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft),
+  )
   if (pool === undefined) return undefined
   const host = hostOf(scope, isSocket ? 'localhost' : place.replace(new RegExp(`:${usualPort}$`), ''), context)
   const idleMs = scope.time('proxy_read_timeout')
   const upgrades = scope.all('proxy_set_header').some(({ args }) => args[0]?.toLowerCase() === 'upgrade')
-  const timeouts = given({ serverIdle: idleMs && duration(idleMs), tunnel: upgrades ? duration(idleMs ?? 60_000) : undefined })
+  const timeouts = given({
+    serverIdle: idleMs && duration(idleMs), tunnel: upgrades ? duration(idleMs ?? 60_000) : undefined,
+  })
   const implied = path === '' ? ([`${url}/`, '/'] as const) : ([url, encodedPath(arrival.prefix ?? '/')] as const)
   const orNothing = (part: Part): Part | undefined => (Object.keys(part).length === 0 ? undefined : part)
   return given({
@@ -114,7 +133,9 @@ function variablePath(path: string, pass: Directive, { regex, rewrite }: Arrival
   const replacement = withoutQuery.replace(/\$\{(request_uri|uri)\}$/, '$$0').replace(/\$\{(\d)\}/g, '$$$1')
   const usesGroups = /\$[1-9]/.test(replacement)
   if (!isReplacement(replacement) || rewrite !== undefined || (usesGroups && regex === undefined)) return undefined
-  if (withoutQuery === path && !path.endsWith('${request_uri}')) draft.note('differs', pass, 'the query is passed on to the member')
+  if (withoutQuery === path && !path.endsWith('${request_uri}')) {
+    draft.note('differs', pass, 'the query is passed on to the member')
+  }
   const pattern = usesGroups ? wholePath(regex!) : '^.*$'
   return patternFault(pattern) === undefined ? { regex: pattern, replacement } : undefined
 }
@@ -174,14 +195,23 @@ function rateLimitOf(scope: Scope, { draft, zones }: Context): Part | undefined 
     const rate = /rate=(\d+)r\/(s|m)/.exec(zone?.args.join(' ') ?? '')
     const header = /^\$http_([a-z0-9_]+)$/.exec(zone?.args[0] ?? '')?.[1]?.replaceAll('_', '-')
     if (rate === null || zone === undefined) draft.note('skipped', directive, 'its zone is not known')
-    else if (header === undefined && !isByAddress(zone)) draft.note('skipped', directive, 'requests are counted by address or by a header field')
-    else if (limit !== undefined) draft.note('skipped', directive, 'a route has one rate limit: the first one is taken')
+    else if (header === undefined && !isByAddress(zone)) {
+      draft.note('skipped', directive, 'requests are counted by address or by a header field')
+    } else if (limit !== undefined) draft.note('skipped', directive, 'a route has one rate limit: the first one is taken')
     else {
       const requests = countOf(rate[1], zone, draft, 1, 1_000_000) ?? 1
       const burst = countOf(/burst=(\S+)/.exec(text)?.[1] ?? '0', directive, draft, 0, 999_999) ?? 0
-      limit = { requests, per: rate[2] === 's' ? '1s' : '1m', burst: burst + 1, ...(header === undefined ? {} : { key: 'header', header }) }
-      if (burst > 0 && !text.includes('nodelay')) draft.note('differs', directive, 'requests within the burst are not delayed')
-      draft.note('differs', directive, `each location counts for itself${status === '429' ? '' : `; the answer is 429, not ${status}`}`)
+      limit = {
+        requests, per: rate[2] === 's' ? '1s' : '1m', burst: burst + 1,
+        ...(header === undefined ? {} : { key: 'header', header }),
+      }
+      if (burst > 0 && !text.includes('nodelay')) {
+        draft.note('differs', directive, 'requests within the burst are not delayed')
+      }
+      draft.note(
+        'differs', directive,
+        `each location counts for itself${status === '429' ? '' : `; the answer is 429, not ${status}`}`,
+      )
     }
   }
   return limit
@@ -204,7 +234,9 @@ export function returnEntries(directive: Directive, scope: Scope, context: Conte
   // 444: nginx closes the connection without a response.
   if (status === 444) draft.note('differs', directive, 'the answer is 403')
   const isFixed = !text.includes('${') && new TextEncoder().encode(text).length <= 16_384
-  if (!isFixed) draft.note('skipped', directive, 'the response has no body, because a body must be fixed text of at most 16 KiB')
+  if (!isFixed) {
+    draft.note('skipped', directive, 'the response has no body, because a body must be fixed text of at most 16 KiB')
+  }
   const body = isFixed && ![204, 205, 304].includes(status) ? text : ''
   const headers = responseHeaders(scope, context)
   const type = headers.find(({ name }) => /^content-type$/i.test(String(name)))
@@ -215,10 +247,13 @@ export function returnEntries(directive: Directive, scope: Scope, context: Conte
 }
 
 /** The entries for a redirect to an expanded URL. @param keepsQuery the query is appended, as `rewrite` does */
-export function redirectEntries(url: string, status: number, source: Directive, scope: Scope, context: Context, keepsQuery = false): Entry[] {
+export function redirectEntries(
+  url: string, status: number, source: Directive, scope: Scope, context: Context, keepsQuery = false,
+): Entry[] {
   const parts = /^(?:(https?):\/\/([^/$:]+|\$\{(?:host|http_host)\})(?::(\d+))?)?(\/[!-"%->@-~]*)?(\$\{.*)?$/.exec(url)
   const [, scheme, host = '', port, path, rest] = parts ?? []
-  const keepsPath = rest !== undefined && path === undefined && (rest === '${uri}' || rest.replace(wholeTarget, '') === '')
+  const keepsPath = rest !== undefined && path === undefined
+    && (rest === '${uri}' || rest.replace(wholeTarget, '') === '')
   const isFixedHost = host !== '' && !host.startsWith('$')
   // A redirect can be the only thing between a client and a protected location.
   if (parts === null || url === '' || (rest !== undefined && !keepsPath) || (isFixedHost && !isHost(host))) {

@@ -17,7 +17,8 @@ export interface Case {
 const notUnderstood = 'this condition is not understood'
 const maxCases = 256
 
-const holds = (test: Test, value: string): boolean => (test.regex === undefined ? value === test.equals : matches(test.regex, value))
+const holds = (test: Test, value: string): boolean =>
+  (test.regex === undefined ? value === test.equals : matches(test.regex, value))
 
 /** The alternatives under which a variable of the request passes a test; else why that cannot be said. */
 function rulesOf(variable: string, test: Test): RouteMatch[] | string {
@@ -41,12 +42,18 @@ function rulesOf(variable: string, test: Test): RouteMatch[] | string {
   if (variable === 'request_method') {
     const methods = (regex?.replace(/^(\(\?i\))?\^?(\((\?:)?)?|\)?\$?$/g, '') ?? value).split('|')
     const names = regex?.startsWith('(?i)') === true ? methods.map((method) => method.toUpperCase()) : methods
-    return names.length <= 16 && names.every((method) => /^[A-Z]{3,20}$/.test(method)) ? [{ methods: names }] : notUnderstood
+    return names.length <= 16 && names.every((method) => /^[A-Z]{3,20}$/.test(method))
+      ? [{ methods: names }]
+      : notUnderstood
   }
-  if (variable === 'remote_addr') return value.includes('/') || networkOf(value) === undefined ? notUnderstood : [{ sources: [value] }]
+  if (variable === 'remote_addr') {
+    return value.includes('/') || networkOf(value) === undefined ? notUnderstood : [{ sources: [value] }]
+  }
   if (variable === 'uri' || variable === 'document_uri') return [{ pathRegex: regex ?? `^${literal(value)}$` }]
   // The query is part of $request_uri, so only a test of how the path begins means the same without it.
-  if (variable === 'request_uri' && /^(\(\?i\))?\^\/([\w/-]|\\[./]|\([\w/|-]+\))*$/.test(regex ?? '')) return [{ pathRegex: regex! }]
+  if (variable === 'request_uri' && /^(\(\?i\))?\^\/([\w/-]|\\[./]|\([\w/|-]+\))*$/.test(regex ?? '')) {
+    return [{ pathRegex: regex! }]
+  }
   return `the variable $${variable} is not known`
 }
 
@@ -112,7 +119,9 @@ export function casesOf(table: Directive, context: Context): Case[] | string {
 function union(a: RouteMatch, b: RouteMatch): RouteMatch | undefined {
   for (const [key, limit] of [['methods', 16], ['sources', 256], ['hosts', 256]] as const) {
     const [first, second] = [a[key], b[key]]
-    if (first !== undefined && second !== undefined && first.length + second.length <= limit) return { [key]: [...first, ...second] }
+    if (first !== undefined && second !== undefined && first.length + second.length <= limit) {
+      return { [key]: [...first, ...second] }
+    }
   }
   return undefined
 }
@@ -130,13 +139,19 @@ export function conditionOf(directive: Directive, context: Context): Branch[] | 
     context.draft.note('differs', directive, 'files are not served, so no file is taken to exist')
     return subject.startsWith('!')
   }
-  if (!subject.startsWith('$') || (words.length !== 1 && (words.length !== 3 || !/^!?(=|~\*?)$/.test(operator!)))) return notUnderstood
+  if (!subject.startsWith('$') || (words.length !== 1 && (words.length !== 3 || !/^!?(=|~\*?)$/.test(operator!)))) {
+    return notUnderstood
+  }
   const isNegated = operator?.startsWith('!') === true
   // A variable alone is false when it is empty or "0".
   let test: Test = { regex: '^(?:[^0]|0.)' }
   if (operator?.endsWith('=') === true) test = { equals: expand(operand, context.variables) }
-  else if (operator !== undefined) test = { regex: operator.endsWith('*') ? ignoringCase(portable(operand)) : portable(operand) }
-  if (test.regex === undefined ? test.equals.includes('$') : patternFault(test.regex) !== undefined) return notUnderstood
+  else if (operator !== undefined) {
+    test = { regex: operator.endsWith('*') ? ignoringCase(portable(operand)) : portable(operand) }
+  }
+  if (test.regex === undefined ? test.equals.includes('$') : patternFault(test.regex) !== undefined) {
+    return notUnderstood
+  }
   const known = expand(subject, context.variables)
   if (!known.includes('$')) return holds(test, known) !== isNegated
   const variable = /^\$\{(\w+)\}$/.exec(known)?.[1]
@@ -144,7 +159,10 @@ export function conditionOf(directive: Directive, context: Context): Branch[] | 
   const table = context.tables.get(variable)
   if (table === undefined) {
     // The names of cookies and parameters keep their case.
-    const rules = rulesOf(subject.slice(1).toLowerCase() === variable && /^\$(cookie|arg)_/.test(subject) ? subject.slice(1) : variable, test)
+    const rules = rulesOf(
+      subject.slice(1).toLowerCase() === variable && /^\$(cookie|arg)_/.test(subject) ? subject.slice(1) : variable,
+      test,
+    )
     if (typeof rules === 'string') return rules
     return isNegated ? [{ match: {}, except: rules }] : rules.map((match) => ({ match, except: [] }))
   }

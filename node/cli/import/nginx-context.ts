@@ -47,7 +47,10 @@ export function reachable(entries: readonly Entry[]): Entry[] {
 
 /** Whether some request gets an error response other than the 404 of a missing file. */
 export function refusesSome(entries: readonly Entry[]): boolean {
-  return entries.some(({ action, base }) => base !== missingFile && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400)
+  return entries.some(
+    ({ action, base }) => base !== missingFile
+      && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400,
+  )
 }
 
 /** The name of entries that stand for files, which are not served. */
@@ -56,7 +59,9 @@ export const missingFile = 'no-files'
 export const notCombinable = 'this rule and the rules around it cannot be combined into routes'
 
 /** The entries, limited to `match`. Where that cannot be expressed, the rest of `match` is locked. */
-export function within(match: RouteMatch, entries: readonly Entry[], source: Source, { draft, budget }: Context): Entry[] {
+export function within(
+  match: RouteMatch, entries: readonly Entry[], source: Source, { draft, budget }: Context,
+): Entry[] {
   const result: Entry[] = []
   for (const entry of entries) {
     const both = --budget.left < 0 ? undefined : intersect(match, entry.match)

@@ -28,7 +28,8 @@ const fileServing = anyOf(
 )
 
 const cachingOrCompression = anyOf(
-  'expires|proxy_cache\\w*|proxy_no_cache|proxy_store\\w*|proxy_ignore_headers|slice|gzip\\w*|gunzip\\w*|brotli\\w*|zstd\\w*',
+  'expires|proxy_cache\\w*|proxy_no_cache|proxy_store\\w*|proxy_ignore_headers|slice',
+  'gzip\\w*|gunzip\\w*|brotli\\w*|zstd\\w*',
 )
 
 /** Features that are lost, and that cannot refuse a request. */
@@ -62,15 +63,19 @@ export function report(directive: Directive, draft: Draft): void {
   // An include that is still here has been reported with its cause.
   if (name === 'include') return
   const neutral = neutralValues.get(name) ?? 'off'
-  if (withoutEffect.test(name) || first === neutral) draft.note('needless', directive, 'has no counterpart and is not missed')
-  else if (fileServing.test(name)) draft.note('skipped', directive, 'files are not served, and there are no gateways')
+  if (withoutEffect.test(name) || first === neutral) {
+    draft.note('needless', directive, 'has no counterpart and is not missed')
+  } else if (fileServing.test(name)) draft.note('skipped', directive, 'files are not served, and there are no gateways')
   else if (cachingOrCompression.test(name)) draft.note('skipped', directive, 'responses are not cached or compressed')
-  else if (name === 'resolver') draft.note('differs', directive, 'the resolvers of the node are used; set `dns.resolvers` for others')
-  else reportBlock(directive, draft, `${name} has no counterpart`)
+  else if (name === 'resolver') {
+    draft.note('differs', directive, 'the resolvers of the node are used; set `dns.resolvers` for others')
+  } else reportBlock(directive, draft, `${name} has no counterpart`)
 }
 
 /** Reports a directive and everything inside it. */
 export function reportBlock(directive: Directive, draft: Draft, why: string): void {
   draft.note('skipped', directive, why)
-  for (const inner of descendants(directive.block)) draft.note('skipped', inner, 'the enclosing block is not translated')
+  for (const inner of descendants(directive.block)) {
+    draft.note('skipped', inner, 'the enclosing block is not translated')
+  }
 }

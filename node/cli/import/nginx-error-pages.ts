@@ -27,11 +27,17 @@ export function errorPagesOf(server: Directive, scope: Scope, files: Files, draf
   const taken = new Set<number>()
   const inLocations = descendants(server.block).filter(({ name }) => name === 'error_page')
   for (const directive of new Set([...scope.all('error_page'), ...inLocations])) {
-    const page = scope.all('error_page').includes(directive) ? pageAt(directive.args.at(-1) ?? '', server, scope, files) : undefined
+    const page = scope.all('error_page').includes(directive)
+      ? pageAt(directive.args.at(-1) ?? '', server, scope, files)
+      : undefined
     const codes = directive.args.slice(0, -1)
     const statuses = errorStatuses.filter((status) => codes.includes(String(status)) && !taken.has(status))
-    if (page === undefined || statuses.length === 0 || new TextEncoder().encode(String(page['body'])).length > maxErrorPageBytes) {
-      draft.note('skipped', directive, 'the page is not available as a file or fixed text of the server; see `errorPages` of the listener')
+    if (page === undefined || statuses.length === 0
+      || new TextEncoder().encode(String(page['body'])).length > maxErrorPageBytes) {
+      draft.note(
+        'skipped', directive,
+        'the page is not available as a file or fixed text of the server; see `errorPages` of the listener',
+      )
       continue
     }
     for (const status of statuses) taken.add(status)

@@ -49,13 +49,18 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
   const tables = new Map<string, Directive>()
   for (const directive of block) {
     if (directive.name === 'upstream') upstreams.read(directive)
-    else if (/^(map|geo|split_clients)$/.test(directive.name)) tables.set((directive.args.at(-1) ?? '').slice(1).toLowerCase(), directive)
+    else if (/^(map|geo|split_clients)$/.test(directive.name)) {
+      tables.set((directive.args.at(-1) ?? '').slice(1).toLowerCase(), directive)
+    }
   }
   const shared: Shared = { draft, upstreams, tables, zones: zonesOf(block), budget: { left: workLimit } }
   const scope = new Scope(draft, translated, block)
-  const sites = block.filter(({ name }) => name === 'server').flatMap((server) => sitesOf(server, scope.inner(server.block), draft))
+  const sites = block.filter(({ name }) => name === 'server')
+    .flatMap((server) => sitesOf(server, scope.inner(server.block), draft))
   for (const onPort of Map.groupBy(sites, ({ listen }) => listen.port).values()) {
-    for (const [address, groups] of listenersOf(onPort, draft)) draft.listeners.push(listenerOf(address, groups, shared, files))
+    for (const [address, groups] of listenersOf(onPort, draft)) {
+      draft.listeners.push(listenerOf(address, groups, shared, files))
+    }
   }
   upstreams.noteUnused()
   // Guards are reported where they lock a route. One that locks none must be in the report too.
@@ -75,8 +80,12 @@ export function zonesOf(block: readonly Directive[]): Map<string, Directive> {
 }
 
 function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
-  const names = scope.all('server_name').flatMap(({ args }) => args.map((name) => (name.startsWith('~') ? name : name.toLowerCase())))
-  if (scope.value('http2') === 'on') draft.note('differs', scope.last('http2')!, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
+  const names = scope.all('server_name').flatMap(
+    ({ args }) => args.map((name) => (name.startsWith('~') ? name : name.toLowerCase())),
+  )
+  if (scope.value('http2') === 'on') {
+    draft.note('differs', scope.last('http2')!, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
+  }
   const lines = scope.last('listen') === undefined ? [{ ...server, args: ['80'] }] : scope.all('listen')
   return readListens(lines, draft).flatMap((listen) => {
     if (listen.udp) {
@@ -88,7 +97,8 @@ function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
 }
 
 const defaultOf = (sites: readonly Site[]): Site => sites.find(({ listen }) => listen.isDefault) ?? sites[0]!
-const uses = (sites: readonly Site[], option: 'tls' | 'proxyProtocol' | 'dualStack'): boolean => sites.some(({ listen }) => listen[option])
+const uses = (sites: readonly Site[], option: 'tls' | 'proxyProtocol' | 'dualStack'): boolean =>
+  sites.some(({ listen }) => listen[option])
 
 /**
  * The listeners of one port, by address. Haechi cannot have a wildcard beside another address, and its `::` takes
@@ -101,19 +111,27 @@ function listenersOf(sites: readonly Site[], draft: Draft): [string, Group[]][] 
   const wildcard = v4 ?? v6
   const isAlike = (group: readonly Site[]): boolean =>
     uses(group, 'tls') === uses(wildcard!, 'tls') && !uses(group, 'proxyProtocol') && !uses(wildcard!, 'proxyProtocol')
-  if (wildcard === undefined || single.filter(([address]) => address !== '::1').length > 1 || !single.every(([address, group]) => /^(127\.|::1$)/.test(address) && isAlike(group))) {
+  if (wildcard === undefined || single.filter(([address]) => address !== '::1').length > 1
+    || !single.every(([address, group]) => /^(127\.|::1$)/.test(address) && isAlike(group))) {
     for (const { listen } of [...(v4 ?? []), ...(v6 ?? [])]) {
-      draft.note('skipped', listen.source, 'another listener has this port on one address; name each address in place of the wildcard')
+      draft.note(
+        'skipped', listen.source,
+        'another listener has this port on one address; name each address in place of the wildcard',
+      )
     }
     return single.map(([address, group]) => [address, [{ sites: group }]])
   }
   const groups: Group[] = single.map(([address, group]) => {
-    draft.note('differs', group[0]!.listen.source, 'it shares the wildcard listener of its port and takes the clients on loopback addresses')
+    draft.note(
+      'differs', group[0]!.listen.source,
+      'it shares the wildcard listener of its port and takes the clients on loopback addresses',
+    )
     return { sites: group, sources: [address === '::1' ? address : '127.0.0.0/8'] }
   })
   if (v6 === undefined) return [['0.0.0.0', [...groups, { sites: wildcard }]]]
   const lines = (group: readonly Site[]): Directive[] => [defaultOf(group), ...group].map(({ server }) => server)
-  const isSame = v4 !== undefined && v4.length === v6.length && lines(v4).every((server, at) => server === lines(v6)[at])
+  const isSame = v4 !== undefined && v4.length === v6.length
+    && lines(v4).every((server, at) => server === lines(v6)[at])
   if (isSame) return [['::', [...groups, { sites: [...v4, ...v6] }]]]
   if (v4 === undefined && uses(v6, 'dualStack')) return [['::', [...groups, { sites: v6 }]]]
   return [['::', [...groups, { sites: v4 ?? [], sources: ['0.0.0.0/0'] }, { sites: v6 }]]]
@@ -133,17 +151,24 @@ function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRul
   const names = site.names.flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : [name]))
   const exact = names.filter(isName)
   const others = names.filter((name) => !isName(name) && name !== '_').flatMap((name): HostRule[] => {
-    if (name.startsWith('*.') && isName(name.slice(2))) return [{ match: { hosts: [name] }, order: 500 - name.length, entries }]
+    if (name.startsWith('*.') && isName(name.slice(2))) {
+      return [{ match: { hosts: [name] }, order: 500 - name.length, entries }]
+    }
     const isPattern = name.startsWith('~')
     const regex = isPattern ? portable(name.slice(1)) : `^${literal(name).replace('\\*', '.+')}$`
-    const order = isPattern ? 1000 : name.endsWith('*') ? 900 - name.length : name.startsWith('*') ? 500 - name.length : 0
+    const order = isPattern
+      ? 1000
+      : name.endsWith('*') ? 900 - name.length : name.startsWith('*') ? 500 - name.length : 0
     const fault = patternFault(regex)
     if (fault === undefined) return [{ match: { hostRegex: regex }, order, entries }]
     if (!refusesSome(entries)) {
       draft.note('skipped', source, `the regular expression ${fault}`)
       return []
     }
-    return [{ match: given({ hostRegex: widened(regex) }) as RouteMatch, order, entries: lock(draft, source, `the regular expression ${fault}`) }]
+    return [{
+      match: given({ hostRegex: widened(regex) }) as RouteMatch, order,
+      entries: lock(draft, source, `the regular expression ${fault}`),
+    }]
   })
   return [...(exact.length === 0 ? [] : [{ match: { hosts: exact }, order: 0, entries }]), ...others]
 }
@@ -167,7 +192,9 @@ function settingsOf({ server, scope }: Site, { draft, zones }: Shared, files: Fi
 }
 
 /** The lowest `limit_conn` by client address. */
-export function connectionLimitOf(scope: Scope, zones: ReadonlyMap<string, Directive>, draft: Draft): number | undefined {
+export function connectionLimitOf(
+  scope: Scope, zones: ReadonlyMap<string, Directive>, draft: Draft,
+): number | undefined {
   const limits = scope.all('limit_conn').flatMap((directive) => {
     if (!isByAddress(zones.get(directive.args[0] ?? ''))) {
       draft.note('skipped', directive, 'connections are limited by address, by listener or by pool')
@@ -192,10 +219,16 @@ function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
     const { clientAuth } = own.settings
     if (own.isLocked) return always(forbidden, lockedName)
     if (clientAuth !== undefined && JSON.stringify(clientAuth) !== JSON.stringify(used.settings['clientAuth'])) {
-      return lock(draft, scope.last('ssl_verify_client')!, 'client certificates are set for a whole listener, so this server needs its own address or port')
+      return lock(
+        draft, scope.last('ssl_verify_client')!,
+        'client certificates are set for a whole listener, so this server needs its own address or port',
+      )
     }
     if (JSON.stringify(own.settings) !== JSON.stringify(used.settings)) {
-      draft.note('differs', server, `what it says of TLS is taken from the default server of the listener (line ${main.server.line})`)
+      draft.note(
+        'differs', server,
+        `what it says of TLS is taken from the default server of the listener (line ${main.server.line})`,
+      )
     }
     if (scope.value('ssl_verify_client') === 'on') variables.set('ssl_client_verify', 'SUCCESS')
     if (scope.value('ssl_reject_handshake') === 'on') {
@@ -212,16 +245,25 @@ function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
   const fallback = defaultOf(sites)
   const servers = [...Map.groupBy(sites, ({ server }) => server).values()].map(([site]) => {
     const title = site!.names.find((name) => /^[a-z0-9]/.test(name))?.slice(0, 22) ?? ''
-    const named = ({ base, ...entry }: Entry): Entry => ({ ...entry, base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}` })
-    return { site: site!, isDefault: site!.server === fallback.server, entries: siteEntries(site!, main, context).map(named) }
+    const named = ({ base, ...entry }: Entry): Entry =>
+      ({ ...entry, base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}` })
+    return {
+      site: site!, isDefault: site!.server === fallback.server, entries: siteEntries(site!, main, context).map(named),
+    }
   })
-  const rules = servers.flatMap((one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })))
+  const rules = servers.flatMap(
+    (one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })),
+  )
     .toSorted((a, b) => a.order - b.order)
   // The names of the default server need routes only if a later rule could take them.
   const ownNames = new Set(rules.filter(({ isDefault }) => isDefault).flatMap(({ match }) => match.hosts ?? []))
-  const isContested = rules.some(({ isDefault, order, match }) => !isDefault && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false))
+  const isContested = rules.some(
+    ({ isDefault, order, match }) => !isDefault
+      && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false),
+  )
   return [
-    ...rules.filter(({ isDefault }) => isContested || !isDefault).flatMap(({ site, match, entries }) => within(match, entries, site.server, context)),
+    ...rules.filter(({ isDefault }) => isContested || !isDefault)
+      .flatMap(({ site, match, entries }) => within(match, entries, site.server, context)),
     ...servers.find(({ isDefault }) => isDefault)!.entries,
   ]
 }
@@ -231,7 +273,9 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   const sites = groups.flatMap((group) => group.sites)
   const main = defaultOf(groups.at(-1)!.sites)
   const { port } = main.listen
-  const context: Context = { ...shared, port, secure: uses(sites, 'tls'), proxyProtocol: uses(sites, 'proxyProtocol'), variables: new Map() }
+  const context: Context = {
+    ...shared, port, secure: uses(sites, 'tls'), proxyProtocol: uses(sites, 'proxyProtocol'), variables: new Map(),
+  }
   const names = new Names()
   const routes = groups.flatMap((group) => {
     const entries = groupEntries(group, main, context)
@@ -244,13 +288,22 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   const settings = settingsFor(main)
   for (const site of sites) {
     if (JSON.stringify(settingsFor(site)) === JSON.stringify(settings)) continue
-    draft.note('differs', site.server, `timeouts, limits and logs are those of the listener, taken from its default server (line ${main.server.line})`)
+    draft.note(
+      'differs', site.server,
+      `timeouts, limits and logs are those of the listener, taken from its default server (line ${main.server.line})`,
+    )
   }
   const protocol = context.secure ? 'https' : 'http'
   const certificates = (): string[] => [main, ...sites].flatMap(({ scope }) => tlsOf(scope, draft).certificates)
   return {
     name: draft.fresh('listener', `${protocol}-${port}`), address, port, protocol, routes, ...settings,
     ...(/\$\{?request_id/.test(JSON.stringify(routes)) ? { requestId: {} } : {}),
-    ...(context.secure ? { tls: { certificates: certificatesOf(certificates(), main.listen.source, draft), ...tlsOf(main.scope, draft).settings } } : {}),
+    ...(context.secure
+      ? {
+        tls: {
+          certificates: certificatesOf(certificates(), main.listen.source, draft), ...tlsOf(main.scope, draft).settings,
+        },
+      }
+      : {}),
   }
 }

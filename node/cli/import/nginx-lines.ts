@@ -123,7 +123,10 @@ export function readDirectives(text: string, file: string | undefined = undefine
         at++
         inner = result
       }
-      directives.push({ name: name.text, args: args.map((token) => token.text), block: inner, line: name.line, text: lines[name.line - 1] ?? '', ...origin })
+      directives.push({
+        name: name.text, args: args.map((token) => token.text), block: inner, line: name.line,
+        text: lines[name.line - 1] ?? '', ...origin,
+      })
     }
     return directives
   }
@@ -152,5 +155,7 @@ export function nginxBytes(text: string | undefined): number | undefined {
 
 /** The directives of a block at every depth. The lines of `types` are data. */
 export function descendants(block: readonly Directive[] | undefined): Directive[] {
-  return (block ?? []).flatMap((directive) => [directive, ...(directive.name === 'types' ? [] : descendants(directive.block))])
+  return (block ?? []).flatMap(
+    (directive) => [directive, ...(directive.name === 'types' ? [] : descendants(directive.block))],
+  )
 }

@@ -16,7 +16,9 @@ export interface Listen {
 }
 
 const needless = /^(reuseport|deferred|fastopen=.*|backlog=.*|rcvbuf=.*|sndbuf=.*|so_keepalive=.*|bind|ipv6only=on|accept_filter=.*|setfib=.*)$/
-const known = new Set(['ssl', 'default_server', 'default', 'proxy_protocol', 'udp', 'http2', 'quic', 'spdy', 'ipv6only=off'])
+const known = new Set([
+  'ssl', 'default_server', 'default', 'proxy_protocol', 'udp', 'http2', 'quic', 'spdy', 'ipv6only=off',
+])
 
 const maxListens = 100
 
@@ -43,7 +45,9 @@ function readListen(directive: Directive, draft: Draft): Listen | undefined {
     draft.note(needless.test(option) ? 'needless' : 'skipped', directive, `the option ${option} has no counterpart`)
   }
   return {
-    address, port: first, portEnd: portOf(to), tls: options.includes('ssl'), isDefault: options.includes('default_server') || options.includes('default'),
+    address, port: first, portEnd: portOf(to), tls: options.includes('ssl'), isDefault: options.includes(
+      'default_server',
+    ) || options.includes('default'),
     proxyProtocol: options.includes('proxy_protocol'), udp: options.includes('udp') || options.includes('quic'), source: directive,
     dualStack: options.includes('ipv6only=off'),
   }

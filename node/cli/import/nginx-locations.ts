@@ -35,7 +35,8 @@ const maxInternalRedirects = 3
 /** A listener has no more routes. */
 const maxLocations = 1024
 
-const find = (block: readonly Directive[] | undefined, name: string): Directive | undefined => block?.find((one) => one.name === name)
+const find = (block: readonly Directive[] | undefined, name: string): Directive | undefined =>
+  block?.find((one) => one.name === name)
 const isRegex = ({ modifier }: { readonly modifier: string }): boolean => modifier.startsWith('~')
 
 /** nginx also accepts a modifier without a space behind it. */
@@ -48,7 +49,9 @@ export function headOf({ args }: Directive): { readonly modifier: string; readon
 export function serverEntries(server: Directive, scope: Scope, context: Context): Entry[] {
   const all = descendants(server.block)
   context.budget.left -= all.length + scope.size
-  if (context.budget.left < 0 || all.filter(({ name }) => name === 'location').length > maxLocations) return lock(context.draft, server, tooLarge)
+  if (context.budget.left < 0 || all.filter(({ name }) => name === 'location').length > maxLocations) {
+    return lock(context.draft, server, tooLarge)
+  }
   const locations = (server.block ?? []).filter(({ name }) => name === 'location')
   const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
   const hasRestrictions = locations.some((location) => mayRefuse(location, scope))
@@ -60,7 +63,9 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
     return known.get(key)!
   })
   if (known.size === 0) {
-    for (const location of locations) context.draft.note('needless', location, 'the server answers everything before its locations are looked at')
+    for (const location of locations) {
+      context.draft.note('needless', location, 'the server answers everything before its locations are looked at')
+    }
   }
   return entries
 }
@@ -68,7 +73,8 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
 /** Whether a block has anything that can refuse a request. */
 function mayRefuse(block: Directive, outer: Scope): boolean {
   const all = descendants(block.block)
-  const refuses = ({ name, args }: Directive): boolean => /^(deny|internal|if)$/.test(name) || (name === 'return' && Number(args[0]) >= 400)
+  const refuses = ({ name, args }: Directive): boolean =>
+    /^(deny|internal|if)$/.test(name) || (name === 'return' && Number(args[0]) >= 400)
   return all.some(refuses) || outer.inner(all).guards.length > 0
 }
 
@@ -78,7 +84,9 @@ function locationEntries(block: Directive, server: Server): Entry[] {
   const exact = fixed.filter(({ modifier }) => modifier === '=')
   const prefixes = fixed.filter(({ modifier }) => modifier !== '=').toSorted((a, b) => b.path.length - a.path.length)
   // A prefix goes before the server's regex locations if other ones apply to it, or to a prefix around it.
-  const special = prefixes.filter((one) => one.regexes.length !== regexes.length || one.regexes.some((regex, at) => regex !== regexes[at]))
+  const special = prefixes.filter(
+    (one) => one.regexes.length !== regexes.length || one.regexes.some((regex, at) => regex !== regexes[at]),
+  )
   const early = new Set(prefixes.filter(({ path }) => special.some((one) => path.startsWith(one.path))))
   const own = (location: Location): Entry[] => entriesOf(location, context)
   return reachable([
@@ -87,7 +95,9 @@ function locationEntries(block: Directive, server: Server): Entry[] {
     ...[...early].flatMap((one) => [...one.regexes.flatMap((regex) => regexWithin(one, regex, context)), ...own(one)]),
     ...regexes.flatMap(own),
     ...prefixes.filter((one) => !early.has(one)).flatMap(own),
-    ...(prefixes.some(({ path }) => path === '/') ? [] : withAccess(scope, always({ respond: { status: 404 } }, missingFile), context)),
+    ...(prefixes.some(({ path }) => path === '/')
+      ? []
+      : withAccess(scope, always({ respond: { status: 404 } }, missingFile), context)),
   ])
 }
 
@@ -95,7 +105,10 @@ function locationEntries(block: Directive, server: Server): Entry[] {
 function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
   const paths = new Set(fixed.map(({ path }) => path))
   return fixed
-    .filter(({ path, directive }) => /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1)) && find(directive.block, 'proxy_pass'))
+    .filter(
+      ({ path, directive }) => /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1))
+        && find(directive.block, 'proxy_pass'),
+    )
     .map(({ path, scope }) => ({
       match: { pathsExact: [encodedPath(path.slice(0, -1))] },
       action: withResponseHeaders({ redirect: { status: 301, path: encodedPath(path) } }, scope, context),
@@ -105,18 +118,24 @@ function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
 
 function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
   const label = /[a-z0-9]/i.test(path) ? path : 'root'
-  const result = within(match, entries, directive, context).map((entry) => ({ ...entry, base: `${entry.base}-${label}` }))
+  const result = within(match, entries, directive, context)
+    .map((entry) => ({ ...entry, base: `${entry.base}-${label}` }))
   const fixed = match.prefixes?.[0] ?? match.pathsExact?.[0]
-  if (match.pathRegex === undefined && match.pathsExact === undefined && refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))) {
+  if (match.pathRegex === undefined && match.pathsExact === undefined
+    && refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))) {
     context.draft.note('differs', directive, encodedSlash)
-    result.unshift({ match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` }, action: forbidden, base: `encoded-${label}` })
+    result.unshift({
+      match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` }, action: forbidden, base: `encoded-${label}`,
+    })
   }
   const pattern = fixed === undefined ? match.pathRegex : `^${literal(fixed)}${match.prefixes === undefined ? '$' : ''}`
   if (pattern === undefined || !refusesSome(entries)) return result
   // Routes see %2F as it is. Without this entry `/admin%2Fx` would get past `location /admin/`.
   const encoded = withEncodedSpellings(pattern)
   if (encoded === pattern) return result
-  if (patternFault(encoded) === undefined) return [...result, { match: { pathRegex: encoded }, action: forbidden, base: `encoded-${label}` }]
+  if (patternFault(encoded) === undefined) {
+    return [...result, { match: { pathRegex: encoded }, action: forbidden, base: `encoded-${label}` }]
+  }
   context.draft.note('differs', directive, encodedSlash)
   return [...result, { match: { pathRegex: '%2[fF]' }, action: forbidden, base: 'encoded' }]
 }
@@ -126,13 +145,17 @@ function regexWithin(prefix: Location, regex: Location, context: Context): Entry
   const match = intersect(prefix.match, regex.match)
   if (match === 'never') return []
   if (match !== undefined) return entriesOf({ ...regex, match }, context)
-  if (refusesSome(regex.entries)) return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
+  if (refusesSome(regex.entries)) {
+    return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
+  }
   context.draft.note('skipped', regex.directive, notCombinable)
   return []
 }
 
 /** Reads the locations in a block. Nested exact and prefix locations are part of `fixed`. */
-function readLocations(block: Directive, outer: Scope, outerRegexes: readonly Location[], server: Server): { fixed: Location[]; regexes: Location[] } {
+function readLocations(
+  block: Directive, outer: Scope, outerRegexes: readonly Location[], server: Server,
+): { fixed: Location[]; regexes: Location[] } {
   const heads = (block.block ?? []).filter(({ name, args }) => name === 'location' && args[0]?.startsWith('@') !== true)
     .map((directive) => ({ directive, ...headOf(directive), scope: outer.inner(directive.block) }))
   const regexes = heads.filter(isRegex).flatMap((head) => readRegex(head, server))
@@ -144,7 +167,9 @@ function readLocations(block: Directive, outer: Scope, outerRegexes: readonly Lo
     }
     const around = modifier === '^~' ? outerRegexes : [...regexes, ...outerRegexes]
     const nested = readLocations(directive, scope, around, server)
-    const match = modifier === '=' ? { pathsExact: [encodedPath(path)] } : path === '/' ? {} : { prefixes: [encodedPath(path)] }
+    const match = modifier === '='
+      ? { pathsExact: [encodedPath(path)] }
+      : path === '/' ? {} : { prefixes: [encodedPath(path)] }
     const entries = handle(directive, scope, { prefix: path }, server, 0)
     return [...nested.fixed, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
   })
@@ -166,9 +191,16 @@ function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'sco
     const entries = lock(context.draft, directive, `the regular expression ${fault}`)
     return [{ ...head, match: wide === undefined ? {} : { pathRegex: wide }, entries, regexes: [] }]
   }
-  const own = { ...head, match: { pathRegex: regex }, entries: handle(directive, scope, { regex }, server, 0), regexes: [] }
+  const own = {
+    ...head, match: { pathRegex: regex }, entries: handle(directive, scope, { regex }, server, 0), regexes: [],
+  }
   const nested = readLocations(directive, scope, [], server)
-  return [{ ...own, entries: [...[...nested.fixed, ...nested.regexes].flatMap((inner) => regexWithin(own, inner, context)), ...own.entries] }]
+  return [{
+    ...own,
+    entries: [
+      ...[...nested.fixed, ...nested.regexes].flatMap((inner) => regexWithin(own, inner, context)), ...own.entries,
+    ],
+  }]
 }
 
 /** What one location does with the requests that reach it. @param redirects the number of internal redirects so far */
@@ -180,8 +212,12 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   if (context.budget.left < 0) return lock(draft, location, tooLarge)
   const pass = find(block, 'proxy_pass')
   for (const directive of block) {
-    if (listenerSettings.test(directive.name)) draft.note('skipped', directive, 'it is a matter of the whole listener: say it of the server')
-    if (directive.name === 'access_log') draft.note('differs', directive, 'the access log is set for the whole listener')
+    if (listenerSettings.test(directive.name)) {
+      draft.note('skipped', directive, 'it is a matter of the whole listener: say it of the server')
+    }
+    if (directive.name === 'access_log') {
+      draft.note('differs', directive, 'the access log is set for the whole listener')
+    }
   }
   const internal = scope.last('internal')
   if (internal !== undefined && redirects === 0) {
@@ -190,7 +226,9 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
     return always({ respond: { status: 404 } }, lockedName)
   }
   const start: State = { ...server.state, scope, arrival, pass }
-  const usual = runScript(block, start, (state) => withAccess(state.scope, content(location, state, server, redirects), state.context))
+  const usual = runScript(
+    block, start, (state) => withAccess(state.scope, content(location, state, server, redirects), state.context),
+  )
   const limit = find(block, 'limit_except')
   if (limit === undefined) return usual
   // For the other methods nginx uses the inner block in place of the location, and keeps only its proxy_pass.
@@ -199,11 +237,16 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   const listed = limit.args.map((method) => method.toUpperCase())
   const methods = [...new Set(listed.includes('GET') ? [...listed, 'HEAD'] : listed)]
   if (methods.length === 0) return lock(draft, limit, 'this condition is not understood')
-  return [...within({ methods }, usual, limit, context), ...withAccess(inner, content({ ...location, block: [] }, others, server, redirects), context)]
+  return [
+    ...within({ methods }, usual, limit, context),
+    ...withAccess(inner, content({ ...location, block: [] }, others, server, redirects), context),
+  ]
 }
 
 /** The content phase. No file exists, so `try_files` ends at its last argument. */
-function content(location: Directive, { scope, context, arrival, pass }: State, server: Server, redirects: number): Entry[] {
+function content(
+  location: Directive, { scope, context, arrival, pass }: State, server: Server, redirects: number,
+): Entry[] {
   const { draft } = context
   const tryFiles = find(location.block, 'try_files')
   if (tryFiles === undefined && pass !== undefined) return passEntries(pass, scope, arrival ?? {}, context)

@@ -16,7 +16,9 @@ export function portable(pattern: string): string {
   if (pattern.length > 512) return pattern
   const plain = pattern.replace(/\(\?P?<\w+>/g, '(')
   const [, before, words, rest] = /^(.*)\(\?!((?:[\w/|-]|\\[./-])+)\)(?:\.([*+])\$?)?$/.exec(plain) ?? []
-  return words === undefined ? plain : `${before}${notStartingWith(words.replaceAll('\\', '').split('|'), rest !== '+')}`
+  return words === undefined
+    ? plain
+    : `${before}${notStartingWith(words.replaceAll('\\', '').split('|'), rest !== '+')}`
 }
 
 function notStartingWith(words: readonly string[], mayBeEmpty = true): string {
@@ -73,7 +75,9 @@ function withoutFlag(pattern: string): string {
   return tokensOf(bare(pattern)).map((part) => {
     if (/^[a-z]$/i.test(part)) return `[${part.toLowerCase()}${part.toUpperCase()}]`
     if (!part.startsWith('[')) return part
-    return part.replace(/\\.|[a-z](?:-[a-z])?/gi, (text) => (text[0] === '\\' ? text : text.toLowerCase() + text.toUpperCase()))
+    return part.replace(
+      /\\.|[a-z](?:-[a-z])?/gi, (text) => (text[0] === '\\' ? text : text.toLowerCase() + text.toUpperCase()),
+    )
   }).join('')
 }
 
@@ -87,12 +91,16 @@ function underPrefix(prefix: string, pattern: string): RouteMatch | 'never' | un
   }
   const isAnchored = tokens[0] === '^'
   const body = tokens.slice(isAnchored ? 1 : 0)
-  const stop = body.findIndex((part, index) => !/^(?:\\\W|[^\\.^$()[|?*+{])$/.test(part) || isQuantifier(body[index + 1]))
+  const stop = body.findIndex(
+    (part, index) => !/^(?:\\\W|[^\\.^$()[|?*+{])$/.test(part) || isQuantifier(body[index + 1]),
+  )
   const fold = (text: string): string => (flagOf(pattern) === '' ? text : text.toLowerCase())
   const head = fold((stop < 0 ? body : body.slice(0, stop)).map((part) => part.at(-1)).join(''))
   const tail = stop < 0 ? '' : body.slice(stop).join('')
   const start = fold(prefix)
-  if (start.startsWith(head) && /^(?:(?:\/\?)?\(?\/?\.\*\)?\$?)?$/.test(tail) && !/^\(?\/\./.test(tail)) return { prefixes: [prefix] }
+  if (start.startsWith(head) && /^(?:(?:\/\?)?\(?\/?\.\*\)?\$?)?$/.test(tail) && !/^\(?\/\./.test(tail)) {
+    return { prefixes: [prefix] }
+  }
   const fits = (text: string): boolean => text.startsWith(head) || head.startsWith(text)
   const rest = withoutFlag(flagOf(pattern) + body.join(''))
   if (isAnchored) {

@@ -31,7 +31,9 @@ export class Scope {
 
   /** The number of settings that apply: a measure of the work to translate one location. */
   get size(): number {
-    const lists = [...this.#settings].filter(([name]) => !/^(server|location|upstream|map|geo|if|set|rewrite)$/.test(name))
+    const lists = [...this.#settings].filter(
+      ([name]) => !/^(server|location|upstream|map|geo|if|set|rewrite)$/.test(name),
+    )
     return lists.reduce((sum, [, list]) => sum + list.length, 0)
   }
 
@@ -59,7 +61,9 @@ export class Scope {
 /** One is enough to lock a route; the limit keeps a file of unknown words from taking quadratic time. */
 const maxGuards = 100
 
-function bounded(value: number | undefined, source: Source, draft: Draft, minimum: number, maximum: number): number | undefined {
+function bounded(
+  value: number | undefined, source: Source, draft: Draft, minimum: number, maximum: number,
+): number | undefined {
   if (value === undefined) return void draft.note('skipped', source, 'the value is not valid; the default is used')
   const result = Math.min(maximum, Math.max(minimum, value))
   if (result !== value) draft.note('differs', source, 'the value is out of range; the nearest allowed value is used')
@@ -67,12 +71,16 @@ function bounded(value: number | undefined, source: Source, draft: Draft, minimu
 }
 
 /** Milliseconds. A bad value and one out of range are reported. */
-export function timeOf(text: string | undefined, source: Source, draft: Draft, maximumMs = 24 * 86_400_000, minimumMs = 1): number | undefined {
+export function timeOf(
+  text: string | undefined, source: Source, draft: Draft, maximumMs = 24 * 86_400_000, minimumMs = 1,
+): number | undefined {
   return bounded(nginxMs(text), source, draft, minimumMs, maximumMs)
 }
 
 /** A whole number. A bad value and one out of range are reported. */
-export function countOf(text: string | undefined, source: Source, draft: Draft, minimum: number, maximum: number): number | undefined {
+export function countOf(
+  text: string | undefined, source: Source, draft: Draft, minimum: number, maximum: number,
+): number | undefined {
   return bounded(whole(text, 0, Infinity), source, draft, minimum, maximum)
 }
 
@@ -96,7 +104,9 @@ export function lockGuards(draft: Draft, guards: readonly Directive[]): Entry[] 
 }
 
 /** Why rules about client addresses would see another address than in nginx; undefined: they see the same. */
-export function addressFault(scope: Scope, proxyProtocol: boolean, realIpHeader: string | undefined): string | undefined {
+export function addressFault(
+  scope: Scope, proxyProtocol: boolean, realIpHeader: string | undefined,
+): string | undefined {
   const replaced = scope.last('set_real_ip_from') !== undefined
   const isSame = proxyProtocol ? replaced && realIpHeader === 'proxy_protocol' : !replaced
   return isSame ? undefined : 'nginx takes the client address from another source than Haechi does'
@@ -109,7 +119,10 @@ export function proxyProtocolOf(scope: Scope, accepts: boolean, realIpHeader: st
     return { proxyProtocol: 'accept', trustedSources: trusted.map(({ args }) => args[0]) }
   }
   for (const directive of trusted) {
-    draft.note('skipped', directive, 'the client address is not taken from a header; `forwardedHeaders: append` passes X-Forwarded-For on')
+    draft.note(
+      'skipped', directive,
+      'the client address is not taken from a header; `forwardedHeaders: append` passes X-Forwarded-For on',
+    )
   }
   return accepts ? { proxyProtocol: 'accept' } : {}
 }

@@ -28,7 +28,8 @@ const stepNames = new Set(['if', 'set', 'rewrite', 'return', 'break'])
 const maxSteps = 200
 const maxEntries = 1024
 
-const stepsOf = (block: readonly Directive[] | undefined): Directive[] => (block ?? []).filter(({ name }) => stepNames.has(name))
+const stepsOf = (block: readonly Directive[] | undefined): Directive[] =>
+  (block ?? []).filter(({ name }) => stepNames.has(name))
 
 /** @param finish the entries for the requests that the block neither redirects nor responds to */
 export function runScript(block: readonly Directive[] | undefined, state: State, finish: Finish): Entry[] {
@@ -41,7 +42,8 @@ function run(steps: readonly Directive[], state: State, finish: Finish, depth: n
   const { context, scope } = state
   context.budget.left -= steps.length
   if (depth > maxSteps || context.budget.left < 0) return lock(context.draft, step, notCombinable)
-  const next = (changed: State, first: readonly Directive[] = []): Entry[] => run([...first, ...rest], changed, finish, depth + 1)
+  const next = (changed: State, first: readonly Directive[] = []): Entry[] =>
+    run([...first, ...rest], changed, finish, depth + 1)
   if (step.name === 'if') return conditional(step, state, next)
   if (step.name === 'rewrite') return rewrite(step, state, rest.length === 0, next, finish)
   if (step.name === 'set') return next(withVariable(state, step, expand(step.args[1] ?? '', context.variables)))
@@ -55,11 +57,14 @@ function withVariable(state: State, set: Directive, value: string): State {
   const name = (set.args[0] ?? '').slice(1).toLowerCase()
   if (name === 'args' || name === 'limit_rate') state.context.draft.note('skipped', set, `$${name} has no counterpart`)
   // Groups belong to the pattern that matched last, which need not be that of the location.
-  const variables = new Map(state.context.variables).set(name, value.length > 2048 || /\$\{\d\}/.test(value) ? '${unknown}' : value)
+  const variables = new Map(state.context.variables)
+    .set(name, value.length > 2048 || /\$\{\d\}/.test(value) ? '${unknown}' : value)
   return { ...state, context: { ...state.context, variables } }
 }
 
-function branch(branches: readonly Branch[], then: Entry[], otherwise: Entry[], source: Directive, { context, scope }: State): Entry[] {
+function branch(
+  branches: readonly Branch[], then: Entry[], otherwise: Entry[], source: Directive, { context, scope }: State,
+): Entry[] {
   const rules = branches.flatMap(({ match, except }) => [match, ...except])
   const fault = rules.some(({ sources }) => sources !== undefined) ? sourceFault(scope, context) : undefined
   if (fault !== undefined) return lock(context.draft, source, fault)
@@ -73,15 +78,20 @@ function branch(branches: readonly Branch[], then: Entry[], otherwise: Entry[], 
   return entries
 }
 
-function conditional(step: Directive, state: State, next: (state: State, first?: readonly Directive[]) => Entry[]): Entry[] {
+function conditional(
+  step: Directive, state: State, next: (state: State, first?: readonly Directive[]) => Entry[],
+): Entry[] {
   const { context } = state
   const body = step.block ?? []
   const condition = conditionOf(step, context)
   if (typeof condition === 'string') {
-    const isHarmless = (inner: Directive): boolean => /^(set|add_header|access_log)$/.test(inner.name) || !isGuard(inner)
+    const isHarmless = (inner: Directive): boolean =>
+      /^(set|add_header|access_log)$/.test(inner.name) || !isGuard(inner)
     reportBlock(step, context.draft, condition)
     if (!body.every(isHarmless)) return lock(context.draft, step, condition)
-    return next(body.filter(({ name }) => name === 'set').reduce((before, set) => withVariable(before, set, '${unknown}'), state))
+    return next(
+      body.filter(({ name }) => name === 'set').reduce((before, set) => withVariable(before, set, '${unknown}'), state),
+    )
   }
   if (condition === false) return next(state)
   const pass = body.find(({ name }) => name === 'proxy_pass') ?? state.pass
@@ -95,7 +105,9 @@ function conditional(step: Directive, state: State, next: (state: State, first?:
 function withEncodedPaths({ match, except }: Branch): Branch {
   if (match.pathRegex === undefined) return { match, except }
   const encoded = withEncodedSpellings(match.pathRegex)
-  return { match: { ...match, pathRegex: patternFault(encoded) === undefined ? encoded : `${match.pathRegex}|%2[fF]` }, except }
+  return {
+    match: { ...match, pathRegex: patternFault(encoded) === undefined ? encoded : `${match.pathRegex}|%2[fF]` }, except,
+  }
 }
 
 function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, finish: Finish): Entry[] {

@@ -40,7 +40,12 @@ export function readStream(block: readonly Directive[], draft: Draft): void {
   const isPossible = (listen: Listen): boolean => {
     const isShadowed = isWildcard(listen.address) && byPort.get(`${listen.port}/${listen.udp}`)!
       .some(({ address }) => address !== listen.address && address !== '::')
-    if (isShadowed) draft.note('skipped', listen.source, 'another listener has this port on one address; name each address in place of the wildcard')
+    if (isShadowed) {
+      draft.note(
+        'skipped', listen.source,
+        'another listener has this port on one address; name each address in place of the wildcard',
+      )
+    }
     return !isShadowed
   }
   const stream: Stream = { draft, upstreams, maps, zones: zonesOf(block) }
@@ -50,12 +55,15 @@ export function readStream(block: readonly Directive[], draft: Draft): void {
 
 /** `0.0.0.0` and `::` on one port are one listener: `::` takes IPv4 too. */
 function withoutTwins(listens: readonly Listen[]): Listen[] {
-  const has = (address: string, { port, udp }: Listen): boolean => listens.some((one) => one.address === address && one.port === port && one.udp === udp)
+  const has = (address: string, { port, udp }: Listen): boolean =>
+    listens.some((one) => one.address === address && one.port === port && one.udp === udp)
   return listens.filter((listen) => listen.address !== '0.0.0.0' || !has('::', listen))
     .map((listen) => ({ ...listen, dualStack: listen.dualStack || has('0.0.0.0', listen) }))
 }
 
-function readServer(server: Directive, scope: Scope, listens: readonly Listen[], { draft, upstreams, maps, zones }: Stream): void {
+function readServer(
+  server: Directive, scope: Scope, listens: readonly Listen[], { draft, upstreams, maps, zones }: Stream,
+): void {
   const target = scope.last('proxy_pass')
   if (target === undefined) return reportBlock(server, draft, 'it has no proxy_pass')
   const [place = ''] = target.args
@@ -66,7 +74,9 @@ function readServer(server: Directive, scope: Scope, listens: readonly Listen[],
   if (map !== undefined && (scope.value('ssl_preread') !== 'on' || map.args[0] !== '$ssl_preread_server_name')) {
     return draft.note('skipped', target, 'connections are routed by the name that TLS clients ask for (ssl_preread)')
   }
-  if (map === undefined && place.includes('$')) return draft.note('skipped', target, 'the place cannot depend on a variable')
+  if (map === undefined && place.includes('$')) {
+    return draft.note('skipped', target, 'the place cannot depend on a variable')
+  }
   const fallback = map === undefined ? upstreams.use(place, target, pool) : byName(map, pool, routes, draft, upstreams)
   const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
   for (const log of logs) draft.note('differs', log, 'it is access.log in the data directory, with JSON lines')
@@ -78,7 +88,8 @@ function readServer(server: Directive, scope: Scope, listens: readonly Listen[],
       continue
     }
     const tls = listen.tls ? tlsOf(scope, draft) : undefined
-    const idleMs = (listen.udp ? scope.time('proxy_timeout', 24 * 3600_000, 100) : scope.time('proxy_timeout')) ?? 600_000
+    const idleMs = (listen.udp ? scope.time('proxy_timeout', 24 * 3600_000, 100) : scope.time('proxy_timeout'))
+      ?? 600_000
     const name = draft.fresh('listener', `${protocol === 'tls-passthrough' ? 'tls' : protocol}-${listen.port}`)
     const access = tls?.isLocked === true ? undefined : accessOf(scope, listen, name, draft)
     draft.listeners.push(given({
@@ -89,7 +100,9 @@ function readServer(server: Directive, scope: Scope, listens: readonly Listen[],
       accessLog: logs.length === 0 ? undefined : { format: 'json' },
       maxConnectionsPerSource: connectionLimitOf(scope, zones, draft),
       [listen.udp ? 'udpTimeout' : 'tunnelTimeout']: duration(idleMs),
-      udpResponses: listen.udp && responses !== undefined ? countOf(responses.args[0], responses, draft, 0, 1000) : undefined,
+      udpResponses: listen.udp && responses !== undefined
+        ? countOf(responses.args[0], responses, draft, 0, 1000)
+        : undefined,
       ...proxyProtocolOf(scope, listen.proxyProtocol, 'proxy_protocol', draft),
       tls: tls && { certificates: certificatesOf(tls.certificates, listen.source, draft), ...tls.settings },
     }))
@@ -140,9 +153,13 @@ function accessOf(scope: Scope, listen: Listen, name: string, draft: Draft): Par
       break
     }
     const network = networkOf(source)
-    const fault = network === undefined ? `${source} is no address or network` : addressFault(scope, listen.proxyProtocol, 'proxy_protocol')
+    const fault = network === undefined
+      ? `${source} is no address or network`
+      : addressFault(scope, listen.proxyProtocol, 'proxy_protocol')
     if (fault !== undefined) return void lock(draft, rule, fault)
-    if (rule.name === 'deny' && allow.length > 0) draft.note('differs', rule, 'whom it denies is denied, even if a line before allows it')
+    if (rule.name === 'deny' && allow.length > 0) {
+      draft.note('differs', rule, 'whom it denies is denied, even if a line before allows it')
+    }
     if (rule.name === 'allow') allow.push(network!)
     else deny.push(network!)
   }

@@ -21,8 +21,12 @@ export function tlsOf(scope: Scope, draft: Draft): ServerTls {
   const protocols = scope.last('ssl_protocols')
   const versions = protocols?.args.map((version) => version.toLowerCase()) ?? []
   if (versions.length > 0 && versions.every((version) => version === 'tlsv1.3')) settings['profile'] = 'modern'
-  else if (protocols !== undefined && versions.toSorted().join() !== 'tlsv1.2,tlsv1.3') draft.note('differs', protocols, 'TLS 1.2 and 1.3 are spoken')
-  for (const ciphers of scope.all('ssl_ciphers')) draft.note('differs', ciphers, 'the ciphers are those of the `profile`: ECDHE and AEAD alone')
+  else if (protocols !== undefined && versions.toSorted().join() !== 'tlsv1.2,tlsv1.3') {
+    draft.note('differs', protocols, 'TLS 1.2 and 1.3 are spoken')
+  }
+  for (const ciphers of scope.all('ssl_ciphers')) {
+    draft.note('differs', ciphers, 'the ciphers are those of the `profile`: ECDHE and AEAD alone')
+  }
   if (scope.value('ssl_session_tickets') === 'off') settings['sessionTickets'] = false
   const certificates = scope.all('ssl_certificate').flatMap((directive, index) => {
     const [file = ''] = directive.args
@@ -35,12 +39,21 @@ export function tlsOf(scope: Scope, draft: Draft): ServerTls {
   const authority = scope.value('ssl_client_certificate') ?? scope.value('ssl_trusted_certificate')
   const revocations = scope.last('ssl_crl')
   const mode = verify.args[0] === 'on' ? 'required' : verify.args[0] === 'optional' ? 'optional' : undefined
-  if (authority === undefined || mode === undefined) lock(draft, verify, 'client certificates can only be verified against an authority')
-  else settings['clientAuth'] = { mode, authority: draft.authority(authority) }
-  if (revocations !== undefined) lock(draft, revocations, 'revocation lists are imported with the authority (`haechi certificate put --revocations`)')
-  for (const depth of scope.all('ssl_verify_depth')) draft.note('differs', depth, 'the length of the certificate chain is not limited')
+  if (authority === undefined || mode === undefined) {
+    lock(draft, verify, 'client certificates can only be verified against an authority')
+  } else settings['clientAuth'] = { mode, authority: draft.authority(authority) }
+  if (revocations !== undefined) {
+    lock(
+      draft, revocations, 'revocation lists are imported with the authority (`haechi certificate put --revocations`)',
+    )
+  }
+  for (const depth of scope.all('ssl_verify_depth')) {
+    draft.note('differs', depth, 'the length of the certificate chain is not limited')
+  }
   if (scope.last('ssl_client_certificate') !== undefined) {
-    for (const more of scope.all('ssl_trusted_certificate')) draft.note('skipped', more, 'a listener has one authority for client certificates')
+    for (const more of scope.all('ssl_trusted_certificate')) {
+      draft.note('skipped', more, 'a listener has one authority for client certificates')
+    }
   }
   return { certificates, settings, isLocked: settings['clientAuth'] === undefined || revocations !== undefined }
 }

@@ -8,12 +8,16 @@ import { countOf, timeOf } from './nginx-scope.ts'
 const maxWeight = 256
 const notAMember = 'a member needs an IP address or a DNS name, and a TCP or UDP port'
 
-/** Address and port of `host:port`; undefined for a Unix socket and for bad text. Linux connects 0.0.0.0 to loopback. */
+/**
+ * Address and port of `host:port`; undefined for a Unix socket and for bad text. Linux connects 0.0.0.0 to loopback.
+ */
 function memberOf(place: string, names: Names): Part | undefined {
   const { host, port = '80' } = hostAndPort(place)
   const read = readHost(host === '0.0.0.0' ? '127.0.0.1' : (addressOf(host) ?? host))
   if (!read.ok || portOf(port) === undefined) return undefined
-  return { name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'), address: read.address, port: portOf(port) }
+  return {
+    name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'), address: read.address, port: portOf(port),
+  }
 }
 
 export class Upstreams {
@@ -54,8 +58,9 @@ export class Upstreams {
             else if (key === 'backup') member['backup'] = true
             else if (key === 'down') member['state'] = 'disabled'
             else if (key === 'drain') member['state'] = 'drain'
-            else if (key === 'max_conns') member['maxConnections'] = countOf(value, directive, this.#draft, 0, 1_000_000) ?? 0
-            else if (key === 'max_fails' || key === 'fail_timeout') {
+            else if (key === 'max_conns') {
+              member['maxConnections'] = countOf(value, directive, this.#draft, 0, 1_000_000) ?? 0
+            } else if (key === 'max_fails' || key === 'fail_timeout') {
               const said = key === 'max_fails'
                 ? countOf(value, directive, this.#draft, 0, 1000)
                 : timeOf(value, directive, this.#draft, 24 * 3600_000, 100)
@@ -63,8 +68,9 @@ export class Upstreams {
               if (before !== undefined && before !== said) this.#draft.note('differs', directive, `${key} is that of the first server for all members of a pool`)
               else if (key === 'max_fails') failures = said
               else ejectMs = said
-            } else if (key === 'slow_start') pool['slowStart'] = duration(timeOf(value, directive, this.#draft, 3600_000, 0) ?? 0, 3600_000, 0)
-            else this.#draft.note('skipped', directive, `the option ${option} of a server has no counterpart`)
+            } else if (key === 'slow_start') {
+              pool['slowStart'] = duration(timeOf(value, directive, this.#draft, 3600_000, 0) ?? 0, 3600_000, 0)
+            } else this.#draft.note('skipped', directive, `the option ${option} of a server has no counterpart`)
           }
           members.push(member)
           break
@@ -111,7 +117,9 @@ export class Upstreams {
     const common = weights.reduce(gcd)
     const isExact = largest / common <= maxWeight
     const divisor = isExact ? common : largest / maxWeight
-    for (const [index, member] of members.entries()) member['weight'] = Math.max(1, Math.round(weights[index]! / divisor))
+    for (const [index, member] of members.entries()) {
+      member['weight'] = Math.max(1, Math.round(weights[index]! / divisor))
+    }
     if (!isExact) this.#draft.note('differs', upstream, 'the weights are scaled to at most 256 and rounded')
   }
 

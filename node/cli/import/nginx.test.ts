@@ -1,4 +1,7 @@
-/** The nginx importer fails closed, follows includes, and keeps values. `interop/import-nginx.test.ts` compares it with nginx. */
+/**
+ * The nginx importer fails closed, follows includes, and keeps values. `interop/import-nginx.test.ts` compares it with
+ * nginx.
+ */
 import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema.ts'
 import { explainRoute } from '../../proxy/explain.ts'
@@ -15,7 +18,9 @@ interface Imported extends ConfigurationDocument {
 }
 
 function imported(text: string, others: Readonly<Record<string, string>> = {}): Imported {
-  const files: Files = { read: (path) => (others[path] === undefined ? 'no such file' : [{ path, text: others[path] }]) }
+  const files: Files = {
+    read: (path) => (others[path] === undefined ? 'no such file' : [{ path, text: others[path] }]),
+  }
   const result = convert(text, 'nginx', files)
   if (typeof result === 'string' || result.problems.length > 0) throw new Error(JSON.stringify(result))
   const document = result.document as ConfigurationDocument
@@ -78,7 +83,8 @@ test('an internal location is not reachable', (t) => {
 })
 
 test('a server whose client certificates the listener does not check is locked', (t) => {
-  const server = (name: string, more: string): string => `server { listen 443 ssl; server_name ${name}; ${more} location / { ${pass} } }`
+  const server = (name: string, more: string): string =>
+    `server { listen 443 ssl; server_name ${name}; ${more} location / { ${pass} } }`
   const verify = 'ssl_verify_client on; ssl_client_certificate ca.pem;'
   const second = imported(`${upstreams} ssl_certificate s.pem; ${server('a.test', '')} ${server('admin.test', verify)}`)
   t.deepEqual([second.at('/'), second.at('/', undefined, 'admin.test'), second.blocks], ['a', '403', 1])
@@ -93,7 +99,10 @@ test('includes are followed, reported under their own name, and cannot loop', (t
   t.like(notes.find(({ text }) => text === 'gzip on;'), { file: 'two', line: 2 })
   t.is(site('include loop;', { loop: 'include loop; include loop;' }).at('/'), '403')
   t.is(site('include broken;', { broken: 'deny all' }).at('/'), '403')
-  t.like(site('include proxy_params;').listeners[0]!.routes[0]!.headers!.setRequest, [{ name: 'X-Real-IP', value: '$client_ip' }])
+  t.like(
+    site('include proxy_params;').listeners[0]!.routes[0]!.headers!.setRequest,
+    [{ name: 'X-Real-IP', value: '$client_ip' }],
+  )
 })
 
 test('a TLS listener without a certificate gets a placeholder', (t) => {
@@ -101,16 +110,23 @@ test('a TLS listener without a certificate gets a placeholder', (t) => {
 })
 
 test('a stream snippet is recognized, and an untranslated rule denies everybody', (t) => {
-  const stream = (more: string): Imported => imported(`${upstreams} server { listen 90; listen [::]:90; ${more} proxy_pass a; }`)
+  const stream = (more: string): Imported =>
+    imported(`${upstreams} server { listen 90; listen [::]:90; ${more} proxy_pass a; }`)
   t.like(stream(''), { blocks: 0, listeners: [{ protocol: 'tcp', pool: 'a', deny: undefined }] })
   for (const more of ['js_access check;', 'include rules;', 'deny office.test;']) {
-    t.like(stream(more), { blocks: 1, listeners: [{ deny: ['locked-tcp-90'] }], accessLists: [{ prefixes: ['0.0.0.0/0', '::/0'] }] }, more)
+    t.like(
+      stream(more),
+      { blocks: 1, listeners: [{ deny: ['locked-tcp-90'] }], accessLists: [{ prefixes: ['0.0.0.0/0', '::/0'] }] }, more,
+    )
   }
 })
 
 test('servers on different addresses of one port keep their own clients', (t) => {
   const two = (first: string, second: string): Imported =>
-    imported(`${upstreams} server { listen ${first}; location / { ${pass} } } server { listen ${second}; location / { proxy_pass http://b; } }`)
+    imported(
+      `${upstreams} server { listen ${first}; location / { ${pass} } }
+      server { listen ${second}; location / { proxy_pass http://b; } }`,
+    )
   const local = two('81', '127.0.0.1:81')
   t.deepEqual([local.at('/'), local.at('/', '127.0.0.1')], ['a', 'b'])
   const families = two('81', '[::]:81')
@@ -119,28 +135,49 @@ test('servers on different addresses of one port keep their own clients', (t) =>
 })
 
 test('a header that cannot be set is removed, so that a client cannot forge it', (t) => {
-  t.deepEqual(site('proxy_set_header X-User $ssl_client_s_dn;').listeners[0]!.routes[0]!.headers!.removeRequest, ['x-user'])
+  t.deepEqual(
+    site('proxy_set_header X-User $ssl_client_s_dn;').listeners[0]!.routes[0]!.headers!.removeRequest, ['x-user'],
+  )
 })
 
 test('body limits, tunnel timeouts, cookie flags, request ids and error pages', (t) => {
   const route = (inside: string): unknown => site(inside).listeners[0]!.routes[0]
   t.like(route(''), { maxRequestBodyBytes: 1_048_576 })
   t.like(route('client_max_body_size 0;'), { maxRequestBodyBytes: undefined })
-  t.like(route('proxy_set_header Upgrade $http_upgrade; proxy_read_timeout 1d;'), { timeouts: { serverIdle: '24h', tunnel: '24h' } })
-  t.like(route('proxy_cookie_path / "/; Secure; SameSite=Lax";'), { rewriteResponse: { cookieSecure: true, cookieSameSite: 'lax' } })
-  t.like(route('add_header X-Id $request_id always;'), { headers: { setResponse: [{ value: '$request_id', variables: true }] } })
+  t.like(
+    route('proxy_set_header Upgrade $http_upgrade; proxy_read_timeout 1d;'),
+    { timeouts: { serverIdle: '24h', tunnel: '24h' } },
+  )
+  t.like(
+    route('proxy_cookie_path / "/; Secure; SameSite=Lax";'),
+    { rewriteResponse: { cookieSecure: true, cookieSameSite: 'lax' } },
+  )
+  t.like(
+    route('add_header X-Id $request_id always;'),
+    { headers: { setResponse: [{ value: '$request_id', variables: true }] } },
+  )
   t.like(route('proxy_set_header X-Request-ID $request_id;'), { headers: { setRequest: [{ value: '$request_id' }] } })
-  const { listeners } = site('error_page 500 502 /50x.html; location = /50x.html { root /www; }', { '/www/50x.html': 'sorry' })
+  const { listeners } = site(
+    'error_page 500 502 /50x.html; location = /50x.html { root /www; }', { '/www/50x.html': 'sorry' },
+  )
   t.like(listeners[0]!.errorPages, [{ statuses: [502], body: 'sorry' }])
 })
 
 test('members keep their DNS names and the ratios of their weights', (t) => {
-  const { pools } = imported(`upstream a { server App_1:81 weight=1000; server app2 weight=500; server 0.0.0.0:82 weight=500; } server { location / { ${pass} } }`)
-  t.like(pools[0]!.members, [{ address: 'app_1', port: 81, weight: 2 }, { address: 'app2', port: 80, weight: 1 }, { address: '127.0.0.1' }])
+  const { pools } = imported(
+    `upstream a { server App_1:81 weight=1000; server app2 weight=500; server 0.0.0.0:82 weight=500; }
+    server { location / { ${pass} } }`,
+  )
+  t.like(
+    pools[0]!.members,
+    [{ address: 'app_1', port: 81, weight: 2 }, { address: 'app2', port: 80, weight: 1 }, { address: '127.0.0.1' }],
+  )
 })
 
 test('units, and values that are bad or out of range', (t) => {
-  t.deepEqual(['1h 30m', '1m30', '1M', '1y', '1.5s'].map(nginxMs), [5_400_000, 90_000, 2_592_000_000, 31_536_000_000, undefined])
+  t.deepEqual(
+    ['1h 30m', '1m30', '1M', '1y', '1.5s'].map(nginxMs), [5_400_000, 90_000, 2_592_000_000, 31_536_000_000, undefined],
+  )
   t.deepEqual(['10', '8K', '2m', '1G', '1mb'].map(nginxBytes), [10, 8192, 2 * 1024 ** 2, 1024 ** 3, undefined])
   for (const line of ['proxy_read_timeout 1y;', 'proxy_connect_timeout soon;', 'merge_slashes off;']) {
     t.true(site(line).notes.some(({ kind, line: number }) => number === 3 && kind !== 'needless'), line)
