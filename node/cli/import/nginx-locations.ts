@@ -32,6 +32,8 @@ const tooLarge = 'the configuration is too large to translate'
 const encodedSlash = 'paths with an encoded slash are refused, because they could get past this location'
 const listenerSettings = /^(keepalive_timeout|client_header_timeout|client_body_timeout|limit_conn)$/
 const maxInternalRedirects = 3
+/** In steps of the budget, which then covers about 10,000 locations. */
+const locationCost = 40
 /** A listener has no more routes. */
 const maxLocations = 1024
 
@@ -208,7 +210,7 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   const { context } = server.state
   const { draft } = context
   const { block = [] } = location
-  context.budget.left -= block.length + scope.size
+  context.budget.left -= locationCost + block.length + scope.size
   if (context.budget.left < 0) return lock(draft, location, tooLarge)
   const pass = find(block, 'proxy_pass')
   for (const directive of block) {

@@ -186,7 +186,7 @@ test('units, and values that are bad or out of range', (t) => {
 
 test('conditions that multiply without end lock the server', (t) => {
   const steps = Array.from({ length: 60 }, (_, n) => `if ($http_x${n}) { set $v${n} 1; }`)
-  const result = convert(`server { ${steps.join(' ')} location / { proxy_pass http://10.0.0.1; } }`, 'nginx')
+  const result = convert(`server { ${steps.join(' ')} location / { return 204; } }`, 'nginx')
   t.true(typeof result !== 'string' && result.notes[0]!.blocks)
 })
 
