@@ -13,7 +13,7 @@ function pageAt(target: string, server: Directive, scope: Scope, files: Files): 
   const text = find('return')?.args
   if (text !== undefined) {
     const contentType = scope.inner(location?.block).value('default_type') ?? 'text/plain'
-    return /^30/.test(text[0] ?? '') || text[1]?.includes('$') !== false ? undefined : { contentType, body: text[1] }
+    return text[0]?.startsWith('30') || text[1]?.includes('$') !== false ? undefined : { contentType, body: text[1] }
   }
   const root = (find('root') ?? find('root', server.block))?.args[0]
   if (root === undefined || find('proxy_pass') !== undefined || !/^\/[\w./-]+\.html?$/.test(target)) return undefined
