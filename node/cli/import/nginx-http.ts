@@ -268,6 +268,13 @@ function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
   ]
 }
 
+/** `$request_id` needs `requestId` on the listener, whose own header no route may edit. */
+function requestIdFor(routes: readonly Part[]): Part {
+  const text = JSON.stringify(routes)
+  if (!/\$\{?request_id/.test(text)) return {}
+  return { requestId: /"x-request-id"/i.test(text) ? { header: 'X-Proxy-Request-Id' } : {} }
+}
+
 function listenerOf(address: string, groups: readonly Group[], shared: Shared, files: Files): Part {
   const { draft } = shared
   const sites = groups.flatMap((group) => group.sites)
@@ -297,7 +304,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   const certificates = (): string[] => [main, ...sites].flatMap(({ scope }) => tlsOf(scope, draft).certificates)
   return {
     name: draft.fresh('listener', `${protocol}-${port}`), address, port, protocol, routes, ...settings,
-    ...(/\$\{?request_id/.test(JSON.stringify(routes)) ? { requestId: {} } : {}),
+    ...requestIdFor(routes),
     ...(context.secure
       ? {
         tls: {
