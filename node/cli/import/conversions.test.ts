@@ -58,14 +58,15 @@ test('haproxy: two tests of paths are joined where that can be said, and never b
   t.is(takenBy(joined, '/a.png'), 'z')
   const draft = haproxy(' use_backend x if { path_reg ^/a } { path_sub b }')
   t.true(notesOf(draft).includes('5 skipped'))
-  t.is(takenBy(documentOf(draft), '/ab'), 'z')
+  t.is(takenBy(documentOf(draft), '/ab'), '403', 'what the lost rule may take is refused')
+  t.is(takenBy(documentOf(draft), '/b'), 'z')
 })
 
-test('haproxy: a rule that cannot be said is not half taken over', (t) => {
+test('haproxy: a deny rule that cannot be translated refuses all that it may deny', (t) => {
   const draft = haproxy(' http-request deny if { path_reg ^/a } !{ path_sub b }\n use_backend x if { nbsrv(y) lt 1 }\n http-request deny if missing')
-  t.deepEqual(notesOf(draft).filter((note) => note.includes('skipped')), ['5 skipped', '6 skipped', '7 skipped'])
-  t.is(takenBy(documentOf(draft), '/a'), 'z')
-  t.is(takenBy(documentOf(draft), '/ab'), 'z')
+  t.deepEqual(notesOf(draft).filter((note) => note.includes('skipped')), ['6 skipped', '7 skipped'])
+  t.is(takenBy(documentOf(draft), '/a'), '403')
+  t.is(takenBy(documentOf(draft), '/ab'), '403')
 })
 
 test('haproxy: acls of the same name are alternatives; a negated one excludes them all', (t) => {
@@ -95,8 +96,8 @@ test('haproxy: servers that differ in what is a matter of the pool get a note', 
   const draft = importHaproxy('listen l\n bind :90\n server a 127.0.0.1:91 ssl verify none\n server b 127.0.0.1:92\n server c name.test:93\n server d 127.0.0.1:91\n')
   t.true(notesOf(draft).includes('4 differs'))
   t.true(notesOf(draft).includes('5 skipped'))
-  t.true(notesOf(draft).includes('6 skipped'))
-  t.deepEqual(documentOf(draft).pools[0]!.members.map(({ name }) => name), ['a', 'b'])
+  t.true(notesOf(draft).includes('6 differs'))
+  t.deepEqual(documentOf(draft).pools[0]!.members.map(({ name, state }) => `${name} ${state}`), ['a enabled', 'b disabled', 'c disabled'])
 })
 
 test('haproxy: an address of both families is one listener', (t) => {
@@ -110,7 +111,7 @@ test('haproxy: without a backend the answer is 503', (t) => {
 })
 
 test('haproxy: a second edit of a header field counts, and what Haechi writes itself is left to it', (t) => {
-  const draft = haproxy(' http-response set-header X-A 1\n http-response set-header x-a 2\n http-response set-header Via x\n http-response add-header Set-Cookie a=b\n http-request set-header X-C %[src]')
+  const draft = haproxy(' http-response set-header X-A 1\n http-response set-header x-a 2\n http-response set-header Via x\n http-response add-header Set-Cookie a=b\n http-request set-header X-C %[ssl_c_s_dn]')
   t.deepEqual(documentOf(draft).listeners[0]!.headers?.setResponse, [{ name: 'x-a', value: '2' }])
   for (const line of [7, 8, 9]) t.true(notesOf(draft).includes(`${line} skipped`))
 })

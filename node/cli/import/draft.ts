@@ -52,6 +52,8 @@ export class Draft {
   readonly accessLists: Part[] = []
   /** What must be in the store before the document is applied. */
   readonly certificates = new Map<string, CertificateNeed>()
+  /** The `dns` section of the document. */
+  dns: Part | undefined
   readonly #names = new Map<string, string>()
   readonly #taken = new Set<string>()
   readonly #noted = new Set<string>()
@@ -133,6 +135,7 @@ export class Draft {
       ...(this.failover === undefined ? {} : { failover: this.failover }),
       pools: this.pools,
       listeners: this.listeners,
+      ...(this.dns === undefined ? {} : { dns: this.dns }),
     }
   }
 }

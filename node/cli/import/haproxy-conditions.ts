@@ -1,290 +1,158 @@
-/** Conditions of HAProxy (acl lines, `if …` and `unless …`) as rules of routes. Pure. */
-import { patternFault, type Draft, type Part, type Source } from './draft.ts'
-import { and, everything, ignoringCase, literal, networkOf, not, oneOf, type Branch, type RouteMatch } from './route-match.ts'
+/**
+ * Conditions of HAProxy (`if …`, `unless …`) as matches of routes. A test that cannot be translated is neither true nor
+ * false: the result has an upper and a lower bound, and the caller takes the safe one. Pure.
+ */
+import { groups, readTest } from './haproxy-fetches.ts'
+import { both } from './haproxy-join.ts'
+import type { Line } from './haproxy-lines.ts'
+import { unsupported, type Scope } from './haproxy-model.ts'
+import { everything, not, type Branch, type RouteMatch } from './route-match.ts'
 
-const maxAlternatives = 64
-/** What a term takes: any of these. An empty list takes nothing. */
-type Any = readonly RouteMatch[]
-
-const always: Any = [everything]
-
-/** Words of one test: `path_beg -i /a /b`. Why it cannot be said, as text. */
-function readTest(words: readonly string[]): Any | string {
-  const [written = '', ...rest] = words
-  let ignoreCase = false
-  let method = ''
-  const values: string[] = []
-  for (let i = 0; i < rest.length; i++) {
-    const word = rest[i]!
-    if (word === '-i') ignoreCase = true
-    else if (word === '-m') method = rest[++i] ?? ''
-    else if (word === '-f') return 'lists in files are not read'
-    else if (word === '-n' || word === '-u' || word === '-M') return `the option ${word} of an acl is not known`
-    else if (word !== '--') values.push(word)
-  }
-  // Hosts are compared without case and port anyway.
-  const fetch = written.replace(/(,lower|,field\(1,:\))+$/, (converters) => {
-    if (converters.includes('lower')) ignoreCase = true
-    return ''
-  })
-  const parsed = /^([a-z0-9_.]+?)(?:_(beg|end|reg|dir|dom|sub|len))?(?:\(([^)]*)\))?$/i.exec(fetch)
-  if (parsed === null) return `the test ${written} is not known`
-  const [, name = '', suffix = '', argument = ''] = parsed
-  const how = method !== '' ? method : suffix
-  const known = (result: Any | string): Any | string => (written !== fetch && written.includes('field') && argument.toLowerCase() !== 'host' ? `the test ${written} is not known` : result)
-  switch (name.toLowerCase()) {
-    case 'always_true': case 'true':
-      return always
-    case 'always_false': case 'false':
-      return []
-    case 'ssl_fc':
-      return values.length > 0 || how !== '' ? `the test ${words.join(' ')} is not known` : [{ secure: true }]
-    case 'req_ssl_hello_type': case 'req.ssl_hello_type': case 'wait_end':
-      return always
-    case 'path': case 'url':
-      if (name === 'url' && (how === 'reg' || how === 'end' || how === 'sub' || values.some((value) => value.includes('?')))) return 'tests of the query are made by parameter (url_param)'
-      return values.length === 0 ? 'a test without a value' : paths(values, how, ignoreCase)
-    case 'method':
-      return values.every((value) => /^[A-Z]{1,20}$/i.test(value)) && values.length > 0 && how === '' ? [{ methods: values.map((value) => value.toUpperCase()) }] : 'a test of the method without a method'
-    case 'src': {
-      const sources = values.map(networkOf)
-      return how !== '' || sources.length === 0 || sources.includes(undefined) ? `${words.join(' ')}: sources are addresses and networks` : [{ sources: sources as string[] }]
-    }
-    case 'hdr': case 'req.hdr': case 'req.fhdr': {
-      const field = argument.split(',')[0]!.trim()
-      if (field.toLowerCase() === 'host') return hosts(values, how)
-      return known(named('headers', field, values, how, ignoreCase))
-    }
-    case 'cook': case 'req.cook':
-      return known(named('cookies', argument.split(',')[0]!.trim(), values, how, ignoreCase))
-    case 'url_param': case 'urlp':
-      return known(named('query', argument.split(',')[0]!.trim(), values, how, ignoreCase))
-    case 'req_ssl_sni': case 'req.ssl_sni': case 'ssl_fc_sni':
-      return hosts(values, how)
-    default:
-      return `the test ${written} is not known`
-  }
+export interface Condition {
+  /** Includes every request for which the condition holds. */
+  readonly may: readonly Branch[]
+  /** Has only requests for which it holds. */
+  readonly must: readonly Branch[]
+  /** Why the two differ. undefined: the translation is exact. */
+  readonly why: string | undefined
 }
 
-function checked(pattern: string, make: (pattern: string) => RouteMatch): Any | string {
-  const fault = patternFault(pattern)
-  return fault === undefined ? [make(pattern)] : `the regular expression ${fault}`
+/** The name of an ACL, or the words of an anonymous one. */
+export interface Term {
+  readonly isNegated: boolean
+  readonly acl: string | readonly string[]
 }
 
-function each(patterns: readonly string[], make: (pattern: string) => RouteMatch): Any | string {
-  const all: RouteMatch[] = []
-  for (const pattern of patterns) {
-    const one = checked(pattern, make)
-    if (typeof one === 'string') return one
-    all.push(...one)
-  }
-  return all
+/** What the tests of a term match, and why one of them is missing from that. */
+interface ReadTerm {
+  readonly isNegated: boolean
+  readonly known: readonly RouteMatch[]
+  readonly why: string | undefined
 }
 
-function hosts(values: readonly string[], how: string): Any | string {
-  if (values.length === 0) return 'a test of the host without a value'
-  const plain = values.map((value) => value.replace(/:\d+$/, '').toLowerCase())
-  const isName = plain.every((value) => /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(value.replace(/^\./, '')))
-  const pattern = (text: string): Any | string => checked(text, (hostRegex) => ({ hostRegex }))
-  switch (how) {
-    case '': case 'str':
-      return isName && !plain.some((value) => value.startsWith('.')) ? [{ hosts: plain }] : pattern(`^${oneOf(plain)}$`)
-    case 'end':
-      return isName && plain.every((value) => value.startsWith('.')) ? [{ hosts: plain.map((value) => `*${value}`) }] : pattern(`${oneOf(plain)}$`)
-    case 'beg':
-      return pattern(`^${oneOf(plain)}`)
-    case 'dom':
-      return pattern(`(^|\\.)${oneOf(plain)}(\\.|$)`)
-    case 'sub':
-      return pattern(oneOf(plain))
-    case 'reg':
-      return each(values, (hostRegex) => ({ hostRegex }))
-    default:
-      return `the match ${how} of a host is not known`
-  }
+const maxAlternatives = 256
+export const always: readonly Branch[] = [{ match: everything, except: [] }]
+export const cannotCombine = 'routes cannot express this combination of conditions'
+
+const predefined: ReadonlyMap<string, readonly string[]> = new Map([
+  ['TRUE', ['always_true']], ['FALSE', ['always_false']], ['WAIT_END', ['wait_end']],
+  ['LOCALHOST', ['src', '127.0.0.0/8', '::1']], ['METH_GET', ['method', 'GET', 'HEAD']],
+])
+
+/** The tests of a term, of which one must hold; or why they are not known. */
+export function testsOf({ acl }: Term, { proxy, isHttp }: Scope): (readonly string[])[] | string {
+  if (typeof acl !== 'string') return [acl]
+  const lines = proxy.acls.get(acl)
+  if (lines?.some(({ hasVariables }) => hasVariables) === true) return 'environment variables are not read'
+  if (lines !== undefined) return lines.map(({ words }) => words.slice(2))
+  if (isHttp && (acl === 'HTTP' || acl === 'REQ_CONTENT')) return [['always_true']]
+  const test = predefined.get(acl) ?? (/^METH_[A-Z]+$/.test(acl) ? ['method', acl.slice(5)] : undefined)
+  return test === undefined ? unsupported(acl) : [test]
 }
 
-function paths(values: readonly string[], how: string, ignoreCase: boolean): Any | string {
-  const pattern = (text: string): Any | string => checked(ignoreCase ? ignoringCase(text) : text, (pathRegex) => ({ pathRegex }))
-  const clean = values.every((value) => /^\/[!-"$->@-~]*$/.test(value))
-  switch (how) {
-    case '': case 'str':
-      return ignoreCase || !clean ? pattern(`^${oneOf(values)}$`) : [{ pathsExact: [...values] }]
-    // A prefix of HAProxy is one of characters: `/api` matches `/apix` too.
-    case 'beg':
-      return values.includes('/') ? always : ignoreCase ? pattern(`^${oneOf(values)}`) : [{ prefixes: [...values] }]
-    case 'end':
-      return ignoreCase ? pattern(`${oneOf(values)}$`) : [{ suffixes: [...values] }]
-    case 'sub':
-      return pattern(oneOf(values))
-    case 'dir':
-      return pattern(`/(?:${values.map((value) => literal(value.replace(/^\/|\/$/g, ''))).join('|')})(?:/|$)`)
-    case 'reg':
-      return each(values.map((value) => (ignoreCase ? ignoringCase(value) : value)), (pathRegex) => ({ pathRegex }))
-    default:
-      return `the match ${how} of a path is not known`
-  }
-}
-
-function named(list: 'headers' | 'cookies' | 'query', name: string, values: readonly string[], how: string, ignoreCase: boolean): Any | string {
-  if (!/^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,128}$/.test(name)) return 'a test without a name'
-  const rule = (part: Part): RouteMatch => ({ [list]: [{ name, ...part }] })
-  const pattern = (text: string): Any | string => checked(ignoreCase ? ignoringCase(text) : text, (regex) => rule({ regex }))
-  if (how === 'found') return [rule({})]
-  if (values.length === 0) return 'a test without a value'
-  switch (how) {
-    case '': case 'str':
-      return values.length === 1 && !ignoreCase ? [rule({ equals: values[0]! })] : pattern(`^${oneOf(values)}$`)
-    case 'beg':
-      return values.length === 1 && !ignoreCase ? [rule({ prefix: values[0]! })] : pattern(`^${oneOf(values)}`)
-    case 'end':
-      return pattern(`${oneOf(values)}$`)
-    case 'sub':
-      return pattern(oneOf(values))
-    case 'reg':
-      return each(values.map((value) => (ignoreCase ? ignoringCase(value) : value)), (regex) => rule({ regex }))
-    default:
-      return `the match ${how} is not known`
-  }
-}
-
-const predefined: Readonly<Record<string, Any>> = {
-  TRUE: always, FALSE: [], LOCALHOST: [{ sources: ['127.0.0.0/8'] }], WAIT_END: always, REQ_CONTENT: always, HTTP: always,
-  METH_GET: [{ methods: ['GET', 'HEAD'] }],
-}
-
-/** Named conditions of one proxy. */
-export class Acls {
-  readonly #named = new Map<string, { readonly words: readonly string[]; readonly source: Source }[]>()
-
-  add(name: string, words: readonly string[], source: Source): void {
-    const list = this.#named.get(name)
-    if (list === undefined) this.#named.set(name, [{ words, source }])
-    else list.push({ words, source })
-  }
-
-  /** The words of the one test that a condition consists of, such as `sc_http_req_rate(0) gt 20`; undefined: it is more than one. */
-  single(words: readonly string[]): readonly string[] | undefined {
-    const [keyword, first, ...more] = words
-    if (keyword !== 'if' || first === undefined) return undefined
-    if (first === '{' && more.at(-1) === '}' && more.indexOf('}') === more.length - 1) return more.slice(0, -1)
-    const named = this.#named.get(first)
-    return more.length === 0 && named?.length === 1 ? named[0]!.words : undefined
-  }
-
-  /** The words from `if` or `unless` on. undefined after a note was made: the line cannot be taken over. */
-  read(words: readonly string[], draft: Draft, source: Source): Branch[] | undefined {
-    if (words.length === 0) return [{ match: everything, except: [] }]
-    const [keyword, ...terms] = words
-    const positive: Branch[] = []
-    for (const branch of split(terms)) {
-      const read = this.#branch(branch)
-      if (typeof read === 'string') {
-        draft.note('skipped', source, read)
-        return undefined
-      }
-      positive.push(...read)
-    }
-    const result = keyword === 'unless' ? not(positive) : positive
-    if (result === undefined) draft.note('skipped', source, 'this condition cannot be said in routes')
-    return result
-  }
-
-  #branch(terms: readonly (readonly string[])[]): Branch[] | string {
-    let all: Branch[] = [{ match: everything, except: [] }]
-    for (const term of terms) {
-      const negated = term[0] === '!'
-      const named = this.#term(negated ? term.slice(1) : term)
-      if (typeof named === 'string') return named
-      let any: Any = named
-      if (negated) {
-        const turned = turn(any)
-        if (turned === undefined) {
-          all = all.map(({ match, except }) => ({ match, except: [...except, ...named] }))
-          continue
-        }
-        any = turned
-      }
-      const next: Branch[] = []
-      for (const { match, except } of all) {
-        for (const rule of any) {
-          const both = and(match, rule)
-          if (both === undefined || next.length >= maxAlternatives) return 'these tests cannot be joined in one route'
-          if (both !== 'never') next.push({ match: both, except })
-        }
-      }
-      all = next
-    }
-    return all
-  }
-
-  #term(words: readonly string[]): Any | string {
-    if (words[0] === '{') return readTest(words.slice(1, -1))
-    const name = words[0] ?? ''
-    const tests = this.#named.get(name)
-    if (tests === undefined) {
-      const known = predefined[name]
-      if (known !== undefined) return known
-      return /^METH_[A-Z]+$/.test(name) ? [{ methods: [name.slice(5)] }] : `there is no acl ${name}`
-    }
-    const any: RouteMatch[] = []
-    for (const { words: test } of tests) {
-      const one = readTest(test)
-      if (typeof one === 'string') return one
-      any.push(...one)
-    }
-    return merged(any)
-  }
-}
-
-/** Lines of an acl that are lists of the same kind are one list. */
-function merged(any: readonly RouteMatch[]): Any {
-  const out: RouteMatch[] = []
-  for (const rule of any) {
-    const keys = Object.keys(rule) as (keyof RouteMatch)[]
-    const [key] = keys
-    const same = keys.length === 1 && ['hosts', 'prefixes', 'suffixes', 'pathsExact', 'methods', 'sources'].includes(key!) ? out.findIndex((other) => Object.keys(other).length === 1 && key! in other) : -1
-    if (same < 0) out.push(rule)
-    else out[same] = { [key!]: [...(out[same]![key!] as readonly string[]), ...(rule[key!] as readonly string[])] }
-  }
-  return out
-}
-
-/** The opposite of a rule about one header field, cookie or parameter, or about TLS. undefined: there is none. */
-function turn(any: Any): Any | undefined {
-  if (any.length !== 1) return undefined
-  const [rule] = any
-  const [key, ...more] = Object.keys(rule!)
-  if (more.length > 0) return undefined
-  if (key === 'secure') return [{ secure: rule!.secure !== true }]
-  if (key !== 'headers' && key !== 'cookies' && key !== 'query') return undefined
-  const parts = rule![key]!
-  return parts.length === 1 ? [{ [key]: [{ ...parts[0], not: true }] }] : undefined
-}
-
-/** Terms by `or`: each a list of `['!', name]`, `[name]` or `['{', …, '}']` with an optional `!` in front. */
-function split(words: readonly string[]): string[][][] {
-  const branches: string[][][] = [[]]
-  let negated = false
+/** The words after `if` as alternatives, each a list of terms that must all hold. */
+export function alternativesOf(words: readonly string[]): Term[][] {
+  const alternatives: Term[][] = [[]]
+  let isNegated = false
   for (let i = 0; i < words.length; i++) {
-    let word = words[i]!
-    if (word === 'or' || word === '||') {
-      branches.push([])
+    const word = words[i]!.replace(/^!+/, '')
+    if ((words[i]!.length - word.length) % 2 === 1) isNegated = !isNegated
+    if (word === '') continue
+    if (word.toLowerCase() === 'or' || word === '||') alternatives.push([])
+    else if (word !== '{') alternatives.at(-1)!.push({ isNegated, acl: word })
+    else {
+      const found = words.indexOf('}', i)
+      const end = found < 0 ? words.length : found
+      alternatives.at(-1)!.push({ isNegated, acl: words.slice(i + 1, end) })
+      i = end
+    }
+    isNegated = false
+  }
+  return alternatives
+}
+
+/** @param words from `if` or `unless` on; none: always */
+export function readCondition(words: readonly string[], scope: Scope, line: Line): Condition {
+  if (words.length === 0) return { may: always, must: always, why: undefined }
+  if (line.hasVariables === true && words.some((word) => /\$\{?[A-Za-z_]/.test(word))) {
+    return { may: always, must: [], why: 'environment variables are not read' }
+  }
+  if (words[0] !== 'if' && words[0] !== 'unless') return { may: always, must: [], why: unsupported(words[0]!) }
+  const condition = readAlternatives(alternativesOf(words.slice(1)), scope, line)
+  if (words[0] === 'if') return condition
+  const [may, must] = [opposite(condition.must), opposite(condition.may)]
+  return { may: may ?? always, must: must ?? [], why: condition.why ?? (may && must ? undefined : cannotCombine) }
+}
+
+function opposite(branches: readonly Branch[]): Branch[] | undefined {
+  const size = branches.reduce((product, { except }) => product * (1 + except.length), 1)
+  return size > maxAlternatives || branches.length > 4 * maxAlternatives ? undefined : not(branches)
+}
+
+export function readAlternatives(alternatives: readonly (readonly Term[])[], scope: Scope, line: Line): Condition {
+  const may: Branch[] = []
+  const must: Branch[] = []
+  let why: string | undefined
+  for (const alternative of alternatives) {
+    const terms = alternative.map((term) => readTerm(term, scope, line))
+    const upper = join(terms, true, scope)
+    // One term that is false decides, whatever the unknown ones are.
+    if (upper.branches.length === 0) continue
+    const reason = terms.find((term) => term.why !== undefined)?.why ?? (upper.isExact ? undefined : cannotCombine)
+    may.push(...upper.branches)
+    must.push(...(reason === undefined ? upper : join(terms, false, scope)).branches)
+    why ??= reason
+  }
+  return { may, must, why }
+}
+
+function readTerm(term: Term, scope: Scope, line: Line): ReadTerm {
+  const { isNegated } = term
+  const tests = testsOf(term, scope)
+  if (typeof tests === 'string') return { isNegated, known: [], why: tests }
+  const results = tests.map((test) => readTest(test, scope, line))
+  const known = merged(results.flatMap((result) => (typeof result === 'string' ? [] : result)))
+  return { isNegated, known, why: results.find((result) => typeof result === 'string') }
+}
+
+/** All terms hold. `isUpper`: what is not known counts as true, otherwise as false. */
+function join(terms: readonly ReadTerm[], isUpper: boolean, { budget }: Scope): { branches: Branch[]; isExact: boolean } {
+  let branches = [...always]
+  let isExact = true
+  for (const { isNegated, known, why } of terms) {
+    if (why !== undefined && isUpper && !isNegated) continue
+    if (why !== undefined && !isUpper && isNegated) return { branches: [], isExact }
+    const any = isNegated ? negation(known) : known
+    if (any === undefined) {
+      branches = branches.map(({ match, except }) => ({ match, except: [...except, ...known] }))
       continue
     }
-    while (word.startsWith('!')) {
-      negated = !negated
-      word = word.slice(1)
-    }
-    if (word === '') continue
-    let term = [word]
-    if (word === '{') {
-      const end = words.indexOf('}', i)
-      term = ['{', ...words.slice(i + 1, end < 0 ? words.length : end), '}']
-      i = end < 0 ? words.length : end
-    }
-    branches.at(-1)!.push(negated ? ['!', ...term] : term)
-    negated = false
+    const joined = branches.length * any.length > maxAlternatives ? undefined : branches.flatMap(({ match, except }) =>
+      any.map((other) => ({ match: both(match, other, budget), except })).filter((branch) => branch.match !== 'never'))
+    const exact = joined?.filter((branch): branch is Branch => branch.match !== undefined) ?? []
+    if (exact.length !== joined?.length) isExact = false
+    if (exact.length === joined?.length || !isUpper) branches = exact
   }
-  return branches
+  return { branches, isExact }
+}
+
+/** Makes one list of the tests of an ACL that are lists of the same kind. */
+function merged(any: readonly RouteMatch[]): RouteMatch[] {
+  const keys = ['hosts', 'pathsExact', 'sources', 'prefixes', 'suffixes'] as const
+  const lists = keys.flatMap((key): RouteMatch[] => {
+    const values = [...new Set(any.flatMap((match) => match[key] ?? []))]
+    const parts = key === 'prefixes' || key === 'suffixes' ? groups(values) : values.length === 0 ? [] : [values]
+    return parts.map((part) => ({ [key]: part }))
+  })
+  return [...lists, ...any.filter((match) => keys.every((key) => match[key] === undefined))]
+}
+
+/** The opposite of a constant, or of a test of one header, cookie or parameter. undefined: it needs an exception. */
+function negation(any: readonly RouteMatch[]): readonly RouteMatch[] | undefined {
+  if (any.length === 0) return [everything]
+  if (any.some((match) => Object.keys(match).length === 0)) return []
+  const key = (['headers', 'cookies', 'query'] as const).find((list) => any[0]![list] !== undefined)
+  if (any.length > 1 || key === undefined) return undefined
+  const { not: wasNegated, ...rule } = any[0]![key]![0]!
+  return [{ [key]: [wasNegated === true ? rule : { ...rule, not: true }] }]
 }

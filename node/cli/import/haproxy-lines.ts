@@ -3,6 +3,8 @@ import type { Source } from './draft.ts'
 
 export interface Line extends Source {
   readonly words: readonly string[]
+  /** It has an environment variable without a default, so its words are not the real ones. */
+  readonly hasVariables?: boolean
 }
 
 export interface Section {
@@ -16,6 +18,7 @@ export interface Section {
 
 const sectionKinds = new Set([
   'global', 'defaults', 'frontend', 'backend', 'listen', 'resolvers', 'peers', 'userlist', 'mailers', 'program', 'cache', 'ring', 'http-errors', 'log-forward', 'fcgi-app', 'crt-store',
+  'traces', 'acme', 'log-profile',
 ])
 
 /** Behind a backslash these stand for other characters; `\xHH` does, too. */
@@ -60,26 +63,44 @@ function wordsOf(text: string): string[] {
   return words
 }
 
+/** Puts the default in place of `${NAME-default}`. */
+function withDefaults(word: string): string {
+  return word.replace(/\$\{\w{1,100}:?-([^}]{0,500})\}/g, '$1')
+}
+
 export function readSections(text: string): Section[] {
   const sections: { kind: string; name: string; rest: string[]; head: Line; lines: Line[] }[] = []
-  for (const [index, raw] of text.split(/\r?\n/).entries()) {
-    const words = wordsOf(raw)
+  /** The `.if` lines that are open. A section that begins inside one gets it as its first line. */
+  const open: Line[] = []
+  for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
+    const words = wordsOf(raw).map(withDefaults)
     if (words.length === 0) continue
-    const line: Line = { line: index + 1, text: raw, words }
+    const hasVariables = words.some((word) => (raw.includes('"') ? /\$\{?[A-Za-z_]/ : /\$\{\w/).test(word))
+    const line: Line = { line: index + 1, text: raw, words, hasVariables }
     const [kind = '', name = '', ...rest] = words
-    if (sectionKinds.has(kind)) sections.push({ kind, name, rest, head: line, lines: [] })
+    if (kind === '.if') open.push(line)
+    if (kind === '.endif') open.pop()
+    if (sectionKinds.has(kind)) sections.push({ kind, name, rest, head: line, lines: open.slice(-1) })
     else if (sections.length === 0) sections.push({ kind: '', name: '', rest: [], head: line, lines: [line] })
     else sections.at(-1)!.lines.push(line)
   }
   return sections
 }
 
-/** Milliseconds of a time of HAProxy: a number of milliseconds, or with a unit; undefined: not one. */
+const unitsMs = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3600_000, d: 24 * 3600_000 }
+
+/**
+ * Milliseconds of a time: a number of milliseconds, or one with a unit. HAProxy before 2.3 ignores the letters after
+ * the unit (`15min`, `5sec`). undefined: it is not a time.
+ */
 export function timeMs(text: string | undefined): number | undefined {
-  const match = /^(\d+)(us|ms|s|m|h|d)?$/.exec(text ?? '')
-  if (match === null) return undefined
-  const unit = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3600_000, d: 24 * 3600_000 }[match[2] as 'ms' | undefined ?? 'ms']
-  return Number(match[1]) * unit
+  const match = /^(\d{1,15})(?:(us|ms|s|m|h|d)[a-z]*)?$/.exec(text ?? '')
+  return match === null ? undefined : Number(match[1]) * unitsMs[(match[2] ?? 'ms') as 'ms']
+}
+
+/** The words of a list with spaces between them. */
+export function wordSet(list: string): ReadonlySet<string> {
+  return new Set(list.trim().split(/\s+/))
 }
 
 /** A number with `k`, `m` or `g`, as sizes of tables are written. */

@@ -1,150 +1,228 @@
-/** Frontends of HAProxy as listeners: their rules as an ordered list of routes. Pure. */
-import { duration, given, Names, type Draft, type Part, type Source } from './draft.ts'
-import type { Proxy } from './haproxy.ts'
+/** Frontends of HAProxy as listeners, one for each bind. Pure. */
+import { errorStatuses } from '../../config/http-schema.ts'
+import { Draft, duration, given, Names, type Part } from './draft.ts'
+import { accessOf, denyAll, testsOnlySources, type Access } from './haproxy-access.ts'
 import { withoutTwins, type Bind } from './haproxy-bind.ts'
-import type { HeaderEdit, Step } from './haproxy-rules.ts'
-import { everything, fieldsOf, inFront, type Entry } from './route-match.ts'
+import { cannotCombine } from './haproxy-conditions.ts'
+import { setByHaechi } from './haproxy-edits.ts'
+import { isEverything } from './haproxy-join.ts'
+import { block, boundedTime, noteUnsupported, type Context, type Entry, type HeaderEdit, type Outcome, type Phase, type Proxy, type Rate, type Scope } from './haproxy-model.ts'
+import { entriesOf, only, withPhases } from './haproxy-routes.ts'
+import { fieldsOf, type RouteMatch } from './route-match.ts'
 
-/** Routes of one listener, by the schema. */
-const maxRoutes = 1024
+/** The backends that a frontend names. */
+export function backendsOf(proxy: Proxy, { backends }: Context): Proxy[] {
+  const own = proxy.section.kind === 'listen' ? proxy.section.name : undefined
+  const names = [proxy.defaultBackend?.name ?? own, ...proxy.rules.backend.map(({ action }) => action[0])]
+  return names.flatMap((name) => backends.get(name ?? '') ?? [])
+}
 
-export function emitListeners(proxy: Proxy, pools: ReadonlyMap<string, Proxy>, draft: Draft): void {
-  const { section, binds, pool, defaultBackend, uses, rules } = proxy
-  if (proxy.stats && !pool.hasMembers && defaultBackend === undefined && uses.length === 0 && rules.steps.length + rules.redirects.length === 0) {
-    for (const { source } of binds) draft.note('needless', source, 'the console and /api/v1/metrics take the place of a page of statistics')
-    return draft.note('needless', section.head, 'the console and /api/v1/metrics take the place of a page of statistics')
+/** A frontend in TCP mode parses HTTP when its backend does. */
+export function speaksHttp(proxy: Proxy, context: Context): boolean {
+  const backends = backendsOf(proxy, context)
+  return proxy.isHttp || (backends.length > 0 && backends.every(({ isHttp }) => isHttp))
+}
+
+function isStatsPage(proxy: Proxy, context: Context): boolean {
+  const all = [proxy, ...backendsOf(proxy, context)]
+  const actions = all.flatMap(({ rules }) => [...rules.monitor, ...rules.request, ...rules.redirect]).map(({ action }) => action)
+  return all.every(({ pool }) => !pool.hasServerLines)
+    && (all.some(({ stats }) => stats.length > 0) || actions.some(([, name]) => name === 'prometheus-exporter'))
+    && !actions.some(([kind]) => kind === 'return' || kind === 'redirect')
+    && proxy.rules.backend.every(({ action }) => context.backends.has(action[0] ?? ''))
+}
+
+export function emitListeners(proxy: Proxy, context: Context): void {
+  const { draft } = context
+  const { section, binds } = proxy
+  const replaced = 'the console and /api/v1/metrics take the place of a page of statistics'
+  if (isStatsPage(proxy, context)) {
+    for (const line of [section.head, ...section.lines]) draft.note('needless', line, replaced)
+    return
   }
-  if (proxy.mode === 'http' && !proxy.forwards) draft.note('differs', section.head, 'members get X-Forwarded-For and X-Forwarded-Proto without being asked')
+  for (const line of [proxy, ...backendsOf(proxy, context)].flatMap(({ stats }) => stats)) draft.note('skipped', line, replaced)
   if (binds.length === 0) draft.note('skipped', section.head, 'it has no bind that could be taken over')
+  const isHttp = speaksHttp(proxy, context)
+  if (isHttp && !proxy.forwardsFor) draft.note('differs', section.head, 'members get X-Forwarded-For and X-Forwarded-Proto without being asked')
+  const readsSni = section.lines.some(({ words }) => words.some((word) => /req[._]ssl_sni/.test(word)))
   for (const bind of withoutTwins(binds)) {
-    const listener = listenerOf(proxy, bind, pools, draft)
-    if (listener !== undefined) draft.listeners.push(listener)
+    context.budget.steps -= section.lines.length
+    if (context.budget.steps < 0) return void block(draft, section.head, 'the file has too many rules to combine')
+    const isPassthrough = readsSni && !isHttp && bind.tls === undefined
+    const listener = proxy.requestId === undefined || !isHttp ? {} : { requestId: proxy.requestId }
+    draft.listeners.push(listenerOf({ ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }))
   }
 }
 
-/** What a route does that leads to a backend, with the edits of that backend. */
-function toBackend(backend: string, source: Source, pools: ReadonlyMap<string, Proxy>, secure: boolean, draft: Draft): Part | undefined {
-  const proxy = pools.get(backend)
-  if (proxy === undefined) {
-    draft.note('skipped', source, `there is no backend ${backend} with servers`)
-    return undefined
-  }
-  // What a listen section does with requests is done by its listener.
-  const own = proxy.section.kind === 'backend' ? proxy.rules.edits : []
-  return given({ pool: draft.name('pool', backend), headers: headersOf(own, secure), rewrite: proxy.rules.rewrite })
+/** The leading `tcp-request` rule sets that test nothing but the source. They become access lists. */
+function sourcePhases(scope: Scope, draft: Draft): Phase[] {
+  const trial = { ...scope, draft, listener: {} }
+  const all: Phase[] = ['connection', 'session', 'content']
+  const end = all.findIndex((phase) => !withPhases([phase], only({ base: '', backend: scope.proxy }), trial)
+    .every((entry) => testsOnlySources(entry) && entry.outcome.rate === undefined))
+  return end < 0 ? all : all.slice(0, end)
 }
 
-function headersOf(edits: readonly HeaderEdit[], secure: boolean): Part | undefined {
-  const here = edits.filter((edit) => edit.secure === undefined || edit.secure === secure)
-  const names = (list: HeaderEdit['list']): string[] => here.filter((edit) => edit.list === list).map(({ name }) => name)
-  const values = (list: HeaderEdit['list']): Part[] => here.filter((edit) => edit.list === list).map(({ name, value }) => ({ name, value }))
-  const lists = { setRequest: values('setRequest'), removeRequest: names('removeRequest'), setResponse: values('setResponse'), removeResponse: names('removeResponse') }
-  const used = Object.entries(lists).filter(([, list]) => list.length > 0)
-  return used.length === 0 ? undefined : Object.fromEntries(used)
-}
-
-/** Puts rules in front of `rest`, the first rule first. */
-function withSteps(steps: readonly Step[], rest: readonly Entry[], secure: boolean, draft: Draft): Entry[] {
-  let result: Entry[] = [...rest]
-  for (const { branches, action, source } of steps.toReversed()) {
-    const base = action === 'allow' ? '' : `${'redirect' in action ? 'redirect' : 'respond'}-${source.line}`
-    const then: readonly Entry[] = action === 'allow' ? rest : [{ match: everything, action, base }]
-    const next = inFront(branches, then, result, secure)
-    if (next === undefined || next.length > maxRoutes) draft.note('skipped', source, 'this rule and those behind it cannot be said in routes: THE RULE IS MISSING')
-    else result = next
-  }
-  return result
-}
-
-/** Everything that becomes of a request of HTTP, as routes. */
-function entriesOf(proxy: Proxy, pools: ReadonlyMap<string, Proxy>, secure: boolean, draft: Draft): Entry[] {
-  const { section, pool, rules, uses } = proxy
-  const own = pool.hasMembers ? { name: section.name, source: section.head } : proxy.defaultBackend
-  const through = (backend: string, action: Part): Entry[] => {
-    const { section: { kind }, rules: { steps, redirects } } = pools.get(backend)!
-    const all: Entry[] = [{ match: everything, action, base: backend }]
-    return kind === 'backend' ? withSteps([...steps, ...redirects], all, secure, draft) : all
-  }
-  const last = own === undefined ? undefined : toBackend(own.name, own.source, pools, secure, draft)
-  // HAProxy answers so where no backend takes a request.
-  let entries: Entry[] = last === undefined ? [{ match: everything, action: { respond: { status: 503 } }, base: 'none' }] : through(own!.name, last)
-  for (const { branches, backend, source } of uses.toReversed()) {
-    const action = toBackend(backend, source, pools, secure, draft)
-    if (action === undefined) continue
-    const next = inFront(branches, through(backend, action), entries, secure)
-    if (next === undefined || next.length > maxRoutes) draft.note('skipped', source, 'this rule and those behind it cannot be said in routes: THE RULE IS MISSING')
-    else entries = next
-  }
-  return withSteps([...rules.steps, ...rules.redirects], entries, secure, draft)
-}
-
-function listenerOf(proxy: Proxy, bind: Bind, pools: ReadonlyMap<string, Proxy>, draft: Draft): Part | undefined {
-  const { section, pool, rules, uses } = proxy
-  const http = proxy.mode === 'http'
-  const secure = bind.tls !== undefined
-  const names = new Names()
-  const routes: Part[] = []
-  let fallback: string | undefined
-  let protocol = http ? (secure ? 'https' : 'http') : 'tcp'
-  if (http) {
-    const entries = entriesOf(proxy, pools, secure, draft)
-    const last = entries.at(-1)!
-    const plain = Object.keys(last.match).length === 0 && Object.keys(last.action).join() === 'pool'
-    for (const { match, action, base } of plain ? entries.slice(0, -1) : entries) routes.push({ name: names.fresh(base, 'route'), ...fieldsOf(match), ...action })
-    if (plain) fallback = last.action['pool'] as string
-  } else {
-    const own = pool.hasMembers ? { name: section.name, source: section.head } : proxy.defaultBackend
-    const action = own === undefined ? undefined : toBackend(own.name, own.source, pools, secure, draft)
-    fallback = action?.['pool'] as string | undefined
-    for (const { source } of [...rules.steps, ...rules.redirects]) draft.note('skipped', source, 'a tcp listener sees no requests')
-    for (const { branches, backend, source } of uses) {
-      const to = toBackend(backend, source, pools, secure, draft)
-      if (to === undefined) continue
-      const everyone = branches.length === 1 && branches[0]!.except.length === 0 && Object.keys(branches[0]!.match).length === 0
-      if (everyone) {
-        fallback = to['pool'] as string
-        break
-      }
-      const byName = branches.filter(({ match, except }) => except.length === 0 && match.hosts !== undefined && Object.keys(match).length === 1)
-      if (secure || byName.length < branches.length) draft.note('skipped', source, secure ? 'a tcp listener has one pool' : 'connections are routed by the names that TLS clients ask for, exact or with `*.` in front')
-      if (!secure) for (const { match } of byName) routes.push({ name: names.fresh(backend, 'route'), hosts: match.hosts, pool: to['pool'] })
-    }
-    if (routes.length > 0) protocol = 'tls-passthrough'
-    else if (fallback === undefined) {
-      draft.note('skipped', bind.source, 'a tcp listener needs a pool')
-      return undefined
-    }
-  }
-  const ms = (key: string): number | undefined => pool.timeouts.get(key)
-  const idleMs = Math.max(ms('client') ?? 0, ms('server') ?? 0)
-  const tunnelMs = ms('tunnel') ?? (http || idleMs === 0 ? undefined : idleMs)
-  const headMs = ms('http-request') ?? ms('client')
-  const keepAliveMs = ms('http-keep-alive') ?? headMs
-  const { rate, maxPerSource, allow, deny } = rules
-  const lists = given({
-    ...(allow.length === 0 ? {} : { allow: [draft.accessList(`${section.name}-allow`, allow)] }),
-    ...(deny.length === 0 ? {} : { deny: [draft.accessList(`${section.name}-deny`, deny)] }),
-  })
+function listenerOf(scope: Scope): Part {
+  const { draft, frontend, bind, isHttp, globals } = scope
+  const { section } = frontend
+  // The trial must leave no notes: its rules are translated again below.
+  const guards = sourcePhases(scope, new Draft())
+  const entries = entriesOf(scope, guards)
+  const pools = new Set(entries.flatMap(({ outcome }) => outcome.backend ?? []))
+  const isBySource = !isHttp && pools.size <= 1 && entries.every(testsOnlySources)
+  const admitted = isBySource ? entries : only({ base: '', backend: frontend })
+  const access = accessOf(withPhases(guards, admitted, { ...scope, isAccessList: true }), scope.budget)
+  if (access === undefined) block(draft, section.head, 'the file has too many rules to combine')
+  const served = entries.findLast(({ outcome }) => outcome.backend !== undefined)?.outcome
+  const tunnelTimeout = tunnelOf(served?.backend, scope)
+  const traffic = isHttp ? httpFields(entries, tunnelTimeout, scope)
+    : tcpFields(isBySource && served !== undefined ? only(served) : entries, tunnelTimeout, scope)
+  const refusesAll = bind.isBlocked || access === undefined || (traffic['protocol'] === 'tcp' && traffic['pool'] === undefined)
+  const limits = [frontend.maxConnections, bind.maxConnections, globals.maxConnections].filter((limit) => limit !== undefined)
   return given({
     name: draft.fresh('listener', section.name),
     address: bind.address,
     port: bind.port,
     portEnd: bind.portEnd,
-    protocol,
-    routes: routes.length === 0 ? undefined : routes,
-    pool: fallback,
-    requestHeadTimeout: http && headMs !== undefined ? duration(headMs, 600_000) : undefined,
-    clientKeepAlive: http && keepAliveMs !== undefined ? duration(keepAliveMs) : undefined,
-    clientIdleTimeout: http && ms('client') !== undefined ? duration(ms('client')!) : undefined,
-    tunnelTimeout: tunnelMs === undefined ? undefined : duration(tunnelMs),
-    maxConnections: proxy.maxConnections,
+    ...traffic,
+    ...(traffic['protocol'] === 'tcp' ? { pool: traffic['pool'] ?? emptyPool(draft) } : {}),
+    tunnelTimeout,
+    maxConnections: limits.length === 0 ? undefined : Math.min(...limits),
     proxyProtocol: bind.acceptProxy ? 'accept' : undefined,
-    accessLog: proxy.accessLog ? {} : undefined,
-    requestId: http && proxy.requestId !== undefined ? { header: proxy.requestId } : undefined,
-    ...lists,
-    maxConnectionsPerSource: maxPerSource,
-    rateLimit: rate === undefined ? undefined : { requests: rate.count, per: duration(rate.ms, 24 * 3600_000, 100) },
-    headers: http ? headersOf(rules.edits, secure) : undefined,
-    tls: bind.tls,
+    accessLog: frontend.accessLog ? {} : undefined,
+    ...accessFields(refusesAll ? denyAll : access, bind, section.name, draft),
+    maxConnectionsPerSource: scope.listener.maxConnectionsPerSource,
+    tls: bind.tls && given({ ...bind.tls, alpn: isHttp ? undefined : bind.tls['alpn'] }),
   })
+}
+
+function accessFields(access: Access, bind: Bind, name: string, draft: Draft): Part {
+  if (access === denyAll) return { deny: [draft.accessList(`${name}-deny-all`, access.deny)] }
+  // A listener on :: takes IPv4 too.
+  const deny = [...new Set(bind.isV6Only ? [...access.deny, '0.0.0.0/0'] : access.deny)]
+  return {
+    allow: access.allow && [draft.accessList(`${name}-allow`, access.allow)],
+    deny: deny.length === 0 ? undefined : [draft.accessList(`${name}-deny`, deny)],
+  }
+}
+
+/** A pool without members, for the connections that a TCP listener refuses. */
+function emptyPool(draft: Draft): string {
+  const name = draft.name('pool', ' refused')
+  if (!draft.pools.some((pool) => pool['name'] === name)) draft.pools.push({ name, healthCheck: { type: 'none' } })
+  return name
+}
+
+/** Without `timeout tunnel`, the shorter of the client's and the server's timeout ends an idle connection. */
+function tunnelOf(backend: Proxy | undefined, { frontend }: Scope): string | undefined {
+  const sides = [frontend.pool.timeouts.get('client'), backend?.pool.timeouts.get('server')].flatMap((one) => one?.ms ?? [])
+  const ms = backend?.pool.timeouts.get('tunnel')?.ms ?? (sides.length === 0 ? undefined : Math.min(...sides))
+  return ms === undefined ? undefined : duration(ms)
+}
+
+function poolFields(backend: Proxy, tunnelTimeout: string | undefined, scope: Scope): Part {
+  const tunnel = tunnelOf(backend, scope)
+  const pool = scope.draft.name('pool', backend.section.name)
+  return tunnel === undefined || tunnel === tunnelTimeout ? { pool } : { pool, timeouts: { tunnel } }
+}
+
+function rateLimitOf(rate: Rate | undefined): Part | undefined {
+  return rate && { requests: rate.requests, per: duration(rate.perMs, 24 * 3600_000, 100) }
+}
+
+/** A route has at most 256 values in a list; a longer one becomes several routes. */
+function inParts(match: RouteMatch): RouteMatch[] {
+  const key = (['hosts', 'sources', 'pathsExact'] as const).find((name) => (match[name]?.length ?? 0) > 256)
+  if (key === undefined) return [match]
+  const list = match[key]!
+  return Array.from({ length: Math.ceil(list.length / 256) }, (_, i) => list.slice(256 * i, 256 * (i + 1)))
+    .flatMap((part) => inParts({ ...match, [key]: part }))
+}
+
+function tcpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
+  const { draft, frontend } = scope
+  const names = new Names()
+  const routes: Part[] = []
+  const rateLimit = rateLimitOf(entries.find(({ outcome }) => outcome.rate !== undefined)?.outcome.rate)
+  let pool: unknown
+  for (const { match, outcome } of entries) {
+    // Only the SNI name selects a pool. Where another test would, the whole name is refused.
+    const isExact = Object.keys(match).every((key) => key === 'hosts')
+    const { base, backend } = isExact ? outcome : block(draft, frontend.section.head, cannotCombine)
+    if (match.hosts === undefined) {
+      pool = backend && poolFields(backend, tunnelTimeout, scope)['pool']
+      break
+    }
+    const target = backend === undefined ? { pool: emptyPool(draft) } : poolFields(backend, tunnelTimeout, scope)
+    for (const { hosts } of inParts({ hosts: match.hosts })) routes.push({ name: names.fresh(base, 'route'), hosts, ...target })
+  }
+  if (!scope.isPassthrough || (routes.length === 0 && pool === undefined)) return { protocol: 'tcp', pool, rateLimit }
+  draft.note('differs', frontend.section.head, 'a tls-passthrough listener serves only clients that begin with a TLS handshake')
+  return { protocol: 'tls-passthrough', routes, pool, rateLimit }
+}
+
+function headersOf(edits: readonly HeaderEdit[]): Part | undefined {
+  const lists = (['Request', 'Response'] as const).flatMap((side) => {
+    const own = edits.filter((edit) => edit.side === side)
+    const set = own.filter(({ value }) => value !== undefined).map(({ name, value, variables }) => given({ name, value, variables }))
+    return [[`set${side}`, set], [`remove${side}`, own.filter(({ value }) => value === undefined).map(({ name }) => name)]] as const
+  })
+  return edits.length === 0 ? undefined : Object.fromEntries(lists.filter(([, list]) => list.length > 0))
+}
+
+function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
+  const { draft, frontend, bind, listener } = scope
+  // What all requests to members have in common is set once, on the listener.
+  const served = entries.map(({ outcome }) => outcome).filter(({ backend }) => backend !== undefined)
+  const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+  const shared = <Key extends keyof Outcome>(key: Key): Outcome[Key] | undefined =>
+    served.every((outcome) => same(outcome[key], served[0]![key])) ? served[0]?.[key] : undefined
+  const edits = (served[0]?.edits ?? []).filter((edit) => served.every((other) => other.edits?.some((one) => same(one, edit))))
+  const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
+  const names = new Names()
+  const routes: Part[] = []
+  let pool: unknown
+  for (const { match, outcome } of entries) {
+    const { backend, respond, redirect, rewrite, rewriteResponse, forwardedProto } = outcome
+    if (forwardedProto?.isSame === false) draft.note('skipped', forwardedProto.line, setByHaechi('X-Forwarded-Proto'))
+    const action = given({
+      ...(backend && poolFields(backend, tunnelTimeout, scope)), respond, redirect, rewrite, rewriteResponse,
+      headers: headersOf((outcome.edits ?? []).filter((edit) => !edits.some((one) => same(one, edit)))),
+      rateLimit: rate === undefined ? rateLimitOf(outcome.rate) : undefined,
+      maxRequestBodyBytes: maxRequestBodyBytes === undefined ? outcome.maxRequestBodyBytes : undefined,
+    })
+    if (isEverything(match) && Object.keys(action).join() === 'pool') pool = action['pool']
+    else for (const part of inParts(match)) routes.push({ name: names.fresh(outcome.base, 'route'), ...fieldsOf(part), ...action })
+  }
+  const { timeouts } = frontend.pool
+  const client = timeouts.get('client')
+  const head = timeouts.get('http-request')
+  const keepAlive = timeouts.get('http-keep-alive') ?? head ?? client
+  return {
+    protocol: bind.tls === undefined ? 'http' : 'https',
+    routes: routes.length === 0 ? undefined : routes,
+    pool,
+    requestHeadTimeout: head ? boundedTime(head.ms, 1, 600_000, draft, head.line) : client && duration(client.ms, 600_000),
+    clientKeepAlive: keepAlive && duration(keepAlive.ms),
+    clientIdleTimeout: client && duration(client.ms),
+    requestId: listener.requestId && { header: listener.requestId },
+    rateLimit: rateLimitOf(rate),
+    maxRequestBodyBytes,
+    headers: headersOf(edits),
+    errorPages: errorPagesOf(served, scope),
+  }
+}
+
+function errorPagesOf(served: readonly Outcome[], { frontend, draft }: Scope): Part[] | undefined {
+  const isOwnError = (status: number): boolean => (errorStatuses as readonly number[]).includes(status)
+  for (const backend of new Set(served.map((outcome) => outcome.backend!))) {
+    for (const [status, { line }] of backend.errorPages) {
+      // The page for 503 of a backend is the maintenance page of its pool.
+      const isLost = isOwnError(status) && status !== 503 && frontend.errorPages.get(status)?.line !== line
+      if (isLost) noteUnsupported(draft, line, `backend ${line.words[0]} ${status}`)
+    }
+  }
+  const pages = [...frontend.errorPages].filter(([status]) => isOwnError(status))
+  return pages.length === 0 ? undefined : pages.map(([status, { contentType, body }]) => ({ statuses: [status], contentType, body }))
 }
