@@ -36,7 +36,7 @@ const sources: readonly Source[] = [
   { files: ['node/proxy/tls/contexts.ts', 'node/nat/{forwarding,kernel}.ts'], errors: true },
   { files: ['consensus/core/{leadership,membership,raft}.ts', 'consensus/{driver,proposals}.ts'] },
   { files: ['appliance-image/agent/{updates,rauc}.ts', 'appliance-image/health/*.ts'] },
-  { files: ['node/cli/import/*.ts'], without: ['body'] },
+  { files: ['node/cli/import/*.ts'], without: ['body', 'wordSet', 'monitorPage'] },
 ]
 
 for (const source of sources) {

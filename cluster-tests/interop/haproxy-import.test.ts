@@ -37,10 +37,10 @@ frontend headers
   http-request set-header X-Forwarded-For %[src]
   http-request set-header X-Site %[req.hdr(host)]-%[ssl_fc]
   http-request set-header X-Zone office if { src 127.0.0.2 }
-  http-request del-header X-Role unless { src 127.0.0.3 }
+  http-request del-header X-Tags unless { src 127.0.0.3 }
   http-request redirect prefix https://www.example.com code 308 if { hdr_beg(host) old. }
   http-response set-header X-Served front
-  use_backend api if { hdr(X-Tags) -i beta }
+  use_backend api if { hdr(X-Group) -i beta }
   use_backend static if { hdr(host) -i static.test } !{ hdr_beg(X-Role) edit }
   use_backend closed if { hdr(host) closed.test }
   default_backend web
@@ -84,7 +84,7 @@ function probesOf(frontend: string): Probe[] {
   const methods = own.includes('METH_') ? ['GET', 'DELETE'] : ['GET']
   return [...new Set(['/', ...paths])].flatMap((path) => methods.flatMap((method) =>
     ['127.0.0.1', '127.0.0.2', '127.0.0.3'].flatMap((localAddress) =>
-      [{}, ...headers].map((more) => ({ path, method, localAddress, headers: { host: 'static.test', ...more } })))))
+      [{}, ...headers].map((more) => ({ path, method, localAddress, headers: { host: 'static.test', 'x-tags': 'a', ...more } })))))
 }
 
 /** A member that responds with its name and what it received. */

@@ -59,7 +59,7 @@ function listedCertificates(path: string, { files, globals }: Context): string[]
   if (typeof lines === 'string') return lines
   const options = lines.map((line) => /\[(.*)\]/.exec(line.slice(0, 2000))?.[1]?.replace(/\b(alpn|ocsp-update) \S+/g, '').trim())
   const lost = options.find((text) => text !== undefined && text !== '')
-  return lost === undefined ? lines.map((line) => line.split(/\s/)[0]!) : unsupported(`crt-list [${lost}]`)
+  return lost === undefined ? lines.map((line) => line.split(/\s/)[0]!) : unsupported(lost)
 }
 
 /** @param start index of the word with the addresses; the options follow it */

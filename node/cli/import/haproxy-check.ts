@@ -194,7 +194,7 @@ class CheckReader {
       : first === 'binary' ? ['contains', fromHex(second)]
       : first === 'rstring' && patternFault(pattern) === undefined ? ['pattern', pattern] : []
     if (key === undefined || text === undefined || text === '' || text.length > 1024 || line.hasVariables === true) return this.#lose(line)
-    if (key === 'send' && /^auth /i.test(text)) this.#draft.note('differs', { ...line, text: 'tcp-check send AUTH' }, 'viewers can read the steps of a check; the redis check keeps its password encrypted')
+    if (key === 'send' && /^auth /i.test(text)) this.#draft.note('differs', { ...line, text: line.text.replace(/(auth).*/i, '$1') }, 'viewers can read the steps of a check; the redis check keeps its password encrypted')
     const last = this.#steps.at(-1)
     const sent = last !== undefined && Object.keys(last).join() === 'send' ? String(last['send']) : undefined
     if (sent !== undefined && key !== 'send') last![key] = text

@@ -74,9 +74,6 @@ export function alternativesOf(words: readonly string[]): Term[][] {
 /** @param words from `if` or `unless` on; none: always */
 export function readCondition(words: readonly string[], scope: Scope, line: Line): Condition {
   if (words.length === 0) return { may: always, must: always, why: undefined }
-  if (line.hasVariables === true && words.some((word) => /\$\{?[A-Za-z_]/.test(word))) {
-    return { may: always, must: [], why: 'environment variables are not read' }
-  }
   if (words[0] !== 'if' && words[0] !== 'unless') return { may: always, must: [], why: unsupported(words[0]!) }
   const condition = readAlternatives(alternativesOf(words.slice(1)), scope, line)
   if (words[0] === 'if') return condition
@@ -108,7 +105,8 @@ export function readAlternatives(alternatives: readonly (readonly Term[])[], sco
 
 function readTerm(term: Term, scope: Scope, line: Line): ReadTerm {
   const { isNegated } = term
-  const tests = testsOf(term, scope)
+  const hasVariables = line.hasVariables === true && [term.acl].flat().some((word) => /\$\{?[A-Za-z_]/.test(word))
+  const tests = hasVariables ? 'environment variables are not read' : testsOf(term, scope)
   if (typeof tests === 'string') return { isNegated, known: [], why: tests }
   const results = tests.map((test) => readTest(test, scope, line))
   const known = merged(results.flatMap((result) => (typeof result === 'string' ? [] : result)))

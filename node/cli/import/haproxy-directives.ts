@@ -169,9 +169,9 @@ function takeOption(proxy: Proxy, line: Line, { draft }: Context): boolean {
 function takeTimeout({ pool }: Proxy, name: string, text: string | undefined, line: Line, { draft }: Context): void {
   const ms = timeMs(text)
   if (ms === undefined) return draft.note('skipped', line, 'not a time')
-  if (name === 'tarpit') return noteHarmless(draft, line, `timeout ${name}`)
+  if (name === 'tarpit') return noteHarmless(draft, line, name)
   if (name === 'client-fin' || name === 'server-fin') return draft.note('differs', line, 'a half-closed connection has the timeout of an open one')
-  if (!timeouts.has(name)) return noteUnsupported(draft, line, `timeout ${name}`)
+  if (!timeouts.has(name)) return noteUnsupported(draft, line, line.words.slice(0, 2).join(' '))
   // 0 is no limit.
   if (ms === 0 || ms > maxTimeoutMs) draft.note('differs', line, 'the longest timeout that Haechi allows is used')
   pool.timeouts.set(name, { ms: ms === 0 ? maxTimeoutMs : Math.min(ms, maxTimeoutMs), line })

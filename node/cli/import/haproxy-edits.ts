@@ -55,8 +55,8 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
   const format = rest.join(' ')
   const isRemoval = kind === 'del-header'
   if (isRemoval && rest.length > 0 && format !== '-m str') {
-    if (!isResponse) return { kind: 'block', why: unsupported(`del-header ${format}`) }
-    noteUnsupported(draft, line, `del-header ${format}`)
+    if (!isResponse) return { kind: 'block', why: unsupported(`${kind} ${format}`) }
+    noteUnsupported(draft, line, `${kind} ${format}`)
     return { kind: 'none' }
   }
   if (!isResponse && !isRemoval && uniqueId.test(format)) listener.requestId ??= name

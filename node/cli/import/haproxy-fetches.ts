@@ -145,7 +145,7 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
       if (how !== 'str' || values.length > 16 || !values.every((value) => /^[A-Z]{1,20}$/i.test(value))) return undefined
       return values.length === 0 ? [] : [{ methods: values.map((value) => value.toUpperCase()) }]
     case 'hdr': case 'req.hdr':
-      if (how === 'reg') scope.draft.note('differs', source, 'the regular expression can match across commas')
+      if (how === 'reg') scope.draft.note('differs', source, 'a match of the regular expression can span commas')
       return named('headers', argument, test, true)
     case 'req.fhdr':
       return named('headers', argument, test, false)

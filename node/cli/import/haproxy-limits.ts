@@ -82,5 +82,5 @@ function counterLimit(test: string, others: Term[], { line }: Rule, scope: Scope
   if (perMs === undefined || (counter === 'conn_rate') === scope.isHttp) return undefined
   draft.note('differs', line, 'the rate is a token bucket for each listener or route, and an HTTP client over it gets status 429')
   const apply: Change['apply'] = (outcome) => ({ ...outcome, rate: stricter({ requests, perMs }, outcome.rate) })
-  return { change: { kind: 'change', apply }, condition }
+  return { change: { kind: 'change', apply, coversReplies: true }, condition }
 }

@@ -72,7 +72,7 @@ export function readSections(text: string): Section[] {
   const sections: { kind: string; name: string; rest: string[]; head: Line; lines: Line[] }[] = []
   /** The `.if` lines that are open. A section that begins inside one gets it as its first line. */
   const open: Line[] = []
-  for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
+  for (const [index, raw] of text.split(text.includes('\n') ? /\r?\n/ : '\r').entries()) {
     const words = wordsOf(raw).map(withDefaults)
     if (words.length === 0) continue
     const hasVariables = words.some((word) => (raw.includes('"') ? /\$\{?[A-Za-z_]/ : /\$\{\w/).test(word))

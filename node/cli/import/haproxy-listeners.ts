@@ -176,8 +176,9 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
   // What all requests to members have in common is set once, on the listener.
   const served = entries.map(({ outcome }) => outcome).filter(({ backend }) => backend !== undefined)
   const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+  const model = served[0] ?? entries.at(-1)!.outcome
   const shared = <Key extends keyof Outcome>(key: Key): Outcome[Key] | undefined =>
-    served.every((outcome) => same(outcome[key], served[0]![key])) ? served[0]?.[key] : undefined
+    served.every((outcome) => same(outcome[key], model[key])) ? model[key] : undefined
   const edits = (served[0]?.edits ?? []).filter((edit) => served.every((other) => other.edits?.some((one) => same(one, edit))))
   const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
   const names = new Names()
@@ -220,7 +221,7 @@ function errorPagesOf(served: readonly Outcome[], { frontend, draft }: Scope): P
     for (const [status, { line }] of backend.errorPages) {
       // The page for 503 of a backend is the maintenance page of its pool.
       const isLost = isOwnError(status) && status !== 503 && frontend.errorPages.get(status)?.line !== line
-      if (isLost) noteUnsupported(draft, line, `backend ${line.words[0]} ${status}`)
+      if (isLost) noteUnsupported(draft, line, line.words.slice(0, 2).join(' '))
     }
   }
   const pages = [...frontend.errorPages].filter(([status]) => isOwnError(status))

@@ -112,6 +112,8 @@ export interface Change {
   readonly kind: 'change'
   /** Gets the outcome of the later rules. undefined: the two cannot be combined. */
   readonly apply: (outcome: Outcome) => Outcome | undefined
+  /** It also applies to requests that get a fixed response or a redirect. */
+  readonly coversReplies?: true
   /** What later conditions see changed: `path`, `method`, `source`, or `header:` and a name in lower case. */
   readonly subject?: string
   /** What is done to all traffic if the condition cannot be translated. Left out: the traffic is refused. */

@@ -54,7 +54,7 @@ function withChange(change: Change, condition: Condition, rest: Entries, line: L
   const changed = (apply: Change['apply']): Entries => rest.map(({ match, outcome }) => {
     const wider = without(match, change.subject)
     if (testCount(wider) < testCount(match)) return { match: wider, outcome: refusal }
-    return { match, outcome: outcome.backend === undefined ? outcome : apply(outcome) ?? refusal }
+    return { match, outcome: (outcome.backend ?? change.coversReplies) === undefined ? outcome : apply(outcome) ?? refusal }
   })
   let result = condition.why === undefined ? inFront(condition.may, changed(change.apply), rest, budget) : undefined
   if (result === undefined) {

@@ -89,7 +89,7 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
       case 'port': Object.assign(more, { checkPort: number(1, 65535) }); break
       case 'addr':
         probe['address'] = addressOf(value())
-        if (probe['address'] === undefined) more.lost = unsupported(`addr ${options[i]?.text}`)
+        if (probe['address'] === undefined) more.lost = unsupported(`${option} ${options[i]?.text}`)
         break
       case 'check-sni': more.checkSni = value(); break
       case 'slowstart': pool['slowStart'] = time(0); break
@@ -129,7 +129,7 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
 function tlsNames(texts: ReadonlyMap<string, string>, { verify }: Part, address: string, line: Line, { draft, globals }: Context): Part {
   const [authority, certificate, sni, alpn] = ['ca-file', 'crt', 'sni', 'alpn'].map((option) => texts.get(option))
   const fixed = /^str\((.*)\)$/.exec(sni ?? '')?.[1]
-  if (sni !== undefined && fixed === undefined) noteUnsupported(draft, line, `sni ${sni}`)
+  if (sni !== undefined && fixed === undefined) noteUnsupported(draft, line, sni)
   const name = fixed ?? texts.get('verifyhost')
   return {
     authority: verify && authority !== undefined && authority !== '@system-ca' ? draft.authority(resolvePath(authority, globals.bases.get('ca-base'))) : undefined,

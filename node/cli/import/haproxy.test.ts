@@ -117,8 +117,8 @@ test('checks keep their TLS, port, steps and statuses', (t) => {
 
 test('members by name, by template and without a port; resolvers; reuse; closing', (t) => {
   const { pools: [pool], dns } = tcp(`mode http\nhttp-reuse never\ndefault-server on-marked-down shutdown-sessions resolvers r
-    server a App.test:80\nserver-template t 5 _http._tcp.app.test\nserver c 127.0.0.2\nresolvers r\nnameserver n 127.0.0.53:5353`)
-  t.deepEqual(pool!.members.map(({ address, port }) => `${address} ${port}`), ['app.test 80', '_http._tcp.app.test 0', '127.0.0.2 0'])
+    server a App.test:80\nserver-template t 5 _http._tcp.app.test\nserver c 192.0.2.2\nresolvers r\nnameserver n 127.0.0.53:5353`)
+  t.deepEqual(pool!.members.map(({ address, port }) => `${address} ${port}`), ['app.test 80', '_http._tcp.app.test 0', '192.0.2.2 0'])
   t.like(pool, { connectionReuse: 'never', closeOnDown: true })
   t.deepEqual(dns?.resolvers, [{ address: '127.0.0.53', port: 5353 }])
 })

@@ -42,7 +42,8 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
   const frontends = proxies.filter(({ section, isDisabled }) => section.kind !== 'backend' && !isDisabled)
   emitPools(frontends, context)
   for (const proxy of frontends) emitListeners(proxy, context)
-  draft.notes.sort((a, b) => a.line - b.line)
+  // The note that others are left out has no line, and stays last.
+  draft.notes.sort((a, b) => (a.line || Infinity) - (b.line || Infinity))
   return draft
 }
 
@@ -68,7 +69,7 @@ function readProxies(sections: readonly Section[], context: Context): Proxy[] {
       continue
     }
     // Defaults in another file can have rules, so a `from` that is not known is an unknown directive.
-    const lines = [...(base ?? [{ ...head, words: [`from ${from}`] }]), ...section.lines]
+    const lines = [...(base ?? [{ ...head, words: [['from', from].join(' ')] }]), ...section.lines]
     if (kind !== 'defaults') proxies.push(readProxy(section, lines, errorSections, context))
     else named.set(name, (last = lines))
   }

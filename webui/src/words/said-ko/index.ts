@@ -6,12 +6,15 @@ import { config } from './config.ts'
 import { dns } from './dns.ts'
 import { importKeepalived } from './import-keepalived.ts'
 import { importNotes } from './import.ts'
+import { importHaproxy } from './import-haproxy.ts'
 import { nginxImportNotes } from './import-nginx.ts'
 import { node } from './node.ts'
 import { protocolChecks } from './protocol-checks.ts'
 import { typed } from './typed.ts'
 
-export const translator = new Translator({ ...importKeepalived, ...config, ...node, ...api, ...importNotes, ...nginxImportNotes, ...protocolChecks, ...dns, ...typed })
+export const translator = new Translator({
+  ...importKeepalived, ...config, ...node, ...api, ...importNotes, ...importHaproxy, ...nginxImportNotes, ...protocolChecks, ...dns, ...typed,
+})
 
 /** Tables say the same again every second. */
 const kept = new Map<string, string>()
