@@ -215,15 +215,19 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
   }
 }
 
+/** A listener has one page for each status: that of its backends if they agree, otherwise that of the frontend. */
 function errorPagesOf(served: readonly Outcome[], { frontend, draft }: Scope): Part[] | undefined {
-  const isOwnError = (status: number): boolean => (errorStatuses as readonly number[]).includes(status)
-  for (const backend of new Set(served.map((outcome) => outcome.backend!))) {
-    for (const [status, { line }] of backend.errorPages) {
-      // The page for 503 of a backend is the maintenance page of its pool.
-      const isLost = isOwnError(status) && status !== 503 && frontend.errorPages.get(status)?.line !== line
-      if (isLost) noteUnsupported(draft, line, line.words.slice(0, 2).join(' '))
+  const backends = [...new Set(served.map((outcome) => outcome.backend!))]
+  const pages = errorStatuses.flatMap((status) => {
+    const own = frontend.errorPages.get(status)
+    // The page for 503 of a backend is the maintenance page of its pool.
+    const wanted = status === 503 ? [] : backends.map(({ errorPages }) => errorPages.get(status) ?? own)
+    const page = wanted.every((one) => one?.body === wanted[0]?.body) ? wanted[0] ?? own : own
+    for (const one of wanted) {
+      if (one === undefined || one.body === page?.body) continue
+      noteUnsupported(draft, one.line, one.line.words.slice(0, 2).join(' '))
     }
-  }
-  const pages = [...frontend.errorPages].filter(([status]) => isOwnError(status))
-  return pages.length === 0 ? undefined : pages.map(([status, { contentType, body }]) => ({ statuses: [status], contentType, body }))
+    return page === undefined ? [] : [{ statuses: [status], contentType: page.contentType, body: page.body }]
+  })
+  return pages.length === 0 ? undefined : pages
 }

@@ -7,7 +7,7 @@ import { inFront, withoutHost, withoutPath } from './haproxy-join.ts'
 import { limitsOf } from './haproxy-limits.ts'
 import type { Line } from './haproxy-lines.ts'
 import {
-  block, blocked, phases, readList, unsupported,
+  block, blocked, noteUnsupported, phases, readList, unsupported,
   type Change, type Entry, type Outcome, type Phase, type Proxy, type Rule, type Scope,
 } from './haproxy-model.ts'
 import { errorResponse } from './haproxy-replies.ts'
@@ -142,6 +142,8 @@ function withBackendRule(rule: Rule, rest: Entries, scope: Scope): Entries {
   const { line, action: [name = ''] } = rule
   const condition = readCondition(rule.condition, scope, line)
   if (condition.may.length === 0) return rest
+  // Haechi is not a forward proxy and refuses this method.
+  if (condition.may.some(({ match }) => match.methods?.includes('CONNECT'))) noteUnsupported(scope.draft, line, 'CONNECT')
   if (!name.includes('%')) return place(condition, toBackend(name, line, scope), rest, line, scope)
   const rules = mapped(rule, scope)
   if (typeof rules === 'string') return refuse(condition.may, rest, line, rules, scope)

@@ -142,6 +142,17 @@ test('list files, map files, variables and error files are followed', (t) => {
   t.deepEqual(listeners[0]!.errorPages, [{ statuses: [503], contentType: 'text/plain', body: 'later' }])
 })
 
+test('the error page of the only backend becomes that of the listener', (t) => {
+  const text = 'defaults\nmode http\nfrontend f\nbind :90\ndefault_backend b\nbackend b\nerrorfile 502 p\n'
+  const { listeners } = imported(`${text}server s 127.0.0.1:91`, { p: 'HTTP/1.0 502 Bad\n\nsorry' })
+  t.like(listeners[0]!.errorPages, [{ statuses: [502], body: 'sorry' }])
+})
+
+test('a backend for CONNECT is reported', (t) => {
+  const { notes } = web('use_backend b if METH_CONNECT').draft
+  t.deepEqual(notes.filter(({ kind }) => kind === 'skipped').map(({ line }) => line), [5])
+})
+
 test('a rate counts only what is tracked, and a size becomes a body limit', (t) => {
   const [listener] = web(`stick-table type ip size 1k store http_req_rate(1m)\nhttp-request track-sc0 src if { path_beg /login }
     http-request deny if { sc_http_req_rate(0) gt 3 } or { req.hdr_val(content-length) gt 1000 }`).listeners
