@@ -14,12 +14,12 @@ import { accepts, freePort, scratchDirectory, startProgram } from './programs.ts
 const file = String.raw`
 defaults
   mode http
-  option forwardfor
   timeout connect 30s
   timeout client 30s
   timeout server 30s
 frontend access
   bind 127.0.0.1:@access
+  option forwardfor
   acl office src -f LIST
   acl admin path_beg -i /admin
   http-request allow if { src 127.0.0.3 } { path_beg /private }
@@ -53,6 +53,7 @@ frontend layer4
 backend web
   server web 127.0.0.1:@web
 backend api
+  http-request set-header X-Forwarded-For %[src]
   http-request deny if { path_beg /api/internal } !{ src 127.0.0.2 }
   http-request set-header X-Zone api
   http-request set-path %[path,regsub(^/api/,/v2/)]
@@ -77,14 +78,17 @@ function probesOf(frontend: string): Probe[] {
   const sections = file.split(/^(?=frontend|backend)/m)
   const own = sections.find((section) => section.startsWith(`frontend ${frontend}`))!
   const rules = own + sections.filter((section) => section.startsWith('backend')).join('')
-  const paths = [...rules.matchAll(/path(?:_beg|_end)? (?:-i )?(\S+)/g)].map(([, value]) => value!).filter((value) => /^[/.]/.test(value))
+  const paths = [...rules.matchAll(/path(?:_beg|_end)? (?:-i )?(\S+)/g)].map(([, value]) => value!).filter((value) =>
+    /^[/.]/.test(value))
     .flatMap((value) => (value.startsWith('/') ? [value, `${value}x.CSS?q=1`, value.toUpperCase()] : [`/a${value}`]))
   const headers = [...own.matchAll(/\{ hdr\w*\(([\w-]+)\) (?:-i )?(\S+)/g)].flatMap(([, name, value]) =>
-    (name === 'host' ? [value, `${value}x`] : [value, `a, ${value}`, `${value}x`, `x${value}`]).map((one) => ({ [name!]: one })))
+    (name === 'host' ? [value, `${value}x`]
+      : [value, `a, ${value}`, `${value}x`, `x${value}`]).map((one) => ({ [name!]: one })))
   const methods = own.includes('METH_') ? ['GET', 'DELETE'] : ['GET']
   return [...new Set(['/', ...paths])].flatMap((path) => methods.flatMap((method) =>
     ['127.0.0.1', '127.0.0.2', '127.0.0.3'].flatMap((localAddress) =>
-      [{}, ...headers].map((more) => ({ path, method, localAddress, headers: { host: 'static.test', 'x-tags': 'a', ...more } })))))
+      [{}, ...headers].map((more) =>
+        ({ path, method, localAddress, headers: { host: 'static.test', 'x-tags': 'a', ...more } })))))
 }
 
 /** A member that responds with its name and what it received. */
@@ -110,7 +114,8 @@ function ask(port: number, probe: Probe): Promise<object> {
   })
 }
 
-testOnTransports(['haproxy'], 'an imported file gives the status, member and headers that HAProxy gives', async (t, transport) => {
+testOnTransports(['haproxy'], 'an imported file gives the status, member and headers that HAProxy gives',
+  async (t, transport) => {
   const directory = scratchDirectory(t)
   const list = join(directory, 'office.lst')
   writeFileSync(list, '# The office\n127.0.0.2\n')
@@ -119,7 +124,8 @@ testOnTransports(['haproxy'], 'an imported file gives the status, member and hea
   for (const name of ['web', 'api', 'static']) members[name] = await startMember(t, name)
   const [theirs, ours] = [{ ...members }, { ...members }]
   for (const ports of [theirs, ours]) for (const name of frontends) ports[name] = await freePort()
-  const filled = (ports: Record<string, number>): string => file.replace('LIST', list).replace(/@(\w+)/g, (_, name: string) => `${ports[name]}`)
+  const filled = (ports: Record<string, number>): string =>
+    file.replace('LIST', list).replace(/@(\w+)/g, (_, name: string) => `${ports[name]}`)
 
   writeFileSync(join(directory, 'haproxy.cfg'), `global\n  maxconn 100\n${filled(theirs)}`)
   const haproxy = startProgram(t, 'haproxy', ['-db', '-f', join(directory, 'haproxy.cfg')])
@@ -127,7 +133,8 @@ testOnTransports(['haproxy'], 'an imported file gives the status, member and hea
   t.deepEqual(draft.notes.filter(({ kind }) => kind === 'skipped'), [])
   writeFileSync(join(directory, 'haechi.json'), JSON.stringify(draft.document()))
   const main = join(import.meta.dirname, '../../node/cli/main.ts')
-  const haechi = startProgram(t, process.execPath, [main, 'run', '--config', join(directory, 'haechi.json'), '--workers', '1', '--transport', transport])
+  const haechi = startProgram(t, process.execPath,
+    [main, 'run', '--config', join(directory, 'haechi.json'), '--workers', '1', '--transport', transport])
   await haproxy.until('HAProxy listens', () => accepts(theirs['layer4']!))
   await haechi.until('Haechi listens', () => frontends.every((name) => haechi.output().includes(`listener ${name}: `)))
 

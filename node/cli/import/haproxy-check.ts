@@ -29,7 +29,8 @@ const allStatuses = Array.from({ length: 400 }, (_, i) => 200 + i)
 const logOptions = wordSet('comment ok-status error-status tout-status on-success on-error status-code min-recv')
 
 function escaped(text: string): string {
-  const bytes = /^[\0-\xff]*$/.test(text) ? [...text].map((char) => char.charCodeAt(0)) : [...new TextEncoder().encode(text)]
+  const bytes = /^[\0-\xff]*$/.test(text) ? [...text].map((char) => char.charCodeAt(0))
+    : [...new TextEncoder().encode(text)]
   return bytes.map((byte) => {
     const named = { 9: '\\t', 10: '\\n', 13: '\\r', 92: '\\\\' }[byte]
     return named ?? (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`)
@@ -50,7 +51,8 @@ function rangesOf(statuses: readonly number[]): string {
 function statusTest(kind: string, pattern: string): ((status: number) => boolean) | undefined {
   if (kind === 'status') {
     const ranges = pattern.split(',').map((range) => range.split('-').map(Number))
-    return /^[\d,-]{3,200}$/.test(pattern) ? (status) => ranges.some(([low, high = low]) => status >= low! && status <= high!) : undefined
+    return /^[\d,-]{3,200}$/.test(pattern)
+      ? (status) => ranges.some(([low, high = low]) => status >= low! && status <= high!) : undefined
   }
   if (pattern.length > 100 || patternFault(pattern) !== undefined) return undefined
   try {
@@ -111,7 +113,8 @@ class CheckReader {
     if (host !== undefined) this.fields['host'] = host
     const slashed = path.startsWith('/') ? path : `/${path.replace(/^\*$/, '')}`
     if (slashed !== path) this.#draft.note('differs', line, `the check requests ${slashed}`)
-    if (/^[!-~]+$/.test(slashed) && /^[a-z]{1,20}$/i.test(method)) Object.assign(this.fields, { method: method.toUpperCase(), path: slashed })
+    if (/^[!-~]+$/.test(slashed) && /^[a-z]{1,20}$/i.test(method)) Object.assign(this.fields,
+      { method: method.toUpperCase(), path: slashed })
     else this.#lose(line)
   }
 
@@ -119,8 +122,9 @@ class CheckReader {
     if (/%[[a-z]/i.test(value) || line.hasVariables === true) this.#lose(line)
     else if (name.toLowerCase() === 'host' && /^[!-~]*$/.test(value)) this.fields['host'] = value
     else if (name.toLowerCase() === 'connection') noteHarmless(this.#draft, line, name)
-    else if (/^x-forwarded-/i.test(name) || headerFault(name, value, 'request') === undefined) this.#headers.push({ name, value })
-    else this.#lose(line)
+    else if (/^x-forwarded-/i.test(name) || headerFault(name, value, 'request') === undefined) {
+      this.#headers.push({ name, value })
+    } else this.#lose(line)
   }
 
   rule(line: Line): void {
@@ -137,7 +141,9 @@ class CheckReader {
   }
 
   #connect(args: readonly string[], line: Line): void {
-    if (++this.#connects > 1 || this.#steps.length > 0 || this.#statuses !== undefined) return this.#lose(line, 'a health check has one connection')
+    if (++this.#connects > 1 || this.#steps.length > 0 || this.#statuses !== undefined) {
+      return this.#lose(line, 'a health check has one connection')
+    }
     const connect: Connect = { isSecure: false, sendsProxy: false }
     for (let i = 0; i < args.length; i++) {
       const word = args[i]!
@@ -168,10 +174,13 @@ class CheckReader {
 
   #expect(args: readonly string[], line: Line): void {
     const isNegated = args[0]?.startsWith('!') === true
-    const [kind = '', pattern = '', ...more] = args.map((word, i) => (i === 0 ? word.replace(/^!/, '') : word)).filter((word) => word !== '')
+    const [kind = '', pattern = '', ...more] =
+      args.map((word, i) => (i === 0 ? word.replace(/^!/, '') : word)).filter((word) => word !== '')
     // With any `expect` rule, the default of 2xx and 3xx no longer applies.
     this.#statuses ??= allStatuses
-    if (more.length > 0) this.#draft.note('differs', line, 'HAProxy ignores the words after the pattern, and so does the import')
+    if (more.length > 0) {
+      this.#draft.note('differs', line, 'HAProxy ignores the words after the pattern, and so does the import')
+    }
     if (kind === 'status' || kind === 'rstatus') {
       const test = statusTest(kind, pattern)
       const left = this.#statuses.filter((status) => test !== undefined && test(status) !== isNegated)
@@ -179,22 +188,29 @@ class CheckReader {
       else this.#statuses = left
       return
     }
-    const isFree = !isNegated && this.fields['method'] !== 'HEAD' && (this.fields['expectBody'] ?? this.fields['expectBodyPattern']) === undefined
+    const isFree = !isNegated && this.fields['method'] !== 'HEAD'
+      && (this.fields['expectBody'] ?? this.fields['expectBodyPattern']) === undefined
     if (isFree && kind === 'string' && /^[ -~]{1,256}$/.test(pattern)) this.fields['expectBody'] = pattern
-    else if (isFree && kind === 'rstring' && patternFault(pattern) === undefined) this.fields['expectBodyPattern'] = pattern
-    else this.#lose(line)
+    else if (isFree && kind === 'rstring' && patternFault(pattern) === undefined) {
+      this.fields['expectBodyPattern'] = pattern
+    } else this.#lose(line)
   }
 
   #step(action: string, [first = '', second = '']: readonly string[], line: Line): void {
-    const pattern = second.replace(/[\0-\x1f]/g, escaped)
+    const pattern = second.replace(/[^ -~]/g, escaped)
     const [key, text] = action === 'send' ? ['send', escaped(first)]
       : action === 'send-binary' ? ['send', fromHex(first)]
       : action !== 'expect' ? []
       : first === 'string' ? ['contains', escaped(second)]
       : first === 'binary' ? ['contains', fromHex(second)]
       : first === 'rstring' && patternFault(pattern) === undefined ? ['pattern', pattern] : []
-    if (key === undefined || text === undefined || text === '' || text.length > 1024 || line.hasVariables === true) return this.#lose(line)
-    if (key === 'send' && /^auth /i.test(text)) this.#draft.note('differs', { ...line, text: line.text.replace(/(auth).*/i, '$1') }, 'viewers can read the steps of a check; the redis check keeps its password encrypted')
+    if (key === undefined || text === undefined || text === '' || text.length > 1024 || line.hasVariables === true) {
+      return this.#lose(line)
+    }
+    if (key === 'send' && /^auth /i.test(text)) {
+      this.#draft.note('differs', { ...line, text: line.text.replace(/(auth).*/i, '$1') },
+        'viewers can read the steps of a check; the redis check keeps its password encrypted')
+    }
     const last = this.#steps.at(-1)
     const sent = last !== undefined && Object.keys(last).join() === 'send' ? String(last['send']) : undefined
     if (sent !== undefined && key !== 'send') last![key] = text

@@ -114,7 +114,9 @@ function readTerm(term: Term, scope: Scope, line: Line): ReadTerm {
 }
 
 /** All terms hold. `isUpper`: what is not known counts as true, otherwise as false. */
-function join(terms: readonly ReadTerm[], isUpper: boolean, { budget }: Scope): { branches: Branch[]; isExact: boolean } {
+function join(
+  terms: readonly ReadTerm[], isUpper: boolean, { budget }: Scope,
+): { branches: Branch[]; isExact: boolean } {
   let branches = [...always]
   let isExact = true
   for (const { isNegated, known, why } of terms) {

@@ -6,7 +6,9 @@ import { errorStatuses } from '../../config/http-schema.ts'
 import { readBind } from './haproxy-bind.ts'
 import { modernAction } from './haproxy-edits.ts'
 import { conditional, timeMs, wordSet, type Line, type Section } from './haproxy-lines.ts'
-import { block, bounded, noteHarmless, noteUnsupported, unsupported, type Context, type Phase, type Proxy } from './haproxy-model.ts'
+import {
+  block, bounded, noteHarmless, noteUnsupported, unsupported, type Context, type Phase, type Proxy,
+} from './haproxy-model.ts'
 import { readErrorFile } from './haproxy-replies.ts'
 
 /** They concern logs, tuning or administration. */
@@ -29,25 +31,30 @@ const lostOptions = wordSet(`originalto forwarded persist accept-invalid-http-re
 const lostFilters = wordSet('compression cache trace bwlim-in bwlim-out')
 
 const timeouts = wordSet('connect client server http-request http-keep-alive tunnel queue check')
-const oldTimeouts: ReadonlyMap<string, string> = new Map([['contimeout', 'connect'], ['clitimeout', 'client'], ['srvtimeout', 'server']])
+const oldTimeouts: ReadonlyMap<string, string> =
+  new Map([['contimeout', 'connect'], ['clitimeout', 'client'], ['srvtimeout', 'server']])
 const maxTimeoutMs = 24 * 24 * 3600_000
 const monitorPage = '<html><body><h1>200 OK</h1>\nService ready.\n</body></html>\n'
 
 /** @param errorSections `http-errors` sections by name */
-export function readDirective(proxy: Proxy, line: Line, errorSections: ReadonlyMap<string, Section>, context: Context): void {
+export function readDirective(
+  proxy: Proxy, line: Line, errorSections: ReadonlyMap<string, Section>, context: Context,
+): void {
   const { draft } = context
   const [keyword = '', first = '', ...rest] = line.words
   const isKnown = takeRule(proxy, line, context) || proxy.pool.take(line, context) || takeSetting(proxy, line, context)
   if (isKnown) return
   if (keyword === 'errorfiles' && errorSections.has(first)) {
-    const wanted = errorSections.get(first)!.lines.filter(({ words }) => rest.length === 0 || rest.includes(words[1] ?? ''))
+    const wanted =
+      errorSections.get(first)!.lines.filter(({ words }) => rest.length === 0 || rest.includes(words[1] ?? ''))
     for (const one of wanted) takeErrorFile(proxy, one, context)
   } else if (harmless.has(keyword)) noteHarmless(draft, line, keyword)
   else if (lost.has(keyword) || (keyword === 'filter' && lostFilters.has(first))) noteUnsupported(draft, line, keyword)
   else if (keyword === 'option' && harmlessOptions.has(first)) noteHarmless(draft, line, first)
   else if (keyword === 'option' && lostOptions.has(first)) noteUnsupported(draft, line, first)
-  else if (keyword === 'option' && connectionOptions.has(first)) draft.note('differs', line, 'connections are kept alive and reused; see `connectionReuse`')
-  else {
+  else if (keyword === 'option' && connectionOptions.has(first)) {
+    draft.note('differs', line, 'connections are kept alive and reused; see `connectionReuse`')
+  } else {
     block(draft, line, unsupported(['option', 'filter', 'mode'].includes(keyword) ? `${keyword} ${first}` : keyword))
     proxy.blockedBy ??= line
   }
@@ -56,7 +63,8 @@ export function readDirective(proxy: Proxy, line: Line, errorSections: ReadonlyM
 function takeRule({ rules, isHttp, section }: Proxy, line: Line, { draft }: Context): boolean {
   const [keyword = '', first = ''] = line.words
   const add = (phase: Phase, words: readonly string[]): true => {
-    const isForHttp = ['monitor', 'request', 'legacy', 'redirect', 'response'].includes(phase) && keyword !== 'tcp-response'
+    const isForHttp = ['monitor', 'request', 'legacy', 'redirect', 'response'].includes(phase)
+      && keyword !== 'tcp-response'
     if (isForHttp && !isHttp) draft.note('needless', line, 'HAProxy ignores this rule without `mode http`')
     else rules[phase].push({ line, ...conditional(words) })
     return true
@@ -72,7 +80,8 @@ function takeRule({ rules, isHttp, section }: Proxy, line: Line, { draft }: Cont
       return add('monitor', ['deny', ...line.words.slice(1)])
     case 'monitor-uri':
       if (section.kind === 'backend') return true
-      return add('monitor', ['return', 'content-type', 'text/html', 'string', monitorPage, 'if', '{', 'path', first, '}'])
+      return add('monitor',
+        ['return', 'content-type', 'text/html', 'string', monitorPage, 'if', '{', 'path', first, '}'])
     case 'tcp-request': case 'tcp-response':
       if (first === 'inspect-delay') draft.note('needless', line, 'a ClientHello or a request is waited for without it')
       else if (keyword === 'tcp-response') add('response', line.words.slice(2))
@@ -133,8 +142,9 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
       draft.note('needless', line, 'see `accessLog` of listeners')
       return true
     case 'no':
-      if (first === 'option' && rest[0] === 'redispatch') draft.note('differs', line, 'each further attempt goes to another member at once')
-      else draft.note('needless', line, `${first} ${rest[0] ?? ''} is not set`)
+      if (first === 'option' && rest[0] === 'redispatch') {
+        draft.note('differs', line, 'each further attempt goes to another member at once')
+      } else draft.note('needless', line, `${first} ${rest[0] ?? ''} is not set`)
       return true
     case 'option':
       return takeOption(proxy, line, context)
@@ -152,11 +162,16 @@ function takeOption(proxy: Proxy, line: Line, { draft }: Context): boolean {
   }
   if (name !== 'forwardfor') return false
   proxy.forwardsFor = true
-  draft.note('differs', line, 'what clients say in X-Forwarded-For is replaced; where another proxy of yours stands in front: `forwardedHeaders: append`')
+  draft.note('differs', line,
+    'what clients say in X-Forwarded-For is replaced; where another proxy of yours stands in front: `forwardedHeaders: append`')
   for (let i = 0; i < options.length; i++) {
     const option = options[i]!
     if (option === 'header') {
-      if (proxy.isHttp) proxy.rules.server.push({ line, action: ['set-header', options[i + 1] ?? '', '%[src]'], condition: [] })
+      // In HAProxy, `option forwardfor` of a backend replaces the name that the frontend gives.
+      draft.note('differs', line, 'the header is set for every client')
+      if (proxy.isHttp) {
+        proxy.rules.server.push({ line, action: ['set-header', options[i + 1] ?? '', '%[src]'], condition: [] })
+      }
       i++
     } else if (option === 'except' || option === 'if-none') {
       draft.note('differs', line, 'the header is set for every client')
@@ -170,7 +185,9 @@ function takeTimeout({ pool }: Proxy, name: string, text: string | undefined, li
   const ms = timeMs(text)
   if (ms === undefined) return draft.note('skipped', line, 'not a time')
   if (name === 'tarpit') return noteHarmless(draft, line, name)
-  if (name === 'client-fin' || name === 'server-fin') return draft.note('differs', line, 'a half-closed connection has the timeout of an open one')
+  if (name === 'client-fin' || name === 'server-fin') {
+    return draft.note('differs', line, 'a half-closed connection has the timeout of an open one')
+  }
   if (!timeouts.has(name)) return noteUnsupported(draft, line, line.words.slice(0, 2).join(' '))
   // 0 is no limit.
   if (ms === 0 || ms > maxTimeoutMs) draft.note('differs', line, 'the longest timeout that Haechi allows is used')
@@ -181,7 +198,9 @@ function takeErrorFile({ errorPages, isHttp }: Proxy, line: Line, { draft, files
   const [, code, path = ''] = line.words
   const status = Number(code)
   if (!isHttp) return
-  if (![...errorStatuses, 403].includes(status)) return draft.note('needless', line, `Haechi has no error response with status ${code}`)
+  if (![...errorStatuses, 403].includes(status)) {
+    return draft.note('needless', line, `Haechi has no error response with status ${code}`)
+  }
   // An empty file makes HAProxy close the connection without a response.
   const page = path === '/dev/null' ? unsupported(path) : readErrorFile(path, status, line, files)
   if (typeof page === 'string') draft.note('skipped', line, page)

@@ -1,7 +1,9 @@
 /** HAProxy actions that change headers and paths. Pure. */
 import { given, groupsOf, headerFault, patternFault, type Part } from './draft.ts'
 import type { Line } from './haproxy-lines.ts'
-import { noteUnsupported, unsupported, type Change, type Effect, type HeaderEdit, type Outcome, type Scope } from './haproxy-model.ts'
+import {
+  noteUnsupported, unsupported, type Change, type Effect, type HeaderEdit, type Outcome, type Scope,
+} from './haproxy-model.ts'
 
 const variables: ReadonlyMap<string, string> = new Map(Object.entries({
   '%ci': 'client_ip', '%[src]': 'client_ip', '%cp': 'client_port', '%[src_port]': 'client_port',
@@ -71,7 +73,8 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
     if (isSame || lower === 'x-forwarded-for') draft.note(isSame ? 'needless' : 'skipped', line, setByHaechi(name))
     if (lower === 'x-forwarded-for') return omitted(subject)
     // Another value is reported only if a request with it reaches a member; many are redirected.
-    return { kind: 'change', subject, apply: (outcome) => ({ forwardedProto: { line, isSame }, ...outcome }), fallback: unchanged }
+    return { kind: 'change', subject, apply: (outcome) => ({ forwardedProto: { line, isSame }, ...outcome }),
+      fallback: unchanged }
   }
   if (!isResponse && lower === 'host' && !isRemoval) return hostEffect(value?.value, line)
   const fault = headerFault(name, value?.value, isResponse ? 'response' : 'request')
@@ -96,22 +99,26 @@ function hostEffect(host: string | undefined, line: Line): Effect {
   if (host === undefined || !/^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(:[1-9][0-9]{0,4})?$/.test(host)) {
     return { kind: 'block', why: unsupported(line.words.slice(1, 4).join(' ')) }
   }
-  return { kind: 'change', subject: 'header:host', apply: (outcome) => ({ ...outcome, rewrite: { host, ...outcome.rewrite } }) }
+  return { kind: 'change', subject: 'header:host',
+    apply: (outcome) => ({ ...outcome, rewrite: { host, ...outcome.rewrite } }) }
 }
 
 /** The usual forms of `http-response replace-header`: a new prefix of Location, and flags for cookies. */
 export function responseRewrite([, name = '', from = '', to = '']: readonly string[]): Change | undefined {
   const change = (make: (old: Outcome['rewriteResponse']) => Part): Change => ({
     kind: 'change',
-    apply: (outcome) => ({ ...outcome, rewriteResponse: { ...outcome.rewriteResponse, ...make(outcome.rewriteResponse) } }),
+    apply: (outcome) =>
+      ({ ...outcome, rewriteResponse: { ...outcome.rewriteResponse, ...make(outcome.rewriteResponse) } }),
     fallback: unchanged,
   })
   const [, oldPrefix] = /^\^?((?:[\w:/.-]|\\[./])+)\(\.\*\)\$?$/.exec(from) ?? []
   const [, newPrefix] = /^([\w:/.-]*)\\1$/.exec(to) ?? []
   if (name.toLowerCase() === 'location' && oldPrefix !== undefined && newPrefix !== undefined) {
-    return change((old) => ({ location: [...(old?.location ?? []), { from: oldPrefix.replaceAll('\\', ''), to: newPrefix }] }))
+    return change((old) =>
+      ({ location: [...(old?.location ?? []), { from: oldPrefix.replaceAll('\\', ''), to: newPrefix }] }))
   }
-  const addsFlags = /^\^?\(\.[*+]\)\$?$/.test(from) && /^\\1(; ?(secure|httponly|samesite=(lax|strict|none)))+$/i.test(to)
+  const addsFlags = /^\^?\(\.[*+]\)\$?$/.test(from)
+    && /^\\1(; ?(secure|httponly|samesite=(lax|strict|none)))+$/i.test(to)
   if (name.toLowerCase() !== 'set-cookie' || !addsFlags) return undefined
   return change(() => given({
     cookieSecure: /secure/i.test(to) || undefined,
@@ -124,19 +131,28 @@ const asReplacement = (text: string): string => text.replaceAll('$', '$$$$').rep
 
 function pathRewrite(kind: string, from: string, to: string): { regex: string; replacement: string } | undefined {
   // The whole path is replaced, wherever the expression matched.
-  if (kind !== 'set-path') return to.includes('%[') ? undefined : { regex: `^.*?(?:${from}).*$`, replacement: asReplacement(to) }
+  if (kind !== 'set-path') {
+    return to.includes('%[') ? undefined : { regex: `^.*?(?:${from}).*$`, replacement: asReplacement(to) }
+  }
   const prefixed = /^(\/[^%]*)(%\[path\])?$/.exec(from)
-  if (prefixed !== null) return { regex: '^(/.*)$', replacement: asReplacement(prefixed[1]!) + (prefixed[2] ? '$1' : '') }
+  if (prefixed !== null) {
+    return { regex: '^(/.*)$', replacement: asReplacement(prefixed[1]!) + (prefixed[2] ? '$1' : '') }
+  }
   const call = /^%\[path,regsub\((?:"([^"]*)"|'([^']*)'|([^,()]*)),["']?([^,()"']*)["']?(?:,(g?i?))?\)\]$/.exec(from)
   const pattern = call?.[1] ?? call?.[2] ?? call?.[3]
-  if (call === null || pattern === undefined || (call[5]?.includes('g') === true && !pattern.startsWith('^'))) return undefined
+  if (call === null || pattern === undefined || (call[5]?.includes('g') === true && !pattern.startsWith('^'))) {
+    return undefined
+  }
   const flags = call[5]?.includes('i') === true ? '(?i)' : ''
   if (call[4] !== '') return { regex: flags + pattern, replacement: asReplacement(call[4]!) }
   // A replacement cannot be empty, so the rest of the path is matched and put back.
   return { regex: `${flags}(?:${pattern})(.*)$`, replacement: `$${groupsOf(pattern) + 1}` }
 }
 
-/** `set-path`, `replace-path` and `replace-uri`. A rewrite can confine clients to a part of a site, so a lost one blocks. */
+/**
+ * `set-path`, `replace-path` and `replace-uri`. A rewrite can confine clients to a part of a site, so a lost one
+ * blocks.
+ */
 export function pathEffect([kind = '', from = '', to = '', ...more]: readonly string[]): Effect {
   const rewrite = more.length > 0 ? undefined : pathRewrite(kind, from, to)
   const lost = { kind: 'block', why: unsupported(`${kind} ${from}`) } as const

@@ -46,7 +46,8 @@ export function readTest(words: readonly string[], scope: Scope, source: Source)
   if (scope.budget.steps < 0) return 'the file has too many rules to combine'
   const test = { how, values, ignoresCase }
   return connectionTest(name, test, scope, source)
-    ?? (scope.isHttp && !scope.isResponse ? requestTest(isHost ? 'host' : name, argument, test, scope, source) : undefined)
+    ?? (scope.isHttp && !scope.isResponse ? requestTest(isHost ? 'host' : name, argument, test, scope, source)
+      : undefined)
     ?? unknown
 }
 
@@ -58,7 +59,9 @@ function fetchOf(variable: string, { frontend, proxy }: Scope, source: Source): 
   const { request } = frontend.rules
   const end = request.findIndex(({ action }) => !/^(set-var|capture)/.test(action[0] ?? ''))
   const rule = request.slice(0, end < 0 ? undefined : end).find(({ action }) => action[0] === setter)
-  if (setters.length !== 1 || rule?.condition.length !== 0 || /^\s*(tcp-request|block)/.test(source.text)) return undefined
+  if (setters.length !== 1 || rule?.condition.length !== 0 || /^\s*(tcp-request|block)/.test(source.text)) {
+    return undefined
+  }
   // A variable holds only the last of several values, which is the same only for these.
   return /^(path|method|src|(req\.)?hdr\(host\))(,|$)/i.test(rule.action[1] ?? '') ? rule.action[1] : undefined
 }
@@ -138,11 +141,14 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
       if (values.some((value) => value.includes('?'))) return undefined
       if (how !== 'beg') scope.draft.note('differs', source, 'only the path is compared, not the query')
       // A rule that searches the query must not be reduced to the path.
-      return how === 'sub' || (how === 'reg' && !values.every((value) => /^\^[\w/\\-]+$/.test(value))) ? undefined : paths(test)
+      return how === 'sub' || (how === 'reg' && !values.every((value) => /^\^[\w/\\-]+$/.test(value))) ? undefined
+        : paths(test)
     case 'path':
       return paths(test)
     case 'method':
-      if (how !== 'str' || values.length > 16 || !values.every((value) => /^[A-Z]{1,20}$/i.test(value))) return undefined
+      if (how !== 'str' || values.length > 16 || !values.every((value) => /^[A-Z]{1,20}$/i.test(value))) {
+        return undefined
+      }
       return values.length === 0 ? [] : [{ methods: values.map((value) => value.toUpperCase()) }]
     case 'hdr': case 'req.hdr':
       if (how === 'reg') scope.draft.note('differs', source, 'a match of the regular expression can span commas')
@@ -195,7 +201,8 @@ function patternsOf({ how, values, ignoresCase }: Test, start = '^', end = '$'):
   const trim = (value: string): string => value.replace(new RegExp(`^${delimiters}|${delimiters}$`, 'g'), '')
   const patterns = how === 'reg'
     ? values.map((value) => value.replace(/^\^/, () => start).replace(/(?<!\\)\$$/, () => end))
-    : around && groups(delimiters === undefined ? values : values.map(trim)).map((group) => around[0] + oneOf(group) + around[1])
+    : around && groups(delimiters === undefined ? values
+      : values.map(trim)).map((group) => around[0] + oneOf(group) + around[1])
   return ignoresCase ? patterns?.map(ignoringCase) : patterns
 }
 

@@ -44,7 +44,8 @@ export function noteCiphers(draft: Draft, line: Line): void {
 }
 
 export function readGlobals(sections: readonly Section[], draft: Draft): Globals {
-  const globals: Globals = { maxConnections: undefined, bases: new Map(), bindOptions: [], serverOptions: [], stored: new Map() }
+  const globals: Globals =
+    { maxConnections: undefined, bases: new Map(), bindOptions: [], serverOptions: [], stored: new Map() }
   for (const line of sections.filter(({ kind }) => kind === 'global').flatMap(({ lines }) => lines)) {
     const [keyword = '', value = ''] = line.words
     if (keyword === 'maxconn' && /^\d+$/.test(value)) {
@@ -53,10 +54,12 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
     } else if (/^(crt|key|ca)-base$/.test(keyword)) globals.bases.set(keyword, value)
     else if (keyword === 'ssl-default-bind-options') globals.bindOptions.push(...wordsFrom(line, 1))
     else if (keyword === 'ssl-default-server-options') globals.serverOptions.push(...wordsFrom(line, 1))
-    else if (keyword === 'ssl-server-verify') globals.serverOptions.push({ text: 'verify', line }, { text: value, line })
-    else if (/^ssl-default-(bind|server)-(ciphers|ciphersuites|curves|sigalgs)$/.test(keyword)) noteCiphers(draft, line)
-    else if (requestLimits.has(keyword)) draft.note('differs', line, '`maxHeadBytes` and `maxHeaders` of a listener limit the request head')
-    else if (processSettings.has(keyword) || keyword.startsWith('tune.')) {
+    else if (keyword === 'ssl-server-verify') {
+      globals.serverOptions.push({ text: 'verify', line }, { text: value, line })
+    } else if (/^ssl-default-(bind|server)-(ciphers|ciphersuites|curves|sigalgs)$/.test(keyword)) noteCiphers(draft, line)
+    else if (requestLimits.has(keyword)) {
+      draft.note('differs', line, '`maxHeadBytes` and `maxHeaders` of a listener limit the request head')
+    } else if (processSettings.has(keyword) || keyword.startsWith('tune.')) {
       draft.note('needless', line, 'the process, its limits and its logs are set up by Haechi itself')
     } else noteUnsupported(draft, line, keyword)
   }
@@ -72,10 +75,12 @@ function readStore({ name, lines }: Section, globals: Globals, draft: Draft): vo
     if (words[0] === 'crt-base' || words[0] === 'key-base') bases.set(words[0], words[1] ?? '')
     else if (words[0] !== 'load' || file === undefined) noteUnsupported(draft, line, words[0]!)
     else {
-      const files = { file: resolvePath(file, bases.get('crt-base')), keyFile: key && resolvePath(key, bases.get('key-base')) }
+      const files =
+        { file: resolvePath(file, bases.get('crt-base')), keyFile: key && resolvePath(key, bases.get('key-base')) }
       const alias = valueAfter(words, 'alias') ?? file
       globals.stored.set(name === '' ? alias : `@${name}/${alias}`, files)
-      for (const word of words.filter((one, i) => i % 2 === 1 && !['crt', 'key', 'alias'].includes(one))) noteUnsupported(draft, line, word)
+      for (const word of words.filter((one, i) => i % 2 === 1
+        && !['crt', 'key', 'alias'].includes(one))) noteUnsupported(draft, line, word)
     }
   }
 }
@@ -86,8 +91,9 @@ export function readResolvers(sections: readonly Section[], draft: Draft): void 
   for (const { kind, name, head, lines } of sections) {
     if (kind !== 'resolvers') continue
     if (!used.has(name)) draft.note('needless', head, 'no server uses this section')
-    else if (draft.dns !== undefined) draft.note('skipped', head, 'all DNS names are resolved with the first resolvers section')
-    else draft.dns = dnsOf(lines, draft)
+    else if (draft.dns !== undefined) {
+      draft.note('skipped', head, 'all DNS names are resolved with the first resolvers section')
+    } else draft.dns = dnsOf(lines, draft)
   }
 }
 
@@ -99,9 +105,11 @@ function dnsOf(lines: readonly Line[], draft: Draft): Record<string, unknown> {
     const { host, port } = hostAndPort(second.replace(/^(udp|tcp|ipv)[46]?@/, ''))
     const address = addressOf(host)
     const ms = timeMs(second)
-    if (keyword === 'nameserver' && address !== undefined && resolvers.length < 8) resolvers.push({ address, port: whole(port, 1, 65535) ?? 53 })
-    else if (keyword === 'timeout' && first === 'retry' && ms !== undefined) queryTimeout = boundedTime(ms, 50, 30_000, draft, line)
-    else if (keyword === 'parse-resolv-conf' && !lines.some(({ words }) => words[0] === 'nameserver')) continue
+    if (keyword === 'nameserver' && address !== undefined && resolvers.length < 8) {
+      resolvers.push({ address, port: whole(port, 1, 65535) ?? 53 })
+    } else if (keyword === 'timeout' && first === 'retry' && ms !== undefined) {
+      queryTimeout = boundedTime(ms, 50, 30_000, draft, line)
+    } else if (keyword === 'parse-resolv-conf' && !lines.some(({ words }) => words[0] === 'nameserver')) continue
     else if (['hold', 'timeout', 'resolve_retries', 'accepted_payload_size'].includes(keyword)) {
       draft.note('differs', line, 'a name is looked up again after its TTL, and keeps its addresses while lookups fail')
     } else noteUnsupported(draft, line, line.words.join(' '))

@@ -39,7 +39,8 @@ function affixes(texts: readonly string[] | undefined, regex: string | undefined
   const found = form.exec(regex ?? '')
   if (found === null) return undefined
   const parts = (found[2] ?? found[3]!).match(new RegExp(`${plain}+`, 'g'))!
-  return { texts: parts.map((part) => part.replace(/\\(.)/g, '$1')), ignoresCase: found[1] !== undefined, isWhole: found[4] === '' }
+  return { texts: parts.map((part) => part.replace(/\\(.)/g, '$1')), ignoresCase: found[1] !== undefined,
+    isWhole: found[4] === '' }
 }
 
 function spelled(text: string, ignoresCase: boolean): string {

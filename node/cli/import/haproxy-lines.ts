@@ -1,4 +1,7 @@
-/** The text of a haproxy.cfg as sections of lines of words (HAProxy's configuration manual §2.2: quotes, escapes, comments). Pure. */
+/**
+ * The text of a haproxy.cfg as sections of lines of words (HAProxy's configuration manual §2.2: quotes, escapes,
+ * comments). Pure.
+ */
 import type { Source } from './draft.ts'
 
 export interface Line extends Source {
@@ -17,7 +20,8 @@ export interface Section {
 }
 
 const sectionKinds = new Set([
-  'global', 'defaults', 'frontend', 'backend', 'listen', 'resolvers', 'peers', 'userlist', 'mailers', 'program', 'cache', 'ring', 'http-errors', 'log-forward', 'fcgi-app', 'crt-store',
+  'global', 'defaults', 'frontend', 'backend', 'listen', 'resolvers', 'peers', 'userlist', 'mailers', 'program',
+    'cache', 'ring', 'http-errors', 'log-forward', 'fcgi-app', 'crt-store',
   'traces', 'acme', 'log-profile',
 ])
 
@@ -35,7 +39,8 @@ function wordsOf(text: string): string[] {
       if (char === quote) quote = ''
       else word += char
     } else if (char === '\\' && i + 1 < text.length) {
-      // In front of what would mean something to the reader of the file the backslash goes; anywhere else it is a part of the word.
+      // In front of what would mean something to the reader of the file the backslash goes; anywhere else it is a part
+      // of the word.
       const next = text[++i]!
       any = true
       const hex = next === 'x' ? /^[0-9a-f]{2}/i.exec(text.slice(i + 1, i + 3)) : null
@@ -72,7 +77,7 @@ export function readSections(text: string): Section[] {
   const sections: { kind: string; name: string; rest: string[]; head: Line; lines: Line[] }[] = []
   /** The `.if` lines that are open. A section that begins inside one gets it as its first line. */
   const open: Line[] = []
-  for (const [index, raw] of text.split(text.includes('\n') ? /\r?\n/ : '\r').entries()) {
+  for (const [index, raw] of text.split(/\r?\n/).entries()) {
     const words = wordsOf(raw).map(withDefaults)
     if (words.length === 0) continue
     const hasVariables = words.some((word) => (raw.includes('"') ? /\$\{?[A-Za-z_]/ : /\$\{\w/).test(word))
@@ -107,7 +112,8 @@ export function wordSet(list: string): ReadonlySet<string> {
 export function sizeOf(text: string | undefined): number | undefined {
   const match = /^(\d+)([kmg])?$/i.exec(text ?? '')
   if (match === null) return undefined
-  return Number(match[1]) * { k: 1024, m: 1024 ** 2, g: 1024 ** 3 }[(match[2] ?? '').toLowerCase() as 'k'] || Number(match[1])
+  return Number(match[1]) * { k: 1024, m: 1024 ** 2, g: 1024 ** 3 }[(match[2] ?? '').toLowerCase() as 'k']
+    || Number(match[1])
 }
 
 /** The word behind a keyword. */
@@ -117,7 +123,9 @@ export function valueAfter(words: readonly string[], keyword: string): string | 
 }
 
 /** Splits words at `if` or `unless`. */
-export function conditional(words: readonly string[]): { readonly action: readonly string[]; readonly condition: readonly string[] } {
+export function conditional(
+  words: readonly string[],
+): { readonly action: readonly string[]; readonly condition: readonly string[] } {
   const at = words.findIndex((word) => word === 'if' || word === 'unless')
   return at < 0 ? { action: words, condition: [] } : { action: words.slice(0, at), condition: words.slice(at) }
 }

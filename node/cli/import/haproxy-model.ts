@@ -8,7 +8,8 @@ import type { PoolDraft } from './haproxy-pool.ts'
 import type { RouteMatch } from './route-match.ts'
 
 /** The rule sets of a proxy, in the order in which HAProxy evaluates them. `allow` and `accept` end only their own. */
-export const phases = ['connection', 'session', 'content', 'monitor', 'request', 'legacy', 'redirect', 'server'] as const
+export const phases =
+  ['connection', 'session', 'content', 'monitor', 'request', 'legacy', 'redirect', 'server'] as const
 export type Phase = (typeof phases)[number] | 'response' | 'backend'
 
 export interface Rule {

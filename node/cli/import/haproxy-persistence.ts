@@ -7,28 +7,37 @@ import { bounded, boundedTime, noteUnsupported, type Context } from './haproxy-m
 const maxTtlMs = 24 * 24 * 3600_000
 
 /** A pool has one kind of persistence. A cookie wins over a table, as it does in HAProxy. */
-export function persistenceOf(lines: readonly Line[], backend: string, isHttp: boolean, context: Context): Part | undefined {
+export function persistenceOf(
+  lines: readonly Line[], backend: string, isHttp: boolean, context: Context,
+): Part | undefined {
   const { draft } = context
   const cookie = lines.findLast(({ words }) => words[0] === 'cookie')
   let result: Part | undefined
   for (const line of [cookie ?? [], lines.filter(({ words }) => words[0] !== 'cookie')].flat()) {
     const part = line === cookie ? cookieOf(line, draft) : tableOf(line, backend, context)
     if (part === undefined) continue
-    if (!isHttp && part['type'] !== 'source') draft.note('skipped', line, 'only requests of HTTP have cookies and header fields')
-    else if (result === undefined) result = part
-    else if (JSON.stringify(result) !== JSON.stringify(part)) draft.note('skipped', line, 'a pool has one kind of persistence')
+    if (!isHttp && part['type'] !== 'source') {
+      draft.note('skipped', line, 'only requests of HTTP have cookies and header fields')
+    } else if (result === undefined) result = part
+    else if (JSON.stringify(result) !== JSON.stringify(part)) {
+      draft.note('skipped', line, 'a pool has one kind of persistence')
+    }
   }
   return result
 }
 
-/** Scales the tables of all pools down to the entries that a document may have. The keys are the heads of their sections. */
+/**
+ * Scales the tables of all pools down to the entries that a document may have. The keys are the heads of their
+ * sections.
+ */
 export function fitTables(tables: ReadonlyMap<Line, Part>, draft: Draft): void {
   const entriesOf = (table: Part): number => Number(table['maxEntries'] ?? 100_000)
   const total = [...tables.values()].reduce((sum, table) => sum + entriesOf(table), 0)
   if (total <= maxSessionEntries) return
   for (const [head, table] of tables) {
     table['maxEntries'] = Math.max(1, Math.floor((entriesOf(table) * maxSessionEntries) / total))
-    draft.note('differs', head, `the persistence table has ${table['maxEntries']} entries, because all pools share a limit`)
+    draft.note('differs', head,
+      `the persistence table has ${table['maxEntries']} entries, because all pools share a limit`)
   }
 }
 
@@ -51,11 +60,13 @@ function cookieOf(line: Line, draft: Draft): Part | undefined {
     else if (sameSite !== undefined) {
       cookie['sameSite'] = sameSite.toLowerCase()
       i++
-    } else if (['attr', 'maxidle', 'maxlife'].includes(option)) noteUnsupported(draft, line, `${option} ${options[++i]}`)
+    } else if (['attr', 'maxidle', 'maxlife'].includes(option)) noteUnsupported(draft, line,
+      `${option} ${options[++i]}`)
     else if (option !== 'insert' && option !== 'dynamic') noteUnsupported(draft, line, option)
   }
   if (cookie['sameSite'] === 'none') cookie['secure'] = 'always'
-  draft.note('differs', line, 'the value of the cookie is authenticated and names the member by itself: clients get a new one')
+  draft.note('differs', line,
+    'the value of the cookie is authenticated and names the member by itself: clients get a new one')
   return { type: 'cookie', cookieName, cookie }
 }
 
@@ -70,7 +81,9 @@ function tableOf(line: Line, backend: string, { draft, tables }: Context): Part 
     maxEntries: size && bounded(size, 1, 1_000_000, draft, table!),
   })
   if (keyword === 'appsession') return { type: 'app-cookie', cookieName: first, ...limits }
-  if (more.includes('if') || more.includes('unless')) return void draft.note('skipped', line, 'clients are kept without a condition')
+  if (more.includes('if') || more.includes('unless')) {
+    return void draft.note('skipped', line, 'clients are kept without a condition')
+  }
   const [, fetch, name] = /^(?:re[qs]\.)?(cook|cookie|hdr)\(([^),]+)\)$/.exec(key) ?? []
   if (key === 'src') return { type: 'source', ...limits }
   if (fetch === 'hdr' && first !== 'store-response') return { type: 'header', header: name, ...limits }

@@ -3,7 +3,9 @@ import { bodyPattern } from '../../config/health-schema.ts'
 import { given, headerFault, type Part } from './draft.ts'
 import type { Files } from './files.ts'
 import type { Line } from './haproxy-lines.ts'
-import { noteUnsupported, readFile, unsupported, type Effect, type HeaderEdit, type Page, type Scope } from './haproxy-model.ts'
+import {
+  noteUnsupported, readFile, unsupported, type Effect, type HeaderEdit, type Page, type Scope,
+} from './haproxy-model.ts'
 
 /** Largest body of a fixed response or a maintenance page. */
 export const maxReplyBytes = 16_384
@@ -54,8 +56,9 @@ export function redirectEffect(args: readonly string[], line: Line, scope: Scope
     if (['location', 'prefix', 'scheme'].includes(word)) [kind, value] = [word, args[++i] ?? '']
     else if (word === 'code') status = Number(args[++i])
     else if (word === 'drop-query') dropsQuery = true
-    else if (word === 'set-cookie' || word === 'clear-cookie') noteUnsupported(scope.draft, line, `${word} ${args[++i]}`)
-    else if (word !== 'ignore-empty') return { kind: 'block', why: unsupported(word) }
+    else if (word === 'set-cookie' || word === 'clear-cookie') {
+      noteUnsupported(scope.draft, line, `${word} ${args[++i]}`)
+    } else if (word !== 'ignore-empty') return { kind: 'block', why: unsupported(word) }
   }
   const target = kind === '' ? undefined : targetOf(kind, value, dropsQuery, line, scope)
   if (target === undefined || ![301, 302, 303, 307, 308].includes(status)) {
@@ -67,7 +70,8 @@ export function redirectEffect(args: readonly string[], line: Line, scope: Scope
 /** A fixed response with the error file of its status, if there is one. */
 export function errorResponse(status: number, { proxy, frontend }: Scope): Part {
   const page = proxy.errorPages.get(status) ?? frontend.errorPages.get(status)
-  return page === undefined || !fits(page.body, maxReplyBytes) ? { status } : { status, contentType: page.contentType, body: page.body }
+  return page === undefined || !fits(page.body, maxReplyBytes) ? { status }
+    : { status, contentType: page.contentType, body: page.body }
 }
 
 /** `return`, `deny` and `tarpit`. A part of the response that is lost gets a note; no member is asked either way. */
@@ -100,6 +104,7 @@ export function replyEffect([kind = '', ...args]: readonly string[], line: Line,
     draft.note('skipped', line, 'a fixed response is text of at most 16 KiB')
     body = undefined
   }
-  const respond = body === undefined && kind !== 'return' ? errorResponse(status, scope) : given({ status, contentType, body })
+  const respond = body === undefined && kind !== 'return' ? errorResponse(status, scope)
+    : given({ status, contentType, body })
   return { kind: 'reply', outcome: { base: `${kind === 'return' ? 'respond' : 'deny'}-${line.line}`, respond, edits } }
 }

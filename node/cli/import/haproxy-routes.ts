@@ -19,7 +19,9 @@ type Entries = readonly Entry[]
 export const only = (outcome: Outcome): Entries => [{ match: everything, outcome }]
 
 /** Refuses at least the requests in `branches`. */
-function refuse(branches: readonly Branch[], rest: Entries, line: Line, why: string, { draft, budget }: Scope): Entries {
+function refuse(
+  branches: readonly Branch[], rest: Entries, line: Line, why: string, { draft, budget }: Scope,
+): Entries {
   const refusal = only(block(draft, line, why))
   const wider = branches.map(({ match }) => ({ match, except: [] }))
   return inFront(branches, refusal, rest, budget) ?? inFront(wider, refusal, rest, budget) ?? refusal
@@ -54,7 +56,8 @@ function withChange(change: Change, condition: Condition, rest: Entries, line: L
   const changed = (apply: Change['apply']): Entries => rest.map(({ match, outcome }) => {
     const wider = without(match, change.subject)
     if (testCount(wider) < testCount(match)) return { match: wider, outcome: refusal }
-    return { match, outcome: (outcome.backend ?? change.coversReplies) === undefined ? outcome : apply(outcome) ?? refusal }
+    return { match, outcome: (outcome.backend ?? change.coversReplies) === undefined ? outcome
+      : apply(outcome) ?? refusal }
   })
   let result = condition.why === undefined ? inFront(condition.may, changed(change.apply), rest, budget) : undefined
   if (result === undefined) {
@@ -63,7 +66,9 @@ function withChange(change: Change, condition: Condition, rest: Entries, line: L
     draft.note('skipped', line, why)
     result = inFront([{ match: everything, except: [] }], changed(change.fallback), rest, budget) ?? only(refusal)
   }
-  if (result.some(({ outcome }) => outcome === refusal)) block(draft, line, 'a later rule depends on what this rule changes')
+  if (result.some(({ outcome }) => outcome === refusal)) {
+    block(draft, line, 'a later rule depends on what this rule changes')
+  }
   return result
 }
 
@@ -73,7 +78,8 @@ function withRule(rule: Rule, rest: Entries, after: Entries, scope: Scope): Entr
   const limited = denials.has(action[0] ?? '') && !scope.isResponse ? limitsOf(rule, scope) : undefined
   let result = rest
   for (const { change, condition } of limited?.limits ?? []) result = withChange(change, condition, result, line, scope)
-  const condition = limited === undefined ? readCondition(rule.condition, scope, line) : readAlternatives(limited.rest, scope, line)
+  const condition = limited === undefined ? readCondition(rule.condition, scope, line)
+    : readAlternatives(limited.rest, scope, line)
   if (condition.may.length === 0) return result
   const effect = effectOf(rule, scope)
   switch (effect.kind) {
@@ -117,7 +123,9 @@ function toBackend(name: string, line: Line, scope: Scope): Entries {
   }
   if (scope.budget.steps < 0) return only(block(scope.draft, line, 'the file has too many rules to combine'))
   scope.budget.steps -= backend.section.lines.length
-  if (backend.isHttp && !scope.isHttp) return only(block(scope.draft, line, 'one listener cannot have both HTTP and TCP backends'))
+  if (backend.isHttp && !scope.isHttp) {
+    return only(block(scope.draft, line, 'one listener cannot have both HTTP and TCP backends'))
+  }
   const served = backend.pool.hasMembers ? only({ base: name, backend }) : none(backend)
   // The rules of a listen section are applied once, as those of its frontend.
   return backend === scope.frontend ? served : withRules(served, { ...scope, proxy: backend })
@@ -143,11 +151,15 @@ function withBackendRule(rule: Rule, rest: Entries, scope: Scope): Entries {
   const condition = readCondition(rule.condition, scope, line)
   if (condition.may.length === 0) return rest
   // Haechi is not a forward proxy and refuses this method.
-  if (condition.may.some(({ match }) => match.methods?.includes('CONNECT'))) noteUnsupported(scope.draft, line, 'CONNECT')
+  if (condition.may.some(({ match }) => match.methods?.includes('CONNECT'))) {
+    noteUnsupported(scope.draft, line, 'CONNECT')
+  }
   if (!name.includes('%')) return place(condition, toBackend(name, line, scope), rest, line, scope)
   const rules = mapped(rule, scope)
   if (typeof rules === 'string') return refuse(condition.may, rest, line, rules, scope)
-  if (rules.some(({ action }) => action[0]!.includes('%'))) return refuse(condition.may, rest, line, unsupported(name), scope)
+  if (rules.some(({ action }) => action[0]!.includes('%'))) {
+    return refuse(condition.may, rest, line, unsupported(name), scope)
+  }
   return rules.reduceRight((later, one) => withBackendRule(one, later, scope), rest)
 }
 

@@ -1,4 +1,6 @@
-/** What the action of an HAProxy rule does. An action that is not listed here blocks the traffic it applies to. Pure. */
+/**
+ * What the action of an HAProxy rule does. An action that is not listed here blocks the traffic it applies to. Pure.
+ */
 import { headerEffect, omitted, pathEffect, responseRewrite } from './haproxy-edits.ts'
 import { wordSet } from './haproxy-lines.ts'
 import { noteHarmless, noteUnsupported, unsupported, type Effect, type Rule, type Scope } from './haproxy-model.ts'

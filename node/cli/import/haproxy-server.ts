@@ -41,7 +41,9 @@ function placeOf(place: string, line: Line, { draft }: Context): { address: stri
   const isLocal = ['', '*', '0.0.0.0'].includes(host)
   if (isLocal) draft.note('differs', line, 'the member is 127.0.0.1, not the address that the client connected to')
   const read = readHost(isLocal ? '127.0.0.1' : addressOf(host) ?? host)
-  if (read.ok && Number(port) <= 65535) return { address: read.address, port: isServiceName(read.address) ? 0 : Number(port) }
+  if (read.ok && Number(port) <= 65535) {
+    return { address: read.address, port: isServiceName(read.address) ? 0 : Number(port) }
+  }
   draft.note('skipped', line, `a member needs an IP address or a DNS name, and a fixed port or none; found ${place}`)
   return undefined
 }
@@ -52,8 +54,12 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
   const start = line.words[0] === 'server-template' ? 3 : 2
   const place = placeOf(line.words[start] ?? '?', line, context)
   if (place === undefined) return undefined
-  if (isHostName(place.address) && start === 2) draft.note('differs', line, 'each address of the DNS name becomes a member')
-  if (start === 3) draft.note('differs', line, 'each address of the DNS name becomes a member, whatever the number of slots')
+  if (isHostName(place.address) && start === 2) {
+    draft.note('differs', line, 'each address of the DNS name becomes a member')
+  }
+  if (start === 3) {
+    draft.note('differs', line, 'each address of the DNS name becomes a member, whatever the number of slots')
+  }
   const flags = new Set<string>()
   const [member, probe, pool, tls]: [Part, Part, Part, Part] = [{ ...place }, {}, {}, { verify: true }]
   const more: Pick<Server, 'checkPort' | 'checkSni' | 'lost'> = {}
@@ -122,17 +128,21 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
   }
   const usesTls = flags.has('ssl') || flags.has('check-ssl') || texts.has('ca-file') || tls['verify'] === false
   const name = line.words[1] ?? ''
-  return { line, name, member, flags, probe, pool, tls: usesTls ? { ...tls, ...tlsNames(texts, tls, place.address, line, context) } : undefined, ...more }
+  return { line, name, member, flags, probe, pool, tls: usesTls
+    ? { ...tls, ...tlsNames(texts, tls, place.address, line, context) } : undefined, ...more }
 }
 
 /** The authority, the client certificate, the server name and the protocols. */
-function tlsNames(texts: ReadonlyMap<string, string>, { verify }: Part, address: string, line: Line, { draft, globals }: Context): Part {
+function tlsNames(
+  texts: ReadonlyMap<string, string>, { verify }: Part, address: string, line: Line, { draft, globals }: Context,
+): Part {
   const [authority, certificate, sni, alpn] = ['ca-file', 'crt', 'sni', 'alpn'].map((option) => texts.get(option))
   const fixed = /^str\((.*)\)$/.exec(sni ?? '')?.[1]
   if (sni !== undefined && fixed === undefined) noteUnsupported(draft, line, sni)
   const name = fixed ?? texts.get('verifyhost')
   return {
-    authority: verify && authority !== undefined && authority !== '@system-ca' ? draft.authority(resolvePath(authority, globals.bases.get('ca-base'))) : undefined,
+    authority: verify && authority !== undefined && authority !== '@system-ca'
+      ? draft.authority(resolvePath(authority, globals.bases.get('ca-base'))) : undefined,
     certificate: certificate && certificateOf(certificate, globals, draft),
     // A DNS name is the server name by default, so servers that each name themselves fit into one pool.
     serverName: name === address ? undefined : name,

@@ -22,11 +22,13 @@ function imported(text: string, disk: Record<string, string> = {}): Imported {
   const { document } = result
   const to: Imported['to'] = (target, more) => {
     const listener = document.listeners[0]!
-    const view = explainRoute(document, listener, { method: 'GET', target, host: 'a.test', headers: [], source: '192.0.2.1', ...more })
+    const view = explainRoute(document, listener,
+      { method: 'GET', target, host: 'a.test', headers: [], source: '192.0.2.1', ...more })
     const route = listener.routes.find(({ name }) => name === view.route)
     return route === undefined ? listener.pool! : route.pool ?? String((route.respond ?? route.redirect)!.status)
   }
-  return { ...document, draft, to, blocks: [...new Set(draft.notes.filter(({ blocks }) => blocks).map(({ line }) => line))] }
+  return { ...document, draft, to,
+    blocks: [...new Set(draft.notes.filter(({ blocks }) => blocks).map(({ line }) => line))] }
 }
 
 /** The rules begin in line 5. */
@@ -34,7 +36,8 @@ const web = (rules: string, disk: Record<string, string> = {}): Imported => impo
   `defaults\n mode http\nfrontend f\n bind :8080\n${rules}\n default_backend a\n`
   + 'backend a\n server s 127.0.0.2:80\nbackend b\n server s 127.0.0.3:80\n', disk)
 const tcp = (lines: string): Imported => imported(`listen l\n bind :90\n${lines}\n`)
-const listsOf = ({ accessLists = [] }: Imported): object => Object.fromEntries(accessLists.map(({ name, prefixes }) => [name, prefixes]))
+const listsOf = ({ accessLists = [] }: Imported): object =>
+  Object.fromEntries(accessLists.map(({ name, prefixes }) => [name, prefixes]))
 
 for (const rule of [
   'http-request auth if { path_beg /x } !{ http_auth(staff) }',
@@ -57,7 +60,8 @@ for (const rule of [
   })
 }
 
-for (const rule of ['filter spoe engine waf config waf.conf', 'new-directive on', '.if defined(OPEN)', 'http-response deny if { status 500 }']) {
+for (const rule of ['filter spoe engine waf config waf.conf', 'new-directive on', '.if defined(OPEN)',
+  'http-response deny if { status 500 }']) {
   test(`refuses everything: ${rule}`, (t) => {
     const { to, blocks } = web(rule)
     t.deepEqual([to('/'), blocks], ['403', [5]])
@@ -78,26 +82,32 @@ test('a header whose value is lost is removed, so that a client cannot supply it
 })
 
 test('a bind with a restriction that is lost denies every address', (t) => {
-  for (const options of ['interface eth1', 'ssl crt a.pem verify required', 'ssl crt a.pem ca-file c.pem verify required crl-file r.pem', 'ssl crt-list l']) {
+  for (const options of ['interface eth1', 'ssl crt a.pem verify required',
+    'ssl crt a.pem ca-file c.pem verify required crl-file r.pem', 'ssl crt-list l']) {
     const result = imported(`listen l\n bind :90 ${options}\n server s 127.0.0.1:91\n`)
-    t.deepEqual([listsOf(result), result.listeners[0]!.deny, result.blocks], [{ 'l-deny-all': ['0.0.0.0/0', '::/0'] }, ['l-deny-all'], [2]], options)
+    t.deepEqual([listsOf(result), result.listeners[0]!.deny, result.blocks],
+      [{ 'l-deny-all': ['0.0.0.0/0', '::/0'] }, ['l-deny-all'], [2]], options)
   }
 })
 
 test('ordered accept and reject rules become exact lists, also those of a backend', (t) => {
-  const rules = 'tcp-request content accept if { src 10.0.0.0/9 }\ntcp-request content reject if { src 10.0.0.0/255.0.0.0 }'
+  const rules =
+    'tcp-request content accept if { src 10.0.0.0/9 }\ntcp-request content reject if { src 10.0.0.0/255.0.0.0 }'
   t.deepEqual(listsOf(tcp(`${rules}\nserver s 127.0.0.1:91`)), { 'l-deny': ['10.128.0.0/9'] })
-  const guarded = tcp('default_backend b\nbackend b\ntcp-request content reject unless { src 10.0.0.0/8 }\nserver s 127.0.0.1:91')
+  const guarded =
+    tcp('default_backend b\nbackend b\ntcp-request content reject unless { src 10.0.0.0/8 }\nserver s 127.0.0.1:91')
   t.deepEqual(listsOf(guarded), { 'l-allow': ['10.0.0.0/8'] })
 })
 
 test('a test for TLS is not taken as true on a TCP listener', (t) => {
-  const result = tcp('use_backend b if { req.ssl_hello_type 1 }\nserver s 127.0.0.1:91\nbackend b\nserver s 127.0.0.1:92')
+  const result =
+    tcp('use_backend b if { req.ssl_hello_type 1 }\nserver s 127.0.0.1:91\nbackend b\nserver s 127.0.0.1:92')
   t.deepEqual([result.blocks, result.listeners[0]!.deny], [[3], ['l-deny-all']])
 })
 
 test('a role check that is lost disables the members', (t) => {
-  for (const check of ['option external-check', 'option tcp-check\ntcp-check expect ! string slave', 'default-server agent-check']) {
+  for (const check of ['option external-check', 'option tcp-check\ntcp-check expect ! string slave',
+    'default-server agent-check']) {
     const { pools, blocks } = tcp(`${check}\nserver s 127.0.0.1:91 check`)
     t.deepEqual([pools[0]!.members[0]!.state, blocks.length], ['disabled', 1], check)
   }
@@ -105,7 +115,8 @@ test('a role check that is lost disables the members', (t) => {
 
 test('checks keep their TLS, port, steps and statuses', (t) => {
   const checkOf = (lines: string): unknown => tcp(lines).pools[0]!.healthCheck
-  t.like(checkOf('option httpchk GET /r\nserver s 127.0.0.1:91 check check-ssl verify none'), { type: 'https', path: '/r', verify: undefined })
+  t.like(checkOf('option httpchk GET /r\nserver s 127.0.0.1:91 check check-ssl verify none'),
+    { type: 'https', path: '/r', verify: undefined })
   t.like(checkOf('option httpchk\nserver s 127.0.0.1:91 ssl verify none check port 92'), { type: 'http', port: 92 })
   t.like(checkOf('option httpchk\nhttp-check connect ssl port 92\nhttp-check expect ! rstatus ^5\nserver s 127.0.0.1:91 check'), { type: 'https', port: 92, expectStatus: '200-499' })
   t.like(checkOf('option pgsql-check user probe\nserver s 127.0.0.1:91 check'), { type: 'postgresql', user: 'probe' })
@@ -118,7 +129,8 @@ test('checks keep their TLS, port, steps and statuses', (t) => {
 test('members by name, by template and without a port; resolvers; reuse; closing', (t) => {
   const { pools: [pool], dns } = tcp(`mode http\nhttp-reuse never\ndefault-server on-marked-down shutdown-sessions resolvers r
     server a App.test:80\nserver-template t 5 _http._tcp.app.test\nserver c 192.0.2.2\nresolvers r\nnameserver n 127.0.0.53:5353`)
-  t.deepEqual(pool!.members.map(({ address, port }) => `${address} ${port}`), ['app.test 80', '_http._tcp.app.test 0', '192.0.2.2 0'])
+  t.deepEqual(pool!.members.map(({ address, port }) => `${address} ${port}`),
+    ['app.test 80', '_http._tcp.app.test 0', '192.0.2.2 0'])
   t.like(pool, { connectionReuse: 'never', closeOnDown: true })
   t.deepEqual(dns?.resolvers, [{ address: '127.0.0.53', port: 5353 }])
 })
@@ -137,7 +149,8 @@ test('list files, map files, variables and error files are followed', (t) => {
   const { to, listeners, blocks } = web(
     `http-request set-var(txn.p) path\nhttp-request deny if { var(txn.p) -m beg /x } !{ src -f office }
     use_backend %[req.hdr(host),lower,map(hosts)]\nerrorfile 503 page`,
-    { office: `# offices\n${many}`, hosts: 'b.test b\n', page: 'HTTP/1.0 503 Down\r\nContent-Type: text/plain\r\n\r\nlater' })
+    { office: `# offices\n${many}`, hosts: 'b.test b\n',
+      page: 'HTTP/1.0 503 Down\r\nContent-Type: text/plain\r\n\r\nlater' })
   t.deepEqual([to('/x'), to('/x', { source: '10.0.2.80' }), to('/', { host: 'b.test' }), blocks], ['403', 'a', 'b', []])
   t.deepEqual(listeners[0]!.errorPages, [{ statuses: [503], contentType: 'text/plain', body: 'later' }])
 })
@@ -161,13 +174,15 @@ test('a rate counts only what is tracked, and a size becomes a body limit', (t) 
 })
 
 test('another X-Forwarded-Proto is reported, unless its requests are redirected', (t) => {
-  const skipped = (rules: string): number[] => web(rules).draft.notes.filter(({ kind }) => kind === 'skipped').map(({ line }) => line)
+  const skipped = (rules: string): number[] =>
+    web(rules).draft.notes.filter(({ kind }) => kind === 'skipped').map(({ line }) => line)
   t.deepEqual(skipped('http-request set-header X-Forwarded-Proto https'), [5])
   t.deepEqual(skipped('http-request redirect scheme https\nhttp-request set-header X-Forwarded-Proto https'), [])
 })
 
 test('rules that multiply end in a refusal, not in endless work', (t) => {
-  const rules = Array.from({ length: 300 }, (_, i) => `http-request deny if { hdr(x${i}) a } !{ src 10.0.0.${i % 256} } !{ method PUT }`)
+  const rules = Array.from({ length: 300 },
+    (_, i) => `http-request deny if { hdr(x${i}) a } !{ src 10.0.0.${i % 256} } !{ method PUT }`)
   const draft = importHaproxy(`listen l\nmode http\nbind :80\n${rules.join('\n')}\nserver s 127.0.0.1:81`)
   t.true(draft.notes.some(({ blocks }) => blocks))
   t.is(draft.listeners.length, 1)

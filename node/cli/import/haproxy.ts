@@ -24,7 +24,9 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
       if (line.words[0] === 'stick-table') tables.set(name, line)
       if (kind === 'peers' && line.words[0] === 'table') tables.set(`${name}/${line.words[1]}`, line)
       if (line.hasVariables === true) draft.note('skipped', line, 'environment variables are not read')
-      else if (/\$\{\w+:?-/.test(line.text)) draft.note('differs', line, 'the default of the environment variable is used')
+      else if (/\$\{\w+:?-/.test(line.text)) {
+        draft.note('differs', line, 'the default of the environment variable is used')
+      }
     }
     if (kind === 'peers') draft.note('needless', head, 'tables are shared by all nodes without peers')
     else if (kind === '') for (const line of lines) draft.note('skipped', line, 'it is in no section')
@@ -33,7 +35,8 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
   }
   const globals = readGlobals(sections, draft)
   readResolvers(sections, draft)
-  const context: Context = { draft, files: cached(files), globals, tables, backends: new Map(), budget: { steps: maxSteps } }
+  const context: Context =
+    { draft, files: cached(files), globals, tables, backends: new Map(), budget: { steps: maxSteps } }
   const proxies = readProxies(sections, context)
   for (const proxy of proxies) {
     const { kind, name } = proxy.section
@@ -54,7 +57,8 @@ function cached(files: Files): Files {
 }
 
 function readProxies(sections: readonly Section[], context: Context): Proxy[] {
-  const errorSections = new Map(sections.filter(({ kind }) => kind === 'http-errors').map((section) => [section.name, section]))
+  const errorSections =
+    new Map(sections.filter(({ kind }) => kind === 'http-errors').map((section) => [section.name, section]))
   const named = new Map<string, readonly Line[]>()
   let last: readonly Line[] = []
   const proxies: Proxy[] = []
@@ -76,17 +80,23 @@ function readProxies(sections: readonly Section[], context: Context): Proxy[] {
   return proxies
 }
 
-function readProxy(section: Section, lines: readonly Line[], errorSections: ReadonlyMap<string, Section>, context: Context): Proxy {
+function readProxy(
+  section: Section, lines: readonly Line[], errorSections: ReadonlyMap<string, Section>, context: Context,
+): Proxy {
   const { kind, head, rest } = section
   const last = (...keywords: string[]): Line | undefined => lines.findLast(({ words }) => keywords.includes(words[0]!))
   const state = last('disabled', 'enabled')
   const proxy: Proxy = {
     section, pool: new PoolDraft(), acls: new Map(), binds: [], errorPages: new Map(), stats: [],
-    rules: { connection: [], session: [], content: [], monitor: [], request: [], legacy: [], redirect: [], server: [], response: [], backend: [] },
+    rules: { connection: [], session: [], content: [], monitor: [], request: [], legacy: [], redirect: [], server: [],
+      response: [], backend: [] },
     isHttp: last('mode')?.words[1] === 'http', isDisabled: state?.words[0] === 'disabled',
-    defaultBackend: undefined, maxConnections: undefined, accessLog: false, requestId: undefined, forwardsFor: false, blockedBy: undefined,
+    defaultBackend: undefined, maxConnections: undefined, accessLog: false, requestId: undefined, forwardsFor: false,
+      blockedBy: undefined,
   }
-  if (proxy.isDisabled) context.draft.note('differs', state!, 'a disabled section gets no listener, and its members are disabled')
+  if (proxy.isDisabled) {
+    context.draft.note('differs', state!, 'a disabled section gets no listener, and its members are disabled')
+  }
   // Before HAProxy 1.6 the address could follow the name.
   if (rest.length > 0 && rest[0] !== 'from') {
     if (kind === 'backend') context.draft.note('skipped', head, unsupported(rest.join(' ')))
@@ -96,7 +106,9 @@ function readProxy(section: Section, lines: readonly Line[], errorSections: Read
   for (const line of lines) {
     const [keyword, name = ''] = line.words
     if (keyword === 'acl') (proxy.acls.get(name) ?? proxy.acls.set(name, []).get(name)!).push(line)
-    if (keyword !== 'option' || line.line > (cancelled.get(name) ?? 0)) readDirective(proxy, line, errorSections, context)
+    if (keyword !== 'option' || line.line > (cancelled.get(name) ?? 0)) {
+      readDirective(proxy, line, errorSections, context)
+    }
   }
   return proxy
 }
