@@ -38,7 +38,7 @@ frontend headers
   http-request set-header X-Site %[req.hdr(host)]-%[ssl_fc]
   http-request set-header X-Zone office if { src 127.0.0.2 }
   http-request del-header X-Tags unless { src 127.0.0.3 }
-  http-request redirect prefix https://www.example.com code 308 if { hdr_beg(host) old. }
+  http-request redirect prefix https://www.example.com code 308 if { hdr_beg(host) old.site }
   http-response set-header X-Served front
   use_backend api if { hdr(X-Group) -i beta }
   use_backend static if { hdr(host) -i static.test } !{ hdr_beg(X-Role) edit }
