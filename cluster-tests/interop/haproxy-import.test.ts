@@ -146,5 +146,5 @@ testOnTransports(['haproxy'], 'an imported file gives the status, member and hea
       statuses.add((expected as { status: unknown }).status)
     }
   }
-  t.deepEqual(statuses, new Set([200, 301, 308, 403, 405, 410, 'closed']), 'the requests reach every kind of rule')
+  t.is([...statuses].map(String).sort().join(), '200,301,308,403,405,410,closed', 'the requests reach every kind of rule')
 })
