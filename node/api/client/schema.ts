@@ -3557,9 +3557,9 @@ export interface paths {
                          * @default key-pair
                          */
                         kind?: "key-pair" | "authority";
-                        /** @description key-pair: PEM of the certificate and its intermediates, in any order. Left out: those that are stored already. */
+                        /** @description key-pair: PEM (or base64 of DER or P7B) of the certificate and its intermediates, in any order. Left out: those that are stored already. */
                         certificate?: string;
-                        /** @description key-pair: PEM of the private key (RSA, EC, Ed25519). Write-only. Left out: the one among the certificates, else the one that is stored already. */
+                        /** @description key-pair: PEM (or base64 of DER) of the private key (RSA, EC, Ed25519). Write-only. Left out: the one among the certificates, else the one that is stored already. */
                         key?: string;
                         /** @description Of an encrypted key or of the PKCS#12 file. Not stored. */
                         passphrase?: string;
@@ -4093,6 +4093,8 @@ export interface paths {
                 query?: {
                     /** @description Answer with the plan, too. */
                     plan?: boolean;
+                    /** @description Include the submitted document in its canonical form. */
+                    document?: boolean;
                 };
                 header?: never;
                 path?: never;
@@ -5654,7 +5656,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Convert a haproxy.cfg or nginx.conf; says line by line what could not be taken over
+         * Convert a haproxy.cfg, nginx.conf or keepalived.conf; says line by line what could not be taken over
          * @description Role: operator.
          */
         post: {
@@ -5670,7 +5672,11 @@ export interface paths {
                         /** @description The file. */
                         text: string;
                         /** @description Default: by the content. */
-                        format?: "haproxy" | "nginx";
+                        format?: "haproxy" | "nginx" | "keepalived";
+                        /** @description The keepalived.conf that belongs to a haproxy.cfg or nginx.conf in `text`. */
+                        keepalived?: string;
+                        /** @description The node that replaces the machine of the keepalived.conf. Default: its router_id. */
+                        node?: string;
                     };
                 };
             };
@@ -7968,6 +7974,268 @@ export interface components {
                 /** @description Unified diff of the two documents as YAML without defaults. */
                 unified: string;
             };
+            /** Haechi configuration document */
+            document?: {
+                /**
+                 * @description Version of the document format.
+                 * @default 1
+                 * @enum {number}
+                 */
+                haechi: 1;
+                /**
+                 * @description Virtual IP addresses of the cluster.
+                 * @default []
+                 */
+                vips: components["schemas"]["Vip"][];
+                /**
+                 * @description Sets of servers.
+                 * @default []
+                 */
+                pools: components["schemas"]["Pool"][];
+                /**
+                 * @description Addresses and ports that take traffic.
+                 * @default []
+                 */
+                listeners: components["schemas"]["Listener"][];
+                /** @description Which node should hold the VIPs, and how soon another takes over. Left out: nobody is preferred. */
+                failover?: {
+                    /** @description Name of the node that should hold the VIPs when it can: it is the first to take over. Left out: nobody is preferred. */
+                    preferredNode?: string;
+                    /**
+                     * @description Whether another holder hands over to the preferred node when that is back. Without it the VIPs stay where they are.
+                     * @default false
+                     */
+                    preempt: boolean;
+                    /**
+                     * @description How long the preferred node must have answered without a gap before it is handed over to.
+                     * @default 30s
+                     */
+                    preemptDelay: string;
+                    /** @description How soon silence counts as a failure. fast: members on one LAN. balanced. wan: round trips of tens of milliseconds. Left out: balanced. */
+                    timing?: "fast" | "balanced" | "wan";
+                    /** @description Preferred nodes of groups. A group that is not listed has none: it is with the leader of the cluster, unless `spread` is set. */
+                    groups?: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Name of the node that should hold the group when it can. */
+                        preferredNode: string;
+                        /**
+                         * @description Whether the group goes back to the preferred node when that is back. Without it the group stays where it is.
+                         * @default true
+                         */
+                        preempt: boolean;
+                        /**
+                         * @description How long the preferred node must have been fit to serve before the group goes back to it.
+                         * @default 30s
+                         */
+                        preemptDelay: string;
+                    }[];
+                    /** @description Groups without a preferred node are spread evenly over the nodes. */
+                    spread?: boolean;
+                    /** @description What the holder does when its own health checks find every member behind a VIP down, while those of another node find some of them up. hand-over: that node takes the VIPs. stay: they stay where they are. Left out: hand-over. */
+                    membersOutOfReach?: "hand-over" | "stay";
+                    /**
+                     * @description For two nodes without a witness. availability-first: when one is silent on two networks and the gateway answers, the other goes on without a majority, at the risk that both answer for the VIPs. Left out: nobody answers until both are back.
+                     * @enum {string}
+                     */
+                    pair?: "availability-first";
+                    /** @description With `pair`: the address that must answer ARP or neighbour discovery on the network of the VIPs. Left out: the default gateway there (IPv4). */
+                    gateway?: string;
+                };
+                /** @description Named lists of client addresses. */
+                accessLists?: components["schemas"]["AccessList"][];
+                /** @description BGP sessions by which the nodes tell routers the way to VIPs of mode `active-active`. Needs BIRD 2 on the nodes. */
+                bgp?: {
+                    /** @description AS number of the nodes. */
+                    localAs: number;
+                    /** @description The routers. */
+                    neighbors: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /**
+                         * Format: ip-address
+                         * @description Address of the router, in a subnet of the nodes. A link-local one needs `interface`, too.
+                         */
+                        address?: string;
+                        /** @description Without `address`: an unnumbered session with whatever router is at the other end of this interface, by IPv6 link-local addresses. The router has to open it. */
+                        interface?: string;
+                        /** @description AS number of the router. */
+                        remoteAs: number;
+                        /** @description TCP MD5 password (RFC 2385). Write-only: the API stores and shows it sealed, and takes the sealed text back. */
+                        password?: string;
+                        /** @description Names of the nodes that have this router. Left out: all. */
+                        nodes?: string[];
+                    }[];
+                    /**
+                     * @description A router that says nothing for so long is given up, and gives the node up. Whole seconds. `bfd` is faster.
+                     * @default 9s
+                     */
+                    holdTime: string;
+                    /** @description Bidirectional Forwarding Detection (RFC 5880) with every router, which has to have it, too. Left out: none. */
+                    bfd?: {
+                        /**
+                         * @description Time between two packets, each way; 10ms to 10s.
+                         * @default 100ms
+                         */
+                        interval: string;
+                        /**
+                         * @description So many packets in a row are missed before the session counts as broken.
+                         * @default 3
+                         */
+                        multiplier: number;
+                    };
+                    /** @description What is different on single nodes. */
+                    nodes?: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description true: the node takes its routes back (first with the community GRACEFUL_SHUTDOWN, RFC 8326) and finishes what it has. Left out: false. */
+                        drain?: boolean;
+                        /** @description Multi-exit discriminator of its routes: routers of one AS prefer the lowest. Left out: none. */
+                        med?: number;
+                        /** @description So many times its AS number stands in the path once more: routers prefer the shortest. Left out: 0. */
+                        prepend?: number;
+                        /** @description AS number of this node. Left out: that of `bgp`. */
+                        localAs?: number;
+                        /**
+                         * Format: ip-address
+                         * @description Router identifier, written as an IPv4 address. Left out: made from the address of the node.
+                         */
+                        routerId?: string;
+                    }[];
+                };
+                /** @description Who is told of alarms. Only administrators change it. */
+                alarms?: {
+                    /**
+                     * @description HTTP endpoints.
+                     * @default []
+                     */
+                    webhooks: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Gets a POST with JSON. Redirects are not followed. Never an address of the cluster itself. What comes after the host is write-only: the API stores and shows it sealed, and takes the sealed text back. */
+                        url: string;
+                        /** @description Signs each request: `X-Haechi-Signature: t=<seconds>,v1=<HMAC-SHA256 of "<seconds>.<body>", hexadecimal>`. Write-only: the API stores and shows it sealed, and takes the sealed text back. */
+                        secret?: string;
+                        /**
+                         * @description Only alarms of this severity and above are told.
+                         * @default warning
+                         */
+                        minimumSeverity: "info" | "warning" | "critical";
+                        /** @description Name of an authority in the certificate store that the certificate of the other side must come from. Left out: the public ones. */
+                        authority?: string;
+                    }[];
+                    /**
+                     * @description E-mail.
+                     * @default []
+                     */
+                    mail: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Mail server that takes the messages. */
+                        host: string;
+                        /** @description Port of the mail server, such as 587 (starttls), 465 (tls) or 25. */
+                        port: number;
+                        /**
+                         * @description starttls: the connection must become TLS before anything is said. tls: it is from the start. none: in clear, only without `user`.
+                         * @default starttls
+                         */
+                        security: "starttls" | "tls" | "none";
+                        /** @description To sign in with. Left out: without signing in. */
+                        user?: string;
+                        /** @description To sign in with. Write-only: the API stores and shows it sealed, and takes the sealed text back. */
+                        password?: string;
+                        /** @description Address of the sender. */
+                        from: string;
+                        /** @description Addresses that get the messages. */
+                        to: string[];
+                        /**
+                         * @description Only alarms of this severity and above are told.
+                         * @default warning
+                         */
+                        minimumSeverity: "info" | "warning" | "critical";
+                        /** @description Name of an authority in the certificate store that the certificate of the other side must come from. Left out: the public ones. */
+                        authority?: string;
+                    }[];
+                    /**
+                     * @description Syslog servers.
+                     * @default []
+                     */
+                    syslog: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Syslog server. */
+                        host: string;
+                        /** @description Port of the syslog server, such as 514 (udp, tcp) or 6514 (tls). */
+                        port: number;
+                        /**
+                         * @description tcp and tls count octets (RFC 6587, RFC 5425). udp: nobody can tell whether a message has arrived.
+                         * @default udp
+                         */
+                        transport: "udp" | "tcp" | "tls";
+                        /**
+                         * @description Facility of RFC 5424; 16: local0.
+                         * @default 16
+                         */
+                        facility: number;
+                        /**
+                         * @description Only alarms of this severity and above are told.
+                         * @default warning
+                         */
+                        minimumSeverity: "info" | "warning" | "critical";
+                        /** @description Name of an authority in the certificate store that the certificate of the other side must come from. Left out: the public ones. */
+                        authority?: string;
+                    }[];
+                };
+                /** @description How the DNS names of members are resolved. Left out: the defaults. */
+                dns?: {
+                    /**
+                     * @description DNS servers, tried in order. Empty: the servers and search domains of /etc/resolv.conf.
+                     * @default []
+                     */
+                    resolvers: {
+                        /**
+                         * Format: ip-address
+                         * @description IP address of the DNS server.
+                         */
+                        address: string;
+                        /**
+                         * @description Its UDP and TCP port.
+                         * @default 53
+                         */
+                        port: number;
+                    }[];
+                    /**
+                     * @description Search domains for names that do not end in a dot. They replace those of /etc/resolv.conf.
+                     * @default []
+                     */
+                    search: string[];
+                    /**
+                     * @description Which addresses become members. prefer-ipv4: A records, or AAAA records if there are none.
+                     * @default prefer-ipv4
+                     */
+                    family: "prefer-ipv4" | "prefer-ipv6" | "ipv4" | "ipv6" | "both";
+                    /**
+                     * @description Shortest time between two lookups of a name, and the retry interval after a failure.
+                     * @default 5s
+                     */
+                    minTtl: string;
+                    /**
+                     * @description Longest time between two lookups of a name, whatever its TTL.
+                     * @default 5m
+                     */
+                    maxTtl: string;
+                    /**
+                     * @description Longest wait for one response. Each server is tried twice.
+                     * @default 2s
+                     */
+                    queryTimeout: string;
+                };
+                /** @description How nodes present their console and API. */
+                console?: {
+                    /** @description Name of a key pair in the certificate store, for clients that open the console or the API by a name. Left out, and by address: the one of the cluster’s own authority. */
+                    certificate?: string;
+                };
+            };
         };
         ApplyResult: {
             revision: number;
@@ -8008,12 +8276,16 @@ export interface components {
             }[];
         };
         ImportView: {
-            format: "haproxy" | "nginx";
+            format: "haproxy" | "nginx" | "keepalived";
             notes: {
                 kind: "skipped" | "differs" | "needless";
                 line: number;
                 text: string;
                 why: string;
+                /** @description The file that has the line. Absent: `text`. */
+                file?: string;
+                /** @description An access rule was not translated, so what it guards refuses traffic. These notes come first. */
+                blocks?: boolean;
             }[];
             certificates: {
                 name: string;
