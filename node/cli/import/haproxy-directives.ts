@@ -60,12 +60,16 @@ export function readDirective(
   }
 }
 
-function takeRule({ rules, isHttp, section }: Proxy, line: Line, { draft }: Context): boolean {
+function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
+  const { rules, isHttp, section } = proxy
   const [keyword = '', first = ''] = line.words
   const add = (phase: Phase, words: readonly string[]): true => {
     const isForHttp = ['monitor', 'request', 'legacy', 'redirect', 'response'].includes(phase)
       && keyword !== 'tcp-response'
-    if (isForHttp && !isHttp) draft.note('needless', line, 'HAProxy ignores this rule without `mode http`')
+    if (isForHttp && !proxy.hasMode && /^(deny|tarpit|reject|silent-drop|auth)$/.test(words[0] ?? '')) {
+      block(draft, line, 'the section has no `mode`, which may be set in another file')
+      proxy.blockedBy ??= line
+    } else if (isForHttp && !isHttp) draft.note('needless', line, 'HAProxy ignores this rule without `mode http`')
     else rules[phase].push({ line, ...conditional(words) })
     return true
   }

@@ -98,6 +98,8 @@ function connectionTest(name: string, test: Test, scope: Scope, source: Source):
     case 'dst_port':
       return bind.portEnd === undefined && !bind.acceptProxy ? compare(bind.port, values) : undefined
     case 'src': {
+      // This rule sees the proxy in front; Haechi's rules see the address in its PROXY header.
+      if (bind.acceptProxy && /^\s*tcp-request\s+connection\b/.test(source.text)) return undefined
       const sources = values.map(network)
       if (!['str', 'ip'].includes(how) || sources.includes(undefined)) return undefined
       return sources.length === 0 ? [] : [{ sources: sources as string[] }]
@@ -111,7 +113,7 @@ function connectionTest(name: string, test: Test, scope: Scope, source: Source):
       return scope.isPassthrough ? serverNames(test, scope, source) : undefined
     case 'ssl_fc_sni':
       if (bind.tls === undefined) return []
-      if (!scope.isHttp) return undefined
+      if (!scope.isHttp || scope.decidesAccess === true) return undefined
       draft.note('differs', source, 'the Host header is compared, not the SNI name')
       return hosts(test)
     default:
@@ -134,11 +136,13 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
     case 'host':
       if (how === 'found') return named('headers', 'Host', test, false)
       if (values.some((value) => /:\d+$/.test(value) && !values.includes(value.replace(/:\d+$/, '')))) {
+        if (scope.decidesAccess === true) return named('headers', 'Host', test, false)
         scope.draft.note('differs', source, 'the port in the Host header is not compared')
       }
       return hosts(test)
     case 'url':
       if (values.some((value) => value.includes('?'))) return undefined
+      if (scope.decidesAccess === true && ['end', 'dir', 'dom'].includes(how)) return undefined
       if (how !== 'beg') scope.draft.note('differs', source, 'only the path is compared, not the query')
       // A rule that searches the query must not be reduced to the path.
       return how === 'sub' || (how === 'reg' && !values.every((value) => /^\^[\w/\\-]+$/.test(value))) ? undefined

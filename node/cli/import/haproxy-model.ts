@@ -36,6 +36,8 @@ export interface Proxy {
   /** Its `stats` lines. */
   readonly stats: Line[]
   readonly isHttp: boolean
+  /** It has or inherits a `mode` line. */
+  readonly hasMode: boolean
   readonly isDisabled: boolean
   defaultBackend: { readonly name: string; readonly line: Line } | undefined
   maxConnections: number | undefined
@@ -69,6 +71,8 @@ export interface Scope extends Context {
   readonly isResponse: boolean
   /** The rules become the access lists of the listener, not routes. */
   readonly isAccessList?: true
+  /** The condition decides on access, so a test that is only approximated counts as not translated. */
+  readonly decidesAccess?: boolean
   /** Fields of the listener that rules set. */
   readonly listener: { maxConnectionsPerSource?: number; requestId?: string }
 }

@@ -78,8 +78,9 @@ function withRule(rule: Rule, rest: Entries, after: Entries, scope: Scope): Entr
   const limited = denials.has(action[0] ?? '') && !scope.isResponse ? limitsOf(rule, scope) : undefined
   let result = rest
   for (const { change, condition } of limited?.limits ?? []) result = withChange(change, condition, result, line, scope)
-  const condition = limited === undefined ? readCondition(rule.condition, scope, line)
-    : readAlternatives(limited.rest, scope, line)
+  const strict = { ...scope, decidesAccess: denials.has(action[0] ?? '') || /^(allow|accept|auth)$/.test(action[0] ?? '') }
+  const condition = limited === undefined ? readCondition(rule.condition, strict, line)
+    : readAlternatives(limited.rest, strict, line)
   if (condition.may.length === 0) return result
   const effect = effectOf(rule, scope)
   switch (effect.kind) {

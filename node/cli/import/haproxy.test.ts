@@ -187,3 +187,22 @@ test('rules that multiply end in a refusal, not in endless work', (t) => {
   t.true(draft.notes.some(({ blocks }) => blocks))
   t.is(draft.listeners.length, 1)
 })
+
+test('a connection rule behind accept-proxy tests the peer, which access lists cannot, so it blocks', (t) => {
+  const { blocks } = imported('listen l\n bind :90 accept-proxy\n tcp-request connection reject unless { src 10.0.0.0/8 }\n server s 127.0.0.2:80\n')
+  t.deepEqual(blocks, [3])
+})
+
+test('a fragment without any mode does not lose its deny rule', (t) => {
+  const { blocks, listeners } = tcp(' http-request deny unless { src 10.0.0.0/8 }\n server s 127.0.0.2:80')
+  t.deepEqual(blocks, [3])
+  t.true(listeners[0].deny.length > 0)
+})
+
+test('access rules are not approximated: a url suffix, an SNI name, the port of Host', (t) => {
+  t.is(web(' http-request deny if { url_end .sql }').to('/get?f=dump.sql'), '403')
+  t.is(web(' http-request deny unless { hdr(host) -i a.test:8443 }').to('/'), '403')
+  t.is(web(' http-request deny unless { hdr(host) -i a.test:8443 }').to('/', { host: 'a.test:8443' }), 'a')
+  const bySni = imported('listen l\n mode http\n bind :443 ssl crt a.pem\n http-request deny if { ssl_fc_sni admin.test } !{ src 10.0.0.0/8 }\n server s 127.0.0.2:80\n')
+  t.deepEqual([bySni.to('/'), bySni.to('/', { source: '10.0.0.1' })], ['403', 'l'])
+})

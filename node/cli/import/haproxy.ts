@@ -90,7 +90,8 @@ function readProxy(
     section, pool: new PoolDraft(), acls: new Map(), binds: [], errorPages: new Map(), stats: [],
     rules: { connection: [], session: [], content: [], monitor: [], request: [], legacy: [], redirect: [], server: [],
       response: [], backend: [] },
-    isHttp: last('mode')?.words[1] === 'http', isDisabled: state?.words[0] === 'disabled',
+    isHttp: last('mode')?.words[1] === 'http', hasMode: last('mode') !== undefined,
+    isDisabled: state?.words[0] === 'disabled',
     defaultBackend: undefined, maxConnections: undefined, accessLog: false, requestId: undefined, forwardsFor: false,
       blockedBy: undefined,
   }

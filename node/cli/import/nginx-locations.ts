@@ -56,7 +56,10 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
   }
   const locations = (server.block ?? []).filter(({ name }) => name === 'location')
   const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
-  const hasRestrictions = locations.some((location) => mayRefuse(location, scope))
+  // A rewrite from a location with its own `allow` can lead to one that inherits a `deny`.
+  const inheritsDeny = scope.all('allow').some(({ name }) => name === 'deny')
+  const hasRestrictions = locations.some((location) => mayRefuse(location, scope)
+    || (inheritsDeny && descendants(location.block).some(({ name }) => name === 'allow')))
   const known = new Map<string, Entry[]>()
   const start: State = { scope, context, arrival: undefined, pass: undefined, hasRestrictions }
   const entries = runScript(server.block, start, (state) => {
@@ -173,7 +176,10 @@ function readLocations(
       ? { pathsExact: [encodedPath(path)] }
       : path === '/' ? {} : { prefixes: [encodedPath(path)] }
     const entries = handle(directive, scope, { prefix: path }, server, 0)
-    return [...nested.fixed, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
+    // nginx picks the longest prefix among these siblings first, and only then looks inside it.
+    const longer = heads.filter((one) => !isRegex(one) && one.modifier !== '=' && one.path.length > path.length)
+    const reached = nested.fixed.filter((inner) => !longer.some((one) => inner.path.startsWith(one.path)))
+    return [...reached, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
   })
   return { fixed, regexes }
 }

@@ -207,3 +207,13 @@ test('a Unix socket gives a route to an empty pool, and a note', (t) => {
   t.like(listeners[0]!.routes, [{ pool: pools[0]!.name, rewrite: { replacement: '/v1/', host: 'localhost' } }])
   t.deepEqual([pools[0]!.members, notes.map(({ kind }) => kind)], [[], ['skipped']])
 })
+
+test('a rewrite does not get past a deny that other locations inherit', (t) => {
+  const { at } = site(`allow 10.0.0.0/8; deny all; location /pub/ { allow all; rewrite ^/pub/(.*)$ /$1 last; ${pass} }`)
+  t.is(at('/pub/admin'), '403')
+})
+
+test('a nested location does not outrank a longer sibling of its parent', (t) => {
+  const { at } = imported(`${upstreams} server { listen 80; location / { ${pass} location /admin/pub { ${pass} } } location /admin { deny all; } }`)
+  t.deepEqual([at('/admin/pub'), at('/x')], ['403', 'a'])
+})

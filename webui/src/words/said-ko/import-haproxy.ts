@@ -2,6 +2,7 @@
 import type { Templates } from '../translator.ts'
 
 export const importHaproxy: Templates = {
+  'the section has no `mode`, which may be set in another file': '섹션에 `mode`가 없습니다. 다른 파일에 설정되어 있을 수 있습니다',
   'THE RULE IS MISSING, so its traffic is refused: <why>': '규칙을 변환하지 못해 해당 트래픽을 거부합니다: <why>',
   'Haechi has no equivalent of `{what}`': 'Haechi에는 `{what}`에 해당하는 기능이 없습니다.',
   '`{what}` does not change how traffic is served': '`{what}`: 트래픽 처리에 영향을 주지 않습니다.',
