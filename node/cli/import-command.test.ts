@@ -6,7 +6,7 @@ import { parseYaml } from '../config/yaml.ts'
 import { runCli } from './program.ts'
 import type { Terminal } from './terminal.ts'
 
-const haproxy = 'listen db\n  bind 127.0.0.1:5432\n  server a 127.0.0.1:5433 check\n  server-template x 1-3 y:80\n'
+const haproxy = 'listen db\n  bind 127.0.0.1:5432\n  server a 127.0.0.1:5433 check\n  source 192.0.2.9\n'
 
 async function run(t: ExecutionContext, argv: readonly string[], files: Readonly<Record<string, string>> = {}, input = ''): Promise<{ code: number; out: string; err: string; cwd: string }> {
   const cwd = mkdtempSync(join(tmpdir(), 'haechi-import-'))
@@ -26,7 +26,7 @@ test('the document goes to standard output, the notes to standard error', async 
   const { code, out, err } = await run(t, ['a.cfg'], { 'a.cfg': haproxy })
   t.is(code, 0)
   t.true(parseYaml(out).ok)
-  t.regex(err, /^a\.cfg:4: not taken over: server-template x 1-3 y:80: members are written one by one\n/m)
+  t.regex(err, /^a\.cfg:4: not taken over: source 192\.0\.2\.9: .+\n/m)
   t.regex(err, /^1 not taken over, 0 different here, 0 not needed\.$/m)
 })
 
