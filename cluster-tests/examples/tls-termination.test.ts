@@ -35,6 +35,6 @@ test('tls-termination', async (t) => {
   await until('the renewed one is shown', async () => (await secureRequest({ ...site, servername: 'shop.example.com' })).names.includes('www.example.com'))
   writeFileSync(join(directory, 'shop.pem'), renewed.chain)
   process.kill(example.pid, 'SIGHUP')
-  await until('a faulty one is refused', () => example.log().includes('shop.pem: expected one private key'))
+  await until('a faulty one is refused', () => example.log().includes('shop.pem: the private key is required'))
   t.is((await secureRequest({ ...site, servername: 'www.example.com' })).status, 200)
 })

@@ -7,7 +7,10 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(0)
 })
 const words = process.argv.slice(2)
-if (words[0] === 'completion' && words[1] === 'names') {
+if (words.length === 1 && words[0] === '--version') {
+  // Scripts and health probes ask often; the rest of the program takes longer to load than Node to start.
+  process.stdout.write(`${(await import('../version.ts')).version}\n`)
+} else if (words[0] === 'completion' && words[1] === 'names') {
   // What the completion scripts ask for. Somebody waits with a finger on Tab: without the rest of the program it takes a third of the time.
   const { printNames } = await import('./completion/names.ts')
   await printNames(words.slice(2), processTerminal())
