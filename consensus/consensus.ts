@@ -60,7 +60,9 @@ export interface ConsensusStatus {
   readonly versions?: Versions
   /** Frames and requests of newer versions that were passed over since the start. */
   readonly unknownFrames?: number
-  /** Why the log cannot be written at the moment; absent when it can. Such a node neither leads nor acknowledges. */
+  /** Absent while the own disk works. Else how it fails, and for how long. Such a node keeps its lease, but stores nothing. */
+  readonly storage?: { readonly state: 'stalled' | 'failing'; readonly forMs: number }
+  /** Why the log cannot be written at the moment; absent when it can. */
   readonly storageError?: string
   /** Why this node cannot take part although it runs: its name belongs to another certificate. Absent when it can. */
   readonly identityError?: string

@@ -101,6 +101,8 @@ export class Driver implements AbortableConsensus {
   /** Why the log cannot be written at the moment, or empty; and when that was last logged. */
   #storageError = ''
   #troubleLoggedMs = -Infinity
+  #troubleState: 'stalled' | 'failing' = 'stalled'
+  #troubleSinceMs = 0
   #pumping = false
   #pumpAgain = false
 
@@ -370,6 +372,8 @@ export class Driver implements AbortableConsensus {
     // A stall is the lesser news: while writes fail it is only a part of that.
     if (before === '' || level === 'error') this.#storageError = message
     const now = this.#clock.now()
+    if (before === '' || level === 'error') this.#troubleState = level === 'error' ? 'failing' : 'stalled'
+    if (before === '') this.#troubleSinceMs = now
     if (this.#storageError !== before || now - this.#troubleLoggedMs >= troubleLogEveryMs) {
       this.#troubleLoggedMs = now
       this.#log(level, `${message}; trying on`, fields)
@@ -823,7 +827,7 @@ export class Driver implements AbortableConsensus {
       ...(this.#lease?.alone === true ? { alone: true } : {}),
       ...(this.#network.versions === undefined ? {} : { versions: this.#network.versions }),
       ...(this.#network.unknownFrames === undefined ? {} : { unknownFrames: this.#network.unknownFrames }),
-      ...(this.#storageError === '' ? {} : { storageError: this.#storageError }),
+      ...(this.#storageError === '' ? {} : { storageError: this.#storageError, storage: { state: this.#troubleState, forMs: now - this.#troubleSinceMs } }),
       ...(identityError === '' ? {} : { identityError }),
     }
   }
