@@ -36,6 +36,18 @@ export interface PeerStatus {
   readonly versions?: Versions | null
 }
 
+/**
+ * Dynamic quorum. `anchored`: the anchor survives the loss of the majority, and no leader is elected without it.
+ * `alone`: this node is the anchor and has lost the majority; it keeps its lease, and nothing commits. `blocked`: no
+ * leader is known and the anchor is unreachable, see `Consensus.overrideAnchor`.
+ */
+export interface QuorumStatus {
+  readonly state: 'anchored' | 'alone' | 'blocked'
+  readonly anchor: NodeId
+}
+
+export type Outcome = { readonly ok: true } | { readonly ok: false; readonly detail: string }
+
 export interface ConsensusStatus {
   readonly id: NodeId
   readonly nodeRole: NodeRole
@@ -52,6 +64,8 @@ export interface ConsensusStatus {
   readonly leaseRemainingMs: number
   /** The lease is that of one of two nodes that goes on without the other, see `Consensus.standAlone`. */
   readonly alone?: true
+  /** Absent with the normal quorum. */
+  readonly quorum?: QuorumStatus
   readonly peers: readonly PeerStatus[]
   readonly membership: Membership
   /** The one in force: the leader's. */
@@ -106,9 +120,10 @@ export interface ConsensusHooks {
   closeFence(): Promise<void>
   /**
    * On the leader. `asked`: a follower was asked for a planned hand-over (`requestTransfer`) and passes the request on, once.
-   * `preferred`: the preferred node is ready to lead again (`prefer`); never two of these at a time. `what`: as it was asked for.
+   * `preferred`: the preferred node is ready to lead again (`prefer`); never two of these at a time. `storage`: the own disk
+   * is stalled or full, and `to` can win an election. `what`: as it was asked for.
    */
-  transferRequested(to: NodeId | '', why: 'asked' | 'preferred', what: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  transferRequested(to: NodeId | '', why: 'asked' | 'preferred' | 'storage', what: string): Promise<Outcome>
   /** Role, term, leader or membership changed. */
   changed(status: ConsensusStatus): void
   /** Gossip from a peer: an opaque, unordered, lossy, small message (≤ 256 KiB). */
@@ -172,10 +187,10 @@ export interface Consensus {
   wantsSnapshot(): boolean
   /** Stores a snapshot of the state machine at `index` (must be ≤ applied) and compacts the log behind it. */
   storeSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>
-  /** Planned hand-over to `to`, or to the most up-to-date voter with role node. Closes the fence first. */
-  transfer(to?: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  /** Planned hand-over to `to`, or to the most up-to-date voter with role node. Refused unless it can win; closes the fence first. */
+  transfer(to?: NodeId): Promise<Outcome>
   /** On a follower: passes the request on to the leader's `transferRequested` hook, once; its answer comes back. `what`: empty for everything. */
-  requestTransfer(to: NodeId | '', what?: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  requestTransfer(to: NodeId | '', what?: string): Promise<Outcome>
   /** Who should lead when it can; nobody until it is said, so to be said after every start and whenever it changes. */
   prefer(preference: Preference): void
   /**
@@ -197,6 +212,16 @@ export interface Consensus {
   standAlone(untilMs: number): boolean
   /** Ends that now. */
   letGo(): void
+  /**
+   * Dynamic quorum: after how many milliseconds of a voter's silence the leader becomes the anchor; undefined turns it
+   * off. To be said like `prefer`, and only once every member runs a version that knows anchors.
+   */
+  setDynamicQuorum(afterMs: number | undefined): void
+  /**
+   * Lets the reachable voters elect a leader without the anchor's vote, and resolves when they have. The caller
+   * guarantees that the anchor is off: one that is only cut off still holds its lease. Refused unless `blocked`.
+   */
+  overrideAnchor(anchor: NodeId): Promise<Outcome>
   /** Adds a learner, which the leader promotes to voter once it has caught up. Leader or forwarded. */
   addPeer(peer: Peer): Promise<ProposeResult>
   removePeer(id: NodeId): Promise<ProposeResult>

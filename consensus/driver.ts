@@ -6,7 +6,7 @@
  * no heartbeat. Rule numbers are those of the design's safety rules.
  */
 import type {
-  Consensus, ConsensusHooks, ConsensusOptions, ConsensusStatus, Lease, PeerStatus, ProposeResult, ReadIndexResult,
+  Consensus, ConsensusHooks, ConsensusOptions, ConsensusStatus, Lease, Outcome, PeerStatus, ProposeResult, ReadIndexResult,
 } from './consensus.ts'
 import { find, isMembership } from './core/membership.ts'
 import { Claims } from './core/claims.ts'
@@ -18,6 +18,7 @@ import type {
   Entry, HardState, Message, NodeId, Peer, PeerMessage, Ready, SnapshotMeta, TimingProfile,
 } from './core/types.ts'
 import { isValidClaim } from './core/validate.ts'
+import { DynamicQuorum } from './dynamic-quorum.ts'
 import { Feed } from './feed.ts'
 import { pause, type Clock, type Network, type NetworkParts, type Timer, type World } from './environment.ts'
 import type { Identity } from './identity.ts'
@@ -40,6 +41,8 @@ const maxHeldMessages = 4096
 /** A timer that fires later than this was held up: read the sockets before drawing conclusions from silence. */
 const gapMs = 20
 const stopTransferMs = 1000
+/** How long a hand-over waits for proof that the successor can win. */
+const probeMs = 800
 const askForMembersEveryMs = 1000
 const maxWriteBackoffMs = 1000
 /** A disk that stays in trouble is named again after this time, not with every attempt: logs are on a disk, too. */
@@ -94,6 +97,7 @@ export class Driver implements AbortableConsensus {
   readonly #feed: Feed
   readonly #snapshots: Snapshots
   readonly #members: Members
+  readonly #quorum: DynamicQuorum
   #network!: Network
 
   #pending = emptyBundle()
@@ -153,6 +157,11 @@ export class Driver implements AbortableConsensus {
     this.#claims = new Claims({
       self: identity.id, mayHold: identity.role === 'node', now: this.#clock.now(), life: 1 + Math.floor(world.random() * 2 ** 40), timing: () => this.#raft.timing,
       founder: this.#raft.membershipIndex === 1 && voters.length === 1 && voters[0]!.id === identity.id,
+      anchorNames: (supportedMs, now) => this.#raft.anchorNames(supportedMs, now),
+    })
+    this.#quorum = new DynamicQuorum({
+      raft: this.#raft, clock: this.#clock, log: this.#log, network: () => this.#network,
+      until: (condition, timeoutMs) => this.#until(condition, timeoutMs),
     })
     this.#members = new Members(this.#raft, options.fingerprint, identity)
     this.#snapshots = new Snapshots({
@@ -247,7 +256,8 @@ export class Driver implements AbortableConsensus {
     if (this.#followMembership()) changed = true
     this.#pumping = false
     this.#arm()
-    if (changed) this.#changed()
+    if (this.#quorum.follow() || changed) this.#changed()
+    else for (const watcher of this.#watchers) watcher()
   }
 
   #take(ready: Ready): void {
@@ -276,10 +286,9 @@ export class Driver implements AbortableConsensus {
       this.#proposals.committed(from, to)
       this.#feed.committed(to)
       this.#snapshots.considerRequest()
-      for (const watcher of this.#watchers) watcher()
     }
     // Not within the loop: handing over begins with input to the core.
-    if (ready.transferWanted !== undefined) this.#clock.soon(() => void this.#handToPreferred(ready.transferWanted!))
+    if (ready.transferWanted !== undefined) this.#clock.soon(() => void this.#handOverByItself(ready.transferWanted!))
     if (ready.lostMemory) void this.#lostMemory()
     if (ready.change !== undefined) {
       const { role, term, leader } = ready.change
@@ -595,6 +604,7 @@ export class Driver implements AbortableConsensus {
       return this.#hooks.transferRequested(request.to, 'asked', request.what ?? '')
     }
     if (this.#stopped || this.#retired || this.#stopping !== undefined) return refusal('not-leader', true, 'this node is stopping')
+    if (request.type === 'anchor') return this.#quorum.serve(from, request.override)
     if (request.type === 'read-index') return this.#reads.serve()
     if (request.type === 'repair') return this.#repair(from, request.fingerprint)
     if (request.type === 'members') {
@@ -622,7 +632,7 @@ export class Driver implements AbortableConsensus {
 
   // — handing over —
 
-  async transfer(to?: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
+  async transfer(to?: NodeId): Promise<Outcome> {
     if (this.#transferring) return { ok: false, detail: 'a hand-over is under way already' }
     // Whether it can work is asked before the fence is closed: a refusal must cost nothing.
     const target = this.#raft.transferTarget(to, this.#clock.now())
@@ -630,6 +640,10 @@ export class Driver implements AbortableConsensus {
     const { term } = this.#raft
     this.#transferring = true
     try {
+      if (!await this.#couldWin(target.to)) {
+        if (this.#raft.role !== 'leader' || this.#raft.term !== term) return { ok: false, detail: 'leadership changed by itself' }
+        return { ok: false, detail: `${target.to} could not win an election: too few voters can write to their disks` }
+      }
       // What is held by claims stays where it is, whoever leads.
       if (this.#claims.isWhole) {
         if (this.#hooks.leaving !== undefined) {
@@ -661,7 +675,24 @@ export class Driver implements AbortableConsensus {
     }
   }
 
-  async requestTransfer(to: NodeId | '', what = ''): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
+  /** Rule 9: the lease is given up only for a successor that can be elected. */
+  async #couldWin(to: NodeId): Promise<boolean> {
+    const raft = this.#raft
+    const { term } = raft
+    const endMs = this.#clock.now() + probeMs
+    const isOver = (): boolean => raft.role !== 'leader' || raft.term !== term
+    const until = async (condition: () => boolean): Promise<boolean> =>
+      await this.#until(() => isOver() || condition(), endMs - this.#clock.now()) && !isOver()
+    if (!await until(() => raft.spareAnchor(endMs) <= this.#clock.now())) return false
+    let probe = raft.probe(this.#clock.now())
+    // A successor's turn comes after the probe that is under way.
+    if (probe === undefined && await until(() => raft.commitIndex === raft.lastIndex)) probe = raft.probe(this.#clock.now())
+    if (probe === undefined) return false
+    this.#pump()
+    return until(() => raft.couldWin(to, probe))
+  }
+
+  async requestTransfer(to: NodeId | '', what = ''): Promise<Outcome> {
     const { leader } = this.#raft
     if (leader === this.#identity.id) return this.#hooks.transferRequested(to, 'asked', what)
     if (leader === '') return { ok: false, detail: 'no leader is known' }
@@ -695,6 +726,14 @@ export class Driver implements AbortableConsensus {
     this.#publishLease(this.#clock.now())
   }
 
+  setDynamicQuorum(afterMs: number | undefined): void {
+    if (this.#stopping === undefined) this.#raft.setDynamicQuorum(afterMs === undefined ? 'off' : { afterMs })
+  }
+
+  overrideAnchor(anchor: NodeId): Promise<Outcome> {
+    return this.#quorum.override(anchor)
+  }
+
   setTiming(profile: TimingProfile): void {
     if (this.#stopped || this.#retired) return
     this.#raft.setTiming(timingOf(profile), this.#clock.now())
@@ -702,25 +741,27 @@ export class Driver implements AbortableConsensus {
   }
 
   /** The core asks again after a while if nothing comes of it: a failure is named once, not with every attempt. */
-  async #handToPreferred(to: NodeId): Promise<void> {
+  async #handOverByItself(to: NodeId): Promise<void> {
     if (this.#preempting || this.#transferring || this.#stopping !== undefined || this.#raft.role !== 'leader') return
     if (this.#stopped || this.#retired) return
     this.#preempting = true
+    const why = this.#storageError === '' ? 'preferred' : 'storage'
+    const whom = why === 'preferred' ? `to the preferred node ${to}` : 'because of the disk'
     let failure = ''
     try {
-      const result = await this.#hooks.transferRequested(to, 'preferred', '')
+      const result = await this.#hooks.transferRequested(to, why, '')
       if (!result.ok) failure = result.detail
     } catch (error) {
       failure = (error as Error).message
     } finally {
       this.#preempting = false
     }
-    if (failure === '') this.#log('info', `handed over to the preferred node ${to}`)
-    else if (failure !== this.#preemptFailure) this.#log('warn', `not handed over to the preferred node ${to}: ${failure}`)
+    if (failure === '') this.#log('info', `handed over ${whom}`)
+    else if (failure !== this.#preemptFailure) this.#log('warn', `not handed over ${whom}: ${failure}`)
     this.#preemptFailure = failure
   }
 
-  /** Waits for a change of role, term, leader, membership or commit index after which `condition` holds. */
+  /** Waits for an input to the core after which `condition` holds. */
   async #until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
     if (condition()) return true
     const { promise, resolve } = Promise.withResolvers<boolean>()
@@ -805,6 +846,7 @@ export class Driver implements AbortableConsensus {
     const { id, role: nodeRole, clusterId } = this.#identity
     const { membership } = raft
     const identityError = this.#identityError
+    const quorum = this.#quorum.status
     const peers = [...membership.voters, ...membership.learners].filter((peer) => peer.id !== id).map((peer): PeerStatus => {
       const heardMs = this.#network.lastHeardMs(peer.id)
       return {
@@ -825,6 +867,7 @@ export class Driver implements AbortableConsensus {
       leaseRemainingMs: this.#lease === undefined ? 0 : Math.max(this.#lease.untilMs - now, 0),
       peers, membership, timing: raft.timing,
       ...(this.#lease?.alone === true ? { alone: true } : {}),
+      ...(quorum === undefined ? {} : { quorum }),
       ...(this.#network.versions === undefined ? {} : { versions: this.#network.versions }),
       ...(this.#network.unknownFrames === undefined ? {} : { unknownFrames: this.#network.unknownFrames }),
       ...(this.#storageError === '' ? {} : { storageError: this.#storageError, storage: { state: this.#troubleState, forMs: now - this.#troubleSinceMs } }),
@@ -859,6 +902,7 @@ export class Driver implements AbortableConsensus {
     this.#withheldTerm = this.#raft.term
     this.#publishLease(this.#clock.now())
     await this.#hooks.closeFence().catch((error: unknown) => this.#log('error', `the fence did not close: ${(error as Error).message}`))
+    if (!this.#retired) await this.#quorum.leave(this.#claims.promised().size > 0)
     this.#proposals.stop()
     this.#reads.stop()
     // One turn for the answers to those who had forwarded something.

@@ -11,7 +11,7 @@ import type { Request } from './transport/wire.ts'
 
 /** `demote` is the leader's own doing: a member has lost its log. */
 export type ProposalRequest =
-  | Exclude<Request, { type: 'transfer' | 'repair' | 'members' | 'read-index' }>
+  | Exclude<Request, { type: 'transfer' | 'repair' | 'members' | 'anchor' | 'read-index' }>
   | { readonly type: 'demote'; readonly peer: Peer }
 
 export interface ProposalsOptions {
@@ -273,6 +273,7 @@ export class Proposals {
   #refused(item: Item, result: { readonly code: string; readonly detail: string }): void {
     switch (result.code) {
       case 'overloaded': return this.#settle(item, refusal('overloaded', true, result.detail))
+      case 'no-majority': return this.#settle(item, refusal('no-leader', true, result.detail))
       case 'invalid-membership': return this.#settle(item, refusal('invalid', true, result.detail))
       case 'membership-pending':
       case 'term-not-committed': return this.#wait(item, waitForMembershipMs)

@@ -235,7 +235,7 @@ class Heart {
       promised: (holders) => this.#groups?.promised(holders),
       leaving: () => this.#finishRequests(),
       closeFence: () => this.#vips?.close() ?? Promise.resolve(),
-      transferRequested: (to, why, group) => (why === 'asked' ? this.#handOver(to, group) : this.#handToPreferred(to)),
+      transferRequested: (to, why, group) => (why === 'asked' ? this.#handOver(to, group) : why === 'storage' ? this.#leaveBadDisk() : this.#handToPreferred(to)),
       changed: ({ role, term, leader }) => {
         this.#groups?.follow(leader, term)
         // It leads again, by whatever way: the operator's word has had its time.
@@ -697,6 +697,12 @@ class Heart {
     if (detail !== '') return { ok: false, detail }
     this.#log('info', `handing leadership over to ${to}: it is preferred`)
     return this.#consensus.transfer(to)
+  }
+
+  /** A bad disk stops no traffic, so only a node that serves at least as well takes over. */
+  async #leaveBadDisk(): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
+    const to = this.#words.bestVips(this.#otherNodes(), performance.now())
+    return to === undefined ? { ok: false, detail: 'no other node is fit to serve' } : this.#consensus.transfer(to)
   }
 
   // — questions to the child —

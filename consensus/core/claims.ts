@@ -44,14 +44,18 @@ export interface ClaimsOptions {
   readonly timing: () => Timing
   /** Nobody else has ever been a member: it has promised nothing but to itself. */
   readonly founder: boolean
+  /** Until when this node may hold alone what a majority supports until `supportedMs`, see `Raft.anchorNames`. Absent: never. */
+  readonly anchorNames?: (supportedMs: number, now: number) => number
 }
 
 interface Wanted {
   /** The first claim that has it. */
   readonly since: number
   readonly wantedMs: number
-  /** By voter: until when its promises support a lease. */
-  readonly supportedMs: Map<NodeId, number>
+  /** By voter: until when its promises support a lease, and the anchor that has to support it as well. */
+  readonly support: Map<NodeId, { readonly untilMs: number; readonly anchor: NodeId | undefined }>
+  /** Until when a majority supports it; and until when it is held, which for an anchor may be longer. */
+  majorityMs: number
   untilMs: number
 }
 
@@ -60,6 +64,7 @@ export class Claims {
   readonly #mayHold: boolean
   readonly #life: number
   readonly #timing: () => Timing
+  readonly #anchorNames: ClaimsOptions['anchorNames']
   #view: View = { term: -1, leader: '', membership: { voters: [], learners: [] }, committed: { voters: [], learners: [] } }
 
   // As a voter.
@@ -112,6 +117,7 @@ export class Claims {
     this.#mayHold = options.mayHold
     this.#life = options.life
     this.#timing = options.timing
+    this.#anchorNames = options.anchorNames
     this.#settledMs = options.founder ? -Infinity : options.now + longestPromiseMs
     this.#inheritedMs = options.now + longestPromiseMs
   }
@@ -143,7 +149,7 @@ export class Claims {
     if (committed !== this.#committedVoters) {
       this.#committedVoters = committed
       this.#votersSince = this.#clock.sequence + 1
-      for (const { supportedMs } of this.#wanted.values()) supportedMs.clear()
+      for (const { support } of this.#wanted.values()) support.clear()
     }
     this.#reconcile(now)
     if (this.#leads || before.leader === this.#self) this.#dueMs = now
@@ -185,7 +191,7 @@ export class Claims {
     }
     for (const name of listed) {
       if (this.#wanted.has(name)) continue
-      this.#wanted.set(name, { since: this.#clock.sequence + 1, wantedMs: now, supportedMs: new Map(), untilMs: -Infinity })
+      this.#wanted.set(name, { since: this.#clock.sequence + 1, wantedMs: now, support: new Map(), majorityMs: -Infinity, untilMs: -Infinity })
       this.#dueMs = now
     }
     if (this.#isSpeaking && this.#dueMs === Infinity) this.#dueMs = now
@@ -333,6 +339,16 @@ export class Claims {
       if (id === this.#self) this.#onReply(this.#judge({ ...claim, to: id, voter: this.#life }, now)!, now)
       else this.#out.push({ ...claim, to: id, voter: this.#lives.get(id) ?? 0 })
     }
+    if (this.#view.membership.anchor === this.#self) this.#holdAsAnchor(now)
+  }
+
+  /** Every other claimant needs the anchor's promise, so what the anchor has promised to itself is free. */
+  #holdAsAnchor(now: number): void {
+    const ownMs = ({ support }: Wanted): number => support.get(this.#self)?.untilMs ?? -Infinity
+    const promised = [...this.#wanted.values()].filter((wanted) => ownMs(wanted) > now)
+    if (promised.length === 0) return
+    const untilMs = this.#anchorNames?.(Math.min(...promised.map(({ majorityMs }) => majorityMs)), now) ?? -Infinity
+    for (const wanted of promised) wanted.untilMs = Math.max(wanted.untilMs, Math.min(untilMs, ownMs(wanted)))
   }
 
   /**
@@ -405,9 +421,11 @@ export class Claims {
     }
     const hasKept = refused.length < wanted.size
     this.#claimants.set(from, { life: claim.life, sequence: claim.sequence, untilMs: Math.max(hasKept ? untilMs : -Infinity, known?.untilMs ?? -Infinity) })
+    const { anchor } = this.#view.membership
     return {
       type: 'claim-reply', from: this.#self, to: from, term: Math.max(this.#view.term, 0), life: claim.life, sequence: claim.sequence,
       voter: this.#life, leaseMs, clear: this.#dividedTerm !== this.#view.term && this.#isClear(from, now), refused,
+      ...(anchor === undefined ? {} : { anchor }),
     }
   }
 
@@ -448,9 +466,12 @@ export class Claims {
     const supportedUntilMs = sentMs + Math.min(reply.leaseMs, this.#timing().leaseMs)
     for (const [name, wanted] of this.#wanted) {
       if (reply.sequence < wanted.since || refused.has(name)) continue
-      const { supportedMs } = wanted
-      if (supportedUntilMs > (supportedMs.get(from) ?? -Infinity)) supportedMs.set(from, supportedUntilMs)
-      wanted.untilMs = Math.max(wanted.untilMs, reachedByMajority(this.#view.committed.voters, (id) => supportedMs.get(id) ?? -Infinity))
+      const { support } = wanted
+      const untilOf = (id: NodeId): number => support.get(id)?.untilMs ?? -Infinity
+      if (supportedUntilMs > untilOf(from)) support.set(from, { untilMs: supportedUntilMs, anchor: reply.anchor })
+      const countedMs = (id: NodeId): number => Math.min(untilOf(id), untilOf(support.get(id)?.anchor ?? id))
+      wanted.majorityMs = Math.max(wanted.majorityMs, reachedByMajority(this.#view.committed.voters, countedMs))
+      wanted.untilMs = Math.max(wanted.untilMs, wanted.majorityMs)
     }
   }
 }

@@ -2,6 +2,7 @@
  * What exists only while a node leads, and dies with the term: the heartbeat and what its answers are worth (lease,
  * check-quorum), the replication, a transfer under way. Pure.
  */
+import { Anchor } from './anchor.ts'
 import { HeartbeatClock } from './lease.ts'
 import type { Outbox } from './outbox.ts'
 import type { Preferred } from './preference.ts'
@@ -9,6 +10,7 @@ import type { Progress } from './progress.ts'
 import { reachedByMajority } from './quorum.ts'
 import { Reads } from './reads.ts'
 import type { Replication } from './replication.ts'
+import type { Probe } from './succession.ts'
 import { Pace, timingOf, unhurried } from './timing.ts'
 import type { Membership, NodeId, Timing, TimingProfile } from './types.ts'
 
@@ -59,8 +61,13 @@ export class Leadership {
   leaseGivenUp = false
   /** Until then a `leaving` in the membership waits for its removal; one of an earlier leader does not. */
   leavingUntilMs = -Infinity
+  readonly anchor: Anchor
+  /** The newest probe, and the one that a stalled disk caused and that has not led to a hand-over yet. */
+  probe: Probe | undefined
+  diskProbe: Probe | undefined
 
   constructor(options: LeadershipOptions) {
+    this.anchor = new Anchor(options.self, options.now)
     this.#self = options.self
     this.pace = new Pace(options.timing)
     this.#term = options.term
@@ -87,7 +94,11 @@ export class Leadership {
 
   /** Until when no other leader can exist, if a lease were counted: shorter than that by the margin for drift. */
   quorumLeaseMs(membership: Membership, now: number): number {
-    if (this.leaseGivenUp) return -Infinity
+    return this.leaseGivenUp ? -Infinity : Math.max(this.majorityLeaseMs(membership, now), this.anchor.leaseUntilMs)
+  }
+
+  /** The same by the majority alone. */
+  majorityLeaseMs(membership: Membership, now: number): number {
     const untilMs = reachedByMajority(
       membership.voters, id => id === this.#self ? Infinity : this.replication.get(id)?.leaseUntilMs ?? -Infinity,
     )
@@ -107,6 +118,11 @@ export class Leadership {
     return reachedByMajority(
       membership.voters, id => id === this.#self ? Infinity : this.replication.get(id)?.ackedSequence ?? 0,
     )
+  }
+
+  /** This leader is the committed anchor and has not begun to hand over. */
+  get isAnchor(): boolean {
+    return this.anchor.sinceMs < Infinity && !this.leaseGivenUp
   }
 
   get mayWait(): boolean {
@@ -138,7 +154,8 @@ export class Leadership {
   }
 
   nextDeadline(membership: Membership, now: number): number {
-    return Math.min(this.heartbeatDueMs, this.quorumDueMs(membership, now), this.transfer?.deadlineMs ?? Infinity)
+    const quorumDueMs = this.isAnchor ? Infinity : this.quorumDueMs(membership, now)
+    return Math.min(this.heartbeatDueMs, quorumDueMs, this.transfer?.deadlineMs ?? Infinity)
   }
 
   /**

@@ -34,7 +34,7 @@ export function changed(
   const { voters, learners } = membership
   const refuse = (detail: string) => ({ ok: false, detail }) as const
   const allow = (nextVoters: readonly Peer[], nextLearners: readonly Peer[]) =>
-    ({ ok: true, membership: { voters: nextVoters, learners: nextLearners } }) as const
+    ({ ok: true, membership: anchoredAt({ voters: nextVoters, learners: nextLearners }, membership.anchor) }) as const
   switch (change.type) {
     case 'add-learner':
       if (!isPeer(change.peer)) return refuse('not a valid peer')
@@ -67,6 +67,11 @@ export function changed(
       return allow(remaining, [...learners.filter(learner => learner.id !== peer.id), peer])
     }
   }
+}
+
+/** The same members with this anchor; with none if it is not a voter. */
+export function anchoredAt({ anchor: _before, ...members }: Membership, anchor: NodeId | undefined): Membership {
+  return anchor !== undefined && isVoter(members, anchor) ? { ...members, anchor } : members
 }
 
 /** Whether two memberships differ by at most one voter, so that their majorities intersect (dissertation §4.1). */
@@ -110,11 +115,11 @@ export function decodeMembership(data: Uint8Array): Membership | undefined {
 /** Checks a value from the network or the disk: peers well formed, ids unique, at least one voter. */
 export function isMembership(value: unknown): value is Membership {
   if (typeof value !== 'object' || value === null) return false
-  const { voters, learners, leaving } = value as Partial<Membership>
+  const { voters, learners, leaving, anchor } = value as Partial<Membership>
   if (!Array.isArray(voters) || !Array.isArray(learners)) return false
   if (voters.length === 0 || voters.length + learners.length > maxPeers) return false
   if (!voters.every(isPeer) || !learners.every(isPeer)) return false
-  if (leaving !== undefined && !voters.some(peer => peer.id === leaving)) return false
+  if ([leaving, anchor].some(id => id !== undefined && !voters.some(peer => peer.id === id))) return false
   return new Set([...voters, ...learners].map(peer => peer.id)).size === voters.length + learners.length
 }
 

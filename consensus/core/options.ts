@@ -47,6 +47,8 @@ export interface Preference {
 
 export type ProposeRefusal =
   | 'not-leader' | 'transferring'
+  /** The anchor leads without a majority: the configuration is frozen. */
+  | 'no-majority'
   /** Too much is waiting to be committed. */
   | 'overloaded'
   /** A membership change: the one before has not committed yet, or the time of `standAlone` is not over. */

@@ -1,5 +1,5 @@
 /** Majorities: what a set of voters agrees on. Pure. */
-import type { NodeId, Peer } from './types.ts'
+import type { Membership, NodeId, Peer } from './types.ts'
 
 /** The smallest number of voters of which any two sets intersect. */
 export function majority(voters: number): number {
@@ -39,4 +39,9 @@ export function tally(voters: readonly Peer[], answers: ReadonlyMap<NodeId, bool
   const needed = majority(voters.length)
   if (voters.length > 0 && granted >= needed) return 'won'
   return refused > voters.length - needed ? 'lost' : 'open'
+}
+
+/** Whether the voters that `agree` can elect a leader: a majority that includes the anchor, if there is one. */
+export function isQuorum({ voters, anchor }: Membership, agrees: (id: NodeId) => boolean): boolean {
+  return (anchor === undefined || agrees(anchor)) && voters.filter(({ id }) => agrees(id)).length >= majority(voters.length)
 }

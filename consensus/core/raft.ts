@@ -7,13 +7,14 @@
  * membership, §6.2 check-quorum, §6.4.1 lease, §9.6 pre-vote. Rule numbers are those of the safety rules in the design;
  * `README.md` beside this file says what was decided where the sources leave room.
  */
+import type { DynamicQuorum } from './anchor.ts'
 import { Election } from './election.ts'
 import { caughtUpEntries, Leadership } from './leadership.ts'
 import type { TransferResult } from './leadership.ts'
 import { checkTiming } from './lease.ts'
 import { Log } from './log.ts'
 import {
-  changed, decodeMembership, encodeMembership, find, isPair, isSingleChange, isVoter, MembershipHistory,
+  anchoredAt, changed, decodeMembership, encodeMembership, find, isPair, isSingleChange, isVoter, MembershipHistory,
 } from './membership.ts'
 import type { MembershipChange } from './membership.ts'
 import type {
@@ -25,7 +26,8 @@ import type { Progress } from './progress.ts'
 import { tally } from './quorum.ts'
 import { Replication } from './replication.ts'
 import { Stable } from './stable.ts'
-import { timingOf, unhurried } from './timing.ts'
+import { couldWin, probeEveryMs, type Probe } from './succession.ts'
+import { longestPromiseMs, timingOf, unhurried } from './timing.ts'
 import type {
   Entry, EntryType, Membership, Message, NodeId, NodeRole, Ready, Role, SnapshotMeta, Timing,
 } from './types.ts'
@@ -43,6 +45,9 @@ const maxUncommittedBytes = 64 * 1024 * 1024
 
 /** How long one of a pair stays `leaving` without being removed, milliseconds. */
 const noticeMs = 5000
+
+/** How long an operator's word that the anchor is off counts, milliseconds. */
+const overrideMs = 10_000
 
 const noBytes = new Uint8Array(0)
 
@@ -82,6 +87,9 @@ export class Raft {
   #aloneUntilMs = -Infinity
   /** It does answer for them; false once it has let go. */
   #standsAlone = false
+  #dynamicQuorum: DynamicQuorum = 'unknown'
+  /** An operator has confirmed that this anchor is off: until then elections do without its vote. */
+  #override = { anchor: '', untilMs: -Infinity }
 
   /** Before the log reaches this index, this node does not know what it may have acknowledged in an earlier life. */
   readonly #demotedAtIndex: number
@@ -246,7 +254,7 @@ export class Raft {
   }
 
   #tickLeader(leading: Leadership): void {
-    if (this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#stepDown()
+    if (!leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#stepDown()
     const { transfer } = leading
     if (transfer !== undefined && this.#now >= transfer.deadlineMs) {
       this.#preferred.avoid(transfer.to, this.#now)
@@ -258,6 +266,9 @@ export class Raft {
     leading.beat(this.#outbox, this.#commitIndex, this.#stable.index, this.#now)
     // Whom a read waited for may have been removed meanwhile, and nobody be left who answers.
     leading.confirmReads(this.membership, this.#outbox)
+    this.#considerAnchor(leading)
+    this.#renewAsAnchor(leading)
+    this.#probeForStalledDisk(leading)
     this.#considerNotice(leading)
     this.#considerPromotion()
     this.#considerHandover()
@@ -359,6 +370,15 @@ export class Raft {
     return this.#memberships.mayVote(this.id, this.#commitIndex)
   }
 
+  /** A majority has voted for this node, and the anchor is among them (rule 11). */
+  #hasWon(): boolean {
+    const { voters, anchor } = this.membership
+    const { answers } = this.#election
+    if (tally(voters, answers) !== 'won') return false
+    if (anchor === undefined || answers.get(anchor) === true) return true
+    return anchor === this.#override.anchor && this.#now < this.#override.untilMs
+  }
+
   /** Election timeout: ask first whether an election could be won, so that terms do not grow in vain (§9.6). */
   #campaign(): void {
     this.#leader = ''
@@ -374,7 +394,7 @@ export class Raft {
     }
     this.#role = 'pre-candidate'
     this.#election.begin(this.id)
-    if (tally(this.membership.voters, this.#election.answers) === 'won') return this.#elect(false)
+    if (this.#hasWon()) return this.#elect(false)
     for (const { id } of this.membership.voters) {
       if (id === this.id) continue
       this.#outbox.send({
@@ -391,7 +411,7 @@ export class Raft {
     this.#enterTerm(this.#term + 1, this.id)
     this.#election.begin(this.id)
     this.#election.isTransfer = transfer
-    if (tally(this.membership.voters, this.#election.answers) === 'won') return this.#becomeLeader()
+    if (this.#hasWon()) return this.#becomeLeader()
     this.#election.voted(this.#now)
     this.#election.dueMs = this.#now + this.#election.campaignTimeout()
     this.#sendVotes()
@@ -528,7 +548,7 @@ export class Raft {
     if (message.granted) {
       if (message.term !== this.#term + 1) return
       this.#election.answers.set(message.from, true)
-      if (tally(this.membership.voters, this.#election.answers) === 'won') this.#elect(false)
+      if (this.#hasWon()) this.#elect(false)
     } else if (message.term > this.#term) {
       this.#becomeFollower(message.term, '')
     }
@@ -553,7 +573,7 @@ export class Raft {
   #onVoteReply(message: Message & { type: 'vote-reply' }): void {
     if (this.#role !== 'candidate') return
     this.#election.answers.set(message.from, message.granted)
-    if (tally(this.membership.voters, this.#election.answers) === 'won') return this.#becomeLeader()
+    if (this.#hasWon()) return this.#becomeLeader()
     // Somebody else is campaigning too, or has a longer log: do not sit out the whole timeout.
     if (!message.granted) {
       const again = this.#now + this.#election.pause() + this.timing.heartbeatMs
@@ -623,10 +643,11 @@ export class Raft {
     if (leading.transfer !== undefined) {
       return { ok: false, code: 'transferring', detail: `handing over to ${leading.transfer.to}` }
     }
-    const waiting = this.#log.lastIndex - this.#commitIndex
-    if (waiting + entries.length > maxUncommittedEntries
-      || this.#log.bytesBetween(this.#commitIndex, this.#log.lastIndex) > maxUncommittedBytes) {
-      return { ok: false, code: 'overloaded', detail: `${waiting} entries are waiting to be committed` }
+    if (leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) {
+      return { ok: false, code: 'no-majority', detail: 'the configuration is frozen until a majority of the voters is back' }
+    }
+    if (this.#isOverloaded(entries.length)) {
+      return { ok: false, code: 'overloaded', detail: `${this.#log.lastIndex - this.#doneIndex} entries are waiting to be committed` }
     }
     const membershipEntry = entries.find(entry => entry.type === 'membership')
     if (membershipEntry !== undefined) {
@@ -636,6 +657,17 @@ export class Raft {
     const firstIndex = this.#log.lastIndex + 1
     for (const entry of entries) this.#appendOwn(entry.type, entry.data)
     return { ok: true, firstIndex, term: this.#term }
+  }
+
+  /** Committed and durable here. With a stalled disk the others may commit what this node still keeps in memory. */
+  get #doneIndex(): number {
+    return Math.min(this.#commitIndex, this.#stable.index)
+  }
+
+  #isOverloaded(count: number): boolean {
+    const { lastIndex } = this.#log
+    return lastIndex - this.#doneIndex + count > maxUncommittedEntries
+      || this.#log.bytesBetween(this.#doneIndex, lastIndex) > maxUncommittedBytes
   }
 
   #refuseMembership(
@@ -654,6 +686,10 @@ export class Raft {
     }
     if (this.membershipIndex > this.#commitIndex) {
       return refuse('membership-pending', 'the membership change before has not committed yet')
+    }
+    // Whoever has such an entry can be elected without this node.
+    if (membership.anchor !== this.id && this.#now < leading.anchor.boundUntilMs) {
+      return refuse('membership-pending', 'this node still holds a lease as the anchor')
     }
     // With other members there could be a majority without this node, which may still be answering alone.
     if (this.helpsNobody(this.#now)) return refuse('membership-pending', 'this node has gone on alone until a moment ago')
@@ -695,9 +731,9 @@ export class Raft {
 
   /** A notice that no removal has followed is taken back. What cannot be proposed now is with the next heartbeat. */
   #considerNotice(leading: Leadership): void {
-    const { voters, learners, leaving } = this.membership
+    const { leaving, ...members } = this.membership
     if (leaving === undefined || this.#now < leading.leavingUntilMs) return
-    this.propose([{ type: 'membership', data: encodeMembership({ voters, learners }) }], this.#now)
+    this.propose([{ type: 'membership', data: encodeMembership(members) }], this.#now)
   }
 
   #appendOwn(type: EntryType, data: Uint8Array): void {
@@ -711,7 +747,9 @@ export class Raft {
     const membership = decodeMembership(entry.data)
     if (membership === undefined) throw new Error(`raft: membership entry ${entry.index} is not readable`)
     this.#memberships.append(entry.index, membership)
-    this.#leading?.replication.follow(membership, entry.index, this.#now)
+    if (this.#leading === undefined) return
+    this.#leading.replication.follow(membership, entry.index, this.#now)
+    if (membership.anchor !== this.id) this.#leading.anchor.sinceMs = Infinity
   }
 
   #onAppend(message: Message & { type: 'append' }): void {
@@ -762,6 +800,7 @@ export class Raft {
       this.#invalidMessages += 1
     } else if (progress.acknowledged(message.matchIndex)) {
       this.#maybeCommit()
+      this.#considerSuccessor()
       this.#considerPromotion()
       this.#considerHandover()
     }
@@ -781,6 +820,8 @@ export class Raft {
       // This leader committed its own removal: spread the news, then leave (§4.2.2).
       this.#fill(leading)
       this.#stepDown()
+    } else if (this.membership.anchor !== undefined) {
+      this.#considerAnchor(leading)
     }
   }
 
@@ -805,11 +846,17 @@ export class Raft {
     }
   }
 
-  /** A write takes longer than a minimum election timeout (rule 9): stop leading, do not campaign. */
+  /**
+   * A write fails, or takes longer than a minimum election timeout (rule 9). This node does not campaign. As a leader
+   * that may hold a lease it goes on, and looks for a successor that can win; any other leader steps down.
+   */
   diskStalled(now: number): void {
     this.#advance(now)
     this.#election.stalledUntilMs = this.#now + unhurried(this.timing).maxElectionMs * 10
-    if (this.#leading !== undefined) this.#stepDownForOthers()
+    const leading = this.#leading
+    if (leading === undefined) return
+    if (this.nodeRole !== 'node' || this.#commitIndex < leading.noopIndex) this.#stepDownForOthers()
+    else this.#probeForStalledDisk(leading)
   }
 
   /** A write has completed again. `persisted` and `installed` imply it; call it for a write of the hard state alone. */
@@ -938,6 +985,7 @@ export class Raft {
     this.#advance(now)
     // Without this node's knowing the other one could have made a learner a voter, or have removed who is leaving: then it has a majority.
     const isNeeded = (membership: Membership) => isPair(membership) && isVoter(membership, this.id) && membership.leaving !== this.id
+      && (membership.anchor ?? this.id) === this.id
     // One that has not committed is perhaps not in force: the others may have a leader by the one before, which has (rule 8).
     const certain = this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
     if (!isNeeded(this.membership) || !isNeeded(certain) || this.#lostMemory || !this.#remembers) return false
@@ -997,9 +1045,47 @@ export class Raft {
     if (leading === undefined || leading.transfer !== undefined) return target
     leading.leaseGivenUp = true
     this.#standsAlone = false
-    if (target.ok) leading.transfer = { to: target.to, deadlineMs: this.#now + unhurried(this.timing).minElectionMs, asked: false }
+    const deadlineMs = Math.max(this.#now, leading.anchor.namesBoundUntilMs) + unhurried(this.timing).minElectionMs
+    if (target.ok) leading.transfer = { to: target.to, deadlineMs, asked: false }
     else this.#stepDown()
     return target
+  }
+
+  /**
+   * Before a transfer: appends an entry whose acknowledgements show which disks work, see `couldWin`. Undefined when
+   * this node does not lead, or the last probe has not committed: a late write says nothing about the next one.
+   */
+  probe(now: number): Probe | undefined {
+    this.#advance(now)
+    const leading = this.#leading
+    if (leading === undefined || leading.transfer !== undefined || this.#isOverloaded(1)) return undefined
+    if ((leading.probe?.index ?? 0) > this.#commitIndex) return undefined
+    this.#appendOwn('noop', noBytes)
+    leading.probe = { index: this.#log.lastIndex, sentMs: this.#now }
+    return leading.probe
+  }
+
+  /** Whether `to` and enough other voters to elect it have stored the probe. */
+  couldWin(to: NodeId, probe: Probe): boolean {
+    const storedBy = (id: NodeId): number => (id === this.id ? this.#stable.index : this.progress(id)?.matchIndex ?? 0)
+    return this.#leading !== undefined && couldWin(to, probe, this.membership, storedBy)
+  }
+
+  #probeForStalledDisk(leading: Leadership): void {
+    if (this.#now >= this.#election.stalledUntilMs || this.#now < (leading.probe?.sentMs ?? -Infinity) + probeEveryMs) return
+    leading.diskProbe = this.probe(this.#now)
+  }
+
+  /** Has the driver hand over if the others stored the probe quickly enough for an election, and this node has not. */
+  #considerSuccessor(): void {
+    const leading = this.#leading
+    const probe = leading?.diskProbe
+    if (leading === undefined || probe === undefined || this.#now >= this.#election.stalledUntilMs) return
+    if (this.#now - probe.sentMs > unhurried(this.timing).minElectionMs / 2) return
+    const target = this.transferTarget(undefined, this.#now)
+    if (!target.ok || !this.couldWin(target.to, probe)) return
+    leading.diskProbe = undefined
+    this.#outbox.transferWanted = target.to
   }
 
   #hasCaughtUp(leading: Leadership, progress: Progress): boolean {
@@ -1044,6 +1130,68 @@ export class Raft {
     }
   }
 
+  // ---- dynamic quorum -----------------------------------------------------------------------------------------------
+
+  /** Until this is called the leader keeps an anchor that exists, but makes no new one. */
+  setDynamicQuorum(setting: DynamicQuorum): void {
+    this.#dynamicQuorum = setting
+  }
+
+  /** An operator has confirmed that `anchor` is off. For a few seconds a plain majority elects this node. */
+  overrideAnchor(anchor: NodeId, now: number): void {
+    this.#advance(now)
+    this.#override = { anchor, untilMs: this.#now + overrideMs }
+  }
+
+  /** This node leads as the anchor, and no majority responds. */
+  lacksMajority(now: number): boolean {
+    return this.#leading?.isAnchor === true && now >= this.#leading.quorumDueMs(this.membership, now)
+  }
+
+  /**
+   * For names that a majority supports only until `supportedMs`: until when this node may hold them alone, as the
+   * anchor. `-Infinity` if it may not, or need not.
+   */
+  anchorNames(supportedMs: number, now: number): number {
+    const leading = this.#leading
+    if (leading === undefined || !leading.isAnchor || !leading.anchor.isLow(supportedMs, this.timing, now)) return -Infinity
+    // What voters promised before they knew of the anchor may not have reached it.
+    if (now < leading.anchor.sinceMs + longestPromiseMs) return -Infinity
+    leading.anchor.namesBoundUntilMs = this.#bind(leading, now)
+    return now + this.timing.leaseMs
+  }
+
+  /** A transfer is being prepared. Returns when the names that are held alone expire; it cannot begin before. */
+  spareAnchor(untilMs: number): number {
+    this.#leading?.anchor.spare(untilMs)
+    return this.#leading?.anchor.namesBoundUntilMs ?? -Infinity
+  }
+
+  #renewAsAnchor(leading: Leadership): void {
+    const { anchor } = leading
+    if (!leading.isAnchor || !anchor.isLow(leading.majorityLeaseMs(this.membership, this.#now), this.timing, this.#now)) return
+    anchor.leaseUntilMs = Math.max(anchor.leaseUntilMs, this.#now + this.timing.leaseMs)
+    this.#bind(leading, this.#now)
+  }
+
+  /** The anchor promises itself what voters promise a leader: no vote before the lease is over. */
+  #bind({ anchor }: Leadership, now: number): number {
+    anchor.boundUntilMs = Math.max(anchor.boundUntilMs, now + this.timing.minElectionMs)
+    this.#election.stickUntil(anchor.boundUntilMs)
+    return anchor.boundUntilMs
+  }
+
+  /** Makes this node the anchor, takes the role over from an earlier leader, or returns to the normal quorum. */
+  #considerAnchor(leading: Leadership): void {
+    const { membership } = this
+    if (this.#commitIndex < leading.noopIndex || this.membershipIndex > this.#commitIndex) return
+    if (membership.anchor === this.id) leading.anchor.sinceMs = Math.min(leading.anchor.sinceMs, this.#now)
+    const progressOf = (id: NodeId): Progress | undefined => leading.replication.get(id)
+    const wanted = leading.anchor.wanted({ membership, setting: this.#dynamicQuorum, timing: this.timing, progressOf }, this.#now)
+    if (wanted === membership.anchor) return
+    this.propose([{ type: 'membership', data: encodeMembership(anchoredAt(membership, wanted)) }], this.#now)
+  }
+
   // ---- output -------------------------------------------------------------------------------------------------------
 
   #fill(leading: Leadership): void {
@@ -1051,7 +1199,7 @@ export class Raft {
     const state = { term: this.#term, commit: this.#commitIndex, snapshot: this.#snapshot }
     leading.replication.fill(this.#outbox, state, this.#now)
     const { transfer } = leading
-    if (transfer === undefined || transfer.asked) return
+    if (transfer === undefined || transfer.asked || this.#now < leading.anchor.namesBoundUntilMs) return
     if (leading.replication.get(transfer.to)?.matchIndex !== this.#log.lastIndex) return
     transfer.asked = true
     this.#outbox.send({ type: 'timeout-now', from: this.id, to: transfer.to, term: this.#term })

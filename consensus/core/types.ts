@@ -34,6 +34,8 @@ export interface Membership {
   readonly learners: readonly Peer[]
   /** The one of a pair that is about to be removed: it does not go on alone any more. Gone with the next change. */
   readonly leaving?: NodeId
+  /** Dynamic quorum: this voter's lease needs no other voter, and no election succeeds without it (`anchor.ts`). */
+  readonly anchor?: NodeId
 }
 
 /** `noop`: start of a term. `command`: bytes for the state machine. `membership`: encoded `Membership` (JSON, UTF-8). */
@@ -142,6 +144,8 @@ export interface ClaimReply extends Envelope {
   readonly leaseMs: number
   readonly clear: boolean
   readonly refused: readonly string[]
+  /** The anchor in the voter's log: its promises count only as far as the anchor has made the same ones. */
+  readonly anchor?: NodeId
 }
 
 export type ClaimMessage = Claim | ClaimReply
@@ -198,7 +202,7 @@ export interface Ready {
   readonly committed: { readonly from: number; readonly to: number } | undefined
   /** Reads that are decided; every accepted one appears once. */
   readonly reads: readonly ReadResult[]
-  /** On a leader: the preferred node is ready to lead instead. Close the fence, then `transfer` to it (rule 4). */
+  /** On a leader: the preferred node is ready, or this node's disk is stalled and that one can win. Close the fence, then `transfer` to it (rule 4). */
   readonly transferWanted: NodeId | undefined
   /**
    * True once: the leader has proved that this node acknowledged entries that are not in its log any more. From then on

@@ -64,7 +64,7 @@ export function isValidClaim(message: ClaimMessage, self: NodeId): boolean {
   if (message.type === 'claim') {
     return (message.lease === '' || message.lease === 'whole' || message.lease === 'divided') && typeof message.voters === 'string' && areNames(message.names) && (message.held === undefined || isCount(message.held))
   }
-  return typeof message.clear === 'boolean' && isCount(message.leaseMs) && areNames(message.refused)
+  return typeof message.clear === 'boolean' && isCount(message.leaseMs) && areNames(message.refused) && isName(message.anchor)
 }
 
 function areNames(names: unknown): boolean {

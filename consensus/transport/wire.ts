@@ -29,6 +29,8 @@ export type Request =
   | { readonly type: 'repair'; readonly fingerprint: string }
   /** Who is a member, as far as the receiver knows: the sender may have been away for long. */
   | { readonly type: 'members' }
+  /** Which anchor the receiver's log names. With `override`: an operator has confirmed that this anchor is off. */
+  | { readonly type: 'anchor'; readonly override?: NodeId }
 
 export type SnapshotMessage = Extract<Message, { type: 'snapshot' }>
 
@@ -165,7 +167,7 @@ export function decodeFrame(data: Uint8Array): ReceivedFrame | undefined {
 }
 
 const requestTypes: { readonly [Type in Request['type']]: true } = {
-  propose: true, 'add-peer': true, 'remove-peer': true, transfer: true, 'read-index': true, repair: true, members: true,
+  propose: true, 'add-peer': true, 'remove-peer': true, transfer: true, 'read-index': true, repair: true, members: true, anchor: true,
 }
 
 /** The type of a request that this version does not know; undefined when it is a known one or no request at all. */
@@ -185,6 +187,7 @@ function isRequest(value: unknown): value is Request {
     case 'read-index': return true
     case 'repair': return typeof request['fingerprint'] === 'string'
     case 'members': return true
+    case 'anchor': return request['override'] === undefined || typeof request['override'] === 'string'
     default: return false
   }
 }

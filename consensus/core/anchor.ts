@@ -1,0 +1,80 @@
+/**
+ * Dynamic quorum (safety rule 11). When so many voters are silent that one more failure would end the majority, the
+ * leader commits a membership that names it as the *anchor*: its lease then needs no other voter, and no election
+ * succeeds without its vote. `../README.md` has the safety argument. One instance per leadership. Pure.
+ */
+import type { Progress } from './progress.ts'
+import { majority } from './quorum.ts'
+import { longestPromiseMs, unhurried } from './timing.ts'
+import type { Membership, NodeId, Timing } from './types.ts'
+
+/** A returning voter counts once it has responded for this long: after a start it promises nothing for a while. */
+const returnMs = longestPromiseMs + 200
+
+/** How long a voter must be silent before the leader becomes the anchor; `off`; or `unknown` until it is configured. */
+export type DynamicQuorum = { readonly afterMs: number } | 'off' | 'unknown'
+
+export interface AnchorView {
+  readonly membership: Membership
+  readonly setting: DynamicQuorum
+  readonly timing: Timing
+  readonly progressOf: (id: NodeId) => Progress | undefined
+}
+
+export class Anchor {
+  readonly #self: NodeId
+  readonly #electedMs: number
+  /** Since when this leader has known that it is the committed anchor; `Infinity` while it is not. */
+  sinceMs = Infinity
+  /** End of the lease that rests on this node alone. */
+  leaseUntilMs = -Infinity
+  /** Until then this node must remain the anchor and must not vote: the end of that lease, with a margin. */
+  boundUntilMs = -Infinity
+  /** The same for names that are held alone, which a transfer does not close. */
+  namesBoundUntilMs = -Infinity
+  /** The role is about to be given up, so it is used only when a lease is about to end. */
+  #releasing = false
+  #sparingUntilMs = -Infinity
+
+  constructor(self: NodeId, electedMs: number) {
+    this.#self = self
+    this.#electedMs = electedMs
+  }
+
+  /** A transfer is being prepared: lets what is held alone expire, if the majority supports it. */
+  spare(untilMs: number): void {
+    this.#sparingUntilMs = untilMs
+  }
+
+  /** Whether a lease that the majority supports until `untilMs` needs the anchor's own support. */
+  isLow(untilMs: number, timing: Timing, now: number): boolean {
+    const isSparing = this.#releasing || now < this.#sparingUntilMs
+    const marginMs = 1.5 * timing.heartbeatMs
+    return untilMs - now < (isSparing ? marginMs : timing.leaseMs - marginMs)
+  }
+
+  /** Who should be the anchor now: this node, nobody, or whoever is. Only a `node` may hold a lease. */
+  wanted({ membership, setting, timing, progressOf }: AnchorView, now: number): NodeId | undefined {
+    const { voters, anchor } = membership
+    const recentMs = now - unhurried(timing).minElectionMs
+    let silent = 0
+    let responding = 0
+    let steady = 0
+    for (const { id } of voters) {
+      const progress = progressOf(id)
+      const ackedMs = id === this.#self ? now : progress?.ackedSentMs ?? -Infinity
+      if (ackedMs > recentMs) responding += 1
+      if (id === this.#self || (ackedMs > recentMs && now - progress!.answeringSinceMs >= returnMs)) steady += 1
+      if (typeof setting === 'object' && now - Math.max(ackedMs, this.#electedMs) >= setting.afterMs) silent += 1
+    }
+    const needed = majority(voters.length)
+    const mayHold = voters.some(({ id, role }) => id === this.#self && role === 'node')
+    // Without a majority no entry commits, and one that is only appended would end the anchor's lease.
+    const mayChange = responding >= needed
+    this.#releasing = mayChange && (setting === 'off' || !mayHold || steady > needed || steady === voters.length)
+    if (!mayChange) return anchor
+    if (this.#releasing) return undefined
+    // A new leader takes the role over at once: the anchor may be about to stop.
+    return anchor !== undefined || (silent > 0 && voters.length - silent === needed) ? this.#self : undefined
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * Whether another node could win an election now (safety rule 9). An election needs working disks, and only a write
+ * shows that a disk works: the leader appends an empty entry, the probe, and sees who stores it. Pure.
+ */
+import { isQuorum } from './quorum.ts'
+import type { Membership, NodeId } from './types.ts'
+
+/** A leader with a stalled disk looks for a successor this often, milliseconds. */
+export const probeEveryMs = 1000
+
+export interface Probe {
+  readonly index: number
+  readonly sentMs: number
+}
+
+/** Whether `to` has stored the probe, together with enough voters to elect it. `storedBy`: the last durable index. */
+export function couldWin(to: NodeId, probe: Probe, membership: Membership, storedBy: (id: NodeId) => number): boolean {
+  const hasStored = (id: NodeId): boolean => storedBy(id) >= probe.index
+  return hasStored(to) && isQuorum(membership, hasStored)
+}
