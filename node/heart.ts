@@ -15,6 +15,7 @@ import { openConsensus } from '../consensus/open.ts'
 import { loadIdentity } from '../consensus/identity.ts'
 import { maxProductLength, spokenProtocols } from '../consensus/versions.ts'
 import type { VipManager, VipSpec, VipStatus } from '../vip/types.ts'
+import { anchorDelayMs } from './dynamic-quorum.ts'
 import { Liveness, word, Words, type Word } from './fitness.ts'
 import type { Groups } from './groups.ts'
 import { environmentOfChild } from './heart-settings.ts'
@@ -146,6 +147,8 @@ class Heart {
   /** What the configuration says; undefined until the child has read it. */
   #timingWanted: TimingProfile | undefined
   #timing: TimingProfile = 'balanced'
+  /** Undefined until the child has read it from the configuration. */
+  #wantsDynamicQuorum: boolean | undefined
   readonly #liveness = new Liveness()
   #fit = false
   readonly #impairment = new Impairment()
@@ -420,6 +423,10 @@ class Heart {
       case 'timing':
         this.#timingWanted = message.profile
         this.#considerTiming()
+        break
+      case 'dynamic-quorum':
+        this.#wantsDynamicQuorum = message.wanted
+        this.#considerDynamicQuorum()
         break
       case 'pair':
         this.#pairWanted = message
@@ -788,8 +795,15 @@ class Heart {
     this.#consensus.setTiming(this.#timing)
   }
 
+  #considerDynamicQuorum(): void {
+    // A stopping node gives the anchor role up, and must not take it again.
+    if (this.#wantsDynamicQuorum === undefined || this.#stopping) return
+    this.#consensus.setDynamicQuorum(anchorDelayMs(this.#wantsDynamicQuorum, this.#consensus.status().peers))
+  }
+
   #everyTick(): void {
     this.#considerTiming()
+    this.#considerDynamicQuorum()
     this.#considerNetworks()
     this.#considerImpairment()
     this.#gossipFit()

@@ -68,6 +68,8 @@ export type ToHeart =
   | { readonly type: 'prefer'; readonly preferred: string; readonly preempt: boolean; readonly preemptDelayMs: number }
   /** How soon silence counts as a failure, by the document in force. */
   | { readonly type: 'timing'; readonly profile: TimingProfile }
+  /** Whether the leader may become the anchor node. Not sent until the cluster's command level allows it. */
+  | { readonly type: 'dynamic-quorum'; readonly wanted: boolean }
   /** Whether one of two nodes goes on alone, by the document in force, and which gateway must answer then; empty: the default one. */
   | { readonly type: 'pair'; readonly wanted: boolean; readonly gateway: string }
   | { readonly type: 'snapshot-begin'; readonly id: number; readonly index: number }
@@ -122,6 +124,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   groups: ({ groups, spread }) => Array.isArray(groups) && groups.every(isGroup) && typeof spread === 'boolean',
   prefer: ({ preferred, preempt, preemptDelayMs }) => isText(preferred) && typeof preempt === 'boolean' && isCount(preemptDelayMs),
   timing: ({ profile }) => profile === 'balanced' || profile === 'fast' || profile === 'wan',
+  'dynamic-quorum': ({ wanted }) => typeof wanted === 'boolean',
   pair: ({ wanted, gateway }) => typeof wanted === 'boolean' && isText(gateway),
   'snapshot-begin': ({ id, index }) => isCount(id) && isCount(index),
   'snapshot-chunk': ({ id, data }) => isCount(id) && isBytes(data),

@@ -43,6 +43,7 @@ import { DnsWatcher } from './discovery/dns-watcher.ts'
 import type { Expansion } from './discovery/expand.ts'
 import { tryResolved } from './discovery/try-member.ts'
 import { DrillRunner } from './drills/runner.ts'
+import { wantsDynamicQuorum } from './dynamic-quorum.ts'
 import { createHealthMonitor } from './health/monitor.ts'
 import { Reach } from './health/reach.ts'
 import { aliveEveryMs, Link, type HeartStatus, type LinkResult, type ToChild, type ToHeart } from './link.ts'
@@ -459,8 +460,9 @@ class Child {
 
   #apply(entry: Entry): void {
     const before = this.#state.revision
-    const { discovery } = this.#state
+    const { discovery, level } = this.#state
     const outcome = this.#state.apply(entry)
+    if (this.#state.level !== level && this.#caughtUp) this.#sendDynamicQuorum()
     if (outcome !== undefined) this.#settle(outcome)
     if (entry.type === 'membership') this.#changed()
     if (this.#state.revision !== before && this.#caughtUp) this.#reconcile()
@@ -505,6 +507,7 @@ class Child {
   #reconcile(): void {
     const { revision, document } = this.#state
     this.#watchNames()
+    this.#sendDynamicQuorum()
     // After a turn: whoever has made the change is answered first.
     this.#applying = this.#applying.then(() => turn()).then(async () => {
       if (revision !== this.#state.revision) return // A newer one is queued behind.
@@ -534,6 +537,11 @@ class Child {
       this.#applyFailed = `revision ${revision} is not in force: ${error.message}`
       this.#log('error', this.#applyFailed, { stack: error.stack })
     }).then(() => this.#reportSoon())
+  }
+
+  #sendDynamicQuorum(): void {
+    const wanted = wantsDynamicQuorum(this.#state.document, this.#state.level)
+    if (wanted !== undefined) this.#link.send({ type: 'dynamic-quorum', wanted })
   }
 
   /** The leader resolves the members' DNS names for all nodes. */

@@ -27,3 +27,5 @@ failover:
   timing: balanced
   # When this node alone does not reach the servers, the other one takes over.
   membersOutOfReach: hand-over
+  # With the witness down, the holder also survives the loss of the other node. docs/failover.md states the price.
+  dynamicQuorum: true

@@ -24,4 +24,9 @@ export const failoverFields = {
       description: 'What the holder does when its own health checks find every member behind a VIP down, while those of another node find some of them up. hand-over: that node takes the VIPs. stay: they stay where they are. Left out: hand-over.',
     }),
   ),
+  dynamicQuorum: Type.Optional(
+    Type.Boolean({
+      description: 'Whether the leader becomes the anchor node when one more failure would end the majority. The anchor node keeps serving after that failure; if it fails itself, the others need `haechi quorum override`. Left out: true.',
+    }),
+  ),
 }

@@ -38,6 +38,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/failover/gateway', level: 2 },
   { field: '/alarms', level: 2 },
   { field: '/console', level: 2 },
+  { field: '/failover/dynamicQuorum', level: 5 },
   { field: '/pools/[]/healthCheck/type', when: isProtocolCheck, level: 5 },
   { field: '/pools/[]/healthCheck/steps', level: 5 },
   { field: '/pools/[]/healthCheck/user', level: 5 },
