@@ -19,7 +19,7 @@ Object.defineProperty(ClassicLevel.prototype, 'batch', {
   },
 })
 
-test.serial('a leader whose disk stalls steps down; another leads; nothing is lost when it recovers', async (t) => {
+test.serial('a leader whose disk alone stalls hands over; another leads; nothing is lost when it recovers', async (t) => {
   const cluster = await Cluster.start(t, ['a', 'b', 'c'])
   const old = await cluster.waitForLeader()
   await until('it holds the lease', () => old.lease !== null)

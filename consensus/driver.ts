@@ -12,6 +12,7 @@ import { find, isMembership } from './core/membership.ts'
 import { Claims } from './core/claims.ts'
 import type { Preference } from './core/options.ts'
 import { Raft } from './core/raft.ts'
+import type { Probe } from './core/succession.ts'
 import { longestPromiseMs, timingOf, unhurried } from './core/timing.ts'
 import { balancedTiming } from './core/types.ts'
 import type {
@@ -684,12 +685,11 @@ export class Driver implements AbortableConsensus {
     const until = async (condition: () => boolean): Promise<boolean> =>
       await this.#until(() => isOver() || condition(), endMs - this.#clock.now()) && !isOver()
     if (!await until(() => raft.spareAnchor(endMs) <= this.#clock.now())) return false
-    let probe = raft.probe(this.#clock.now())
-    // A successor's turn comes after the probe that is under way.
-    if (probe === undefined && await until(() => raft.commitIndex === raft.lastIndex)) probe = raft.probe(this.#clock.now())
-    if (probe === undefined) return false
+    // An earlier probe may still be under way.
+    let probe: Probe | undefined
+    if (!await until(() => (probe ??= raft.probe(this.#clock.now())) !== undefined)) return false
     this.#pump()
-    return until(() => raft.couldWin(to, probe))
+    return until(() => raft.couldWin(to, probe!))
   }
 
   async requestTransfer(to: NodeId | '', what = ''): Promise<Outcome> {

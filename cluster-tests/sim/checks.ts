@@ -3,7 +3,7 @@
  *
  * Election safety, log matching, leader completeness, state-machine safety (Ongaro, figure 3.2); a vote and a term are
  * durable before anything depends on them, and never taken back; nothing acknowledged is missing from the disk that
- * acknowledged it; never two unexpired leases by true time; a lease implies the newest committed term; what a client was told
+ * acknowledged it; never two unexpired leases by true time; a lease implies the newest committed term; no election without the anchor; what a client was told
  * to be committed is, and what it was told to be safe to repeat is not; no read is older than what was known before it.
  */
 import type { Entry, NodeId, PeerMessage, SnapshotMeta } from '../../consensus/core/types.ts'
@@ -40,6 +40,8 @@ export class Checks {
   /** Term and index of every entry ever written, with its text and the term before it. */
   readonly #entries = new Map<string, string>()
   readonly #disks = new Map<NodeId, OnDisk>()
+  /** Every vote that was granted: term, voter and candidate. */
+  readonly #votes = new Set<string>()
   #newestTerm = 0
   /** Acknowledged to a client: index → text. */
   readonly #acknowledged = new Map<number, string>()
@@ -130,6 +132,7 @@ export class Checks {
     if (message.type === 'pre-vote' || message.type === 'pre-vote-reply' || message.type === 'claim' || message.type === 'claim-reply') return
     const { term, vote } = state?.hardState ?? { term: 0, vote: '' }
     if (message.term > term) this.#cluster.fail(`${message.from} sends a ${message.type} of term ${message.term}, but has ${term} on disk`)
+    if (message.type === 'vote-reply' && message.granted) this.#votes.add(`${message.term} ${message.from} ${message.to}`)
     if (message.type === 'vote-reply' && message.granted && message.term === term && vote !== message.to) {
       this.#cluster.fail(`${message.from} grants ${message.to} its vote, but has "${vote}" on disk`)
     }
@@ -154,6 +157,10 @@ export class Checks {
     else this.#silentLeaders.set(host.id, term)
     this.#cluster.counts.elections += 1
     const { core } = host.driver!
+    const { anchor = host.id } = core.membership
+    if (anchor !== host.id && !this.#cluster.overridden.has(anchor) && !this.#votes.has(`${term} ${anchor} ${host.id}`)) {
+      this.#cluster.fail(`${host.id} leads in term ${term} without the vote of the anchor ${anchor}`)
+    }
     for (let index = core.firstIndex; index < this.history.length; index += 1) {
       const committed = this.history[index]
       if (committed !== undefined && committed.by < term && core.termAt(index) !== committed.term) {

@@ -83,6 +83,9 @@ export interface Counts {
   timings: number
   /** Leases of one of a pair that goes on without the other. */
   alone: number
+  /** Leases of an anchor without a majority, and operators' overrides of a lost anchor. */
+  anchored: number
+  overrides: number
   damaged: number
   repairs: number
 }
@@ -104,10 +107,15 @@ export class SimulatedCluster {
   readonly checks: Checks
   readonly names: Names
   readonly counts: Counts = {
-    elections: 0, leases: 0, names: 0, committed: 0, installs: 0, transfers: 0, crashes: 0, membershipChanges: 0, writes: 0, reads: 0, replays: 0, timings: 0, alone: 0, damaged: 0, repairs: 0,
+    elections: 0, leases: 0, names: 0, committed: 0, installs: 0, transfers: 0, crashes: 0, membershipChanges: 0, writes: 0, reads: 0, replays: 0, timings: 0, alone: 0, anchored: 0, overrides: 0, damaged: 0, repairs: 0,
   }
   /** Probability that a fence cannot be closed on purpose. (It closes by itself when the lease ends.) */
   fenceFails = 0
+  /** Dynamic quorum: how long a voter must be silent; undefined: off. */
+  anchorAfterMs: number | undefined
+  /** Anchors that an operator has declared to be off. */
+  readonly overridden = new Set<NodeId>()
+  #overriding = false
   /** Ended in order, or about to be. They do not start again by themselves. */
   readonly stopped = new Set<NodeId>()
   /** Machines that get a new disk as soon as they are members again: nobody starts them before. */
@@ -201,6 +209,7 @@ export class SimulatedCluster {
           if (lease === null || lease.names !== undefined) return
           this.counts.leases += 1
           if (lease.alone === true) this.counts.alone += 1
+          if (driver.core.lacksMajority(life.now())) this.counts.anchored += 1
           this.checks.leased(host, lease.term, life.toTrue(lease.untilMs), lease.alone)
         }),
         closeFence: async () => {
@@ -221,7 +230,10 @@ export class SimulatedCluster {
     host.driver = driver
     await driver.start((parts) => this.wires.attach(host.id, life, parts))
     // The state machine of a witness does not exist, that of a node needs a while until it has read its configuration.
-    life.after(this.random() * 300, () => this.#tellTiming(host))
+    life.after(this.random() * 300, () => {
+      this.#tellTiming(host)
+      if (host.role === 'node') driver.setDynamicQuorum(this.anchorAfterMs)
+    })
   }
 
   /** The configuration names another timing; each machine applies it when it gets there, if at all. */
@@ -395,6 +407,30 @@ export class SimulatedCluster {
     host.standsAlone = may && driver.standAlone(host.life!.now() + pairStepMs * 4)
     if (host.standsAlone && !before) this.note(host.id, 'goes on alone')
     if (before && !host.standsAlone) driver?.letGo()
+  }
+
+  // ---- dynamic quorum -----------------------------------------------------------------------------------------------
+
+  /** What an operator does when the anchor cannot start again. The command is refused while it is not needed. */
+  overrideLostAnchor(): void {
+    if (this.#overriding) return
+    for (const { id } of this.hosts.values()) {
+      const driver = this.awake(id)
+      const quorum = driver?.status().quorum
+      if (driver === undefined || quorum === undefined || this.host(quorum.anchor).driver !== undefined) continue
+      if (!driver.core.membership.voters.some((voter) => voter.id === id)) continue
+      this.#overriding = true
+      this.counts.overrides += 1
+      this.overridden.add(quorum.anchor)
+      this.note(id, `is told that the anchor ${quorum.anchor} is off`)
+      // A damaged machine is connected while it asks for its repair.
+      this.crash(quorum.anchor)
+      this.time.after(50, () => void driver.overrideAnchor(quorum.anchor).then(() => {
+        this.#overriding = false
+        this.start(quorum.anchor)
+      }))
+      return
+    }
   }
 
   // ---- the state machine --------------------------------------------------------------------------------------------

@@ -32,7 +32,7 @@ const usage = `usage: npm run sim -- --seeds A..B | --seed N [--trace] | --minut
 function empty(): Totals {
   return {
     seeds: 0, simulatedMs: 0, events: 0, elections: 0, leases: 0, names: 0, committed: 0, installs: 0, transfers: 0, crashes: 0, membershipChanges: 0,
-    writes: 0, reads: 0, replays: 0, timings: 0, alone: 0, damaged: 0, repairs: 0,
+    writes: 0, reads: 0, replays: 0, timings: 0, alone: 0, anchored: 0, overrides: 0, damaged: 0, repairs: 0,
   }
 }
 

@@ -173,12 +173,20 @@
   replace: "    if (this.#now > -Infinity) {"
 - name: a leader without a quorum goes on leading
   file: consensus/core/raft.ts
-  find: "    if (this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#stepDown()\n"
+  find: "    if (!leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#stepDown()\n"
   replace: ""
-- name: a leader whose disk stalls goes on leading
+- name: a leader whose disk stalls never hands over
   file: consensus/core/raft.ts
-  find: "    if (this.#leading !== undefined) this.#stepDownForOthers()\n"
+  find: "    this.#outbox.transferWanted = target.to\n"
   replace: ""
+- name: a holder whose disk stalls steps down
+  file: consensus/core/raft.ts
+  find: "    if (this.nodeRole !== 'node' || this.#commitIndex < leading.noopIndex) this.#stepDownForOthers()"
+  replace: "    if (this.#commitIndex >= 0) this.#stepDownForOthers()"
+- name: a holder hands over to a successor that cannot win
+  file: consensus/core/succession.ts
+  find: "  return hasStored(to) && isQuorum(membership, hasStored)"
+  replace: "  return hasStored(to) || membership.voters.length > 0"
 - name: a truncated entry stays on disk
   file: consensus/storage/storage.ts
   find: "        for (const gone of this.#runs.slice(kept)) operations.push({ type: 'del', key: entryKey(gone) })\n"
@@ -219,3 +227,43 @@
   file: consensus/core/claims.ts
   find: " || find(this.#view.committed, from) === undefined"
   replace: ""
+- name: an election succeeds without the anchor
+  file: consensus/core/raft.ts
+  find: "    if (anchor === undefined || answers.get(anchor) === true) return true"
+  replace: "    if (anchor !== '') return true"
+- name: the anchor holds alone before its entry has committed
+  file: consensus/core/raft.ts
+  find: "    if (membership.anchor !== this.id) this.#leading.anchor.sinceMs = Infinity"
+  replace: "    this.#leading.anchor.sinceMs = membership.anchor === this.id ? this.#now : Infinity"
+- name: the anchor goes on holding alone after it has proposed the normal quorum
+  file: consensus/core/raft.ts
+  find: "    if (membership.anchor !== this.id) this.#leading.anchor.sinceMs = Infinity"
+  replace: ""
+- name: the anchor steps down without a majority
+  file: consensus/core/leadership.ts
+  find: "    return this.anchor.sinceMs < Infinity && !this.leaseGivenUp"
+  replace: "    return false"
+- name: the anchor keeps its role when the voters are back
+  file: consensus/core/anchor.ts
+  find: " || steady > needed || steady === voters.length)"
+  replace: ")"
+- name: a successor does not take over the role of the anchor
+  file: consensus/core/anchor.ts
+  find: "    if (this.#releasing) return undefined"
+  replace: "    if (this.#releasing || (anchor ?? this.#self) !== this.#self) return undefined"
+- name: a name is held without the promise of the anchor
+  file: consensus/core/claims.ts
+  find: "      ...(anchor === undefined ? {} : { anchor }),\n"
+  replace: ""
+- name: the anchor gives its role up while it still holds alone
+  file: consensus/core/raft.ts
+  find: "    if (membership.anchor !== this.id && this.#now < leading.anchor.boundUntilMs) {"
+  replace: "    if (this.#now < 0) {"
+- name: the anchor holds names at once that others were promised without it
+  file: consensus/core/raft.ts
+  find: "    if (now < leading.anchor.sinceMs + longestPromiseMs) return -Infinity\n"
+  replace: ""
+- name: the anchor hands over while it still holds names alone
+  file: consensus/core/raft.ts
+  find: "    leading.anchor.namesBoundUntilMs = this.#bind(leading, now)"
+  replace: "    this.#bind(leading, now)"

@@ -55,6 +55,13 @@ export class Names {
     }
   }
 
+  /** Whether the machine may serve `name` now. */
+  holds(id: NodeId, name: string): boolean {
+    const { lease, untilMs } = this.#of(id)
+    if (lease === null || lease.names?.has(name) === false) return false
+    return (untilMs.get(lease.names === undefined ? everything : name) ?? 0) > this.#cluster.time.now
+  }
+
   /** Everything is closed. */
   closed(host: Host): void {
     this.#of(host.id).untilMs.clear()

@@ -3,6 +3,7 @@
  * ways in which a Raft that is almost right loses what it has committed, and voters that forget what they have promised.
  * Times and places are still random.
  */
+import { majority } from '../../consensus/core/quorum.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import { peer } from '../../consensus/scenarios/harness.ts'
 import type { Clients } from './clients.ts'
@@ -207,4 +208,58 @@ export function unwrittenAdmission(stage: Stage, setUp: (id: NodeId) => void): v
   cluster.start(founder)
   if (random() < 0.5) cluster.awake(founder)?.hold(true, ['x'])
   cluster.run(director.between(50, 200))
+}
+
+/**
+ * Voters fail until the leader is the anchor. Then the others return while it is cut off, it hands over, or it gives the
+ * role up and is cut off at that moment; with a divided lease everybody wants the same name.
+ */
+export function anchors(stage: Stage): void {
+  const { cluster, random } = stage
+  const { wires } = cluster
+  const director = new Director(stage)
+  const ids = [...cluster.hosts.keys()]
+  const isDivided = random() < 0.5
+  const want = (id: NodeId, names: readonly string[]): void => {
+    if (isDivided) cluster.awake(id)?.hold(true, names)
+  }
+  while (!director.over) {
+    wires.heal()
+    for (const id of ids) cluster.start(id)
+    const first = director.leader(1500)
+    const core = first === undefined ? undefined : cluster.core(first)
+    cluster.run(director.between(20, 100))
+    if (first === undefined || core === undefined) continue
+    const others = ids.filter((id) => id !== first).toSorted(() => random() - 0.5)
+    const silent = others.slice(0, ids.length - majority(ids.length))
+    const isContested = random() < 0.3
+    for (const id of ids) want(id, isContested === (id !== first) ? ['x'] : [])
+    for (const id of silent) wires.cut(first, id)
+    const isEarly = random() < 0.2
+    if (!director.wait(1500, () => (isEarly ? core.membership : core.committedMembership).anchor === first)) continue
+    if (!isEarly) cluster.run(random() < 0.3 ? 0 : director.between(0, 800))
+    const choice = isEarly ? 0 : random()
+    if (choice < 0.35) {
+      director.isolate(first)
+    } else {
+      // For a while the anchor hears nobody, so that it uses its own right until the moment of the change.
+      if (choice > 0.6) wires.heal()
+      cluster.run(choice > 0.6 ? director.between(600, 1000) : 0)
+      wires.faults.delayMs = [20, director.between(40, 130)]
+      if (choice <= 0.6) void cluster.awake(first)?.transfer()
+      for (const id of others) want(id, ['x'])
+      director.wait(900, () => core.membership.anchor !== first)
+      wires.faults.delayMs = [0.1, 1]
+      cluster.run(director.between(0, 45))
+      if (random() < 0.7) director.isolate(first)
+    }
+    for (const id of ids) want(id, ['x'])
+    cluster.run(director.between(300, 1000))
+    if (choice > 0.1 || cluster.core(first)?.committedMembership.anchor !== first) continue
+    cluster.crash(first)
+    cluster.run(1200)
+    cluster.overrideLostAnchor()
+    director.leader(1500)
+  }
+  for (const id of ids) cluster.awake(id)?.hold(false, ['x'])
 }

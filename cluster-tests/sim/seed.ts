@@ -6,8 +6,9 @@ import type { NodeId, TimingProfile } from '../../consensus/core/types.ts'
 import { randomFrom } from '../../consensus/scenarios/events.ts'
 import { members, peer } from '../../consensus/scenarios/harness.ts'
 import { Clients } from './clients.ts'
-import { earlierTerm, forgottenPromises, lateAnswers, rivalChanges, unwrittenAdmission } from './plots.ts'
+import { anchors, earlierTerm, forgottenPromises, lateAnswers, rivalChanges, unwrittenAdmission } from './plots.ts'
 import { SimulatedCluster, type Counts } from './cluster.ts'
+import { trial } from './trials.ts'
 
 /** Clock rates of machines lie within 1 ± this. */
 const drift = 0.05
@@ -22,9 +23,9 @@ const shapes = [
  * `plain` and `rough` are bad days. In a `storm` hardly a message arrives in time, so that elections collide, old messages
  * meet new terms and logs diverge. `orphans` are entries that only a few have when their leader dies (as in figure 3.7 of the
  * dissertation). In a `shuffle` the membership changes all the time. `disks` are slow, full and rotten.
- * `earlier term`, `rivals` and `promises` follow a plot (`plots.ts`).
+ * `earlier term`, `rivals`, `promises` and `anchors` follow a plot (`plots.ts`).
  */
-const moods = ['plain', 'rough', 'rough', 'storm', 'storm', 'orphans', 'orphans', 'shuffle', 'shuffle', 'disks', 'disks', 'earlier term', 'rivals', 'promises'] as const
+const moods = ['plain', 'rough', 'rough', 'storm', 'storm', 'orphans', 'orphans', 'shuffle', 'shuffle', 'disks', 'disks', 'earlier term', 'rivals', 'promises', 'anchors'] as const
 
 export interface Outcome {
   readonly counts: Counts
@@ -40,9 +41,9 @@ export function runSeed(seed: number, trace = false): Outcome {
   const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!
   const between = (low: number, high: number) => low + random() * (high - low)
   const mood = pick(moods)
-  const isPlot = mood === 'earlier term' || mood === 'rivals' || mood === 'promises'
+  const isPlot = mood === 'earlier term' || mood === 'rivals' || mood === 'promises' || mood === 'anchors'
   const cluster = new SimulatedCluster({
-    seed, trace, membership: members(...(mood === 'promises' ? ['a', 'b', pick(['c', 'w!'])] : mood === 'rivals' || (mood === 'shuffle' && random() < 0.5) ? ['a', 'b', 'c', 'w!'] : pick(shapes))),
+    seed, trace, membership: members(...(mood === 'anchors' ? pick(shapes.filter(({ length }) => length > 2)) : mood === 'promises' ? ['a', 'b', pick(['c', 'w!'])] : mood === 'rivals' || (mood === 'shuffle' && random() < 0.5) ? ['a', 'b', 'c', 'w!'] : pick(shapes))),
     network: mood === 'plain' || isPlot ? { delayMs: [0.1, 1], loss: 0, duplicate: 0, straggle: 0, breaks: 0, lostReplies: 0, wild: false }
       : mood === 'storm'
         ? { delayMs: [0.1, 30], loss: pick([0, 0.1, 0.2]), duplicate: 0.3, straggle: pick([0.1, 0.2, 0.3]), breaks: pick([0, 0.01]), lostReplies: 0, wild: random() < 0.5 }
@@ -50,6 +51,8 @@ export function runSeed(seed: number, trace = false): Outcome {
     disk: { writeMs: [0.1, isPlot ? 2 : pick([1, 5, 30])], full: false },
   })
   if (!isPlot) cluster.fenceFails = pick([0, 0.15])
+  // Far shorter than in production, so that anchors come and go within one run.
+  if (mood === 'anchors' || (!isPlot && random() < 0.5)) cluster.anchorAfterMs = between(250, 700)
   const { hosts, wires, time } = cluster
   const fastDisk = [0.1, 1] as const
   const set = (id: NodeId) => {
@@ -64,7 +67,7 @@ export function runSeed(seed: number, trace = false): Outcome {
   if (randomFrom(seed ^ 0x7a1f5)() < 0.5) cluster.availabilityFirst()
   const clients = new Clients(cluster)
   const everyMs = pick([8, 25, 60])
-  if (mood !== 'promises') for (let count = pick([1, 3, 5]); count > 0; count -= 1) clients.start(everyMs)
+  if (mood !== 'promises' && (mood !== 'anchors' || random() < 0.3)) for (let count = pick([1, 3, 5]); count > 0; count -= 1) clients.start(everyMs)
   const spare = ['s', 't']
   const anyone = () => pick([...hosts.keys()])
   /** The faults end with the safety phase, also those that were planned in it. */
@@ -235,6 +238,13 @@ export function runSeed(seed: number, trace = false): Outcome {
         faults.full = false
       })
     }],
+    [mood === 'disks' ? 3 : 0.5, () => {
+      cluster.note('', 'all disks stall')
+      for (const { disk } of hosts.values()) disk.faults.writeMs = [between(300, 600), 900]
+      later(between(20, 300), () => {
+        for (const { disk } of hosts.values()) disk.faults.writeMs = fastDisk
+      })
+    }],
     [mood === 'disks' ? 3 : 0, (id) => {
       const host = cluster.host(id)
       // One rotten disk is the limit: what two of three have lost is lost.
@@ -268,6 +278,7 @@ export function runSeed(seed: number, trace = false): Outcome {
   if (mood === 'earlier term') earlierTerm({ cluster, clients, random, endMs: safetyMs * 2 })
   else if (mood === 'rivals') rivalChanges({ cluster, clients, random, endMs: safetyMs * 2 })
   else if (mood === 'promises') (random() < 0.5 ? forgottenPromises : lateAnswers)({ cluster, clients, random, endMs: safetyMs * 2 })
+  else if (mood === 'anchors') anchors({ cluster, clients, random, endMs: safetyMs * 3 })
   else while (time.now < safetyMs) {
     cluster.run(between(1, 120))
     // Most things are interesting when they happen to the leader.
@@ -317,7 +328,10 @@ function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [nu
     clients.check()
     return
   }
-  cluster.until(() => cluster.leader !== undefined, 3000, 'a leader after healing')
+  cluster.until(() => {
+    cluster.overrideLostAnchor()
+    return cluster.leader !== undefined
+  }, 3000, 'a leader after healing')
   const members = () => [...hosts.values()].filter(({ id, life }) => life !== undefined && cluster.isMember(id))
   const holder = () => [...hosts.values()].some(({ leaseUntilMs }) => leaseUntilMs > cluster.time.now)
   // A cluster whose only nodes were removed has nobody to hold a lease.
@@ -371,34 +385,6 @@ function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [nu
   cluster.run(100)
   cluster.checks.finish(members())
   clients.check()
-}
-
-/** One more fault, of those that must not stop a cluster of three or more: another machine leads and commits, in time. */
-function trial(cluster: SimulatedCluster, clients: Clients, members: readonly NodeId[]): void {
-  const { leader, random, wires } = cluster
-  if (leader === undefined || members.length < 3 || random() < 0.3) return
-  if (cluster.core(leader)!.membership.voters.some(({ id }) => !members.includes(id))) return
-  const others = members.filter((id) => id !== leader)
-  const kind = ['deaf', 'disk', 'cut', 'frozen', 'dead'][Math.floor(random() * 5)]!
-  cluster.note(leader, `trial: ${kind}`)
-  if (kind === 'deaf') for (const other of others) wires.cutOneWay(other, leader)
-  else if (kind === 'cut') for (const other of others) wires.cut(other, leader)
-  else if (kind === 'frozen') cluster.freeze(leader)
-  else if (kind === 'dead') cluster.crash(leader)
-  else {
-    cluster.host(leader).disk.faults.writeMs = [8000, 8000]
-    clients.once(leader, 'write')
-  }
-  let wrote = false
-  let asked = -Infinity
-  cluster.until(() => {
-    const next = others.find((id) => cluster.core(id)?.role === 'leader')
-    if (!wrote && next !== undefined && cluster.time.now - asked > 300) {
-      asked = cluster.time.now
-      clients.once(next, 'write', (ok) => { wrote ||= ok })
-    }
-    return wrote
-  }, 4000, `another leader commits (${kind})`)
 }
 
 /** Who votes by the newest membership that anybody has. */

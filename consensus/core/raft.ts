@@ -48,6 +48,7 @@ const noticeMs = 5000
 
 /** How long an operator's word that the anchor is off counts, milliseconds. */
 const overrideMs = 10_000
+const noOverride = { anchor: '', untilMs: -Infinity }
 
 const noBytes = new Uint8Array(0)
 
@@ -89,7 +90,7 @@ export class Raft {
   #standsAlone = false
   #dynamicQuorum: DynamicQuorum = 'unknown'
   /** An operator has confirmed that this anchor is off: until then elections do without its vote. */
-  #override = { anchor: '', untilMs: -Infinity }
+  #override = noOverride
 
   /** Before the log reaches this index, this node does not know what it may have acknowledged in an earlier life. */
   readonly #demotedAtIndex: number
@@ -456,6 +457,8 @@ export class Raft {
       this.#invalidMessages += 1
       return
     }
+    // It is running after all, and may become the anchor again.
+    if (message.from === this.#override.anchor) this.#override = noOverride
     // Without this node's vote and answers nobody has a majority of a pair.
     if (this.helpsNobody(now) && wantsSupport.has(message.type)) return
     if (message.type === 'pre-vote') return this.#onPreVote(message)
@@ -746,7 +749,10 @@ export class Raft {
     if (entry.type !== 'membership') return
     const membership = decodeMembership(entry.data)
     if (membership === undefined) throw new Error(`raft: membership entry ${entry.index} is not readable`)
+    const before = this.membership.anchor
     this.#memberships.append(entry.index, membership)
+    // An override is for one term as the anchor, not for a later one.
+    if (before === this.#override.anchor && membership.anchor !== before) this.#override = noOverride
     if (this.#leading === undefined) return
     this.#leading.replication.follow(membership, entry.index, this.#now)
     if (membership.anchor !== this.id) this.#leading.anchor.sinceMs = Infinity

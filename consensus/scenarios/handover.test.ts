@@ -196,8 +196,47 @@ test('found by simulation: a witness passed over the only node for seconds after
   t.true(waits[7]! > 4 * timing.maxElectionMs, `a node that never takes over ends every leadership so soon: ${waits.join(', ')} ms`)
 })
 
-test('a leader whose disk stalls steps down, and does not campaign until it has recovered (rule 9)', t => {
-  const leader = leaderOf('a', 'b', 'c')
+/** A leader with a lease whose disk has just been reported as stalled; its probe is on the wire. */
+function stalledLeader(...names: readonly string[]): Solo {
+  const leader = leaderOf(...names)
+  for (const name of names.slice(2)) {
+    leader.acknowledge(name.replace('!', ''))
+    leader.beat(name.replace('!', ''), 1)
+  }
+  leader.raft.diskStalled(leader.now)
+  leader.take()
+  return leader
+}
+
+test('a holder whose disk stalls keeps its lease (rule 9)', t => {
+  const leader = stalledLeader('a', 'b', 'w!')
+  for (let beat = 0; beat < 100; beat += 1) {
+    leader.pass(timing.heartbeatMs)
+    leader.beat('b', only(leader.take().sent, 'heartbeat')[0]!.sequence)
+    t.truthy(leader.raft.lease(leader.now))
+  }
+  t.is(leader.raft.lastIndex, 2, 'one probe waits, however long the stall lasts')
+})
+
+test('a holder whose disk stalls hands over once a majority without it has stored the probe', t => {
+  const leader = stalledLeader('a', 'b', 'w!')
+  leader.acknowledge('b')
+  t.is(leader.raft.ready()?.transferWanted, undefined, 'b alone could not be elected')
+  leader.acknowledge('w')
+  t.is(leader.raft.ready()?.transferWanted, 'b')
+})
+
+test('a probe that was stored too slowly for an election leads to no hand-over', t => {
+  const leader = stalledLeader('a', 'b', 'w!')
+  leader.pass(timing.minElectionMs / 2 + 1)
+  leader.acknowledge('b')
+  leader.acknowledge('w')
+  t.is(leader.raft.ready()?.transferWanted, undefined)
+})
+
+test('a leader without a lease steps down when its disk stalls, and does not campaign until it has recovered', t => {
+  const leader = new Solo('a', abc)
+  leader.lead('b')
   leader.raft.diskStalled(leader.now)
   t.is(leader.raft.role, 'follower')
   leader.flush()

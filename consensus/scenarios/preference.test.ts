@@ -213,7 +213,7 @@ test('a wish that was not taken before leadership was lost is forgotten', t => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(preempts(0), leader.now)
   leader.pass(timing.heartbeatMs)
-  leader.raft.diskStalled(leader.now)
+  leader.hear('c', { type: 'heartbeat', term: 9, sequence: 1, commit: 0 })
   const ready = leader.raft.ready()!
   t.is(ready.change?.role, 'follower')
   t.is(ready.transferWanted, undefined)

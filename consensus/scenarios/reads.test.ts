@@ -114,7 +114,7 @@ test('every accepted read is answered once, also when leadership is lost', t => 
   for (const lose of [
     (leader: Solo) => leader.hear('b', { type: 'heartbeat', term: 9, sequence: 1, commit: 0 }),
     (leader: Solo) => leader.pass(timing.maxElectionMs),
-    (leader: Solo) => leader.raft.diskStalled(leader.now),
+    (leader: Solo) => leader.raft.transfer('nobody', leader.now),
   ]) {
     const leader = leaderOf('a', 'b', 'c')
     leader.raft.read(leader.now)

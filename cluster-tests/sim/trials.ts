@@ -1,0 +1,119 @@
+/**
+ * One more fault for a cluster that has healed, with what must follow from it: another machine leads and commits, or
+ * the holder keeps its lease without a gap.
+ */
+import { majority } from '../../consensus/core/quorum.ts'
+import type { NodeId } from '../../consensus/core/types.ts'
+import type { Clients } from './clients.ts'
+import type { SimulatedCluster } from './cluster.ts'
+
+const leaderFaults = ['deaf', 'disk', 'cut', 'frozen', 'dead'] as const
+const stalledMs = [8000, 8000] as const
+
+/** For clusters of three or more whose voters are all running. */
+export function trial(cluster: SimulatedCluster, clients: Clients, members: readonly NodeId[]): void {
+  const { random } = cluster
+  const voters = (): readonly NodeId[] => cluster.core(cluster.leader ?? '')?.membership.voters.map(({ id }) => id) ?? []
+  if (voters().length < 3 || voters().some((id) => !members.includes(id))) return
+  cluster.until(() => members.every((id) => cluster.core(id)?.membership.anchor === undefined), 3000, 'the normal quorum returns')
+  const { leader } = cluster
+  const choice = random()
+  if (leader === undefined || choice < 0.2) return
+  const others = voters().filter((id) => id !== leader)
+  if (choice < 0.75) return leaderFails(cluster, clients, leader, members.filter((id) => id !== leader))
+  // A failed write reopens the log, which may bring damage to light.
+  if (cluster.host(leader).role !== 'node' || members.some((id) => cluster.checks.mayBeDamaged(cluster.host(id)))) return
+  // No preference may move the lease meanwhile.
+  for (const id of members) cluster.awake(id)?.prefer({ preferred: '', preempt: false, preemptDelayMs: 0 })
+  cluster.run(300)
+  if (cluster.leader !== leader || !cluster.names.holds(leader, 'x')) return
+  if (choice < 0.85 || cluster.anchorAfterMs === undefined) disksStall(cluster, clients, leader, others)
+  else votersFail(cluster, leader, others)
+}
+
+function leaderFails(cluster: SimulatedCluster, clients: Clients, leader: NodeId, others: readonly NodeId[]): void {
+  const { random, wires } = cluster
+  const kind = leaderFaults[Math.floor(random() * leaderFaults.length)]!
+  // A holder with a bad disk stays unless another node could hold the lease.
+  if (kind === 'disk' && others.every((id) => cluster.host(id).role !== 'node')) return
+  cluster.note(leader, `trial: ${kind}`)
+  if (kind === 'deaf') for (const other of others) wires.cutOneWay(other, leader)
+  else if (kind === 'cut') for (const other of others) wires.cut(other, leader)
+  else if (kind === 'frozen') cluster.freeze(leader)
+  else if (kind === 'dead') cluster.crash(leader)
+  else {
+    cluster.host(leader).disk.faults.writeMs = stalledMs
+    clients.once(leader, 'write')
+  }
+  let wrote = false
+  let asked = -Infinity
+  cluster.until(() => {
+    const next = others.find((id) => cluster.core(id)?.role === 'leader')
+    if (!wrote && next !== undefined && cluster.time.now - asked > 300) {
+      asked = cluster.time.now
+      clients.once(next, 'write', (ok) => { wrote ||= ok })
+    }
+    return wrote
+  }, 4000, `another leader commits (${kind})`)
+}
+
+/** Runs until `done`, and fails as soon as `holder` does not hold `x`. */
+function keeps(cluster: SimulatedCluster, holder: NodeId, done: () => boolean, what: string): void {
+  cluster.until(() => {
+    if (!cluster.names.holds(holder, 'x')) cluster.fail(`${holder} has lost its lease: ${what}`)
+    return done()
+  }, 5000, what)
+}
+
+function keepsFor(cluster: SimulatedCluster, holder: NodeId, ms: number, what: string): void {
+  const endMs = cluster.time.now + ms
+  keeps(cluster, holder, () => cluster.time.now >= endMs, what)
+}
+
+/** Rule 9: the holder's disk is stalled or full, and so many others that nobody could be elected. */
+function disksStall(cluster: SimulatedCluster, clients: Clients, leader: NodeId, others: readonly NodeId[]): void {
+  const { random } = cluster
+  const working = Math.floor(random() * majority(others.length + 1))
+  const isFull = random() < 0.3
+  const stall = (id: NodeId): void => {
+    const { faults } = cluster.host(id).disk
+    if (isFull) faults.full = true
+    else faults.writeMs = stalledMs
+  }
+  cluster.note(leader, `trial: all disks but ${working} are ${isFull ? 'full' : 'stalled'}`)
+  stall(leader)
+  clients.once(leader, 'write')
+  // The others may still store that write.
+  if (!isFull && random() < 0.5) cluster.run(20)
+  for (const id of others.toSorted(() => random() - 0.5).slice(working)) stall(id)
+  if (random() < 0.5) void cluster.awake(leader)?.transfer()
+  keepsFor(cluster, leader, 1400, 'the disks stall')
+}
+
+/** Rule 11: the voters fail one after the other, and the last one keeps serving. */
+function votersFail(cluster: SimulatedCluster, leader: NodeId, others: readonly NodeId[]): void {
+  const { random, names } = cluster
+  const isDivided = random() < 0.4
+  const left = others.toSorted(() => random() - 0.5)
+  const spare = left.splice(majority(others.length + 1) - 1)
+  const standby = left.find((id) => cluster.host(id).role === 'node')
+  cluster.note(leader, `trial: the voters fail one by one${isDivided ? ', with a divided lease' : ''}`)
+  if (isDivided) {
+    for (const id of [leader, ...others]) cluster.awake(id)?.hold(true, id === leader ? ['x'] : id === standby ? ['y'] : [])
+    keeps(cluster, leader, () => standby === undefined || names.holds(standby, 'y'), 'the lease is divided')
+  }
+  for (const id of spare) cluster.crash(id)
+  keeps(cluster, leader, () => cluster.core(leader)!.committedMembership.anchor === leader, 'the holder becomes the anchor')
+  keepsFor(cluster, leader, 700, 'the holder is the anchor')
+  let last = leader
+  if (standby !== undefined && !isDivided && random() < 0.5) {
+    cluster.end(leader)
+    const successor = (): NodeId | undefined => left.find((id) => cluster.core(id)!.committedMembership.anchor === id && names.holds(id, 'x'))
+    cluster.until(() => successor() !== undefined, 2000, 'a stop carries the role along')
+    last = successor()!
+  }
+  for (const id of left) if (id !== last) cluster.crash(id)
+  if (isDivided) cluster.awake(last)?.hold(true, ['x', 'y'])
+  keepsFor(cluster, last, 1200, 'the majority is lost')
+  if (!names.holds(last, 'y')) cluster.fail(`the anchor ${last} has not taken over what the others held`)
+}
