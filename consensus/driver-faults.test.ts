@@ -123,10 +123,10 @@ asRoot('a real full disk (needs root, to mount a small file system): not acknowl
   await writeFile(join(disk, 'filler'), Buffer.alloc(16 * 1024 * 1024)).catch(() => undefined)
   const proposal = a.consensus.propose(Buffer.alloc(300_000, 'x'), 'normal')
   await until('it noticed', () => a.logText.includes('cannot be written'))
-  t.is(a.lease, null)
-  t.not(a.consensus.status().role, 'leader')
+  t.like(a.consensus.status(), { role: 'leader', storage: { state: 'failing' } }, 'the lease needs no disk')
+  await until('it renews its lease', () => a.lease !== null && a.lease.untilMs > performance.now())
   await rm(join(disk, 'filler'))
-  await until('it leads again', () => a.consensus.status().role === 'leader')
+  await until('it writes again', () => a.consensus.status().storage === undefined)
   const result = await proposal
   t.true((await a.consensus.propose(Buffer.from('after'), 'normal')).ok)
   await until('it is handed on', () => a.entries.some((entry) => text(entry) === 'after'))

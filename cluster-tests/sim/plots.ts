@@ -232,11 +232,13 @@ export function anchors(stage: Stage): void {
     if (first === undefined || core === undefined) continue
     const others = ids.filter((id) => id !== first).toSorted(() => random() - 0.5)
     const silent = others.slice(0, ids.length - majority(ids.length))
-    const isContested = random() < 0.3
-    for (const id of ids) want(id, isContested === (id !== first) ? ['x'] : [])
+    // A silent node may have the promises of a majority that does not include the anchor.
+    const owner = random() < 0.6 ? silent[0] : first
+    for (const id of ids) want(id, id === owner ? ['x'] : [])
     for (const id of silent) wires.cut(first, id)
     const isEarly = random() < 0.2
     if (!director.wait(1500, () => (isEarly ? core.membership : core.committedMembership).anchor === first)) continue
+    want(first, ['x'])
     if (!isEarly) cluster.run(random() < 0.3 ? 0 : director.between(0, 800))
     const choice = isEarly ? 0 : random()
     if (choice < 0.35) {
@@ -245,7 +247,7 @@ export function anchors(stage: Stage): void {
       // For a while the anchor hears nobody, so that it uses its own right until the moment of the change.
       if (choice > 0.6) wires.heal()
       cluster.run(choice > 0.6 ? director.between(600, 1000) : 0)
-      wires.faults.delayMs = [20, director.between(40, 130)]
+      if (random() < 0.5) wires.faults.delayMs = [20, director.between(40, 130)]
       if (choice <= 0.6) void cluster.awake(first)?.transfer()
       for (const id of others) want(id, ['x'])
       director.wait(900, () => core.membership.anchor !== first)
