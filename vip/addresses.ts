@@ -51,10 +51,12 @@ const forever = 0xffff_ffff
 
 /** A held address's lifetime is renewed no more often than this. */
 export const addressRenewMs = 900
+/** The same where other programs can remove the fence. With default timing it allows the shortest lifetime, 1 s. */
+export const shortAddressRenewMs = 250
 
 /** Whole seconds, as the kernel counts lifetimes: longer than the lease and than the time to the next renewal. */
-export function addressLifetimeS(leaseRemainingMs: number): number {
-  return Math.ceil((leaseRemainingMs + addressRenewMs + lifetimeReserveMs) / 1000)
+export function addressLifetimeS(leaseRemainingMs: number, renewMs = addressRenewMs): number {
+  return Math.ceil((leaseRemainingMs + renewMs + lifetimeReserveMs) / 1000)
 }
 
 /**

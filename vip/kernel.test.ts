@@ -2,7 +2,7 @@
 import anyTest, { type TestFn } from 'ava'
 import { release } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
-import { addressLifetimeS, addressRenewMs } from './addresses.ts'
+import { addressLifetimeS, addressRenewMs, shortAddressRenewMs } from './addresses.ts'
 import { Hosts, run, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
 import { skipIf } from './testing/prerequisites.ts'
 
@@ -71,7 +71,8 @@ for (const asOnOldKernels of [false, true]) {
     await delay(2 * leaseMs)
     const isThere = await hosts.has('a', v4)
     // The kernel counts in seconds, from the last renewal on; a machine that is busy enough comes too late to see it.
-    const isEarly = performance.now() - frozenMs < addressLifetimeS(leaseMs) * 1000 - 250 - addressRenewMs
+    const renewMs = asOnOldKernels ? shortAddressRenewMs : addressRenewMs
+    const isEarly = performance.now() - frozenMs < addressLifetimeS(leaseMs, renewMs) * 1000 - 250 - renewMs
     t.true(isThere || !isEarly, 'the fence closes long before the address goes')
     t.false(await hosts.answers(v4, true))
     t.false(await hosts.answers(v6, true))
@@ -386,23 +387,25 @@ onHosts('the fence as nft lists it', async (t) => {
   await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
   const { code, output } = await hosts.in('a', 'nft', '-s', 'list', 'ruleset')
   t.is(code, 0, output)
-  const rules = output.split('\n').map((line) => line.trim()).filter((line) => / drop$|^(table|chain|type filter)/.test(line))
+  const rules = output.split('\n').map((line) => line.trim()).filter((line) => / (drop|jump \w+)$|^(table|chain|type filter)/.test(line))
   const text = rules.map((line) => line.replace(/ # progname.*| counter/g, '').replace(/ priority [^;]*;/, ';')).join('\n')
   const netdev = text.indexOf('table netdev')
   t.is((netdev < 0 ? text : text.slice(0, netdev)).trim(), [
     'table inet haechi {',
+    'chain nd_target {',
+    '@th,64,128 @guarded6_nd @th,64,128 != @lease6_nd drop',
     'chain prerouting {',
     'type filter hook prerouting; policy accept;',
     'ip daddr @guarded4 ip daddr != @lease4 drop',
     'ip6 daddr @guarded6 ip6 daddr != @lease6 drop',
-    'icmpv6 type nd-neighbor-solicit @th,64,128 @guarded6 @th,64,128 != @lease6 drop',
+    'icmpv6 type nd-neighbor-solicit jump nd_target',
     'tcp flags syn / fin,syn,rst,ack ip daddr @leaving4 drop',
     'tcp flags syn / fin,syn,rst,ack ip6 daddr @leaving6 drop',
     'chain output {',
     'type filter hook output; policy accept;',
     'ip saddr @guarded4 ip saddr != @lease4 drop',
     'ip6 saddr @guarded6 ip6 saddr != @lease6 drop',
-    'icmpv6 type nd-neighbor-advert @th,64,128 @guarded6 @th,64,128 != @lease6 drop',
+    'icmpv6 type nd-neighbor-advert jump nd_target',
     'table arp haechi {',
     'chain input {',
     'type filter hook input; policy accept;',
@@ -411,7 +414,8 @@ onHosts('the fence as nft lists it', async (t) => {
     'type filter hook output; policy accept;',
     'arp saddr ip @guarded4 arp saddr ip != @lease4 drop',
   ].join('\n'))
-  if (netdev >= 0) t.regex(text.slice(netdev), /arp saddr ip @guarded4 arp saddr ip != @lease4 drop\nicmpv6 type nd-neighbor-advert .* drop/)
+  if (netdev >= 0) t.regex(text.slice(netdev), /chain nd_target \{\n@th,64,128 @guarded6_nd @th,64,128 != @lease6_nd drop/)
+  if (netdev >= 0) t.regex(text.slice(netdev), /arp saddr ip @guarded4 arp saddr ip != @lease4 drop\nicmpv6 type nd-neighbor-advert jump nd_target/)
 })
 
 onHosts('a pause between reading the clock and the commit: tried again with less, or closed', async (t) => {

@@ -4,7 +4,7 @@
  * Everything in kernel mode happens synchronously inside the call that caused it.
  */
 import ipaddr from 'ipaddr.js'
-import { addressLifetimeS, addressRenewMs, Addresses, occupiedText } from './addresses.ts'
+import { addressLifetimeS, addressRenewMs, Addresses, occupiedText, shortAddressRenewMs } from './addresses.ts'
 import type { Link, PresentAddress } from './addresses.ts'
 import { BindAnnouncer, defaultBindLockPort } from './announce/bind.ts'
 import { macText } from './announce/claims.ts'
@@ -12,6 +12,8 @@ import { Latecomers } from './announce/latecomers.ts'
 import { Neighbours } from './announce/neighbours.ts'
 import { Announcer } from './announce/packets.ts'
 import { Fence, withoutNftables, type FenceOptions } from './fence/fence.ts'
+import { missingObject, Repairs } from './fence/repairs.ts'
+import { watchSavedRulesets } from './fence/saved-rulesets.ts'
 import { virtualMac } from './fence/virtual-mac.ts'
 import { VipMachine, type Desired, type VipEvent } from './machine.ts'
 import { Rivals, type Verdict } from './rivals.ts'
@@ -25,7 +27,7 @@ export interface VipManagerOptions {
   readonly bindLockPort?: number
   readonly tableName?: string
   /** For tests. */
-  readonly fence?: Pick<FenceOptions, 'asOnOldKernels' | 'asWithoutNftables'>
+  readonly fence?: Pick<FenceOptions, 'asOnOldKernels' | 'asWithoutOwners' | 'asWithoutNftables'>
 }
 
 /** How often links and rivals are looked at. A holder does so with each renewal of its lease as well, and hands over as soon as it knows. */
@@ -74,6 +76,8 @@ class Manager implements VipManager {
   #kernel: Kernel | undefined
   /** The tables stand. */
   #fenced = false
+  readonly #repairs = new Repairs((level, message, fields) => this.#log(level, message, fields))
+  #stopSavedRulesetCheck: (() => void) | undefined
   /** The kernel has not confirmed the last change of the fence. */
   #fenceFailed = false
   /** Nothing could be opened at the last attempt, and it is still wanted. */
@@ -177,7 +181,7 @@ class Manager implements VipManager {
     return this.#specs.map(({ name, address, announcer }) => {
       const { state, error, obstructed, sinceEpochMs, announcements } = this.#show(name)
       const remainingMs = announcer === 'kernel' ? fencedMs : Math.max(0, this.#desired.untilMs - now)
-      return { name, address, state, sinceEpochMs, fenceRemainingMs: open.has(name) ? Math.floor(remainingMs) : 0, announcements, error, obstructed }
+      return { name, address, state, sinceEpochMs, fenceRemainingMs: open.has(name) ? Math.floor(remainingMs) : 0, announcements, error, obstructed, ...this.#repairs.status }
     })
   }
 
@@ -198,6 +202,7 @@ class Manager implements VipManager {
     clearInterval(this.#poll)
     clearTimeout(this.#setUpRetry)
     this.#latecomers.stop()
+    this.#stopSavedRulesetCheck?.()
     const kernel = this.#kernel
     if (kernel === undefined) return
     // Without addresses there is nothing left to guard: the machine is left as it was found. What the kernel says counts.
@@ -241,6 +246,7 @@ class Manager implements VipManager {
   }
 
   #carryOutInKernel(kernel: Kernel, { open, untilMs, announce }: Desired): void {
+    this.#verifyFence()
     const wanted = open.filter(({ announcer }) => announcer === 'kernel')
     this.#expectLatecomers([...this.#present.values()].flatMap(({ spec }) => (wanted.includes(spec) ? [] : spec.address)))
     this.#fenceFailed = !this.#moveFence(kernel, wanted, untilMs)
@@ -249,7 +255,7 @@ class Manager implements VipManager {
       return
     }
     for (const { spec } of this.#present.values()) if (!wanted.includes(spec)) this.#withdraw(kernel, spec)
-    const lifetimeS = addressLifetimeS(untilMs - performance.now())
+    const lifetimeS = addressLifetimeS(untilMs - performance.now(), this.#addressRenewMs())
     for (const spec of wanted) this.#keepAddress(kernel, spec, lifetimeS)
     for (const spec of announce) if (wanted.includes(spec) && this.#present.has(spec.name)) this.#announceReachable(kernel, spec, untilMs)
   }
@@ -284,7 +290,7 @@ class Manager implements VipManager {
   #keepAddress({ addresses }: Kernel, spec: VipSpec, lifetimeS: number): void {
     const now = performance.now()
     const held = this.#present.get(spec.name)
-    if (held !== undefined && now - held.renewedMs < addressRenewMs) return
+    if (held !== undefined && now - held.renewedMs < this.#addressRenewMs()) return
     const error = addresses.put(spec.address, spec.prefixLength, spec.interface, lifetimeS)
     if (error !== '') {
       this.#events.push({ type: 'failed', name: spec.name, error, retryMs: addressRetryMs })
@@ -347,6 +353,7 @@ class Manager implements VipManager {
       this.#handle(refusal === '' ? { type: 'guarded', name: spec.name } : { type: 'refused', name: spec.name, error: refusal })
     }
     if (this.#poll === undefined && this.#kernel !== undefined) this.#rehearse(this.#kernel, specs[0]?.interface ?? '')
+    this.#stopSavedRulesetCheck ??= watchSavedRulesets((message) => this.#log('warn', message))
     this.#poll ??= setInterval(() => this.#look(), lookEveryMs).unref()
   }
 
@@ -457,22 +464,37 @@ class Manager implements VipManager {
     if (this.#fenced) this.#dress()
     if (this.#fenced) {
       const { owned, restartInPlace, egressError } = fence.abilities
-      this.#log('info', 'fence set up', { ownTable: owned, renewInPlace: restartInPlace, egressError })
+      this.#log('info', 'fence set up', { ownTable: owned, protection: fence.protection, renewInPlace: restartInPlace, egressError })
     }
     return error
   }
 
+  #addressRenewMs(): number {
+    return this.#kernel?.fence.protection === 'owner' ? addressRenewMs : shortAddressRenewMs
+  }
+
+  /** Rebuilds the tables if another program has changed them. True: the lease has to be written again. */
+  #verifyFence(): boolean {
+    const fence = this.#fenced ? this.#kernel?.fence : undefined
+    const change = fence?.foreignChange()
+    if (fence === undefined || change === undefined) return false
+    if (fence.rebuild() === '') this.#repairs.record(change, '')
+    else this.#fenceLost(change)
+    return true
+  }
+
   /** The tables are gone. Sets them up again, closed; false when that failed. */
-  #fenceLost(): boolean {
+  #fenceLost(change = this.#kernel?.fence.foreignChange()): boolean {
     this.#fenced = false
     const error = this.#kernel === undefined ? 'no permission' : this.#install(this.#kernel, this.#guardable())
-    this.#log('error', 'the fence was removed by another program', { restored: error === '', error })
+    this.#repairs.record(change ?? missingObject, error)
     if (error !== '') this.#setUpRetry = setTimeout(() => this.#setUp(), setUpRetryMs)
     return error === ''
   }
 
   /** A link that comes and goes is told of at most once a second; how it is can always be asked. */
   #look(): void {
+    if (this.#verifyFence()) this.#handle({ type: 'tick' })
     this.#kernel?.addresses.linksChanged()
     this.#lookAtLinks()
     this.#lookForRivals()

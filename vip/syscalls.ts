@@ -14,6 +14,7 @@ const cBind = libc.func('int bind(int fd, void *address, uint32_t length)')
 const cSend = libc.func('intptr_t sendto(int fd, void *data, size_t length, int flags, void *address, uint32_t addressLength)')
 const cReceive = libc.func('intptr_t recv(int fd, void *data, size_t length, int flags)')
 const cSetOption = libc.func('int setsockopt(int fd, int level, int name, void *value, uint32_t length)')
+const cGetName = libc.func('int getsockname(int fd, void *address, void *length)')
 const cClose = libc.func('int close(int fd)')
 const cIndex = libc.func('uint32_t if_nametoindex(const char *name)')
 
@@ -93,6 +94,19 @@ export class Netlink {
     const value = Buffer.alloc(4)
     value.writeInt32LE(bytes, 0)
     cSetOption(this.#fd, SOL_SOCKET, SO_RCVBUFFORCE, value, 4)
+  }
+
+  /** Has the kernel discard the notifications that requests on `sender` cause. @throws SyscallError */
+  ignore(sender: Netlink): void {
+    const address = Buffer.alloc(12)
+    if ((cGetName(sender.#fd, address, Buffer.of(12, 0, 0, 0)) as number) < 0) {
+      throw new SyscallError('getsockname(AF_NETLINK)', koffi.errno())
+    }
+    // Compares nlmsg_pid, which BPF loads as big-endian.
+    const program = filterProgram([[0x20, 0, 0, 12], [0x15, 0, 1, address.readUInt32BE(4)], [6, 0, 0, 0], [6, 0, 0, 0xffff_ffff]])
+    if ((cSetOption(this.#fd, SOL_SOCKET, SO_ATTACH_FILTER, program, 16) as number) < 0) {
+      throw new SyscallError('setsockopt(SO_ATTACH_FILTER)', koffi.errno())
+    }
   }
 
   /** How often notifications were lost because too many waited. */
@@ -210,6 +224,21 @@ export class UnixDatagrams {
 /** One instruction of a classic BPF program (linux/filter.h): code, jumps if true and if false, operand. */
 export type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number]
 
+/** struct sock_fprog, and behind it the program that it points to. */
+function filterProgram(filter: readonly BpfInstruction[]): Buffer {
+  const program = Buffer.alloc(16 + 8 * filter.length)
+  program.writeUInt16LE(filter.length, 0)
+  program.writeBigUInt64LE(koffi.address(program) + 16n, 8)
+  for (const [i, [code, ifTrue, ifFalse, operand]] of filter.entries()) {
+    const at = 16 + 8 * i
+    program.writeUInt16LE(code, at)
+    program[at + 2] = ifTrue
+    program[at + 3] = ifFalse
+    program.writeUInt32LE(operand, at + 4)
+  }
+  return program
+}
+
 /** A packet socket that receives what arrives of one protocol, on all interfaces, and passes a filter in the kernel. */
 export class FilteredSocket {
   readonly #fd: number
@@ -226,17 +255,7 @@ export class FilteredSocket {
     // Protocol 0 until the filter is in place: nothing gets in before.
     this.#fd = cSocket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0) as number
     if (this.#fd < 0) throw new SyscallError('socket(AF_PACKET)', koffi.errno())
-    // struct sock_fprog, and behind it the program that it points to.
-    const program = Buffer.alloc(16 + 8 * filter.length)
-    program.writeUInt16LE(filter.length, 0)
-    program.writeBigUInt64LE(koffi.address(program) + 16n, 8)
-    for (const [i, [code, ifTrue, ifFalse, operand]] of filter.entries()) {
-      const at = 16 + 8 * i
-      program.writeUInt16LE(code, at)
-      program[at + 2] = ifTrue
-      program[at + 3] = ifFalse
-      program.writeUInt32LE(operand, at + 4)
-    }
+    const program = filterProgram(filter)
     const address = Buffer.alloc(20)
     address.writeUInt16LE(AF_PACKET, 0)
     address.writeUInt16BE(etherType, 2)

@@ -32,6 +32,8 @@ export interface VipStatus {
   /** Milliseconds of kernel-enforced lease left at the time of the call; 0 when none. */
   readonly fenceRemainingMs: number
   readonly announcements: number
+  /** How often this node has repaired its fence after a change by another program; the same for all VIPs. Absent: never. */
+  readonly fenceRepairs?: number
   /** Why it is not held; while it is held, what is wrong with that. */
   readonly error: string
   /** `failed`, and known without trying: it cannot be held here as long as this says so, with a lease or without one. */

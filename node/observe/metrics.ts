@@ -301,6 +301,11 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
     'Announcements of the VIP sent (gratuitous ARP, unsolicited NA).',
     heart.vips.map((vip): Sample => [{ vip: vip.name, address: vip.address }, vip.announcements]),
   )
+  page.counter(
+    'haechi_fence_repairs_total',
+    'Repairs of the nftables fence after another program changed it.',
+    [[{}, heart.vips[0]?.fenceRepairs ?? 0]],
+  )
 }
 
 export type Sample = readonly [Labels, number]

@@ -6,15 +6,21 @@
  * process was paused, or another program held the kernel's nf_tables lock), and the kernel counts from its own moment. So each
  * attempt asks for a little less than the rest of the lease and is good only if it took no longer than that.
  */
-import { acknowledged, Netlink, NETLINK_NETFILTER, netlinkMessage, NLM_F_DUMP, NLM_F_REQUEST, refusalIn } from '../syscalls.ts'
+import { acknowledged, interfaceIndex, Netlink, NETLINK_NETFILTER, netlinkMessage, NLM_F_DUMP, NLM_F_REQUEST, refusalIn, SyscallError } from '../syscalls.ts'
 import { addElements, batch, deleteTable, getElements, getTable, newSet, parseElements, typeOf, type Family, type NftMessage } from './nftables.ts'
+import { forOwnedCopy, newTable } from './nftables.ts'
+import { TableMonitor, type ForeignChange } from './monitor.ts'
 import { macChains, macsOf } from './virtual-mac.ts'
 import { addressOf, allFamilies, closeAll, defaultTable, egressChain, guard, keyOf, lease, leave, tables, unguard } from './ruleset.ts'
 
 /** What each attempt holds back of the lease, milliseconds: what it may take. */
 const attemptMs = [1, 5, 20]
+/** With the owned copy, a transaction has twice the work to do. */
+const attemptWithCopyMs = attemptMs.map((ms) => 2 * ms)
 /** A shorter rest is not asked for: below a tick of the slowest kernel clock (10 ms) timeouts are rounded up. */
 const shortestMs = 10
+/** What a rebuild holds back of the lease that it carries over, milliseconds. */
+const rebuildMs = 20
 /** Stands for the timeout in a prepared batch; found again by its bytes. */
 const placeholder = 0x1d7e_a5ed_b175
 
@@ -22,6 +28,14 @@ const placeholder = 0x1d7e_a5ed_b175
 const noSubsystem = 0
 /** How a kernel without nf_tables, or without one of its families, says no. */
 const missing: ReadonlySet<string> = new Set(['EOPNOTSUPP', 'EPROTONOSUPPORT', 'EAFNOSUPPORT', 'ENOTSUP'])
+
+/**
+ * How the tables are protected from other programs, best first. `owner`: they belong to this process and outlive it
+ * (Linux ≥ 6.9). `copy`: anybody can change them, but every rule and element is also in a copy that belongs to this
+ * process and ends with it (Linux ≥ 5.12). `none`: they are only repaired.
+ */
+const protections = ['owner', 'copy', 'none'] as const
+export type Protection = (typeof protections)[number]
 
 /** Why this node holds no VIPs at all. */
 export function withoutNftables(code: string): string {
@@ -41,6 +55,8 @@ export interface FenceOptions {
   readonly clock: () => number
   /** Does without what Linux 6.9 and 6.12 brought (tables that belong to a socket, renewal in place). For tests. */
   readonly asOnOldKernels?: boolean
+  /** With `asOnOldKernels`: also does without the owned copy, as before Linux 5.12. For tests. */
+  readonly asWithoutOwners?: boolean
   /** Speaks to a part of the kernel that no kernel has, which answers as one without nftables does. For tests. */
   readonly asWithoutNftables?: boolean
 }
@@ -51,6 +67,11 @@ export class Fence {
   readonly #clock: () => number
   readonly #asOnOldKernels: boolean
   readonly #asWithoutNftables: boolean
+  readonly #protections: readonly Protection[]
+  readonly #copy: string
+  #protection: Protection = 'none'
+  #monitor: TableMonitor | undefined
+  #macs: ReadonlyMap<string, Buffer> = new Map()
   #families: readonly Family[] = []
   #sequence = 1
   readonly #guarded = new Set<string>()
@@ -59,7 +80,6 @@ export class Fence {
   /** Devices with chains for virtual MAC addresses, by index. */
   readonly #dressed = new Set<number>()
   #restartInPlace = false
-  #owned = false
   #egressError = ''
 
   #open: readonly string[] = []
@@ -74,6 +94,8 @@ export class Fence {
     this.#clock = options.clock
     this.#asOnOldKernels = options.asOnOldKernels ?? false
     this.#asWithoutNftables = options.asWithoutNftables ?? false
+    this.#protections = protections.slice(this.#asOnOldKernels ? (options.asWithoutOwners === true ? 2 : 1) : 0)
+    this.#copy = `${this.#table}-owned`
   }
 
   get guarded(): ReadonlySet<string> {
@@ -85,7 +107,10 @@ export class Fence {
   }
   /** For log and status: what this kernel offers. `egressError` is empty when announcements are guarded too. */
   get abilities(): { readonly owned: boolean; readonly restartInPlace: boolean; readonly egressError: string } {
-    return { owned: this.#owned, restartInPlace: this.#restartInPlace, egressError: this.#egressError }
+    return { owned: this.#protection === 'owner', restartInPlace: this.#restartInPlace, egressError: this.#egressError }
+  }
+  get protection(): Protection {
+    return this.#protection
   }
 
   /**
@@ -94,18 +119,25 @@ export class Fence {
    * Returns an error for people, or empty.
    */
   install(addresses: readonly string[] = []): string {
-    const before = allFamilies.filter((in_) => this.#request(getTable(in_, this.#table)) === '')
-    const leftover = before.includes('inet') ? [...this.#list('guarded4'), ...this.#list('guarded6')] : []
+    // Later, whatever else the sets contain was put there by another program.
+    const leftover = this.#families.length === 0 ? [...this.#list('guarded4'), ...this.#list('guarded6')] : []
     const guarded = [...new Set([...leftover, ...this.#guarded, ...addresses])]
-    const remove = before.map((in_) => deleteTable(in_, this.#table))
+    const remove = [this.#table, this.#copy].flatMap((table) =>
+      allFamilies.filter((in_) => this.#request(getTable(in_, table)) === '').map((in_) => deleteTable(in_, table)),
+    )
+    // Before the transaction, so that no later change is missed.
+    const unmonitored = this.#startMonitor()
+    if (unmonitored !== '') return this.#explain({ code: unmonitored, atBegin: true })
     const withoutEgress = allFamilies.filter((in_) => in_ !== 'netdev')
     let error = ''
-    for (const [families, owned] of [[allFamilies, true], [allFamilies, false], [withoutEgress, true], [withoutEgress, false]] as const) {
-      if (owned && this.#asOnOldKernels) continue
-      const result = this.#transact([...remove, ...tables(this.#table, families, guarded, owned)])
+    const choices = [allFamilies, withoutEgress].flatMap((families) => this.#protections.map((one) => [families, one] as const))
+    for (const [families, protection] of choices) {
+      const create = this.#withCopy(tables(this.#table, families, guarded, protection === 'owner'), protection)
+      const result = this.#send([...remove, ...create])
       if (result.code === '') {
         this.#families = families
-        this.#owned = owned
+        this.#protection = protection
+        if (protection === 'owner') this.#stopMonitor()
         this.#egressError = families === allFamilies ? '' : 'this kernel has no nftables family netdev'
         this.#forget()
         this.#untilMs = 0
@@ -119,6 +151,44 @@ export class Fence {
       if (result.code === 'EPERM') break
     }
     return error
+  }
+
+  /** What other programs have done to the tables since the last call; undefined: nothing. One system call when idle. */
+  foreignChange(): ForeignChange | undefined {
+    return this.#monitor?.poll()
+  }
+
+  /**
+   * Replaces the tables, whatever has become of them, in one transaction that carries the current lease over, so that
+   * traffic is not interrupted. The lease comes out shorter: call `open` next. Returns the error code, or empty.
+   */
+  rebuild(): string {
+    const table = this.#table
+    for (const [index, device] of this.#devices) {
+      if (interfaceIndex(device) === index) continue
+      this.#devices.delete(index)
+      this.#dressed.delete(index)
+    }
+    // Deleting a missing table would fail the transaction. Its flags are unknown, so only a missing one is created.
+    const absent = this.#families.filter((in_) => this.#request(getTable(in_, table)) !== '')
+    const messages = [
+      ...this.#families.map((in_) => deleteTable(in_, table)),
+      ...tables(table, this.#families, [...this.#guarded], this.#protection === 'owner'),
+      ...(this.#dressed.size === 0 ? [] : macsOf(table, this.#macs)),
+      ...[...this.#devices].flatMap(([index, device]) => [
+        ...egressChain(table, device, index), ...(this.#dressed.has(index) ? macChains(table, device, index) : []),
+      ]),
+    ]
+    const structure = [...absent.map((in_) => newTable(in_, table, false)), ...this.#withCopy(messages)]
+    const open = this.#open
+    const beforeMs = this.#clock()
+    const restMs = Math.floor(this.#untilMs - beforeMs) - rebuildMs
+    const leases = restMs < shortestMs ? [] : lease(table, this.#families, open, restMs, false)
+    const { code } = this.#send([...structure, ...this.#withCopy(leases)])
+    this.#forget()
+    // A late commit has made the lease too long. `open` sets it right, or closes the fence.
+    if (code === '' && leases.length > 0 && this.#clock() - beforeMs > rebuildMs) this.open(open, this.#untilMs)
+    return code
   }
 
   /** Whether tables stand, be they of an earlier process: what those guard is closed until somebody takes them over. */
@@ -164,6 +234,7 @@ export class Fence {
     if (fresh.some(([index]) => !this.#devices.has(index))) return needed
     const { code } = this.#transact([...macsOf(this.#table, macs), ...fresh.flatMap(([index, device]) => macChains(this.#table, device, index))])
     if (code !== '') return `${needed}: ${code}`
+    this.#macs = macs
     for (const [index] of fresh) this.#dressed.add(index)
     return ''
   }
@@ -180,12 +251,12 @@ export class Fence {
     const inPlace = this.#restartInPlace && same
     let prepared = inPlace ? this.#restart : this.#refill
     if (prepared === undefined) {
-      prepared = prepare(lease(this.#table, this.#families, addresses, placeholder, inPlace))
+      prepared = prepare(this.#withCopy(lease(this.#table, this.#families, addresses, placeholder, inPlace)))
       if (inPlace) this.#restart = prepared
       else this.#refill = prepared
     }
     let failure = 'SLOW'
-    for (const spareMs of attemptMs) {
+    for (const spareMs of this.#protection === 'copy' ? attemptWithCopyMs : attemptMs) {
       const before = this.#clock()
       const timeoutMs = Math.floor(untilMs - before) - spareMs
       if (timeoutMs < shortestMs) {
@@ -239,6 +310,7 @@ export class Fence {
   }
 
   dispose(): void {
+    this.#stopMonitor()
     this.#netlink.close()
   }
 
@@ -249,6 +321,27 @@ export class Fence {
       for (const { key, expiresMs } of this.#elements(set)) if (expiresMs !== undefined) found.set(addressOf(key), expiresMs)
     }
     return found
+  }
+
+  /** Discards the changes reported so far. Returns the error code, or empty. */
+  #startMonitor(): string {
+    this.#stopMonitor()
+    try {
+      this.#monitor = new TableMonitor(this.#table, this.#netlink)
+      return ''
+    } catch (error) {
+      if (!(error instanceof SyscallError)) throw error
+      return error.code
+    }
+  }
+
+  #stopMonitor(): void {
+    this.#monitor?.close()
+    this.#monitor = undefined
+  }
+
+  #withCopy(messages: readonly NftMessage[], protection = this.#protection): readonly NftMessage[] {
+    return protection === 'copy' ? [...messages, ...messages.map((message) => forOwnedCopy(message, this.#copy))] : messages
   }
 
   #forget(): void {
@@ -285,7 +378,12 @@ export class Fence {
     return failed || (refusalIn(this.#netlink.receive())?.code ?? '')
   }
 
+  /** Applies the messages to the tables and to their copy, if there is one. */
   #transact(messages: readonly NftMessage[]): Outcome {
+    return this.#send(this.#withCopy(messages))
+  }
+
+  #send(messages: readonly NftMessage[]): Outcome {
     if (messages.length === 0) return { code: '', atBegin: false }
     const first = this.#sequence
     const { bytes, last } = batch(messages, first)

@@ -83,9 +83,25 @@ export function batch(messages: readonly NftMessage[], first: number): { readonl
   return { bytes: Buffer.concat(parts), last: sequence }
 }
 
+/** Shown by `nft list`, and so part of every saved ruleset. At most 128 characters. */
+const tableComment = 'Managed by Haechi. Leave this table out of saved rulesets: it can make nft -f reject the whole file.'
+
+function tableAttributes(table: string, flags: number): Buffer[] {
+  return [attribute(1, text(table)), attribute(2, u32(flags)), attribute(6, userData(0, text(tableComment)))]
+}
 /** `owned`: only the socket that sends this may change the table, and it outlives that socket (Linux ≥ 6.9). */
 export function newTable(in_: Family, table: string, owned: boolean): NftMessage {
-  return make('newTable', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(2, u32(owned ? NFT_TABLE_F_OWNER | NFT_TABLE_F_PERSIST : 0)))
+  return make('newTable', NLM_F_CREATE, in_, ...tableAttributes(table, owned ? NFT_TABLE_F_OWNER | NFT_TABLE_F_PERSIST : 0))
+}
+/**
+ * The same message for a copy of its table. Only the socket that creates the copy may change it, and it is deleted
+ * with that socket (Linux ≥ 5.12). Relies on the table's name being the first attribute of every message.
+ */
+export function forOwnedCopy(original: NftMessage, copy: string): NftMessage {
+  const { kind, body } = original
+  const rest = body.subarray(4 + ((body.readUInt16LE(4) + 3) & ~3))
+  const attributes = kind === 'newTable' ? tableAttributes(copy, NFT_TABLE_F_OWNER) : [attribute(1, text(copy)), rest]
+  return { ...original, body: Buffer.concat([body.subarray(0, 4), ...attributes]) }
 }
 export function deleteTable(in_: Family, table: string): NftMessage {
   return make('deleteTable', 0, in_, attribute(1, text(table)))
@@ -109,6 +125,56 @@ export function newMacMap(in_: Family, table: string, map: string, keyBytes: 4 |
     attribute(3, u32(NFT_SET_MAP)), attribute(4, u32(keyTypes[keyBytes])), attribute(5, u32(keyBytes)),
     attribute(6, u32(keyTypes[6])), attribute(7, u32(6)), attribute(10, u32(id)),
   )
+}
+
+/** One entry of the user data that the kernel stores for nft (libnftnl/udata.h): type, length, value. */
+function userData(type: number, ...parts: readonly (Buffer | number)[]): Buffer {
+  const value = Buffer.concat(parts.map((part) => (typeof part === 'number' ? u32(part).reverse() : part)))
+  return Buffer.concat([Buffer.of(type, value.length), value])
+}
+
+/** A packet field, as nft describes it in a `typeof` declaration. */
+export interface Field {
+  readonly dataType: number
+  readonly bytes: number
+  readonly description: Buffer
+}
+function field(dataType: number, bytes: number, ...properties: readonly number[]): Field {
+  const payloadExpression = 7
+  const details = properties.map((value, type) => userData(type, value))
+  return { dataType, bytes, description: Buffer.concat([userData(0, payloadExpression), userData(1, ...details)]) }
+}
+/** `ip saddr` and `ip6 saddr`, by nft's numbers for the protocol and its field. */
+export const sourceAddress = { 4: field(keyTypes[4], 4, 12, 11), 6: field(keyTypes[16], 16, 13, 8) } as const
+/** Bytes that nft lists without a name, such as `@th,64,128`. Its parser takes them for an integer. */
+export function rawField(header: keyof typeof headers, offset: number, bytes: number): Field {
+  const integer = 4
+  return field(integer, bytes, 0, 0, headers[header] + 1, 8 * offset, 8 * bytes)
+}
+
+/**
+ * A set that nft lists with `typeof`; with `value`, a map. `nft -f` rejects a rule that looks up a raw field in a set
+ * of addresses, so such rules need these sets for a saved ruleset to load.
+ */
+export function newFieldSet(
+  in_: Family, table: string, set: string, id: number,
+  { key, value, timeouts = false }: { readonly key: Field; readonly value?: Field; readonly timeouts?: boolean },
+): NftMessage {
+  const bigEndian = 2
+  const described = [userData(0, bigEndian), userData(3, key.description)]
+  if (value !== undefined) described.push(userData(1, bigEndian), userData(4, value.description))
+  return make(
+    'newSet', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(2, text(set)),
+    attribute(3, u32((timeouts ? NFT_SET_TIMEOUT : 0) | (value === undefined ? 0 : NFT_SET_MAP))),
+    attribute(4, u32(key.dataType)), attribute(5, u32(key.bytes)),
+    ...(value === undefined ? [] : [attribute(6, u32(value.dataType)), attribute(7, u32(value.bytes))]),
+    attribute(10, u32(id)), attribute(13, Buffer.concat(described)),
+  )
+}
+
+/** A chain without a hook, for `jump`. */
+export function newRegularChain(in_: Family, table: string, chain: string): NftMessage {
+  return make('newChain', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(3, text(chain)))
 }
 
 export interface Hook {
@@ -230,6 +296,11 @@ export function ifInSet(set: string, isIn: boolean): Buffer {
 /** Counts (shown by `nft list`) and drops. */
 export function countAndDrop(): Buffer[] {
   return [expression('counter'), expression('immediate', attribute(1, u32(0)), nest(2, nest(2, attribute(1, u32(0)))))]
+}
+/** Evaluates a regular chain, then continues with the next rule. */
+export function jump(chain: string): Buffer {
+  const NFT_JUMP = -3
+  return expression('immediate', attribute(1, u32(0)), nest(2, nest(2, attribute(1, u32(NFT_JUMP)), attribute(2, text(chain)))))
 }
 export const ipv4Only = ifMeta('networkFamily', Buffer.from([2]))
 export const ipv6Only = ifMeta('networkFamily', Buffer.from([AF_INET6]))

@@ -23,6 +23,9 @@
  *     chain egress_N { hook egress device N: claims in ARP and in nd-neighbor-advert, as above }   (Linux ≥ 5.16)
  *   }
  *
+ * The target of neighbour discovery is checked in the chain `nd_target`, against `guarded6_nd` and `lease6_nd`: copies of the
+ * IPv6 sets with an integer key. Only in this form can every version of nft load the rule as it has listed it.
+ *
  * At prerouting, and not at input, so that nothing is forwarded for a guarded address either (`forward: nat` of listeners): clients
  * send to it, and so do members, which see it as the client. Both end with the lease, before connection tracking sees a packet.
  *
@@ -35,6 +38,7 @@ import {
   addElements, countAndDrop, deleteElements, flushSet, ifEqual, ifInSet, ifMeta, ipv4Only, ipv6Only, keepBits, load, newChain, newRule, newSet, newTable,
   type Family, type NftMessage,
 } from './nftables.ts'
+import { jump, newFieldSet, newRegularChain, rawField } from './nftables.ts'
 
 /** The nftables table of a node. */
 export const defaultTable = 'haechi'
@@ -68,8 +72,18 @@ const guardedNotLeased = (version: Version): Buffer[] => [
 ]
 const ndTarget = (type: number): Buffer[] => [
   ...ifMeta('transportProtocol', Buffer.from([ICMPV6])), load('transport', 0, 1), ifEqual(Buffer.from([type])),
-  load('transport', 8, 16), ...guardedNotLeased(6),
+  jump('nd_target'),
 ]
+/** The target address of a neighbour solicitation or advertisement. */
+export const ndTargetField = rawField('transport', 8, 16)
+const ndTargetChain = (in_: Family, name: string, id: number): NftMessage[] => [
+  newFieldSet(in_, name, 'guarded6_nd', id, { key: ndTargetField }),
+  newFieldSet(in_, name, 'lease6_nd', id + 1, { key: ndTargetField, timeouts: true }),
+  newRegularChain(in_, name, 'nd_target'),
+  newRule(in_, name, 'nd_target', [load('transport', 8, 16), ifInSet('guarded6_nd', true), ifInSet('lease6_nd', false), ...countAndDrop()]),
+]
+/** The sets that hold the guarded or the leased addresses of one IP version. */
+const setsOf = (kind: 'guarded' | 'lease', version: Version): string[] => (version === 4 ? [`${kind}4`] : [`${kind}6`, `${kind}6_nd`])
 const arpSender = load('network', 14, 4)
 const arpTarget = load('network', 24, 4)
 
@@ -83,6 +97,7 @@ export function tables(name: string, families: readonly Family[], guarded: reado
       const bytes = version === 4 ? 4 : 16
       messages.push(newSet(in_, name, `guarded${version}`, bytes, false, ++id), newSet(in_, name, `lease${version}`, bytes, true, ++id))
     }
+    if (versionsIn[in_].includes(6)) messages.push(...ndTargetChain(in_, name, 200 + id))
   }
   messages.push(...guard(name, families, guarded))
   const rule = (in_: Family, chain: string, ...expressions: readonly Buffer[]): void => {
@@ -133,15 +148,15 @@ function perSet(
 }
 
 export function guard(name: string, families: readonly Family[], addresses: readonly string[]): NftMessage[] {
-  return perSet(families, addresses, (in_, version, keys) => [addElements(in_, name, `guarded${version}`, keys.map((key) => ({ key })))])
+  return perSet(families, addresses, (in_, version, keys) => setsOf('guarded', version).map((set) => addElements(in_, name, set, keys.map((key) => ({ key })))))
 }
 export function unguard(name: string, families: readonly Family[], addresses: readonly string[]): NftMessage[] {
-  return perSet(families, addresses, (in_, version, keys) => [deleteElements(in_, name, `guarded${version}`, keys)])
+  return perSet(families, addresses, (in_, version, keys) => setsOf('guarded', version).map((set) => deleteElements(in_, name, set, keys)))
 }
 
 /** Ends every lease. */
 export function closeAll(name: string, families: readonly Family[]): NftMessage[] {
-  return families.flatMap((in_) => versionsIn[in_].map((version) => flushSet(in_, name, `lease${version}`)))
+  return families.flatMap((in_) => versionsIn[in_].flatMap((version) => setsOf('lease', version)).map((set) => flushSet(in_, name, set)))
 }
 
 /**
@@ -150,9 +165,9 @@ export function closeAll(name: string, families: readonly Family[]): NftMessage[
  * which every kernel can.
  */
 export function lease(name: string, families: readonly Family[], addresses: readonly string[], timeoutMs: number, restart: boolean): NftMessage[] {
-  const add = perSet(families, addresses, (in_, version, keys) => [
-    addElements(in_, name, `lease${version}`, keys.map((key) => ({ key, timeoutMs, restart }))),
-  ])
+  const add = perSet(families, addresses, (in_, version, keys) =>
+    setsOf('lease', version).map((set) => addElements(in_, name, set, keys.map((key) => ({ key, timeoutMs, restart })))),
+  )
   return restart ? add : [...closeAll(name, families), ...add]
 }
 

@@ -11,13 +11,17 @@
  *       ether daddr @macs, to a leased address (IP or ARP): meta pkttype set host }
  *   }
  *
+ * nft lists most of these fields as raw bytes, and loads such a rule again only if the set's type is raw too. That is why
+ * ARP (`mac4_arp`) and the target of an advertisement (`mac6_nd`, chain `dress_nd_N`) have maps of their own.
+ *
  * Everything depends on the lease sets. So a node without a lease neither sends a frame from such an address, from which a switch
  * would learn a wrong port, nor takes one in.
  */
 import {
-  addElements, flushSet, ifEqual, ifInSet, ifMeta, load, lookUp, newChain, newMacMap, newRule, newSet, takeAsOwn, write, type NftMessage,
+  addElements, flushSet, ifEqual, ifInSet, ifMeta, load, lookUp, newChain, newMacMap, newRule, takeAsOwn, write, type NftMessage,
+  jump, newFieldSet, newRegularChain, rawField, sourceAddress,
 } from './nftables.ts'
-import { keyOf } from './ruleset.ts'
+import { keyOf, ndTargetField } from './ruleset.ts'
 
 const priority = -490
 const NF_NETDEV_INGRESS = 0
@@ -34,12 +38,17 @@ export function virtualMac(address: string, id: number): Buffer {
 
 /** Makes exactly these VIPs have these link-layer addresses. */
 export function macsOf(table: string, macs: ReadonlyMap<string, Buffer>): NftMessage[] {
+  const rawMac = rawField('link', 6, 6)
   const messages = [
-    newMacMap('netdev', table, 'mac4', 4, 101), newMacMap('netdev', table, 'mac6', 16, 102), newSet('netdev', table, 'macs', 6, false, 103),
-    ...['mac4', 'mac6', 'macs'].map((set) => flushSet('netdev', table, set)),
+    newFieldSet('netdev', table, 'mac4', 101, { key: sourceAddress[4], value: rawMac }),
+    newFieldSet('netdev', table, 'mac6', 102, { key: sourceAddress[6], value: rawMac }),
+    newFieldSet('netdev', table, 'macs', 103, { key: rawField('link', 0, 6) }),
+    newMacMap('netdev', table, 'mac4_arp', 4, 104),
+    newFieldSet('netdev', table, 'mac6_nd', 105, { key: ndTargetField, value: rawMac }),
+    ...['mac4', 'mac4_arp', 'mac6', 'mac6_nd', 'macs'].map((set) => flushSet('netdev', table, set)),
   ]
   const elements = [...macs].map(([address, value]) => ({ key: keyOf(address), value }))
-  for (const [map, bytes] of [['mac4', 4], ['mac6', 16]] as const) {
+  for (const [map, bytes] of [['mac4', 4], ['mac4_arp', 4], ['mac6', 16], ['mac6_nd', 16]] as const) {
     const own = elements.filter(({ key }) => key.length === bytes)
     if (own.length > 0) messages.push(addElements('netdev', table, map, own))
   }
@@ -50,6 +59,7 @@ export function macsOf(table: string, macs: ReadonlyMap<string, Buffer>): NftMes
 /** The chains of one device. After `macsOf`. */
 export function macChains(table: string, device: string, index: number): NftMessage[] {
   const dress = `dress_${index}`
+  const dressTarget = `dress_nd_${index}`
   const take = `take_${index}`
   const sender4 = load('network', 12, 4)
   const sender6 = load('network', 8, 16)
@@ -61,11 +71,13 @@ export function macChains(table: string, device: string, index: number): NftMess
   const rule = (chain: string, ...expressions: readonly Buffer[]): NftMessage => newRule('netdev', table, chain, expressions)
   const toVirtual = [load('link', 0, 6), ifInSet('macs', true)]
   return [
+    newRegularChain('netdev', table, dressTarget),
+    rule(dressTarget, load('transport', 8, 16), ifInSet('lease6_nd', true), lookUp('mac6_nd'), ...writeOption(2)),
     newChain('netdev', table, dress, { number: NF_NETDEV_EGRESS, priority, device }),
     rule(dress, ...ipv4, sender4, ...leased4, write('link', 6, 6)),
     rule(dress, ...ipv6, sender6, ...leased6, write('link', 6, 6)),
-    rule(dress, ...arp, load('network', 14, 4), ...leased4, write('link', 6, 6), write('network', 8, 6)),
-    rule(dress, ...neighbourMessage(136), load('transport', 8, 16), ...leased6, ...writeOption(2)),
+    rule(dress, ...arp, load('network', 14, 4), ...leased4, write('link', 6, 6), lookUp('mac4_arp'), write('network', 8, 6)),
+    rule(dress, ...neighbourMessage(136), jump(dressTarget)),
     rule(dress, ...neighbourMessage(135), sender6, ...leased6, ...writeOption(1)),
     newChain('netdev', table, take, { number: NF_NETDEV_INGRESS, priority, device }),
     rule(take, ...toVirtual, ...ipv4, load('network', 16, 4), ifInSet('lease4', true), ...takeAsOwn()),

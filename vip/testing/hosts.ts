@@ -187,6 +187,7 @@ export interface HolderOptions {
   /** Link-layer addresses of the cluster's nodes. Default: those of `a` and `b`. */
   readonly members?: readonly string[]
   readonly asOnOldKernels?: boolean
+  readonly asWithoutOwners?: boolean
   readonly asWithoutNftables?: boolean
 }
 
