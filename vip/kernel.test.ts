@@ -199,8 +199,11 @@ onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a pa
   t.is(await hosts.neighbour(v4), macA)
   t.is(await hosts.neighbour(v6), macA)
   await b.stop()
-  await hosts.script('b', announce)
-  await until('the unguarded announcement arrives', async () => (await hosts.neighbour(v4)) === macB && (await hosts.neighbour(v6)) === macB)
+  // Repeated, because one of a's scheduled announcements can overwrite it before the test looks.
+  await until('the unguarded announcement arrives', async () => {
+    await hosts.script('b', announce)
+    return (await hosts.neighbour(v4)) === macB && (await hosts.neighbour(v6)) === macB
+  })
   t.pass()
 })
 
