@@ -112,7 +112,9 @@ export class DynamicQuorum {
     const refuse = (detail: string): Outcome => ({ ok: false, detail })
     if (status === undefined) return refuse('the cluster has no anchor node')
     if (status.anchor !== anchor) return refuse(`the anchor node is ${status.anchor}, not ${anchor}`)
-    if (status.state !== 'blocked') return refuse(`${anchor} is running, or the cluster has a leader`)
+    if (raft.leader !== '') return refuse(`${anchor} is running, or the cluster has a leader`)
+    // With a damaged log or a full disk it runs, but cannot vote.
+    if (status.state !== 'blocked') return refuse(`${anchor} is still reachable: stop it first`)
     const others = this.#reachableVoters()
     const missing = majority(raft.membership.voters.length) - 1 - others.length
     if (missing > 0) return refuse(`a majority of the voters is needed: start ${missing} more, or see haechi recover`)

@@ -23,7 +23,7 @@ import type {
 import { Outbox } from './outbox.ts'
 import { Preferred } from './preference.ts'
 import type { Progress } from './progress.ts'
-import { tally } from './quorum.ts'
+import { isQuorum, tally } from './quorum.ts'
 import { Replication } from './replication.ts'
 import { Stable } from './stable.ts'
 import { couldWin, probeEveryMs, type Probe } from './succession.ts'
@@ -502,9 +502,21 @@ export class Raft {
       default:
         // Answers depose a leader only when they come from a participant.
         if (this.#leading !== undefined && this.#leading.replication.get(message.from) === undefined) return false
+        if (this.#leading?.isAnchor === true && !this.#couldBeReelected(this.#leading, message.from)) return false
         this.#becomeFollower(message.term, '')
         return true
     }
+  }
+
+  /**
+   * Nobody is elected without the anchor, so a later term only means that `from` once campaigned in vain. The anchor
+   * gives its lease up for the election that this calls for only when that election can succeed.
+   */
+  #couldBeReelected(leading: Leadership, from: NodeId): boolean {
+    leading.replication.get(from)!.heardMs = this.#now
+    const recentMs = this.#now - unhurried(this.timing).maxElectionMs
+    const isHeard = (id: NodeId): boolean => id === this.id || (leading.replication.get(id)?.heardMs ?? -Infinity) > recentMs
+    return this.#now >= this.#election.stalledUntilMs && isQuorum(this.membership, isHeard)
   }
 
   /** An earlier term: tell a leader or candidate of the past what the term is, so that it cannot stay there. */
@@ -649,7 +661,7 @@ export class Raft {
     if (leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) {
       return { ok: false, code: 'no-majority', detail: 'the configuration is frozen until a majority of the voters is back' }
     }
-    if (this.#isOverloaded(entries.length)) {
+    if (entries[0]?.type !== 'membership' && this.#isOverloaded(entries.length)) {
       return { ok: false, code: 'overloaded', detail: `${this.#log.lastIndex - this.#doneIndex} entries are waiting to be committed` }
     }
     const membershipEntry = entries.find(entry => entry.type === 'membership')
@@ -1064,7 +1076,9 @@ export class Raft {
   probe(now: number): Probe | undefined {
     this.#advance(now)
     const leading = this.#leading
-    if (leading === undefined || leading.transfer !== undefined || this.#isOverloaded(1)) return undefined
+    if (leading === undefined || leading.transfer !== undefined) return undefined
+    // Probes have room of their own: a backlog of commands must not prevent the hand-over that ends it.
+    if (this.#log.lastIndex - this.#doneIndex > 2 * maxUncommittedEntries) return undefined
     if ((leading.probe?.index ?? 0) > this.#commitIndex) return undefined
     this.#appendOwn('noop', noBytes)
     leading.probe = { index: this.#log.lastIndex, sentMs: this.#now }

@@ -114,3 +114,14 @@ test('a membership change keeps the anchor, unless it takes its vote', t => {
   t.like(changed(membership, { type: 'remove', id: 'w' }), { membership: { anchor: 'a' } })
   t.like(changed(membership, { type: 'remove', id: 'a' }), { ok: true, membership: { anchor: undefined } })
 })
+
+test('a voter that returns with a later term deposes the anchor only when an election can succeed', t => {
+  const leader = leaderOf('a', 'b', 'c', 'd', 'e')
+  run(leader, afterMs + 200, ['b', 'c'])
+  run(leader, 1000, [])
+  const later = { type: 'heartbeat-ack', term: leader.raft.term + 1, sequence: 1, lastIndex: 0 } as const
+  leader.hear('d', later)
+  t.truthy(leader.raft.lease(leader.now), 'two of five could elect nobody')
+  leader.hear('e', later)
+  t.is(leader.raft.role, 'follower')
+})

@@ -226,6 +226,14 @@ test('a holder whose disk stalls hands over once a majority without it has store
   t.is(leader.raft.ready()?.transferWanted, 'b')
 })
 
+test('a backlog behind a stalled disk refuses commands, but no probe', t => {
+  const leader = stalledLeader('a', 'b', 'w!')
+  const batch = Array.from({ length: 64 }, () => ({ type: 'command' as const, data: new Uint8Array(1024 * 1024) }))
+  while (leader.raft.propose(batch, leader.now).ok) for (const id of ['b', 'w']) leader.acknowledge(id)
+  t.like(leader.raft.propose(batch, leader.now), { code: 'overloaded' })
+  t.truthy(leader.raft.probe(leader.now))
+})
+
 test('a probe that was stored too slowly for an election leads to no hand-over', t => {
   const leader = stalledLeader('a', 'b', 'w!')
   leader.pass(timing.minElectionMs / 2 + 1)
