@@ -49,6 +49,7 @@ function explain(terminal: Terminal, view: RecoveryView, directory: string): str
     ...membership.learners.map((peer) => ({ peer, right: 'learner' })),
   ].map(({ peer, right }) => [peer.id, right, peer.role, peer.address, peer.id === id ? 'this node' : ''])
   const others = [...membership.voters, ...membership.learners].filter((peer) => peer.id !== id).map((peer) => peer.id)
+  const { anchor } = membership
   const known = commitIndex >= lastIndex ? 'all of it was acknowledged by a majority' : `up to ${commitIndex} it is known to be acknowledged by a majority`
   return [
     paint(terminal, 'bold', `Recovery of cluster ${view.clusterId} from ${id} alone (${directory})`),
@@ -66,6 +67,7 @@ function explain(terminal: Terminal, view: RecoveryView, directory: string): str
     paint(terminal, 'bold', 'What it means'),
     `  ${id} will be the only voter. ${others.join(', ')}: never start ${others.length === 1 ? 'it' : 'them'} again with the old data directory.`,
     '  Old machines that still have a majority among themselves would be a second cluster that answers for the same VIPs.',
+    paint(terminal, 'red', `  Power the other nodes off first: ${anchor === undefined || anchor === id ? 'an anchor node' : `${anchor} is the anchor node and`} keeps its VIPs without a majority, even when it is cut off.`),
     '  Delete their data directories; the machines can then join again.',
     '  If the others may come back by themselves, start them instead: then nothing is lost and nothing has to be recovered.',
     '',
