@@ -456,6 +456,9 @@ class Heart {
       case 'go-on-alone':
         this.#answer(link, message.id, this.#goOnAlone(message.command))
         break
+      case 'override-anchor':
+        this.#answer(link, message.id, this.#consensus.overrideAnchor(message.anchor))
+        break
       case 'listening':
         this.#resolve(message.id, { error: message.error })
         break

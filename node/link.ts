@@ -82,6 +82,8 @@ export type ToHeart =
   | { readonly type: 'remove-peer'; readonly id: number; readonly peerId: string }
   /** One of a pair that stands alone becomes the only voter; `command` is the entry for the audit log. */
   | { readonly type: 'go-on-alone'; readonly id: number; readonly command: Uint8Array }
+  /** An operator has confirmed that the anchor node is off. */
+  | { readonly type: 'override-anchor'; readonly id: number; readonly anchor: string }
   | { readonly type: 'listening'; readonly id: number; readonly error: string }
   | { readonly type: 'finished'; readonly id: number }
   | {
@@ -136,6 +138,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
     (peer.fingerprint === undefined || isText(peer.fingerprint)),
   'remove-peer': ({ id, peerId }) => isCount(id) && isText(peerId),
   'go-on-alone': ({ id, command }) => isCount(id) && isBytes(command),
+  'override-anchor': ({ id, anchor }) => isCount(id) && isText(anchor),
   listening: ({ id, error }) => isCount(id) && isText(error),
   finished: ({ id }) => isCount(id),
   'join-reply': ({ id, result }) =>

@@ -495,6 +495,7 @@ class Child {
     if (
       before?.consensus.leader !== status.consensus.leader ||
       before.consensus.role !== status.consensus.role ||
+      before.consensus.quorum?.state !== status.consensus.quorum?.state ||
       holdings(before) !== holdings(status)
     ) {
       this.#report()
@@ -967,7 +968,7 @@ class Child {
     if (!this.#caughtUp || atMs < acquaintanceMs) return
     const processors = (user + system - before.microseconds) / 1000 / (atMs - before.atMs)
     const overview = this.#overview(false)
-    if (overview.quorum || overview.pair?.state === 'alone') this.#connectedMs = atMs
+    if (overview.leader !== '' || overview.pair?.state === 'alone') this.#connectedMs = atMs
     const isCutOff = atMs - this.#connectedMs > reportValidMs
     this.#history.add(Date.now(), samplesOf(overview, report, this.#heart?.consensus.leaseRemainingMs ?? 0, processors, isCutOff))
   }
@@ -1016,6 +1017,10 @@ class Child {
       goOnAlone: async (actor, detail) => {
         const command = encodeCommand({ kind: 'audit', id: randomUUID(), actor, atEpochMs: Date.now(), action: 'node.remove', detail })
         const result = await this.#request((id) => ({ type: 'go-on-alone', id, command }))
+        return result.ok ? { ok: true } : { ok: false, detail: result.detail }
+      },
+      overrideAnchor: async (anchor) => {
+        const result = await this.#request((id) => ({ type: 'override-anchor', id, anchor }))
         return result.ok ? { ok: true } : { ok: false, detail: result.detail }
       },
       removeNode: async (peerId) => (await this.#request((id) => ({ type: 'remove-peer', id, peerId }))) as ProposeResult,

@@ -37,7 +37,8 @@ export function obstacle(overview: ClusterOverview | undefined, before: UpdateRe
   if (degraded.includes('catching up with the log')) return 'the node has not caught up with the log'
   if (revisionInForce !== overview.revision) return `revision ${overview.revision} of the configuration is not in force`
   if (before === null) return ''
-  if (before.quorum && !overview.quorum) return 'the cluster has no quorum, and had one before'
+  // An anchor node without a majority still leads and serves; a rollback would restart it.
+  if (before.quorum && !overview.quorum && overview.dynamicQuorum?.state !== 'alone') return 'the cluster has no quorum, and had one before'
   const old = new Set(problemsIn(before.degraded).map(essence))
   const added = problemsIn(degraded).filter((problem) => !old.has(essence(problem)))
   if (added.length > 0) return added.join('; ')

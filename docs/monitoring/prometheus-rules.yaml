@@ -26,6 +26,16 @@ groups:
         expr: haechi_pair_alone == 1
         labels: { severity: page }
         annotations: { summary: '{{ $labels.instance }} answers for the VIPs without a majority. If the other node still runs, cut off, both may answer.' }
+      - alert: HaechiAnchorAlone
+        expr: haechi_dynamic_quorum{state="alone"} == 1
+        for: 15s
+        labels: { severity: page }
+        annotations: { summary: '{{ $labels.instance }} serves as the anchor node without a majority. The configuration is frozen.' }
+      - alert: HaechiAnchorLost
+        expr: haechi_dynamic_quorum{state="blocked"} == 1
+        for: 15s
+        labels: { severity: page }
+        annotations: { summary: 'No leader is elected without the anchor node. Start it, or power it off and run haechi quorum override.' }
       - alert: HaechiErrors
         expr: sum by (pool) (rate(haechi_pool_responses_total{class="5xx"}[5m])) > 0.05 * sum by (pool) (rate(haechi_pool_responses_total[5m]))
         for: 5m

@@ -15,6 +15,9 @@ test('a healthy cluster has no alarm', (t) => t.deepEqual(found({}, { n2: 150 })
 const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, expected: readonly string[]])[] = [
   ['no quorum', { quorum: false, leader: '' }, ['critical no-quorum n1']],
   ['one of a pair alone', { pair: { state: 'alone', obstacle: '' } }, ['critical no-quorum n1']],
+  ['an anchor node with a majority', { dynamicQuorum: { state: 'anchored', anchor: 'n1' } }, []],
+  ['an anchor node alone', { quorum: false, dynamicQuorum: { state: 'alone', anchor: 'n1' } }, ['critical no-quorum n1 alone']],
+  ['a lost anchor node', { quorum: false, leader: '', dynamicQuorum: { state: 'blocked', anchor: 'n2' } }, ['critical no-quorum n1 blocked']],
   ['the witness is gone', { nodes: [nodeOf('n1'), nodeOf('w', { role: 'witness', reachable: false, report: null })] }, ['warning witness-gone w']],
   ['a node is gone', { nodes: [nodeOf('n1'), nodeOf('n2', { reachable: false, report: null })] }, ['critical node-gone n2']],
   ['a node has an old revision', { nodes: [nodeOf('n1'), nodeOf('n2', { report: reportOf('n2', { revisionInForce: 6 }) })] }, ['warning node-lagging n2']],

@@ -1,5 +1,5 @@
 /** What is wrong just now, read from the overview of the cluster and from what the nodes say of themselves. Pure. */
-import type { ClusterOverview, NodeReport, NodeTrouble, NodeView } from '../api/types.ts'
+import type { ClusterOverview, DynamicQuorumView, NodeReport, NodeTrouble, NodeView } from '../api/types.ts'
 import { type Condition, isCondition, type Severity } from './catalogue.ts'
 
 export interface Finding {
@@ -29,8 +29,11 @@ export function findingsOf(overview: ClusterOverview, clocks: ReadonlyMap<string
     const key = `${condition}/${object}`
     if (!found.has(key)) found.set(key, { condition, object, severity, detail, stage })
   }
+  const { dynamicQuorum } = overview
   if (overview.pair?.state === 'alone') add('critical', 'no-quorum', overview.self, 'it answers for the VIPs alone')
-  else if (!overview.quorum) add('critical', 'no-quorum', overview.self, overview.pair?.obstacle ?? '')
+  else if (dynamicQuorum !== undefined && dynamicQuorum.state !== 'anchored') {
+    add('critical', 'no-quorum', overview.self, anchorDetail(dynamicQuorum), dynamicQuorum.state)
+  } else if (!overview.quorum) add('critical', 'no-quorum', overview.self, overview.pair?.obstacle ?? '')
   for (const node of overview.nodes) lookAtNode(node, overview, add)
   lookAtClocks(overview.self, clocks, add)
   for (const { name, holder, error } of overview.vips) {
@@ -59,6 +62,11 @@ export function findingsOf(overview: ClusterOverview, clocks: ReadonlyMap<string
   }
   const order = (finding: Finding): string => `${['critical', 'warning', 'info'].indexOf(finding.severity)}${finding.condition}/${finding.object}`
   return [...found.values()].map((finding) => [order(finding), finding] as const).toSorted(([a], [b]) => (a < b ? -1 : 1)).slice(0, maxFindings).map(([, finding]) => finding)
+}
+
+function anchorDetail({ state, anchor }: DynamicQuorumView): string {
+  if (state === 'alone') return 'it keeps serving as the anchor node, and the configuration is frozen'
+  return `no leader is elected without the anchor node ${anchor}: start it, or power it off and run haechi quorum override`
 }
 
 /** Whether an alarm may go on although it is not among `findings`: behind a worse one, or because there are too many. */

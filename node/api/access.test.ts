@@ -221,6 +221,7 @@ test('the routes and their roles are these', async (t) => {
     'POST /api/v1/nodes/secret administrator',
     'POST /api/v1/nodes/secret/join public',
     'POST /api/v1/nodes/tokens administrator',
+    'POST /api/v1/quorum/override administrator',
     'POST /api/v1/restore administrator',
     'POST /api/v1/route-test viewer',
     'POST /api/v1/session public',

@@ -47,6 +47,8 @@ export interface NodeContext {
   removeNode(id: NodeId): Promise<ProposeResult>
   /** For one of a pair that stands alone: the other one is lost for good. No majority can agree to it, so `detail` gets into the audit log by itself. */
   goOnAlone(actor: Actor, detail: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  /** Elects a leader without the anchor node, which an operator has confirmed to be off. */
+  overrideAnchor(anchor: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   /** SHA-256 fingerprint of the cluster CA, hex, and the consensus addresses: what a join token pins. */
   joinAnchor(): { readonly caFingerprint: string; readonly addresses: readonly string[] }
   /** The shared session table of this node; undefined while no pool has needed it. */

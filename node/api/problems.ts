@@ -32,6 +32,7 @@ export const problemCodes = {
   'membership-refused': [409, 'The cluster cannot be changed like that'],
   'joining-closed': [409, 'No machine joins by a secret'],
   'hand-over-refused': [409, 'The hand-over is not possible'],
+  'override-refused': [409, 'The anchor node cannot be overridden'],
   'drill-refused': [409, 'The drill cannot begin'],
   'not-an-appliance': [409, 'This machine is no appliance'],
   'update-refused': [409, 'The machines are not updated'],

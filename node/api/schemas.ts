@@ -801,6 +801,12 @@ export const ClusterOverview = Type.Object({
   leader: Type.String(),
   term: Type.Integer(),
   quorum: Type.Boolean(),
+  dynamicQuorum: Type.Optional(
+    Type.Object(
+      { state: Type.Union([Type.Literal('anchored'), Type.Literal('alone'), Type.Literal('blocked')]), anchor: Type.String() },
+      { description: 'Present while the cluster has an anchor node, without which no leader is elected. anchored: it survives another failure. alone: it is this node and serves without a majority; `quorum` is false. blocked: it is unreachable, see `POST /quorum/override`.' },
+    ),
+  ),
   timing: Type.Optional(
     Type.Object(
       {

@@ -59,6 +59,7 @@ import { SignInAudit } from './sign-in-audit.ts'
 import { SignInLimit, type SignInLimits, signInLimits } from './sign-in-limit.ts'
 import { supportRoutes } from './support.ts'
 import { updateRoutes } from './updates.ts'
+import { quorumRoutes } from './quorum.ts'
 import { upgradeRoutes } from './upgrade.ts'
 import { userRoutes } from './users.ts'
 
@@ -209,7 +210,7 @@ export async function build(
       if (!reply.hasHeader('cache-control')) void reply.header('cache-control', 'no-store')
     })
     await guarded.register(async (routes) => metricsRoute(routes, options))
-    for (const routesOf of [sessionRoutes, secondFactorRoutes, signInRoutes, providerRoutes, clusterRoutes, handOverRoutes, joinSecretRoutes, updateRoutes, upgradeRoutes, drillRoutes, alarmRoutes, metricsRoute, historyRoutes, userRoutes, apiTokenRoutes, certificateRoutes, sessionTableRoutes, configRoutes, scheduleRoutes, partRoutes, routeTestRoutes, importRoutes, tryRoutes, auditRoutes, backupRoutes, logRoutes, supportRoutes]) {
+    for (const routesOf of [sessionRoutes, secondFactorRoutes, signInRoutes, providerRoutes, clusterRoutes, handOverRoutes, quorumRoutes, joinSecretRoutes, updateRoutes, upgradeRoutes, drillRoutes, alarmRoutes, metricsRoute, historyRoutes, userRoutes, apiTokenRoutes, certificateRoutes, sessionTableRoutes, configRoutes, scheduleRoutes, partRoutes, routeTestRoutes, importRoutes, tryRoutes, auditRoutes, backupRoutes, logRoutes, supportRoutes]) {
       await guarded.register(async (routes) => routesOf(routes, options), { prefix: apiPrefix })
     }
     await guarded.register(async (routes) => liveRoutes(routes, options, limits.live), { prefix: apiPrefix })

@@ -32,7 +32,7 @@ import { SessionRecord } from './session-record.ts'
 import { SignInAudit } from './sign-in-audit.ts'
 import { SignInLimit } from './sign-in-limit.ts'
 import { SignedSessions } from './signed-session.ts'
-import type { NodeReport } from './types.ts'
+import type { DynamicQuorumView, NodeReport } from './types.ts'
 
 export const clusterId = '6f2c1b34-5a0e-4c1d-9d35-0a4b9c1d2e3f'
 export const passwords: Readonly<Record<UserRole, string>> = {
@@ -80,6 +80,9 @@ export class TestNode implements NodeContext {
   /** This node stands alone, and what it was told then. */
   alone = false
   wentOn: string[] = []
+  dynamicQuorum: DynamicQuorumView | undefined
+  /** Why consensus refuses an override; empty: it succeeds. */
+  overrideDetail = ''
   handOverDetail = ''
   /** What the members have announced; those that are not in it are not connected. */
   versions: Readonly<Record<NodeId, Versions>> = Object.fromEntries(peers.map(({ id }) => [id, defaultVersions]))
@@ -176,6 +179,7 @@ export class TestNode implements NodeContext {
           }),
         versions: this.versions['n1'] ?? defaultVersions,
         timing: balancedTiming,
+        ...(this.dynamicQuorum === undefined ? {} : { quorum: this.dynamicQuorum }),
       },
       ...(this.alone ? { pair: { state: 'alone', obstacle: '' } } : {}),
       vips: this.#state.document.vips.map((vip) => ({
@@ -282,6 +286,12 @@ export class TestNode implements NodeContext {
 
   async goOnAlone(actor: Actor, detail: string) {
     this.wentOn.push(`${actor.name}: ${detail}`)
+    return { ok: true } as const
+  }
+
+  async overrideAnchor() {
+    if (this.overrideDetail !== '') return { ok: false, detail: this.overrideDetail } as const
+    this.dynamicQuorum = undefined
     return { ok: true } as const
   }
 

@@ -60,6 +60,7 @@
  *   DELETE /alarms/silences/:id             (operator)
  *   POST   /alarms/test                     {destination} → AlarmTestResult: what the destination says (administrator)
  *   GET    /upgrade                         UpgradeView (viewer)
+ *   POST   /quorum/override                 elects a leader without the anchor node → QuorumOverrideResult (administrator)
  *   POST   /upgrade/finish                  raises the level of commands → UpgradeView (administrator)
  *   GET    /updates                         UpdatesView: releases of the machines, and the rolling update (viewer)
  *   PUT    /updates/bundle                  a signed release as it is → UpdateBundle; 409 not-an-appliance (administrator)
@@ -844,6 +845,16 @@ export interface PairView {
   /** Why it does not take the VIPs, or empty. */
   readonly obstacle: string
 }
+/** `failover.dynamicQuorum`: the cluster has an anchor node, without which no leader is elected. */
+export interface DynamicQuorumView {
+  /** `anchored`: it survives another failure. `alone`: it serves without a majority. `blocked`: it is unreachable. */
+  readonly state: 'anchored' | 'alone' | 'blocked'
+  readonly anchor: string
+}
+export interface QuorumOverrideResult {
+  readonly node: string
+  readonly audited: boolean
+}
 /** An election begins after `minElectionMs` to `maxElectionMs` of silence. */
 export interface TimingView {
   readonly profile: 'balanced' | 'fast' | 'wan'
@@ -917,8 +928,10 @@ export interface ClusterOverview {
   readonly revision: number
   readonly leader: string
   readonly term: number
-  /** False when this node knows no leader: changes are refused, reads may be stale. */
+  /** False when this node knows no leader, or leads without a majority: changes are refused, reads may be stale. */
   readonly quorum: boolean
+  /** Absent with the normal quorum. */
+  readonly dynamicQuorum?: DynamicQuorumView
   /** By which the members watch each other, milliseconds; absent until the heart has spoken. */
   readonly timing?: TimingView
   /** Absent: all is well, or it is not configured. */

@@ -26,6 +26,7 @@ import { addTokenCommands } from './tokens.ts'
 import { addTopCommand } from './top/top.ts'
 import { addSupportCommand } from './support.ts'
 import { addUpdateCommands } from './update.ts'
+import { addQuorumCommands } from './quorum.ts'
 import { addUpgradeCommands } from './upgrade.ts'
 import { addUserCommands } from './users.ts'
 
@@ -114,6 +115,7 @@ export function makeProgram(terminal: Terminal): Command {
   addNodeCommands(program, context)
   addDrillCommands(program, context)
   addUpdateCommands(program, context)
+  addQuorumCommands(program, context)
   addUpgradeCommands(program, context)
   addSessionCommands(program, context)
   addUserCommands(program, context)

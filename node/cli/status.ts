@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { ClusterOverview, NodeView, VipView } from '../api/types.ts'
 import type { CommandContext } from './program.ts'
+import { anchorLines } from './quorum.ts'
 import {
   bytes,
   type Colour,
@@ -98,6 +99,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
   const newest = traffic.at(-1)
   const quorum = overview.quorum
     ? paint(terminal, 'green', 'quorum')
+    : overview.dynamicQuorum?.state === 'alone' ? paint(terminal, 'red', 'NO MAJORITY: changes are refused')
     : paint(terminal, 'red', 'NO QUORUM: changes are refused, and what is shown may be old')
   const lines = [
     `${paint(terminal, 'bold', 'Cluster')} ${overview.clusterId.slice(0, 8)}  revision ${overview.revision}  leader ${overview.leader || 'none'}  term ${overview.term}  ${quorum}`,
@@ -106,6 +108,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
     const { profile, heartbeatMs, leaseMs, minElectionMs, maxElectionMs } = overview.timing
     lines.push(`Timing ${profile}: heartbeat ${heartbeatMs} ms, lease ${leaseMs} ms, election after ${minElectionMs} to ${maxElectionMs} ms of silence`)
   }
+  if (overview.dynamicQuorum !== undefined) lines.push(...anchorLines(terminal, overview.dynamicQuorum))
   const { state, obstacle } = overview.pair ?? { state: 'together', obstacle: '' }
   if (state === 'alone') {
     lines.push(paint(terminal, 'red', `${overview.self} STANDS ALONE: it answers for the VIPs without a majority. If the other node still runs, cut off, both may answer. The configuration is frozen until it is back, or removed for good (haechi node remove)`))

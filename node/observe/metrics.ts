@@ -251,6 +251,12 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
   page.gauge('haechi_consensus_quorum', '1 when this node knows a leader, else 0.', [
     [{}, consensus.leader === '' ? 0 : 1],
   ])
+  page.gauge(
+    'haechi_dynamic_quorum',
+    '1 for the current state: normal, anchored, alone (the anchor node has no majority) or blocked (it is unreachable).',
+    ['normal', 'anchored', 'alone', 'blocked']
+      .map((state): Sample => [{ state }, state === (consensus.quorum?.state ?? 'normal') ? 1 : 0]),
+  )
   page.gauge('haechi_pair_alone', '1 when this node answers for the VIPs without a majority (failover.pair), else 0.', [[{}, heart.pair?.state === 'alone' ? 1 : 0]])
   page.gauge('haechi_consensus_commit_index', 'Highest index known to be committed.', [[{}, consensus.commitIndex]])
   page.gauge('haechi_consensus_last_index', 'Last index of the log.', [[{}, consensus.lastIndex]])

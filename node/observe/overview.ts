@@ -58,6 +58,7 @@ export function buildOverview(input: OverviewInput): ClusterOverview {
   const holder = vips.find((vip) => vip.holder !== '')?.holder ?? ''
   const order = [holder, heart?.consensus.leader ?? '', input.self]
   const byWord = fresh.toSorted((a, b) => rank(order, a.id) - rank(order, b.id))
+  const dynamicQuorum = heart?.consensus.quorum
   return {
     clusterId: input.clusterId,
     self: input.self,
@@ -65,7 +66,8 @@ export function buildOverview(input: OverviewInput): ClusterOverview {
     revision: input.revision,
     leader: heart?.consensus.leader ?? '',
     term: heart?.consensus.term ?? 0,
-    quorum: (heart?.consensus.leader ?? '') !== '',
+    quorum: (heart?.consensus.leader ?? '') !== '' && dynamicQuorum?.state !== 'alone',
+    ...(dynamicQuorum === undefined ? {} : { dynamicQuorum }),
     ...(heart === undefined ? {} : { timing: heart.consensus.timing }),
     ...(heart?.pair === undefined || (heart.pair.state === 'together' && heart.pair.obstacle === '') ? {} : { pair: heart.pair }),
     nodes: nodeViews(input),

@@ -126,7 +126,10 @@ export function frame(terminal: Terminal, overview: ClusterOverview, view: View,
 }
 
 function headLine(terminal: Terminal, overview: ClusterOverview, trouble: Trouble | undefined, nowEpochMs: number): string {
-  const state = overview.quorum ? paint(terminal, 'green', 'quorum') : paint(terminal, 'red', 'NO QUORUM')
+  const { dynamicQuorum } = overview
+  const state = dynamicQuorum !== undefined
+    ? paint(terminal, overview.quorum ? 'yellow' : 'red', `${dynamicQuorum.state.toUpperCase()} (anchor ${dynamicQuorum.anchor})`)
+    : overview.quorum ? paint(terminal, 'green', 'quorum') : paint(terminal, 'red', 'NO QUORUM')
   const from = trouble === undefined ? `seen by ${overview.self}` : paint(terminal, 'red', `${printable(trouble.text)} (for ${duration(nowEpochMs - trouble.sinceEpochMs)})`)
   return `${paint(terminal, 'bold', 'Haechi')} ${overview.clusterId.slice(0, 8)}  revision ${overview.revision}  leader ${overview.leader || 'none'}  ${state}  ${from}`
 }

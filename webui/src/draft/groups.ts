@@ -19,7 +19,8 @@ function tidied({ failover, ...document }: ConfigurationDocument): Configuration
   const timing = failover.timing === 'balanced' ? undefined : failover.timing
   const outOfReach = failover.membersOutOfReach === 'hand-over' ? undefined : failover.membersOutOfReach
   const some = withOptional(withOptional(failover, 'groups', groups?.length === 0 ? undefined : groups), 'spread', spread)
-  const next = withOptional(withOptional(some, 'timing', timing), 'membersOutOfReach', outOfReach)
+  const more = withOptional(some, 'dynamicQuorum', failover.dynamicQuorum === false ? false : undefined)
+  const next = withOptional(withOptional(more, 'timing', timing), 'membersOutOfReach', outOfReach)
   const { preempt: _preempt, preemptDelay: _delay, preferredNode = '', ...others } = next
   return preferredNode === '' && Object.keys(others).length === 0 ? document : { ...document, failover: preferredNode === '' ? { ...newFailover(), ...others } : next }
 }

@@ -19,6 +19,7 @@ import { isAddress, isName } from '../draft/checks.ts'
 import { useEditing } from '../draft/document.tsx'
 import { ChoiceField } from '../draft/Fields.tsx'
 import { withOptional } from '../draft/operations.ts'
+import { AnchorNotice } from '../overview/AnchorNotice.tsx'
 import { logLag } from '../overview/attention.ts'
 import { NodeState } from '../overview/health.tsx'
 import { Traffic } from '../overview/Traffic.tsx'
@@ -39,6 +40,7 @@ export function Nodes() {
           {t('node.add')}
         </RoleButton>
       </PageHead>
+      <AnchorNotice view={status.data?.dynamicQuorum} />
       <Panel flush>
         {status.data !== undefined ? <List overview={status.data} />
         : status.error !== null ? <FailureNote error={status.error} retry={() => void status.refetch()} />

@@ -13,6 +13,7 @@ import { useFormat } from '../display/format.ts'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../display/Panel.tsx'
 import { Status, StatusIcon } from '../display/Status.tsx'
 import { Latency, Rate, Since, Speed, Unit } from '../display/Values.tsx'
+import { AnchorNotice } from '../overview/AnchorNotice.tsx'
 import { attentionOf, logLag, type AlarmCondition, type Attention } from '../overview/attention.ts'
 import { Health, NodeState, PoolState } from '../overview/health.tsx'
 import { targetsOf } from '../overview/targets.ts'
@@ -45,10 +46,11 @@ function Loaded({ overview }: { readonly overview: ClusterOverview }) {
   const isEmpty = overview.listeners.length === 0
   const mayEdit = useMay('operator')
   // A new cluster leads to its first service by itself, once in a browser.
-  if (isEmpty && overview.pools.length === 0 && overview.vips.length === 0 && mayEdit && !handingOver && !wasSeen()) return <Redirect to="/setup" replace />
+  if (isEmpty && overview.pools.length === 0 && overview.vips.length === 0 && overview.quorum && mayEdit && !handingOver && !wasSeen()) return <Redirect to="/setup" replace />
   return (
     <>
       <PageHead title={t('nav.overview')} note={t('overview.cluster', { id: overview.clusterId })} />
+      <AnchorNotice view={overview.dynamicQuorum} />
       <Strip overview={overview} />
       {isEmpty && mayEdit && (
         <Panel testId="nothing-yet">

@@ -4,6 +4,7 @@ import type { Failover, Vip } from '../../../node/api/types.ts'
 import { useEditing } from '../draft/document.tsx'
 import { NumberField, SwitchField } from '../draft/Fields.tsx'
 import { changeVip, withOptional } from '../draft/operations.ts'
+import '../words/quorum.ts'
 
 export function TakingFields({ vip, pointer }: { readonly vip: Vip; readonly pointer: string }) {
   const { t } = useTranslation()
@@ -30,6 +31,15 @@ export function OutOfReachField({ failover, set }: { readonly failover: Failover
     <SwitchField
       pointer="/failover/membersOutOfReach" label={t('taking.outOfReach')} hint={t('taking.outOfReachHint')} testId="failover-out-of-reach"
       value={failover.membersOutOfReach !== 'stay'} onChange={(value) => set('membersOutOfReach', value ? 'hand-over' : 'stay')}
+    />
+  )
+}
+
+export function DynamicQuorumField(props: { readonly value: boolean; readonly onChange: (value: boolean) => void }) {
+  const { t } = useTranslation('quorum')
+  return (
+    <SwitchField
+      pointer="/failover/dynamicQuorum" label={t('setting')} hint={t('settingHint')} testId="failover-dynamic-quorum" {...props}
     />
   )
 }

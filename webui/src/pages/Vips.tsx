@@ -20,7 +20,7 @@ import { BgpCard } from './Bgp.tsx'
 import { DraftMark, ObjectPage, ReadOnlyNote, WithDocument } from '../draft/ObjectPage.tsx'
 import { changeVip, freeName, newFailover, newVip, putVip, removeVip, renameVip, usersOfVip } from '../draft/operations.ts'
 import { VipGroups } from './VipGroups.tsx'
-import { OutOfReachField, TakingFields } from './VipTaking.tsx'
+import { DynamicQuorumField, OutOfReachField, TakingFields } from './VipTaking.tsx'
 import { said } from '../words/said.ts'
 
 function Holder({ name }: { readonly name: string }) {
@@ -144,6 +144,7 @@ function FailoverCard({ document }: { readonly document: ConfigurationDocument }
           <DurationField pointer="/failover/preemptDelay" label={t('failover.delay')} hint={t('failover.delayHint')} value={failover.preemptDelay} onChange={(value) => set('preemptDelay', value.trim())} testId="failover-delay" />
         )}
         <OutOfReachField failover={failover} set={set} />
+        <DynamicQuorumField value={failover.dynamicQuorum ?? true} onChange={(value) => set('dynamicQuorum', value)} />
       </SimpleGrid>
       {failover.pair !== undefined && <Alert color="yellow" variant="light" className="h-alert-warn" mt="sm" title={t('failover.pairRisk')} data-testid="failover-pair-risk">{t('failover.pairRiskText')}</Alert>}
     </Panel>

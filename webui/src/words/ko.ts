@@ -626,7 +626,7 @@ export const ko: Translation = {
   auditAction: {
     config_apply: '구성 적용', config_rollback: '구성 롤백', user_put: '사용자 추가 또는 변경', user_delete: '사용자 삭제', node_add: '노드 추가', node_change: '노드 변경', node_promote: '노드 투표 참여', node_remove: '노드 삭제',
     token_create: '참여 토큰 생성', token_use: '참여 토큰 사용', 'session_sign-in': '로그인', 'session_sign-in-failed': '로그인 실패', 'cluster_hand-over': '절체', cluster_init: '클러스터 설치', sessions_purge: '세션 항목 삭제',
-    'session_sign-out': '로그아웃', 'api-token_create': 'API 토큰 생성', 'api-token_revoke': 'API 토큰 폐기', provider_put: 'ID 공급자 변경', 'second-factor_put': '2단계 인증 설정', 'second-factor_remove': '2단계 인증 해제', 'second-factor_recovery': '복구 코드 사용', schedule_put: '변경 예약', schedule_cancel: '예약된 변경 취소', schedule_refuse: '예약된 변경 거부', schedule_needless: '예약된 변경 불필요', cluster_recover: '클러스터 복구',
+    'session_sign-out': '로그아웃', 'api-token_create': 'API 토큰 생성', 'api-token_revoke': 'API 토큰 폐기', provider_put: 'ID 공급자 변경', 'second-factor_put': '2단계 인증 설정', 'second-factor_remove': '2단계 인증 해제', 'second-factor_recovery': '복구 코드 사용', schedule_put: '변경 예약', schedule_cancel: '예약된 변경 취소', schedule_refuse: '예약된 변경 거부', schedule_needless: '예약된 변경 불필요', 'cluster_quorum-override': '앵커 노드 강제 해제', cluster_recover: '클러스터 복구',
     backup_make: '백업 생성', cluster_restore: '백업 복원', certificate_put: '인증서 저장', certificate_remove: '인증서 삭제', certificate_rollback: '인증서 롤백', 'cluster_raise-level': '업그레이드 완료', 'tls_ticket-keys': '세션 티켓 키 갱신', drill_begin: '장애 훈련 시작', drill_strike: '장애 발생', drill_report: '장애 훈련 결과', alarm_acknowledge: '경보 확인', alarm_silence: '경보 알림 중지', alarm_unsilence: '알림 중지 종료',
   },
   user: {

@@ -3,6 +3,8 @@ import { makeFormat } from '../display/format.ts'
 import { en } from './en.ts'
 import { chooseParticles } from './josa.ts'
 import { ko } from './ko.ts'
+import { quorumEn } from './quorum-en.ts'
+import { quorumKo } from './quorum-ko.ts'
 import { setupEn } from './setup-en.ts'
 import { setupKo } from './setup-ko.ts'
 
@@ -30,7 +32,7 @@ function placeholders(words: object, path = ''): Map<string, string> {
 }
 
 test('every text has the same values in both languages', (t) => {
-  for (const [one, other] of [[en, ko], [setupEn, setupKo]] as const) {
+  for (const [one, other] of [[en, ko], [setupEn, setupKo], [quorumEn, quorumKo]] as const) {
     const english = placeholders(one)
     for (const [key, names] of placeholders(other)) t.is(names, english.get(key) ?? '(missing)', key)
   }

@@ -2,6 +2,7 @@
 import i18next, { type PostProcessorModule, type Resource } from 'i18next'
 import { initReactI18next } from 'react-i18next'
 import type { Widen, Words } from './en.ts'
+import type { quorumEn } from './quorum-en.ts'
 import type { setupEn } from './setup-en.ts'
 import { chooseParticles } from './josa.ts'
 
@@ -13,7 +14,7 @@ const storageKey = 'haechi.language'
 declare module 'i18next' {
   interface CustomTypeOptions {
     defaultNS: 'console'
-    resources: { console: Words; setup: Widen<typeof setupEn> }
+    resources: { console: Words; setup: Widen<typeof setupEn>; quorum: Widen<typeof quorumEn> }
   }
 }
 

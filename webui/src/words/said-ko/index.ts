@@ -10,9 +10,11 @@ import { importHaproxy } from './import-haproxy.ts'
 import { nginxImportNotes } from './import-nginx.ts'
 import { node } from './node.ts'
 import { protocolChecks } from './protocol-checks.ts'
+import { quorum } from './quorum.ts'
 import { typed } from './typed.ts'
 
 export const translator = new Translator({
+  ...quorum,
   ...importKeepalived, ...config, ...node, ...api, ...importNotes, ...importHaproxy, ...nginxImportNotes, ...protocolChecks, ...dns, ...typed,
 })
 

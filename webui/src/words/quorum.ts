@@ -1,0 +1,7 @@
+/** Importing this module loads the texts of dynamic quorum, namespace `quorum`. */
+import { addWords } from './words.ts'
+
+await addWords('quorum', {
+  en: async () => (await import('./quorum-en.ts')).quorumEn,
+  ko: async () => (await import('./quorum-ko.ts')).quorumKo,
+})
