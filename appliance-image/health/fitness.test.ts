@@ -38,3 +38,10 @@ test('bug: a release that broke the last good node was marked good, since the ot
   const other = 'listener web2: cannot listen on 10.0.0.1:443'
   t.is(obstacle(overviewOf({ n1: `${other}; 2 of 4 workers are missing` }), conditionOf(overviewOf({ n1: `${fault}; 3 of 4 workers are missing` }))), other)
 })
+
+test('an anchor node that serves without a majority is not rolled back', (t) => {
+  const before = conditionOf(overviewOf({ n1: '', n2: '' }))
+  const lost = { ...overviewOf({ n1: '', n2: '' }), quorum: false }
+  t.regex(obstacle(lost, before), /no quorum/)
+  t.is(obstacle({ ...lost, dynamicQuorum: { state: 'alone', anchor: 'n1' } }, before), '')
+})

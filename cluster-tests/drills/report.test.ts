@@ -94,6 +94,7 @@ test('health needs the same view on every node', (t) => {
   t.deepEqual(judge([view('node1'), view('node2')], 2), { holder: 'node1', leader: 'node1', term: 3, revision: 1 })
   t.is(typeof judge([view('node1'), view('node2', { leader: 'node2' })], 2), 'string')
   t.is(typeof judge([view('node1'), view('node2', { quorum: false })], 2), 'string')
+  t.is(typeof judge([view('node1'), view('node2', { dynamicQuorum: { state: 'anchored', anchor: 'node1' } })], 2), 'string')
   t.is(typeof judge([view('node1'), view('node2', { vips: [{ name: 'front', holder: '', error: '' }] })], 2), 'string')
   t.is(typeof judge([view('node1'), view('node2')], 3), 'string')
   t.is(typeof judge([], 2), 'string')

@@ -82,6 +82,7 @@ export class ImageCluster {
     const found = await waitFor(`a whole cluster, as ${through} sees it`, async () => {
       const view = await this.overview(through)
       if (!view.quorum) return 'no leader'
+      if (view.dynamicQuorum !== undefined) return 'the normal quorum is not back yet'
       const missing = [...this.#machines.keys()].filter((name) => !view.nodes.some(({ id, voter, reachable }) => id === name && voter && reachable))
       if (missing.length > 0) return `missing: ${missing.join(', ')}`
       const holder = view.vips[0]?.holder

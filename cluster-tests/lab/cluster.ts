@@ -328,6 +328,7 @@ export function judge(overviews: readonly ClusterOverview[], members: number): H
   const own: NodeReport[] = []
   for (const view of overviews) {
     if (!view.quorum) return `${view.self} knows no leader`
+    if (view.dynamicQuorum !== undefined) return `${view.self} sees ${view.dynamicQuorum.anchor} as the anchor node`
     if (view.nodes.length !== members) return `${view.self} sees ${view.nodes.length} members, not ${members}`
     for (const node of view.nodes) {
       if (!node.voter) return `${node.id} is no voter`

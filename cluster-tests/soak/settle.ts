@@ -31,6 +31,7 @@ export function calmHolder(views: readonly ClusterOverview[], members: number): 
   for (const view of views) {
     const missing = (what: string): { missing: string } => ({ missing: `${view.self}: ${what}` })
     if (!view.quorum) return missing('knows no leader')
+    if (view.dynamicQuorum !== undefined) return missing('sees an anchor node')
     if (view.leader !== first.leader || view.term !== first.term) return missing('another leader')
     if (view.nodes.length !== members) return missing(`sees ${view.nodes.length} members, not ${members}`)
     const odd = view.nodes.find((node) => !node.voter || !node.reachable)

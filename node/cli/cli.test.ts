@@ -926,3 +926,21 @@ test('update: a release is uploaded, begun and cancelled from the command line; 
   t.regex((await haechi('update')).out, /n1 +node +0\.1\.0 +A +- +waiting/)
   t.regex((await haechi('update cancel')).out, /cancelled by local/)
 })
+
+test('quorum: status states the price, and the override needs the typed name or --yes', async (t) => {
+  const { haechi, node } = t.context
+  t.is((await haechi('quorum')).out, 'No anchor node: a leader needs a majority of the voters.\n')
+  node.dynamicQuorum = { state: 'anchored', anchor: 'n2' }
+  t.regex((await haechi('status')).out, /n2 is the ANCHOR NODE.*\nIf n2 fails, there is no automatic failover/)
+  node.dynamicQuorum = { state: 'blocked', anchor: 'n2' }
+  t.regex((await haechi('quorum')).out, /^BLOCKED: .*\n.*haechi quorum override n2/)
+  t.deepEqual(JSON.parse((await haechi('status --json')).out).dynamicQuorum, node.dynamicQuorum)
+  const unasked = await haechi('quorum override n2')
+  t.is(unasked.code, 2)
+  t.regex(unasked.err, /two nodes will hold the VIPs/)
+  t.is((await haechi('quorum override n2', { interactive: true, askText: async () => 'yes' })).code, 1)
+  t.truthy(node.dynamicQuorum)
+  const done = await haechi('quorum override n2', { interactive: true, askText: async () => 'n2' })
+  t.regex(done.out, /^A leader was elected without n2/, done.err)
+  t.falsy(node.dynamicQuorum)
+})

@@ -33,6 +33,7 @@ test('whatever is not well stands in the way, and is named', (t) => {
   t.regex(obstacles(overview(), 'hand-over', true), /Another drill is running/)
   t.regex(obstacles(overview({ quorum: false })), /no quorum/)
   t.regex(obstacles(overview({ nodes: [node('n1'), node('n2'), node('w', { role: 'witness', reachable: false })] })), /w does not answer/)
+  t.regex(obstacles(overview({ dynamicQuorum: { state: 'anchored', anchor: 'n1' } })), /has an anchor node/)
   t.regex(obstacles(overview({ nodes: [node('n1'), node('n2', { voter: false })] })), /n2 is still joining/)
   t.regex(obstacles(overview({ nodes: [node('n1'), node('n2', { report: report('n2', { degraded: 'API: taken' }) })] })), /n2 is degraded: API: taken/)
   t.regex(obstacles(overview({ nodes: [node('n1'), node('n2', { report: report('n2', { revisionInForce: 6 }) })] })), /n2 does not have revision 7/)

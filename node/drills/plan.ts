@@ -48,6 +48,7 @@ export function planDrill(overview: ClusterOverview, kind: DrillKind, running: b
   const obstacles: string[] = []
   if (running) obstacles.push('Another drill is running.')
   if (!overview.quorum) obstacles.push('The cluster has no quorum.')
+  if (overview.dynamicQuorum !== undefined) obstacles.push('The cluster has an anchor node: wait for the normal quorum.')
   for (const node of overview.nodes) {
     if (!node.reachable) obstacles.push(`${node.id} does not answer.`)
     else if (!node.voter) obstacles.push(`${node.id} is still joining.`)

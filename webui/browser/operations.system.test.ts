@@ -331,3 +331,24 @@ withBrowser('the audit log is searched by what the URL says, and logs come live'
     t.deepEqual(errors, [])
   })
 })
+
+withBrowser('the anchor node is shown with its price, and a lost one is overridden after its name is typed', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    const banner = page.getByTestId('anchor-banner')
+    fixture.dynamicQuorum = { state: 'anchored', anchor: 'haechi-2' }
+    await openOverview(page)
+    await banner.getByText('there is no automatic failover').waitFor()
+    await screenshot(page, 'anchored-en-light')
+    fixture.dynamicQuorum = { state: 'blocked', anchor: 'haechi-2' }
+    await page.getByTestId('quorum-override').waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'blocked-en-light')
+    await page.getByTestId('quorum-override').click()
+    t.true(await page.getByTestId('confirm').isDisabled())
+    await page.getByRole('dialog').getByRole('textbox').fill('haechi-2')
+    await screenshot(page, 'override-en-light')
+    await page.getByTestId('confirm').click()
+    await banner.waitFor({ state: 'detached' })
+    t.deepEqual(errors, [])
+  })
+})

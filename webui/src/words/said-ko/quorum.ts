@@ -7,6 +7,7 @@ export const quorum: Templates = {
   '{node} is running, or the cluster has a leader': '{node} 노드가 실행 중이거나 클러스터에 리더가 있습니다.',
   'a majority of the voters is needed: start {count} more, or see haechi recover':
     '과반의 투표 노드가 필요합니다. {count}대를 더 시작하거나 haechi recover를 참고하십시오.',
+  'The cluster has an anchor node: wait for the normal quorum.': '클러스터에 앵커 노드가 있습니다. 일반 쿼럼으로 복귀할 때까지 기다리십시오.',
   'no leader was elected in time': '제한 시간 안에 리더가 선출되지 않았습니다.',
   'The override failed: <reason>.': '강제 해제에 실패했습니다. <reason>',
   '{node} confirmed as powered off': '{node} 노드의 전원이 꺼져 있음을 확인함',
