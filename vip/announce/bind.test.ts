@@ -219,3 +219,22 @@ test('stop() gives everything back and leaves no timer that keeps the process al
   t.is(code, 0)
   t.is(output.trim(), 'released')
 })
+
+test('bug: a VIP stayed "acquiring" when its lease went and came back while the listeners were opening', async (t) => {
+  const asked = Promise.withResolvers<void>()
+  const listening = Promise.withResolvers<string>()
+  const { manager, state } = await node(t, [spec('127.0.0.1')], {
+    bindLockPort: await freePort('127.0.0.1'),
+    listenChange: () => {
+      asked.resolve()
+      return listening.promise
+    },
+  })
+  lease(manager, 1)
+  await asked.promise
+  manager.lease(null)
+  lease(manager, 1)
+  listening.resolve('')
+  await manager.settled()
+  t.is(state(), 'held')
+})

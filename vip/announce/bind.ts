@@ -35,6 +35,8 @@ export class BindAnnouncer {
   readonly #claims = new Map<string, Claim>()
   /** What the listeners' owner was last told; after an error, what it may be listening on. */
   #listening: ReadonlySet<string> = new Set()
+  /** The outcome for the present `#wanted` has been reported. It may have changed and changed back while listening. */
+  #isReported = true
   #listenError = ''
   #working: Promise<void> | undefined
   #dirty = false
@@ -49,6 +51,7 @@ export class BindAnnouncer {
     const wanted = new Set(addresses)
     if (sameSet(wanted, this.#wanted)) return
     this.#wanted = wanted
+    this.#isReported = false
     this.#kick()
   }
 
@@ -104,18 +107,22 @@ export class BindAnnouncer {
     if (this.#dirty) return
     const locked = new Set([...this.#wanted].filter((address) => this.#claims.get(address)?.socket !== undefined))
     if (!sameSet(locked, this.#listening) || this.#listenError !== '') {
-      const error = await this.#listen(locked)
+      this.#isReported = false
+      await this.#listen(locked)
       if (this.#dirty) return
+    }
+    if (!this.#isReported) {
+      this.#isReported = true
+      const error = this.#listenError
       for (const address of locked) this.#options.report(address, error === '' ? 'acquired' : 'blocked', error)
     }
     if (missing) this.#again(lockRetryMs)
     else if (this.#listenError !== '' && locked.size > 0) this.#again(listenRetryMs)
   }
 
-  async #listen(addresses: ReadonlySet<string>): Promise<string> {
+  async #listen(addresses: ReadonlySet<string>): Promise<void> {
     this.#listenError = await this.#options.listenChange([...addresses])
     this.#listening = addresses
-    return this.#listenError
   }
 }
 
