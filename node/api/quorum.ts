@@ -75,7 +75,7 @@ export function quorumRoutes(app: FastifyInstance, { context, log }: RouteOption
 }
 
 /** Why `node` cannot be overridden in this state; empty if it can. */
-export function overrideObstacle(status: DynamicQuorumView | undefined, node: string): string {
+function overrideObstacle(status: DynamicQuorumView | undefined, node: string): string {
   if (status === undefined) return 'the cluster has no anchor node'
   if (status.anchor !== node) return `the anchor node is ${status.anchor}, not ${node}`
   return status.state === 'blocked' ? '' : `${node} is running, or the cluster has a leader`

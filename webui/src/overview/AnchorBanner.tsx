@@ -21,7 +21,7 @@ export function AnchorBanner({ state, anchor }: DynamicQuorumView) {
   return (
     <>
       <Alert
-        color={kind === 'warn' ? 'yellow' : 'red'} variant="light" className={`h-alert-${kind}`}
+        color={kind === 'warn' ? 'yellow' : 'red'} variant="light" mb="sm" className={`h-alert-${kind}`}
         icon={<StatusIcon kind={kind} size={18} />} title={t(state, { anchor })}
         data-testid="anchor-banner" data-state={state}
       >

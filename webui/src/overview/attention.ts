@@ -33,8 +33,9 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
   const { pair, self } = overview
   if (pair?.state === 'alone') add('bad', 'standsAlone', { name: self }, '/nodes')
   else if ((pair?.obstacle ?? '') !== '') add('bad', 'pairObstacle', { name: self, detail: said(pair?.obstacle ?? '') }, '/nodes')
-  // One of a pair that stands alone has said so above. An anchor node that is alone still leads, and has its banner.
-  if (!overview.quorum && pair?.state !== 'alone' && overview.dynamicQuorum?.state !== 'alone') add('bad', 'noQuorum', {}, '/nodes')
+  // One of a pair that stands alone has said so above. An anchor node that is alone or lost has its own banner.
+  const hasBanner = (overview.dynamicQuorum?.state ?? 'anchored') !== 'anchored'
+  if (!overview.quorum && pair?.state !== 'alone' && !hasBanner) add('bad', 'noQuorum', {}, '/nodes')
   for (const vip of overview.vips) {
     if (vip.error !== '') add(vip.holder === '' ? 'bad' : 'warn', 'vipError', { name: vip.name, detail: said(vip.error) }, `/vips/${vip.name}`)
     else if (vip.holder === '') add('bad', 'vipUnheld', { name: vip.name, address: vip.address }, '/nodes')
