@@ -16,6 +16,7 @@ import { loadIdentity } from '../consensus/identity.ts'
 import { maxProductLength, spokenProtocols } from '../consensus/versions.ts'
 import type { VipManager, VipSpec, VipStatus } from '../vip/types.ts'
 import { anchorDelayMs } from './dynamic-quorum.ts'
+import { drainText, waitForDrains } from './draining.ts'
 import { Liveness, word, Words, type Word } from './fitness.ts'
 import type { Groups } from './groups.ts'
 import { environmentOfChild } from './heart-settings.ts'
@@ -61,6 +62,8 @@ const gossipForChild = 0
 const gossipForHeart = 1
 /** Where the leader wants each group of VIPs. */
 const gossipForGroups = 2
+/** Connections that the next holder relays to a draining node. */
+const gossipForDrains = 3
 /** A snapshot that could not be stored (a full disk) is tried again after this time. */
 const snapshotRetryMs = 10_000
 /** How long a hand-over waits for requests under way. */
@@ -163,6 +166,8 @@ class Heart {
   #reached = 0
   readonly #isolated = new Isolated()
   #cutOffAgainMs = -Infinity
+  #drainTimeoutMs = 0
+  #stopRequested = false
   #stopping = false
   #supervision: Supervision | undefined
   /** It begins anew without the other one of a pair. */
@@ -202,7 +207,11 @@ class Heart {
     if (!this.#witness) {
       // A witness is small: it does without what it never uses.
       const [{ createVipManager }, { prepareKernel }] = await Promise.all([import('../vip/manager.ts'), import('../vip/kernel.ts')])
-      this.#vips = createVipManager({ log: this.#log, listenChange: (addresses) => this.#hold(addresses) })
+      this.#vips = createVipManager({
+        log: this.#log,
+        listenChange: (addresses) => this.#hold(addresses),
+        sendDrainMessage: (data) => this.#consensus?.gossip(tagged(gossipForDrains, data)),
+      })
       this.#vips.onChange((status) => this.#vipsChanged(status))
       prepareKernel()
     }
@@ -428,6 +437,9 @@ class Heart {
         this.#wantsDynamicQuorum = message.wanted
         this.#considerDynamicQuorum()
         break
+      case 'drain-timeout':
+        this.#drainTimeoutMs = message.timeoutMs
+        break
       case 'pair':
         this.#pairWanted = message
         void this.#considerPair()
@@ -539,6 +551,7 @@ class Heart {
       this.#groups?.look()
       if (this.#impaired !== '') this.#considerImpairment()
     } else if (data[0] === gossipForGroups) this.#groups?.heard(data.subarray(1))
+    else if (data[0] === gossipForDrains) this.#vips?.drainMessage(from, data.subarray(1))
     else if (data[0] === gossipForChild && this.#link?.full === false) {
       // The next one says the same and more: none is worth piling up for a child that does not keep up.
       this.#link.send({ type: 'gossip', from, data: data.subarray(1) })
@@ -740,6 +753,13 @@ class Heart {
   async #finishRequests(addresses?: readonly string[]): Promise<void> {
     // Whoever cannot be reached has nothing to finish.
     if (!this.#fit || this.#cutOff !== '' || this.#vips?.admitNobody(2 * finishMs, addresses) !== true) return
+    const peers = this.#otherNodes().filter((id) => this.#words.best([id], performance.now()) !== undefined)
+    const drain = { timeoutMs: this.#drainTimeoutMs, peers, limitMs: 1.5 * finishMs, only: addresses }
+    await Promise.all([this.#closeKeepAlives(addresses), this.#vips.prepareDrain(drain)])
+  }
+
+  /** Idle HTTP connections are closed now, the others after their current response. */
+  async #closeKeepAlives(addresses?: readonly string[]): Promise<void> {
     await this.#ask((id) => ({ type: 'finish', id, limitMs: finishMs, ...(addresses === undefined ? {} : { addresses }) }), 1.5 * finishMs)
   }
 
@@ -812,6 +832,9 @@ class Heart {
     this.#gossipFit()
     this.#groups?.look()
     this.#groups?.repeat()
+    // Clients that were still in their handshake at the hand-over.
+    const draining = this.#vips?.status().flatMap(({ address, drain }) => (drain === undefined ? [] : address)) ?? []
+    if (draining.length > 0) void this.#closeKeepAlives(draining)
     this.#loopGaps.push(this.#loopGapMs)
     if (this.#loopGaps.length > 60_000 / fitGossipEveryMs) this.#loopGaps.shift()
     this.#loopGapMs = 0
@@ -856,7 +879,11 @@ class Heart {
 
   /** `next`: instead of ending. */
   async #stop(why: string, next?: () => Promise<void>): Promise<void> {
-    if (this.#stopping) return
+    // A second signal does not wait for the drain.
+    if (this.#stopRequested) return this.#vips?.endDrains()
+    this.#stopRequested = true
+    // Groups are released as soon as this node reports that it stops.
+    if (next === undefined && this.#groups?.divided === true) await this.#finishRequests()
     this.#stopping = true
     this.#log('info', `stopping (${why})`)
     if (next === undefined) this.#supervision?.stopping()
@@ -868,6 +895,14 @@ class Heart {
     this.#groups?.leave()
     if (next === undefined) await this.#leave()
     await this.#vips?.close()
+    // Before consensus stops: it carries the messages that keep the relay up.
+    // A node that still leads does not wait, because no other node could serve meanwhile.
+    const leads = (): boolean => this.#consensus?.status().role === 'leader'
+    await waitForDrains(() => (leads() ? [] : (this.#vips?.status() ?? [])), (drain) => {
+      limit.refresh()
+      this.#log('info', drainText(drain))
+      this.#supervision?.extendStop(drain.remainingMs + 2 * childStopMs, drainText(drain))
+    })
     await this.#consensus?.stop()
     await this.#vips?.stop()
     const child = this.#child

@@ -70,6 +70,8 @@ export type ToHeart =
   | { readonly type: 'timing'; readonly profile: TimingProfile }
   /** Whether the leader may become the anchor node. Not sent until the cluster's command level allows it. */
   | { readonly type: 'dynamic-quorum'; readonly wanted: boolean }
+  /** How long connections outlive a planned hand-over, by the applied document; 0: they do not. */
+  | { readonly type: 'drain-timeout'; readonly timeoutMs: number }
   /** Whether one of two nodes goes on alone, by the document in force, and which gateway must answer then; empty: the default one. */
   | { readonly type: 'pair'; readonly wanted: boolean; readonly gateway: string }
   | { readonly type: 'snapshot-begin'; readonly id: number; readonly index: number }
@@ -127,6 +129,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   prefer: ({ preferred, preempt, preemptDelayMs }) => isText(preferred) && typeof preempt === 'boolean' && isCount(preemptDelayMs),
   timing: ({ profile }) => profile === 'balanced' || profile === 'fast' || profile === 'wan',
   'dynamic-quorum': ({ wanted }) => typeof wanted === 'boolean',
+  'drain-timeout': ({ timeoutMs }) => isCount(timeoutMs),
   pair: ({ wanted, gateway }) => typeof wanted === 'boolean' && isText(gateway),
   'snapshot-begin': ({ id, index }) => isCount(id) && isCount(index),
   'snapshot-chunk': ({ id, data }) => isCount(id) && isBytes(data),

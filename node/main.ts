@@ -25,6 +25,7 @@ import { DiskWatch } from './alarms/disk.ts'
 import { isFenceMissing, isForeignClaim } from './alarms/findings.ts'
 import type { NodeContext, ReadBarrier, Submission, SubmitResult } from './api/context.ts'
 import { People } from './api/people.ts'
+import { defaultDrainTimeout } from './draining.ts'
 import { NodeUpdates } from './updates/node.ts'
 import { Witnesses } from './updates/witnesses.ts'
 import { Scheduler } from './api/scheduler.ts'
@@ -518,6 +519,8 @@ class Child {
       this.#sendVips(document)
       this.#link.send(preferenceOf(document))
       this.#link.send({ type: 'timing', profile: document.failover?.timing ?? 'balanced' })
+      const { drainTimeout = defaultDrainTimeout } = document.failover ?? {}
+      this.#link.send({ type: 'drain-timeout', timeoutMs: durationMs(drainTimeout) })
       this.#link.send({ type: 'pair', wanted: document.failover?.pair !== undefined, gateway: document.failover?.gateway ?? '' })
       // First, so that no listener starts without what it names.
       await this.#certificates.feed(this.#state)
@@ -847,6 +850,7 @@ class Child {
         state: vip.state,
         sinceEpochMs: vip.sinceEpochMs,
         leaseRemainingMs: vip.fenceRemainingMs,
+        ...(vip.drain === undefined ? {} : { drain: vip.drain }),
         error: vip.error,
       })).concat(activeActive.vips),
       ...(activeActive.bgp === undefined ? {} : { bgp: activeActive.bgp }),

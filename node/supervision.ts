@@ -16,12 +16,14 @@ export interface Supervision {
   /** The process is about to be replaced by its successor. */
   beginningAnew(): void
   stopping(): void
+  /** The stop needs up to `ms` more, whatever `TimeoutStopSec=` says. `systemctl status` shows `status`. */
+  extendStop(ms: number, status: string): void
 }
 
 /** The names by which systemd says all that: for this process alone, none that it starts may speak for it. */
 export const supervisionVariables = ['NOTIFY_SOCKET', 'WATCHDOG_USEC', 'WATCHDOG_PID'] as const
 
-const unsupervised: Supervision = { ready: () => undefined, beginningAnew: () => undefined, stopping: () => undefined }
+const unsupervised: Supervision = { ready: () => undefined, beginningAnew: () => undefined, stopping: () => undefined, extendStop: () => undefined }
 
 export async function supervise(log: Log, environment: NodeJS.ProcessEnv = process.env): Promise<Supervision> {
   const { NOTIFY_SOCKET: path = '', WATCHDOG_USEC: limitUs, WATCHDOG_PID: watched } = environment
@@ -52,5 +54,6 @@ export async function supervise(log: Log, environment: NodeJS.ProcessEnv = proce
       if (limitMs > 0) tell(`WATCHDOG_USEC=${beginAnewMs * 1000}`)
     },
     stopping: () => tell('STOPPING=1'),
+    extendStop: (ms, status) => tell(`EXTEND_TIMEOUT_USEC=${ms * 1000}\nSTATUS=${status}`),
   }
 }

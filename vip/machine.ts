@@ -6,12 +6,18 @@
  * Safety rules: holding needs an unexpired lease, whatever else is known (1); after `close` nothing opens before a lease of a
  * higher term (4); every step checks the lease against its own instant first, so that after a pause nothing is renewed or
  * announced on the strength of what was true before it (6).
+ *
+ * Draining: a VIP that was held when its hand-over was planned keeps its established connections after it is released,
+ * until a deadline. That gives no right to anything else: it is neither open nor announced.
  */
 import type { VipLease, VipSpec, VipState } from './types.ts'
 
 /** Instants after the acquisition at which a VIP is announced, milliseconds; then every `announceEveryMs`. */
 export const announceAtMs: readonly number[] = [0, 100, 500, 2000]
 export const announceEveryMs = 60_000
+
+/** A planned hand-over that has not released the VIP within this time has failed, and no drain follows. */
+export const handOverWithinMs = 2000
 
 export type VipEvent =
   | { readonly type: 'configure'; readonly vips: readonly VipSpec[] }
@@ -32,6 +38,10 @@ export type VipEvent =
   | { readonly type: 'failed'; readonly name: string; readonly error: string; readonly retryMs: number }
   /** Cannot be acquired yet; who tries goes on trying. */
   | { readonly type: 'blocked'; readonly name: string; readonly error: string }
+  /** This VIP is about to be handed over: once released, it drains for at most `timeoutMs`. Ignored unless it is held. */
+  | { readonly type: 'drain'; readonly name: string; readonly timeoutMs: number }
+  /** No connection is left, or the drain is given up. */
+  | { readonly type: 'drained'; readonly name: string }
   /** Time has passed. */
   | { readonly type: 'tick' }
 
@@ -42,6 +52,8 @@ export interface Desired {
   readonly untilMs: number
   /** Held, and an announcement is due now. Said once for each. */
   readonly announce: readonly VipSpec[]
+  /** VIPs whose established connections may go on without a lease. No deadline yet: it is still held. */
+  readonly drains: readonly { readonly spec: VipSpec; readonly deadlineMs: number | undefined }[]
   readonly states: readonly { readonly spec: VipSpec; readonly state: VipState; readonly error: string; readonly obstructed: boolean }[]
   /** The next instant at which time alone changes something; Infinity: none. */
   readonly wakeMs: number
@@ -59,6 +71,8 @@ interface Entry {
   retryAtMs: number
   failure: string
   blocked: string
+  /** `untilMs`: the end of the time for the hand-over, and once `released` the deadline. */
+  drain: { readonly timeoutMs: number; readonly released: boolean; readonly untilMs: number } | undefined
 }
 
 function sameSpec(a: VipSpec, b: VipSpec): boolean {
@@ -134,6 +148,13 @@ export class VipMachine {
         entry.failure = event.error
         entry.retryAtMs = nowMs + event.retryMs
         return
+      case 'drain':
+        if (entry.heldSinceMs === undefined || !this.#opens(entry, nowMs)) return
+        entry.drain = { timeoutMs: event.timeoutMs, released: false, untilMs: nowMs + handOverWithinMs }
+        return
+      case 'drained':
+        entry.drain = undefined
+        return
       case 'blocked':
         entry.blocked = event.error
         entry.heldSinceMs = undefined
@@ -160,10 +181,19 @@ export class VipMachine {
     return spec.announcer === 'kernel' ? (this.#linkErrors.get(spec.interface) ?? '') : ''
   }
 
+  #nextDrain(entry: Entry, nowMs: number): Entry['drain'] {
+    const { drain } = entry
+    if (drain === undefined || nowMs >= drain.untilMs) return undefined
+    if (!this.#fit || !entry.guarded || this.#linkError(entry) !== '') return undefined
+    if (this.#opens(entry, nowMs)) return drain.released ? undefined : drain
+    return drain.released ? drain : { ...drain, released: true, untilMs: nowMs + drain.timeoutMs }
+  }
+
   #desired(nowMs: number): Desired {
     const entitledUntilMs = this.#entitledUntil(nowMs)
     const open: VipSpec[] = []
     const announce: VipSpec[] = []
+    const drains: Desired['drains'][number][] = []
     const states: Desired['states'][number][] = []
     let wakeMs = entitledUntilMs > 0 ? entitledUntilMs : Infinity
     for (const entry of this.#entries) {
@@ -185,9 +215,14 @@ export class VipMachine {
         }
         wakeMs = Math.min(wakeMs, nextAnnouncementMs(entry.heldSinceMs, entry.announced))
       }
+      entry.drain = this.#nextDrain(entry, nowMs)
+      if (entry.drain !== undefined) {
+        drains.push({ spec: entry.spec, deadlineMs: entry.drain.released ? entry.drain.untilMs : undefined })
+        wakeMs = Math.min(wakeMs, entry.drain.untilMs)
+      }
       states.push({ spec: entry.spec, ...this.#state(entry, nowMs) })
     }
-    return { open, untilMs: open.length > 0 ? entitledUntilMs : 0, announce, states, wakeMs }
+    return { open, untilMs: open.length > 0 ? entitledUntilMs : 0, announce, drains, states, wakeMs }
   }
 
   #state(entry: Entry, nowMs: number): { state: VipState; error: string; obstructed: boolean } {
@@ -208,7 +243,7 @@ export class VipMachine {
 }
 
 function newEntry(spec: VipSpec): Entry {
-  return { spec, guarded: false, refusal: '', mayClaim: true, rival: '', heldSinceMs: undefined, announced: 0, retryAtMs: -Infinity, failure: '', blocked: '' }
+  return { spec, guarded: false, refusal: '', mayClaim: true, rival: '', heldSinceMs: undefined, announced: 0, retryAtMs: -Infinity, failure: '', blocked: '', drain: undefined }
 }
 
 function nextAnnouncementMs(heldSinceMs: number, announced: number): number {

@@ -11,19 +11,24 @@ import { macText } from './announce/claims.ts'
 import { Latecomers } from './announce/latecomers.ts'
 import { Neighbours } from './announce/neighbours.ts'
 import { Announcer } from './announce/packets.ts'
+import { Drains } from './drain/drains.ts'
+import { encodeMessage } from './drain/messages.ts'
 import { Fence, withoutNftables, type FenceOptions } from './fence/fence.ts'
 import { missingObject, Repairs } from './fence/repairs.ts'
 import { watchSavedRulesets } from './fence/saved-rulesets.ts'
+import { defaultTable } from './fence/ruleset.ts'
 import { virtualMac } from './fence/virtual-mac.ts'
 import { VipMachine, type Desired, type VipEvent } from './machine.ts'
 import { Rivals, type Verdict } from './rivals.ts'
 import { SyscallError } from './syscalls.ts'
-import type { VipLease, VipManager, VipSpec, VipState, VipStatus } from './types.ts'
+import type { DrainPlan, VipLease, VipManager, VipSpec, VipState, VipStatus } from './types.ts'
 
 export interface VipManagerOptions {
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
   /** Bind mode: listen on exactly these VIP addresses. Resolves with an error text, or empty. */
   readonly listenChange?: (addresses: readonly string[]) => Promise<string>
+  /** Sends to all other nodes, for their `drainMessage`. Without it hand-overs do not drain. */
+  readonly sendDrainMessage?: (data: Uint8Array) => void
   readonly bindLockPort?: number
   readonly tableName?: string
   /** For tests. */
@@ -71,7 +76,7 @@ class Manager implements VipManager {
   readonly #listeners: ((status: readonly VipStatus[]) => void)[] = []
   #specs: readonly VipSpec[] = []
   readonly #shown = new Map<string, Shown>()
-  #desired: Desired = { open: [], untilMs: 0, announce: [], states: [], wakeMs: Infinity }
+  #desired: Desired = { open: [], untilMs: 0, announce: [], drains: [], states: [], wakeMs: Infinity }
 
   #kernel: Kernel | undefined
   /** The tables stand. */
@@ -101,6 +106,8 @@ class Manager implements VipManager {
   readonly #latecomers = new Latecomers({
     listen: () => this.#hearClaims(), isMember: (mac) => this.#members.has(mac), send: (address, make) => this.#passOn(address, make),
   })
+
+  #drains: Drains | undefined
 
   readonly #events: VipEvent[] = []
   #working = false
@@ -161,6 +168,21 @@ class Manager implements VipManager {
     return this.#kernel.fence.leave(addresses, ms) === ''
   }
 
+  async prepareDrain({ timeoutMs, peers, limitMs, only }: DrainPlan): Promise<void> {
+    if (timeoutMs === 0 || this.#drains?.isSupportedBy(peers) !== true) return
+    const specs = [...this.#present.values()].flatMap(({ spec }) => (only?.includes(spec.address) === false ? [] : spec))
+    for (const { name } of specs) this.#handle({ type: 'drain', name, timeoutMs })
+    await this.#drains.begin(specs, peers, limitMs)
+  }
+
+  drainMessage(from: string, data: Uint8Array): void {
+    this.#drains?.received(from, data)
+  }
+
+  endDrains(): void {
+    for (const { spec } of this.#desired.drains) this.#handle({ type: 'drained', name: spec.name })
+  }
+
   async close(): Promise<void> {
     this.#refused = false
     this.#handle({ type: 'close' })
@@ -181,8 +203,15 @@ class Manager implements VipManager {
     return this.#specs.map(({ name, address, announcer }) => {
       const { state, error, obstructed, sinceEpochMs, announcements } = this.#show(name)
       const remainingMs = announcer === 'kernel' ? fencedMs : Math.max(0, this.#desired.untilMs - now)
-      return { name, address, state, sinceEpochMs, fenceRemainingMs: open.has(name) ? Math.floor(remainingMs) : 0, announcements, error, obstructed, ...this.#repairs.status }
+      return { name, address, state, sinceEpochMs, fenceRemainingMs: open.has(name) ? Math.floor(remainingMs) : 0, announcements, error, obstructed, ...this.#repairs.status, ...this.#drainStatus(address, now) }
     })
+  }
+
+  #drainStatus(address: string, now: number): Pick<VipStatus, 'drain'> {
+    const deadlineMs = this.#desired.drains.find(({ spec }) => spec.address === address)?.deadlineMs
+    const connections = this.#drains?.connections(address)
+    if (deadlineMs === undefined || connections === undefined) return {}
+    return { drain: { connections, remainingMs: Math.max(0, Math.ceil(deadlineMs - now)) } }
   }
 
   works(): boolean {
@@ -197,6 +226,10 @@ class Manager implements VipManager {
     if (this.#stopped) return
     await this.close()
     await this.#latecomers.settled()
+    this.endDrains()
+    const drains = this.#drains
+    this.#drains = undefined
+    await drains?.dispose()
     this.#stopped = true
     clearTimeout(this.#wake)
     clearInterval(this.#poll)
@@ -354,7 +387,25 @@ class Manager implements VipManager {
     }
     if (this.#poll === undefined && this.#kernel !== undefined) this.#rehearse(this.#kernel, specs[0]?.interface ?? '')
     this.#stopSavedRulesetCheck ??= watchSavedRulesets((message) => this.#log('warn', message))
+    if (this.#poll === undefined && this.#kernel !== undefined) this.#openDrains(this.#kernel)
     this.#poll ??= setInterval(() => this.#look(), lookEveryMs).unref()
+  }
+
+  #openDrains({ fence, addresses }: Kernel): void {
+    const { sendDrainMessage, tableName: table = defaultTable } = this.#options
+    if (sendDrainMessage === undefined) return
+    this.#drains = new Drains({
+      fence, addresses, table, log: this.#log,
+      desired: () => this.#desired,
+      drained: (name) => this.#handle({ type: 'drained', name }),
+      send: (message) => sendDrainMessage(encodeMessage(message)),
+      members: () => [...this.#introduced.values()].flat().map((mac) => Buffer.from(mac.replaceAll(':', ''), 'hex')),
+      linkOf: (address) => {
+        const device = this.#specs.find((spec) => spec.address === address)?.interface ?? ''
+        const link = this.#links.get(device)
+        return link?.announces === true ? { ...link, device } : undefined
+      },
+    })
   }
 
   /** An earlier process still guards addresses that this one has nothing to do with: they may be somebody else's now. */
@@ -399,7 +450,7 @@ class Manager implements VipManager {
     if (failed !== '') failed = this.#install(this.#kernel, wanted)
     if (failed !== '') return failed
     // Nothing that is guarded may be on an interface without a lease of this process. Removed while guarded.
-    const own = new Set([...this.#present.values()].map(({ spec }) => spec.address))
+    const own = new Set([...this.#present.values(), ...this.#desired.drains].map(({ spec }) => spec.address))
     let left = false
     for (const { address, prefixLength, index, origin } of present) {
       if (!fence.guarded.has(address) || own.has(address) || origin !== 'haechi' || this.#dynamic.has(address)) continue

@@ -23,6 +23,24 @@ export interface VipSpec {
 /** `released`: not ours. `acquiring`: fence opening, address being added. `held`. `failed`: wanted but cannot (see `error`). */
 export type VipState = 'released' | 'acquiring' | 'held' | 'failed'
 
+/** Established connections that a node still serves after it has handed their VIP over. */
+export interface DrainStatus {
+  readonly connections: number
+  /** Until those that are left are reset. */
+  readonly remainingMs: number
+}
+
+export interface DrainPlan {
+  /** How long connections may go on after the hand-over. */
+  readonly timeoutMs: number
+  /** The nodes that may take the VIPs. Nothing drains unless all of them can relay. */
+  readonly peers: readonly string[]
+  /** How long to wait for their confirmations. */
+  readonly limitMs: number
+  /** The addresses that are handed over, when not all are. */
+  readonly only?: readonly string[] | undefined
+}
+
 export interface VipStatus {
   readonly name: string
   readonly address: string
@@ -38,6 +56,8 @@ export interface VipStatus {
   readonly error: string
   /** `failed`, and known without trying: it cannot be held here as long as this says so, with a lease or without one. */
   readonly obstructed: boolean
+  /** Only while it drains. */
+  readonly drain?: DrainStatus
 }
 
 /** Right to answer until `untilMs`, for all VIPs or only for these addresses (names may change hands); null: none. */
@@ -57,6 +77,12 @@ export interface VipManager {
    * else goes on. False: nothing is held, or it cannot be done here (bind mode). `only`: the addresses that are handed over, when not all are.
    */
   admitNobody(ms: number, only?: readonly string[]): boolean
+  /** After `admitNobody`: the open TCP connections outlive the hand-over. Resolves when the peers relay them. */
+  prepareDrain(plan: DrainPlan): Promise<void>
+  /** What another node has passed to its `sendDrainMessage`. */
+  drainMessage(from: string, data: Uint8Array): void
+  /** Ends all drains now: their connections are reset. */
+  endDrains(): void
   /** Closes the fence for all VIPs now; resolves when the kernel has confirmed (bind mode: when the listeners' owner
    *  has confirmed). No renewal opens it again before the next `lease()` with a higher term. */
   close(): Promise<void>

@@ -13,6 +13,8 @@ export interface Drill<Node extends DrillNode = LabNode> {
   readonly name: string
   /** For the report: what is done, in one line. */
   readonly what: string
+  /** Runs before the probe starts. */
+  prepare?(context: DrillContext<Node>): Promise<void>
   inject(context: DrillContext<Node>): Promise<void>
   /** Runs while the probe goes on, after a new holder answers: what ends the fault by itself. */
   during?(context: DrillContext<Node>, faultMs: number): Promise<void>

@@ -51,6 +51,7 @@ async function measure<Node extends DrillNode>(options: RunOptions<Node>): Promi
   const before = await system.waitHealthy(60_000)
   const holder = system.node(before.holder)
   const context = { lab, system, holder, random }
+  await drill.prepare?.(context)
   const others = system.nodes().filter((node) => node !== holder)
   const known = [holder.name, holder.host.mac]
   const prober = new Prober(lab)

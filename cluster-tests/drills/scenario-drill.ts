@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { monotonicMs } from './clock.ts'
 import type { Drill, DrillContext } from './drills.ts'
 import { faults, type Fault, type FaultKind } from './faults.ts'
+import { withOpenConnections } from './open-connections.ts'
 import type { Scenario, ScenarioFault, Target } from './scenario.ts'
 
 interface Event {
@@ -35,7 +36,7 @@ export function scenarioDrill(scenario: Scenario): Drill {
   const lasting = scenario.faults.filter((fault) => fault.lengthMs === undefined)
   /** Of the run that goes on. */
   let events: readonly Event[] = []
-  return {
+  const drill: Drill = {
     name: scenario.name,
     what: scenario.faults.map(faultInWords).join(', then '),
     holderMayStay: true,
@@ -59,6 +60,7 @@ export function scenarioDrill(scenario: Scenario): Drill {
       for (const fault of lasting) await endFault(fault, context)
     },
   }
+  return scenario.connections === undefined ? drill : withOpenConnections(drill, scenario.connections)
 }
 
 const seconds = (ms: number): string => (ms >= 3600_000 ? `${ms / 3600_000} h` : ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)

@@ -24,6 +24,7 @@ const ScenarioFile = Type.Object({
     clients: Type.Integer({ minimum: 1, maximum: 10_000 }),
     pause: DurationOr('100ms'),
   }, closed)),
+  connections: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000 })),
   faults: Type.Array(
     Type.Object({
       kind: Type.Union(Object.keys(faults).map((kind) => Type.Literal(kind))),
@@ -78,6 +79,8 @@ export interface Scenario {
   readonly load: { readonly clients: number; readonly pauseMs: number } | undefined
   readonly faults: readonly ScenarioFault[]
   readonly checks: Checks
+  /** Proxied TCP connections to each VIP that have to outlive the faults. */
+  readonly connections?: number
 }
 
 export type ScenarioResult =
@@ -132,6 +135,7 @@ function build(file: Static<typeof ScenarioFile>, out: ProblemList): Scenario {
     runs: file.runs,
     load: file.load && { clients: file.load.clients, pauseMs: duration(file.load.pause, '/load/pause') },
     faults: list,
+    ...(file.connections === undefined ? {} : { connections: file.connections }),
     checks: {
       blackoutP50Ms: optional(checks.blackoutP50, '/checks/blackoutP50'),
       blackoutP99Ms: optional(checks.blackoutP99, '/checks/blackoutP99'),

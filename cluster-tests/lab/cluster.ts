@@ -86,7 +86,7 @@ export class LabNode {
     if (pid === undefined) return
     const tree = recordTree(pid)
     signal(pid, 'SIGTERM')
-    await waitFor(`end of ${this.name}`, () => (tree.some(isAlive) ? 'still running' : true), { timeoutMs: 20_000 })
+    await waitFor(`end of ${this.name}`, () => (tree.some(isAlive) ? 'still running' : true), { timeoutMs: 50_000 })
   }
 
   /** Pid of the heart, undefined when it does not run. */

@@ -17,6 +17,7 @@ import { LogStorage } from '../../consensus/storage/storage.ts'
 import type { Store } from '../../consensus/storage/store.ts'
 import { Checks, Violation } from './checks.ts'
 import { Disk, type DiskFaults } from './disk.ts'
+import { Drains } from './drains.ts'
 import { Names } from './names.ts'
 import { Wires, type NetworkFaults } from './network.ts'
 import { Life, VirtualTime } from './time.ts'
@@ -122,6 +123,7 @@ export class SimulatedCluster {
   readonly settingUp = new Set<NodeId>()
   /** Called when a machine begins to lead. */
   onLeader: ((id: NodeId) => void) | undefined
+  readonly #drains: Drains
   readonly #disk: DiskFaults
   readonly #trace: boolean
   readonly #lines: string[] = []
@@ -134,6 +136,7 @@ export class SimulatedCluster {
     this.wires = new Wires(this.time, this.random, options.network)
     this.checks = new Checks(this)
     this.names = new Names(this, options.seed)
+    this.#drains = new Drains(this, options.seed)
     this.wires.onMessage = (message) => {
       if (this.#trace) this.note(message.from, `→ ${message.to} ${describe(message)}`)
       this.checks.sent(message)
@@ -206,6 +209,7 @@ export class SimulatedCluster {
         lease: (lease) => this.guard(() => {
           // One that is lost counts to its end: closing a fence takes time, and only the kernel is sure to do it then.
           this.names.leased(host, lease, life)
+          this.#drains.leased(host.id, lease, life)
           if (lease === null || lease.names !== undefined) return
           this.counts.leases += 1
           if (lease.alone === true) this.counts.alone += 1
@@ -217,6 +221,7 @@ export class SimulatedCluster {
           if (this.random() < this.fenceFails) throw new Error('the fence is stuck')
           host.leaseUntilMs = -Infinity
           this.names.closed(host)
+          this.guard(() => this.#drains.closed(host.id, life))
         },
         settled: () => this.names.settled(host, () => this.#reach(life, this.random() * 10)),
         transferRequested: (to) => driver.transfer(to === '' ? undefined : to),

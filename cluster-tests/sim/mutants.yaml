@@ -215,6 +215,14 @@
   file: consensus/core/claims.ts
   find: "    if (!this.#leads || !this.#mayHold || this.#said || !this.#isClear(this.#self, now)) return false"
   replace: "    if (this.#leads) return true"
+- name: a draining node goes on answering
+  file: vip/machine.ts
+  find: "      if (this.#opens(entry, nowMs)) open.push(entry.spec)"
+  replace: "      if (this.#opens(entry, nowMs) || entry.drain?.released === true) open.push(entry.spec)"
+- name: a draining node has no deadline
+  file: vip/machine.ts
+  find: "    if (drain === undefined || nowMs >= drain.untilMs) return undefined"
+  replace: "    if (drain === undefined || (!drain.released && nowMs >= drain.untilMs)) return undefined"
 - name: a name is given back before it is closed
   file: consensus/driver.ts
   find: "    await this.#hooks.settled?.()\n"

@@ -29,3 +29,5 @@ failover:
   membersOutOfReach: hand-over
   # With the witness down, the holder also survives the loss of the other node. docs/failover.md states the price.
   dynamicQuorum: true
+  # After a planned hand-over, established connections stay with the old node for up to this long.
+  drainTimeout: 1m

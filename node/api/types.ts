@@ -637,7 +637,7 @@ export interface NodeReport {
   /** Its machine's releases; absent: it is no appliance. */
   readonly appliance?: MachineFacts
   readonly appliedIndex: number
-  readonly vips: readonly { readonly name: string; readonly address: string; readonly state: string; readonly sinceEpochMs: number; readonly leaseRemainingMs: number; readonly error: string }[]
+  readonly vips: readonly { readonly name: string; readonly address: string; readonly state: string; readonly sinceEpochMs: number; readonly leaseRemainingMs: number; readonly drain?: Omit<VipDrain, 'node'>; readonly error: string }[]
   /** Absent without `bgp` in the configuration, and from older versions. */
   readonly bgp?: BgpReport
   /** Peers that it has heard from and how long ago, milliseconds: followers hardly hear each other or the witness. */
@@ -711,6 +711,13 @@ export interface NodeView {
   readonly matchIndex: number | null
   readonly report: NodeReport | null
 }
+/** A former holder that still serves established connections of a VIP. */
+export interface VipDrain {
+  readonly node: string
+  readonly connections: number
+  /** Until the connections that are left are reset. */
+  readonly remainingMs: number
+}
 export interface VipView {
   readonly name: string
   readonly address: string
@@ -721,6 +728,8 @@ export interface VipView {
   readonly holder: string
   /** active-active: all nodes to which routers have a way. */
   readonly holders?: readonly string[]
+  /** Absent when no node drains it. */
+  readonly draining?: readonly VipDrain[]
   readonly sinceEpochMs: number
   readonly leaseRemainingMs: number
   readonly error: string

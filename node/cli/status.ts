@@ -1,6 +1,7 @@
 /** `haechi status`, `haechi vip`: what the cluster does. */
 import type { Command } from 'commander'
 import type { ClusterOverview, NodeView, VipView } from '../api/types.ts'
+import { drainText } from '../draining.ts'
 import type { CommandContext } from './program.ts'
 import { anchorLines } from './quorum.ts'
 import {
@@ -47,7 +48,7 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
       const elapsedMs = Math.round(performance.now() - started)
       context.print(command, { leader: after.leader, vips: after.vips, elapsedMs }, () => {
         const holders = after.vips.map((item) => `${item.name}: ${item.holders?.join(' and ') ?? (item.holder || 'nobody')}`).join(', ')
-        return `Handed over in ${elapsedMs} ms. ${after.leader} leads; ${holders || 'there are no VIPs'}.\n`
+        return `Handed over in ${elapsedMs} ms. ${after.leader} leads; ${holders || 'there are no VIPs'}.\n${drainLines(after.vips)}`
       })
     })
 }
@@ -63,8 +64,15 @@ export function parseCount(text: string): number {
 async function listVips(command: Command, context: CommandContext): Promise<void> {
   const { vips } = await (await context.connect(command)).call<ClusterOverview>('GET', '/status')
   context.print(command, vips, () =>
-    vips.length === 0 ? 'There are no VIPs.\n' : vipTable(context.terminal, vips, Date.now()),
+    vips.length === 0 ? 'There are no VIPs.\n' : vipTable(context.terminal, vips, Date.now()) + drainLines(vips),
   )
+}
+
+/** One line for each node that still serves connections of a VIP that it has handed over. */
+function drainLines(vips: readonly VipView[]): string {
+  const lines = vips.flatMap(({ name, draining = [] }) =>
+    draining.map((drain) => `${printable(name)}: ${printable(drain.node)} is ${drainText(drain)}.\n`))
+  return lines.join('')
 }
 
 /** Another node leads and every VIP that had a holder has another one. */
@@ -120,7 +128,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
     )
   }
   let text = `${lines.join('\n')}\n\n${nodeTable(terminal, overview)}`
-  if (overview.vips.length > 0) text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}`
+  if (overview.vips.length > 0) text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}${drainLines(overview.vips)}`
   if (overview.listeners.length > 0) {
     text += `\n${table(
       terminal,

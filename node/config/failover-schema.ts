@@ -1,5 +1,6 @@
 /** How a node takes a VIP, and when it gives it up though it could go on. */
 import Type from 'typebox'
+import { durationPattern } from './parts.ts'
 
 /** Of a VIP. */
 export const vipFields = {
@@ -19,6 +20,12 @@ export const vipFields = {
 
 /** Of `failover`. */
 export const failoverFields = {
+  drainTimeout: Type.Optional(
+    Type.String({
+      pattern: durationPattern,
+      description: 'How long established TCP connections stay with the old node after a planned hand-over. Those that are left then are reset. A clean stop and a rolling update wait for at most this long. 0s: connections end with the hand-over. Left out: 30s.',
+    }),
+  ),
   membersOutOfReach: Type.Optional(
     Type.Union([Type.Literal('hand-over'), Type.Literal('stay')], {
       description: 'What the holder does when its own health checks find every member behind a VIP down, while those of another node find some of them up. hand-over: that node takes the VIPs. stay: they stay where they are. Left out: hand-over.',

@@ -36,6 +36,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/vips/[]/virtualMac', level: 2 },
   { field: '/failover/pair', level: 2 },
   { field: '/failover/gateway', level: 2 },
+  { field: '/failover/drainTimeout', level: 5 },
   { field: '/alarms', level: 2 },
   { field: '/console', level: 2 },
   { field: '/failover/dynamicQuorum', level: 5 },

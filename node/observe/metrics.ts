@@ -302,6 +302,16 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
     '1 when this node should hold the VIP and cannot, else 0.',
     vips.map((vip): Sample => [{ vip: vip.name, address: vip.address }, vip.state === 'failed' ? 1 : 0]),
   )
+  page.gauge(
+    'haechi_vip_draining_connections',
+    'Connections that this node still serves after it has handed the VIP over.',
+    heart.vips.map((vip): Sample => [{ vip: vip.name, address: vip.address }, vip.drain?.connections ?? 0]),
+  )
+  page.gauge(
+    'haechi_vip_drain_remaining_seconds',
+    'Time until the draining connections of the VIP are reset; 0 without a drain.',
+    heart.vips.map((vip): Sample => [{ vip: vip.name, address: vip.address }, (vip.drain?.remainingMs ?? 0) / 1000]),
+  )
   page.counter(
     'haechi_vip_announcements_total',
     'Announcements of the VIP sent (gratuitous ARP, unsolicited NA).',

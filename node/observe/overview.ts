@@ -132,10 +132,12 @@ function vipView(name: string, address: string, mode: string, fresh: readonly No
   let holder: { readonly id: string; readonly vip: NodeReport['vips'][number] } | undefined
   const errors: string[] = []
   const holders: string[] = []
+  const draining: NonNullable<VipView['draining']>[number][] = []
   for (const report of fresh) {
     const vip = report.vips.find((candidate) => candidate.name === name)
     if (vip === undefined) continue
     if (vip.error !== '') errors.push(`${report.id}: ${vip.error}`)
+    if (vip.drain !== undefined) draining.push({ node: report.id, ...vip.drain })
     if (vip.state === 'held') holders.push(report.id)
     // Reports are up to a second old: right after a hand-over two may claim it, and the later claim is the true one.
     if (vip.state === 'held' && (holder === undefined || vip.sinceEpochMs > holder.vip.sinceEpochMs))
@@ -147,6 +149,7 @@ function vipView(name: string, address: string, mode: string, fresh: readonly No
     mode,
     holder: holder?.id ?? '',
     ...(mode === 'active-active' ? { holders: holders.toSorted() } : {}),
+    ...(draining.length === 0 ? {} : { draining }),
     sinceEpochMs: holder?.vip.sinceEpochMs ?? 0,
     leaseRemainingMs: holder?.vip.leaseRemainingMs ?? 0,
     error: errors.join('; '),

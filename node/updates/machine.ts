@@ -19,6 +19,8 @@ export interface Surroundings {
   holds(): boolean
   /** Waits until another node has taken over. Resolves with why none does, or with an empty text. */
   handOver(): Promise<string>
+  /** Progress of the drain that follows the hand-over; empty when there is none. */
+  draining?(): string
   /** Gets the release from another machine and puts it on this one. */
   fetch(job: UpdateJob): Promise<void>
   /** Says how far this machine is. Resolves with false when the cluster has not taken it. */
@@ -31,6 +33,8 @@ export interface Surroundings {
 const patienceMs = 10 * 60_000
 /** Where clients may be without the VIPs, it goes on after this time although nobody takes over, milliseconds: its stop gives them to whoever is left. */
 const takeOverMs = 60_000
+/** Each report of a drain's progress is an entry in the log. */
+const drainReportEveryMs = 5000
 /** A machine that was told to restart does so within this time, or is told again. */
 const restartAgainMs = 120_000
 /** Progress is told in steps of so many percent. */
@@ -42,6 +46,7 @@ export class UpdatingMachine {
   /** Job for which the agent was told to install. */
   #begun = ''
   #restartedMs = -Infinity
+  #drainReportedMs = -Infinity
   /** Since when the same thing fails. */
   #failing: { readonly what: string; readonly sinceMs: number } | undefined
   #tidied = ''
@@ -139,6 +144,12 @@ export class UpdatingMachine {
       if (!job.allowInterruption || !isOver) return this.#orFail(job, machine, 'leave', `nobody takes over: ${why}`)
     }
     this.#failing = undefined
+    const draining = this.#around.draining?.() ?? ''
+    if (draining !== '') {
+      if (this.#around.now() - this.#drainReportedMs < drainReportEveryMs) return
+      this.#drainReportedMs = this.#around.now()
+      return void (await this.#say(job, machine, 'leaving', 0, draining))
+    }
     await this.#say(job, machine, 'installing', 0, '')
   }
 

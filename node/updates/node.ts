@@ -1,6 +1,7 @@
 /** Updates of a machine that is a node: its place in the cluster comes from the node itself. Elsewhere than on an appliance it does nothing. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeContext } from '../api/context.ts'
+import { drainOf, drainText } from '../draining.ts'
 import type { Log } from '../observe/log.ts'
 import { hasTurn, updateLevel } from '../state/update-job.ts'
 import { type AgentStatus, askAgent } from './agent.ts'
@@ -41,6 +42,10 @@ export class NodeUpdates {
       handOver: async () => {
         for (const untilMs = performance.now() + takeOverMs; performance.now() < untilMs; await sleep(50)) if (!this.#holds()) return ''
         return 'no other node is fit to serve'
+      },
+      draining: () => {
+        const drain = drainOf(context.heart()?.vips ?? [])
+        return drain === undefined ? '' : drainText(drain)
       },
       fetch: (job) => {
         const { voters, learners } = context.state().membership

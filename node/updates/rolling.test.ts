@@ -24,6 +24,8 @@ class Cluster {
   leader: Id = 'n1'
   /** Nobody takes over from who leads: why. */
   alone = ''
+  /** What n1 reports of its drain. */
+  draining = ''
   /** What time seems to have passed, milliseconds. */
   laterMs = 0
   readonly agents = {} as Record<Id, TestAgent>
@@ -61,6 +63,7 @@ class Cluster {
       job: () => this.state.update,
       obstacle: (job) => obstacleTo(id, job, this.overview()),
       holds: () => this.leader === id,
+      draining: () => (id === 'n1' ? this.draining : ''),
       handOver: async () => {
         if (this.alone !== '') return this.alone
         this.leader = id === 'n1' ? 'n2' : 'n1'
@@ -127,6 +130,21 @@ test('witness first, then who holds nothing, then a hand-over and the last holde
   t.deepEqual(turns(cluster.story), ['w leaving', 'w done', 'n2 leaving', 'n2 done', 'n1 leaving', 'n1 hands over', 'n1 done'])
   t.is(cluster.state.update?.state, 'done')
   t.deepEqual(ids.map((id) => cluster.agents[id].version), ['0.2.0', '0.2.0', '0.2.0'])
+})
+
+test('the last holder installs only after its drain, and shows the progress', async (t) => {
+  const cluster = await Cluster.begin(t)
+  cluster.draining = 'draining connections: 3 left, for at most 30 s'
+  cluster.update()
+  let shown = 0
+  await cluster.roll(t, () => {
+    if (cluster.draining === '') return
+    t.false(cluster.story.includes('n1 installing'))
+    const { text } = cluster.state.update!.machines.find(({ id }) => id === 'n1')!
+    if (text === cluster.draining && ++shown === 5) cluster.draining = ''
+  })
+  t.is(shown, 5)
+  t.is(cluster.state.update?.state, 'done')
 })
 
 test('the leader\'s process restarts again and again in the middle, and the update goes on', async (t) => {

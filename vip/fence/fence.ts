@@ -288,6 +288,11 @@ export class Fence {
     return this.#transact(leave(this.#table, addresses, timeoutMs)).code
   }
 
+  /** Changes the elements of the drain's sets (`../drain/rules.ts`). Returns the error code, or empty. */
+  drain(change: (table: string) => readonly NftMessage[]): string {
+    return this.#transact(change(this.#table)).code
+  }
+
   /** Ends every lease. Empty: the kernel has confirmed. Else the fence is closed only once `untilMs` has passed. */
   close(): string {
     const result = this.#transact(closeAll(this.#table, this.#families))

@@ -35,7 +35,7 @@ const NFT_SET_TIMEOUT = 0x10
 /** nft's numbers for the key types, so that `nft list` shows addresses. */
 const keyTypes = { 4: 7, 6: 9, 16: 8 } as const
 
-function u32(value: number): Buffer {
+export function u32(value: number): Buffer {
   const out = Buffer.alloc(4)
   out.writeInt32BE(value | 0)
   return out
@@ -45,10 +45,10 @@ function u64(value: number): Buffer {
   out.writeBigUInt64BE(BigInt(value))
   return out
 }
-function text(value: string): Buffer {
+export function text(value: string): Buffer {
   return Buffer.from(`${value}\0`)
 }
-function nest(type: number, ...parts: readonly Buffer[]): Buffer {
+export function nest(type: number, ...parts: readonly Buffer[]): Buffer {
   return attribute(type | nested, Buffer.concat(parts))
 }
 /** struct nfgenmsg. */
@@ -66,7 +66,7 @@ export interface NftMessage {
   readonly body: Buffer
 }
 
-function make(kind: MessageKind, flags: number, in_: Family, ...attributes: readonly Buffer[]): NftMessage {
+export function make(kind: MessageKind, flags: number, in_: Family, ...attributes: readonly Buffer[]): NftMessage {
   return { kind, flags, body: Buffer.concat([generic(family[in_]), ...attributes]) }
 }
 
@@ -252,7 +252,7 @@ export function parseElements(body: Buffer): { readonly key: Buffer; readonly ex
 
 const register = u32(1)
 const secondRegister = u32(2)
-function expression(name: string, ...data: readonly Buffer[]): Buffer {
+export function expression(name: string, ...data: readonly Buffer[]): Buffer {
   return nest(1, attribute(1, text(name)), nest(2, ...data))
 }
 const headers = { link: 0, network: 1, transport: 2 } as const

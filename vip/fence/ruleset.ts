@@ -26,6 +26,8 @@
  * The target of neighbour discovery is checked in the chain `nd_target`, against `guarded6_nd` and `lease6_nd`: copies of the
  * IPv6 sets with an integer key. Only in this form can every version of nft load the rule as it has listed it.
  *
+ * The one exception is a drain: the listed TCP connections pass while its permit lasts (`../drain/rules.ts`).
+ *
  * At prerouting, and not at input, so that nothing is forwarded for a guarded address either (`forward: nat` of listeners): clients
  * send to it, and so do members, which see it as the client. Both end with the lease, before connection tracking sees a packet.
  *
@@ -34,6 +36,7 @@
  * sees them too.
  */
 import ipaddr from 'ipaddr.js'
+import { drainRules, drainSets } from '../drain/rules.ts'
 import {
   addElements, countAndDrop, deleteElements, flushSet, ifEqual, ifInSet, ifMeta, ipv4Only, ipv6Only, keepBits, load, newChain, newRule, newSet, newTable,
   type Family, type NftMessage,
@@ -104,6 +107,7 @@ export function tables(name: string, families: readonly Family[], guarded: reado
     messages.push(newRule(in_, name, chain, expressions))
   }
   messages.push(newChain('inet', name, 'prerouting', { number: NF_INET_PRE_ROUTING, priority }))
+  messages.push(...drainSets(name), ...drainRules(name, 'prerouting'))
   rule('inet', 'prerouting', ...ipv4Only, load('network', 16, 4), ...guardedNotLeased(4))
   rule('inet', 'prerouting', ...ipv6Only, load('network', 24, 16), ...guardedNotLeased(6))
   rule('inet', 'prerouting', ...ipv6Only, ...ndTarget(neighborSolicitation))
@@ -112,6 +116,7 @@ export function tables(name: string, families: readonly Family[], guarded: reado
     rule('inet', 'prerouting', ...ifMeta('transportProtocol', Buffer.of(TCP)), load('transport', 13, 1), keepBits(0x17), ifEqual(Buffer.of(0x02)), ...only, destination, ifInSet(`leaving${version}`, true), ...countAndDrop())
   }
   messages.push(newChain('inet', name, 'output', { number: NF_INET_LOCAL_OUT, priority }))
+  messages.push(...drainRules(name, 'output'))
   rule('inet', 'output', ...ipv4Only, load('network', 12, 4), ...guardedNotLeased(4))
   rule('inet', 'output', ...ipv6Only, load('network', 8, 16), ...guardedNotLeased(6))
   rule('inet', 'output', ...ipv6Only, ...ndTarget(neighborAdvertisement))

@@ -4,13 +4,17 @@
  */
 import { createInterface } from 'node:readline'
 import { createVipManager } from '../manager.ts'
-import type { VipSpec } from '../types.ts'
+import type { DrainPlan, VipSpec } from '../types.ts'
 import type { HolderOptions } from './hosts.ts'
 
 const { vips, members = [], ...fence } = JSON.parse(process.argv[2]!) as HolderOptions
 const log: string[] = []
 const renewalsUs: number[] = []
-const manager = createVipManager({ fence, log: (level, message) => void log.push(`${level} ${message}`) })
+const manager = createVipManager({
+  fence,
+  log: (level, message) => void log.push(`${level} ${message}`),
+  sendDrainMessage: (data) => void process.stdout.write(`gossip ${Buffer.from(data).toString('hex')}\n`),
+})
 
 function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0
@@ -33,6 +37,13 @@ async function obey(command: string, argument: string): Promise<unknown> {
     }
     case 'configure':
       return (await manager.configure(JSON.parse(argument) as VipSpec[])) ?? {}
+    case 'gossip': {
+      const [from, data] = argument.split(' ')
+      return manager.drainMessage(from!, Buffer.from(data!, 'hex'))
+    }
+    case 'drain':
+      manager.admitNobody(400)
+      return (await manager.prepareDrain(JSON.parse(argument) as DrainPlan)) ?? {}
     case 'close':
       return (await manager.close()) ?? {}
     case 'report':

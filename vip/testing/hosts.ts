@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import type { VipSpec, VipStatus } from '../types.ts'
+import type { DrainPlan, VipSpec, VipStatus } from '../types.ts'
 import { whyNoPrograms } from './prerequisites.ts'
 
 /** Only the system's own programs: npm puts node_modules/.bin first in PATH, where an unrelated `nft` may live. */
@@ -107,6 +107,15 @@ export class Hosts {
   async script(host: HostName, source: string): Promise<string> {
     const argv = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', source]
     return must([...inside(this.namespace(host)), ...argv])
+  }
+
+  /** Starts a script of this folder inside a host; it is ended with the hosts. */
+  start(host: HostName, file: string, ...args: readonly string[]): ChildProcessByStdio<Writable, Readable, null> {
+    const script = fileURLToPath(new URL(file, import.meta.url))
+    const argv = [...inside(this.namespace(host)), process.execPath, '--disable-warning=ExperimentalWarning', script]
+    const child = spawn(argv[0]!, [...argv.slice(1), ...args], { env, stdio: ['pipe', 'pipe', 'inherit'] })
+    this.#watches.add(child)
+    return child
   }
 
   /** Packets that each rule of the fence on a host has dropped, in the order of `nft list`; empty without nft. */
@@ -212,6 +221,8 @@ export class Holder {
   readonly #waiting: ((line: string) => void)[] = []
   #timer: NodeJS.Timeout | undefined
   readonly ready: Promise<void>
+  /** Gets the manager's drain messages, in hexadecimal. */
+  onGossip: ((data: string) => void) | undefined
   readonly #closed: Promise<unknown>
 
   constructor(prefix: readonly string[], options: HolderOptions) {
@@ -219,7 +230,10 @@ export class Holder {
     this.#child = spawn(argv[0]!, argv.slice(1), { env, stdio: ['pipe', 'pipe', 'inherit'] })
     this.#closed = new Promise((resolve) => this.#child.once('close', resolve))
     this.#child.stdin.on('error', () => undefined)
-    createInterface(this.#child.stdout).on('line', (line) => this.#waiting.shift()?.(line))
+    createInterface(this.#child.stdout).on('line', (line) => {
+      if (line.startsWith('gossip ')) this.onGossip?.(line.slice('gossip '.length))
+      else this.#waiting.shift()?.(line)
+    })
     this.ready = this.#ask('').then(() => undefined)
   }
 
@@ -253,6 +267,12 @@ export class Holder {
   }
   async configure(vips: readonly VipSpec[]): Promise<void> {
     await this.#ask(`configure ${JSON.stringify(vips)}`)
+  }
+  gossip(from: string, data: string): void {
+    this.#child.stdin.write(`gossip ${from} ${data}\n`)
+  }
+  async prepareDrain(plan: DrainPlan): Promise<void> {
+    await this.#ask(`drain ${JSON.stringify(plan)}`)
   }
   /** Resolves when the manager's `close()` has. */
   async close(): Promise<void> {

@@ -1547,6 +1547,80 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/quorum/override": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Elect a leader without the lost anchor node
+         * @description Only while `dynamicQuorum.state` is `blocked` and a majority of the voters is reachable; else `override-refused`. An anchor node that is only cut off still serves: two nodes would then hold the VIPs. Role: administrator.
+         */
+        post: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody: {
+                content: {
+                    "application/json": {
+                        /** @description The anchor node. */
+                        node: string;
+                        /**
+                         * @description Confirms that the anchor node is powered off.
+                         * @enum {boolean}
+                         */
+                        poweredOff: true;
+                    };
+                };
+            };
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            /** @description The former anchor node. */
+                            node: string;
+                            /** @description False: the audit entry is not committed yet. The node retries for a minute. */
+                            audited: boolean;
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/nodes/secret": {
         parameters: {
             query?: never;
@@ -6628,8 +6702,12 @@ export interface components {
                 }[];
                 /** @description Groups without a preferred node are spread evenly over the nodes. */
                 spread?: boolean;
+                /** @description How long established TCP connections stay with the old node after a planned hand-over. Those that are left then are reset. A clean stop and a rolling update wait for at most this long. 0s: connections end with the hand-over. Left out: 30s. */
+                drainTimeout?: string;
                 /** @description What the holder does when its own health checks find every member behind a VIP down, while those of another node find some of them up. hand-over: that node takes the VIPs. stay: they stay where they are. Left out: hand-over. */
                 membersOutOfReach?: "hand-over" | "stay";
+                /** @description Whether the leader becomes the anchor node when one more failure would end the majority. The anchor node keeps serving after that failure; if it fails itself, the others need `haechi quorum override`. Left out: true. */
+                dynamicQuorum?: boolean;
                 /**
                  * @description For two nodes without a witness. availability-first: when one is silent on two networks and the gateway answers, the other goes on without a majority, at the risk that both answer for the VIPs. Left out: nobody answers until both are back.
                  * @enum {string}
@@ -8032,8 +8110,12 @@ export interface components {
                     }[];
                     /** @description Groups without a preferred node are spread evenly over the nodes. */
                     spread?: boolean;
+                    /** @description How long established TCP connections stay with the old node after a planned hand-over. Those that are left then are reset. A clean stop and a rolling update wait for at most this long. 0s: connections end with the hand-over. Left out: 30s. */
+                    drainTimeout?: string;
                     /** @description What the holder does when its own health checks find every member behind a VIP down, while those of another node find some of them up. hand-over: that node takes the VIPs. stay: they stay where they are. Left out: hand-over. */
                     membersOutOfReach?: "hand-over" | "stay";
+                    /** @description Whether the leader becomes the anchor node when one more failure would end the majority. The anchor node keeps serving after that failure; if it fails itself, the others need `haechi quorum override`. Left out: true. */
+                    dynamicQuorum?: boolean;
                     /**
                      * @description For two nodes without a witness. availability-first: when one is silent on two networks and the gateway answers, the other goes on without a majority, at the risk that both answer for the VIPs. Left out: nobody answers until both are back.
                      * @enum {string}
@@ -8409,6 +8491,11 @@ export interface components {
             leader: string;
             term: number;
             quorum: boolean;
+            /** @description Present while the cluster has an anchor node, without which no leader is elected. anchored: it survives another failure. alone: it is this node and serves without a majority; `quorum` is false. blocked: it is unreachable, see `POST /quorum/override`. */
+            dynamicQuorum?: {
+                state: "anchored" | "alone" | "blocked";
+                anchor: string;
+            };
             /** @description The timing in force: an election begins after `minElectionMs` to `maxElectionMs` of silence. */
             timing?: {
                 profile: "balanced" | "fast" | "wan";
@@ -8430,6 +8517,13 @@ export interface components {
                 group?: string;
                 holder: string;
                 holders?: string[];
+                draining?: {
+                    /** @description A former holder that still serves established connections. */
+                    node: string;
+                    connections: number;
+                    /** @description Until the connections that are left are reset. */
+                    remainingMs: number;
+                }[];
                 /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
                 sinceEpochMs: number;
                 leaseRemainingMs: number;
@@ -8598,6 +8692,10 @@ export interface components {
                     /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
                     sinceEpochMs: number;
                     leaseRemainingMs: number;
+                    drain?: {
+                        connections: number;
+                        remainingMs: number;
+                    };
                     error: string;
                 }[];
                 bgp?: {
@@ -9002,8 +9100,12 @@ export interface components {
                 }[];
                 /** @description Groups without a preferred node are spread evenly over the nodes. */
                 spread?: boolean;
+                /** @description How long established TCP connections stay with the old node after a planned hand-over. Those that are left then are reset. A clean stop and a rolling update wait for at most this long. 0s: connections end with the hand-over. Left out: 30s. */
+                drainTimeout?: string;
                 /** @description What the holder does when its own health checks find every member behind a VIP down, while those of another node find some of them up. hand-over: that node takes the VIPs. stay: they stay where they are. Left out: hand-over. */
                 membersOutOfReach?: "hand-over" | "stay";
+                /** @description Whether the leader becomes the anchor node when one more failure would end the majority. The anchor node keeps serving after that failure; if it fails itself, the others need `haechi quorum override`. Left out: true. */
+                dynamicQuorum?: boolean;
                 /**
                  * @description For two nodes without a witness. availability-first: when one is silent on two networks and the gateway answers, the other goes on without a majority, at the risk that both answer for the VIPs. Left out: nobody answers until both are back.
                  * @enum {string}

@@ -227,5 +227,6 @@ export function check(document: ConfigurationDocument): Finding[] {
     integer(`${at}/maxHeaders`, listener.maxHeaders, 8, 1000)
   })
   if (document.failover !== undefined) duration('/failover/preemptDelay', document.failover.preemptDelay)
+  if (document.failover?.drainTimeout !== undefined) duration('/failover/drainTimeout', document.failover.drainTimeout)
   return found
 }

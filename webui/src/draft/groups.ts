@@ -20,7 +20,8 @@ function tidied({ failover, ...document }: ConfigurationDocument): Configuration
   const outOfReach = failover.membersOutOfReach === 'hand-over' ? undefined : failover.membersOutOfReach
   const some = withOptional(withOptional(failover, 'groups', groups?.length === 0 ? undefined : groups), 'spread', spread)
   const more = withOptional(some, 'dynamicQuorum', failover.dynamicQuorum === false ? false : undefined)
-  const next = withOptional(withOptional(more, 'timing', timing), 'membersOutOfReach', outOfReach)
+  const drained = withOptional(more, 'drainTimeout', failover.drainTimeout || undefined)
+  const next = withOptional(withOptional(drained, 'timing', timing), 'membersOutOfReach', outOfReach)
   const { preempt: _preempt, preemptDelay: _delay, preferredNode = '', ...others } = next
   return preferredNode === '' && Object.keys(others).length === 0 ? document : { ...document, failover: preferredNode === '' ? { ...newFailover(), ...others } : next }
 }

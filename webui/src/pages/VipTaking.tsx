@@ -2,7 +2,7 @@
 import { useTranslation } from 'react-i18next'
 import type { Failover, Vip } from '../../../node/api/types.ts'
 import { useEditing } from '../draft/document.tsx'
-import { NumberField, SwitchField } from '../draft/Fields.tsx'
+import { NumberField, SwitchField, TextField } from '../draft/Fields.tsx'
 import { changeVip, withOptional } from '../draft/operations.ts'
 import '../words/quorum.ts'
 
@@ -40,6 +40,16 @@ export function DynamicQuorumField(props: { readonly value: boolean; readonly on
   return (
     <SwitchField
       pointer="/failover/dynamicQuorum" label={t('setting')} hint={t('settingHint')} testId="failover-dynamic-quorum" {...props}
+    />
+  )
+}
+
+export function DrainField({ failover, set }: { readonly failover: Failover; readonly set: (field: 'drainTimeout', value: string) => void }) {
+  const { t } = useTranslation()
+  return (
+    <TextField
+      pointer="/failover/drainTimeout" label={t('taking.drain')} hint={t('taking.drainHint')} testId="failover-drain-timeout"
+      placeholder="30s" value={failover.drainTimeout ?? ''} onChange={(value) => set('drainTimeout', value.trim())}
     />
   )
 }

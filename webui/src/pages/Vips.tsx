@@ -20,7 +20,8 @@ import { BgpCard } from './Bgp.tsx'
 import { DraftMark, ObjectPage, ReadOnlyNote, WithDocument } from '../draft/ObjectPage.tsx'
 import { changeVip, freeName, newFailover, newVip, putVip, removeVip, renameVip, usersOfVip } from '../draft/operations.ts'
 import { VipGroups } from './VipGroups.tsx'
-import { DynamicQuorumField, OutOfReachField, TakingFields } from './VipTaking.tsx'
+import { VipDrains } from './VipDrains.tsx'
+import { DrainField, DynamicQuorumField, OutOfReachField, TakingFields } from './VipTaking.tsx'
 import { said } from '../words/said.ts'
 
 function Holder({ name }: { readonly name: string }) {
@@ -29,7 +30,7 @@ function Holder({ name }: { readonly name: string }) {
   if (live === undefined) return <Status kind="off">{t('state.notApplied')}</Status>
   const holders = (live.holders ?? [live.holder]).join(', ')
   if (live.error !== '') return <Status kind={live.holder === '' ? 'bad' : 'warn'}>{live.holder === '' ? said(live.error) : `${holders} · ${said(live.error)}`}</Status>
-  return live.holder === '' ? <Status kind="bad">{t('vip.nobody')}</Status> : <Status kind="ok">{holders}</Status>
+  return live.holder === '' ? <Status kind="bad">{t('vip.nobody')}</Status> : <><Status kind="ok">{holders}</Status><VipDrains draining={live.draining} /></>
 }
 
 export function Vips() {
@@ -145,6 +146,7 @@ function FailoverCard({ document }: { readonly document: ConfigurationDocument }
         )}
         <OutOfReachField failover={failover} set={set} />
         <DynamicQuorumField value={failover.dynamicQuorum ?? true} onChange={(value) => set('dynamicQuorum', value)} />
+        <DrainField failover={failover} set={set} />
       </SimpleGrid>
       {failover.pair !== undefined && <Alert color="yellow" variant="light" className="h-alert-warn" mt="sm" title={t('failover.pairRisk')} data-testid="failover-pair-risk">{t('failover.pairRiskText')}</Alert>}
     </Panel>

@@ -214,6 +214,8 @@ export const en = {
   taking: {
     virtualMac: 'Virtual MAC', virtualMacHint: 'For networks that ignore gratuitous ARP: 1 to 255, free in the network. Empty: the holder’s own MAC.',
     detect: 'Leave taken addresses alone', detectHint: 'The address is not claimed while another machine has it.',
+    drain: 'Drain timeout', drainHint: 'How long connections outlive a planned hand-over. 0s: off.',
+    draining: '{{node}} draining: {{connections}} open, {{seconds}} s left',
     outOfReach: 'Follow the members', outOfReachHint: 'A holder that alone reaches no member of a VIP hands over to a node that does.',
   },
   bgp: {

@@ -211,6 +211,8 @@ export const ko: Translation = {
   taking: {
     virtualMac: '가상 MAC', virtualMacHint: 'Gratuitous ARP를 무시하는 네트워크용. 네트워크에서 비어 있는 1~255. 비워 두면 보유 노드의 MAC을 사용합니다.',
     detect: '주소 충돌 방지', detectHint: '다른 장비가 사용 중인 주소는 가져오지 않습니다.',
+    drain: '드레인 제한 시간', drainHint: '계획된 절체 후 기존 연결을 유지하는 시간입니다. 0s: 사용 안 함.',
+    draining: '{{node}} 드레인 중: 연결 {{connections}}개, {{seconds}}초 남음',
     outOfReach: '멤버 연결 따라가기', outOfReachHint: '보유 노드만 VIP의 모든 멤버에 연결할 수 없으면, 연결되는 노드로 넘겨줍니다.',
   },
   bgp: {

@@ -170,6 +170,7 @@ export const node: Templates = {
   'there is no group {name}': '그룹 {name}이(가) 없습니다.',
   'VIPs without a group are with the leader: hand over without a group': '그룹이 없는 VIP는 리더가 보유합니다. 그룹을 지정하지 않고 절체하십시오.',
   'no other node is fit to serve': '넘겨받을 수 있는 정상 노드가 없습니다.',
+  'draining connections: {count} left, for at most {seconds} s': '연결 드레인 중: {count}개 남음, 최대 {seconds}초',
   'no other node answers': '응답하는 다른 노드가 없습니다.',
   '{name} is not fit to serve': '{name}은(는) 넘겨받을 수 있는 상태가 아닙니다.',
   '{name} would not serve as well': '{name}은(는) 지금 노드만큼 서비스할 수 없습니다.',

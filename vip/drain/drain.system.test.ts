@@ -1,0 +1,146 @@
+/** Drains on real hosts, for IPv4 and IPv6 at once. Needs root. */
+import { createInterface } from 'node:readline'
+import test, { type ExecutionContext } from 'ava'
+import { Hosts, run, until, vip, whyNoHosts, type Holder, type HostName } from '../testing/hosts.ts'
+import { skipIf } from '../testing/prerequisites.ts'
+import type { PeerCommand } from '../testing/tcp-peer.ts'
+
+const onHosts = skipIf(test, await whyNoHosts('nft', 'bridge', 'unshare'))
+const addresses = ['10.77.0.100', 'fd77::100']
+const both = (result: string): string[] => [result, result]
+
+type Peer = (command: PeerCommand) => Promise<readonly string[]>
+
+async function startPeer(hosts: Hosts, host: HostName): Promise<Peer> {
+  const child = hosts.start(host, 'tcp-peer.ts', host)
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+  await lines.next()
+  return async (command) => {
+    child.stdin.write(`${JSON.stringify(command)}\n`)
+    return JSON.parse((await lines.next()).value as string) as string[]
+  }
+}
+
+/** A lease that the kernel was too slow for is void, so it is given until the VIPs are held. */
+async function hold(holder: Holder, term: number): Promise<void> {
+  await until('the VIPs are held', async () => {
+    holder.lease(term, 600_000)
+    return (await holder.report()).vips.every(({ state }) => state === 'held')
+  })
+}
+
+/** `a` holds the VIPs and has the connections `old`. */
+async function setUp(t: ExecutionContext, virtualMac?: number) {
+  const hosts = await Hosts.make()
+  t.teardown(() => hosts.remove())
+  const vips = addresses.map((address) => ({ ...vip(address), ...(virtualMac === undefined ? {} : { virtualMac }) }))
+  const [a, b, client] = await Promise.all([
+    hosts.holder('a', { vips }), hosts.holder('b', { vips }),
+    startPeer(hosts, 'client'), startPeer(hosts, 'a'), startPeer(hosts, 'b'),
+  ])
+  const heard = new Set<string>()
+  for (const [name, from, to] of [['a', a, b], ['b', b, a]] as const) {
+    from.onGossip = (data) => {
+      heard.add(name)
+      to.gossip(name, data)
+    }
+  }
+  let term = 1
+  await hold(a, term)
+  t.deepEqual(await client({ type: 'open', set: 'old', addresses, localPort: 20_000 }), both('a'))
+  await until('the nodes hear each other', () => heard.size === 2)
+  const handOver = async (from: Holder, timeoutMs: number, peers = [from === a ? 'b' : 'a']): Promise<void> => {
+    const to = from === a ? b : a
+    await from.prepareDrain({ timeoutMs, peers, limitMs: 30_000 })
+    await from.close()
+    await hold(to, ++term)
+  }
+  return { hosts, a, b, client, handOver }
+}
+
+const draining = async (holder: Holder): Promise<(number | undefined)[]> =>
+  (await holder.report()).vips.map(({ drain }) => drain?.connections)
+const hasRelay = async (hosts: Hosts, host: HostName): Promise<boolean> =>
+  (await hosts.in(host, 'nft', 'list', 'tables')).output.includes('relay')
+
+for (const virtualMac of [undefined, 0x4d]) {
+  const variant = virtualMac === undefined ? '' : ', with a virtual MAC address'
+  onHosts(`connections outlive a hand-over and the hand-over back${variant}`, async (t) => {
+    const { hosts, a, b, client, handOver } = await setUp(t, virtualMac)
+    await handOver(a, 600_000)
+    const virtualFrames = await hosts.countFrames('a', ['00:00:5e:00:01:4d', '00:00:5e:00:02:4d'])
+    // Both sides have to resolve each other again.
+    for (const host of ['a', 'client'] as const) await hosts.in(host, 'ip', 'neighbour', 'flush', 'all')
+    t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'))
+    t.deepEqual(await client({ type: 'open', set: 'new', addresses }), both('b'))
+    t.deepEqual(await draining(a), [1, 1])
+    t.is(await virtualFrames(), 0)
+
+    await handOver(b, 600_000)
+    t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'))
+    t.deepEqual(await client({ type: 'ask', set: 'new' }), both('b'))
+    t.deepEqual(await draining(a), [undefined, undefined])
+
+    await client({ type: 'reset', set: 'new' })
+    await until('the drain ends with its last connection', async () => !(await hasRelay(hosts, 'a')))
+    t.deepEqual(await draining(b), [undefined, undefined])
+    t.notRegex((await hosts.in('b', 'ip', 'address')).output, /10\.77\.0\.100|fd77::100/)
+    t.is((await hosts.in('b', 'cat', '/proc/sys/net/ipv4/conf/eth0/arp_announce')).output.trim(), '0')
+  })
+}
+
+onHosts('a draining node answers no ARP, NDP, ping or SYN, and stops when it is frozen', async (t) => {
+  const { hosts, a, client } = await setUp(t)
+  await a.prepareDrain({ timeoutMs: 600_000, peers: ['b'], limitMs: 30_000 })
+  await a.close()
+  // Nobody holds the VIPs, and the client still sends to `a`.
+  t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'))
+  for (const address of addresses) {
+    t.false(await hosts.answers(address))
+    const connect = await hosts.in('client', 'timeout', '0.3', 'bash', '-c', `exec 3<>/dev/tcp/${address}/7000`)
+    t.is(connect.code, 124, 'neither accepted nor refused')
+    t.false(await hosts.answers(address, true))
+    t.is(await hosts.neighbour(address), '')
+  }
+  const mac = await hosts.mac('a')
+  for (const address of addresses) {
+    await hosts.in('client', 'ip', 'neighbour', 'replace', address, 'lladdr', mac, 'dev', 'eth0')
+  }
+  t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'))
+  a.freeze()
+  await until('the permit expires', async () => !/expires/.test((await hosts.in('a', 'nft', 'list', 'ruleset')).output))
+  t.deepEqual(await client({ type: 'ask', set: 'old', patienceMs: 200 }), both('silent'))
+})
+
+onHosts('idle clients get a reset at the deadline', async (t) => {
+  const { a, client, handOver } = await setUp(t)
+  await handOver(a, 500)
+  await until('the resets', async () => !(await client({ type: 'look', set: 'old' })).includes('open'))
+  t.deepEqual(await client({ type: 'look', set: 'old' }), both('ECONNRESET'))
+})
+
+onHosts('the relay passes by a reused port, can be saved and loaded, and ends when the draining node dies', async (t) => {
+  const { hosts, a, client, handOver } = await setUp(t)
+  // More than one part of an offer, and they keep the drain going.
+  const many = [...Array.from({ length: 1100 }, () => addresses[0]!), addresses[1]!]
+  await client({ type: 'open', set: 'many', addresses: many })
+  await handOver(a, 600_000)
+  t.deepEqual(new Set(await client({ type: 'ask', set: 'many' })), new Set(['a']))
+  await client({ type: 'reset', set: 'old' })
+  t.deepEqual(await client({ type: 'open', set: 'reused', addresses, localPort: 20_000 }), both('b'))
+
+  const tables = (await hosts.in('b', 'nft', 'list', 'ruleset')).output.match(/^table netdev haechi_relay.*?^}/gms)!
+  const load = 'ip link add eth0 type veth peer name other && nft -f -'
+  t.deepEqual(await run(['unshare', '--net', 'sh', '-c', load], `${tables.join('\n')}\n`), { code: 0, output: '' })
+
+  await a.kill()
+  await until('the relay ends', async () => !(await hasRelay(hosts, 'b')))
+  t.deepEqual(new Set(await client({ type: 'ask', set: 'many' })), new Set(['ECONNRESET']))
+})
+
+onHosts('nothing drains when a peer cannot relay', async (t) => {
+  const { a, client, handOver } = await setUp(t)
+  await handOver(a, 600_000, ['b', 'older-release'])
+  t.deepEqual(await draining(a), [undefined, undefined])
+  t.deepEqual(await client({ type: 'ask', set: 'old' }), both('ECONNRESET'))
+})

@@ -1,0 +1,43 @@
+/** The lease machine's rule for drains. */
+import test from 'ava'
+import { handOverWithinMs, VipMachine, type Desired, type VipEvent } from '../machine.ts'
+
+const name = 'front'
+const spec = { name, address: '192.0.2.1', prefixLength: 24, interface: 'eth0', announcer: 'kernel' } as const
+const plan = { type: 'drain', name, timeoutMs: 5000 } as const
+const lease = (term: number): VipEvent => ({ type: 'lease', lease: { term, untilMs: 1e9 } })
+const deadlines = ({ drains }: Desired): (number | undefined)[] => drains.map(({ deadlineMs }) => deadlineMs)
+
+function after(...events: readonly VipEvent[]): VipMachine {
+  const machine = new VipMachine()
+  const start = [{ type: 'configure', vips: [spec] }, { type: 'guarded', name }, { type: 'fit', fit: true }] as const
+  for (const event of [...start, lease(1), { type: 'acquired', name } as const, ...events]) machine.step(event, 0)
+  return machine
+}
+
+test('a drain lasts from the release to its deadline, and opens nothing', (t) => {
+  const machine = after(plan)
+  const released = machine.step({ type: 'close' }, 100)
+  t.deepEqual(deadlines(released), [5100])
+  t.like(released, { open: [], announce: [], untilMs: 0, wakeMs: 5100 })
+  t.deepEqual(deadlines(machine.step(plan, 5099)), [5100], 'it cannot be extended')
+  t.deepEqual(deadlines(machine.step({ type: 'tick' }, 5100)), [])
+})
+
+test('nothing drains without a plan, or after a hand-over that did not happen', (t) => {
+  t.deepEqual(deadlines(after().step({ type: 'close' }, 1)), [])
+  t.deepEqual(deadlines(after(plan).step({ type: 'close' }, handOverWithinMs)), [])
+})
+
+const endings: Readonly<Record<string, VipEvent>> = {
+  'the VIP comes back': lease(2),
+  'the data plane ends': { type: 'fit', fit: false },
+  'the link goes down': { type: 'link', interface: 'eth0', error: 'down' },
+  'the VIP is removed': { type: 'configure', vips: [] },
+  'no connection is left': { type: 'drained', name },
+}
+for (const [title, event] of Object.entries(endings)) {
+  test(`a drain ends when ${title}`, (t) => {
+    t.deepEqual(deadlines(after(plan, { type: 'close' }).step(event, 1)), [])
+  })
+}

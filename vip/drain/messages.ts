@@ -1,0 +1,47 @@
+/** What nodes tell each other about drains. Every message goes to all nodes and may be lost. Pure. */
+import { isIP } from 'node:net'
+import { flowKeyBytes, flowsPerMessage } from './rules.ts'
+
+/** One part of a drain's connections. `mac` is hexadecimal, `flows` are the connections' keys in base64. */
+export interface Offer {
+  readonly type: 'offer'
+  readonly id: string
+  readonly address: string
+  readonly mac: string
+  readonly part: number
+  readonly last: boolean
+  readonly flows: string
+}
+
+export type DrainMessage =
+  | Offer
+  /** Periodic: the sender can relay, and these drains of its own go on. */
+  | { readonly type: 'status'; readonly ids: readonly string[] }
+  /** `relaying`: the sender has the whole offer. `missing`: it asks for the offer again. `end`: the drain is over. */
+  | { readonly type: 'relaying' | 'missing' | 'end'; readonly id: string }
+
+/** Connections of one VIP that are drained. The new holder resets the others. */
+export const maxDrainedConnections = 50_000
+
+export const encodeMessage = (message: DrainMessage): Buffer => Buffer.from(JSON.stringify(message))
+
+/** Undefined for anything malformed, and for message types of later releases. */
+export function decodeMessage(data: Uint8Array): DrainMessage | undefined {
+  let message: Readonly<Record<string, unknown>> | null
+  try {
+    message = JSON.parse(Buffer.from(data).toString()) as typeof message
+  } catch {
+    return undefined
+  }
+  return message !== null && isMessage(message) ? (message as unknown as DrainMessage) : undefined
+}
+
+function isMessage({ type, id, ids, address, mac, part, last, flows }: Readonly<Record<string, unknown>>): boolean {
+  if (type === 'status') return Array.isArray(ids) && ids.every((one) => typeof one === 'string')
+  if (typeof id !== 'string') return false
+  if (type !== 'offer') return type === 'relaying' || type === 'missing' || type === 'end'
+  if (typeof address !== 'string' || isIP(address) === 0 || typeof flows !== 'string') return false
+  const count = Buffer.byteLength(flows, 'base64') / flowKeyBytes(address)
+  return typeof mac === 'string' && /^[\da-f]{12}$/.test(mac) && typeof last === 'boolean'
+    && Number.isInteger(part) && Number.isInteger(count) && count > 0 && count <= flowsPerMessage
+}
