@@ -3,17 +3,32 @@ import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { PollerOptions, PollerResult } from './poller.ts'
+import { seedDocument } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
+
+interface Load {
+  readonly clients: number
+  readonly pauseMs: number
+  /** Every request begins a new session; the cluster needs `sessionDocument` for it. */
+  readonly sessions?: boolean
+}
+
+/** The lab's configuration with replicated persistence by the header that such a load sends. */
+export function sessionDocument(lab: Lab): unknown {
+  const document = seedDocument(lab) as { readonly pools: readonly object[] }
+  const persistence = { type: 'header', header: 'X-Session', ttl: '2m', maxEntries: 100_000 }
+  return { ...document, pools: document.pools.map((pool) => ({ ...pool, persistence })) }
+}
 
 export class Clients {
   readonly #child: ChildProcess
   #ready = false
   #result: PollerResult | undefined
 
-  constructor(lab: Lab, { clients, pauseMs }: { readonly clients: number; readonly pauseMs: number }) {
-    const settings: PollerOptions = { host: lab.plan.vip, port: ports.listener, clients, pauseMs, timeoutMs: 1000 }
+  constructor(lab: Lab, { clients, pauseMs, sessions = false }: Load, host = lab.plan.vip) {
+    const settings: PollerOptions = { host, port: ports.listener, clients, pauseMs, timeoutMs: 1000, sessions }
     const program = fileURLToPath(new URL('poller.ts', import.meta.url))
     this.#child = lab.host('client').spawn([process.execPath, program, JSON.stringify(settings)], { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#child.stdin?.on('error', () => {})

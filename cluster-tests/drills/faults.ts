@@ -156,10 +156,15 @@ const loss: Fault<DrillNode> = {
 /** Nodes whose disk is at fault, each with what ends the changes that go on meanwhile. */
 const writing = new Map<string, AbortController>()
 
-/** Ends all changes that faults of disks go with. Safe at any time. */
+/** Timers that keep disks full, by node. */
+const filling = new Map<string, NodeJS.Timeout>()
+
+/** Ends all changes and filling that faults of disks go with. Safe at any time. */
 export function endWriting(): void {
   for (const changes of writing.values()) changes.abort()
   writing.clear()
+  for (const timer of filling.values()) clearInterval(timer)
+  filling.clear()
 }
 
 /** A disk at fault is one only to who writes: ten small changes a second, through both nodes, until the fault ends. */
@@ -199,11 +204,22 @@ const slowDisk = whileWriting({
   heeds: ['byMs'],
 })
 
+const stalledDisk = whileWriting({
+  async begin(node, { lab }) {
+    setHardware(lab, node, { isStalled: true })
+  },
+  end: normalHardware,
+})
+
 const fullDisk = whileWriting({
   async begin(node) {
     fillDisk(node)
+    // A node frees its reserve when its disk is full; a runaway writer takes that, too.
+    filling.set(node.name, setInterval(() => fillDisk(node), 20).unref())
   },
   async end(node) {
+    clearInterval(filling.get(node.name))
+    filling.delete(node.name)
     freeDisk(node)
     // Its service manager would have done that.
     node.start()
@@ -222,10 +238,11 @@ const clock = (sign: 1 | -1): Fault => ({
 export const faults = {
   'power-off': powerOff, kill, crash, freeze, stop, 'hand-over': handOver, partition, unplug, flap, loss,
   'slow-disk': slowDisk, 'full-disk': fullDisk, 'clock-forward': clock(1), 'clock-back': clock(-1),
+  'stalled-disk': stalledDisk,
 } as const
 
 export type FaultKind = keyof typeof faults
 
 /** What a lab needs from its start on for some faults. */
-export const needsHardware: ReadonlySet<FaultKind> = new Set(['slow-disk', 'clock-forward', 'clock-back'])
+export const needsHardware: ReadonlySet<FaultKind> = new Set(['slow-disk', 'stalled-disk', 'clock-forward', 'clock-back'])
 export const needsOwnDisks: ReadonlySet<FaultKind> = new Set(['full-disk'])

@@ -13,11 +13,11 @@ import { connectManagement } from '../lab/management.ts'
 import { createLab, labExists, openLab, type Lab } from '../lab/lab.ts'
 import { applyLatency } from './apply-latency.ts'
 import { applyUnderKill } from './apply-under-kill.ts'
-import { Clients } from './clients.ts'
+import { Clients, sessionDocument } from './clients.ts'
 import { advertSeconds, compare, comparePasses, compareTable } from './compare.ts'
 import { comparable, drills, type Drill } from './drills.ts'
 import { ecmp, startRouted } from './ecmp.ts'
-import { needsHardware, needsOwnDisks } from './faults.ts'
+import { endWriting, needsHardware, needsOwnDisks } from './faults.ts'
 import { KeepalivedPair, keepalivedVersion } from './keepalived.ts'
 import { keepClients } from './keep-clients.ts'
 import { keepFlows } from './keep-flows.ts'
@@ -56,6 +56,7 @@ Options:
   --only A,B   compare: these faults alone (${comparable.map(({ name }) => name).join(', ')})
   --advert S   compare: keepalived with this interval alone (${advertSeconds.join(' or ')} seconds)
   --groups     random: each VIP in a group of its own, one on each node
+  --ipv6       scenario files: requests go to the IPv6 VIP
   --append FILE  random: goes on with that --json report, and writes it
   --sessions N keep-clients: how many (default 100000)
   --json FILE  the whole report
@@ -74,7 +75,14 @@ const log = (line: string): void => void process.stderr.write(`${line}\n`)
 /** Greatest wait after the steady second: longer than any timer of the cluster that a fault could fall in step with. */
 const maxPhaseMs = 1000
 
-async function runAll(lab: Lab, wanted: readonly Drill[], runs: number, seed: number): Promise<DrillReport[]> {
+async function runAll(
+  lab: Lab, wanted: readonly Drill[], runs: number, seed: number, { ipv6 = false, sessions = false } = {},
+): Promise<DrillReport[]> {
+  const system = {
+    node: (name: string) => lab.node(name),
+    nodes: () => lab.nodes(),
+    waitHealthy: (timeoutMs?: number) => lab.cluster.waitHealthy(timeoutMs, sessions),
+  }
   const random = seededRandom(seed)
   const reports: DrillReport[] = []
   for (const drill of wanted) {
@@ -83,7 +91,7 @@ async function runAll(lab: Lab, wanted: readonly Drill[], runs: number, seed: nu
     let failedInARow = 0
     for (let run = 1; run <= runs; run++) {
       const phaseMs = Math.round(random() * maxPhaseMs)
-      const result = await runDrill({ lab, system: lab, drill, run, phaseMs, random: seededRandom(seed + run) })
+      const result = await runDrill({ lab, system, drill, run, phaseMs, ipv6, random: seededRandom(seed + run) })
       results.push(result)
       log(`  ${runInWords(result)} (phase ${phaseMs} ms)`)
       if (!result.ok) log((await clusterInWords(lab)).replaceAll(/^/gm, '    '))
@@ -118,6 +126,7 @@ interface Settings {
   readonly adverts: readonly number[]
   /** Of `run FILE`. */
   readonly scenario: Scenario | undefined
+  readonly ipv6: boolean
   readonly random: Pick<RandomOptions, 'count' | 'minutes' | 'document' | 'earlier' | 'ended'>
 }
 
@@ -126,13 +135,14 @@ interface Played {
   readonly report: Pick<PageReport, 'pass' | 'checks'> & { readonly drills: readonly DrillReport[] }
 }
 
-async function play(lab: Lab, scenario: Scenario, runs: number, seed: number): Promise<Played> {
-  const clients = scenario.load && new Clients(lab, scenario.load)
+async function play(lab: Lab, scenario: Scenario, runs: number, seed: number, ipv6: boolean): Promise<Played> {
+  const clients = scenario.load && new Clients(lab, scenario.load, ipv6 ? lab.plan.vip6 : lab.plan.vip)
   try {
     await clients?.ready()
-    const reports = await runAll(lab, [scenarioDrill(scenario)], runs, seed)
+    const sessions = scenario.load?.sessions ?? false
+    const reports = await runAll(lab, [scenarioDrill(scenario)], runs, seed, { ipv6, sessions })
     const load = await clients?.stop()
-    const checks = judgeScenario(scenario.checks, reports[0]!, load && scenario.load!.clients - load.served)
+    const checks = judgeScenario(scenario.checks, reports[0]!, load && scenario.load!.clients - load.served, load?.failed)
     const pass = reports[0]!.measured === runs && checks.every((check) => check.ok)
     const report = { pass, scenario, load, checks, drills: reports }
     return { text: `${table(reports)}\n\n${verdictsInWords(checks)}`, report }
@@ -171,7 +181,7 @@ async function drillOn(lab: Lab, settings: Settings): Promise<boolean> {
     return result.pass
   }
   if (settings.scenario !== undefined) {
-    const { text, report } = await play(lab, settings.scenario, runs, seed)
+    const { text, report } = await play(lab, settings.scenario, runs, seed, settings.ipv6)
     process.stdout.write(`${text}\n`)
     return finish({ kind: 'haechi-drills', ...common, ...report })
   }
@@ -202,6 +212,7 @@ async function main(): Promise<number> {
       only: { type: 'string', default: '' },
       advert: { type: 'string' },
       groups: { type: 'boolean', default: false },
+      ipv6: { type: 'boolean', default: false },
       append: { type: 'string' },
       sessions: { type: 'string', default: '100000' },
       json: { type: 'string' },
@@ -259,6 +270,7 @@ async function main(): Promise<number> {
   const keep = values.keep || existed
   const lab = await createLab({ name: values.name, ...(name === 'ecmp' ? { kind: 'routed' as const } : name === 'pair' ? { kind: 'unwitnessed' as const } : {}), log })
   const mend = async (): Promise<void> => {
+    endWriting()
     if (!keep) return await lab.destroy()
     if (name === 'compare') await new KeepalivedPair(lab).end()
     await repair(lab)
@@ -280,11 +292,13 @@ async function main(): Promise<number> {
     if (kinds.some((kind) => needsHardware.has(kind))) await makeHardware(lab)
     if (scenario?.faults.some(({ words }) => words.path !== undefined)) await connectManagement(lab)
     if (name === 'random') await prepareForAll(lab)
-    const document = values.groups ? dividedDocument(lab) : undefined
+    const document = values.groups ? dividedDocument(lab)
+      : scenario?.load?.sessions === true ? sessionDocument(lab) : undefined
     await (name === 'ecmp' ? startRouted(lab) : lab.startCluster({ document }))
     return (await drillOn(lab, {
       name,
-      command: positionals.join(' '),
+      command: [...positionals, ...(values.ipv6 ? ['--ipv6'] : [])].join(' '),
+      ipv6: values.ipv6,
       runs: values.runs === undefined && scenario !== undefined ? scenario.runs : runs,
       seed,
       json: values.append ?? values.json,

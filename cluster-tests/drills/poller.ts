@@ -17,6 +17,8 @@ export interface PollerOptions {
   /** Pause of a client between two requests, milliseconds. */
   readonly pauseMs: number
   readonly timeoutMs: number
+  /** Every request begins a new session, by the header `X-Session`. */
+  readonly sessions: boolean
 }
 
 export interface PollerResult {
@@ -28,7 +30,9 @@ export interface PollerResult {
 }
 
 const options = JSON.parse(process.argv[2] ?? '{}') as PollerOptions
-const head = Buffer.from(`GET / HTTP/1.1\r\nHost: ${options.host}\r\n\r\n`)
+const start = `GET / HTTP/1.1\r\nHost: ${options.host.includes(':') ? `[${options.host}]` : options.host}\r\n`
+const head = Buffer.from(`${start}\r\n`)
+let sessions = 0
 let answered = 0
 let failed = 0
 
@@ -48,7 +52,7 @@ class Client {
     this.#text = ''
     this.#timer = setTimeout(() => this.#fail(this.#socket), options.timeoutMs)
     this.#socket ??= this.#connect()
-    this.#socket.write(head)
+    this.#socket.write(options.sessions ? `${start}X-Session: ${process.pid}-${sessions++}\r\n\r\n` : head)
   }
 
   #connect(): Socket {

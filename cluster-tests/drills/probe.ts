@@ -19,8 +19,10 @@ import { monotonicMs } from './clock.ts'
 
 export interface ProbeOptions {
   readonly vip: string
-  /** Asked for by neighbour discovery; nothing else is done with it. */
+  /** Asked for by neighbour discovery. */
   readonly vip6: string
+  /** Requests go to `vip6` instead of `vip`. */
+  readonly ipv6: boolean
   readonly port: number
   readonly path: string
   readonly httpPeriodMs: number
@@ -58,7 +60,8 @@ export type ProbeMessage =
   | { readonly type: 'error'; readonly detail: string }
 
 const options = JSON.parse(process.argv[2] ?? '{}') as ProbeOptions
-const head = Buffer.from(`GET ${options.path} HTTP/1.1\r\nHost: ${options.vip}\r\nConnection: close\r\n\r\n`)
+const authority = options.ipv6 ? `[${options.vip6}]` : options.vip
+const head = Buffer.from(`GET ${options.path} HTTP/1.1\r\nHost: ${authority}\r\nConnection: close\r\n\r\n`)
 
 function post(message: ProbeMessage): Promise<void> {
   return new Promise((resolve) => process.stdout.write(`${JSON.stringify(message)}\n`, () => resolve()))
@@ -75,7 +78,7 @@ class HttpProbe {
 
   constructor() {
     this.#probe = new RequestProbe({
-      host: options.vip,
+      host: options.ipv6 ? options.vip6 : options.vip,
       port: options.port,
       request: head,
       read: readAnswer,

@@ -17,6 +17,8 @@ export interface ProberOptions {
   /** Default: the lab's VIP. */
   readonly vip?: string
   readonly vip6?: string
+  /** Requests go to the IPv6 VIP. */
+  readonly ipv6?: boolean
   /** Where the HTTP requests go. Default: the lab's listener on the VIP. */
   readonly port?: number
   readonly path?: string
@@ -34,6 +36,7 @@ export class Prober {
     const settings: ProbeOptions = {
       vip: options.vip ?? lab.plan.vip,
       vip6: options.vip6 ?? lab.plan.vip6,
+      ipv6: options.ipv6 ?? false,
       port: options.port ?? ports.listener,
       path: options.path ?? '/',
       httpPeriodMs,

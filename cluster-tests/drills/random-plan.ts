@@ -36,6 +36,7 @@ const kinds: Readonly<Record<FaultKind, Kind>> = {
   flap: { weight: 3, targets: members, length: [1000, 3000] },
   loss: { weight: 4, targets: members, length: [500, 2500] },
   'slow-disk': { weight: 2, targets: members, length: [500, 2500] },
+  'stalled-disk': { weight: 3, targets: members, length: [300, 5000] },
   'full-disk': { weight: 2, targets: members, length: [500, 1500] },
   'clock-forward': { weight: 1, targets: members, length: [500, 1500] },
   'clock-back': { weight: 1, targets: members, length: [500, 1500] },

@@ -26,6 +26,8 @@ export interface RunOptions<Node extends DrillNode> {
   readonly drill: Drill<Node>
   /** A service that stays away until the probe ends is a figure, too; otherwise such a run has failed. */
   readonly mayStayAway?: boolean
+  /** The probe's requests go to the IPv6 VIP. */
+  readonly ipv6?: boolean
   /** From 1. */
   readonly run: number
   /** Wait after the steady second: the random phase of the fault, milliseconds. */
@@ -54,7 +56,7 @@ async function measure<Node extends DrillNode>(options: RunOptions<Node>): Promi
   await drill.prepare?.(context)
   const others = system.nodes().filter((node) => node !== holder)
   const known = [holder.name, holder.host.mac]
-  const prober = new Prober(lab)
+  const prober = new Prober(lab, { ipv6: options.ipv6 ?? false })
   let trace: ProbeResult
   let faultMs: number
   let injectMs: number

@@ -23,6 +23,7 @@ const ScenarioFile = Type.Object({
   load: Type.Optional(Type.Object({
     clients: Type.Integer({ minimum: 1, maximum: 10_000 }),
     pause: DurationOr('100ms'),
+    sessions: Type.Optional(Type.Boolean()),
   }, closed)),
   connections: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000 })),
   faults: Type.Array(
@@ -76,7 +77,7 @@ export interface Checks {
 export interface Scenario {
   readonly name: string
   readonly runs: number
-  readonly load: { readonly clients: number; readonly pauseMs: number } | undefined
+  readonly load: { readonly clients: number; readonly pauseMs: number; readonly sessions?: boolean } | undefined
   readonly faults: readonly ScenarioFault[]
   readonly checks: Checks
   /** Proxied TCP connections to each VIP that have to outlive the faults. */
@@ -133,7 +134,11 @@ function build(file: Static<typeof ScenarioFile>, out: ProblemList): Scenario {
   return {
     name: file.drill,
     runs: file.runs,
-    load: file.load && { clients: file.load.clients, pauseMs: duration(file.load.pause, '/load/pause') },
+    load: file.load && {
+      clients: file.load.clients,
+      pauseMs: duration(file.load.pause, '/load/pause'),
+      ...(file.load.sessions === true ? { sessions: true } : {}),
+    },
     faults: list,
     ...(file.connections === undefined ? {} : { connections: file.connections }),
     checks: {
@@ -187,7 +192,9 @@ export interface Verdict {
 }
 
 /** Every check of the scenario against what was measured. `unserved`: clients of the load without an answer at the end. */
-export function judgeScenario(checks: Checks, report: DrillReport, unserved: number | undefined): readonly Verdict[] {
+export function judgeScenario(
+  checks: Checks, report: DrillReport, unserved: number | undefined, failedOfLoad?: number,
+): readonly Verdict[] {
   const verdict = (check: string, found: number | undefined, atMost: number | undefined): Verdict[] =>
     atMost === undefined ? [] : [{ check, found: found ?? null, atMost, ok: found !== undefined && found <= atMost }]
   return [
@@ -197,6 +204,8 @@ export function judgeScenario(checks: Checks, report: DrillReport, unserved: num
     ...verdict('two holders, ms', report.dual_holder_ms?.max, checks.dualHolderMs),
     ...verdict('answers of a node that was replaced', report.dual_http_answers, checks.dualHolderMs === 0 ? 0 : undefined),
     ...verdict('failed requests of a run', report.measured === 0 ? undefined : report.failed_requests.max, checks.failedRequests),
+    // The load goes on through all runs, so only "none" can be asked of it.
+    ...verdict('failed requests of the load', failedOfLoad, failedOfLoad !== undefined && checks.failedRequests === 0 ? 0 : undefined),
     ...verdict('clients not served at the end', unserved, unserved === undefined ? undefined : 0),
   ]
 }

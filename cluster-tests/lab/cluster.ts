@@ -299,14 +299,18 @@ export class Cluster {
   /**
    * Waits until the cluster is as it should be: every member up and voting, one holder of every VIP that each node
    * knows, the same revision in force and the same entries applied on every node, all pools with members up.
+   * `isLogGrowing`: entries keep coming, so each node must only reach the highest index that was applied at first.
    */
-  async waitHealthy(timeoutMs = 30_000): Promise<Health> {
+  async waitHealthy(timeoutMs = 30_000, isLogGrowing = false): Promise<Health> {
+    let wantedIndex: number | undefined
     return await waitFor('a healthy cluster', async () => {
       for (const node of this.nodes()) if (node.heartPid() === undefined) return `${node.name} does not run`
       const overviews = await Promise.all(
         this.serving().map((node) => node.get<ClusterOverview>('/status', { timeoutMs: 3000 })),
       )
-      return judge(overviews, this.nodes().length)
+      const applied = overviews.flatMap(({ nodes }) => nodes.map(({ report }) => report?.appliedIndex ?? 0))
+      if (isLogGrowing) wantedIndex ??= Math.max(...applied)
+      return judge(overviews, this.nodes().length, wantedIndex)
     }, { timeoutMs, everyMs: 100 })
   }
 }
@@ -322,7 +326,7 @@ function addresses(node: LabNode): string[] {
 const unheardMs = 500
 
 /** What is missing for health, or the health. Every node's own view has to agree. */
-export function judge(overviews: readonly ClusterOverview[], members: number): Health | string {
+export function judge(overviews: readonly ClusterOverview[], members: number, wantedIndex?: number): Health | string {
   const [first] = overviews
   if (first === undefined) return 'no node answers'
   const own: NodeReport[] = []
@@ -355,7 +359,8 @@ export function judge(overviews: readonly ClusterOverview[], members: number): H
       if (waiting !== undefined) return `${view.self} sees member ${waiting.name} ${waiting.health}`
     }
   }
-  if (new Set(own.map((report) => report.appliedIndex)).size > 1) return 'the nodes have applied different entries'
+  const leastIndex = wantedIndex ?? Math.max(...own.map(({ appliedIndex }) => appliedIndex))
+  if (own.some(({ appliedIndex }) => appliedIndex < leastIndex)) return 'the nodes have applied different entries'
   const holder = first.vips[0]?.holder
   if (holder === undefined) return 'no VIP is configured'
   return { holder, leader: first.leader, term: first.term, revision: first.revision }

@@ -84,15 +84,18 @@ export interface Hardware {
   readonly clockAheadMs?: number
   /** How much longer each forced write takes, milliseconds. */
   readonly writeDelayMs?: number
+  /** Every file operation waits until this is taken back. */
+  readonly isStalled?: boolean
 }
 
 /** From now on, for all processes of the node. @throws Error when they were started without. */
-export function setHardware(lab: Lab, node: LabNode, { clockAheadMs = 0, writeDelayMs = 0 }: Hardware): void {
+export function setHardware(lab: Lab, node: LabNode, hardware: Hardware): void {
+  const { clockAheadMs = 0, writeDelayMs = 0, isStalled = false } = hardware
   const pid = node.heartPid()
   if (pid !== undefined && !readFileSync(`/proc/${pid}/maps`, 'latin1').includes(library(lab))) {
     throw new Error(notItsOwn(node))
   }
-  write(join(directory(lab), node.name), clockAheadMs, writeDelayMs)
+  write(join(directory(lab), node.name), clockAheadMs, writeDelayMs, isStalled)
 }
 
 /** All clocks right and all disks as fast and as empty as they are. Safe at any time. */
@@ -105,8 +108,9 @@ export function mendHardware(lab: Lab): void {
 }
 
 /** In place: the processes have the file mapped. */
-function write(path: string, clockAheadMs: number, writeDelayMs: number): void {
-  const numbers = Buffer.alloc(16)
+function write(path: string, clockAheadMs: number, writeDelayMs: number, isStalled = false): void {
+  const numbers = Buffer.alloc(24)
+  numbers.writeBigInt64LE(isStalled ? 1n : 0n, 16)
   numbers.writeBigInt64LE(BigInt(Math.round(clockAheadMs)) * 1_000_000n, 0)
   numbers.writeBigInt64LE(BigInt(Math.round(writeDelayMs)) * 1_000_000n, 8)
   const file = openSync(path, existsSync(path) ? 'r+' : 'w', 0o600)
