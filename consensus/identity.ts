@@ -12,6 +12,7 @@ import { createHash, createPrivateKey, randomUUID, X509Certificate } from 'node:
 import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, open, readdir, rename, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
+import { readHeld } from './held-files.ts'
 import { emptyMembership, encodeMembership, find, isMembership } from './core/membership.ts'
 import type { Entry, Membership, NodeRole, Peer } from './core/types.ts'
 import type { JoinResponse } from './consensus.ts'
@@ -225,7 +226,7 @@ export function loadCredentials(directory: string): Credentials {
 
 /** SHA-256 of the cluster's CA certificate (DER), lower-case hex: what a join token pins. */
 export function caFingerprint(directory: string): string {
-  return certificateFingerprint(readFileSync(join(directory, 'ca.pem'), 'utf8'))
+  return certificateFingerprint(readHeld(directory, 'ca.pem'))
 }
 
 /** SHA-256 of a certificate (PEM in, DER hashed), lower-case hex: what tells two members of one name apart. */

@@ -13,6 +13,7 @@ import type { BirdPlan } from '../vip/announce/bird-config.ts'
 import { Bird } from '../vip/announce/bird.ts'
 import { StrayPackets } from '../vip/announce/stray.ts'
 import { nextInRing, type NextNode } from '../vip/announce/stray-packets.ts'
+import { fileResponds, isStorageStalled } from './disk-access.ts'
 import type { VipState } from '../vip/types.ts'
 import type { BgpReport, NodeReport } from './api/types.ts'
 import { openPassword } from './certificates/passwords.ts'
@@ -62,7 +63,7 @@ export class ActiveActive {
   /** Why a VIP is not announced although it could be, by name. */
   #withheld = new Map<string, string>()
   #problems: readonly string[] = []
-  readonly #stray = new StrayPackets()
+  readonly #stray = new StrayPackets(async () => !isStorageStalled() && (await fileResponds('/usr/sbin/nft', 200)))
   #strayError = ''
   /** Other nodes on this one's network, by address. */
   #peers: readonly Peer[] = []

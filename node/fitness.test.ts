@@ -132,3 +132,13 @@ test('a preferred node whose link flaps gets the VIPs back once it has been well
   words.heard('a', word.fit, 6500)
   t.is(words.bestVips(['a'], 6500), 'a', 'but when the holder has trouble of its own it is as good as any')
 })
+
+test('a child that waits for a stalled disk is suspect, and has its time again afterwards', (t) => {
+  const liveness = new Liveness()
+  liveness.started()
+  liveness.spoke()
+  liveness.cameUp()
+  for (let turn = 0; turn < 1000; turn++) liveness.excuse()
+  t.true(liveness.suspect)
+  t.is(patience(liveness, true), 2000)
+})

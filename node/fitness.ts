@@ -41,6 +41,11 @@ export class Liveness {
     this.#spoken = true
   }
 
+  /** The silence has a known cause outside the child. It stays suspect, but the time until it is ended starts again. */
+  excuse(): void {
+    this.#silent = Math.min(this.#silent + 1, suspectTurns)
+  }
+
   /** It has started everything: from now on silence is a fault. */
   cameUp(): void {
     this.#up = true

@@ -28,7 +28,7 @@ async function main(): Promise<void> {
   const { loadIdentity } = await import('../consensus/identity.ts')
   // What the heart of a node loads when it starts belongs into the cache as well.
   const { role } = loadIdentity(directory)
-  if (role === 'node') await Promise.all([import('../vip/manager.ts'), import('../vip/kernel.ts')])
+  if (role === 'node') await Promise.all([import('../vip/manager.ts'), import('../vip/kernel.ts'), import('./heart-optional.ts')])
   // The first start of this version has filled the cache, at the price of the compiler; start over from it.
   if (compilerIsLoaded() && values.compiled !== true) {
     flushCompileCache()

@@ -27,6 +27,12 @@ const memory: Readonly<Record<string, string>> = {
   MALLOC_TRIM_THRESHOLD_: '1048576',
 }
 
+/**
+ * A stalled disk holds one thread of libuv's pool for each writer (log, history, access log, probes). Name lookups and
+ * hashing share that pool, and its default of 4 would leave them none.
+ */
+const threadPool = { UV_THREADPOOL_SIZE: '16' }
+
 /** What the heart of `directory` runs in; what the operator has set counts. Makes the folder of the compile cache. */
 export function heartEnvironment(directory: string): NodeJS.ProcessEnv {
   // In the data directory, which is the node's own: what lies in the cache is run. Without one (a full disk) it only costs
@@ -37,7 +43,7 @@ export function heartEnvironment(directory: string): NodeJS.ProcessEnv {
   } catch {
     // It is there already, or cannot be made.
   }
-  return { ...memory, NODE_COMPILE_CACHE: cache, ...process.env }
+  return { ...memory, ...threadPool, NODE_COMPILE_CACHE: cache, ...process.env }
 }
 
 /** The environment without what `becomeHeart` put there (the child process is large and has other needs), and without the way to systemd. */

@@ -25,7 +25,9 @@ import { endLeftoverChildren } from './leftover.ts'
 import { aliveEveryMs, isToHeart, Link, type HeartStatus, type LinkResult, type ToChild, type ToHeart } from './link.ts'
 import { affordable, cutOff, Isolated, reached } from './networks.ts'
 import { createLog, type Log } from './observe/log.ts'
+import { droppedLogLines, stderrSink } from './observe/log-sink.ts'
 import { ChunkQueue } from './snapshot-transfer.ts'
+import { probeWrite, StorageWatch } from './storage-watch.ts'
 import { supervise, type Supervision } from './supervision.ts'
 import type { Survivor } from './survivor.ts'
 import { dies, sentinelDescriptor } from './proxy/sentinel.ts'
@@ -64,6 +66,8 @@ const gossipForHeart = 1
 const gossipForGroups = 2
 /** Connections that the next holder relays to a draining node. */
 const gossipForDrains = 3
+/** The state of a member's storage. */
+const gossipForStorage = 8
 /** A snapshot that could not be stored (a full disk) is tried again after this time. */
 const snapshotRetryMs = 10_000
 /** How long a hand-over waits for requests under way. */
@@ -128,6 +132,8 @@ class Heart {
   readonly #log: Log
   #consensus!: Consensus
   #vips: VipManager | undefined
+  /** Loaded when a node starts; a witness does without. */
+  #optional!: typeof import('./heart-optional.ts')
   /** Once there have been groups of VIPs. */
   #groups: Groups | undefined
   /** Once `failover.pair` has been on. */
@@ -155,6 +161,12 @@ class Heart {
   readonly #liveness = new Liveness()
   #fit = false
   readonly #impairment = new Impairment()
+  readonly #storage = new StorageWatch({
+    probe: () => probeWrite(this.#options.directory),
+    logFault: () => this.#consensus.status().storage,
+    gossip: (data) => this.#consensus.gossip(tagged(gossipForStorage, data)),
+    now: () => performance.now(),
+  })
   /** As it was last said to the others. */
   #impaired = ''
   /** From the first document with groups on. */
@@ -214,6 +226,7 @@ class Heart {
       })
       this.#vips.onChange((status) => this.#vipsChanged(status))
       prepareKernel()
+      this.#optional = await import('./heart-optional.ts')
     }
     this.#watchStarter()
     this.#consensus = await openConsensus({
@@ -234,6 +247,8 @@ class Heart {
     setInterval(() => this.#watchChild(), aliveEveryMs).unref()
     const { keepWorkingSetSmall } = await import('./working-set.ts')
     keepWorkingSetSmall(this.#witness ? 'witness' : 'node')
+    const { lockCode } = await import('./locked-code.ts')
+    void lockCode('touched', this.#log)
     this.#supervision.ready(() => this.#vips?.works() ?? true)
   }
 
@@ -286,6 +301,11 @@ class Heart {
 
   #startChild(): void {
     if (this.#stopping) return
+    // Starting a program from a stalled disk would block this process, and the others need its acknowledgements.
+    if (this.#storage.own?.state === 'stalled') {
+      this.#restartTimer = setTimeout(() => this.#startChild(), fitGossipEveryMs)
+      return
+    }
     const api = this.#options.api
     const args = [fileURLToPath(new URL('./main.ts', import.meta.url)), '--dir', this.#options.directory, '--sentinel', String(sentinelDescriptor)]
     if (api !== undefined) args.push('--api', api)
@@ -362,7 +382,12 @@ class Heart {
   #watchChild(): void {
     const child = this.#child
     if (child === undefined || this.#stopping) return
-    const reason = this.#liveness.turn(this.#fitPeer() !== undefined)
+    if (this.#liveness.suspect) this.#storage.probe()
+    const peer = this.#fitPeer()
+    const canHandOver = peer !== undefined && this.#storage.of(peer) === undefined
+    // The child may be waiting for the disk while its workers serve, and no new one could start.
+    if (!canHandOver && this.#storage.own?.state === 'stalled') return this.#liveness.excuse()
+    const reason = this.#liveness.turn(canHandOver)
     if (reason === '') return
     this.#log('error', `the child hangs: ending it, ${reason}`, { child: child.pid })
     this.#liveness.started()
@@ -552,6 +577,7 @@ class Heart {
       if (this.#impaired !== '') this.#considerImpairment()
     } else if (data[0] === gossipForGroups) this.#groups?.heard(data.subarray(1))
     else if (data[0] === gossipForDrains) this.#vips?.drainMessage(from, data.subarray(1))
+    else if (data[0] === gossipForStorage) this.#storage.heard(from, data.subarray(1))
     else if (data[0] === gossipForChild && this.#link?.full === false) {
       // The next one says the same and more: none is worth piling up for a child that does not keep up.
       this.#link.send({ type: 'gossip', from, data: data.subarray(1) })
@@ -560,7 +586,9 @@ class Heart {
 
   #otherNodes(): NodeId[] {
     const { peers } = this.#consensus.status()
-    return peers.filter(({ peer, voter }) => voter && peer.role === 'node').map(({ peer }) => peer.id)
+    const nodes = peers.filter(({ peer, voter }) => voter && peer.role === 'node').map(({ peer }) => peer.id)
+    // A node that cannot write cannot be elected, so it is the last choice as a successor.
+    return nodes.toSorted((a, b) => Number(this.#storage.of(a) !== undefined) - Number(this.#storage.of(b) !== undefined))
   }
 
   /** A peer node whose child serves, by its own recent word; undefined when there is none. */
@@ -627,7 +655,7 @@ class Heart {
   }
 
   async #openGroups(): Promise<Groups> {
-    const { Groups: Opened } = await import('./groups.ts')
+    const { Groups: Opened } = this.#optional
     const groups = new Opened({
       self: this.#self, consensus: this.#consensus, words: this.#words, ownWord: () => this.#word(), otherNodes: () => this.#otherNodes(), isolated: () => this.#isolatedNodes(), steadyMs: (id) => this.#isolated.steadyMs(id, performance.now()),
       finish: (addresses) => this.#finishRequests(addresses), tag: gossipForGroups, log: this.#log,
@@ -639,7 +667,7 @@ class Heart {
 
   async #considerPair(): Promise<void> {
     if (this.#pairWanted?.wanted === true && this.#survivor === undefined) {
-      const { Survivor: Opened } = await import('./survivor.ts')
+      const { Survivor: Opened } = this.#optional
       this.#survivor ??= new Opened({ consensus: this.#consensus, log: this.#log, changed: () => this.#queueStatus() })
       this.#survivor.carry(this.#vipSpecs)
     }
@@ -657,6 +685,7 @@ class Heart {
     if (this.#goingOn) return { ok: true }
     if (this.#survivor?.status.state !== 'alone' || this.#stopping) return { ok: false, detail: 'this node does not stand alone' }
     if (isBack()) return back
+    if (this.#storage.own !== undefined) return { ok: false, detail: 'the storage of this node is stalled or full' }
     const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([import('../consensus/recovery.ts'), import('./become-heart.ts')])
     try {
       checkRecoverable(directory)
@@ -676,6 +705,7 @@ class Heart {
         })
         // It raises itself; the threads that V8 starts before that would inherit this place.
         if (getPriority() < 0) setPriority(0)
+        await stderrSink().drain(1000)
         becomeHeart(this.#options)
       })
     })
@@ -785,6 +815,8 @@ class Heart {
         loopGapMaxMs: Math.max(this.#loopGapMs, ...this.#loopGaps),
         residentBytes: process.memoryUsage.rss(),
         heartPid: process.pid,
+        storage: this.#storage.faults(this.#self),
+        droppedLogLines: droppedLogLines(),
         ...(this.#survivor === undefined ? {} : { pair: this.#survivor.status }),
       }
       link.send({ type: 'status', status })
@@ -825,6 +857,7 @@ class Heart {
   }
 
   #everyTick(): void {
+    this.#storage.tick()
     this.#considerTiming()
     this.#considerDynamicQuorum()
     this.#considerNetworks()

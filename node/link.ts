@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net'
 import { Packr } from 'msgpackr'
+import type { StorageFault } from './storage-watch.ts'
 import type { Entry, Peer, SnapshotMeta, TimingProfile } from '../consensus/core/types.ts'
 import type { ConsensusStatus, JoinRequest, JoinResponse, ProposeResult, ReadIndexResult } from '../consensus/consensus.ts'
 import type { VipSpec, VipStatus } from '../vip/types.ts'
@@ -21,6 +22,10 @@ export interface HeartStatus {
   readonly heartPid: number
   /** Once the configuration has had `failover.pair`. */
   readonly pair?: PairStatus
+  /** The members whose storage is stalled or failing, this one included. */
+  readonly storage?: Readonly<Record<string, StorageFault>>
+  /** Log lines that the heart has dropped. */
+  readonly droppedLogLines?: number
 }
 
 /** Heart → child. */

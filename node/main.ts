@@ -14,6 +14,7 @@ import { parseArgs } from 'node:util'
 import ipaddr from 'ipaddr.js'
 import type { Entry, NodeId } from '../consensus/core/types.ts'
 import type { JoinRequest, ProposeResult, ReadIndexResult } from '../consensus/consensus.ts'
+import { holdFiles, readHeld } from '../consensus/held-files.ts'
 import { caFingerprint, loadIdentity, signCsr } from '../consensus/identity.ts'
 import { parseHostPort } from '../consensus/transport/address.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
@@ -23,6 +24,7 @@ import { ActiveActive, strangersIn, type Fitness } from './active-active.ts'
 import { Alarms } from './alarms/alarms.ts'
 import { DiskWatch } from './alarms/disk.ts'
 import { isFenceMissing, isForeignClaim } from './alarms/findings.ts'
+import { loadMailer } from './alarms/mail.ts'
 import type { NodeContext, ReadBarrier, Submission, SubmitResult } from './api/context.ts'
 import { People } from './api/people.ts'
 import { defaultDrainTimeout } from './draining.ts'
@@ -43,17 +45,20 @@ import { DnsLookup } from './discovery/dns-lookup.ts'
 import { DnsWatcher } from './discovery/dns-watcher.ts'
 import type { Expansion } from './discovery/expand.ts'
 import { tryResolved } from './discovery/try-member.ts'
+import { setStorageStalled } from './disk-access.ts'
 import { DrillRunner } from './drills/runner.ts'
 import { wantsDynamicQuorum } from './dynamic-quorum.ts'
 import { createHealthMonitor } from './health/monitor.ts'
 import { Reach } from './health/reach.ts'
 import { aliveEveryMs, Link, type HeartStatus, type LinkResult, type ToChild, type ToHeart } from './link.ts'
+import { lockCode } from './locked-code.ts'
 import { Forwarding } from './nat/forwarding.ts'
 import { forProxy } from './nat/plan.ts'
 import { hasDataPlane, ReportReader, ReportWriter } from './observe/gossip.ts'
 import { History } from './observe/history.ts'
 import { samplesOf } from './observe/history-series.ts'
 import { createLog, type Log } from './observe/log.ts'
+import { droppedLogLines } from './observe/log-sink.ts'
 import { PoolLatencies } from './observe/latency.ts'
 import { metricsText } from './observe/metrics.ts'
 import { RecentLog, tailOf } from './observe/recent-log.ts'
@@ -191,6 +196,7 @@ class Child {
     this.#recentLog = new RecentLog(joinPath(options.directory, 'node.log'))
     this.#log = createLog('node', { also: this.#recentLog.add })
     this.#identity = loadIdentity(options.directory)
+    holdFiles(options.directory, ['ca.pem', 'ca.key'])
     this.#apiAddress = options.api ?? this.#identity.apiAddress
     const secret = persistenceSecret(readFileSync(joinPath(options.directory, 'ca.key'), 'utf8'), this.#identity.clusterId)
     this.#memberQuestion = memberQuestion(secret)
@@ -302,6 +308,8 @@ class Child {
     if (this.#sentinel !== undefined) closeSync(this.#sentinel)
     setInterval(() => this.#everySecond(), reportEveryMs)
     void this.#history.open(Date.now())
+    void loadMailer()
+    void lockCode('all', this.#log)
     await this.#openApi()
   }
 
@@ -490,6 +498,7 @@ class Child {
   #statusArrived(status: HeartStatus): void {
     const before = this.#heart
     this.#heart = status
+    setStorageStalled(status.storage?.[this.#identity.id]?.state === 'stalled')
     this.#watchNames()
     this.#forwarding.hold(status.vips.filter(({ state }) => state === 'held').map(({ address }) => address))
     const holdings = (s: HeartStatus | undefined): string => s?.vips.map((vip) => `${vip.name}=${vip.state}`).join() ?? ''
@@ -785,9 +794,9 @@ class Child {
       response: {
         clusterId: this.#identity.clusterId,
         ...(this.#identity.generation === undefined ? {} : { generation: this.#identity.generation }),
-        caCertificate: readFileSync(joinPath(this.#directory, 'ca.pem'), 'utf8'),
+        caCertificate: readHeld(this.#directory, 'ca.pem'),
         certificate,
-        caKey: peer.role === 'node' ? readFileSync(joinPath(this.#directory, 'ca.key'), 'utf8') : '',
+        caKey: peer.role === 'node' ? readHeld(this.#directory, 'ca.key') : '',
         membership: this.#heart?.consensus.membership ?? this.#state.membership,
         ...('index' in added ? { joinedAtIndex: added.index } : {}),
       },
@@ -839,7 +848,7 @@ class Child {
       revisionInForce: this.#revisionInForce,
       degraded: problems.join('; '),
       // What is an alarm of its own is not repeated.
-      troubles: this.#troubles(workers, problems.filter((text) => text !== workers && text !== arriving && !(vipProblems.includes(text) && (isForeignClaim(text) || isFenceMissing(text))))),
+      troubles: this.#troubles(workers, problems.filter((text) => text !== workers && text !== arriving && text !== this.#heart?.consensus.storageError && !(vipProblems.includes(text) && (isForeignClaim(text) || isFenceMissing(text))))),
       ...(shared === undefined ? {} : { alarms: shared }),
       people: this.#people.list,
       ...(this.#updates.machine === undefined ? {} : { appliance: this.#updates.machine }),
@@ -1040,7 +1049,7 @@ class Child {
       metrics: () => {
         const { revision, sessionCount: sessions } = this.#state
         const certificates = expiries(this.#state.certificates)
-        return metricsText({ report: this.#ownReport(), heart: this.#heart, revision, sessions, sessionTable: this.#sessions.counters, certificates, traffic: this.#proxy.traffic(), discovery: this.#expansion.sources })
+        return metricsText({ report: this.#ownReport(), heart: this.#heart, revision, sessions, sessionTable: this.#sessions.counters, certificates, traffic: this.#proxy.traffic(), discovery: this.#expansion.sources, droppedLogLines: droppedLogLines() })
       },
       onChange: (listener) => {
         this.#changeListeners.add(listener)

@@ -5,6 +5,7 @@
  */
 import { readFile } from 'node:fs/promises'
 import koffi from 'koffi'
+import { whileUnlocked } from './locked-code.ts'
 
 /** From <asm-generic/mman-common.h>. */
 const madvDontneed = 4
@@ -84,7 +85,7 @@ let node: ReturnType<typeof partsOfProgram> | undefined
 export async function trimWorkingSet(aboveBytes: number): Promise<boolean> {
   if (process.memoryUsage.rss() <= aboveBytes) return false
   node ??= partsOfProgram(await readFile('/proc/self/smaps', 'utf8'), process.execPath)
-  for (const { start, length } of node) madvise(start, length, madvDontneed)
+  for (const part of node) whileUnlocked(part, () => madvise(part.start, part.length, madvDontneed))
   for (const { start, length, permissions, path } of mappingsIn(await readFile('/proc/self/maps', 'utf8'))) {
     // A table may be unmapped at any moment by LevelDB's own thread.
     if (permissions === 'r--s' && path.endsWith('.ldb')) madvise(start, length, madvPageout)

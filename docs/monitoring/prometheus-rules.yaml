@@ -81,6 +81,11 @@ groups:
         for: 1m
         labels: { severity: ticket }
         annotations: { summary: '{{ $labels.instance }} does not serve all that it should: see haechi status.' }
+      - alert: HaechiStorageFault
+        expr: max by (node, state) (haechi_storage_fault) == 1
+        for: 1m
+        labels: { severity: ticket }
+        annotations: { summary: 'The storage of {{ $labels.node }} is {{ $labels.state }}: changes may be frozen.' }
       - alert: HaechiCertificateExpires
         expr: min by (name) (haechi_certificate_expiry_seconds) < 14 * 86400
         labels: { severity: ticket }

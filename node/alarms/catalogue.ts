@@ -10,7 +10,7 @@ export type Severity = (typeof severities)[number]
 export const conditions = [
   'no-quorum', 'witness-gone', 'node-gone', 'node-lagging', 'node-degraded', 'workers-missing', 'fence-missing', 'disk-full', 'clock-off',
   'vip-unheld', 'foreign-claim', 'pool-empty', 'member-down', 'certificate-expiring', 'certificate-expired', 'destination-failing', 'schedule-refused',
-  'release-given-up', 'discovery-failing',
+  'release-given-up', 'discovery-failing', 'storage-failing',
 ] as const
 export type Condition = (typeof conditions)[number]
 
@@ -68,6 +68,11 @@ export const catalogue: Readonly<Record<Condition, Entry>> = {
     raiseMs: 30_000, clearMs: 300_000,
     title: (object, detail) => `The disk of node ${object} is nearly full${because(detail)}`,
     next: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
+  },
+  'storage-failing': {
+    raiseMs: 3000, clearMs: 60_000,
+    title: (object, detail) => `Node ${object} cannot write to its storage${because(detail)}`,
+    next: 'Traffic goes on, but changes and session replication may be frozen. Check its disk and the free space.',
   },
   'clock-off': {
     raiseMs: 60_000, clearMs: 120_000,

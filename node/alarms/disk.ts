@@ -13,6 +13,7 @@ const lookEveryMs = 10_000
 export class DiskWatch {
   readonly #directory: string
   #lookedMs = -Infinity
+  #isLooking = false
   #space: { readonly free: number; readonly all: number } | undefined
 
   constructor(directory: string) {
@@ -21,14 +22,15 @@ export class DiskWatch {
 
   /** Call often; returns at once. A disk that does not answer leaves things as they were. */
   look(): void {
-    if (performance.now() - this.#lookedMs < lookEveryMs) return
+    if (this.#isLooking || performance.now() - this.#lookedMs < lookEveryMs) return
     this.#lookedMs = performance.now()
-    statfs(this.#directory).then(
+    this.#isLooking = true
+    void statfs(this.#directory).then(
       ({ bavail, blocks, bsize }) => {
         this.#space = { free: bavail * bsize, all: blocks * bsize }
       },
       () => undefined,
-    )
+    ).then(() => (this.#isLooking = false))
   }
 
   troubles(node: string): readonly NodeTrouble[] {

@@ -78,6 +78,8 @@ export function hides(findings: readonly Finding[]): (alarm: Pick<Finding, 'cond
     (condition === 'member-down' && empty.some((pool) => object.startsWith(`${pool}/`))) || (condition !== 'node-gone' && gone.some((node) => object === node || object.startsWith(`${node}/`)))
 }
 
+const storageDetails = { stalled: 'writes do not complete', failing: 'the disk is full or reports errors' } as const
+
 type Add = (severity: Severity, condition: Condition, object: string, detail?: string, stage?: string) => void
 
 function lookAtNode(node: NodeView, { self, leader, nodes, revision }: ClusterOverview, add: Add): void {
@@ -87,6 +89,7 @@ function lookAtNode(node: NodeView, { self, leader, nodes, revision }: ClusterOv
     else add('critical', 'node-gone', id)
     return
   }
+  if (node.storage !== undefined) add('critical', 'storage-failing', id, storageDetails[node.storage.state])
   const newest = nodes.find((one) => one.id === leader)?.matchIndex ?? 0
   const behind = newest - (node.matchIndex ?? newest)
   // Only the leader knows how far the others are.

@@ -40,10 +40,14 @@ export function mail(settings: Settings, password: string | undefined): Deliver 
   }
 }
 
+let mailer: Promise<typeof import('nodemailer')> | undefined
+
+/** Loads the mail library once. A node does so when it starts: an alarm about its disk must not need that disk. */
+export const loadMailer = (): Promise<typeof import('nodemailer')> => (mailer ??= import('nodemailer'))
+
 /** What the server said in the end, and whom it refused: one colleague who has left must not keep the others from being told. */
 async function send(socket: Socket, { host, port, security, user, from, to }: Settings, password: string | undefined, notices: readonly Notice[], sender: Sender, way: Way): Promise<string> {
-  // Only who tells anybody by e-mail has it in memory.
-  const { createTransport } = await import('nodemailer')
+  const { createTransport } = await loadMailer()
   // By its address: the name of a node is no host name, and many servers want one that they could look up.
   const { localAddress = '127.0.0.1' } = socket
   const transport = createTransport({

@@ -1,9 +1,8 @@
 /** The cluster: its state, its nodes, who may join, metrics. */
 import { createHash, randomBytes, randomUUID } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
+import { readHeldIfPresent } from '../../consensus/held-files.ts'
 import { encodeJoinToken } from '../../consensus/token.ts'
 import { metricsContentType } from '../observe/metrics.ts'
 import { withoutCounters } from '../observe/overview.ts'
@@ -55,9 +54,9 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
       },
     },
     (_request, reply) => {
-      const file = join(context.directory, 'ca.pem')
-      if (!existsSync(file)) return problem(reply, 'not-found', 'This node has no authority.')
-      return reply.type('application/x-pem-file').serializer(String).send(readFileSync(file, 'utf8'))
+      const authority = readHeldIfPresent(context.directory, 'ca.pem')
+      if (authority === undefined) return problem(reply, 'not-found', 'This node has no authority.')
+      return reply.type('application/x-pem-file').serializer(String).send(authority)
     },
   )
 

@@ -3,10 +3,9 @@
  * cannot be registered. Runs before a body is read.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import '@fastify/cookie'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { readHeldIfPresent } from '../../consensus/held-files.ts'
 import type { Peer } from '../../consensus/core/types.ts'
 import { memberOf } from '../updates/member.ts'
 import { roleRanks } from '../state/api-tokens.ts'
@@ -145,10 +144,10 @@ function topicOf({ routeOptions }: FastifyRequest): string {
 }
 
 function askingMember(request: FastifyRequest, { context, now }: GuardOptions): Peer | undefined {
-  const file = join(context.directory, 'ca.pem')
-  if (!existsSync(file)) return undefined
+  const authority = readHeldIfPresent(context.directory, 'ca.pem')
+  if (authority === undefined) return undefined
   const membership = context.heart()?.consensus.membership ?? context.state().membership
-  return memberOf(request.headers.authorization, request.method, request.url, membership, readFileSync(file, 'utf8'), now())
+  return memberOf(request.headers.authorization, request.method, request.url, membership, authority, now())
 }
 
 function mayUse(

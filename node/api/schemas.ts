@@ -724,6 +724,10 @@ export const NodeView = Type.Object({
       }),
     ),
   ),
+  storage: Type.Optional(Type.Object({
+    state: Type.Union([Type.Literal('stalled'), Type.Literal('failing')]),
+    forMs: Type.Number(),
+  }, { description: 'Absent while its storage works. failing: writes end with an error, as on a full disk.' })),
   matchIndex: Nullable(Type.Number()),
   report: Nullable(NodeReport),
 })

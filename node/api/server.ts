@@ -33,6 +33,7 @@ import { addConsole, notFound } from './console.ts'
 import type { ApiListenOptions, NodeContext } from './context.ts'
 import { drillRoutes } from './drills.ts'
 import { type EventLimits, eventLimits, eventRoutes } from './events.ts'
+import { addDiskGate } from './disk-gate.ts'
 import { type Access, actorName, addGuard } from './guard.ts'
 import { handOverRoutes } from './hand-over.ts'
 import { historyRoutes } from './history.ts'
@@ -198,6 +199,7 @@ export async function build(
     })
   }
   await app.register(fastifyWebsocket, { options: { maxPayload: 1024, clientTracking: true } })
+  addDiskGate(app, options.context.directory, listen.consoleDirectory)
   if (!options.local) await addDocument(app, options.context.version)
   await app.register(async (guarded) => {
     addGuard(guarded, options)

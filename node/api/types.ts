@@ -707,6 +707,8 @@ export interface NodeView {
   readonly lastHeardAgoMs: number | null
   /** The networks over which the answering node and this one exchange heartbeats; absent for itself and for versions that do not tell. */
   readonly paths?: readonly PathView[]
+  /** Absent while its storage works. `failing`: writes end with an error, as on a full disk. */
+  readonly storage?: { readonly state: 'stalled' | 'failing'; readonly forMs: number }
   /** Leader's view of its log; null when unknown. */
   readonly matchIndex: number | null
   readonly report: NodeReport | null

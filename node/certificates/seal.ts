@@ -6,8 +6,7 @@
  * associated data what the ciphertext is: that of one name cannot be put in the place of another's.
  */
 import { createCipheriv, createDecipheriv, createPrivateKey, hkdfSync, randomBytes } from 'node:crypto'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readHeldIfPresent } from '../../consensus/held-files.ts'
 
 const formatVersion = 1
 const nonceBytes = 12
@@ -51,14 +50,8 @@ export class Sealer {
 
 /** Of the node whose data directory this is. Undefined when it has no key of the CA (a witness). */
 export function sealerOf(directory: string): Sealer | undefined {
-  let caKey: string
-  try {
-    caKey = readFileSync(join(directory, 'ca.key'), 'utf8')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
-  return new Sealer(caKey)
+  const caKey = readHeldIfPresent(directory, 'ca.key')
+  return caKey === undefined ? undefined : new Sealer(caKey)
 }
 
 function associated(what: SealedFor): Buffer {

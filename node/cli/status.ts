@@ -220,6 +220,10 @@ function nodeState(terminal: Terminal, node: NodeView): string {
     const ago = node.lastHeardAgoMs === null ? '' : ` for ${duration(node.lastHeardAgoMs)}`
     return paint(terminal, 'red', `unreachable${ago}`)
   }
+  if (node.storage !== undefined) {
+    const state = node.storage.state === 'stalled' ? 'stalled' : 'full or failing'
+    return paint(terminal, 'red', `storage ${state} for ${duration(node.storage.forMs)}`)
+  }
   if (node.report !== null && node.report.degraded !== '')
     return paint(terminal, 'yellow', printable(`degraded: ${node.report.degraded}`))
   const troubles = node.report?.troubles ?? []

@@ -46,7 +46,7 @@ export class DnsLookup {
   /** `previous`: the last endpoints of this name; an SRV target that fails or has no records keeps its addresses. */
   async lookup(name: string, settings: Dns, previous: readonly Endpoint[] = []): Promise<Lookup> {
     const { resolvers } = settings
-    const base = resolvers.length > 0 ? { servers: resolvers, search: [], ndots: 1 } : this.#system.read()
+    const base = resolvers.length > 0 ? { servers: resolvers, search: [], ndots: 1 } : await this.#system.read()
     const configuration = settings.search.length > 0 ? { ...base, search: settings.search } : base
     const query: Query = (one, type) => this.#client.query(one, type, base.servers, durationMs(settings.queryTimeout))
     const names = candidates(name, configuration)
@@ -61,7 +61,7 @@ export class DnsLookup {
 
   async #host(name: string, names: readonly string[], family: Dns['family'], query: Query): Promise<Found<Endpoint>> {
     const endpoint = (address: string): Endpoint => ({ address, port: 0, priority: 0, weight: 0, target: '' })
-    const listed = this.#hosts.read().get(name) ?? []
+    const listed = (await this.#hosts.read()).get(name) ?? []
     for (const group of familyGroups[family]) {
       const addresses = listed.filter((address) => group.some((one) => one === familyOf(address)))
       if (addresses.length > 0) return { ...nothing, values: addresses.map(endpoint) }

@@ -1,6 +1,7 @@
 /** The machine's hosts file and resolver configuration (hosts(5), resolv.conf(5)), read again when they change. */
-import { readFileSync, statSync } from 'node:fs'
+import { readFile, stat } from 'node:fs/promises'
 import { isIP } from 'node:net'
+import { completesWithin } from '../disk-access.ts'
 import type { DnsServer } from './dns-client.ts'
 
 export interface ResolverConfiguration {
@@ -10,27 +11,37 @@ export interface ResolverConfiguration {
   readonly ndots: number
 }
 
+/** After this time a lookup goes on with the content that was read last. */
+const readLimitMs = 1000
+
 /** A file and what `parse` makes of it. A file that cannot be read counts as empty. */
 export class SystemFile<T> {
   readonly #path: string
   readonly #parse: (text: string) => T
   #cached: { readonly version: string; readonly value: T } | undefined
+  #refreshing: Promise<void> | undefined
 
   constructor(path: string, parse: (text: string) => T) {
     this.#path = path
     this.#parse = parse
   }
 
-  read(): T {
+  /** On a stalled disk: the last content. Only the very first read waits for as long as it takes. */
+  async read(): Promise<T> {
+    this.#refreshing ??= this.#refresh().finally(() => (this.#refreshing = undefined))
+    await (this.#cached === undefined ? this.#refreshing : completesWithin(this.#refreshing, readLimitMs))
+    return this.#cached!.value
+  }
+
+  async #refresh(): Promise<void> {
     try {
-      const { ino, size, ctimeMs } = statSync(this.#path)
+      const { ino, size, ctimeMs } = await stat(this.#path)
       const version = `${ino} ${size} ${ctimeMs}`
       if (this.#cached?.version !== version) {
-        this.#cached = { version, value: this.#parse(readFileSync(this.#path, 'utf8')) }
+        this.#cached = { version, value: this.#parse(await readFile(this.#path, 'utf8')) }
       }
-      return this.#cached.value
     } catch {
-      return this.#parse('')
+      this.#cached = { version: '', value: this.#parse('') }
     }
   }
 }

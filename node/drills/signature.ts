@@ -3,8 +3,7 @@
  * cluster's CA, which every node has and a witness has not; the text that is signed begins with words that no certificate begins with.
  */
 import { createPrivateKey, sign, verify, X509Certificate } from 'node:crypto'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readHeld } from '../../consensus/held-files.ts'
 import { certificateFingerprint } from '../../consensus/identity.ts'
 
 export interface Signature {
@@ -29,13 +28,13 @@ const textOf = (report: object): Buffer => Buffer.from(purpose + canonicalJson(r
 
 /** `directory`: the data directory of a node. @throws Error when it has no key of the CA. */
 export function signatureOf(report: object, directory: string): string {
-  const key = createPrivateKey(readFileSync(join(directory, 'ca.key'), 'utf8'))
+  const key = createPrivateKey(readHeld(directory, 'ca.key'))
   return sign('sha256', textOf(report), { key, dsaEncoding: 'ieee-p1363' }).toString('base64url')
 }
 
 /** The report as it is given out. */
 export function signed<Report extends object>(report: Report, value: string, directory: string): Signed<Report> {
-  return { ...report, signature: { authority: readFileSync(join(directory, 'ca.pem'), 'utf8'), value } }
+  return { ...report, signature: { authority: readHeld(directory, 'ca.pem'), value } }
 }
 
 export type Verified =

@@ -258,9 +258,10 @@ class Monitor implements HealthMonitor {
     if (watched.running !== controller) return
     watched.running = undefined
     watched.lastProbe = result.detail
-    watched.transitions = result.wrongRole === true
-      ? afterWrongRole(watched.transitions, watched.check)
-      : afterProbe(watched.transitions, result.success, watched.check)
+    if (result.wrongRole === true) watched.transitions = afterWrongRole(watched.transitions, watched.check)
+    else if (result.inconclusive !== true) {
+      watched.transitions = afterProbe(watched.transitions, result.success, watched.check)
+    }
     const { pool, member } = watched
     this.#options.onProbe?.(pool, member.name, result)
     this.#show(watched, result.detail)

@@ -64,6 +64,8 @@ export interface ProbeResult {
   readonly durationMs: number
   /** The probe failed because the server reported another replication role. */
   readonly wrongRole?: true
+  /** The probe could not run on this node, and says nothing about the server. */
+  readonly inconclusive?: true
 }
 
 /**
@@ -91,6 +93,10 @@ export function createProbe(checksDirectory: string | undefined): Probe {
   }
 }
 
+const storageStalled: ProbeResult = {
+  success: false, inconclusive: true, detail: 'not checked: the storage of this node is stalled', durationMs: 0,
+}
+
 async function probeOnce(target: ProbeTarget, now: () => number, signal: AbortSignal, scripts: ScriptProbes): Promise<ProbeResult> {
   if (target.fault !== undefined) return { success: false, detail: target.fault, durationMs: 0 }
   switch (target.type) {
@@ -100,7 +106,10 @@ async function probeOnce(target: ProbeTarget, now: () => number, signal: AbortSi
       const turn = await scripts.turn(signal)
       if (turn === undefined) return { success: false, detail: 'ended', durationMs: 0 }
       try {
-        return await attempt(now, signal, (one) => scripts.run(target, one))
+        if (!(await scripts.storageResponds(target.script))) return storageStalled
+        if (signal.aborted) return { success: false, detail: 'ended', durationMs: 0 }
+        const result = await attempt(now, signal, (one) => scripts.run(target, one))
+        return result.success || (await scripts.storageResponds(target.script)) ? result : storageStalled
       } finally {
         turn()
       }

@@ -6,9 +6,12 @@ import { setPriority } from 'node:os'
 import { spawn } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileResponds, isStorageStalled } from '../disk-access.ts'
 import type { Attempt, ProbeTarget } from './probes.ts'
 
 const atOnce = 8
+/** A program whose file cannot be read within this time is on a stalled disk. */
+const readLimitMs = 2000
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 
@@ -43,6 +46,12 @@ export class ScriptProbes {
       for (const next of this.#waiting) return next(true)
       this.#running--
     }
+  }
+
+  /** Whether the program can be started, or a failure of it believed. Starting it from a stalled disk would block. */
+  async storageResponds(script = ''): Promise<boolean> {
+    if (this.#directory === undefined || !namePattern.test(script)) return true
+    return !isStorageStalled() && (await fileResponds(join(this.#directory, script), readLimitMs))
   }
 
   /** Gives back what ends it. */

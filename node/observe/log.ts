@@ -6,6 +6,7 @@
  * plain), such as `debug`, `plain` or `debug,plain`.
  */
 import { pino } from 'pino'
+import { stderrSink } from './log-sink.ts'
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error'
 
@@ -90,10 +91,7 @@ export function createLog(name: string, options: LogOptions = {}): Log {
   const level = options.level ?? levels.find((item) => wanted.includes(item)) ?? 'info'
   const byDefault = process.stderr.isTTY === true ? 'plain' : 'json'
   const format = options.format ?? formats.find((item) => wanted.includes(item)) ?? byDefault
-  const stderr = options.write === undefined ? pino.destination({ fd: 2, sync: false }) : undefined
-  // The last lines before an orderly end are worth as much as the others.
-  if (stderr !== undefined) process.once('exit', () => flush(stderr))
-  const write = options.write ?? ((line: string) => void stderr!.write(line))
+  const write = options.write ?? ((line: string) => stderrSink().add(line))
   const colour = options.write === undefined && process.stderr.isTTY === true && !process.env['NO_COLOR']
   const logger = pino(
     {
@@ -112,16 +110,6 @@ export function createLog(name: string, options: LogOptions = {}): Log {
   return (lineLevel, message, fields) => {
     if (fields === undefined) logger[lineLevel](redact(message))
     else logger[lineLevel](redact(fields) as Record<string, unknown>, message)
-    // What is logged as an error may be the last thing that this process says.
-    if (lineLevel === 'error' && stderr !== undefined) flush(stderr)
-  }
-}
-
-function flush(stderr: { flushSync(): void }): void {
-  try {
-    stderr.flushSync()
-  } catch {
-    // Not open yet, or stderr is gone: there is nobody left to tell.
   }
 }
 

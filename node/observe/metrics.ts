@@ -33,6 +33,8 @@ export interface MetricsInput {
   readonly traffic?: TrafficReport
   /** The state of the members' DNS names, by pool. */
   readonly discovery?: ReadonlyMap<string, readonly DiscoveryView[]>
+  /** Log lines that this process has dropped; left out when they are not counted. */
+  readonly droppedLogLines?: number
   /** Certificates of the store; left out when there is none. */
   readonly certificates?: readonly { readonly name: string; readonly kind: string; readonly notAfterEpochMs: number }[]
 }
@@ -43,7 +45,8 @@ const memberStates = ['checking', 'up', 'down', 'draining', 'disabled', 'ejected
 const circuitStates = ['closed', 'open', 'half-open'] as const
 
 /** The metrics page of one node. */
-export function metricsText({ report, heart, revision, sessions, sessionTable, traffic, discovery, certificates = [] }: MetricsInput): string {
+export function metricsText(input: MetricsInput): string {
+  const { report, heart, revision, sessions, sessionTable, traffic, discovery, certificates = [] } = input
   const page = new Page()
   page.gauge('haechi_build_info', 'Version of this node; always 1.', [
     [{ version: report.version, node: report.id }, 1],
@@ -81,8 +84,24 @@ export function metricsText({ report, heart, revision, sessions, sessionTable, t
     certificates.map(({ name, kind, notAfterEpochMs }): Sample => [{ name, kind }, (notAfterEpochMs - report.atEpochMs) / 1000]),
   )
   if (heart !== undefined) heartMetrics(page, heart, report.vips)
+  if (heart !== undefined) storageMetrics(page, report.id, heart)
+  if (input.droppedLogLines !== undefined) {
+    page.counter('haechi_log_lines_dropped_total', 'Log lines dropped because their file or pipe did not take them.', [
+      [{ process: 'node' }, input.droppedLogLines],
+      [{ process: 'heart' }, heart?.droppedLogLines ?? 0],
+    ])
+  }
   if (report.bgp !== undefined) bgpMetrics(page, report.bgp)
   return page.text()
+}
+
+function storageMetrics(page: Page, self: string, { consensus, storage = {} }: HeartStatus): void {
+  page.gauge(
+    'haechi_storage_fault',
+    '1 when the storage of a cluster member is in this state (stalled; failing: full or in error), else 0.',
+    [{ id: self }, ...consensus.peers.map(({ peer }) => peer)].flatMap(({ id }) =>
+      ['stalled', 'failing'].map((state): Sample => [{ node: id, state }, Number(storage[id]?.state === state)])),
+  )
 }
 
 function discoveryMetrics(page: Page, discovery: NonNullable<MetricsInput['discovery']>): void {

@@ -100,6 +100,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
       const own = peer.id === self
       const status = peers.find((candidate) => candidate.peer.id === peer.id)
       const ago = own ? 0 : heardAgo(peer.id, status?.lastHeardAgoMs ?? null, reports)
+      const storage = new Map(Object.entries(heart.storage ?? {})).get(peer.id)
       views.push({
         id: peer.id,
         role: peer.role,
@@ -111,6 +112,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
         reachable: ago !== null && ago <= freshMs,
         lastHeardAgoMs: ago,
         ...(own || status?.paths === undefined ? {} : { paths: status.paths }),
+        ...(storage === undefined ? {} : { storage }),
         matchIndex: own ? heart.consensus.lastIndex : (status?.matchIndex ?? null),
         report: reports.get(peer.id) ?? null,
       })

@@ -2,51 +2,38 @@
  * The newest lines that this node has logged, for who asks for them over the API: in memory, and in a file of bounded size, so that those of a process
  * that has crashed are there as well. Nothing waits for the file: while the disk is slow lines are kept up to a bound, then dropped.
  */
-import { closeSync, fstatSync, openSync, readSync, renameSync } from 'node:fs'
-import { pino } from 'pino'
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { LogSink, RotatingFile } from './log-sink.ts'
 
 const keptLines = 2000
 /** Of all lines kept in memory, UTF-16 code units. */
 const keptLength = 1024 * 1024
 /** The file is put aside at this size, as `.1`, in place of the one before. */
 const fileBytes = 8 * 1024 * 1024
-/** Waiting for the disk, characters. */
-const maxWaiting = 1024 * 1024
 const startBytes = 256 * 1024
 
 export class RecentLog {
   /** The newest file; `.1` is the one before it. */
   readonly path: string
-  readonly #fileBytes: number
   readonly #watchers = new Set<(line: string) => void>()
-  readonly #file: ReturnType<typeof pino.destination>
+  readonly #file: RotatingFile
+  readonly #sink: LogSink
   #lines: string[]
   #length: number
-  #size: number
 
   /** @param bytes size at which the file is put aside; default 8 MiB */
   constructor(path: string, bytes = fileBytes) {
     this.path = path
-    this.#fileBytes = bytes
-    const { text, size } = tailOf(path, startBytes)
+    const { text } = tailOf(path, startBytes)
     this.#lines = linesOf(text)
     this.#length = text.length
-    this.#size = size
-    this.#file = pino.destination({ dest: path, sync: false, append: true, mode: 0o640, maxLength: maxWaiting })
-    // A log that cannot be written is on stderr all the same.
-    this.#file.on('error', () => undefined)
-    process.once('exit', this.#flush)
+    this.#file = new RotatingFile(path, bytes)
+    this.#sink = new LogSink(this.#file)
   }
 
   /** One line of JSON with its line end. */
   readonly add = (line: string): void => {
-    try {
-      this.#file.write(line)
-    } catch {
-      // It cannot be written any more; whoever logs must not hear of it.
-    }
-    this.#size += line.length
-    if (this.#size >= this.#fileBytes) this.#rotate()
+    this.#sink.add(line)
     const text = line.trimEnd()
     this.#lines.push(text)
     this.#length += text.length
@@ -71,16 +58,7 @@ export class RecentLog {
   }
 
   close(): void {
-    process.off('exit', this.#flush)
-    this.#file.end()
-  }
-
-  readonly #flush = (): void => {
-    try {
-      this.#file.flushSync()
-    } catch {
-      // Not open yet: then there is nothing in it that matters.
-    }
+    void this.#sink.end().then(() => this.#file.close())
   }
 
   #forget(): void {
@@ -89,16 +67,6 @@ export class RecentLog {
     while (length > keptLength) length -= this.#lines[from++]!.length
     this.#lines = this.#lines.slice(from)
     this.#length = length
-  }
-
-  #rotate(): void {
-    this.#size = 0
-    try {
-      renameSync(this.path, `${this.path}.1`)
-      this.#file.reopen()
-    } catch {
-      // Then it grows on, and this is tried again after as many bytes.
-    }
   }
 }
 

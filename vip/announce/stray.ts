@@ -17,6 +17,12 @@ export class StrayPackets {
   #madeMs = -Infinity
   #looked = false
   #queue: Promise<string> = Promise.resolve('')
+  readonly #mayRenew: () => Promise<boolean>
+
+  /** `mayRenew`: asked before unchanged rules are made again; starting nft from a stalled disk would block. */
+  constructor(mayRenew = (): Promise<boolean> => Promise.resolve(true)) {
+    this.#mayRenew = mayRenew
+  }
 
   /** Resolves with an error for people, or empty. Does nothing when nothing has changed. */
   apply(plan: StrayPlan): Promise<string> {
@@ -29,6 +35,7 @@ export class StrayPackets {
         return left ? nft(script) : ''
       }
       if (script === this.#inForce && performance.now() - this.#madeMs < renewMs) return before
+      if (script === this.#inForce && !(await this.#mayRenew())) return before
       try {
         writeFileSync('/proc/sys/net/ipv4/tcp_fwmark_accept', '1')
       } catch (error) {

@@ -166,6 +166,7 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
   'node-degraded': [(object) => `노드 ${object}의 기능이 저하되었습니다`, '원인을 해소하면 자동으로 복구됩니다.'],
   'workers-missing': [(object) => `노드 ${object}의 프록시 워커가 부족합니다`, '로그에서 원인을 확인한 뒤 노드를 다시 시작하십시오.'],
   'fence-missing': [(object) => `노드 ${object}에 펜스가 없어 VIP를 보유할 수 없습니다`, '장비를 재시작하십시오. 계속되면 지원 번들을 만드십시오.'],
+  'storage-failing': [(object) => `노드 ${object}이(가) 스토리지에 쓸 수 없습니다`, '디스크 상태와 남은 공간을 확인하십시오.'],
   'disk-full': [(object) => `노드 ${object}의 디스크가 거의 찼습니다`, '디스크를 늘리거나 로그 보존 기간을 줄이십시오.'],
   'clock-off': [(object) => `시계가 어긋났습니다: ${object}`, '노드의 시각 동기화(NTP)를 확인하십시오.'],
   'vip-unheld': [(object) => `VIP ${object}을(를) 보유한 노드가 없습니다`, '정상 노드가 있는지, 인터페이스가 연결되어 있는지 확인하십시오.'],

@@ -23,7 +23,7 @@ const loopGapWarnMs = 100
 type Alarm = AlarmsView['present'][number]
 export type AlarmCondition = Alarm['condition']
 /** Alarms of what is not in the overview. */
-const others: ReadonlySet<AlarmCondition> = new Set(['workers-missing', 'fence-missing', 'disk-full', 'clock-off', 'foreign-claim', 'destination-failing', 'schedule-refused', 'release-given-up', 'discovery-failing'])
+const others: ReadonlySet<AlarmCondition> = new Set(['workers-missing', 'fence-missing', 'disk-full', 'clock-off', 'foreign-claim', 'destination-failing', 'schedule-refused', 'release-given-up', 'discovery-failing', 'storage-failing'])
 
 /** `alarms`: those that are present. One that was silenced needs nobody's attention. */
 export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[]): Attention[] {

@@ -13,6 +13,7 @@ export function Health({ health }: { readonly health: MemberHealth }) {
 export function NodeState({ node, revision }: { readonly node: NodeView; readonly revision: ClusterOverview['revision'] }) {
   const { t } = useTranslation()
   if (!node.reachable && !node.self) return <Status kind="bad">{t('node.unreachable')}</Status>
+  if (node.storage !== undefined) return <Status kind="bad">{t(`node.storage.${node.storage.state}`)}</Status>
   const report = node.report
   if (node.role === 'node' && report !== null) {
     if (report.degraded !== '') return <Status kind="warn">{t('node.degraded')}</Status>

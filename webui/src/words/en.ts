@@ -170,12 +170,14 @@ export const en = {
       'disk-full': 'The disk of node {{object}} is nearly full.', 'clock-off': 'Clocks are off: {{object}}.', 'vip-unheld': 'VIP {{object}} is held by nobody.', 'foreign-claim': 'Another machine claims the address of VIP {{object}}.',
       'pool-empty': 'Pool {{object}} has no member that is up.', 'member-down': 'Member {{object}} is down.', 'certificate-expiring': 'Certificate {{object}} expires soon.', 'certificate-expired': 'Certificate {{object}} has expired.',
       'discovery-failing': 'The DNS name of member {{object}} does not resolve.',
+      'storage-failing': 'Node {{object}} cannot write to its storage.',
       'destination-failing': 'Alarms do not reach the destination {{object}}.', 'schedule-refused': 'The scheduled change {{object}} was not applied.', 'release-given-up': 'Node {{object}} runs its older release again.',
     },
     next: {
       'no-quorum': 'Bring back enough nodes for a majority, or check the network between them.', 'witness-gone': 'The next node that fails takes the quorum with it. Check its power, its network and the haechi service.',
       'node-gone': 'Check its power, its network and the haechi service.', 'node-lagging': 'Check its disk and its network, and look at its log.', 'node-degraded': 'Remove the cause; the node recovers by itself.',
       'workers-missing': 'Look at its log for the reason, then restart the node.', 'fence-missing': 'Give the haechi service its capabilities and a kernel with nf_tables.', 'disk-full': 'Free some space in the file system of its data directory.',
+      'storage-failing': 'Check its disk and the free space.',
       'clock-off': 'Check time synchronisation (NTP) on the nodes.', 'vip-unheld': 'Check that a node is fit and that its interface is up.', 'foreign-claim': 'Find it by its MAC address and take the address away from it.',
       'pool-empty': 'Requests are answered with 503. Check the servers and the health check.', 'member-down': 'The others take its traffic. Check the server.', 'certificate-expiring': 'Put the renewed one in its place; no connection is cut.',
       'certificate-expired': 'Clients refuse it. Put a new one in its place.', 'destination-failing': 'Check its address and the network, then send it a test.',
@@ -247,6 +249,7 @@ export const en = {
   node: {
     note: 'Every node keeps the whole configuration and takes changes. A witness votes but never holds a VIP.',
     leader: 'Leader', leaderHint: 'Leads the Raft cluster', follower: 'Follower', learner: 'Not voting yet', witness: 'Witness', self: 'this node',
+    storage: { stalled: 'Storage stalled', failing: 'Storage failing' },
     unreachable: 'Unreachable', degraded: 'Degraded', behind: 'Catching up', fit: 'Fit',
     revision: 'In force', lag: 'Log lag', raft: 'Raft', position: 'Log position', heard: 'Last heard', ago: '{{span}} ago', never: 'never',
     paths: 'Networks', pathsHint: 'Heartbeats go over every network that this node and the other one have in common: round trip, or for how long it is dead.',

@@ -164,6 +164,7 @@ export const ko: Translation = {
     what: {
       'no-quorum': '노드 {{object}}에 쿼럼이 없습니다.', 'witness-gone': '위트니스 {{object}}에 연결할 수 없습니다.', 'node-gone': '노드 {{object}}에 연결할 수 없습니다.', 'node-lagging': '노드 {{object}}이(가) 클러스터보다 뒤처져 있습니다.',
       'node-degraded': '노드 {{object}}의 기능이 저하되었습니다.', 'workers-missing': '노드 {{object}}의 프록시 워커가 부족합니다.', 'fence-missing': '노드 {{object}}에 펜스가 없어 VIP를 보유할 수 없습니다.',
+      'storage-failing': '노드 {{object}}이(가) 스토리지에 쓸 수 없습니다.',
       'disk-full': '노드 {{object}}의 디스크가 거의 찼습니다.', 'clock-off': '시계가 어긋났습니다: {{object}}.', 'vip-unheld': 'VIP {{object}}을(를) 보유한 노드가 없습니다.', 'foreign-claim': '다른 장비가 VIP {{object}}의 주소를 사용하고 있습니다.',
       'pool-empty': '풀 {{object}}에 정상 멤버가 없습니다.', 'member-down': '멤버 {{object}}이(가) 다운되었습니다.', 'certificate-expiring': '인증서 {{object}}이(가) 곧 만료됩니다.', 'certificate-expired': '인증서 {{object}}이(가) 만료되었습니다.',
       'discovery-failing': '멤버 {{object}}의 DNS 이름을 조회할 수 없습니다.',
@@ -172,6 +173,7 @@ export const ko: Translation = {
     next: {
       'no-quorum': '과반의 노드를 복구하거나 노드 간 네트워크를 확인하십시오.', 'witness-gone': '노드가 하나 더 멈추면 쿼럼을 잃습니다. 전원, 네트워크, haechi 서비스를 확인하십시오.',
       'node-gone': '전원, 네트워크, haechi 서비스를 확인하십시오.', 'node-lagging': '디스크와 네트워크, 해당 노드의 로그를 확인하십시오.', 'node-degraded': '원인을 해소하면 자동으로 복구됩니다.',
+      'storage-failing': '디스크 상태와 남은 공간을 확인하십시오.',
       'workers-missing': '로그에서 원인을 확인한 뒤 노드를 다시 시작하십시오.', 'fence-missing': 'haechi 서비스의 권한과 커널의 nf_tables를 확인하십시오.', 'disk-full': '데이터 디렉터리가 있는 파일 시스템의 공간을 확보하십시오.',
       'clock-off': '노드의 시각 동기화(NTP)를 확인하십시오.', 'vip-unheld': '정상 노드가 있는지, 인터페이스가 연결되어 있는지 확인하십시오.', 'foreign-claim': 'MAC 주소로 장비를 찾아 주소를 회수하십시오.',
       'pool-empty': '요청에 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.', 'member-down': '다른 멤버가 트래픽을 처리합니다. 서버를 확인하십시오.', 'certificate-expiring': '갱신한 인증서로 교체하십시오. 연결은 끊기지 않습니다.',
@@ -244,6 +246,7 @@ export const ko: Translation = {
   node: {
     note: '모든 노드가 전체 구성을 보관하고 변경을 받습니다. 위트니스는 투표만 하며 VIP를 보유하지 않습니다.',
     leader: '리더', leaderHint: 'Raft 클러스터의 리더', follower: '팔로워', learner: '투표 전', witness: '위트니스', self: '현재 노드',
+    storage: { stalled: '스토리지 멈춤', failing: '스토리지 오류' },
     unreachable: '연결 불가', degraded: '기능 저하', behind: '동기화 중', fit: '정상',
     revision: '적용 리비전', lag: '로그 지연', raft: 'Raft', position: '로그 위치', heard: '마지막 수신', ago: '{{span}} 전', never: '없음',
     paths: '네트워크', pathsHint: '하트비트는 두 노드가 함께 속한 모든 네트워크로 전송됩니다. 왕복 시간 또는 끊긴 시간을 표시합니다.',

@@ -409,6 +409,7 @@ export const api: Templates = {
   'No release waits for a restart on this machine': '재시작을 기다리는 릴리스가 없습니다.',
   'The release could not be taken back: <reason>': '릴리스를 되돌리지 못했습니다: <reason>',
   'it was taken back before it was started': '시작하기 전에 되돌림',
+  'The storage of this node is stalled. Try again later, or ask another node': '이 노드의 스토리지가 멈췄습니다. 나중에 다시 시도하거나 다른 노드에 요청하십시오.',
   'The data partition is too full for this release: it has <size>, and <free> have to stay free; <now> are. Give the machine a larger disk and restart it (the partition grows by itself), or remove old support bundles': '데이터 파티션의 공간이 부족합니다. 릴리스 크기는 <size>, 남겨야 할 공간은 <free>, 현재 남은 공간은 <now>입니다. 더 큰 디스크를 연결하고 재시작하거나(파티션은 자동으로 커집니다) 오래된 지원 번들을 삭제하십시오.',
 
   // Refusals of the replicated state.
