@@ -2,6 +2,8 @@
 # Needs a C compiler, and a lab made for it (another --name than one that is up).
 drill: stalled-holder
 runs: 10
+load:
+  clients: 20
 faults:
   - kind: stalled-disk
     target: holder

@@ -2738,7 +2738,7 @@ export interface paths {
                 content: {
                     "application/json": {
                         /** @enum {unknown} */
-                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
+                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing";
                         /** @description As GET /alarms has it: a name; of members `pool/member`. */
                         object: string;
                         /** @default  */
@@ -2804,7 +2804,7 @@ export interface paths {
                 content: {
                     "application/json": {
                         /** @enum {unknown} */
-                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
+                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing";
                         /** @description As GET /alarms has it: a name; of members `pool/member`. */
                         object?: string;
                         /** @description Until then nobody is told; at most 30 days. */
@@ -2824,7 +2824,7 @@ export interface paths {
                         "application/json": {
                             id: string;
                             /** @enum {unknown} */
-                            condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
+                            condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing";
                             /** @description Empty: of all objects. */
                             object: string;
                             /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
@@ -8628,6 +8628,11 @@ export interface components {
                 lastHeardAgoMs: number;
                 roundTripMs: number;
             }[];
+            /** @description Absent while its storage works. failing: writes end with an error, as on a full disk. */
+            storage?: {
+                state: "stalled" | "failing";
+                forMs: number;
+            };
             matchIndex: number | null;
             report: {
                 id: string;
@@ -8639,7 +8644,7 @@ export interface components {
                 degraded: string;
                 troubles?: {
                     /** @enum {unknown} */
-                    condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
+                    condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing";
                     object: string;
                     /** @enum {unknown} */
                     severity: "info" | "warning" | "critical";
@@ -8830,7 +8835,7 @@ export interface components {
         AlarmsView: {
             present: {
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing";
                 object: string;
                 /** @enum {unknown} */
                 severity: "info" | "warning" | "critical";
@@ -8851,7 +8856,7 @@ export interface components {
             }[];
             recent: {
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing";
                 object: string;
                 /** @enum {unknown} */
                 severity: "info" | "warning" | "critical";
@@ -8873,7 +8878,7 @@ export interface components {
             silences: {
                 id: string;
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing";
                 /** @description Empty: of all objects. */
                 object: string;
                 /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
