@@ -51,6 +51,7 @@ export const checks: readonly CommandStep[] = [
   { name: 'types: node', argv: [bin('tsc'), '--noEmit'] },
   { name: 'types: console', argv: [bin('tsc'), '--noEmit', '-p', 'webui'] },
   { name: 'lint', argv: [bin('oxlint'), '--quiet'] },
+  { name: 'format', argv: [bin('oxfmt'), '--check'] },
   { name: 'dead code', argv: [bin('knip'), '--no-progress'] },
 ]
 
