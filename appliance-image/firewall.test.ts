@@ -65,23 +65,39 @@ onHosts('open is what Haechi listens on, and nothing else', async (t) => {
   t.is(rules.split(group).length, 3)
   const marked = rules.replaceAll(group, 'socket mark 1')
   // Twice: it is loaded again whenever somebody asks for it.
-  for (let time = 0; time < 2; time++) t.deepEqual(await run([...inside, 'nft', '-f', '-'], marked), { code: 0, output: '' })
+  for (let time = 0; time < 2; time++)
+    t.deepEqual(await run([...inside, 'nft', '-f', '-'], marked), { code: 0, output: '' })
 
-  const listening = spawn(inside[0]!, [...inside.slice(1), process.execPath, '--input-type=module', '-e', server], { stdio: ['pipe', 'pipe', 'inherit'] })
+  const listening = spawn(inside[0]!, [...inside.slice(1), process.execPath, '--input-type=module', '-e', server], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  })
   t.teardown(() => listening.kill('SIGKILL'))
   await once(listening.stdout, 'data')
-  const found = JSON.parse(await hosts.script('client', client(`{
+  const found = JSON.parse(
+    await hosts.script(
+      'client',
+      client(`{
     own: await tcp(8000, { ...patient, localPort: 40000 }),
     again: await tcp(8000, { ...patient, localPort: 40000 }),
     own6: await tcp(8000, { ...patient, host: 'fd77::1' }),
     datagram: await udp(8053, 8000),
     other: await tcp(9000), other6: await tcp(9000, { host: 'fd77::1' }), otherDatagram: await udp(9053), nobody: await tcp(9999), ssh: await tcp(22),
-  }`))) as unknown
+  }`),
+    ),
+  ) as unknown
   t.deepEqual(found, {
-    own: 'open', again: 'open', own6: 'open', datagram: 'open',
-    other: 'silent', other6: 'silent', otherDatagram: 'silent', nobody: 'silent', ssh: 'silent',
+    own: 'open',
+    again: 'open',
+    own6: 'open',
+    datagram: 'open',
+    other: 'silent',
+    other6: 'silent',
+    otherDatagram: 'silent',
+    nobody: 'silent',
+    ssh: 'silent',
   })
-  for (const address of ['10.77.0.1', 'fd77::1']) await until(`an answer to a ping from ${address}`, () => hosts.answers(address, true))
+  for (const address of ['10.77.0.1', 'fd77::1'])
+    await until(`an answer to a ping from ${address}`, () => hosts.answers(address, true))
 
   // As ssh.service does when it starts.
   t.is((await run([...inside, 'nft', 'add', 'element', 'inet', 'haechi-firewall', 'open-tcp', '{ 22 }'])).code, 0)

@@ -19,31 +19,52 @@ const services = globSync(join(unitFolder, '*.service'))
 /** Cells of the rows of a table in the docs, by its first heading. */
 function rowsOf(heading: string): string[][] {
   const [, table = ''] = new RegExp(`^\\| ${heading} \\|.*\\n\\|[-|]+\\n((?:\\|.*\\n)+)`, 'm').exec(docs) ?? []
-  return table.trim().split('\n').map((row) => row.split('|').slice(1, -1).map((cell) => cell.trim()))
+  return table
+    .trim()
+    .split('\n')
+    .map((row) =>
+      row
+        .split('|')
+        .slice(1, -1)
+        .map((cell) => cell.trim()),
+    )
 }
 const withSystemd = skipIf(test, whyNoPrograms('systemd-analyze'))
 
 withSystemd('systemd understands the units', async (t) => {
   // The empty part at the end stands for the usual folders, where Debian's own units are.
-  const { stderr } = await run('systemd-analyze', ['verify', '--man=no', ...units], { env: { ...process.env, SYSTEMD_UNIT_PATH: `${unitFolder}:` } }).catch((error: { stderr: string }) => error)
+  const { stderr } = await run('systemd-analyze', ['verify', '--man=no', ...units], {
+    env: { ...process.env, SYSTEMD_UNIT_PATH: `${unitFolder}:` },
+  }).catch((error: { stderr: string }) => error)
   // The programs are in the image, not here.
   const faults = stderr.split('\n').filter((line) => line !== '' && !/is not executable: No such file/.test(line))
-  t.deepEqual(faults.filter((line) => /haechi|var\.mount/.test(line)), [])
+  t.deepEqual(
+    faults.filter((line) => /haechi|var\.mount/.test(line)),
+    [],
+  )
 })
 
 withSystemd('what the network reaches is shut in', async (t) => {
   // As `systemd-analyze security` counts: 0 is the best, 10 the worst; most of Debian's services have more than 9.
-  for (const [unit, most] of [['haechi', 3.2], ['haechi-join', 2], ['haechi-menu@', 2.5]] as const) {
-    const { stdout } = await run('systemd-analyze', ['security', '--offline=yes', '--no-pager', join(unitFolder, `${unit}.service`)], {
-      env: { ...process.env, SYSTEMD_UNIT_PATH: `${unitFolder}:` },
-    })
+  for (const [unit, most] of [
+    ['haechi', 3.2],
+    ['haechi-join', 2],
+    ['haechi-menu@', 2.5],
+  ] as const) {
+    const { stdout } = await run(
+      'systemd-analyze',
+      ['security', '--offline=yes', '--no-pager', join(unitFolder, `${unit}.service`)],
+      { env: { ...process.env, SYSTEMD_UNIT_PATH: `${unitFolder}:` } },
+    )
     const exposure = Number(/Overall exposure level for \S+: ([\d.]+)/.exec(stdout)?.[1])
     t.true(exposure <= most, `${unit}: ${exposure}\n${stdout}`)
   }
 })
 
 test('every unit runs as the docs say, and nothing as root without a reason there', (t) => {
-  const told = new Map(rowsOf('unit').map(([unit = '', user = '', , why = '']) => [unit.replaceAll('`', ''), { user, why }]))
+  const told = new Map(
+    rowsOf('unit').map(([unit = '', user = '', , why = '']) => [unit.replaceAll('`', ''), { user, why }]),
+  )
   for (const file of services) {
     const name = basename(file, '.service')
     const user = /^User=(.*)$/m.exec(readFileSync(file, 'utf8'))?.[1] ?? 'root'
@@ -52,18 +73,32 @@ test('every unit runs as the docs say, and nothing as root without a reason ther
     t.is(/^`?([\w-]+)/.exec(row?.user ?? '')?.[1], user, name)
     t.true((row?.why ?? '').length > 20, `${name}: why?`)
   }
-  for (const name of told.keys()) t.true(name === 'ssh' || services.some((file) => basename(file, '.service') === name), `${name} is in the docs, but there is no such unit`)
+  for (const name of told.keys())
+    t.true(
+      name === 'ssh' || services.some((file) => basename(file, '.service') === name),
+      `${name} is in the docs, but there is no such unit`,
+    )
 })
 
 test('bug: whoever had broken into the node became root through the menu, which ran as the same user', (t) => {
   const userOf = (file: string): string => /^User=(.*)$/m.exec(readFileSync(file, 'utf8'))?.[1] ?? 'root'
-  const opensConsole = services.filter((file) => /^SupplementaryGroups=.*\bhaechi-console\b/m.test(readFileSync(file, 'utf8')))
-  t.deepEqual(opensConsole.map((file) => basename(file)), ['haechi-menu@.service'])
+  const opensConsole = services.filter((file) =>
+    /^SupplementaryGroups=.*\bhaechi-console\b/m.test(readFileSync(file, 'utf8')),
+  )
+  t.deepEqual(
+    opensConsole.map((file) => basename(file)),
+    ['haechi-menu@.service'],
+  )
   const user = userOf(opensConsole[0]!)
-  t.deepEqual(services.filter((file) => userOf(file) === user), opensConsole)
+  t.deepEqual(
+    services.filter((file) => userOf(file) === user),
+    opensConsole,
+  )
   t.regex(read('usr/lib/sysusers.d/haechi.conf'), new RegExp(`^u ${user} \\d+ `, 'm'))
   // Neither does it run what the node may have compiled for it.
-  const [, cache] = /^Environment=NODE_COMPILE_CACHE=(.*)$/m.exec(read('usr/lib/systemd/system/haechi-menu@.service.d/memory.conf')) ?? []
+  const [, cache] =
+    /^Environment=NODE_COMPILE_CACHE=(.*)$/m.exec(read('usr/lib/systemd/system/haechi-menu@.service.d/memory.conf')) ??
+    []
   t.notRegex(read('usr/lib/tmpfiles.d/haechi.conf'), new RegExp(`^R ${cache} `, 'm'))
 })
 
@@ -100,7 +135,8 @@ test('bug: a machine that waited to join was never marked good, so that its thir
 test('bug: a power cut while the host key of ssh was new left an empty one, and ssh never started again', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-ssh-'))
   t.teardown(() => rmSync(folder, { recursive: true }))
-  const [, command = ''] = /^ExecStartPre=\/bin\/sh -ec '(.*)'$/m.exec(read('usr/lib/systemd/system/ssh.service.d/haechi.conf')) ?? []
+  const [, command = ''] =
+    /^ExecStartPre=\/bin\/sh -ec '(.*)'$/m.exec(read('usr/lib/systemd/system/ssh.service.d/haechi.conf')) ?? []
   const start = () => run('sh', ['-ec', command.replace('/data/appliance/ssh', folder)])
   const key = join(folder, 'host_ed25519')
   writeFileSync(key, '')
@@ -116,7 +152,10 @@ test('the ports in the docs are those that the product opens', (t) => {
   t.deepEqual(ports, [String(nodePort), String(apiPort), 'those of the listeners', '179', '3784', '22'])
   // No port of the product is in the rules: they ask for its sockets. What they name are other programs' answers.
   const firewall = read('usr/share/haechi/firewall.nft').replaceAll(/#.*/g, '')
-  t.deepEqual([...firewall.matchAll(/dport ([\d{][^}\n]*?) /g)].map(([, port]) => port), ['68', '546'])
+  t.deepEqual(
+    [...firewall.matchAll(/dport ([\d{][^}\n]*?) /g)].map(([, port]) => port),
+    ['68', '546'],
+  )
   t.true(read('usr/lib/systemd/system/ssh.service.d/haechi.conf').includes('open-tcp { 22 }'))
 })
 

@@ -20,16 +20,22 @@ interface ReleaseOptions {
   readonly anyPackages?: boolean
 }
 
-const optionsOf = ({ release, overlay, anyPackages }: ReleaseOptions): BuildOptions => ({ version: release, overlay, anyPackages })
+const optionsOf = ({ release, overlay, anyPackages }: ReleaseOptions): BuildOptions => ({
+  version: release,
+  overlay,
+  anyPackages,
+})
 
 releaseOptions(program.command('build'))
   .description('build the image (the first time a few minutes, later less than one)')
   .addOption(new Option('--format <format...>', 'what to make').choices(formats).default(['qcow2']))
   .option('--bundle', 'the update bundle, too')
-  .action(async ({ format, bundle, ...rest }: ReleaseOptions & { readonly format: Format[]; readonly bundle?: boolean }) => {
-    const { buildImage } = await import('./build/image.ts')
-    await buildImage([...new Set(format)], bundle ?? false, optionsOf(rest))
-  })
+  .action(
+    async ({ format, bundle, ...rest }: ReleaseOptions & { readonly format: Format[]; readonly bundle?: boolean }) => {
+      const { buildImage } = await import('./build/image.ts')
+      await buildImage([...new Set(format)], bundle ?? false, optionsOf(rest))
+    },
+  )
 
 releaseOptions(program.command('bundle'))
   .description('build the signed update bundle')
@@ -79,7 +85,11 @@ program
   .option('--timeout <seconds>', 'give up after this time, not counting waits for a busy processor', '600')
   .action(async (image: string | undefined, options: { until?: string; firmware: string; timeout: string }) => {
     const { bootImage } = await import('./boot/smoke.ts')
-    await bootImage(image, { until: options.until, uefi: options.firmware === 'uefi', timeoutSeconds: Number(options.timeout) })
+    await bootImage(image, {
+      until: options.until,
+      uefi: options.firmware === 'uefi',
+      timeoutSeconds: Number(options.timeout),
+    })
   })
 
 // Tests may import the product, and not the other way round: the process becomes theirs.
@@ -94,7 +104,12 @@ for (const [name, description] of [
     .allowUnknownOption()
     .allowExcessArguments()
     .action((_options: unknown, command: Command) => {
-      process.execve?.(process.execPath, [process.execPath, fileURLToPath(new URL('../cluster-tests/image/main.ts', import.meta.url)), name, ...command.args])
+      process.execve?.(process.execPath, [
+        process.execPath,
+        fileURLToPath(new URL('../cluster-tests/image/main.ts', import.meta.url)),
+        name,
+        ...command.args,
+      ])
     })
 }
 

@@ -41,12 +41,15 @@ async function run(name: string, steps: readonly Step[], seed = 1): Promise<void
     await runStep(step, report)
     if (steps !== checks) console.log(`time     ${step.name}: ${secondsSince(stepBeganMs)}`)
   }
-  console.log(`time     ${name}: ${secondsSince(beganMs)}${steps === checks ? '' : `, HAECHI_SEED=${process.env['HAECHI_SEED']}`}`)
+  console.log(
+    `time     ${name}: ${secondsSince(beganMs)}${steps === checks ? '' : `, HAECHI_SEED=${process.env['HAECHI_SEED']}`}`,
+  )
 }
 
 if (checksOnly) await run('checks', checks)
 else if (args.length > 0) await run('total', [{ name: 'test files', files: args, concurrency: 2 }])
-else for (const tier of chosenTiers) await run(`${tier} tier`, stepsOf(tier), tier === 'long' ? randomInt(2, 2 ** 31) : 1)
+else
+  for (const tier of chosenTiers) await run(`${tier} tier`, stepsOf(tier), tier === 'long' ? randomInt(2, 2 ** 31) : 1)
 
 report.printSummary()
 process.exitCode = report.failures === 0 ? 0 : 1

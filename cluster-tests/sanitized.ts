@@ -15,26 +15,39 @@ const folder = mkdtempSync(join(tmpdir(), 'haechi-sanitized-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1))
 
-for (const name of ['package.json', 'tsconfig.json', 'ava.config.js', 'node', 'consensus', 'vip', 'cluster-tests']) cpSync(join(root, name), join(folder, name), { recursive: true })
+for (const name of ['package.json', 'tsconfig.json', 'ava.config.js', 'node', 'consensus', 'vip', 'cluster-tests'])
+  cpSync(join(root, name), join(folder, name), { recursive: true })
 symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
 const reports = join(folder, 'reports')
 mkdirSync(reports)
 
-const { build } = createRequire(import.meta.url)('../node/proxy/transport/uring/build.cjs') as { build(include: string, output: string, more: readonly string[]): string }
-const fault = build(join(dirname(dirname(process.execPath)), 'include/node'), join(folder, 'node/proxy/transport/uring/ring.node'), ['-fsanitize=address,undefined', '-g', '-fno-omit-frame-pointer'])
+const { build } = createRequire(import.meta.url)('../node/proxy/transport/uring/build.cjs') as {
+  build(include: string, output: string, more: readonly string[]): string
+}
+const fault = build(
+  join(dirname(dirname(process.execPath)), 'include/node'),
+  join(folder, 'node/proxy/transport/uring/ring.node'),
+  ['-fsanitize=address,undefined', '-g', '-fno-omit-frame-pointer'],
+)
 if (fault !== '') {
   console.error(`the addon could not be built: ${fault}`)
   process.exit(1)
 }
 
-const libraries = ['libasan.so', 'libubsan.so'].map((name) => spawnSync('cc', [`-print-file-name=${name}`], { encoding: 'utf8' }).stdout.trim())
+const libraries = ['libasan.so', 'libubsan.so'].map((name) =>
+  spawnSync('cc', [`-print-file-name=${name}`], { encoding: 'utf8' }).stdout.trim(),
+)
 const tests = spawn(process.execPath, ['node_modules/.bin/ava', '--timeout=120s', ...files], {
   cwd: folder,
   stdio: ['ignore', 'pipe', 'inherit'],
   env: {
-    ...process.env, FORCE_COLOR: '0', HAECHI_TRANSPORT: 'io_uring', LD_PRELOAD: libraries.join(':'),
+    ...process.env,
+    FORCE_COLOR: '0',
+    HAECHI_TRANSPORT: 'io_uring',
+    LD_PRELOAD: libraries.join(':'),
     // What V8 keeps until the end is no leak.
-    ASAN_OPTIONS: `detect_leaks=0:halt_on_error=0:log_path=${reports}/address`, UBSAN_OPTIONS: `print_stacktrace=1:log_path=${reports}/undefined`,
+    ASAN_OPTIONS: `detect_leaks=0:halt_on_error=0:log_path=${reports}/address`,
+    UBSAN_OPTIONS: `print_stacktrace=1:log_path=${reports}/undefined`,
   },
 })
 let output = ''
@@ -42,6 +55,14 @@ tests.stdout.on('data', (data: Buffer) => (output += data.toString()))
 const code = await new Promise<number | null>((resolve) => tests.on('close', resolve))
 const found = readdirSync(reports)
 for (const name of found) console.log(readFileSync(join(reports, name), 'utf8').slice(0, 10_000))
-console.log(code === 0 && found.length === 0 ? output.trim().split('\n').at(-1) : output.split('\n').filter((line) => !/^\s*✔/.test(line)).join('\n').slice(-10_000))
+console.log(
+  code === 0 && found.length === 0
+    ? output.trim().split('\n').at(-1)
+    : output
+        .split('\n')
+        .filter((line) => !/^\s*✔/.test(line))
+        .join('\n')
+        .slice(-10_000),
+)
 console.log(found.length === 0 ? 'no report of a sanitizer' : `${found.length} processes with reports of sanitizers`)
 process.exitCode = code === 0 && found.length === 0 ? 0 : 1

@@ -50,7 +50,11 @@ export async function createAuthority(clusterId: string): Promise<CertificateAut
 /** A new key and a signing request for it. The names in the request are for people only; the signer ignores them. */
 export async function createRequest(id: string): Promise<{ readonly csrPem: string; readonly keyPem: string }> {
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
-  const csr = await x509.Pkcs10CertificateRequestGenerator.create({ name: [{ CN: [id] }], keys, signingAlgorithm: algorithm })
+  const csr = await x509.Pkcs10CertificateRequestGenerator.create({
+    name: [{ CN: [id] }],
+    keys,
+    signingAlgorithm: algorithm,
+  })
   return { csrPem: `${csr.toString('pem')}\n`, keyPem: await privatePem(keys.privateKey) }
 }
 
@@ -66,7 +70,8 @@ export async function issue(authority: CertificateAuthority, csrPem: string, pee
     throw new Error('the certificate signing request is malformed')
   }
   const key = csr.publicKey.algorithm as { name: string; namedCurve?: string }
-  if (key.name !== 'ECDSA' || key.namedCurve !== 'P-256') throw new Error('the certificate signing request is not for an EC P-256 key')
+  if (key.name !== 'ECDSA' || key.namedCurve !== 'P-256')
+    throw new Error('the certificate signing request is not for an EC P-256 key')
   let proven = false
   try {
     proven = await csr.verify()

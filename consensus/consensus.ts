@@ -3,7 +3,17 @@
  * Consensus knows bytes and peers, nothing of load balancing or of VIPs.
  */
 import type { Preference } from './core/options.ts'
-import type { Entry, Membership, NodeId, NodeRole, Peer, Role, SnapshotMeta, Timing, TimingProfile } from './core/types.ts'
+import type {
+  Entry,
+  Membership,
+  NodeId,
+  NodeRole,
+  Peer,
+  Role,
+  SnapshotMeta,
+  Timing,
+  TimingProfile,
+} from './core/types.ts'
 import type { PathStatus } from './transport/paths.ts'
 import type { Versions } from './versions.ts'
 
@@ -83,7 +93,14 @@ export interface ConsensusStatus {
 }
 
 /** Expected failures of a proposal. `retry-safe`: it is certain that the entry was not and will not be committed. */
-export type ProposeErrorCode = 'no-leader' | 'not-leader' | 'timeout' | 'too-large' | 'overloaded' | 'stopped' | 'lost'
+export type ProposeErrorCode =
+  | 'no-leader'
+  | 'not-leader'
+  | 'timeout'
+  | 'too-large'
+  | 'overloaded'
+  | 'stopped'
+  | 'lost'
   /** The leader runs an older version, which does not know such a request. */
   | 'not-supported'
   /** A membership change that is not allowed, such as removing the last voter. */
@@ -130,7 +147,9 @@ export interface ConsensusHooks {
   gossip(from: NodeId, data: Uint8Array): void
   /** A machine without a certificate presented a join request over TLS (`join` in `transport/`). Returns the response
    *  body, or an error text for the joiner. Absent on a witness. */
-  join?(request: JoinRequest): Promise<{ readonly ok: true; readonly response: JoinResponse } | { readonly ok: false; readonly error: string }>
+  join?(
+    request: JoinRequest,
+  ): Promise<{ readonly ok: true; readonly response: JoinResponse } | { readonly ok: false; readonly error: string }>
 }
 
 export interface JoinRequest {

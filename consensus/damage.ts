@@ -44,7 +44,8 @@ export function readRepairMarker(directory: string): RepairMarker | undefined {
   const text = (field: unknown, otherwise: string) => (typeof field === 'string' ? field : otherwise)
   const name = text(aside, '')
   return {
-    reason: text(reason, 'not known any more'), since: text(since, ''),
+    reason: text(reason, 'not known any more'),
+    since: text(since, ''),
     aside: name.startsWith(asidePrefix) && !name.includes('/') ? name : `${asidePrefix}unknown`,
   }
 }
@@ -72,9 +73,15 @@ export async function setAside(directory: string, marker: RepairMarker): Promise
 
 /** Makes the empty log of a node that the cluster has made a learner, and ends the repair. */
 export async function beginAnew(
-  directory: string, owner: OwnerRecord, start: { readonly index: number; readonly term: number; readonly membership: Membership },
+  directory: string,
+  owner: OwnerRecord,
+  start: { readonly index: number; readonly term: number; readonly membership: Membership },
 ): Promise<void> {
-  await rewriteIdentity(directory, { ...loadIdentity(directory), membership: start.membership, demotedAtIndex: start.index })
+  await rewriteIdentity(directory, {
+    ...loadIdentity(directory),
+    membership: start.membership,
+    demotedAtIndex: start.index,
+  })
   const fresh = join(directory, 'log.new')
   await rm(fresh, { recursive: true, force: true })
   await createLog(fresh, owner, { term: start.term, vote: '' }, [])
@@ -109,10 +116,12 @@ export class MemberMemory {
     const text = JSON.stringify(membership)
     if (text === this.#written || membership.voters.length === 0) return
     this.#written = text
-    this.#writing = this.#writing.then(() => replaceFile(this.#directory, membersFile, `${text}\n`)).catch(() => {
-      // A full disk, mostly, which is named elsewhere: the next change is the next attempt.
-      this.#written = ''
-    })
+    this.#writing = this.#writing
+      .then(() => replaceFile(this.#directory, membersFile, `${text}\n`))
+      .catch(() => {
+        // A full disk, mostly, which is named elsewhere: the next change is the next attempt.
+        this.#written = ''
+      })
   }
 
   /** Resolves when nothing is being written. */

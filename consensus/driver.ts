@@ -6,7 +6,15 @@
  * no heartbeat. Rule numbers are those of the design's safety rules.
  */
 import type {
-  Consensus, ConsensusHooks, ConsensusOptions, ConsensusStatus, Lease, Outcome, PeerStatus, ProposeResult, ReadIndexResult,
+  Consensus,
+  ConsensusHooks,
+  ConsensusOptions,
+  ConsensusStatus,
+  Lease,
+  Outcome,
+  PeerStatus,
+  ProposeResult,
+  ReadIndexResult,
 } from './consensus.ts'
 import { find, isMembership } from './core/membership.ts'
 import { Claims } from './core/claims.ts'
@@ -16,7 +24,15 @@ import type { Probe } from './core/succession.ts'
 import { longestPromiseMs, timingOf, unhurried } from './core/timing.ts'
 import { balancedTiming } from './core/types.ts'
 import type {
-  Entry, HardState, Message, NodeId, Peer, PeerMessage, Ready, SnapshotMeta, TimingProfile,
+  Entry,
+  HardState,
+  Message,
+  NodeId,
+  Peer,
+  PeerMessage,
+  Ready,
+  SnapshotMeta,
+  TimingProfile,
 } from './core/types.ts'
 import { isValidClaim } from './core/validate.ts'
 import { DynamicQuorum } from './dynamic-quorum.ts'
@@ -58,7 +74,13 @@ interface Bundle {
   commitIndex: number
 }
 
-const emptyBundle = (): Bundle => ({ hardState: undefined, append: [], install: undefined, messages: [], commitIndex: 0 })
+const emptyBundle = (): Bundle => ({
+  hardState: undefined,
+  append: [],
+  install: undefined,
+  messages: [],
+  commitIndex: 0,
+})
 
 /** For tests: ends as a crash would. */
 export interface AbortableConsensus extends Consensus {
@@ -150,33 +172,63 @@ export class Driver implements AbortableConsensus {
     this.#ended = options.ended
     this.#storage = storage
     this.#raft = new Raft({
-      id: identity.id, timing: balancedTiming, promisedMs: longestPromiseMs, random: world.random, now: this.#clock.now(), hardState: storage.hardState,
-      membership: identity.membership, snapshot: storage.snapshot, entries: storage.takeLoaded(),
+      id: identity.id,
+      timing: balancedTiming,
+      promisedMs: longestPromiseMs,
+      random: world.random,
+      now: this.#clock.now(),
+      hardState: storage.hardState,
+      membership: identity.membership,
+      snapshot: storage.snapshot,
+      entries: storage.takeLoaded(),
       ...(identity.demotedAtIndex === undefined ? {} : { demotedAtIndex: identity.demotedAtIndex }),
     })
     const { voters } = this.#raft.membership
     this.#claims = new Claims({
-      self: identity.id, mayHold: identity.role === 'node', now: this.#clock.now(), life: 1 + Math.floor(world.random() * 2 ** 40), timing: () => this.#raft.timing,
+      self: identity.id,
+      mayHold: identity.role === 'node',
+      now: this.#clock.now(),
+      life: 1 + Math.floor(world.random() * 2 ** 40),
+      timing: () => this.#raft.timing,
       founder: this.#raft.membershipIndex === 1 && voters.length === 1 && voters[0]!.id === identity.id,
       anchorNames: (supportedMs, now) => this.#raft.anchorNames(supportedMs, now),
     })
     this.#quorum = new DynamicQuorum({
-      raft: this.#raft, clock: this.#clock, log: this.#log, network: () => this.#network,
+      raft: this.#raft,
+      clock: this.#clock,
+      log: this.#log,
+      network: () => this.#network,
       until: (condition, timeoutMs) => this.#until(condition, timeoutMs),
     })
     this.#members = new Members(this.#raft, options.fingerprint, identity)
     this.#snapshots = new Snapshots({
-      role: identity.role, raft: this.#raft, storage, clock: this.#clock, pump: () => this.#pump(), log: this.#log,
-      send: (message, payload) => this.#network.sendSnapshot(message, payload), failed: (error) => this.#fatal(error),
+      role: identity.role,
+      raft: this.#raft,
+      storage,
+      clock: this.#clock,
+      pump: () => this.#pump(),
+      log: this.#log,
+      send: (message, payload) => this.#network.sendSnapshot(message, payload),
+      failed: (error) => this.#fatal(error),
     })
     this.#proposals = new Proposals({
-      raft: this.#raft, clock: this.#clock, pump: () => this.#pump(), forward: (to, request) => this.#network.request(to, request),
+      raft: this.#raft,
+      clock: this.#clock,
+      pump: () => this.#pump(),
+      forward: (to, request) => this.#network.request(to, request),
     })
     this.#reads = new Reads({
-      raft: this.#raft, clock: this.#clock, pump: () => this.#pump(), request: (to, request) => this.#network.request(to, request),
+      raft: this.#raft,
+      clock: this.#clock,
+      pump: () => this.#pump(),
+      request: (to, request) => this.#network.request(to, request),
     })
     this.#feed = new Feed({
-      storage, clock: this.#clock, hooks: options.hooks, cached: (from, to, maxBytes) => this.#cache.range(from, to, maxBytes), failed: (error) => this.#fatal(error),
+      storage,
+      clock: this.#clock,
+      hooks: options.hooks,
+      cached: (from, to, maxBytes) => this.#cache.range(from, to, maxBytes),
+      failed: (error) => this.#fatal(error),
     })
   }
 
@@ -184,7 +236,8 @@ export class Driver implements AbortableConsensus {
   async start(connect: (parts: NetworkParts) => Network | Promise<Network>): Promise<void> {
     this.#network = await connect({
       join: this.#hooks.join,
-      mayConnect: (id) => (this.#started && !this.#retired ? this.#members.mayConnect(id, this.#clock.now()) : undefined),
+      mayConnect: (id) =>
+        this.#started && !this.#retired ? this.#members.mayConnect(id, this.#clock.now()) : undefined,
       handlers: {
         message: (message) => this.#step(message),
         gossip: (from, data) => this.#hooks.gossip(from, data),
@@ -230,7 +283,8 @@ export class Driver implements AbortableConsensus {
       const isIgnored = message.type === 'claim' && this.#raft.helpsNobody(now)
       if (!isIgnored && isValidClaim(message, this.#identity.id)) this.#claims.step(message, now)
     } else {
-      if (message.type === 'vote-reply' && message.granted) this.#claims.voted(message.from, message.term, message.hasPromised === true)
+      if (message.type === 'vote-reply' && message.granted)
+        this.#claims.voted(message.from, message.term, message.hasPromised === true)
       this.#raft.step(message, now)
     }
     this.#pump()
@@ -293,7 +347,11 @@ export class Driver implements AbortableConsensus {
     if (ready.lostMemory) void this.#lostMemory()
     if (ready.change !== undefined) {
       const { role, term, leader } = ready.change
-      this.#log('info', `${role} in term ${term}${leader === '' || role === 'leader' ? '' : ` of ${leader}`}`, { role, term, leader })
+      this.#log('info', `${role} in term ${term}${leader === '' || role === 'leader' ? '' : ` of ${leader}`}`, {
+        role,
+        term,
+        leader,
+      })
       this.#proposals.changed()
       this.#reads.changed()
     }
@@ -428,7 +486,8 @@ export class Driver implements AbortableConsensus {
       queue.waiting -= 1
       if (queue.waiting === 0) this.#loads.delete(message.to)
       // Only what is still this leadership's log may be sent in its name.
-      const current = this.#raft.role === 'leader' && this.#raft.term === message.term && !this.#stopped && !this.#retired
+      const current =
+        this.#raft.role === 'leader' && this.#raft.term === message.term && !this.#stopped && !this.#retired
       if (current && entries.length === message.count) this.#network.send({ ...message, entries })
     })
   }
@@ -510,7 +569,11 @@ export class Driver implements AbortableConsensus {
       return
     }
     // A lone voter renews with every look at the clock; a quarter of a heartbeat is often enough.
-    const isSame = before?.term === lease.term && before.alone === lease.alone && (before.names === lease.names || (before.names !== undefined && lease.names?.symmetricDifference(before.names).size === 0))
+    const isSame =
+      before?.term === lease.term &&
+      before.alone === lease.alone &&
+      (before.names === lease.names ||
+        (before.names !== undefined && lease.names?.symmetricDifference(before.names).size === 0))
     // (A shorter one always counts: the part of a whole lease that goes on as a claim may end earlier.)
     const gainedMs = lease.untilMs - (before?.untilMs ?? 0)
     if (isSame && gainedMs >= 0 && gainedMs < this.#raft.timing.heartbeatMs / 4) return
@@ -575,7 +638,8 @@ export class Driver implements AbortableConsensus {
   }
 
   readIndex(): Promise<ReadIndexResult> {
-    if (this.#stopped || this.#retired || this.#stopping !== undefined) return Promise.resolve({ ok: false, code: 'stopped', detail: 'this node is stopping' })
+    if (this.#stopped || this.#retired || this.#stopping !== undefined)
+      return Promise.resolve({ ok: false, code: 'stopped', detail: 'this node is stopping' })
     return this.#reads.read()
   }
 
@@ -590,7 +654,8 @@ export class Driver implements AbortableConsensus {
   }
 
   #submit(request: ProposalRequest): Promise<ProposeResult> {
-    if (this.#stopped || this.#stopping !== undefined) return Promise.resolve(refusal('stopped', true, 'this node is stopping'))
+    if (this.#stopped || this.#stopping !== undefined)
+      return Promise.resolve(refusal('stopped', true, 'this node is stopping'))
     return this.#proposals.submit(request, true)
   }
 
@@ -604,7 +669,8 @@ export class Driver implements AbortableConsensus {
       this.#log('info', `${from} asks to hand over${request.to === '' ? '' : ` to ${request.to}`}`)
       return this.#hooks.transferRequested(request.to, 'asked', request.what ?? '')
     }
-    if (this.#stopped || this.#retired || this.#stopping !== undefined) return refusal('not-leader', true, 'this node is stopping')
+    if (this.#stopped || this.#retired || this.#stopping !== undefined)
+      return refusal('not-leader', true, 'this node is stopping')
     if (request.type === 'anchor') return this.#quorum.serve(from, request.override)
     if (request.type === 'read-index') return this.#reads.serve()
     if (request.type === 'repair') return this.#repair(from, request.fingerprint)
@@ -623,10 +689,14 @@ export class Driver implements AbortableConsensus {
   async #repair(from: NodeId, fingerprint: string): Promise<RepairReply> {
     const peer = find(this.#raft.membership, from)
     if (this.#raft.role !== 'leader') return { ok: false, code: 'not-leader', detail: 'leadership has just changed' }
-    if (peer === undefined || (peer.fingerprint ?? fingerprint) !== fingerprint) return { ok: false, code: 'not-a-member', detail: `${from} is no member of the cluster any more` }
-    this.#log('warn', `${from} has lost its log and is to be repaired: it loses its vote until it has caught up`, { peer: from })
+    if (peer === undefined || (peer.fingerprint ?? fingerprint) !== fingerprint)
+      return { ok: false, code: 'not-a-member', detail: `${from} is no member of the cluster any more` }
+    this.#log('warn', `${from} has lost its log and is to be repaired: it loses its vote until it has caught up`, {
+      peer: from,
+    })
     const result = await this.#proposals.submit({ type: 'demote', peer }, false)
-    if (!result.ok) return { ok: false, code: result.code === 'invalid' ? 'invalid' : 'not-leader', detail: result.detail }
+    if (!result.ok)
+      return { ok: false, code: result.code === 'invalid' ? 'invalid' : 'not-leader', detail: result.detail }
     const { index, term } = result
     return { ok: true, index, term: Math.max(term, this.#raft.term), membership: this.#storage.membershipAt(index) }
   }
@@ -641,15 +711,17 @@ export class Driver implements AbortableConsensus {
     const { term } = this.#raft
     this.#transferring = true
     try {
-      if (!await this.#couldWin(target.to)) {
-        if (this.#raft.role !== 'leader' || this.#raft.term !== term) return { ok: false, detail: 'leadership changed by itself' }
+      if (!(await this.#couldWin(target.to))) {
+        if (this.#raft.role !== 'leader' || this.#raft.term !== term)
+          return { ok: false, detail: 'leadership changed by itself' }
         return { ok: false, detail: `${target.to} could not win an election: too few voters can write to their disks` }
       }
       // What is held by claims stays where it is, whoever leads.
       if (this.#claims.isWhole) {
         if (this.#hooks.leaving !== undefined) {
           await this.#hooks.leaving()
-          if (this.#raft.role !== 'leader' || this.#raft.term !== term) return { ok: false, detail: 'leadership changed by itself' }
+          if (this.#raft.role !== 'leader' || this.#raft.term !== term)
+            return { ok: false, detail: 'leadership changed by itself' }
         }
         this.#withheldTerm = term
         this.#publishLease(this.#clock.now())
@@ -661,13 +733,15 @@ export class Driver implements AbortableConsensus {
           return { ok: false, detail: `the fence did not close: ${(error as Error).message}` }
         }
       }
-      if (this.#raft.role !== 'leader' || this.#raft.term !== term) return { ok: false, detail: 'leadership changed by itself' }
+      if (this.#raft.role !== 'leader' || this.#raft.term !== term)
+        return { ok: false, detail: 'leadership changed by itself' }
       const result = this.#raft.transfer(target.to, this.#clock.now())
       this.#pump()
       if (!result.ok) return result
       const { minElectionMs, maxElectionMs } = unhurried(this.#raft.timing)
       const taken = await this.#until(
-        () => this.#raft.leader !== '' && this.#raft.leader !== this.#identity.id, minElectionMs + 2 * maxElectionMs,
+        () => this.#raft.leader !== '' && this.#raft.leader !== this.#identity.id,
+        minElectionMs + 2 * maxElectionMs,
       )
       if (taken) return { ok: true }
       return { ok: false, detail: `${result.to} did not take over in time` }
@@ -683,11 +757,11 @@ export class Driver implements AbortableConsensus {
     const endMs = this.#clock.now() + probeMs
     const isOver = (): boolean => raft.role !== 'leader' || raft.term !== term
     const until = async (condition: () => boolean): Promise<boolean> =>
-      await this.#until(() => isOver() || condition(), endMs - this.#clock.now()) && !isOver()
-    if (!await until(() => raft.spareAnchor(endMs) <= this.#clock.now())) return false
+      (await this.#until(() => isOver() || condition(), endMs - this.#clock.now())) && !isOver()
+    if (!(await until(() => raft.spareAnchor(endMs) <= this.#clock.now()))) return false
     // An earlier probe may still be under way.
     let probe: Probe | undefined
-    if (!await until(() => (probe ??= raft.probe(this.#clock.now())) !== undefined)) return false
+    if (!(await until(() => (probe ??= raft.probe(this.#clock.now())) !== undefined))) return false
     this.#pump()
     return until(() => raft.couldWin(to, probe!))
   }
@@ -700,7 +774,10 @@ export class Driver implements AbortableConsensus {
     if (reply === 'not-sent') return { ok: false, detail: `the leader ${leader} is not connected` }
     const { ok, detail } = (reply ?? {}) as { ok?: unknown; detail?: unknown }
     if (ok === true) return { ok }
-    return { ok: false, detail: typeof detail === 'string' ? detail : `the connection to ${leader} broke before it answered` }
+    return {
+      ok: false,
+      detail: typeof detail === 'string' ? detail : `the connection to ${leader} broke before it answered`,
+    }
   }
 
   prefer(preference: Preference): void {
@@ -784,7 +861,8 @@ export class Driver implements AbortableConsensus {
       this.#retire()
       return true
     }
-    const reach = () => this.#stopped || this.#retired || this.#network.setPeers(this.#members.toReach(this.#clock.now()))
+    const reach = () =>
+      this.#stopped || this.#retired || this.#network.setPeers(this.#members.toReach(this.#clock.now()))
     reach()
     // Those who have left are cut off when their time is over.
     this.#clock.after(leavingMs + 10, reach, true)
@@ -816,15 +894,22 @@ export class Driver implements AbortableConsensus {
     const now = this.#clock.now()
     if (this.#raft.leader !== '' || this.#retired || now - this.#askedForMembersMs < askForMembersEveryMs) return
     this.#askedForMembersMs = now
-    const connected = this.#members.toReach(now).filter(({ id }) => id !== this.#identity.id && this.#network.connected(id))
-    await Promise.all(connected.map(async ({ id }) => {
-      const reply = await this.#network.request(id, { type: 'members' })
-      const { index, membership } = (typeof reply === 'object' && reply !== null ? reply : {}) as { index?: unknown; membership?: unknown }
-      if (!Number.isSafeInteger(index) || !isMembership(membership) || this.#stopped || this.#retired) return
-      if (!this.#members.hear(index as number, membership)) return
-      this.#log('info', `${id} knows of newer members than this node's log`, { index })
-      this.#network.setPeers(this.#members.toReach(this.#clock.now()))
-    }))
+    const connected = this.#members
+      .toReach(now)
+      .filter(({ id }) => id !== this.#identity.id && this.#network.connected(id))
+    await Promise.all(
+      connected.map(async ({ id }) => {
+        const reply = await this.#network.request(id, { type: 'members' })
+        const { index, membership } = (typeof reply === 'object' && reply !== null ? reply : {}) as {
+          index?: unknown
+          membership?: unknown
+        }
+        if (!Number.isSafeInteger(index) || !isMembership(membership) || this.#stopped || this.#retired) return
+        if (!this.#members.hear(index as number, membership)) return
+        this.#log('info', `${id} knows of newer members than this node's log`, { index })
+        this.#network.setPeers(this.#members.toReach(this.#clock.now()))
+      }),
+    )
   }
 
   get #identityError(): string {
@@ -832,7 +917,9 @@ export class Driver implements AbortableConsensus {
     const remedy = `if it was removed and ${id} has joined again, delete this data directory`
     if (this.#retired) return `the member ${id} of the cluster has another certificate than this node; ${remedy}`
     const { disowners } = this.#members
-    return disowners.length === 0 ? '' : `${disowners.join(', ')} refuse its certificate, for the member ${id} has another; ${remedy}`
+    return disowners.length === 0
+      ? ''
+      : `${disowners.join(', ')} refuse its certificate, for the member ${id} has another; ${remedy}`
   }
 
   #changed(): void {
@@ -847,30 +934,46 @@ export class Driver implements AbortableConsensus {
     const { membership } = raft
     const identityError = this.#identityError
     const quorum = this.#quorum.status
-    const peers = [...membership.voters, ...membership.learners].filter((peer) => peer.id !== id).map((peer): PeerStatus => {
-      const heardMs = this.#network.lastHeardMs(peer.id)
-      return {
-        peer,
-        voter: membership.voters.includes(peer),
-        connected: this.#network.connected(peer.id),
-        lastHeardAgoMs: heardMs === undefined ? null : Math.max(now - heardMs, 0),
-        paths: this.#network.paths?.(peer.id) ?? [],
-        matchIndex: raft.progress(peer.id)?.matchIndex ?? null,
-        protocol: this.#network.protocol?.(peer.id) ?? null,
-        versions: this.#network.announced?.(peer.id) ?? null,
-      }
-    })
+    const peers = [...membership.voters, ...membership.learners]
+      .filter((peer) => peer.id !== id)
+      .map((peer): PeerStatus => {
+        const heardMs = this.#network.lastHeardMs(peer.id)
+        return {
+          peer,
+          voter: membership.voters.includes(peer),
+          connected: this.#network.connected(peer.id),
+          lastHeardAgoMs: heardMs === undefined ? null : Math.max(now - heardMs, 0),
+          paths: this.#network.paths?.(peer.id) ?? [],
+          matchIndex: raft.progress(peer.id)?.matchIndex ?? null,
+          protocol: this.#network.protocol?.(peer.id) ?? null,
+          versions: this.#network.announced?.(peer.id) ?? null,
+        }
+      })
     return {
-      id, nodeRole, clusterId, role: raft.role, term: raft.term, leader: raft.leader,
+      id,
+      nodeRole,
+      clusterId,
+      role: raft.role,
+      term: raft.term,
+      leader: raft.leader,
       commitIndex: Math.max(raft.commitIndex, this.#feed.commitIndex),
-      lastIndex: raft.lastIndex, firstIndex: raft.firstIndex, snapshotIndex: raft.snapshotIndex,
+      lastIndex: raft.lastIndex,
+      firstIndex: raft.firstIndex,
+      snapshotIndex: raft.snapshotIndex,
       leaseRemainingMs: this.#lease === undefined ? 0 : Math.max(this.#lease.untilMs - now, 0),
-      peers, membership, timing: raft.timing,
+      peers,
+      membership,
+      timing: raft.timing,
       ...(this.#lease?.alone === true ? { alone: true } : {}),
       ...(quorum === undefined ? {} : { quorum }),
       ...(this.#network.versions === undefined ? {} : { versions: this.#network.versions }),
       ...(this.#network.unknownFrames === undefined ? {} : { unknownFrames: this.#network.unknownFrames }),
-      ...(this.#storageError === '' ? {} : { storageError: this.#storageError, storage: { state: this.#troubleState, forMs: now - this.#troubleSinceMs } }),
+      ...(this.#storageError === ''
+        ? {}
+        : {
+            storageError: this.#storageError,
+            storage: { state: this.#troubleState, forMs: now - this.#troubleSinceMs },
+          }),
       ...(identityError === '' ? {} : { identityError }),
     }
   }
@@ -893,15 +996,21 @@ export class Driver implements AbortableConsensus {
     this.#pump()
     if (this.#raft.role === 'leader' && !this.#transferring && !this.#retired) {
       const result = await Promise.race([this.transfer(), pause(this.#clock, stopTransferMs).then(() => undefined)])
-      if (result?.ok !== true) this.#log('info', `stopping without a hand-over: ${result?.detail ?? 'it took too long'}`)
+      if (result?.ok !== true)
+        this.#log('info', `stopping without a hand-over: ${result?.detail ?? 'it took too long'}`)
     }
     // A new leader has no lease before an entry of its term has committed: with this node's answer it need not wait for the slowest one.
     if (this.#raft.role === 'follower' && this.#raft.leader !== '') {
-      await this.#until(() => this.#raft.termAt(this.#raft.commitIndex) === this.#raft.term, unhurried(this.#raft.timing).minElectionMs)
+      await this.#until(
+        () => this.#raft.termAt(this.#raft.commitIndex) === this.#raft.term,
+        unhurried(this.#raft.timing).minElectionMs,
+      )
     }
     this.#withheldTerm = this.#raft.term
     this.#publishLease(this.#clock.now())
-    await this.#hooks.closeFence().catch((error: unknown) => this.#log('error', `the fence did not close: ${(error as Error).message}`))
+    await this.#hooks
+      .closeFence()
+      .catch((error: unknown) => this.#log('error', `the fence did not close: ${(error as Error).message}`))
     if (!this.#retired) await this.#quorum.leave(this.#claims.promised().size > 0)
     this.#proposals.stop()
     this.#reads.stop()

@@ -12,7 +12,13 @@ interface Owner {
  * Durable when the promise resolves. Rejects when the disk refuses; then the old content is still there. `owner`: left out, it is who runs this.
  * Root may write so into a directory of somebody else: no link that lies there is followed.
  */
-export async function replaceFile(directory: string, name: string, text: string, mode = 0o644, owner?: Owner): Promise<void> {
+export async function replaceFile(
+  directory: string,
+  name: string,
+  text: string,
+  mode = 0o644,
+  owner?: Owner,
+): Promise<void> {
   const draft = join(directory, `${name}.new`)
   await rm(draft, { force: true })
   // With O_EXCL, which takes nothing that somebody has put there meanwhile.

@@ -85,12 +85,19 @@ export class DynamicQuorum {
 
   #reachableVoters(): NodeId[] {
     const network = this.#options.network()
-    return this.#raft.membership.voters.map(({ id }) => id).filter((id) => id !== this.#raft.id && network.connected(id))
+    return this.#raft.membership.voters
+      .map(({ id }) => id)
+      .filter((id) => id !== this.#raft.id && network.connected(id))
   }
 
   async #ask(id: NodeId, override?: NodeId): Promise<void> {
-    const reply = await this.#options.network().request(id, { type: 'anchor', ...(override === undefined ? {} : { override }) })
-    const { anchor, lastTerm, lastIndex } = (typeof reply === 'object' && reply !== null ? reply : {}) as Record<string, unknown>
+    const reply = await this.#options
+      .network()
+      .request(id, { type: 'anchor', ...(override === undefined ? {} : { override }) })
+    const { anchor, lastTerm, lastIndex } = (typeof reply === 'object' && reply !== null ? reply : {}) as Record<
+      string,
+      unknown
+    >
     if (typeof lastTerm !== 'number' || typeof lastIndex !== 'number' || this.#raft.leader !== '') return
     const end = { anchor: typeof anchor === 'string' ? anchor : undefined, lastTerm, lastIndex }
     if (this.#reported === undefined || isNewer(end, this.#reported)) this.#reported = end
@@ -122,9 +129,9 @@ export class DynamicQuorum {
     raft.overrideAnchor(anchor, this.#options.clock.now())
     // Whoever has the newest log wins, and that may be the witness.
     for (const id of others) void this.#ask(id, anchor)
-    const isOver = (): boolean => raft.leader !== '' && raft.committedMembership.anchor !== anchor
-      && raft.termAt(raft.commitIndex) === raft.term
-    return await this.#options.until(isOver, electionMs) ? { ok: true } : refuse('no leader was elected in time')
+    const isOver = (): boolean =>
+      raft.leader !== '' && raft.committedMembership.anchor !== anchor && raft.termAt(raft.commitIndex) === raft.term
+    return (await this.#options.until(isOver, electionMs)) ? { ok: true } : refuse('no leader was elected in time')
   }
 
   /**
@@ -149,9 +156,13 @@ function isNewer(a: LogEnd, b: LogEnd): boolean {
 
 function describe(status: QuorumStatus | undefined): string {
   switch (status?.state) {
-    case undefined: return 'the normal quorum applies again'
-    case 'anchored': return `${status.anchor} is the anchor node: it survives another failure, and no leader is elected without it`
-    case 'alone': return 'no majority responds: this node keeps serving as the anchor node, and the configuration is frozen'
-    case 'blocked': return `no leader can be elected without the anchor node ${status.anchor}: start it, or see haechi quorum override`
+    case undefined:
+      return 'the normal quorum applies again'
+    case 'anchored':
+      return `${status.anchor} is the anchor node: it survives another failure, and no leader is elected without it`
+    case 'alone':
+      return 'no majority responds: this node keeps serving as the anchor node, and the configuration is frozen'
+    case 'blocked':
+      return `no leader can be elected without the anchor node ${status.anchor}: start it, or see haechi quorum override`
   }
 }

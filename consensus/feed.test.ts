@@ -9,7 +9,10 @@ import { Feed } from './feed.ts'
 import { createLog, openLog } from './storage/level.ts'
 
 const owner = { clusterId: 'c', nodeId: 'n' }
-const membership: Membership = { voters: [{ id: 'n', role: 'node', address: '127.0.0.1:1', apiAddress: '' }], learners: [] }
+const membership: Membership = {
+  voters: [{ id: 'n', role: 'node', address: '127.0.0.1:1', apiAddress: '' }],
+  learners: [],
+}
 const entry = (index: number): Entry => ({ index, term: 1, type: 'command', data: Buffer.from(`${index}`) })
 
 test('bug of others: the applied index is stored apart from what was applied, and a crash falls between the two', async (t) => {
@@ -29,7 +32,10 @@ test('bug of others: the applied index is stored apart from what was applied, an
   const applied = Promise.withResolvers<void>()
   const said = Promise.withResolvers<void>()
   const feed = new Feed({
-    storage, clock: realClock, cached: () => undefined, failed: (error) => t.fail(error.message),
+    storage,
+    clock: realClock,
+    cached: () => undefined,
+    failed: (error) => t.fail(error.message),
     hooks: {
       restore: async (_meta, chunks) => {
         const machine = machines.at(-1)!

@@ -83,7 +83,12 @@ export async function initCluster(options: InitOptions): Promise<Identity> {
   const certificate = await certificates.issue(authority, csrPem, peer)
   const identity: Identity = { clusterId, ...peer, membership: emptyMembership }
   const member: Peer = { ...peer, fingerprint: certificateFingerprint(certificate) }
-  const founding: Entry = { index: 1, term: 1, type: 'membership', data: encodeMembership({ voters: [member], learners: [] }) }
+  const founding: Entry = {
+    index: 1,
+    term: 1,
+    type: 'membership',
+    data: encodeMembership({ voters: [member], learners: [] }),
+  }
   const commands = options.firstEntries.map((data, at): Entry => ({ index: at + 2, term: 1, type: 'command', data }))
   await using draft = await DirectoryDraft.begin(options.directory)
   await createLog(draft.path('log'), { clusterId, nodeId: peer.id }, { term: 1, vote: '' }, [founding, ...commands])
@@ -110,7 +115,10 @@ export async function joinCluster(options: JoinOptions): Promise<Identity> {
   const failures: string[] = []
   for (const address of addresses) {
     const attempt = await requestJoin(address, pinned, {
-      secret, peer, csr: csrPem, ...(options.commandLevel === undefined ? {} : { commandLevel: options.commandLevel }),
+      secret,
+      peer,
+      csr: csrPem,
+      ...(options.commandLevel === undefined ? {} : { commandLevel: options.commandLevel }),
     })
     if (!attempt.ok) {
       failures.push(attempt.error)
@@ -121,7 +129,10 @@ export async function joinCluster(options: JoinOptions): Promise<Identity> {
     checkResponse(response, { clusterId, pinned, keyPem, peer })
     const { membership, generation, joinedAtIndex } = response
     const identity: Identity = {
-      clusterId, ...peer, membership, ...(generation === undefined ? {} : { generation }),
+      clusterId,
+      ...peer,
+      membership,
+      ...(generation === undefined ? {} : { generation }),
       ...(joinedAtIndex === undefined ? {} : { demotedAtIndex: joinedAtIndex }),
     }
     await draft.write('ca.pem', response.caCertificate, 0o644)
@@ -150,7 +161,11 @@ export async function signCsr(directory: string, csrPem: string, asked: Peer): P
   if (!existsSync(join(directory, 'ca.key'))) throw new Error('this node does not have the key of the CA')
   const { issue } = await import('./certificates.ts')
   const certificatePem = readFileSync(join(directory, 'ca.pem'), 'utf8')
-  const certificate = await issue({ certificatePem, keyPem: readFileSync(join(directory, 'ca.key'), 'utf8') }, csrPem, peer)
+  const certificate = await issue(
+    { certificatePem, keyPem: readFileSync(join(directory, 'ca.key'), 'utf8') },
+    csrPem,
+    peer,
+  )
   return { certificate, peer: { ...peer, fingerprint: certificateFingerprint(certificate) } }
 }
 
@@ -164,16 +179,25 @@ export function loadIdentity(directory: string): Identity {
   } catch (error) {
     throw new Error(`${file} cannot be read: ${(error as Error).message}`, { cause: error })
   }
-  const { clusterId, id, role, address, apiAddress, membership, demotedAtIndex, generation } = (value ?? {}) as Partial<Identity>
+  const { clusterId, id, role, address, apiAddress, membership, demotedAtIndex, generation } = (value ??
+    {}) as Partial<Identity>
   const peer = { id, role, address, apiAddress } as Peer
   const isNone = membership?.voters.length === 0 && membership.learners.length === 0
-  if (!isClusterId(clusterId) || (!isNone && !isMembership(membership)) || problemOf(peer) !== ''
-    || !isCountOrAbsent(demotedAtIndex) || !isCountOrAbsent(generation)) {
+  if (
+    !isClusterId(clusterId) ||
+    (!isNone && !isMembership(membership)) ||
+    problemOf(peer) !== '' ||
+    !isCountOrAbsent(demotedAtIndex) ||
+    !isCountOrAbsent(generation)
+  ) {
     throw new Error(`${file} is damaged`)
   }
   return {
-    clusterId, ...peer, membership: membership!,
-    ...(demotedAtIndex === undefined ? {} : { demotedAtIndex }), ...(generation === undefined ? {} : { generation }),
+    clusterId,
+    ...peer,
+    membership: membership!,
+    ...(demotedAtIndex === undefined ? {} : { demotedAtIndex }),
+    ...(generation === undefined ? {} : { generation }),
   }
 }
 
@@ -219,8 +243,10 @@ export function loadCredentials(directory: string): Credentials {
   const key = read('node.key', (text) => createPrivateKey(text))
   const ca = read('ca.pem', (text) => new X509Certificate(text))
   const own = new X509Certificate(certificate)
-  if (!own.checkPrivateKey(createPrivateKey(key))) throw new Error(`node.key and node.pem in ${directory} do not belong together`)
-  if (!own.verify(new X509Certificate(ca).publicKey)) throw new Error(`node.pem in ${directory} is not signed by the CA in ca.pem`)
+  if (!own.checkPrivateKey(createPrivateKey(key)))
+    throw new Error(`node.key and node.pem in ${directory} do not belong together`)
+  if (!own.verify(new X509Certificate(ca).publicKey))
+    throw new Error(`node.pem in ${directory} is not signed by the CA in ca.pem`)
   return { certificate, key, ca }
 }
 
@@ -254,7 +280,8 @@ function checkedPeer({ id, role, address, apiAddress }: Peer): Peer {
 
 /** The cluster is authentic by now (TLS with the pinned CA); this guards against a node that answers nonsense. */
 function checkResponse(
-  response: JoinResponse, expected: { clusterId: string; pinned: string; keyPem: string; peer: Peer },
+  response: JoinResponse,
+  expected: { clusterId: string; pinned: string; keyPem: string; peer: Peer },
 ): void {
   const refuse = (what: string): never => {
     throw new Error(`the cluster's answer cannot be used: ${what}`)
@@ -266,10 +293,13 @@ function checkResponse(
     const certificate = new X509Certificate(response.certificate)
     if (!certificate.verify(ca.publicKey)) refuse('the certificate is not signed by the CA')
     if (!certificate.checkPrivateKey(createPrivateKey(expected.keyPem))) refuse('the certificate is for another key')
-    if (!certificate.subject.split('\n').includes(`CN=${expected.peer.id}`)) refuse('the certificate is for another node')
+    if (!certificate.subject.split('\n').includes(`CN=${expected.peer.id}`))
+      refuse('the certificate is for another node')
     const recorded = find(response.membership, expected.peer.id)?.fingerprint
-    if (recorded !== undefined && recorded !== certificateFingerprint(response.certificate)) refuse('it knows this node by another certificate')
-    if (expected.peer.role === 'node' && !ca.checkPrivateKey(createPrivateKey(response.caKey))) refuse('the CA key does not fit')
+    if (recorded !== undefined && recorded !== certificateFingerprint(response.certificate))
+      refuse('it knows this node by another certificate')
+    if (expected.peer.role === 'node' && !ca.checkPrivateKey(createPrivateKey(response.caKey)))
+      refuse('the CA key does not fit')
   } catch (error) {
     if ((error as Error).message.startsWith("the cluster's answer")) throw error
     refuse((error as Error).message)
@@ -295,7 +325,8 @@ class DirectoryDraft implements AsyncDisposable {
     }
     // A log without an identity: of an attempt that was interrupted, or of a member whose identity.json was lost. Only
     // the operator can tell.
-    if (existsSync(join(target, 'log'))) throw new Error(`${directory} holds a log but no identity.json; move it away first`)
+    if (existsSync(join(target, 'log')))
+      throw new Error(`${directory} holds a log but no identity.json; move it away first`)
     return new DirectoryDraft(target, await mkdtemp(join(target, '.new-')))
   }
 

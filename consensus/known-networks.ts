@@ -31,7 +31,9 @@ export class KnownNetworks {
     if (addresses.join() === this.#addresses.get(id)?.join()) return
     this.#addresses.set(id, addresses)
     // What is lost with a full disk is told again.
-    this.#writing = this.#writing.then(() => replaceFile(this.#directory, file, `${JSON.stringify(Object.fromEntries(this.#addresses))}\n`)).catch(() => undefined)
+    this.#writing = this.#writing
+      .then(() => replaceFile(this.#directory, file, `${JSON.stringify(Object.fromEntries(this.#addresses))}\n`))
+      .catch(() => undefined)
   }
 
   /** Resolves when nothing is being written. */
@@ -45,10 +47,15 @@ function read(directory: string): Map<NodeId, readonly string[]> {
   try {
     const known = JSON.parse(readFileSync(join(directory, file), 'utf8')) as unknown
     if (typeof known !== 'object' || known === null) return new Map()
-    return new Map(Object.entries(known).flatMap(([id, addresses]) => {
-      const isValid = Array.isArray(addresses) && addresses.length <= maxAddresses && addresses.every((address) => typeof address === 'string' && isIP(address) !== 0)
-      return isValid ? [[id, addresses as string[]]] : []
-    }))
+    return new Map(
+      Object.entries(known).flatMap(([id, addresses]) => {
+        const isValid =
+          Array.isArray(addresses) &&
+          addresses.length <= maxAddresses &&
+          addresses.every((address) => typeof address === 'string' && isIP(address) !== 0)
+        return isValid ? [[id, addresses as string[]]] : []
+      }),
+    )
   } catch {
     return new Map()
   }

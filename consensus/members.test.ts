@@ -4,8 +4,13 @@ import type { Raft } from './core/raft.ts'
 import type { Membership, Peer } from './core/types.ts'
 import { Members } from './members.ts'
 
-const peer = (id: string, fingerprint: string): Peer =>
-  ({ id, role: 'node', address: `${id}.example:7400`, apiAddress: `${id}.example:8443`, fingerprint })
+const peer = (id: string, fingerprint: string): Peer => ({
+  id,
+  role: 'node',
+  address: `${id}.example:7400`,
+  apiAddress: `${id}.example:8443`,
+  fingerprint,
+})
 const membership = (...voters: Peer[]): Membership => ({ voters, learners: [] })
 const a = peer('a', 'a'.repeat(64))
 const predecessor = peer('b', '1'.repeat(64))

@@ -28,7 +28,11 @@ export class Members {
   /** Told when this machine joined: newer than all of the log before its own admission. */
   readonly #told: Membership | undefined
 
-  constructor(raft: Raft, fingerprint: string | undefined, told?: { readonly membership: Membership; readonly demotedAtIndex?: number }) {
+  constructor(
+    raft: Raft,
+    fingerprint: string | undefined,
+    told?: { readonly membership: Membership; readonly demotedAtIndex?: number },
+  ) {
     this.#raft = raft
     this.#fingerprint = fingerprint
     this.#told = told?.membership
@@ -50,7 +54,11 @@ export class Members {
 
   /** What a machine was told when it joined (or began anew) stands before its log, at index 0: older entries come after it. */
   #ownRecord(): boolean {
-    return this.#fingerprint !== undefined && this.#raft.membershipIndex > 0 && find(this.#raft.membership, this.#raft.id)?.fingerprint === this.#fingerprint
+    return (
+      this.#fingerprint !== undefined &&
+      this.#raft.membershipIndex > 0 &&
+      find(this.#raft.membership, this.#raft.id)?.fingerprint === this.#fingerprint
+    )
   }
 
   /** Follows the core's membership; what has changed for this node, or undefined when nothing has changed at all. */
@@ -108,7 +116,9 @@ export class Members {
   /** Members, and those who have left a moment ago. */
   toReach(now: number): Peer[] {
     const leaving = [...this.#left.values()].filter(({ atMs }) => now - atMs < leavingMs).map(({ peer }) => peer)
-    const peers = new Map([...leaving, ...this.#membership.voters, ...this.#membership.learners].map((peer) => [peer.id, peer]))
+    const peers = new Map(
+      [...leaving, ...this.#membership.voters, ...this.#membership.learners].map((peer) => [peer.id, peer]),
+    )
     const heard = this.#newer()
     if (heard !== undefined) for (const peer of [...heard.voters, ...heard.learners]) peers.set(peer.id, peer)
     return [...peers.values()]
@@ -123,7 +133,8 @@ export class Members {
     const { leader, membership } = this.#raft
     const left = this.#left.get(id)
     const heard = this.#newer()
-    if (find(membership, id) !== undefined || id === leader || (heard !== undefined && find(heard, id) !== undefined)) return true
+    if (find(membership, id) !== undefined || id === leader || (heard !== undefined && find(heard, id) !== undefined))
+      return true
     if (left !== undefined) return now - left.atMs < leavingMs
     return leader === ''
   }
@@ -134,7 +145,8 @@ export class Members {
    */
   #newer(): Membership | undefined {
     const heard = this.#heard
-    if (heard !== undefined && heard.index > Math.max(this.#raft.commitIndex, this.#raft.membershipIndex)) return heard.membership
+    if (heard !== undefined && heard.index > Math.max(this.#raft.commitIndex, this.#raft.membershipIndex))
+      return heard.membership
     const told = this.#told
     if (this.#admitted || told === undefined || this.#fingerprint === undefined) return undefined
     return find(told, this.#raft.id)?.fingerprint === this.#fingerprint ? told : undefined

@@ -28,8 +28,21 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
   const { certificate, key, ca } = loadCredentials(directory)
   const fingerprint = certificateFingerprint(certificate)
   const known = new KnownNetworks(directory)
-  const connect = ({ id, clusterId, generation }: Identity) => (parts: NetworkParts) =>
-    Transport.open({ self: id, clusterId: generationName(clusterId, generation ?? 0), listen, certificate, key, ca, log, known, ...(options.versions === undefined ? {} : { versions: options.versions }), ...parts })
+  const connect =
+    ({ id, clusterId, generation }: Identity) =>
+    (parts: NetworkParts) =>
+      Transport.open({
+        self: id,
+        clusterId: generationName(clusterId, generation ?? 0),
+        listen,
+        certificate,
+        key,
+        ca,
+        log,
+        known,
+        ...(options.versions === undefined ? {} : { versions: options.versions }),
+        ...parts,
+      })
 
   let storage = await openOrSetAside(options)
   if (storage === undefined) {
@@ -37,17 +50,34 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
     const { clusterId, id } = identity
     const members = rememberedMembers(directory) ?? identity.membership
     const start = await askForRepair({
-      id, fingerprint, members: everyPeer(members), clock: realClock, log, connect: connect(identity), signal: options.signal,
+      id,
+      fingerprint,
+      members: everyPeer(members),
+      clock: realClock,
+      log,
+      connect: connect(identity),
+      signal: options.signal,
     })
-    await beginAnew(directory, { clusterId, nodeId: id, ...(identity.generation === undefined ? {} : { generation: identity.generation }) }, start)
-    log('warn', 'the log was begun anew: this node gets it from the leader, and its vote back once it has caught up', { index: start.index, term: start.term })
+    await beginAnew(
+      directory,
+      { clusterId, nodeId: id, ...(identity.generation === undefined ? {} : { generation: identity.generation }) },
+      start,
+    )
+    log('warn', 'the log was begun anew: this node gets it from the leader, and its vote back once it has caught up', {
+      index: start.index,
+      term: start.term,
+    })
     storage = await openOwnLog(directory)
   }
   try {
     const identity = await withGenerationOf(directory, storage)
     const memory = new MemberMemory(directory)
     const driver = new Driver({
-      identity, fingerprint, storage, log, world,
+      identity,
+      fingerprint,
+      storage,
+      log,
+      world,
       hooks: {
         ...hooks,
         changed: (status) => {
@@ -93,7 +123,11 @@ async function openOrSetAside({ directory, log }: ConsensusOptions): Promise<Log
       marker = await demandRepair(directory, error.message, Date.now())
     }
   }
-  log('error', `the log is damaged and must be repaired from the leader: ${marker.reason}; what is left of it is in ${marker.aside}`, { since: marker.since })
+  log(
+    'error',
+    `the log is damaged and must be repaired from the leader: ${marker.reason}; what is left of it is in ${marker.aside}`,
+    { since: marker.since },
+  )
   await setAside(directory, marker)
   return undefined
 }
@@ -104,8 +138,8 @@ function refuseIfAlone(directory: string, reason: string): void {
   const members = rememberedMembers(directory)
   if (members === undefined || members.voters.some((voter) => voter.id !== id)) return
   throw new Error(
-    `the log is damaged (${reason}) and this node is the only voter: there is nobody to repair it from, and haechi recover needs a log `
-    + `that is whole. Restore ${directory} from a backup; or move it away and found a new cluster with haechi init and the configuration that you keep`,
+    `the log is damaged (${reason}) and this node is the only voter: there is nobody to repair it from, and haechi recover needs a log ` +
+      `that is whole. Restore ${directory} from a backup; or move it away and found a new cluster with haechi init and the configuration that you keep`,
   )
 }
 

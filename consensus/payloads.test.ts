@@ -3,7 +3,12 @@ import type { Entry } from './core/types.ts'
 import { PayloadCache } from './payloads.ts'
 
 /** 210 bytes each with what an entry costs beside its payload. */
-const entry = (index: number, term = 1, bytes = 10): Entry => ({ index, term, type: 'command', data: Buffer.alloc(bytes) })
+const entry = (index: number, term = 1, bytes = 10): Entry => ({
+  index,
+  term,
+  type: 'command',
+  data: Buffer.alloc(bytes),
+})
 const shown = (list: readonly Entry[] | undefined) => list?.map(({ index, term }) => `${index}.${term}`).join(' ')
 
 test('it keeps the end of the log, bounded in bytes, but never forgets what is not durable', (t) => {

@@ -30,7 +30,9 @@ export class PayloadCache {
     const last = this.#entries.at(-1)
     if (last !== undefined && this.#head < this.#entries.length) {
       if (entry.index > last.index + 1 || entry.index < this.#entries[this.#head]!.index) this.clear()
-      else while (this.#head < this.#entries.length && this.#entries.at(-1)!.index >= entry.index) this.#bytes -= bytesOf(this.#entries.pop()!)
+      else
+        while (this.#head < this.#entries.length && this.#entries.at(-1)!.index >= entry.index)
+          this.#bytes -= bytesOf(this.#entries.pop()!)
     }
     this.#entries.push(entry)
     this.#bytes += bytesOf(entry)
@@ -38,7 +40,11 @@ export class PayloadCache {
 
   /** Makes room, but never forgets what is not durable yet (beyond `stableIndex`): it is nowhere else. */
   trim(stableIndex: number): void {
-    while (this.#bytes > this.#maxBytes && this.#head < this.#entries.length && this.#entries[this.#head]!.index <= stableIndex) {
+    while (
+      this.#bytes > this.#maxBytes &&
+      this.#head < this.#entries.length &&
+      this.#entries[this.#head]!.index <= stableIndex
+    ) {
       const bytes = bytesOf(this.#entries[this.#head]!)
       this.#bytes -= bytes
       this.#forgottenBytes += bytes

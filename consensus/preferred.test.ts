@@ -16,7 +16,9 @@ async function returned(cluster: Cluster, preempt: boolean, hooks: Parameters<Me
     await member.consensus.abort()
     await member.open({
       closeFence: async () => {
-        order.push(`${member.id} closing, lease ${member.lease === null ? 'gone' : 'held'}, ${member.consensus.status().role}`)
+        order.push(
+          `${member.id} closing, lease ${member.lease === null ? 'gone' : 'held'}, ${member.consensus.status().role}`,
+        )
         await sleep(20)
         order.push(`${member.id} closed, ${member.consensus.status().role}`)
       },
@@ -34,33 +36,40 @@ async function returned(cluster: Cluster, preempt: boolean, hooks: Parameters<Me
   return { a, old, order, backMs, prefer }
 }
 
-test.serial('with preemption the preferred node leads again once it is back for the delay, and the fence closes first', async (t) => {
-  const cluster = await Cluster.start(t, ['a', 'b', 'c'])
-  const { a, old, order, backMs } = await returned(cluster, true)
-  await until('the preferred node leads', () => a.consensus.status().role === 'leader')
-  t.true(performance.now() - backMs >= preemptDelayMs, 'not before it has answered for the delay')
-  t.deepEqual(order, [`${old.id} closing, lease gone, leader`, `${old.id} closed, leader`])
-  await until('it holds the lease', () => a.lease !== null)
-  t.is(await cluster.waitForLeader(), a)
-  await until('that was said', () => old.logText.includes('handed over to the preferred node a'))
-})
+test.serial(
+  'with preemption the preferred node leads again once it is back for the delay, and the fence closes first',
+  async (t) => {
+    const cluster = await Cluster.start(t, ['a', 'b', 'c'])
+    const { a, old, order, backMs } = await returned(cluster, true)
+    await until('the preferred node leads', () => a.consensus.status().role === 'leader')
+    t.true(performance.now() - backMs >= preemptDelayMs, 'not before it has answered for the delay')
+    t.deepEqual(order, [`${old.id} closing, lease gone, leader`, `${old.id} closed, leader`])
+    await until('it holds the lease', () => a.lease !== null)
+    t.is(await cluster.waitForLeader(), a)
+    await until('that was said', () => old.logText.includes('handed over to the preferred node a'))
+  },
+)
 
-test.serial('without preemption the preferred node stays a follower, until the preference says otherwise', async (t) => {
-  const cluster = await Cluster.start(t, ['a', 'b', 'c'])
-  const { a, old, order, prefer } = await returned(cluster, false)
-  const { term } = old.consensus.status()
-  // Nothing to wait for: nothing happens, for longer than a preemption takes.
-  await sleep(2 * preemptDelayMs)
-  t.like(old.consensus.status(), { role: 'leader', term })
-  t.deepEqual(order, [])
-  prefer(true)
-  await until('the preferred node leads', () => a.consensus.status().role === 'leader')
-  // Where nobody is preferred any more nobody is handed over to.
-  for (const { consensus } of cluster.members.values()) consensus.prefer({ preferred: '', preempt: true, preemptDelayMs: 0 })
-  t.deepEqual(await cluster.handOver(a, old.id), { ok: true })
-  await sleep(2 * preemptDelayMs)
-  t.is(old.consensus.status().role, 'leader')
-})
+test.serial(
+  'without preemption the preferred node stays a follower, until the preference says otherwise',
+  async (t) => {
+    const cluster = await Cluster.start(t, ['a', 'b', 'c'])
+    const { a, old, order, prefer } = await returned(cluster, false)
+    const { term } = old.consensus.status()
+    // Nothing to wait for: nothing happens, for longer than a preemption takes.
+    await sleep(2 * preemptDelayMs)
+    t.like(old.consensus.status(), { role: 'leader', term })
+    t.deepEqual(order, [])
+    prefer(true)
+    await until('the preferred node leads', () => a.consensus.status().role === 'leader')
+    // Where nobody is preferred any more nobody is handed over to.
+    for (const { consensus } of cluster.members.values())
+      consensus.prefer({ preferred: '', preempt: true, preemptDelayMs: 0 })
+    t.deepEqual(await cluster.handOver(a, old.id), { ok: true })
+    await sleep(2 * preemptDelayMs)
+    t.is(old.consensus.status().role, 'leader')
+  },
+)
 
 test.serial('a hand-over to the preferred node that is refused is not repeated at once, and named once', async (t) => {
   const cluster = await Cluster.start(t, ['a', 'b', 'c'])

@@ -85,13 +85,22 @@ export class Proposals {
     const bytes = request.type === 'propose' ? request.data.length : 1024
     const limit = priority === 'bulk' ? maxBulkBytes : maxNormalBytes
     if (this.#stopped) return Promise.resolve(refusal('stopped', true, 'this node is stopping'))
-    if (bytes > limit) return Promise.resolve(refusal('too-large', true, `${bytes} bytes, at most ${limit} are allowed`))
+    if (bytes > limit)
+      return Promise.resolve(refusal('too-large', true, `${bytes} bytes, at most ${limit} are allowed`))
     if (this.#open[priority] >= maxOpen[priority] || this.#openBytes[priority] + bytes > maxOpenBytes[priority]) {
       return Promise.resolve(refusal('overloaded', true, `${this.#open[priority]} proposals are waiting`))
     }
     return new Promise((resolve) => {
       const item: Item = {
-        request, priority, bytes, local, resolve, state: 'queued', term: 0, index: 0, waitUntilMs: 0,
+        request,
+        priority,
+        bytes,
+        local,
+        resolve,
+        state: 'queued',
+        term: 0,
+        index: 0,
+        waitUntilMs: 0,
         deadlineMs: this.#clock.now() + timeoutMs,
       }
       this.#unsettled.add(item)
@@ -110,7 +119,8 @@ export class Proposals {
       if (item === undefined) continue
       const term = this.#raft.termAt(index)
       if (term === item.term) this.#settle(item, { ok: true, index, term })
-      else if (term === undefined) this.#settle(item, refusal('lost', false, 'leadership changed; its fate is not known'))
+      else if (term === undefined)
+        this.#settle(item, refusal('lost', false, 'leadership changed; its fate is not known'))
       else this.#settle(item, refusal('lost', true, 'leadership changed before it was committed'))
     }
   }
@@ -138,7 +148,8 @@ export class Proposals {
     this.#clock.cancel(this.#retryTimer)
     this.#clock.cancel(this.#deadlineTimer)
     const unknown = [...this.#inLog.values(), ...this.#forwarded]
-    for (const item of unknown) this.#settle(item, refusal('stopped', false, 'this node is stopping; its fate is not known'))
+    for (const item of unknown)
+      this.#settle(item, refusal('stopped', false, 'this node is stopping; its fate is not known'))
     const safe = [...this.#queued.normal, ...this.#queued.bulk, ...this.#waiting]
     for (const item of safe) this.#settle(item, refusal('stopped', true, 'this node is stopping'))
     this.#queued = { normal: [], bulk: [] }
@@ -160,7 +171,8 @@ export class Proposals {
   }
 
   #forward(item: Item, leader: NodeId): void {
-    if (item.request.type === 'demote') return this.#settle(item, refusal('not-leader', true, `the leader is ${leader}`))
+    if (item.request.type === 'demote')
+      return this.#settle(item, refusal('not-leader', true, `the leader is ${leader}`))
     const reply = this.#options.forward(leader, item.request)
     if (reply === 'not-sent') return this.#wait(item, waitForLeaderMs)
     item.state = 'forwarded'
@@ -169,8 +181,10 @@ export class Proposals {
       this.#forwarded.delete(item)
       if (item.state !== 'forwarded') return
       const result = asResult(value)
-      if (result === undefined) this.#settle(item, refusal('lost', false, `the connection to ${leader} broke; its fate is not known`))
-      else if (!result.ok && result.retrySafe && (result.code === 'not-leader' || result.code === 'stopped')) this.#wait(item, waitForLeaderMs)
+      if (result === undefined)
+        this.#settle(item, refusal('lost', false, `the connection to ${leader} broke; its fate is not known`))
+      else if (!result.ok && result.retrySafe && (result.code === 'not-leader' || result.code === 'stopped'))
+        this.#wait(item, waitForLeaderMs)
       else this.#settle(item, result)
     })
   }
@@ -180,7 +194,8 @@ export class Proposals {
     if (item.waitUntilMs === 0) item.waitUntilMs = now + budgetMs
     if (now >= item.waitUntilMs) {
       const { leader, role } = this.#raft
-      const why = role === 'leader' || leader !== '' ? `the leader ${leader} does not take proposals` : 'no leader is known'
+      const why =
+        role === 'leader' || leader !== '' ? `the leader ${leader} does not take proposals` : 'no leader is known'
       this.#settle(item, refusal('no-leader', true, why))
       return
     }
@@ -252,7 +267,10 @@ export class Proposals {
   }
 
   #proposeBatch(batch: readonly Item[], now: number): void {
-    const entries = batch.map(({ request }) => ({ type: 'command' as const, data: (request as { data: Uint8Array }).data }))
+    const entries = batch.map(({ request }) => ({
+      type: 'command' as const,
+      data: (request as { data: Uint8Array }).data,
+    }))
     const result = this.#raft.propose(entries, now)
     if (result.ok) {
       batch.forEach((item, at) => this.#track(item, result.firstIndex + at, result.term))
@@ -262,9 +280,12 @@ export class Proposals {
   }
 
   #proposeChange(item: Item, request: Exclude<ProposalRequest, { type: 'propose' }>, now: number): void {
-    const change = request.type === 'add-peer'
-      ? ({ type: 'add-learner', peer: request.peer } as const)
-      : request.type === 'demote' ? request : ({ type: 'remove', id: request.id } as const)
+    const change =
+      request.type === 'add-peer'
+        ? ({ type: 'add-learner', peer: request.peer } as const)
+        : request.type === 'demote'
+          ? request
+          : ({ type: 'remove', id: request.id } as const)
     const result = this.#raft.changeMembership(change, now)
     if (result.ok) this.#track(item, result.firstIndex, result.term)
     else this.#refused(item, result)
@@ -272,11 +293,15 @@ export class Proposals {
 
   #refused(item: Item, result: { readonly code: string; readonly detail: string }): void {
     switch (result.code) {
-      case 'overloaded': return this.#settle(item, refusal('overloaded', true, result.detail))
-      case 'no-majority': return this.#settle(item, refusal('no-leader', true, result.detail))
-      case 'invalid-membership': return this.#settle(item, refusal('invalid', true, result.detail))
+      case 'overloaded':
+        return this.#settle(item, refusal('overloaded', true, result.detail))
+      case 'no-majority':
+        return this.#settle(item, refusal('no-leader', true, result.detail))
+      case 'invalid-membership':
+        return this.#settle(item, refusal('invalid', true, result.detail))
       case 'membership-pending':
-      case 'term-not-committed': return this.#wait(item, waitForMembershipMs)
+      case 'term-not-committed':
+        return this.#wait(item, waitForMembershipMs)
       default:
         // Handing over, or no leader any more. The one who forwarded it does the waiting.
         if (item.local) this.#wait(item, waitForLeaderMs)
@@ -309,7 +334,14 @@ export class Proposals {
   #timedOut(item: Item): void {
     const inLog = item.state === 'in-log' || item.state === 'forwarded'
     this.#queued[item.priority] = this.#queued[item.priority].filter((other) => other !== item)
-    this.#settle(item, refusal('timeout', !inLog, inLog ? 'no answer from a majority in time; its fate is not known' : 'it never got its turn'))
+    this.#settle(
+      item,
+      refusal(
+        'timeout',
+        !inLog,
+        inLog ? 'no answer from a majority in time; its fate is not known' : 'it never got its turn',
+      ),
+    )
   }
 
   #settle(item: Item, result: ProposeResult): void {

@@ -18,8 +18,14 @@ test('bug: one question that is never answered held up all reads of a node, for 
   })
   t.teardown(() => reads.stop())
   // The second one waits for the next question.
-  const answers = await Promise.race([Promise.all([reads.read(), reads.read()]), sleep(10_000, 'nothing', { ref: false })])
-  t.deepEqual(answers, [{ ok: true, index: 7 }, { ok: true, index: 7 }])
+  const answers = await Promise.race([
+    Promise.all([reads.read(), reads.read()]),
+    sleep(10_000, 'nothing', { ref: false }),
+  ])
+  t.deepEqual(answers, [
+    { ok: true, index: 7 },
+    { ok: true, index: 7 },
+  ])
 })
 
 test('reads of a leader that never answers end in time', async (t) => {

@@ -16,7 +16,9 @@ const answerTimeoutMs = 1000
 const maxWaiting = 16_384
 
 /** What the leader answers to `{ type: 'read-index' }`. */
-export type ReadIndexReply = { readonly ok: true; readonly index: number } | { readonly ok: false; readonly detail: string }
+export type ReadIndexReply =
+  | { readonly ok: true; readonly index: number }
+  | { readonly ok: false; readonly detail: string }
 
 export interface ReadsOptions {
   readonly raft: Raft
@@ -49,7 +51,8 @@ export class Reads {
 
   read(): Promise<ReadIndexResult> {
     if (this.#stopped) return Promise.resolve({ ok: false, code: 'stopped', detail: 'this node is stopping' })
-    if (this.#waiting.length >= maxWaiting) return Promise.resolve({ ok: false, code: 'overloaded', detail: `${this.#waiting.length} reads are waiting` })
+    if (this.#waiting.length >= maxWaiting)
+      return Promise.resolve({ ok: false, code: 'overloaded', detail: `${this.#waiting.length} reads are waiting` })
     return new Promise((resolve) => {
       this.#waiting.push({ deadlineMs: this.#options.clock.now() + timeoutMs, resolve })
       if (this.#underWay.length === 0 && this.#timer === undefined) this.#ask()

@@ -48,7 +48,10 @@ export async function inspectForRecovery(directory: string): Promise<RecoveryVie
  * Makes this node the only voter. `commands` are payloads for the state machine, made from what was found. Rejects like
  * `inspectForRecovery`; what is on disk then is as it was.
  */
-export async function recoverAlone(directory: string, commands: (view: RecoveryView) => readonly Uint8Array[]): Promise<Recovered> {
+export async function recoverAlone(
+  directory: string,
+  commands: (view: RecoveryView) => readonly Uint8Array[],
+): Promise<Recovered> {
   return withLog(directory, async (identity, storage) => {
     const view = viewOf(directory, identity, storage)
     const { certificate } = loadCredentials(directory)
@@ -67,7 +70,10 @@ export async function recoverAlone(directory: string, commands: (view: RecoveryV
 }
 
 /** The identity after a recovery. What a repair had to wait for is settled by it. */
-export function inGeneration({ clusterId, id, role, address, apiAddress, membership }: Identity, generation: number): Identity {
+export function inGeneration(
+  { clusterId, id, role, address, apiAddress, membership }: Identity,
+  generation: number,
+): Identity {
   return { clusterId, id, role, address, apiAddress, membership, generation }
 }
 
@@ -76,19 +82,23 @@ export function checkRecoverable(directory: string): Identity {
   const identity = loadIdentity(directory)
   if (identity.role === 'witness') {
     throw new Error(
-      `${identity.id} is a witness: it has neither the configuration as a node keeps it nor the key of the cluster's CA, so it cannot go on alone. `
-      + 'Use a node; if none is left, found a new cluster with haechi init and the configuration that you keep',
+      `${identity.id} is a witness: it has neither the configuration as a node keeps it nor the key of the cluster's CA, so it cannot go on alone. ` +
+        'Use a node; if none is left, found a new cluster with haechi init and the configuration that you keep',
     )
   }
   const marker = readRepairMarker(directory)
   if (marker !== undefined) {
     throw new Error(`the log of ${identity.id} is damaged (${marker.reason}): recover from a node whose log is whole`)
   }
-  if (!existsSync(join(directory, 'ca.key'))) throw new Error(`${join(directory, 'ca.key')} is missing: nobody could join ${identity.id} afterwards`)
+  if (!existsSync(join(directory, 'ca.key')))
+    throw new Error(`${join(directory, 'ca.key')} is missing: nobody could join ${identity.id} afterwards`)
   return identity
 }
 
-async function withLog<T>(directory: string, work: (identity: Identity, storage: LogStorage) => Promise<T>): Promise<T> {
+async function withLog<T>(
+  directory: string,
+  work: (identity: Identity, storage: LogStorage) => Promise<T>,
+): Promise<T> {
   const identity = checkRecoverable(directory)
   const storage = await openLog(join(directory, 'log'), { clusterId: identity.clusterId, nodeId: identity.id })
   try {
@@ -103,14 +113,27 @@ function viewOf(directory: string, { id, clusterId, generation }: Identity, stor
   if (lastIndex === 0) throw new Error(`the log of ${id} is empty: it has nothing to go on with`)
   const membership = storage.membershipAt(lastIndex)
   const own = find(membership, id)
-  if (own === undefined) throw new Error(`${id} was removed from the cluster: its data is old. Recover from a node that is a member`)
-  if (own.fingerprint !== undefined && own.fingerprint !== certificateFingerprint(loadCredentials(directory).certificate)) {
-    throw new Error(`the member ${id} has another certificate: this is the data of a node that was removed. Recover from the one that joined later`)
+  if (own === undefined)
+    throw new Error(`${id} was removed from the cluster: its data is old. Recover from a node that is a member`)
+  if (
+    own.fingerprint !== undefined &&
+    own.fingerprint !== certificateFingerprint(loadCredentials(directory).certificate)
+  ) {
+    throw new Error(
+      `the member ${id} has another certificate: this is the data of a node that was removed. Recover from the one that joined later`,
+    )
   }
   const voter = isVoter(membership, id)
-  if (voter && membership.voters.length === 1) throw new Error(`${id} is the only voter already: it needs no other. Start it with haechi start`)
+  if (voter && membership.voters.length === 1)
+    throw new Error(`${id} is the only voter already: it needs no other. Start it with haechi start`)
   return {
-    id, clusterId, generation: Math.max(generation ?? 0, storage.generation), membership, voter, lastIndex, commitIndex,
+    id,
+    clusterId,
+    generation: Math.max(generation ?? 0, storage.generation),
+    membership,
+    voter,
+    lastIndex,
+    commitIndex,
     lastTerm: storage.takeLoaded().at(-1)?.term ?? snapshot?.term ?? 0,
   }
 }

@@ -8,10 +8,22 @@ import { Raft } from './core/raft.ts'
 /** Three voters elect a leader, which commits an entry, gets a lease and hands over. False: it did not come to that. */
 export function rehearse(): boolean {
   const voters = ['a', 'b', 'c'].map((id) => ({ id, role: 'node' as const, address: '', apiAddress: '' }))
-  const cores = new Map<NodeId, Raft>(voters.map(({ id }, at) => [id, new Raft({
-    id, timing: balancedTiming, promisedMs: 0, random: () => at / voters.length, now: 0, hardState: { term: 0, vote: '' },
-    membership: { voters, learners: [] }, snapshot: undefined, entries: [],
-  })]))
+  const cores = new Map<NodeId, Raft>(
+    voters.map(({ id }, at) => [
+      id,
+      new Raft({
+        id,
+        timing: balancedTiming,
+        promisedMs: 0,
+        random: () => at / voters.length,
+        now: 0,
+        hardState: { term: 0, vote: '' },
+        membership: { voters, learners: [] },
+        snapshot: undefined,
+        entries: [],
+      }),
+    ]),
+  )
   /** One for all: they agree. */
   const log = new Map<number, Entry>()
   let handedOver = false

@@ -7,10 +7,12 @@ test('bug: a node that the other one had removed could still go on alone, as one
   const cluster = await Cluster.start(t, ['a', 'b'])
   const [a, b] = ['a', 'b'].map((id) => cluster.members.get(id)!)
   const alone = () => b!.consensus.standAlone(performance.now() + 50)
-  await until('they are a pair, and know that it has committed', () => [a, b].every((member) => {
-    const { membership, commitIndex, lastIndex } = member!.consensus.status()
-    return membership.voters.length === 2 && commitIndex === lastIndex
-  }))
+  await until('they are a pair, and know that it has committed', () =>
+    [a, b].every((member) => {
+      const { membership, commitIndex, lastIndex } = member!.consensus.status()
+      return membership.voters.length === 2 && commitIndex === lastIndex
+    }),
+  )
   await a!.consensus.abort()
   await until('b may go on alone', alone)
   await recoverAlone(a!.directory, () => [Buffer.from('x')])

@@ -15,7 +15,12 @@ type Damage = (directory: string) => Promise<void>
 /** Changes one bit of a stored value. */
 function flip(key?: Buffer): Damage {
   return async (directory) => {
-    const db = new ClassicLevel<Buffer, Buffer>(join(directory, 'log'), { keyEncoding: 'buffer', valueEncoding: 'buffer', createIfMissing: false, compression: false })
+    const db = new ClassicLevel<Buffer, Buffer>(join(directory, 'log'), {
+      keyEncoding: 'buffer',
+      valueEncoding: 'buffer',
+      createIfMissing: false,
+      compression: false,
+    })
     await db.open()
     const at = key ?? (await rowOfEntries(db))
     const value = Buffer.from((await db.get(at))!)
@@ -31,20 +36,26 @@ async function rowOfEntries(db: ClassicLevel<Buffer, Buffer>): Promise<Buffer> {
   return keys.at(-2)!
 }
 
-const file = (pattern: RegExp, change: (content: Buffer) => Buffer | undefined): Damage => async (directory) => {
-  const [name] = (await readdir(join(directory, 'log'))).filter((candidate) => pattern.test(candidate))
-  const path = join(directory, 'log', name!)
-  const content = change(await readFile(path))
-  if (content === undefined) await rm(path)
-  else await writeFile(path, content)
-}
+const file =
+  (pattern: RegExp, change: (content: Buffer) => Buffer | undefined): Damage =>
+  async (directory) => {
+    const [name] = (await readdir(join(directory, 'log'))).filter((candidate) => pattern.test(candidate))
+    const path = join(directory, 'log', name!)
+    const content = change(await readFile(path))
+    if (content === undefined) await rm(path)
+    else await writeFile(path, content)
+  }
 
 const damages: Readonly<Record<string, Damage>> = {
   'a log entry': flip(),
   'the record of term and vote': flip(stateKey),
   'the owner record': flip(ownerKey),
   'an entry is missing': async (directory) => {
-    const db = new ClassicLevel<Buffer, Buffer>(join(directory, 'log'), { keyEncoding: 'buffer', valueEncoding: 'buffer', compression: false })
+    const db = new ClassicLevel<Buffer, Buffer>(join(directory, 'log'), {
+      keyEncoding: 'buffer',
+      valueEncoding: 'buffer',
+      compression: false,
+    })
     await db.open()
     await db.del(await rowOfEntries(db))
     await db.close()
@@ -103,9 +114,12 @@ for (const what of ['the snapshot', 'the record of the snapshot']) {
     const cluster = await threeWithEntries(t)
     const c = cluster.get('c')
     await until('c has all of it', () => c.entries.some((entry) => text(entry) === 'before 9'))
-    await c.consensus.storeSnapshot(c.entries.at(-1)!.index, (async function* () {
-      yield Buffer.alloc(300_000, 'x')
-    })())
+    await c.consensus.storeSnapshot(
+      c.entries.at(-1)!.index,
+      (async function* () {
+        yield Buffer.alloc(300_000, 'x')
+      })(),
+    )
     await c.consensus.abort()
     if (what === 'the snapshot') {
       const folder = join(c.directory, 'log', 'snapshots')
@@ -142,79 +156,101 @@ test.serial('a damaged witness is repaired like a node', async (t) => {
   await flip(stateKey)(c.directory)
   await c.open()
   await votesAgain(t, cluster, c)
-  t.is(cluster.get('a').consensus.status().membership.voters.find(({ id }) => id === 'c')?.role, 'witness')
+  t.is(
+    cluster
+      .get('a')
+      .consensus.status()
+      .membership.voters.find(({ id }) => id === 'c')?.role,
+    'witness',
+  )
 })
 
-test.serial('without a majority of the others it waits and says so, counts for nothing, and goes on with the repair after a crash', async (t) => {
-  const cluster = await threeWithEntries(t)
-  const [a, b, c] = ['a', 'b', 'c'].map((id) => cluster.get(id)) as [Member, Member, Member]
-  await c.consensus.abort()
-  await b.consensus.abort()
-  await flip()(c.directory)
-  const crash = new AbortController()
-  const opening = c.open({}, crash.signal)
-  await until('a looks for votes', () => a.consensus.status().role === 'pre-candidate')
-  await until('c says so', () => c.logText.includes('no leader has answered yet'))
-  t.regex(c.logText, /other members: a, b; connected: a.*haechi recover on a node whose log is whole/)
-  t.not(a.consensus.status().role, 'leader')
-  t.is(a.consensus.status().leader, '')
-  crash.abort()
-  await t.throwsAsync(opening, { message: /stopped while the log was being repaired/ })
-  t.true(existsSync(join(c.directory, 'repair.json')))
-  t.false(existsSync(join(c.directory, 'log')))
-  const [aside] = await asides(c.directory)
-  // As after a crash between the new log and the end of the repair: the unfinished one does not replace what is kept.
-  await initCluster({ directory: join(c.directory, 'other'), id: 'x', role: 'node', address: '127.0.0.1:1', apiAddress: '127.0.0.1:1', firstEntries: [] })
-  await rename(join(c.directory, 'other', 'log'), join(c.directory, 'log'))
-  await b.open()
-  await c.open()
-  await votesAgain(t, cluster, c)
-  t.deepEqual(await asides(c.directory), [aside])
-})
+test.serial(
+  'without a majority of the others it waits and says so, counts for nothing, and goes on with the repair after a crash',
+  async (t) => {
+    const cluster = await threeWithEntries(t)
+    const [a, b, c] = ['a', 'b', 'c'].map((id) => cluster.get(id)) as [Member, Member, Member]
+    await c.consensus.abort()
+    await b.consensus.abort()
+    await flip()(c.directory)
+    const crash = new AbortController()
+    const opening = c.open({}, crash.signal)
+    await until('a looks for votes', () => a.consensus.status().role === 'pre-candidate')
+    await until('c says so', () => c.logText.includes('no leader has answered yet'))
+    t.regex(c.logText, /other members: a, b; connected: a.*haechi recover on a node whose log is whole/)
+    t.not(a.consensus.status().role, 'leader')
+    t.is(a.consensus.status().leader, '')
+    crash.abort()
+    await t.throwsAsync(opening, { message: /stopped while the log was being repaired/ })
+    t.true(existsSync(join(c.directory, 'repair.json')))
+    t.false(existsSync(join(c.directory, 'log')))
+    const [aside] = await asides(c.directory)
+    // As after a crash between the new log and the end of the repair: the unfinished one does not replace what is kept.
+    await initCluster({
+      directory: join(c.directory, 'other'),
+      id: 'x',
+      role: 'node',
+      address: '127.0.0.1:1',
+      apiAddress: '127.0.0.1:1',
+      firstEntries: [],
+    })
+    await rename(join(c.directory, 'other', 'log'), join(c.directory, 'log'))
+    await b.open()
+    await c.open()
+    await votesAgain(t, cluster, c)
+    t.deepEqual(await asides(c.directory), [aside])
+  },
+)
 
-test.serial('a crash after the demotion and before it knows: it asks again, and the cluster answers again', async (t) => {
-  const cluster = await threeWithEntries(t)
-  const c = cluster.get('c')
-  await cluster.waitForLeader()
-  await c.consensus.abort()
-  await demandRepair(c.directory, 'tried out', Date.now())
-  await c.open()
-  // It is a learner by now, or a voter again. Either way it may lose its log once more.
-  await c.consensus.abort()
-  await demandRepair(c.directory, 'tried out again', Date.now() + 1000)
-  await c.open()
-  await votesAgain(t, cluster, c)
-  t.is((await asides(c.directory)).length, 2)
-  await c.consensus.abort()
-  await demandRepair(c.directory, 'and again', Date.now() + 2000)
-  await c.open()
-  await votesAgain(t, cluster, c)
-  t.is((await asides(c.directory)).length, 2, 'the newest two are kept')
-})
+test.serial(
+  'a crash after the demotion and before it knows: it asks again, and the cluster answers again',
+  async (t) => {
+    const cluster = await threeWithEntries(t)
+    const c = cluster.get('c')
+    await cluster.waitForLeader()
+    await c.consensus.abort()
+    await demandRepair(c.directory, 'tried out', Date.now())
+    await c.open()
+    // It is a learner by now, or a voter again. Either way it may lose its log once more.
+    await c.consensus.abort()
+    await demandRepair(c.directory, 'tried out again', Date.now() + 1000)
+    await c.open()
+    await votesAgain(t, cluster, c)
+    t.is((await asides(c.directory)).length, 2)
+    await c.consensus.abort()
+    await demandRepair(c.directory, 'and again', Date.now() + 2000)
+    await c.open()
+    await votesAgain(t, cluster, c)
+    t.is((await asides(c.directory)).length, 2, 'the newest two are kept')
+  },
+)
 
-test.serial('a disk that was put back to an earlier state: the node stops at once when the leader proves it, and the next start repairs', async (t) => {
-  const cluster = await threeWithEntries(t)
-  const c = cluster.get('c')
-  await until('c has all of it', () => c.entries.some((entry) => text(entry) === 'before 9'))
-  await c.consensus.abort()
-  await cp(join(c.directory, 'log'), join(c.directory, 'log.backup'), { recursive: true })
-  await c.open()
-  await cluster.waitForLeader()
-  await fill(t, cluster, 'later')
-  await until('c has that as well', () => c.entries.some((entry) => text(entry) === 'later 9'))
-  const leader = await cluster.waitForLeader()
-  // The leader lives on, and the stream breaks for a moment only.
-  await c.consensus.abort()
-  await rm(join(c.directory, 'log'), { recursive: true })
-  await rename(join(c.directory, 'log.backup'), join(c.directory, 'log'))
-  await c.open()
-  await until('it ends', () => c.crashed !== undefined)
-  t.regex(c.crashed!.message, /entries that this node has acknowledged are not in its log any more/)
-  t.is(c.lease, null)
-  t.is(leader.consensus.status().role, 'leader')
-  await c.open()
-  await votesAgain(t, cluster, c)
-})
+test.serial(
+  'a disk that was put back to an earlier state: the node stops at once when the leader proves it, and the next start repairs',
+  async (t) => {
+    const cluster = await threeWithEntries(t)
+    const c = cluster.get('c')
+    await until('c has all of it', () => c.entries.some((entry) => text(entry) === 'before 9'))
+    await c.consensus.abort()
+    await cp(join(c.directory, 'log'), join(c.directory, 'log.backup'), { recursive: true })
+    await c.open()
+    await cluster.waitForLeader()
+    await fill(t, cluster, 'later')
+    await until('c has that as well', () => c.entries.some((entry) => text(entry) === 'later 9'))
+    const leader = await cluster.waitForLeader()
+    // The leader lives on, and the stream breaks for a moment only.
+    await c.consensus.abort()
+    await rm(join(c.directory, 'log'), { recursive: true })
+    await rename(join(c.directory, 'log.backup'), join(c.directory, 'log'))
+    await c.open()
+    await until('it ends', () => c.crashed !== undefined)
+    t.regex(c.crashed!.message, /entries that this node has acknowledged are not in its log any more/)
+    t.is(c.lease, null)
+    t.is(leader.consensus.status().role, 'leader')
+    await c.open()
+    await votesAgain(t, cluster, c)
+  },
+)
 
 test.serial('damage that is found while a node runs ends its process at once; the lease ends before', async (t) => {
   const cluster = await Cluster.start(t, ['a'])
@@ -241,7 +277,10 @@ test.serial('what LevelDB itself finds damaged ends the process, too, instead of
     else Object.defineProperty(ClassicLevel.prototype, 'batch', original)
   })
   const corruption = Object.assign(new Error('Corruption: block checksum mismatch'), { code: 'LEVEL_CORRUPTION' })
-  Object.defineProperty(ClassicLevel.prototype, 'batch', { configurable: true, value: () => Promise.reject(corruption) })
+  Object.defineProperty(ClassicLevel.prototype, 'batch', {
+    configurable: true,
+    value: () => Promise.reject(corruption),
+  })
   const proposal = a.consensus.propose(Buffer.from('x'), 'normal')
   await until('it ends', () => a.crashed !== undefined)
   t.regex(a.crashed!.message, /the log's database is damaged: Corruption/)
@@ -249,16 +288,22 @@ test.serial('what LevelDB itself finds damaged ends the process, too, instead of
   t.false((await proposal).ok)
 })
 
-test.serial('the only voter has nobody to repair it: refused with what can be done, and the log stays where it is', async (t) => {
-  const cluster = await Cluster.start(t, ['a'])
-  const a = cluster.get('a')
-  await cluster.waitForLeader()
-  await a.consensus.abort()
-  await flip(entryKey(2))(a.directory)
-  await t.throwsAsync(a.open(), { message: /log entry 2 is damaged .* this node is the only voter: .* haechi recover needs a log that is whole\. Restore .* haechi init/ })
-  t.true(existsSync(join(a.directory, 'log')))
-  t.deepEqual(await asides(a.directory), [])
-})
+test.serial(
+  'the only voter has nobody to repair it: refused with what can be done, and the log stays where it is',
+  async (t) => {
+    const cluster = await Cluster.start(t, ['a'])
+    const a = cluster.get('a')
+    await cluster.waitForLeader()
+    await a.consensus.abort()
+    await flip(entryKey(2))(a.directory)
+    await t.throwsAsync(a.open(), {
+      message:
+        /log entry 2 is damaged .* this node is the only voter: .* haechi recover needs a log that is whole\. Restore .* haechi init/,
+    })
+    t.true(existsSync(join(a.directory, 'log')))
+    t.deepEqual(await asides(a.directory), [])
+  },
+)
 
 test.serial('a damaged node that was removed meanwhile is told so', async (t) => {
   const cluster = await threeWithEntries(t)
@@ -272,7 +317,7 @@ test.serial('a damaged node that was removed meanwhile is told so', async (t) =>
   t.regex(failed.message, /c is no member of the cluster any more\. Delete this data directory/)
 })
 
-test.serial('what is not damage is not repaired: another node\'s log, a log in use', async (t) => {
+test.serial("what is not damage is not repaired: another node's log, a log in use", async (t) => {
   const cluster = await Cluster.start(t, ['a', 'b'])
   const [a, b] = [cluster.get('a'), cluster.get('b')]
   const twin = new Member('a', a.directory, 'node')

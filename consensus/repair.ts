@@ -72,10 +72,16 @@ export async function askForRepair(options: RepairOptions): Promise<Extract<Repa
         const reply = await ask(network, clock, peer, fingerprint)
         if (reply === undefined) continue
         if (reply.ok) {
-          if (find({ voters: reply.membership.voters, learners: [] }, id) === undefined && find(reply.membership, id) !== undefined) return reply
+          if (
+            find({ voters: reply.membership.voters, learners: [] }, id) === undefined &&
+            find(reply.membership, id) !== undefined
+          )
+            return reply
           lastAnswer = `${peer}: an answer that cannot be`
         } else if (reply.code === 'not-a-member') {
-          throw new Error(`the log is damaged and cannot be repaired: ${reply.detail}. Delete this data directory; the machine can join as a new node`)
+          throw new Error(
+            `the log is damaged and cannot be repaired: ${reply.detail}. Delete this data directory; the machine can join as a new node`,
+          )
         } else {
           lastAnswer = `${peer}: ${reply.detail}`
         }
@@ -94,13 +100,20 @@ export async function askForRepair(options: RepairOptions): Promise<Extract<Repa
 
 function complaint(others: readonly Peer[], reached: readonly NodeId[], lastAnswer: string): string {
   const known = others.map(({ id }) => id).join(', ') || 'none is known here'
-  return `this node's log is damaged and no leader has answered yet (other members: ${known}; connected: ${reached.join(', ') || 'none'}`
-    + `${lastAnswer === '' ? '' : `; last answer: ${lastAnswer}`}). It takes part again once a majority of the others has a leader: start them. `
-    + 'If they are lost for good, run haechi recover on a node whose log is whole'
+  return (
+    `this node's log is damaged and no leader has answered yet (other members: ${known}; connected: ${reached.join(', ') || 'none'}` +
+    `${lastAnswer === '' ? '' : `; last answer: ${lastAnswer}`}). It takes part again once a majority of the others has a leader: start them. ` +
+    'If they are lost for good, run haechi recover on a node whose log is whole'
+  )
 }
 
 /** Undefined when there is no answer, or none that is understood. */
-async function ask(network: Network, clock: Clock, peer: NodeId, fingerprint: string): Promise<RepairReply | undefined> {
+async function ask(
+  network: Network,
+  clock: Clock,
+  peer: NodeId,
+  fingerprint: string,
+): Promise<RepairReply | undefined> {
   const sent = network.request(peer, { type: 'repair', fingerprint })
   if (sent === 'not-sent') return undefined
   const { promise, resolve } = Promise.withResolvers<undefined>()
@@ -109,8 +122,10 @@ async function ask(network: Network, clock: Clock, peer: NodeId, fingerprint: st
   clock.cancel(timer)
   if (typeof value !== 'object' || value === null) return undefined
   const { ok, index, term, membership, code, detail } = value as Record<string, unknown>
-  const count = (field: unknown): field is number => typeof field === 'number' && Number.isSafeInteger(field) && field > 0
-  if (ok === true) return count(index) && count(term) && isMembership(membership) ? { ok, index, term, membership } : undefined
+  const count = (field: unknown): field is number =>
+    typeof field === 'number' && Number.isSafeInteger(field) && field > 0
+  if (ok === true)
+    return count(index) && count(term) && isMembership(membership) ? { ok, index, term, membership } : undefined
   if (ok !== false || typeof detail !== 'string') return undefined
   return { ok, code: code === 'not-a-member' || code === 'invalid' ? code : 'not-leader', detail }
 }

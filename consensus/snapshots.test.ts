@@ -57,8 +57,17 @@ class TestClock implements Clock {
 class Bench {
   readonly clock = new TestClock()
   readonly raft = {
-    leader: 'l', term: 3, role: 'follower', commitIndex: 0, firstIndex: 1, lastIndex: 0, verdict: 'install' as 'install' | 'keep' | 'ignore',
-    received: [] as SnapshotMeta[], sent: [] as string[], compactedTo: 0, bytesEach: 0,
+    leader: 'l',
+    term: 3,
+    role: 'follower',
+    commitIndex: 0,
+    firstIndex: 1,
+    lastIndex: 0,
+    verdict: 'install' as 'install' | 'keep' | 'ignore',
+    received: [] as SnapshotMeta[],
+    sent: [] as string[],
+    compactedTo: 0,
+    bytesEach: 0,
     snapshotReceived(meta: SnapshotMeta) {
       this.received.push(meta)
       return this.verdict
@@ -99,8 +108,16 @@ class Bench {
   async start(): Promise<void> {
     this.storage = await openLog(this.#path, owner)
     this.snapshots = new Snapshots({
-      role: 'node', raft: this.raft as unknown as Raft, storage: this.storage, clock: this.clock, pump: () => undefined,
-      send: (message, payload) => this.sending(message, payload), failed: (error) => { throw error }, log: () => undefined,
+      role: 'node',
+      raft: this.raft as unknown as Raft,
+      storage: this.storage,
+      clock: this.clock,
+      pump: () => undefined,
+      send: (message, payload) => this.sending(message, payload),
+      failed: (error) => {
+        throw error
+      },
+      log: () => undefined,
     })
   }
 
@@ -222,11 +239,22 @@ test('a draft that nobody goes on with is removed after a while, also one of the
 
 test('every failure to send is reported, and one that is under way is not disturbed', async (t) => {
   const bench = await Bench.open(t)
-  const message: SnapshotMessage = { type: 'snapshot', from: 'n', to: 'p', term: 3, meta: { index: 1, term: 1, membership, bytes: 1 } }
+  const message: SnapshotMessage = {
+    type: 'snapshot',
+    from: 'n',
+    to: 'p',
+    term: 3,
+    meta: { index: 1, term: 1, membership, bytes: 1 },
+  }
   bench.snapshots.send(message)
   t.deepEqual(bench.raft.sent, ['p false'], 'there is none')
   await fill(bench, 10, 1)
-  await bench.snapshots.store(5, (async function* () { yield large })())
+  await bench.snapshots.store(
+    5,
+    (async function* () {
+      yield large
+    })(),
+  )
   bench.raft.role = 'leader'
   const sending: PromiseWithResolvers<boolean>[] = []
   bench.sending = () => {
@@ -258,7 +286,12 @@ test('every failure to send is reported, and one that is under way is not distur
 
 async function fill(bench: Bench, count: number, bytes: number): Promise<void> {
   const from = bench.storage.lastIndex + 1
-  const append = Array.from({ length: count }, (_, at): Entry => ({ index: from + at, term: 3, type: 'command', data: new Uint8Array(bytes) }))
+  const append = Array.from({ length: count }, (_, at): Entry => ({
+    index: from + at,
+    term: 3,
+    type: 'command',
+    data: new Uint8Array(bytes),
+  }))
   await bench.storage.write({ append, commitIndex: from + count - 1 })
   bench.raft.lastIndex = bench.storage.lastIndex
 }
@@ -269,7 +302,12 @@ test('a snapshot is wanted after 8 MiB of log, but only after half the size of a
   t.false(bench.snapshots.wanted(7))
   await fill(bench, 2, 1024 * 1024)
   t.true(bench.snapshots.wanted(9))
-  await bench.snapshots.store(9, (async function* () { for (let at = 0; at < 40; at += 1) yield Buffer.alloc(1024 * 1024, at) })())
+  await bench.snapshots.store(
+    9,
+    (async function* () {
+      for (let at = 0; at < 40; at += 1) yield Buffer.alloc(1024 * 1024, at)
+    })(),
+  )
   t.false(bench.snapshots.wanted(9))
   await fill(bench, 19, 1024 * 1024)
   t.false(bench.snapshots.wanted(28))
@@ -290,7 +328,13 @@ test('many small entries make one wanted, too', async (t) => {
 test('the log behind a snapshot: 1,000 entries, fewer if they are large, more for a peer that was just sent one', async (t) => {
   const bench = await Bench.open(t)
   const { raft, snapshots } = bench
-  const store = (index: number) => snapshots.store(index, (async function* () { yield Buffer.from('state') })())
+  const store = (index: number) =>
+    snapshots.store(
+      index,
+      (async function* () {
+        yield Buffer.from('state')
+      })(),
+    )
   raft.bytesEach = 10
   await fill(bench, 5000, 10)
   await store(3000)
@@ -322,16 +366,24 @@ test.serial('a node that is killed while it receives a snapshot goes on with it,
   await until('it has the beginning', () => away.entries.some((entry) => text(entry) === 'first'))
   await away.consensus.abort()
   for (let at = 0; at < 2000; at += 500) {
-    await Promise.all(Array.from({ length: 500 }, (_, n) => leader.consensus.propose(Buffer.from(`x${at + n}`), 'normal')))
+    await Promise.all(
+      Array.from({ length: 500 }, (_, n) => leader.consensus.propose(Buffer.from(`x${at + n}`), 'normal')),
+    )
   }
   const { commitIndex } = leader.consensus.status()
   // Equal states give equal snapshots, whoever leads.
   for (const member of [...cluster.members.values()].filter((one) => one !== away)) {
     await until('it is handed on', () => member.entries.some(({ index }) => index === commitIndex))
-    await member.consensus.storeSnapshot(commitIndex, (async function* () { for (let at = 0; at < state.length; at += 100_000) yield state.subarray(at, at + 100_000) })())
+    await member.consensus.storeSnapshot(
+      commitIndex,
+      (async function* () {
+        for (let at = 0; at < state.length; at += 100_000) yield state.subarray(at, at + 100_000)
+      })(),
+    )
   }
   const folder = join(away.directory, 'log', 'snapshots')
-  const stored = () => (existsSync(folder) ? readdirSync(folder) : []).reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)
+  const stored = () =>
+    (existsSync(folder) ? readdirSync(folder) : []).reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)
   await away.open()
   await until('some of it is there', () => stored() > 4_000_000)
   await away.consensus.abort()

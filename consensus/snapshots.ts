@@ -96,14 +96,17 @@ export class Snapshots {
     const { meta, sha256 } = reading
     this.#outgoing.set(to, { index: meta.index, untilMs: Infinity })
     const payload: SnapshotPayload = { sha256, open: (from) => this.#whileLeading(message.term, reading.open(from)) }
-    this.#options.send({ ...message, meta }, payload).finally(() => reading.close()).then(
-      (ok) => this.#sent(to, ok, meta.index),
-      (error: unknown) => {
-        if (error instanceof StorageError) return this.#options.failed(error)
-        this.#options.log('warn', `the snapshot cannot be read: ${(error as Error).message}`)
-        this.#sent(to, false, meta.index)
-      },
-    )
+    this.#options
+      .send({ ...message, meta }, payload)
+      .finally(() => reading.close())
+      .then(
+        (ok) => this.#sent(to, ok, meta.index),
+        (error: unknown) => {
+          if (error instanceof StorageError) return this.#options.failed(error)
+          this.#options.log('warn', `the snapshot cannot be read: ${(error as Error).message}`)
+          this.#sent(to, false, meta.index)
+        },
+      )
   }
 
   #sent(to: NodeId, ok: boolean, index: number | undefined): void {
@@ -130,7 +133,8 @@ export class Snapshots {
   /** Where to put a snapshot that is about to arrive. The core has seen the message already. */
   receive(from: NodeId, message: SnapshotMessage, sha256: string): SnapshotSink | undefined {
     // The core knows its leader: a snapshot of anybody else, or a malformed one, is refused.
-    if (this.#stopped || this.#raft.leader !== from || this.#raft.term !== message.term || this.#received !== undefined) return undefined
+    if (this.#stopped || this.#raft.leader !== from || this.#raft.term !== message.term || this.#received !== undefined)
+      return undefined
     const { meta } = message
     const { index, term, bytes } = meta
     const before = this.#incoming?.idle
@@ -146,31 +150,38 @@ export class Snapshots {
       return result
     }
     return {
-      start: () => next(async () => {
-        await before
-        // The stream before brought it all to its end.
-        if (this.#received !== undefined) throw new Error('another snapshot is being installed')
-        draft = await this.#storage.receiveSnapshot({ index, term, bytes, sha256 })
-        if (draft.chunks > 0) this.#options.log('info', `going on with the snapshot at ${index} from chunk ${draft.chunks}`, { index, from })
-        return draft.chunks
-      }),
-      write: (data) => next(async () => {
-        if (draft!.bytes + data.length > bytes) throw new Error('the snapshot is larger than announced')
-        await draft!.write(data)
-        // Before it is acknowledged, so that the sender waits, too.
-        await pause(this.#options.clock, receivePauseMs)
-      }),
-      end: () => next(async () => {
-        await draft!.finish()
-        // The sender may have given up: the next one goes on.
-        if (draft!.bytes < bytes) throw new Error('the snapshot is not complete')
-        if (draft!.sha256 !== sha256) {
-          this.#options.log('warn', `the snapshot at ${index} arrived damaged and is fetched anew`, { index, from })
-          await draft!.abort()
-          throw new Error('the snapshot is damaged')
-        }
-        await this.#take(meta, from, draft!)
-      }).finally(() => this.#ended(incoming)),
+      start: () =>
+        next(async () => {
+          await before
+          // The stream before brought it all to its end.
+          if (this.#received !== undefined) throw new Error('another snapshot is being installed')
+          draft = await this.#storage.receiveSnapshot({ index, term, bytes, sha256 })
+          if (draft.chunks > 0)
+            this.#options.log('info', `going on with the snapshot at ${index} from chunk ${draft.chunks}`, {
+              index,
+              from,
+            })
+          return draft.chunks
+        }),
+      write: (data) =>
+        next(async () => {
+          if (draft!.bytes + data.length > bytes) throw new Error('the snapshot is larger than announced')
+          await draft!.write(data)
+          // Before it is acknowledged, so that the sender waits, too.
+          await pause(this.#options.clock, receivePauseMs)
+        }),
+      end: () =>
+        next(async () => {
+          await draft!.finish()
+          // The sender may have given up: the next one goes on.
+          if (draft!.bytes < bytes) throw new Error('the snapshot is not complete')
+          if (draft!.sha256 !== sha256) {
+            this.#options.log('warn', `the snapshot at ${index} arrived damaged and is fetched anew`, { index, from })
+            await draft!.abort()
+            throw new Error('the snapshot is damaged')
+          }
+          await this.#take(meta, from, draft!)
+        }).finally(() => this.#ended(incoming)),
       abort: () => this.#ended(incoming),
     }
   }
@@ -185,12 +196,16 @@ export class Snapshots {
     const { clock } = this.#options
     clock.cancel(this.#expiry)
     if (this.#storage.draft === undefined || this.#stopped) return
-    this.#expiry = clock.after(draftKeptMs, () => {
-      if (this.#received !== undefined || this.#stopped) return
-      this.#incoming = undefined
-      // The next start, or the next snapshot, removes it if the disk refuses now.
-      this.#storage.dropDraft().catch(() => undefined)
-    }, true)
+    this.#expiry = clock.after(
+      draftKeptMs,
+      () => {
+        if (this.#received !== undefined || this.#stopped) return
+        this.#incoming = undefined
+        // The next start, or the next snapshot, removes it if the disk refuses now.
+        this.#storage.dropDraft().catch(() => undefined)
+      },
+      true,
+    )
   }
 
   async #take(meta: SnapshotMeta, from: NodeId, draft: SnapshotDraft): Promise<void> {
@@ -205,7 +220,8 @@ export class Snapshots {
   /** Writes what `Ready.install` asked for; the log is replaced in the same step. Rejects when the disk refuses. */
   async install(meta: SnapshotMeta, hardState: HardState | undefined): Promise<void> {
     const received = this.#received
-    if (received === undefined || received.meta.index !== meta.index) throw new StorageError(`the snapshot at ${meta.index} is not there`)
+    if (received === undefined || received.meta.index !== meta.index)
+      throw new StorageError(`the snapshot at ${meta.index} is not there`)
     await this.#storage.adoptSnapshot(received.draft, meta, { replaceLog: true, hardState })
     this.#received = undefined
     this.#options.log('info', `installed the snapshot at ${meta.index}`, { index: meta.index, bytes: meta.bytes })
@@ -241,7 +257,8 @@ export class Snapshots {
     for (const [id, sent] of this.#outgoing) {
       const kept = sent.untilMs > now && this.#raft.role === 'leader'
       if (!kept) this.#outgoing.delete(id)
-      else if (sent.index >= gone && this.#raft.bytesBetween(sent.index, this.#raft.lastIndex) <= sentKeptBytes) through = Math.min(through, sent.index)
+      else if (sent.index >= gone && this.#raft.bytesBetween(sent.index, this.#raft.lastIndex) <= sentKeptBytes)
+        through = Math.min(through, sent.index)
     }
     return through
   }
@@ -261,7 +278,8 @@ export class Snapshots {
     if (this.#stopped) throw new Error('consensus is stopped')
     if (this.#storing) throw new Error('another snapshot is being stored')
     const term = this.#raft.termAt(index)
-    if (term === undefined || index <= (this.#storage.snapshot?.index ?? 0)) throw new Error(`there is a newer snapshot than ${index} already`)
+    if (term === undefined || index <= (this.#storage.snapshot?.index ?? 0))
+      throw new Error(`there is a newer snapshot than ${index} already`)
     this.#storing = true
     const draft = this.#storage.beginSnapshot()
     try {

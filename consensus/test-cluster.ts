@@ -27,7 +27,9 @@ export async function freePort(): Promise<number> {
   for (;;) {
     const port = 22_000 + randomInt(10_000)
     const server = createServer()
-    const free = await new Promise<boolean>((resolve) => server.once('error', () => resolve(false)).listen(port, '127.0.0.1', () => resolve(true)))
+    const free = await new Promise<boolean>((resolve) =>
+      server.once('error', () => resolve(false)).listen(port, '127.0.0.1', () => resolve(true)),
+    )
     if (!free) continue
     await new Promise((resolve) => server.close(resolve))
     return port
@@ -100,11 +102,17 @@ export class Member {
       ...(this.role === 'witness' ? {} : { join: (request: JoinRequest) => this.#admit(request) }),
       ...overrides,
     }
-    this.consensus = await openConsensus({
-      directory: this.directory, hooks, ...(signal === undefined ? {} : { signal }),
-      ...(this.versions === undefined ? {} : { versions: this.versions }),
-      log: (level, message, fields) => this.#logs.push(`${this.id} ${level} ${message} ${JSON.stringify(fields ?? {})}`),
-    }, { ...realWorld, crash })
+    this.consensus = await openConsensus(
+      {
+        directory: this.directory,
+        hooks,
+        ...(signal === undefined ? {} : { signal }),
+        ...(this.versions === undefined ? {} : { versions: this.versions }),
+        log: (level, message, fields) =>
+          this.#logs.push(`${this.id} ${level} ${message} ${JSON.stringify(fields ?? {})}`),
+      },
+      { ...realWorld, crash },
+    )
   }
 
   async #admit(request: JoinRequest): Promise<{ ok: true; response: JoinResponse } | { ok: false; error: string }> {
@@ -116,7 +124,8 @@ export class Member {
     return {
       ok: true,
       response: {
-        clusterId, ...(generation === undefined ? {} : { generation }),
+        clusterId,
+        ...(generation === undefined ? {} : { generation }),
         caCertificate: readFileSync(join(this.directory, 'ca.pem'), 'utf8'),
         certificate,
         caKey: request.peer.role === 'node' ? readFileSync(join(this.directory, 'ca.key'), 'utf8') : '',
@@ -135,13 +144,21 @@ export class Cluster {
     this.directory = directory
   }
 
-  static async start(t: ExecutionContext, ids: readonly string[], roles: Record<string, NodeRole> = {}): Promise<Cluster> {
+  static async start(
+    t: ExecutionContext,
+    ids: readonly string[],
+    roles: Record<string, NodeRole> = {},
+  ): Promise<Cluster> {
     const cluster = new Cluster(await mkdtemp(join(tmpdir(), 'haechi-driver-')))
     t.teardown(() => cluster.end())
     const [first, ...others] = ids
     const founder = cluster.member(first!, 'node')
     await initCluster({
-      directory: founder.directory, id: founder.id, role: 'node', address: `127.0.0.1:${await freePort()}`, apiAddress: '127.0.0.1:1',
+      directory: founder.directory,
+      id: founder.id,
+      role: 'node',
+      address: `127.0.0.1:${await freePort()}`,
+      apiAddress: '127.0.0.1:1',
       firstEntries: [Buffer.from('first')],
     })
     await founder.open()
@@ -160,11 +177,18 @@ export class Cluster {
     const via = this.leader() ?? (await this.waitForLeader())
     const member = this.member(id, role, directory)
     const token = encodeJoinToken({
-      clusterId: loadIdentity(via.directory).clusterId, caFingerprint: caFingerprint(via.directory), secret,
+      clusterId: loadIdentity(via.directory).clusterId,
+      caFingerprint: caFingerprint(via.directory),
+      secret,
       addresses: [loadIdentity(via.directory).address],
     })
     await joinCluster({
-      directory: member.directory, token, id, role, address: `127.0.0.1:${await freePort()}`, apiAddress: role === 'node' ? '127.0.0.1:1' : '',
+      directory: member.directory,
+      token,
+      id,
+      role,
+      address: `127.0.0.1:${await freePort()}`,
+      apiAddress: role === 'node' ? '127.0.0.1:1' : '',
     })
     await member.open()
     await until(`${id} votes`, () => via.consensus.status().membership.voters.some((voter) => voter.id === id))
@@ -193,7 +217,8 @@ export class Cluster {
    * first moments is refused, as to a node that may be gone.
    */
   async handOver(from: Member, to: string): ReturnType<Member['consensus']['transfer']> {
-    const answered = (): boolean => (from.consensus.status().peers.find(({ peer }) => peer.id === to)?.matchIndex ?? 0) > 0
+    const answered = (): boolean =>
+      (from.consensus.status().peers.find(({ peer }) => peer.id === to)?.matchIndex ?? 0) > 0
     await until(`${to} has answered ${from.id}`, answered)
     return from.consensus.transfer(to)
   }
@@ -214,5 +239,9 @@ export function digest(member: Member): string {
 /** Nothing skipped, nothing twice. */
 export function assertInOrder(t: ExecutionContext, member: Member): void {
   const start = member.restored.at(-1)?.meta.index ?? 0
-  t.deepEqual(member.entries.map(({ index }) => index), member.entries.map((_, at) => start + at + 1), `${member.id} is in order`)
+  t.deepEqual(
+    member.entries.map(({ index }) => index),
+    member.entries.map((_, at) => start + at + 1),
+    `${member.id} is in order`,
+  )
 }

@@ -48,7 +48,8 @@ export function decodeJoinToken(
   if (!text.startsWith(prefix)) return refuse(`a join token starts with "${prefix}"`)
   if (text.length > maxTokenLength) return refuse('the join token is too long')
   const body = text.slice(prefix.length)
-  if (!/^[A-Za-z0-9_-]+$/.test(body)) return refuse('the join token has characters that do not belong there; was it copied whole?')
+  if (!/^[A-Za-z0-9_-]+$/.test(body))
+    return refuse('the join token has characters that do not belong there; was it copied whole?')
   let value: unknown
   try {
     value = JSON.parse(Buffer.from(body, 'base64url').toString('utf8'))
@@ -57,7 +58,8 @@ export function decodeJoinToken(
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return refuse('the join token is damaged')
   const { c, f, s, a, ...rest } = value as Record<string, unknown>
-  if (Object.keys(rest).length > 0) return refuse('the join token has unknown fields; is this version of Haechi too old for it?')
+  if (Object.keys(rest).length > 0)
+    return refuse('the join token has unknown fields; is this version of Haechi too old for it?')
   if (!isClusterId(c)) return refuse('the join token names no valid cluster')
   if (typeof f !== 'string' || !fingerprintPattern.test(f)) return refuse('the join token has no valid CA fingerprint')
   if (typeof s !== 'string' || !secretPattern.test(s)) return refuse('the join token has no valid secret')

@@ -23,7 +23,9 @@ async function works(t: ExecutionContext, members: readonly Member[], what: stri
     t.true(result.ok, `${what} from ${member.id}: ${JSON.stringify(result)}`)
   }
   const wanted = members.map(({ id }) => `${what} from ${id}`)
-  await until('all have all', () => members.every(({ entries }) => wanted.every((one) => entries.some((entry) => text(entry) === one))))
+  await until('all have all', () =>
+    members.every(({ entries }) => wanted.every((one) => entries.some((entry) => text(entry) === one))),
+  )
 }
 
 test.serial('a cluster is upgraded node by node, works mixed whoever leads, and goes back the same way', async (t) => {
@@ -42,7 +44,10 @@ test.serial('a cluster is upgraded node by node, works mixed whoever leads, and 
   await works(t, all, 'new follower')
   const leader = await cluster.waitForLeader()
   t.is(leader, other(nodes, follower), 'the old one leads')
-  await until('they are connected', () => announced(follower, w)?.protocol === 2 && announced(leader, follower)?.protocol === 1)
+  await until(
+    'they are connected',
+    () => announced(follower, w)?.protocol === 2 && announced(leader, follower)?.protocol === 1,
+  )
   t.deepEqual(announced(leader, follower)?.versions, newer)
   t.deepEqual(announced(follower, leader)?.versions, older)
   t.deepEqual(leader.consensus.status().versions, older)
@@ -62,17 +67,24 @@ test.serial('a cluster is upgraded node by node, works mixed whoever leads, and 
   t.is(new Set(nodes.map(digest)).size, 1)
 })
 
-test.serial('a node that is too new for the others gets no stream and disturbs nobody; as their version it is back', async (t) => {
-  const cluster = await Cluster.start(t, ['a', 'b', 'c'])
-  const leader = await cluster.waitForLeader()
-  const [away, stays] = [...cluster.members.values()].filter((member) => member !== leader) as [Member, Member]
-  await restart(away, { protocol: { min: 3, max: 4 }, commandLevel: 3, product: '0.4.0' })
-  await until('both sides say why', () =>
-    /speaks protocol 3 to 4, this node .* 1: no stream/.test(leader.logText) && /speaks protocol 1, this node \(version 0\.4\.0\) 3 to 4: no stream/.test(away.logText))
-  const { term } = leader.consensus.status()
-  await works(t, [leader, stays], 'without it')
-  t.is(leader.consensus.status().term, term)
-  t.like(announced(leader, away), { connected: false, protocol: null, versions: { product: '0.4.0' } })
-  await restart(away, older)
-  await works(t, [leader, stays, away], 'with it again')
-})
+test.serial(
+  'a node that is too new for the others gets no stream and disturbs nobody; as their version it is back',
+  async (t) => {
+    const cluster = await Cluster.start(t, ['a', 'b', 'c'])
+    const leader = await cluster.waitForLeader()
+    const [away, stays] = [...cluster.members.values()].filter((member) => member !== leader) as [Member, Member]
+    await restart(away, { protocol: { min: 3, max: 4 }, commandLevel: 3, product: '0.4.0' })
+    await until(
+      'both sides say why',
+      () =>
+        /speaks protocol 3 to 4, this node .* 1: no stream/.test(leader.logText) &&
+        /speaks protocol 1, this node \(version 0\.4\.0\) 3 to 4: no stream/.test(away.logText),
+    )
+    const { term } = leader.consensus.status()
+    await works(t, [leader, stays], 'without it')
+    t.is(leader.consensus.status().term, term)
+    t.like(announced(leader, away), { connected: false, protocol: null, versions: { product: '0.4.0' } })
+    await restart(away, older)
+    await works(t, [leader, stays, away], 'with it again')
+  },
+)

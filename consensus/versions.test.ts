@@ -3,10 +3,18 @@ import { commonProtocol, noCommonProtocol, spokenProtocols, type Versions } from
 
 test('two nodes use the newest protocol that both speak, whoever asks', (t) => {
   const cases: [[number, number], [number, number], number | undefined][] = [
-    [[1, 1], [1, 1], 1], [[1, 1], [1, 2], 1], [[1, 2], [2, 3], 2], [[1, 4], [2, 3], 3], [[1, 1], [2, 3], undefined], [[3, 4], [1, 2], undefined],
+    [[1, 1], [1, 1], 1],
+    [[1, 1], [1, 2], 1],
+    [[1, 2], [2, 3], 2],
+    [[1, 4], [2, 3], 3],
+    [[1, 1], [2, 3], undefined],
+    [[3, 4], [1, 2], undefined],
   ]
   for (const [a, b, expected] of cases) {
-    const [one, other] = [{ min: a[0], max: a[1] }, { min: b[0], max: b[1] }]
+    const [one, other] = [
+      { min: a[0], max: a[1] },
+      { min: b[0], max: b[1] },
+    ]
     t.is(commonProtocol(one, other), expected)
     t.is(commonProtocol(other, one), expected)
   }

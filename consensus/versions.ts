@@ -41,8 +41,10 @@ export function commonProtocol(a: ProtocolRange, b: ProtocolRange): number | und
 export function noCommonProtocol(own: Versions, peer: NodeId, theirs: Versions): string {
   const behind = theirs.protocol.min > own.protocol.max
   const [what, needed] = behind ? ['this node', theirs.protocol.min] : [peer, own.protocol.min]
-  return `${peer} (${named(theirs)}) speaks protocol ${range(theirs.protocol)}, this node (${named(own)}) ${range(own.protocol)}: no stream between them; `
-    + `upgrade ${what} to a version that speaks protocol ${needed}, or take the other one back to a version that both understand`
+  return (
+    `${peer} (${named(theirs)}) speaks protocol ${range(theirs.protocol)}, this node (${named(own)}) ${range(own.protocol)}: no stream between them; ` +
+    `upgrade ${what} to a version that speaks protocol ${needed}, or take the other one back to a version that both understand`
+  )
 }
 
 function range({ min, max }: ProtocolRange): string {

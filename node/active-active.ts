@@ -75,11 +75,16 @@ export class ActiveActive {
 
   constructor(options: ActiveActiveOptions) {
     this.#options = options
-    this.#bird = new Bird({ directory: join(options.directory, 'bird'), log: options.log, onChange: options.changed, onPeer: (address, up) => {
-      if (up) this.#lost.delete(address)
-      else this.#lost.add(address)
-      void this.#passOn()
-    } })
+    this.#bird = new Bird({
+      directory: join(options.directory, 'bird'),
+      log: options.log,
+      onChange: options.changed,
+      onPeer: (address, up) => {
+        if (up) this.#lost.delete(address)
+        else this.#lost.add(address)
+        void this.#passOn()
+      },
+    })
   }
 
   /** There are such VIPs in the document in force. */
@@ -91,7 +96,10 @@ export class ActiveActive {
   async release(next: ConfigurationDocument): Promise<void> {
     if (this.#document === undefined) return
     const kept = new Set(vipsOf(next).map(({ name, address }) => `${name} ${address}`))
-    const document = { ...this.#document, vips: this.#document.vips.filter(({ name, address }) => kept.has(`${name} ${address}`)) }
+    const document = {
+      ...this.#document,
+      vips: this.#document.vips.filter(({ name, address }) => kept.has(`${name} ${address}`)),
+    }
     if (vipsOf(document).length === vipsOf(this.#document).length) return
     this.#document = document
     this.#announced = this.#announced.filter((name) => document.vips.some((vip) => vip.name === name))
@@ -117,13 +125,29 @@ export class ActiveActive {
     const before = this.#drainingSinceMs
     this.#drainingSinceMs = leaving ? (before ?? performance.now()) : undefined
     const drained = leaving && performance.now() - this.#drainingSinceMs! >= leavingMs
-    this.#withheld = new Map(vipsOf(this.#document).flatMap((vip) => {
-      const why = drained ? 'drained' : fitness.unfit || this.#addressErrors.get(vip.address) || closedHere(this.#document!, vip.name, fitness) || cutOffHere(this.#document!, vip.name, fitness)
-      return why === '' ? [] : [[vip.name, why]]
-    }))
-    const announced = vipsOf(this.#document).map(({ name }) => name).filter((name) => !this.#withheld.has(name))
-    if (!always && peersBefore === JSON.stringify(this.#peers) && announced.join() === this.#announced.join() && (before === undefined) === !leaving) return
-    for (const [name, why] of this.#withheld) if (this.#announced.includes(name)) this.#options.log('warn', `VIP ${name} is withdrawn from the routers: ${why}`)
+    this.#withheld = new Map(
+      vipsOf(this.#document).flatMap((vip) => {
+        const why = drained
+          ? 'drained'
+          : fitness.unfit ||
+            this.#addressErrors.get(vip.address) ||
+            closedHere(this.#document!, vip.name, fitness) ||
+            cutOffHere(this.#document!, vip.name, fitness)
+        return why === '' ? [] : [[vip.name, why]]
+      }),
+    )
+    const announced = vipsOf(this.#document)
+      .map(({ name }) => name)
+      .filter((name) => !this.#withheld.has(name))
+    if (
+      !always &&
+      peersBefore === JSON.stringify(this.#peers) &&
+      announced.join() === this.#announced.join() &&
+      (before === undefined) === !leaving
+    )
+      return
+    for (const [name, why] of this.#withheld)
+      if (this.#announced.includes(name)) this.#options.log('warn', `VIP ${name} is withdrawn from the routers: ${why}`)
     this.#announced = announced
     await this.#tell()
   }
@@ -152,21 +176,59 @@ export class ActiveActive {
   }
 
   /** For this node's report: undefined without BGP in the configuration. */
-  report(): { readonly vips: readonly VipReport[]; readonly bgp: BgpReport | undefined; readonly problems: readonly string[] } {
+  report(): {
+    readonly vips: readonly VipReport[]
+    readonly bgp: BgpReport | undefined
+    readonly problems: readonly string[]
+  } {
     const { state, error, routers } = this.#bird.status()
     const established = routers.some((router) => router.state === 'established' && router.routes > 0)
     const vips = vipsOf(this.#document).map((vip): VipReport => {
       const wrong = this.#addressErrors.get(vip.address) ?? ''
-      const now = wrong !== '' ? 'failed' : !this.#announced.includes(vip.name) ? 'released' : established ? 'held' : error !== '' || state === 'off' ? 'failed' : 'acquiring'
+      const now =
+        wrong !== ''
+          ? 'failed'
+          : !this.#announced.includes(vip.name)
+            ? 'released'
+            : established
+              ? 'held'
+              : error !== '' || state === 'off'
+                ? 'failed'
+                : 'acquiring'
       const known = this.#states.get(vip.name)
       const since = known?.state === now ? known : { state: now, sinceEpochMs: Date.now() }
       this.#states.set(vip.name, since)
       const why = this.#withheld.get(vip.name) ?? ''
-      return { name: vip.name, address: vip.address, state: now, sinceEpochMs: since.sinceEpochMs, leaseRemainingMs: 0, error: wrong || (why === 'drained' ? '' : why) }
+      return {
+        name: vip.name,
+        address: vip.address,
+        state: now,
+        sinceEpochMs: since.sinceEpochMs,
+        leaseRemainingMs: 0,
+        error: wrong || (why === 'drained' ? '' : why),
+      }
     })
     const down = routers.filter((router) => router.state !== 'established')
-    const problems = [error, this.#strayError, ...this.#problems, ...down.map((router) => `BGP with ${router.name} is not up (${router.error || router.state})`)]
-    const bgp = this.#document?.bgp === undefined ? undefined : { state, error, draining: this.#drainingSinceMs !== undefined, takesStrayAt: vips.length > 0 && this.#addressErrors.size === 0 ? ownAddresses(this.#options.address, this.#document) : [], announced: this.#announced, routers }
+    const problems = [
+      error,
+      this.#strayError,
+      ...this.#problems,
+      ...down.map((router) => `BGP with ${router.name} is not up (${router.error || router.state})`),
+    ]
+    const bgp =
+      this.#document?.bgp === undefined
+        ? undefined
+        : {
+            state,
+            error,
+            draining: this.#drainingSinceMs !== undefined,
+            takesStrayAt:
+              vips.length > 0 && this.#addressErrors.size === 0
+                ? ownAddresses(this.#options.address, this.#document)
+                : [],
+            announced: this.#announced,
+            routers,
+          }
     return { vips, bgp, problems: problems.filter((text) => text !== '') }
   }
 
@@ -182,11 +244,17 @@ export class ActiveActive {
   /** Connections that routers move to this node, and that another one has: their packets go round until they are there. */
   async #passOn(): Promise<void> {
     const ring = (family: 4 | 6): { readonly nodes: number; readonly next: NextNode | undefined } => {
-      const peers = this.#peers.filter((peer) => peer.address.includes(':') === (family === 6) && !this.#lost.has(peer.address))
+      const peers = this.#peers.filter(
+        (peer) => peer.address.includes(':') === (family === 6) && !this.#lost.has(peer.address),
+      )
       return { nodes: peers.length + 1, next: nextInRing(this.#options.nodeId, peers) }
     }
     const [four, six] = [ring(4), ring(6)]
-    const error = await this.#stray.apply({ addresses: vipsOf(this.#document).map(({ address }) => address), nodes: Math.max(four.nodes, six.nodes), next: { 4: four.next, 6: six.next } })
+    const error = await this.#stray.apply({
+      addresses: vipsOf(this.#document).map(({ address }) => address),
+      nodes: Math.max(four.nodes, six.nodes),
+      next: { 4: four.next, 6: six.next },
+    })
     if (error !== '' && error !== this.#strayError) this.#options.log('error', error)
     this.#strayError = error
   }
@@ -210,42 +278,70 @@ interface Peer extends NextNode {
 
 /** The nodes that can be reached without a router: a packet for the VIP would come back from one. */
 function peersOf(others: readonly NodeReport[]): Peer[] {
-  return others.flatMap(({ id, bgp }) => (bgp?.takesStrayAt ?? []).flatMap((address) => {
-    const found = interfaceFor(address)
-    return found === undefined ? [] : [{ id, address, interface: found.interface }]
-  }))
+  return others.flatMap(({ id, bgp }) =>
+    (bgp?.takesStrayAt ?? []).flatMap((address) => {
+      const found = interfaceFor(address)
+      return found === undefined ? [] : [{ id, address, interface: found.interface }]
+    }),
+  )
 }
 
 /** One address of each family, on the interface by which the other nodes know this one. */
 function ownAddresses(address: string, document: ConfigurationDocument | undefined): string[] {
   const vips = new Set(document?.vips.map((vip) => vip.address))
   const all = Object.values(networkInterfaces()).find((list) => list?.some((one) => one.address === address)) ?? []
-  const of = (family: string): string | undefined => all.find((one) => one.family === family && !one.internal && !one.address.startsWith('fe80') && !vips.has(one.address))?.address
+  const of = (family: string): string | undefined =>
+    all.find(
+      (one) => one.family === family && !one.internal && !one.address.startsWith('fe80') && !vips.has(one.address),
+    )?.address
   const four = ipaddr.IPv4.isValid(address) ? address : of('IPv4')
   const six = ipaddr.IPv6.isValid(address) ? address : of('IPv6')
   return [four, six].filter((one) => one !== undefined)
 }
 
 /** Clients of a port that is closed here are better off elsewhere, but only if there is an elsewhere. */
-export function closedHere({ listeners: configured }: ConfigurationDocument, vip: string, { listeners, others }: Pick<Fitness, 'listeners' | 'others'>): string {
+export function closedHere(
+  { listeners: configured }: ConfigurationDocument,
+  vip: string,
+  { listeners, others }: Pick<Fitness, 'listeners' | 'others'>,
+): string {
   const names = new Set(configured.filter((listener) => listener.vip === vip).map(({ name }) => name))
-  const closed = (all: readonly ListenerCounters[]): ListenerCounters | undefined => all.find(({ name, error }) => names.has(name) && error !== '')
+  const closed = (all: readonly ListenerCounters[]): ListenerCounters | undefined =>
+    all.find(({ name, error }) => names.has(name) && error !== '')
   const own = closed(listeners)
   if (own === undefined) return ''
-  const better = others.find((report) => report.vips.some(({ name, state }) => name === vip && state === 'held') && closed(report.listeners) === undefined)
+  const better = others.find(
+    (report) =>
+      report.vips.some(({ name, state }) => name === vip && state === 'held') && closed(report.listeners) === undefined,
+  )
   return better === undefined ? '' : `listener ${own.name} does not listen here, and ${better.id} serves it`
 }
 
 /** The same of a VIP whose members this node does not reach: only while another one has it that does. */
-export function cutOffHere(document: ConfigurationDocument, vip: string, { outOfReach, others }: Pick<Fitness, 'outOfReach' | 'others'>): string {
+export function cutOffHere(
+  document: ConfigurationDocument,
+  vip: string,
+  { outOfReach, others }: Pick<Fitness, 'outOfReach' | 'others'>,
+): string {
   const why = outOfReach.get(vip) ?? ''
-  const better = why !== '' && others.some(({ vips, members }) => vips.some(({ name, state }) => name === vip && state === 'held') && reachesSome(document, vip, members))
+  const better =
+    why !== '' &&
+    others.some(
+      ({ vips, members }) =>
+        vips.some(({ name, state }) => name === vip && state === 'held') && reachesSome(document, vip, members),
+    )
   return better ? why : ''
 }
 
 /** Names in `bgp` that no node has: what is said of them has no effect. The document is valid all the same, since members come and go. */
-export function strangersIn({ bgp }: ConfigurationDocument, members: readonly { readonly id: string; readonly role: string }[]): string[] {
-  const named = [...(bgp?.nodes ?? []).map(({ name }) => name), ...(bgp?.neighbors ?? []).flatMap(({ nodes = [] }) => nodes)]
+export function strangersIn(
+  { bgp }: ConfigurationDocument,
+  members: readonly { readonly id: string; readonly role: string }[],
+): string[] {
+  const named = [
+    ...(bgp?.nodes ?? []).map(({ name }) => name),
+    ...(bgp?.neighbors ?? []).flatMap(({ nodes = [] }) => nodes),
+  ]
   return [...new Set(named)].filter((name) => !members.some(({ id, role }) => id === name && role === 'node'))
 }
 
@@ -261,15 +357,25 @@ export function birdPlan(
   if (bgp === undefined) return { plan: undefined, problems: [] }
   const problems: string[] = []
   const own = bgp.nodes?.find(({ name }) => name === node.nodeId)
-  const neighbors = bgp.neighbors.filter(({ nodes }) => nodes === undefined || nodes.includes(node.nodeId)).flatMap((neighbor) => {
-    const password = neighbor.password === undefined ? undefined : openPassword(neighbor.password, node.sealer)
-    if (neighbor.password !== undefined && password === undefined) {
-      // Without it the session could not come up, and to try would only fill logs.
-      problems.push(`the password of BGP router ${neighbor.name} cannot be opened by this cluster: set it again`)
-      return []
-    }
-    return [{ name: neighbor.name, address: neighbor.address, interface: neighbor.interface, remoteAs: neighbor.remoteAs, password }]
-  })
+  const neighbors = bgp.neighbors
+    .filter(({ nodes }) => nodes === undefined || nodes.includes(node.nodeId))
+    .flatMap((neighbor) => {
+      const password = neighbor.password === undefined ? undefined : openPassword(neighbor.password, node.sealer)
+      if (neighbor.password !== undefined && password === undefined) {
+        // Without it the session could not come up, and to try would only fill logs.
+        problems.push(`the password of BGP router ${neighbor.name} cannot be opened by this cluster: set it again`)
+        return []
+      }
+      return [
+        {
+          name: neighbor.name,
+          address: neighbor.address,
+          interface: neighbor.interface,
+          remoteAs: neighbor.remoteAs,
+          password,
+        },
+      ]
+    })
   if (neighbors.length === 0) {
     if (problems.length === 0 && vipsOf(document).length > 0) problems.push('no router of `bgp` is for this node')
     return { plan: undefined, problems }

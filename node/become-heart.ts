@@ -9,7 +9,8 @@ type Role = keyof typeof heartFlags
 export function becomeHeart(options: HeartOptions, role: Role = 'node'): never {
   const { directory, listen, api, workers, stopOnStdinEnd } = options
   return run(role, heartEnvironment(directory), [
-    '--dir', directory,
+    '--dir',
+    directory,
     ...(listen === undefined ? [] : ['--listen', listen]),
     ...(api === undefined ? [] : ['--api', api]),
     ...(workers === undefined ? [] : ['--workers', String(workers)]),
@@ -21,5 +22,9 @@ export function becomeHeart(options: HeartOptions, role: Role = 'node'): never {
 export function run(role: Role, environment: NodeJS.ProcessEnv, args: readonly string[]): never {
   const { execve } = process
   if (execve === undefined) throw new Error('this Node.js cannot replace a process')
-  return execve(process.execPath, [process.execPath, ...heartFlags[role], fileURLToPath(new URL('./heart-process.ts', import.meta.url)), ...args], environment)
+  return execve(
+    process.execPath,
+    [process.execPath, ...heartFlags[role], fileURLToPath(new URL('./heart-process.ts', import.meta.url)), ...args],
+    environment,
+  )
 }

@@ -22,7 +22,10 @@ export const isStorageStalled = (): boolean => isKnownStalled
 export function fileResponds(path: string, limitMs: number): Promise<boolean> {
   let read = reads.get(path)
   if (read === undefined) {
-    read = queue = queue.then(() => readStart(path)).catch(() => undefined).then(() => void reads.delete(path))
+    read = queue = queue
+      .then(() => readStart(path))
+      .catch(() => undefined)
+      .then(() => void reads.delete(path))
     reads.set(path, read)
   }
   return completesWithin(read, limitMs)

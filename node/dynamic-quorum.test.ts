@@ -4,8 +4,10 @@ import type { ConfigurationDocument } from './config/schema.ts'
 import { anchorDelayMs, wantsDynamicQuorum } from './dynamic-quorum.ts'
 
 const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
-const withSetting = (dynamicQuorum: boolean): ConfigurationDocument =>
-  ({ ...emptyDocument, failover: { preempt: false, preemptDelay: '30s', dynamicQuorum } })
+const withSetting = (dynamicQuorum: boolean): ConfigurationDocument => ({
+  ...emptyDocument,
+  failover: { preempt: false, preemptDelay: '30s', dynamicQuorum },
+})
 const atLevel = (commandLevel: number) => ({ versions: { protocol: { min: 1, max: 1 }, commandLevel, product: '' } })
 
 test('dynamic quorum is on by default from level 5, and undecided below it', (t) => {

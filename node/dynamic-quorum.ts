@@ -13,7 +13,7 @@ export const anchorAfterMs = 10_000
  * has replayed only the start of the log must not switch off what a later entry allows.
  */
 export function wantsDynamicQuorum(document: ConfigurationDocument, level: number): boolean | undefined {
-  return level < dynamicQuorumLevel ? undefined : document.failover?.dynamicQuorum ?? true
+  return level < dynamicQuorumLevel ? undefined : (document.failover?.dynamicQuorum ?? true)
 }
 
 /**

@@ -123,7 +123,11 @@ test('the preferred node is handed over to only by its own good word', (t) => {
 test('a preferred node whose link flaps gets the VIPs back once it has been well for the delay of preemption', (t) => {
   const words = new Words(2000)
   words.heard('a', word.vipsFail, 0)
-  for (const [atMs, expected] of [[500, /only just recovered/], [4999, /only just recovered/], [5000, /^$/]] as const) {
+  for (const [atMs, expected] of [
+    [500, /only just recovered/],
+    [4999, /only just recovered/],
+    [5000, /^$/],
+  ] as const) {
     words.heard('a', word.fit, atMs)
     t.regex(words.againstPreferred('a', atMs, 5000), expected)
   }

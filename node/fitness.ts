@@ -70,7 +70,12 @@ export class Liveness {
 }
 
 /** What a heart tells the others of itself; the values are those on the wire. */
-export const word = { notFit: 0, fit: 1, /** Fit, but impaired (`impairment.ts`), above all by a VIP that cannot be held here. */ vipsFail: 2, /** Fit, but hears nobody on the network of the VIPs: the others may be at fault. */ cutOff: 3 } as const
+export const word = {
+  notFit: 0,
+  fit: 1,
+  /** Fit, but impaired (`impairment.ts`), above all by a VIP that cannot be held here. */ vipsFail: 2,
+  /** Fit, but hears nobody on the network of the VIPs: the others may be at fault. */ cutOff: 3,
+} as const
 export type Word = (typeof word)[keyof typeof word]
 
 /** The last words of the peers' hearts. */

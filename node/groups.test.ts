@@ -7,7 +7,15 @@ import { Groups } from './groups.ts'
 
 function open(claimed: string[][] = [], finish: () => Promise<void> = () => Promise.resolve()): Groups {
   return new Groups({
-    self: 'a', words: new Words(2000), ownWord: () => word.fit, otherNodes: () => ['b'], isolated: () => new Set(), steadyMs: () => Infinity, finish, tag: 2, log: () => undefined,
+    self: 'a',
+    words: new Words(2000),
+    ownWord: () => word.fit,
+    otherNodes: () => ['b'],
+    isolated: () => new Set(),
+    steadyMs: () => Infinity,
+    finish,
+    tag: 2,
+    log: () => undefined,
     consensus: { hold: (_divided, names) => void claimed.push([...names]), gossip: () => undefined },
   })
 }
@@ -17,7 +25,11 @@ function vip(name: string, address: string): VipSpec {
 }
 
 function groups(...members: readonly (readonly [string, ...string[]])[]): Parameters<Groups['configure']>[0] {
-  return { type: 'groups', spread: false, groups: members.map(([name, ...vips]) => ({ name, preferred: '', preempt: false, preemptDelayMs: 0, vips })) }
+  return {
+    type: 'groups',
+    spread: false,
+    groups: members.map(([name, ...vips]) => ({ name, preferred: '', preempt: false, preemptDelayMs: 0, vips })),
+  }
 }
 
 test('bug: a VIP that got the name of one that is held here was opened, though another node held its address', (t) => {
@@ -43,7 +55,8 @@ test('bug: a word about groups that is none ended the heart', (t) => {
   const here = open(claimed)
   here.configure(groups(['one', 'x']), [vip('x', '10.0.0.1')])
   here.follow('b', 1)
-  for (const said of ['null', '7', '[]', '{"term":1,"number":1,"placed":null,"pinned":{}}', '{']) t.notThrows(() => here.heard(Buffer.from(said)), said)
+  for (const said of ['null', '7', '[]', '{"term":1,"number":1,"placed":null,"pinned":{}}', '{'])
+    t.notThrows(() => here.heard(Buffer.from(said)), said)
   here.heard(Buffer.from('{"term":1,"number":1,"placed":{"one":"a"},"pinned":{}}'))
   t.deepEqual(claimed.at(-1), ['10.0.0.1'])
 })
@@ -55,7 +68,12 @@ test('a group that goes to another node is claimed until the requests under way 
   here.configure(groups(['one', 'x'], ['two', 'y']), [vip('x', '10.0.0.1'), vip('y', '10.0.0.2')])
   here.follow('b', 1)
   here.heard(Buffer.from('{"term":1,"number":1,"placed":{"one":"a","two":"a"},"pinned":{}}'))
-  here.promised(new Map([['10.0.0.1', 'a'], ['10.0.0.2', 'a']]))
+  here.promised(
+    new Map([
+      ['10.0.0.1', 'a'],
+      ['10.0.0.2', 'a'],
+    ]),
+  )
   t.deepEqual(claimed.at(-1), ['10.0.0.1', '10.0.0.2'])
   here.heard(Buffer.from('{"term":1,"number":2,"placed":{"one":"a","two":"b"},"pinned":{}}'))
   t.deepEqual(claimed.at(-1), ['10.0.0.1', '10.0.0.2'])

@@ -80,7 +80,8 @@ export class Groups {
   constructor(options: GroupsOptions) {
     this.#options = options
     // Who is well now may have been for long.
-    for (const id of options.otherNodes()) if (options.words.of(id, performance.now()) !== word.notFit) this.#wellSinceMs.set(id, -Infinity)
+    for (const id of options.otherNodes())
+      if (options.words.of(id, performance.now()) !== word.notFit) this.#wellSinceMs.set(id, -Infinity)
   }
 
   /** Whether VIPs are in groups; else the leader holds them all. */
@@ -90,12 +91,17 @@ export class Groups {
 
   configure(config: GroupsMessage, vips: readonly VipSpec[]): void {
     const groupOf = new Map(config.groups.flatMap(({ name, vips: names }) => names.map((vip) => [vip, name] as const)))
-    this.#vips = vips.map(({ name, address }) => ({ name, address: ipaddr.parse(address).toString(), group: groupOf.get(name) ?? defaultGroup }))
+    this.#vips = vips.map(({ name, address }) => ({
+      name,
+      address: ipaddr.parse(address).toString(),
+      group: groupOf.get(name) ?? defaultGroup,
+    }))
     if (JSON.stringify(config) !== JSON.stringify(this.#config)) {
       // What an operator wanted, he wanted as things were.
       this.#pinned.clear()
       this.#settledMs = performance.now() + settleMs
-      for (const name of this.#placed.keys()) if (!config.groups.some((group) => group.name === name)) this.#placed.delete(name)
+      for (const name of this.#placed.keys())
+        if (!config.groups.some((group) => group.name === name)) this.#placed.delete(name)
     }
     this.#config = config
     this.#decide()
@@ -122,7 +128,8 @@ export class Groups {
     const before = this.#holders
     this.#holders = holders
     for (const [group, id] of this.#placed) {
-      const held = (by: ReadonlyMap<string, NodeId>) => this.#addressesOf(group).some((address) => by.get(address) === id)
+      const held = (by: ReadonlyMap<string, NodeId>) =>
+        this.#addressesOf(group).some((address) => by.get(address) === id)
       if (held(before) && !held(holders)) this.#lost(id)
     }
     for (const look of this.#waiting) look()
@@ -169,7 +176,9 @@ export class Groups {
     const { groups } = this.#config
     if (group !== '' && !groups.some(({ name }) => name === group)) return refuse(`there is no group ${group}`)
     if (group === defaultGroup) return refuse('VIPs without a group are with the leader: hand over without a group')
-    const moving = groups.map(({ name }) => name).filter((name) => (group === '' ? name !== defaultGroup : name === group))
+    const moving = groups
+      .map(({ name }) => name)
+      .filter((name) => (group === '' ? name !== defaultGroup : name === group))
     const candidates = this.#candidates()
     // This node comes first among them; to hand over everything means: away from here.
     const others = group === '' ? candidates.filter(({ id }) => id !== this.#options.self) : candidates
@@ -230,7 +239,11 @@ export class Groups {
       // Impaired is not well: a loose contact must not take its groups to and fro.
       const sinceMs = said === word.vipsFail ? now : (this.#wellSinceMs.get(id) ?? now)
       this.#wellSinceMs.set(id, sinceMs)
-      candidates.push({ id, grade: said === word.vipsFail ? grade.vipsFail : isolated.has(id) ? grade.isolated : grade.well, wellMs: Math.min(now - sinceMs, steadyMs(id)) })
+      candidates.push({
+        id,
+        grade: said === word.vipsFail ? grade.vipsFail : isolated.has(id) ? grade.isolated : grade.well,
+        wellMs: Math.min(now - sinceMs, steadyMs(id)),
+      })
     }
     // While two are cut off from each other nobody knows whom the clients reach: nothing moves for a preference or a balance.
     return unsure ? candidates.map((candidate) => ({ ...candidate, wellMs: -1 })) : candidates
@@ -249,7 +262,10 @@ export class Groups {
     for (const { name } of groups) {
       if (this.#placed.has(name)) continue
       // VIPs that were held by whoever led, or in another group.
-      const holder = this.#addressesOf(name).map((address) => this.#holders.get(address)).find((id) => id !== undefined) ?? self
+      const holder =
+        this.#addressesOf(name)
+          .map((address) => this.#holders.get(address))
+          .find((id) => id !== undefined) ?? self
       this.#placed.set(name, holder)
       this.#fresh.add(name)
     }
@@ -264,11 +280,14 @@ export class Groups {
       if (isTaken && id !== self && !this.#pinned.has(name)) taken.push([name, id])
     }
     const candidates = this.#candidates()
-    for (const [name, id] of this.#pinned) if (!candidates.some((candidate) => candidate.id === id)) this.#pinned.delete(name)
+    for (const [name, id] of this.#pinned)
+      if (!candidates.some((candidate) => candidate.id === id)) this.#pinned.delete(name)
     const placed = new Map([...this.#placed].filter(([name]) => !isSettled || !this.#fresh.has(name)))
     const next = place({ groups, spread, leader: self, candidates, placed, pinned: this.#pinned })
     if (isSettled) this.#fresh.clear()
-    else for (const name of this.#fresh) if (candidates.some(({ id }) => id === this.#placed.get(name))) next.set(name, this.#placed.get(name)!)
+    else
+      for (const name of this.#fresh)
+        if (candidates.some(({ id }) => id === this.#placed.get(name))) next.set(name, this.#placed.get(name)!)
     // What is with a node that should get nothing new stays there: whoever cannot serve any more lets go by itself, at once.
     for (const [name, id] of taken) if (!candidates.some((candidate) => candidate.id === id)) next.set(name, id)
     const moved = [...next].filter(([name, id]) => this.#placed.get(name) !== id)
@@ -282,19 +301,30 @@ export class Groups {
 
   #say(): void {
     this.#number += 1
-    const said: Said = { term: this.#term, number: this.#number, placed: Object.fromEntries(this.#placed), pinned: Object.fromEntries(this.#pinned) }
+    const said: Said = {
+      term: this.#term,
+      number: this.#number,
+      placed: Object.fromEntries(this.#placed),
+      pinned: Object.fromEntries(this.#pinned),
+    }
     this.#options.consensus.gossip(Buffer.concat([Buffer.of(this.#options.tag), Buffer.from(JSON.stringify(said))]))
   }
 
   #claim(): void {
     const { self, consensus, ownWord } = this.#options
     const mayHold = !this.#leaving && ownWord() !== word.notFit
-    const own = this.#vips.filter(({ group }) => !this.divided || (mayHold && this.#placed.get(group) === self)).map(({ address }) => address)
-    const leaving = this.#own.filter((address) => !own.includes(address) && !this.#finishing.has(address) && this.#holders.get(address) === self)
+    const own = this.#vips
+      .filter(({ group }) => !this.divided || (mayHold && this.#placed.get(group) === self))
+      .map(({ address }) => address)
+    const leaving = this.#own.filter(
+      (address) => !own.includes(address) && !this.#finishing.has(address) && this.#holders.get(address) === self,
+    )
     this.#own = own
     if (mayHold && leaving.length > 0) void this.#finish(leaving)
     // Who cannot serve any more has nothing to wait for.
-    const names = this.#vips.map(({ address }) => address).filter((address) => own.includes(address) || (mayHold && this.#finishing.has(address)))
+    const names = this.#vips
+      .map(({ address }) => address)
+      .filter((address) => own.includes(address) || (mayHold && this.#finishing.has(address)))
     const claimed = `${this.divided} ${names.join(' ')}`
     if (claimed === this.#claimed) return
     this.#claimed = claimed

@@ -18,8 +18,12 @@ async function main(): Promise<void> {
   const { values } = parseArgs({
     args,
     options: {
-      dir: { type: 'string' }, listen: { type: 'string' }, api: { type: 'string' }, workers: { type: 'string' },
-      'stop-on-stdin-end': { type: 'boolean' }, compiled: { type: 'boolean' },
+      dir: { type: 'string' },
+      listen: { type: 'string' },
+      api: { type: 'string' },
+      workers: { type: 'string' },
+      'stop-on-stdin-end': { type: 'boolean' },
+      compiled: { type: 'boolean' },
     },
   })
   const { dir: directory, listen, api, workers } = values
@@ -28,7 +32,8 @@ async function main(): Promise<void> {
   const { loadIdentity } = await import('../consensus/identity.ts')
   // What the heart of a node loads when it starts belongs into the cache as well.
   const { role } = loadIdentity(directory)
-  if (role === 'node') await Promise.all([import('../vip/manager.ts'), import('../vip/kernel.ts'), import('./heart-optional.ts')])
+  if (role === 'node')
+    await Promise.all([import('../vip/manager.ts'), import('../vip/kernel.ts'), import('./heart-optional.ts')])
   // The first start of this version has filled the cache, at the price of the compiler; start over from it.
   if (compilerIsLoaded() && values.compiled !== true) {
     flushCompileCache()

@@ -14,7 +14,10 @@ const nodeFlags: readonly string[] = [
 ]
 
 /** By role. A witness has little to do: it gives time for memory. */
-export const heartFlags = { node: nodeFlags, witness: [...nodeFlags, '--max-semi-space-size=1', '--v8-pool-size=1'] } as const
+export const heartFlags = {
+  node: nodeFlags,
+  witness: [...nodeFlags, '--max-semi-space-size=1', '--v8-pool-size=1'],
+} as const
 
 /**
  * For glibc: few arenas, and blocks of the size of a session batch or a snapshot chunk go back to the kernel when they are

@@ -76,7 +76,9 @@ const finishMs = 200
 const childStopMs = 8000
 
 type GroupsMessage = Extract<ToHeart, { type: 'groups' }>
-type JoinAnswer = { readonly ok: true; readonly response: JoinResponse } | { readonly ok: false; readonly error: string }
+type JoinAnswer =
+  | { readonly ok: true; readonly response: JoinResponse }
+  | { readonly ok: false; readonly error: string }
 
 /**
  * Runs until stopped by SIGTERM or SIGINT; then ends the process. Rejects with a clear error when the node cannot start
@@ -96,7 +98,8 @@ function raisePriority(log: Log): void {
     setPriority(0, heartPriority)
     // On Linux that is this thread alone. What writes the log were started before it; each vote and each commit waits for them.
     for (const thread of readdirSync('/proc/self/task')) {
-      if (readFileSync(`/proc/self/task/${thread}/comm`, 'utf8').startsWith('libuv-worker')) setPriority(Number(thread), heartPriority)
+      if (readFileSync(`/proc/self/task/${thread}/comm`, 'utf8').startsWith('libuv-worker'))
+        setPriority(Number(thread), heartPriority)
     }
   } catch {
     log('debug', 'priority not raised: not permitted')
@@ -218,7 +221,10 @@ class Heart {
     this.#watchLoop()
     if (!this.#witness) {
       // A witness is small: it does without what it never uses.
-      const [{ createVipManager }, { prepareKernel }] = await Promise.all([import('../vip/manager.ts'), import('../vip/kernel.ts')])
+      const [{ createVipManager }, { prepareKernel }] = await Promise.all([
+        import('../vip/manager.ts'),
+        import('../vip/kernel.ts'),
+      ])
       this.#vips = createVipManager({
         log: this.#log,
         listenChange: (addresses) => this.#hold(addresses),
@@ -262,7 +268,12 @@ class Heart {
       promised: (holders) => this.#groups?.promised(holders),
       leaving: () => this.#finishRequests(),
       closeFence: () => this.#vips?.close() ?? Promise.resolve(),
-      transferRequested: (to, why, group) => (why === 'asked' ? this.#handOver(to, group) : why === 'storage' ? this.#leaveBadDisk() : this.#handToPreferred(to)),
+      transferRequested: (to, why, group) =>
+        why === 'asked'
+          ? this.#handOver(to, group)
+          : why === 'storage'
+            ? this.#leaveBadDisk()
+            : this.#handToPreferred(to),
       changed: ({ role, term, leader }) => {
         this.#groups?.follow(leader, term)
         // It leads again, by whatever way: the operator's word has had its time.
@@ -307,7 +318,13 @@ class Heart {
       return
     }
     const api = this.#options.api
-    const args = [fileURLToPath(new URL('./main.ts', import.meta.url)), '--dir', this.#options.directory, '--sentinel', String(sentinelDescriptor)]
+    const args = [
+      fileURLToPath(new URL('./main.ts', import.meta.url)),
+      '--dir',
+      this.#options.directory,
+      '--sentinel',
+      String(sentinelDescriptor),
+    ]
     if (api !== undefined) args.push('--api', api)
     if (this.#options.workers !== undefined) args.push('--workers', String(this.#options.workers))
     const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', ...args], {
@@ -333,9 +350,13 @@ class Heart {
     this.#link = link
     for (const line of this.#lines) link.send({ type: 'log', line, again: true })
     this.#liveness.started()
-    sentinel.on('error', () => undefined).on('close', () => {
-      if (child.pid !== undefined) void dies(child.pid, () => this.#link === link).then((is) => is && this.#childGone(link, child))
-    }).resume()
+    sentinel
+      .on('error', () => undefined)
+      .on('close', () => {
+        if (child.pid !== undefined)
+          void dies(child.pid, () => this.#link === link).then((is) => is && this.#childGone(link, child))
+      })
+      .resume()
     child.on('error', (error) => {
       this.#log('error', `the child could not be started: ${error.message}`)
       this.#childGone(link, child)
@@ -439,8 +460,13 @@ class Heart {
         this.#vipSpecs = message.vips
         this.#survivor?.carry(message.vips)
         const wanted = this.#groupsWanted
-        const configured = wanted === undefined ? this.#vips?.configure(message.vips) : this.#configuring.then(() => this.#configure(message.vips, wanted))
-        this.#configuring = (configured ?? Promise.resolve()).catch((error: Error) => this.#log('error', `VIPs: ${error.message}`))
+        const configured =
+          wanted === undefined
+            ? this.#vips?.configure(message.vips)
+            : this.#configuring.then(() => this.#configure(message.vips, wanted))
+        this.#configuring = (configured ?? Promise.resolve()).catch((error: Error) =>
+          this.#log('error', `VIPs: ${error.message}`),
+        )
         break
       }
       case 'prefer': {
@@ -522,7 +548,12 @@ class Heart {
   // — snapshots: only the child knows the state, only the heart owns the disk —
 
   #considerSnapshot(link: Link<ToHeart, ToChild>): void {
-    if (this.#snapshot !== undefined || performance.now() < this.#snapshotNotBeforeMs || !this.#consensus.wantsSnapshot()) return
+    if (
+      this.#snapshot !== undefined ||
+      performance.now() < this.#snapshotNotBeforeMs ||
+      !this.#consensus.wantsSnapshot()
+    )
+      return
     const id = this.#nextId++
     this.#snapshot = { id, chunks: new ChunkQueue(() => link.send({ type: 'snapshot-credit', id, ok: true })) }
     link.send({ type: 'take-snapshot', id })
@@ -558,7 +589,14 @@ class Heart {
   #gossipFit(): void {
     if (this.#witness) return
     const own = this.#liveness.suspect ? word.notFit : this.#word()
-    this.#consensus?.gossip(Buffer.from([gossipForHeart, own, (this.#standsBackTerm < 0 ? 0 : 1) | (Math.min(this.#reached, 63) << 1), ...(this.#vips?.macs() ?? [])]))
+    this.#consensus?.gossip(
+      Buffer.from([
+        gossipForHeart,
+        own,
+        (this.#standsBackTerm < 0 ? 0 : 1) | (Math.min(this.#reached, 63) << 1),
+        ...(this.#vips?.macs() ?? []),
+      ]),
+    )
   }
 
   #word(): Word {
@@ -588,7 +626,9 @@ class Heart {
     const { peers } = this.#consensus.status()
     const nodes = peers.filter(({ peer, voter }) => voter && peer.role === 'node').map(({ peer }) => peer.id)
     // A node that cannot write cannot be elected, so it is the last choice as a successor.
-    return nodes.toSorted((a, b) => Number(this.#storage.of(a) !== undefined) - Number(this.#storage.of(b) !== undefined))
+    return nodes.toSorted(
+      (a, b) => Number(this.#storage.of(a) !== undefined) - Number(this.#storage.of(b) !== undefined),
+    )
   }
 
   /** A peer node whose child serves, by its own recent word; undefined when there is none. */
@@ -644,7 +684,11 @@ class Heart {
     if (this.#groups?.divided === true && !leaving) return
     if (performance.now() - this.#handOverFailedMs < handOverAgainMs) return
     const others = this.#otherNodes()
-    const to = leaving ? this.#fitPeer() : obstructed ? this.#words.bestThatHolds(others, performance.now()) : this.#words.bestVips(others, performance.now())
+    const to = leaving
+      ? this.#fitPeer()
+      : obstructed
+        ? this.#words.bestThatHolds(others, performance.now())
+        : this.#words.bestVips(others, performance.now())
     if (to !== undefined) this.#transfer(to, reason)
   }
 
@@ -657,8 +701,16 @@ class Heart {
   async #openGroups(): Promise<Groups> {
     const { Groups: Opened } = this.#optional
     const groups = new Opened({
-      self: this.#self, consensus: this.#consensus, words: this.#words, ownWord: () => this.#word(), otherNodes: () => this.#otherNodes(), isolated: () => this.#isolatedNodes(), steadyMs: (id) => this.#isolated.steadyMs(id, performance.now()),
-      finish: (addresses) => this.#finishRequests(addresses), tag: gossipForGroups, log: this.#log,
+      self: this.#self,
+      consensus: this.#consensus,
+      words: this.#words,
+      ownWord: () => this.#word(),
+      otherNodes: () => this.#otherNodes(),
+      isolated: () => this.#isolatedNodes(),
+      steadyMs: (id) => this.#isolated.steadyMs(id, performance.now()),
+      finish: (addresses) => this.#finishRequests(addresses),
+      tag: gossipForGroups,
+      log: this.#log,
     })
     const { leader, term } = this.#consensus.status()
     groups.follow(leader, term)
@@ -683,10 +735,14 @@ class Heart {
     const back = { ok: false, detail: 'it answers again: try once more when it has followed' } as const
     // Sent twice: the first one is at work.
     if (this.#goingOn) return { ok: true }
-    if (this.#survivor?.status.state !== 'alone' || this.#stopping) return { ok: false, detail: 'this node does not stand alone' }
+    if (this.#survivor?.status.state !== 'alone' || this.#stopping)
+      return { ok: false, detail: 'this node does not stand alone' }
     if (isBack()) return back
     if (this.#storage.own !== undefined) return { ok: false, detail: 'the storage of this node is stalled or full' }
-    const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([import('../consensus/recovery.ts'), import('./become-heart.ts')])
+    const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([
+      import('../consensus/recovery.ts'),
+      import('./become-heart.ts'),
+    ])
     try {
       checkRecoverable(directory)
     } catch (error) {
@@ -701,7 +757,10 @@ class Heart {
       }
       void this.#stop('an operator removed the other node', async () => {
         await recoverAlone(directory, () => [command]).catch((error: Error) => {
-          this.#log('error', `the other node was not removed: ${error.message}. Until it is back this node does not serve: see haechi recover`)
+          this.#log(
+            'error',
+            `the other node was not removed: ${error.message}. Until it is back this node does not serve: see haechi recover`,
+          )
         })
         // It raises itself; the threads that V8 starts before that would inherit this place.
         if (getPriority() < 0) setPriority(0)
@@ -712,7 +771,10 @@ class Heart {
     return { ok: true }
   }
 
-  async #handOver(to: string, group: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
+  async #handOver(
+    to: string,
+    group: string,
+  ): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
     const status = this.#consensus.status()
     if (status.role !== 'leader') return this.#consensus.requestTransfer(to, group)
     if (this.#groups?.divided === true) {
@@ -727,12 +789,15 @@ class Heart {
     const peer = status.peers.find((candidate) => candidate.peer.id === target)
     if (peer === undefined) return { ok: false, detail: `there is no node ${target}` }
     if (peer.peer.role === 'witness') return { ok: false, detail: `${target} is a witness and cannot hold VIPs` }
-    if (this.#words.of(target, performance.now()) === word.notFit) return { ok: false, detail: `${target} is not fit to serve` }
+    if (this.#words.of(target, performance.now()) === word.notFit)
+      return { ok: false, detail: `${target} is not fit to serve` }
     return this.#transferForOperator(target)
   }
 
   /** Away from here as long as the operator means it: the preferred node says with its word that it does not want to lead. */
-  async #transferForOperator(to: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
+  async #transferForOperator(
+    to: NodeId,
+  ): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
     const before = this.#standsBackTerm
     this.#standsBackTerm = this.#consensus.status().term
     this.#gossipFit()
@@ -745,7 +810,11 @@ class Heart {
   async #handToPreferred(to: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
     const isolated = this.#isolatedNodes()
     // While each is cut off from the other one, nobody knows whom the clients reach.
-    const unsure = isolated.has(to) ? `${to} is cut off on the network of the VIPs` : this.#cutOff !== '' && !isolated.has(this.#self) ? `${to} is not reached over ${this.#cutOff}` : ''
+    const unsure = isolated.has(to)
+      ? `${to} is cut off on the network of the VIPs`
+      : this.#cutOff !== '' && !isolated.has(this.#self)
+        ? `${to} is not reached over ${this.#cutOff}`
+        : ''
     const detail = unsure || this.#words.againstPreferred(to, performance.now(), this.#preemptDelayMs)
     if (detail !== '') return { ok: false, detail }
     this.#log('info', `handing leadership over to ${to}: it is preferred`)
@@ -765,7 +834,10 @@ class Heart {
     if (link === undefined) return Promise.resolve({ ok: false, error: 'the data plane is not running' })
     const id = this.#nextId++
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.#resolve(id, { ok: false, error: 'the data plane did not answer' }), timeoutMs)
+      const timer = setTimeout(
+        () => this.#resolve(id, { ok: false, error: 'the data plane did not answer' }),
+        timeoutMs,
+      )
       this.#waiting.set(id, (answer) => {
         clearTimeout(timer)
         resolve(answer)
@@ -790,7 +862,10 @@ class Heart {
 
   /** Idle HTTP connections are closed now, the others after their current response. */
   async #closeKeepAlives(addresses?: readonly string[]): Promise<void> {
-    await this.#ask((id) => ({ type: 'finish', id, limitMs: finishMs, ...(addresses === undefined ? {} : { addresses }) }), 1.5 * finishMs)
+    await this.#ask(
+      (id) => ({ type: 'finish', id, limitMs: finishMs, ...(addresses === undefined ? {} : { addresses }) }),
+      1.5 * finishMs,
+    )
   }
 
   async #join(request: JoinRequest): Promise<JoinAnswer> {
@@ -830,11 +905,15 @@ class Heart {
     this.#cutOff = cutOff(peers, this.#vipInterfaces)
     this.#reached = reached(peers, this.#vipInterfaces)
     this.#isolated.heard(this.#self, this.#reached, performance.now())
-    if (before === '' && this.#cutOff !== '') this.#log('warn', `no other member is reached over ${this.#cutOff}, which carries VIPs, but over another network`)
+    if (before === '' && this.#cutOff !== '')
+      this.#log('warn', `no other member is reached over ${this.#cutOff}, which carries VIPs, but over another network`)
     const now = performance.now()
     const isolated = this.#isolatedNodes()
     if (role !== 'leader' || !this.#fit || !isolated.has(this.#self) || now < this.#cutOffAgainMs) return
-    const to = this.#words.bestVips(this.#otherNodes().filter((id) => !isolated.has(id)), now)
+    const to = this.#words.bestVips(
+      this.#otherNodes().filter((id) => !isolated.has(id)),
+      now,
+    )
     if (to === undefined) return
     this.#cutOffAgainMs = now + cutOffAgainMs
     this.#transfer(to, `cut off on ${this.#cutOff || 'the network of the VIPs'}, and ${to} is not`)
@@ -931,11 +1010,14 @@ class Heart {
     // Before consensus stops: it carries the messages that keep the relay up.
     // A node that still leads does not wait, because no other node could serve meanwhile.
     const leads = (): boolean => this.#consensus?.status().role === 'leader'
-    await waitForDrains(() => (leads() ? [] : (this.#vips?.status() ?? [])), (drain) => {
-      limit.refresh()
-      this.#log('info', drainText(drain))
-      this.#supervision?.extendStop(drain.remainingMs + 2 * childStopMs, drainText(drain))
-    })
+    await waitForDrains(
+      () => (leads() ? [] : (this.#vips?.status() ?? [])),
+      (drain) => {
+        limit.refresh()
+        this.#log('info', drainText(drain))
+        this.#supervision?.extendStop(drain.remainingMs + 2 * childStopMs, drainText(drain))
+      },
+    )
     await this.#consensus?.stop()
     await this.#vips?.stop()
     const child = this.#child

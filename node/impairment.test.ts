@@ -3,7 +3,14 @@ import type { VipStatus } from '../vip/types.ts'
 import { Impairment } from './impairment.ts'
 
 const vip = (state: VipStatus['state'], error = '', obstructed = false): VipStatus => ({
-  name: 'front', address: '10.77.0.100', state, sinceEpochMs: 0, fenceRemainingMs: 0, announcements: 0, error, obstructed,
+  name: 'front',
+  address: '10.77.0.100',
+  state,
+  sinceEpochMs: 0,
+  fenceRemainingMs: 0,
+  announcements: 0,
+  error,
+  obstructed,
 })
 
 test('a link that is down counts until it is up, not longer', (t) => {

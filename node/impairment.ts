@@ -52,6 +52,11 @@ export class Impairment {
 
   /** Why another node would serve better, or an empty text. */
   reason(nowMs: number): string {
-    return this.#obstacle || (nowMs - this.#failedMs < vipsFailMs ? this.#failure : '') || this.#child || (this.leaving ? 'its machine is about to restart' : '')
+    return (
+      this.#obstacle ||
+      (nowMs - this.#failedMs < vipsFailMs ? this.#failure : '') ||
+      this.#child ||
+      (this.leaving ? 'its machine is about to restart' : '')
+    )
   }
 }

@@ -15,7 +15,11 @@ test('who has the secret gets a token that only it can read', (t) => {
 test('nobody in between changes what is asked for, nor gives the answer to another request', (t) => {
   const request = makeSecretRequest(key, 'node2', 'witness')
   const another = makeSecretRequest(key, 'node2', 'witness')
-  for (const changed of [{ ...request, name: 'node3' }, { ...request, role: 'node' as const }, { ...request, nonce: another.nonce }]) {
+  for (const changed of [
+    { ...request, name: 'node3' },
+    { ...request, role: 'node' as const },
+    { ...request, nonce: another.nonce },
+  ]) {
     t.false(hasSecret(key, changed))
     t.is(openToken(key, request, sealToken(key, changed, 'token')), undefined)
   }
@@ -25,7 +29,8 @@ test('nobody in between changes what is asked for, nor gives the answer to anoth
     bent[at]! ^= 1
     t.is(openToken(key, request, bent.toString('base64url')), undefined)
   }
-  for (const short of ['', 'AAAA', sealed.subarray(0, 28).toString('base64url')]) t.is(openToken(key, request, short), undefined)
+  for (const short of ['', 'AAAA', sealed.subarray(0, 28).toString('base64url')])
+    t.is(openToken(key, request, short), undefined)
 })
 
 test('one request has one token, another request another one', (t) => {

@@ -36,7 +36,12 @@ export function joinKey(secret: string): Buffer {
   return derive(Buffer.from(secret), '', 'haechi join by secret, version 1')
 }
 
-export function makeSecretRequest(key: Uint8Array, name: string, role: JoinRole, nonce = randomBytes(32).toString('base64url')): SecretRequest {
+export function makeSecretRequest(
+  key: Uint8Array,
+  name: string,
+  role: JoinRole,
+  nonce = randomBytes(32).toString('base64url'),
+): SecretRequest {
   return { name, role, nonce, proof: proofOf(key, { name, role, nonce }).toString('base64url') }
 }
 
@@ -63,11 +68,16 @@ export function sealToken(key: Uint8Array, request: SecretRequest, token: string
 export function openToken(key: Uint8Array, request: SecretRequest, sealed: string): string | undefined {
   const bytes = Buffer.from(sealed, 'base64url')
   if (bytes.length <= ivBytes + tagBytes) return undefined
-  const decipher = createDecipheriv('aes-256-gcm', derive(key, request.nonce, 'seal'), bytes.subarray(0, ivBytes), { authTagLength: tagBytes })
+  const decipher = createDecipheriv('aes-256-gcm', derive(key, request.nonce, 'seal'), bytes.subarray(0, ivBytes), {
+    authTagLength: tagBytes,
+  })
   decipher.setAAD(Buffer.from(bound(request)))
   decipher.setAuthTag(bytes.subarray(bytes.length - tagBytes))
   try {
-    return Buffer.concat([decipher.update(bytes.subarray(ivBytes, bytes.length - tagBytes)), decipher.final()]).toString('utf8')
+    return Buffer.concat([
+      decipher.update(bytes.subarray(ivBytes, bytes.length - tagBytes)),
+      decipher.final(),
+    ]).toString('utf8')
   } catch {
     return undefined
   }
@@ -82,7 +92,12 @@ export const joinSecretBegins = 'join-secret.begin'
 /** Keeps the key in the data directory of a node that is about to found a cluster. */
 export async function keepJoinKey(directory: string, secret: string, clusterId: string): Promise<void> {
   await mkdir(directory, { recursive: true, mode: 0o700 })
-  await replaceFile(directory, fileName, `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url') })}\n`, 0o600)
+  await replaceFile(
+    directory,
+    fileName,
+    `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url') })}\n`,
+    0o600,
+  )
 }
 
 /** Undefined on all other nodes, and where a former cluster has left its key: who knew that one's secret has no business in this one. */
@@ -116,13 +131,29 @@ export function makeTypedSecret(): string {
 }
 
 /** Keeps the key of the newest invitation; it takes the place of the one before. */
-export async function keepInvitation(directory: string, secret: string, clusterId: string, times: Omit<Invitation, 'key'>): Promise<void> {
-  await replaceFile(directory, invitationFile, `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url'), ...times })}\n`, 0o600)
+export async function keepInvitation(
+  directory: string,
+  secret: string,
+  clusterId: string,
+  times: Omit<Invitation, 'key'>,
+): Promise<void> {
+  await replaceFile(
+    directory,
+    invitationFile,
+    `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url'), ...times })}\n`,
+    0o600,
+  )
 }
 
 export function keptInvitation(directory: string, clusterId: string): Invitation | undefined {
-  const kept = readKept<{ readonly madeEpochMs: number; readonly untilEpochMs: number }>(directory, invitationFile, clusterId)
-  return kept === undefined ? undefined : { key: kept.key, madeEpochMs: kept.madeEpochMs, untilEpochMs: kept.untilEpochMs }
+  const kept = readKept<{ readonly madeEpochMs: number; readonly untilEpochMs: number }>(
+    directory,
+    invitationFile,
+    clusterId,
+  )
+  return kept === undefined
+    ? undefined
+    : { key: kept.key, madeEpochMs: kept.madeEpochMs, untilEpochMs: kept.untilEpochMs }
 }
 
 export function forgetInvitation(directory: string): void {
@@ -145,7 +176,9 @@ function bound({ name, role, nonce }: Omit<SecretRequest, 'proof'>): string {
 }
 
 function proofOf(key: Uint8Array, request: Omit<SecretRequest, 'proof'>): Buffer {
-  return createHmac('sha256', derive(key, '', 'proof')).update(bound(request)).digest()
+  return createHmac('sha256', derive(key, '', 'proof'))
+    .update(bound(request))
+    .digest()
 }
 
 function derive(key: Uint8Array, salt: string, info: string): Buffer {

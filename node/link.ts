@@ -6,7 +6,13 @@ import type { Socket } from 'node:net'
 import { Packr } from 'msgpackr'
 import type { StorageFault } from './storage-watch.ts'
 import type { Entry, Peer, SnapshotMeta, TimingProfile } from '../consensus/core/types.ts'
-import type { ConsensusStatus, JoinRequest, JoinResponse, ProposeResult, ReadIndexResult } from '../consensus/consensus.ts'
+import type {
+  ConsensusStatus,
+  JoinRequest,
+  JoinResponse,
+  ProposeResult,
+  ReadIndexResult,
+} from '../consensus/consensus.ts'
 import type { VipSpec, VipStatus } from '../vip/types.ts'
 import type { PairStatus } from './pair.ts'
 import type { GroupWish } from './placement.ts'
@@ -68,7 +74,11 @@ export type ToHeart =
   | { readonly type: 'up' }
   | { readonly type: 'vips'; readonly vips: readonly VipSpec[] }
   /** VIPs by group, by the document in force; no groups: the leader holds all VIPs. Comes before the VIPs themselves. */
-  | { readonly type: 'groups'; readonly groups: readonly (GroupWish & { readonly vips: readonly string[] })[]; readonly spread: boolean }
+  | {
+      readonly type: 'groups'
+      readonly groups: readonly (GroupWish & { readonly vips: readonly string[] })[]
+      readonly spread: boolean
+    }
   /** Who should lead when it can, by the document in force; an empty `preferred` for nobody. */
   | { readonly type: 'prefer'; readonly preferred: string; readonly preempt: boolean; readonly preemptDelayMs: number }
   /** How soon silence counts as a failure, by the document in force. */
@@ -96,10 +106,16 @@ export type ToHeart =
   | {
       readonly type: 'join-reply'
       readonly id: number
-      readonly result: { readonly ok: true; readonly response: JoinResponse } | { readonly ok: false; readonly error: string }
+      readonly result:
+        | { readonly ok: true; readonly response: JoinResponse }
+        | { readonly ok: false; readonly error: string }
     }
 
-export type LinkResult = ProposeResult | ReadIndexResult | { readonly ok: true } | { readonly ok: false; readonly detail: string }
+export type LinkResult =
+  | ProposeResult
+  | ReadIndexResult
+  | { readonly ok: true }
+  | { readonly ok: false; readonly detail: string }
 
 /** How often the child says that it lives, milliseconds. */
 export const aliveEveryMs = 250
@@ -111,13 +127,23 @@ const isBytes = (value: unknown): boolean => value instanceof Uint8Array
 const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null
 
 const isVip = (value: unknown): boolean =>
-  isObject(value) && isText(value.name) && isText(value.address) && isCount(value.prefixLength) && isText(value.interface) &&
-  (value.announcer === 'kernel' || value.announcer === 'bind') && (value.detectDuplicates === undefined || typeof value.detectDuplicates === 'boolean')
-  && (value.virtualMac === undefined || isCount(value.virtualMac))
+  isObject(value) &&
+  isText(value.name) &&
+  isText(value.address) &&
+  isCount(value.prefixLength) &&
+  isText(value.interface) &&
+  (value.announcer === 'kernel' || value.announcer === 'bind') &&
+  (value.detectDuplicates === undefined || typeof value.detectDuplicates === 'boolean') &&
+  (value.virtualMac === undefined || isCount(value.virtualMac))
 
 const isGroup = (value: unknown): boolean =>
-  isObject(value) && isText(value.name) && isText(value.preferred) && typeof value.preempt === 'boolean' && isCount(value.preemptDelayMs) &&
-  Array.isArray(value.vips) && value.vips.every(isText)
+  isObject(value) &&
+  isText(value.name) &&
+  isText(value.preferred) &&
+  typeof value.preempt === 'boolean' &&
+  isCount(value.preemptDelayMs) &&
+  Array.isArray(value.vips) &&
+  value.vips.every(isText)
 
 /** What each message has to hold. A parsed message of a broken child must not be able to break the heart. */
 const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean } = {
@@ -131,7 +157,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   up: () => true,
   vips: ({ vips }) => Array.isArray(vips) && vips.every(isVip),
   groups: ({ groups, spread }) => Array.isArray(groups) && groups.every(isGroup) && typeof spread === 'boolean',
-  prefer: ({ preferred, preempt, preemptDelayMs }) => isText(preferred) && typeof preempt === 'boolean' && isCount(preemptDelayMs),
+  prefer: ({ preferred, preempt, preemptDelayMs }) =>
+    isText(preferred) && typeof preempt === 'boolean' && isCount(preemptDelayMs),
   timing: ({ profile }) => profile === 'balanced' || profile === 'fast' || profile === 'wan',
   'dynamic-quorum': ({ wanted }) => typeof wanted === 'boolean',
   'drain-timeout': ({ timeoutMs }) => isCount(timeoutMs),
@@ -142,7 +169,9 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   gossip: ({ data }) => isBytes(data),
   transfer: ({ id, to, group }) => isCount(id) && isText(to) && (group === undefined || isText(group)),
   'add-peer': ({ id, peer }) =>
-    isCount(id) && isObject(peer) && [peer.id, peer.role, peer.address, peer.apiAddress].every(isText) &&
+    isCount(id) &&
+    isObject(peer) &&
+    [peer.id, peer.role, peer.address, peer.apiAddress].every(isText) &&
     (peer.fingerprint === undefined || isText(peer.fingerprint)),
   'remove-peer': ({ id, peerId }) => isCount(id) && isText(peerId),
   'go-on-alone': ({ id, command }) => isCount(id) && isBytes(command),
@@ -150,7 +179,9 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   listening: ({ id, error }) => isCount(id) && isText(error),
   finished: ({ id }) => isCount(id),
   'join-reply': ({ id, result }) =>
-    isCount(id) && isObject(result) && (result.ok === true ? isObject(result.response) : result.ok === false && isText(result.error)),
+    isCount(id) &&
+    isObject(result) &&
+    (result.ok === true ? isObject(result.response) : result.ok === false && isText(result.error)),
 }
 
 /** Whether a message from the child is one, field by field. */
@@ -170,7 +201,7 @@ const encoderBytes = 8 * 1024
 
 /** Whether a large message, or the beginning of one, is in `bytes`, which starts with the length of a message. */
 function holdsLarge(bytes: Buffer): boolean {
-  for (let at = 0; bytes.length - at >= 4; ) {
+  for (let at = 0; bytes.length - at >= 4;) {
     const length = bytes.readUInt32BE(at)
     if (length > gatherBytes / 2) return true
     at += 4 + length

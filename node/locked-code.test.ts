@@ -16,7 +16,14 @@ test('files with code are locked with their constants and data; guard pages, tab
     '7000-8000 r--s 00000000 fe:00 43    /data/log/5.ldb',
     '9000-a000 rwxp 00000000 00:00 0',
   ].join('\n')
-  t.deepEqual(codeMappings(maps).map(({ start, length }) => [start, length]), [[0x1000, 0x1000], [0x2000, 0x2000], [0x5000, 0x1000]])
+  t.deepEqual(
+    codeMappings(maps).map(({ start, length }) => [start, length]),
+    [
+      [0x1000, 0x1000],
+      [0x2000, 0x2000],
+      [0x5000, 0x1000],
+    ],
+  )
 })
 
 skipIf(test.serial, whyNoRoot())('a heart with locked code still gives pages back, and stays locked', async (t) => {

@@ -25,10 +25,12 @@ interface Range {
 export function codeMappings(maps: string): (Range & { readonly path: string })[] {
   const all = [...maps.matchAll(/^([0-9a-f]+)-([0-9a-f]+) r.(.)p \S+ \S+ [1-9]\d* +(\/.*)$/gm)]
   const programs = new Set(all.filter((match) => match[3] === 'x').map((match) => match[4]))
-  return all.filter((match) => programs.has(match[4])).map(([, from, to, , path]) => {
-    const start = Number.parseInt(from!, 16)
-    return { start, length: Number.parseInt(to!, 16) - start, path: path! }
-  })
+  return all
+    .filter((match) => programs.has(match[4]))
+    .map(([, from, to, , path]) => {
+      const start = Number.parseInt(from!, 16)
+      return { start, length: Number.parseInt(to!, 16) - start, path: path! }
+    })
 }
 
 let locksTouchedPages = false

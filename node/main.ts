@@ -198,7 +198,10 @@ class Child {
     this.#identity = loadIdentity(options.directory)
     holdFiles(options.directory, ['ca.pem', 'ca.key'])
     this.#apiAddress = options.api ?? this.#identity.apiAddress
-    const secret = persistenceSecret(readFileSync(joinPath(options.directory, 'ca.key'), 'utf8'), this.#identity.clusterId)
+    const secret = persistenceSecret(
+      readFileSync(joinPath(options.directory, 'ca.key'), 'utf8'),
+      this.#identity.clusterId,
+    )
     this.#memberQuestion = memberQuestion(secret)
     this.#proxy = createProxy({
       workers: options.workers,
@@ -276,7 +279,9 @@ class Child {
     this.#history = new History({ directory: joinPath(options.directory, 'history'), log: this.#log })
     this.#drills = new DrillRunner(this.#context(), this.#log)
     this.#scheduler = new Scheduler(this.#context(), this.#log)
-    this.#updates = new NodeUpdates(this.#context(), this.#log, (leaving) => this.#link.send({ type: 'leaving', leaving }))
+    this.#updates = new NodeUpdates(this.#context(), this.#log, (leaving) =>
+      this.#link.send({ type: 'leaving', leaving }),
+    )
     this.#disk = new DiskWatch(options.directory)
     this.#alarms = new Alarms({
       nodeId: this.#identity.id,
@@ -286,7 +291,11 @@ class Child {
       overview: () => this.#overview(false),
       clocks: () => {
         const fresh = this.#freshReports()
-        return new Map([...this.#reports].filter(([id]) => id !== this.#identity.id && fresh.has(id)).map(([id, { aheadMs }]) => [id, aheadMs]))
+        return new Map(
+          [...this.#reports]
+            .filter(([id]) => id !== this.#identity.id && fresh.has(id))
+            .map(([id, { aheadMs }]) => [id, aheadMs]),
+        )
       },
       told: () => void this.#report(),
     })
@@ -360,7 +369,9 @@ class Child {
 
   /** Another node may serve better: then the heart hands over. */
   #considerImpairment(): void {
-    const held = this.#state.document.vips.find(({ name, mode }) => mode === 'active-passive' && this.#leavesFor.has(name))
+    const held = this.#state.document.vips.find(
+      ({ name, mode }) => mode === 'active-passive' && this.#leavesFor.has(name),
+    )
     const reason = this.#proxy.absence() || this.#leavesFor.get(held?.name ?? '') || this.#closedListener()
     if (reason === this.#impaired) return
     this.#impaired = reason
@@ -377,7 +388,9 @@ class Child {
     const closed = this.#proxy.listeners().find(({ name, error }) => isPortTaken(error) && isServed(name))
     if (closed === undefined) this.#closedSinceMs = Infinity
     else this.#closedSinceMs = Math.min(this.#closedSinceMs, performance.now())
-    return closed !== undefined && performance.now() - this.#closedSinceMs > closedMs ? `listener ${closed.name}: ${closed.error}` : ''
+    return closed !== undefined && performance.now() - this.#closedSinceMs > closedMs
+      ? `listener ${closed.name}: ${closed.error}`
+      : ''
   }
 
   // — from the heart —
@@ -501,7 +514,8 @@ class Child {
     setStorageStalled(status.storage?.[this.#identity.id]?.state === 'stalled')
     this.#watchNames()
     this.#forwarding.hold(status.vips.filter(({ state }) => state === 'held').map(({ address }) => address))
-    const holdings = (s: HeartStatus | undefined): string => s?.vips.map((vip) => `${vip.name}=${vip.state}`).join() ?? ''
+    const holdings = (s: HeartStatus | undefined): string =>
+      s?.vips.map((vip) => `${vip.name}=${vip.state}`).join() ?? ''
     if (
       before?.consensus.leader !== status.consensus.leader ||
       before.consensus.role !== status.consensus.role ||
@@ -520,36 +534,44 @@ class Child {
     this.#watchNames()
     this.#sendDynamicQuorum()
     // After a turn: whoever has made the change is answered first.
-    this.#applying = this.#applying.then(() => turn()).then(async () => {
-      if (revision !== this.#state.revision) return // A newer one is queued behind.
-      const { discovery } = this.#state
-      await this.#activeActive.release(document)
-      this.#link.send(groupsOf(document))
-      this.#sendVips(document)
-      this.#link.send(preferenceOf(document))
-      this.#link.send({ type: 'timing', profile: document.failover?.timing ?? 'balanced' })
-      const { drainTimeout = defaultDrainTimeout } = document.failover ?? {}
-      this.#link.send({ type: 'drain-timeout', timeoutMs: durationMs(drainTimeout) })
-      this.#link.send({ type: 'pair', wanted: document.failover?.pair !== undefined, gateway: document.failover?.gateway ?? '' })
-      // First, so that no listener starts without what it names.
-      await this.#certificates.feed(this.#state)
-      const expanded = this.#members.update(document, discovery)
-      const report = await this.#proxy.apply(revision, forProxy(expanded))
-      await this.#forwarding.apply(document)
-      if (this.#bindModeVips(document).length > 0) await this.#proxy.setHeld(this.#heldAddresses(document))
-      this.#health.configure(expanded.pools)
-      this.#revisionInForce = report.revision
-      this.#logFailures(report.failures, revision)
-      this.#applyFailed = ''
-      if (this.#proxyFailed === '' && this.#outdated === '') this.#link.send({ type: 'fit', fit: true, reason: '' })
-      // The heart answers this after it has taken the VIPs above: it has let go of what is active-active now.
-      if (document.vips.some(({ mode }) => mode === 'active-active')) await this.#confirm()
-      await this.#activeActive.configure(document, this.#fitness())
-    }).catch((error: Error) => {
-      // A committed revision stays committed: what was in force goes on, and the node says so.
-      this.#applyFailed = `revision ${revision} is not in force: ${error.message}`
-      this.#log('error', this.#applyFailed, { stack: error.stack })
-    }).then(() => this.#reportSoon())
+    this.#applying = this.#applying
+      .then(() => turn())
+      .then(async () => {
+        if (revision !== this.#state.revision) return // A newer one is queued behind.
+        const { discovery } = this.#state
+        await this.#activeActive.release(document)
+        this.#link.send(groupsOf(document))
+        this.#sendVips(document)
+        this.#link.send(preferenceOf(document))
+        this.#link.send({ type: 'timing', profile: document.failover?.timing ?? 'balanced' })
+        const { drainTimeout = defaultDrainTimeout } = document.failover ?? {}
+        this.#link.send({ type: 'drain-timeout', timeoutMs: durationMs(drainTimeout) })
+        this.#link.send({
+          type: 'pair',
+          wanted: document.failover?.pair !== undefined,
+          gateway: document.failover?.gateway ?? '',
+        })
+        // First, so that no listener starts without what it names.
+        await this.#certificates.feed(this.#state)
+        const expanded = this.#members.update(document, discovery)
+        const report = await this.#proxy.apply(revision, forProxy(expanded))
+        await this.#forwarding.apply(document)
+        if (this.#bindModeVips(document).length > 0) await this.#proxy.setHeld(this.#heldAddresses(document))
+        this.#health.configure(expanded.pools)
+        this.#revisionInForce = report.revision
+        this.#logFailures(report.failures, revision)
+        this.#applyFailed = ''
+        if (this.#proxyFailed === '' && this.#outdated === '') this.#link.send({ type: 'fit', fit: true, reason: '' })
+        // The heart answers this after it has taken the VIPs above: it has let go of what is active-active now.
+        if (document.vips.some(({ mode }) => mode === 'active-active')) await this.#confirm()
+        await this.#activeActive.configure(document, this.#fitness())
+      })
+      .catch((error: Error) => {
+        // A committed revision stays committed: what was in force goes on, and the node says so.
+        this.#applyFailed = `revision ${revision} is not in force: ${error.message}`
+        this.#log('error', this.#applyFailed, { stack: error.stack })
+      })
+      .then(() => this.#reportSoon())
   }
 
   #sendDynamicQuorum(): void {
@@ -559,7 +581,8 @@ class Child {
 
   /** The leader resolves the members' DNS names for all nodes. */
   #watchNames(): void {
-    const resolves = this.#heart?.consensus.role === 'leader' && this.#caughtUp && this.#outdated === '' && !this.#stopping
+    const resolves =
+      this.#heart?.consensus.role === 'leader' && this.#caughtUp && this.#outdated === '' && !this.#stopping
     this.#dnsWatcher.watch(resolves ? this.#state.document : undefined)
   }
 
@@ -567,17 +590,21 @@ class Child {
   #refreshMembers(): void {
     if (this.#isMemberRefreshQueued) return
     this.#isMemberRefreshQueued = true
-    this.#applying = this.#applying.then(() => turn()).then(async () => {
-      this.#isMemberRefreshQueued = false
-      const { revision, document, discovery } = this.#state
-      // A newer revision is queued behind, and expands the names itself.
-      if (revision !== this.#revisionInForce || this.#stopping) return
-      const expanded = this.#members.update(document, discovery)
-      await this.#proxy.apply(revision, forProxy(expanded))
-      this.#health.configure(expanded.pools)
-    }).catch((error: Error) => {
-      this.#log('error', `discovered members were not applied: ${error.message}`, { stack: error.stack })
-    }).then(() => this.#reportSoon())
+    this.#applying = this.#applying
+      .then(() => turn())
+      .then(async () => {
+        this.#isMemberRefreshQueued = false
+        const { revision, document, discovery } = this.#state
+        // A newer revision is queued behind, and expands the names itself.
+        if (revision !== this.#revisionInForce || this.#stopping) return
+        const expanded = this.#members.update(document, discovery)
+        await this.#proxy.apply(revision, forProxy(expanded))
+        this.#health.configure(expanded.pools)
+      })
+      .catch((error: Error) => {
+        this.#log('error', `discovered members were not applied: ${error.message}`, { stack: error.stack })
+      })
+      .then(() => this.#reportSoon())
   }
 
   get #expansion(): Expansion {
@@ -587,11 +614,14 @@ class Child {
   /** A report lists all members: of many changes in a row not every one is told. */
   #reportSoon(): void {
     if (this.#reportTimer !== undefined) return
-    this.#reportTimer = setTimeout(() => {
-      this.#reportTimer = undefined
-      this.#report()
-      this.#changed()
-    }, Math.max(0, this.#reportedMs + reportGapMs - performance.now()))
+    this.#reportTimer = setTimeout(
+      () => {
+        this.#reportTimer = undefined
+        this.#report()
+        this.#changed()
+      },
+      Math.max(0, this.#reportedMs + reportGapMs - performance.now()),
+    )
   }
 
   async #confirm(): Promise<void> {
@@ -602,21 +632,33 @@ class Child {
   }
 
   #fitness(): Fitness {
-    const unfit = this.#outdated || this.#proxyFailed || (this.#revisionInForce === 0 ? 'no configuration is in force' : '') ||
+    const unfit =
+      this.#outdated ||
+      this.#proxyFailed ||
+      (this.#revisionInForce === 0 ? 'no configuration is in force' : '') ||
       (this.#confirmed ? '' : 'no majority of the cluster has been met since the start')
     const others = [...this.#freshReports().values()].filter(({ id }) => id !== this.#identity.id)
     // Routers move connections of the others here at once: their packets have to find the way back from the first one on.
     const { voters, learners } = this.#state.membership
-    const unheard = [...voters, ...learners].filter(({ id, role }) => role === 'node' && id !== this.#identity.id && !others.some((report) => report.id === id))
+    const unheard = [...voters, ...learners].filter(
+      ({ id, role }) => role === 'node' && id !== this.#identity.id && !others.some((report) => report.id === id),
+    )
     if (unfit === '' && unheard.length > 0 && performance.now() < acquaintanceMs) {
-      return { unfit: `not heard from ${unheard.map(({ id }) => id).join(' and ')} yet`, listeners: [], others, outOfReach: new Map() }
+      return {
+        unfit: `not heard from ${unheard.map(({ id }) => id).join(' and ')} yet`,
+        listeners: [],
+        others,
+        outOfReach: new Map(),
+      }
     }
     return { unfit, listeners: this.#proxy.listeners(), others, outOfReach: this.#leavesFor }
   }
 
   #logFailures(failures: ApplyReport['failures'], revision: number): void {
     const before = this.#listenFailures
-    this.#listenFailures = new Set(failures.map(({ listener, error }) => `listener ${listener} does not listen: ${error}`))
+    this.#listenFailures = new Set(
+      failures.map(({ listener, error }) => `listener ${listener} does not listen: ${error}`),
+    )
     for (const text of this.#listenFailures) if (!before.has(text)) this.#log('error', text, { revision })
   }
 
@@ -627,21 +669,23 @@ class Child {
   }
 
   #vipSpecs(document: ConfigurationDocument): VipSpec[] {
-    return document.vips.filter(({ mode }) => mode !== 'active-active').map((vip) => {
-      const ipv6 = vip.address.includes(':')
-      const found = vip.interface === '' ? interfaceFor(vip.address)?.interface : undefined
-      // A link without a carrier has no addresses, and is still the one.
-      if (found !== undefined) this.#homes.set(vip.address, found)
-      return {
-        name: vip.name,
-        address: vip.address,
-        prefixLength: vip.prefixLength ?? (ipv6 ? 128 : 32),
-        interface: vip.interface !== '' ? vip.interface : (this.#homes.get(vip.address) ?? ''),
-        announcer: isLoopback(vip.address) ? 'bind' : 'kernel',
-        ...(vip.detectDuplicates === undefined ? {} : { detectDuplicates: vip.detectDuplicates }),
-        ...(vip.virtualMac === undefined ? {} : { virtualMac: vip.virtualMac }),
-      }
-    })
+    return document.vips
+      .filter(({ mode }) => mode !== 'active-active')
+      .map((vip) => {
+        const ipv6 = vip.address.includes(':')
+        const found = vip.interface === '' ? interfaceFor(vip.address)?.interface : undefined
+        // A link without a carrier has no addresses, and is still the one.
+        if (found !== undefined) this.#homes.set(vip.address, found)
+        return {
+          name: vip.name,
+          address: vip.address,
+          prefixLength: vip.prefixLength ?? (ipv6 ? 128 : 32),
+          interface: vip.interface !== '' ? vip.interface : (this.#homes.get(vip.address) ?? ''),
+          announcer: isLoopback(vip.address) ? 'bind' : 'kernel',
+          ...(vip.detectDuplicates === undefined ? {} : { detectDuplicates: vip.detectDuplicates }),
+          ...(vip.virtualMac === undefined ? {} : { virtualMac: vip.virtualMac }),
+        }
+      })
   }
 
   #bindModeVips(document: ConfigurationDocument): string[] {
@@ -677,12 +721,17 @@ class Child {
   }
 
   async #submit(submission: Submission, id: string = randomUUID()): Promise<SubmitResult> {
-    if (this.#outdated !== '') return { ok: false, refusal: { ok: false, code: 'not-supported', retrySafe: true, detail: this.#outdated } }
+    if (this.#outdated !== '')
+      return { ok: false, refusal: { ok: false, code: 'not-supported', retrySafe: true, detail: this.#outdated } }
     if ((submission.level ?? 1) > this.#state.level) {
       const detail = `the cluster's commands are of levels up to ${this.#state.level} until the upgrade is finished (haechi upgrade finish)`
       return { ok: false, refusal: { ok: false, code: 'not-supported', retrySafe: true, detail } }
     }
-    const command = { ...(submission.kind === 'config-apply' ? this.#state.shortened(submission) : submission), id, atEpochMs: Date.now() } as Command
+    const command = {
+      ...(submission.kind === 'config-apply' ? this.#state.shortened(submission) : submission),
+      id,
+      atEpochMs: Date.now(),
+    } as Command
     const applied = new Promise<SubmitResult>((resolve) => {
       const timer = setTimeout(() => {
         this.#waiters.delete(command.id)
@@ -691,7 +740,12 @@ class Child {
       this.#waiters.set(command.id, { resolve, timer })
     })
     const data = encodeCommand(command)
-    const answered = this.#request((id) => ({ type: 'propose', id, data, priority: submission.kind === 'sessions' ? 'bulk' : 'normal' })).then((answer) => {
+    const answered = this.#request((id) => ({
+      type: 'propose',
+      id,
+      data,
+      priority: submission.kind === 'sessions' ? 'bulk' : 'normal',
+    })).then((answer) => {
       const result = answer as ProposeResult
       const waiter = this.#waiters.get(command.id)
       if (result.ok || waiter === undefined) return applied
@@ -699,7 +753,10 @@ class Child {
       this.#waiters.delete(command.id)
       return { ok: false, refusal: result } as const
     })
-    if (command.kind === 'config-edit' && submission.kind === 'config-apply') setImmediate(() => this.#state.foresee(command, submission.document, (bytes) => createHash('sha256').update(bytes).digest('hex')))
+    if (command.kind === 'config-edit' && submission.kind === 'config-apply')
+      setImmediate(() =>
+        this.#state.foresee(command, submission.document, (bytes) => createHash('sha256').update(bytes).digest('hex')),
+      )
     // What is seen applied here needs no other answer: that of a leader which has gone meanwhile comes late or never.
     return Promise.race([applied, answered])
   }
@@ -709,9 +766,16 @@ class Child {
     if (this.#outdated !== '') return 'refused'
     const actor = { name: 'system', from: '', node: this.#identity.id }
     const data = encodeCommand({ kind: 'sessions', id, actor, atEpochMs: Date.now(), entries })
-    const result = (await this.#request((replyId) => ({ type: 'propose', id: replyId, data, priority: 'bulk' }))) as ProposeResult
+    const result = (await this.#request((replyId) => ({
+      type: 'propose',
+      id: replyId,
+      data,
+      priority: 'bulk',
+    }))) as ProposeResult
     if (result.ok) return 'done'
-    return result.code === 'too-large' || result.code === 'invalid' || result.code === 'not-supported' ? 'refused' : 'again'
+    return result.code === 'too-large' || result.code === 'invalid' || result.code === 'not-supported'
+      ? 'refused'
+      : 'again'
   }
 
   async #readBarrier(): Promise<ReadBarrier> {
@@ -764,12 +828,20 @@ class Child {
     const { voters, learners } = this.#state.membership
     const members = [...voters, ...learners]
     const namesake = members.find((known) => known.id === peer.id)
-    const taken = namesake === undefined ? '' : this.#newcomers.obstacle(namesake, peer, () => hasVoted(peer.id, this.#state), performance.now())
+    const taken =
+      namesake === undefined
+        ? ''
+        : this.#newcomers.obstacle(namesake, peer, () => hasVoted(peer.id, this.#state), performance.now())
     if (taken !== '') return { ok: false, error: taken }
     if (members.some((known) => known !== namesake && known.address === peer.address)) {
       return { ok: false, error: `another node uses the address ${peer.address} already` }
     }
-    const claim = { secretHash: createHash('sha256').update(request.secret).digest('hex'), peer, nowEpochMs: Date.now(), commandLevel: request.commandLevel ?? 1 }
+    const claim = {
+      secretHash: createHash('sha256').update(request.secret).digest('hex'),
+      peer,
+      nowEpochMs: Date.now(),
+      commandLevel: request.commandLevel ?? 1,
+    }
     // Whoever only guesses costs neither a signature nor an entry of the log. A token may be so new that it has not come here yet.
     if (this.#state.joinProblem(claim) !== undefined) {
       await this.#readBarrier()
@@ -784,7 +856,11 @@ class Child {
       const removed = await this.#request((replyId) => ({ type: 'remove-peer', id: replyId, peerId: peer.id }))
       if (!removed.ok) return { ok: false, error: `the cluster did not take the node in: ${removed.detail}` }
     }
-    const spent = await this.#submit({ kind: 'token-consume', actor: { name: 'join-token', from: peer.address, node: this.#identity.id }, ...claim })
+    const spent = await this.#submit({
+      kind: 'token-consume',
+      actor: { name: 'join-token', from: peer.address, node: this.#identity.id },
+      ...claim,
+    })
     if (!spent.ok) return { ok: false, error: spent.refusal.detail }
     if (spent.outcome.code !== 'ok') return { ok: false, error: spent.outcome.detail }
     const added = await this.#request((replyId) => ({ type: 'add-peer', id: replyId, peer: member }))
@@ -848,20 +924,31 @@ class Child {
       revisionInForce: this.#revisionInForce,
       degraded: problems.join('; '),
       // What is an alarm of its own is not repeated.
-      troubles: this.#troubles(workers, problems.filter((text) => text !== workers && text !== arriving && text !== this.#heart?.consensus.storageError && !(vipProblems.includes(text) && (isForeignClaim(text) || isFenceMissing(text))))),
+      troubles: this.#troubles(
+        workers,
+        problems.filter(
+          (text) =>
+            text !== workers &&
+            text !== arriving &&
+            text !== this.#heart?.consensus.storageError &&
+            !(vipProblems.includes(text) && (isForeignClaim(text) || isFenceMissing(text))),
+        ),
+      ),
       ...(shared === undefined ? {} : { alarms: shared }),
       people: this.#people.list,
       ...(this.#updates.machine === undefined ? {} : { appliance: this.#updates.machine }),
       appliedIndex: this.#state.appliedIndex,
-      vips: vips.map((vip) => ({
-        name: vip.name,
-        address: vip.address,
-        state: vip.state,
-        sinceEpochMs: vip.sinceEpochMs,
-        leaseRemainingMs: vip.fenceRemainingMs,
-        ...(vip.drain === undefined ? {} : { drain: vip.drain }),
-        error: vip.error,
-      })).concat(activeActive.vips),
+      vips: vips
+        .map((vip) => ({
+          name: vip.name,
+          address: vip.address,
+          state: vip.state,
+          sinceEpochMs: vip.sinceEpochMs,
+          leaseRemainingMs: vip.fenceRemainingMs,
+          ...(vip.drain === undefined ? {} : { drain: vip.drain }),
+          error: vip.error,
+        }))
+        .concat(activeActive.vips),
       ...(activeActive.bgp === undefined ? {} : { bgp: activeActive.bgp }),
       listeners,
       members: this.#proxy.members().map((proxied) => {
@@ -870,7 +957,12 @@ class Child {
         if (probed === undefined) return member
         // What live traffic says is known to the proxy alone.
         if (member.health === 'ejected') return { ...member, lastProbe: probed.lastProbe }
-        return { ...member, health: probed.health, healthSinceEpochMs: probed.sinceEpochMs, lastProbe: probed.lastProbe }
+        return {
+          ...member,
+          health: probed.health,
+          healthSinceEpochMs: probed.sinceEpochMs,
+          lastProbe: probed.lastProbe,
+        }
       }),
       circuits: this.#proxy.circuits(),
       latencies: this.#latencies.take(this.#proxy.poolTraffic(), performance.now()),
@@ -888,10 +980,18 @@ class Child {
   #troubles(workers: string, others: readonly string[]): readonly NodeTrouble[] {
     const { id } = this.#identity
     return [
-      ...(workers === '' ? [] : [{ condition: 'workers-missing', object: id, severity: 'critical', detail: workers } as const]),
-      ...(others.length === 0 ? [] : [{ condition: 'node-degraded', object: id, severity: 'warning', detail: others.join('; ') } as const]),
+      ...(workers === ''
+        ? []
+        : [{ condition: 'workers-missing', object: id, severity: 'critical', detail: workers } as const]),
+      ...(others.length === 0
+        ? []
+        : [{ condition: 'node-degraded', object: id, severity: 'warning', detail: others.join('; ') } as const]),
       ...this.#disk.troubles(id),
-      ...this.#state.schedules.flatMap(({ id: object, refusal }) => (refusal === '' ? [] : [{ condition: 'schedule-refused', object, severity: 'warning', detail: refusal } as const])),
+      ...this.#state.schedules.flatMap(({ id: object, refusal }) =>
+        refusal === ''
+          ? []
+          : [{ condition: 'schedule-refused', object, severity: 'warning', detail: refusal } as const],
+      ),
       ...this.#alarms.troubles,
     ]
   }
@@ -908,7 +1008,8 @@ class Child {
       return `failover: the preferred node ${preferred} ${peer === undefined ? 'is no member of the cluster' : 'is a witness and cannot hold VIPs'}`
     })
     const isHeldBack = timing === 'fast' && consensus.timing.profile !== timing
-    if (isHeldBack) problems.push('failover: round trips between the members are too long for the fast timing; balanced is in force')
+    if (isHeldBack)
+      problems.push('failover: round trips between the members are too long for the fast timing; balanced is in force')
     const strangers = strangersIn(this.#state.document, members)
     if (strangers.length > 0) problems.push(`bgp: no node of the cluster is called ${strangers.join(' or ')}`)
     const obstacle = pair === undefined ? '' : pairObstacle(consensus.membership)
@@ -951,18 +1052,34 @@ class Child {
     const own = this.#report()
     const { id, members } = own
     const others = [...this.#freshReports().values()].filter((report) => report.id !== id)
-    this.#outOfReach = this.#reach.look(this.#expansion.document, members, others.map((report) => report.members), performance.now())
+    this.#outOfReach = this.#reach.look(
+      this.#expansion.document,
+      members,
+      others.map((report) => report.members),
+      performance.now(),
+    )
     this.#considerImpairment()
     // The machine may have started before its network.
-    if (this.#homeless > 0 && homelessIn(this.#vipSpecs(this.#state.document)) < this.#homeless) this.#sendVips(this.#state.document)
-    this.#newcomers.look(this.#state.membership.learners, new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id))), performance.now())
+    if (this.#homeless > 0 && homelessIn(this.#vipSpecs(this.#state.document)) < this.#homeless)
+      this.#sendVips(this.#state.document)
+    this.#newcomers.look(
+      this.#state.membership.learners,
+      new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id))),
+      performance.now(),
+    )
     this.#sessions.everySecond()
-    if (this.#caughtUp && this.#outdated === '') this.#certificates.tick(this.#state, this.#heart?.consensus.role === 'leader')
+    if (this.#caughtUp && this.#outdated === '')
+      this.#certificates.tick(this.#state, this.#heart?.consensus.role === 'leader')
     if (!this.#confirmed && !this.#confirming && this.#activeActive.wanted) void this.#confirm()
-    this.#activeActive.judge(this.#fitness()).catch((error: Error) => this.#log('error', `active-active VIPs: ${error.message}`))
+    this.#activeActive
+      .judge(this.#fitness())
+      .catch((error: Error) => this.#log('error', `active-active VIPs: ${error.message}`))
     this.#rates.add(Date.now(), this.#freshReports(), performance.now())
     this.#disk.look()
-    if (this.#caughtUp && this.#outdated === '') this.#scheduler.tick(Date.now()).catch((error: Error) => this.#log('error', `scheduled changes: ${error.message}`, { stack: error.stack }))
+    if (this.#caughtUp && this.#outdated === '')
+      this.#scheduler
+        .tick(Date.now())
+        .catch((error: Error) => this.#log('error', `scheduled changes: ${error.message}`, { stack: error.stack }))
     if (this.#caughtUp && this.#outdated === '') this.#updates.tick()
     // Whatever these two stumble over, clients are served.
     try {
@@ -983,7 +1100,10 @@ class Child {
     const overview = this.#overview(false)
     if (overview.leader !== '' || overview.pair?.state === 'alone') this.#connectedMs = atMs
     const isCutOff = atMs - this.#connectedMs > reportValidMs
-    this.#history.add(Date.now(), samplesOf(overview, report, this.#heart?.consensus.leaseRemainingMs ?? 0, processors, isCutOff))
+    this.#history.add(
+      Date.now(),
+      samplesOf(overview, report, this.#heart?.consensus.leaseRemainingMs ?? 0, processors, isCutOff),
+    )
   }
 
   #changed(): void {
@@ -1007,7 +1127,6 @@ class Child {
 
   // — the API —
 
-
   #context(): NodeContext {
     return {
       selfId: this.#identity.id,
@@ -1024,11 +1143,23 @@ class Child {
       alarms: () => this.#alarms.view(),
       testAlarms: (destination, by) => this.#alarms.test(destination, by),
       handOver: async (to, group) => {
-        const result = await this.#request((id) => ({ type: 'transfer', id, to, ...(group === undefined ? {} : { group }) }))
+        const result = await this.#request((id) => ({
+          type: 'transfer',
+          id,
+          to,
+          ...(group === undefined ? {} : { group }),
+        }))
         return result.ok ? { ok: true } : { ok: false, detail: result.detail }
       },
       goOnAlone: async (actor, detail) => {
-        const command = encodeCommand({ kind: 'audit', id: randomUUID(), actor, atEpochMs: Date.now(), action: 'node.remove', detail })
+        const command = encodeCommand({
+          kind: 'audit',
+          id: randomUUID(),
+          actor,
+          atEpochMs: Date.now(),
+          action: 'node.remove',
+          detail,
+        })
         const result = await this.#request((id) => ({ type: 'go-on-alone', id, command }))
         return result.ok ? { ok: true } : { ok: false, detail: result.detail }
       },
@@ -1036,7 +1167,8 @@ class Child {
         const result = await this.#request((id) => ({ type: 'override-anchor', id, anchor }))
         return result.ok ? { ok: true } : { ok: false, detail: result.detail }
       },
-      removeNode: async (peerId) => (await this.#request((id) => ({ type: 'remove-peer', id, peerId }))) as ProposeResult,
+      removeNode: async (peerId) =>
+        (await this.#request((id) => ({ type: 'remove-peer', id, peerId }))) as ProposeResult,
       joinAnchor: () => ({
         caFingerprint: caFingerprint(this.#directory),
         addresses: this.#state.membership.voters.filter((peer) => peer.role === 'node').map((peer) => peer.address),
@@ -1049,7 +1181,17 @@ class Child {
       metrics: () => {
         const { revision, sessionCount: sessions } = this.#state
         const certificates = expiries(this.#state.certificates)
-        return metricsText({ report: this.#ownReport(), heart: this.#heart, revision, sessions, sessionTable: this.#sessions.counters, certificates, traffic: this.#proxy.traffic(), discovery: this.#expansion.sources, droppedLogLines: droppedLogLines() })
+        return metricsText({
+          report: this.#ownReport(),
+          heart: this.#heart,
+          revision,
+          sessions,
+          sessionTable: this.#sessions.counters,
+          certificates,
+          traffic: this.#proxy.traffic(),
+          discovery: this.#expansion.sources,
+          droppedLogLines: droppedLogLines(),
+        })
       },
       onChange: (listener) => {
         this.#changeListeners.add(listener)
@@ -1083,7 +1225,15 @@ class Child {
     return {
       host,
       port: Number(this.#apiAddress.slice(colon + 1)),
-      ...(isLoopback(host) ? {} : { tls: { certificate: read('node.pem') + read('ca.pem'), key: read('node.key'), named: () => this.#ownCertificate() } }),
+      ...(isLoopback(host)
+        ? {}
+        : {
+            tls: {
+              certificate: read('node.pem') + read('ca.pem'),
+              key: read('node.key'),
+              named: () => this.#ownCertificate(),
+            },
+          }),
       socketPath: joinPath(this.#directory, 'api.sock'),
       isSocketForGroup: process.env.HAECHI_GROUP_SOCKET === '1',
       consoleDirectory: fileURLToPath(new URL('../webui/dist', import.meta.url)),
@@ -1111,10 +1261,18 @@ function preferenceOf({ failover }: ConfigurationDocument): Extract<ToHeart, { t
 /** Without a VIP in a group there are none: the leader holds everything. */
 function groupsOf({ vips, failover }: ConfigurationDocument): Extract<ToHeart, { type: 'groups' }> {
   const { groups: wishes = [], spread = false } = failover ?? {}
-  const byGroup = Map.groupBy(vips.filter(({ mode }) => mode === 'active-passive'), ({ group = defaultGroup }) => group)
-  if (byGroup.size === 0 || (byGroup.size === 1 && byGroup.has(defaultGroup))) return { type: 'groups', groups: [], spread: false }
+  const byGroup = Map.groupBy(
+    vips.filter(({ mode }) => mode === 'active-passive'),
+    ({ group = defaultGroup }) => group,
+  )
+  if (byGroup.size === 0 || (byGroup.size === 1 && byGroup.has(defaultGroup)))
+    return { type: 'groups', groups: [], spread: false }
   const groups = [...byGroup].map(([name, members]) => {
-    const { preferredNode: preferred = '', preempt = false, preemptDelay = '0ms' } = wishes.find((wish) => wish.name === name) ?? {}
+    const {
+      preferredNode: preferred = '',
+      preempt = false,
+      preemptDelay = '0ms',
+    } = wishes.find((wish) => wish.name === name) ?? {}
     return { name, preferred, preempt, preemptDelayMs: durationMs(preemptDelay), vips: members.map((vip) => vip.name) }
   })
   return { type: 'groups', groups, spread }
@@ -1127,7 +1285,9 @@ function isLoopback(address: string): boolean {
 
 /** How long ago this node heard from each peer, for those that do not hear it themselves. */
 function heardOf(heart: HeartStatus): { id: string; agoMs: number }[] {
-  return heart.consensus.peers.flatMap(({ peer, lastHeardAgoMs }) => (lastHeardAgoMs === null ? [] : [{ id: peer.id, agoMs: lastHeardAgoMs }]))
+  return heart.consensus.peers.flatMap(({ peer, lastHeardAgoMs }) =>
+    lastHeardAgoMs === null ? [] : [{ id: peer.id, agoMs: lastHeardAgoMs }],
+  )
 }
 
 function unknownFate(detail: string): SubmitResult {
@@ -1135,7 +1295,12 @@ function unknownFate(detail: string): SubmitResult {
 }
 
 const { values } = parseArgs({
-  options: { dir: { type: 'string' }, api: { type: 'string' }, workers: { type: 'string' }, sentinel: { type: 'string' } },
+  options: {
+    dir: { type: 'string' },
+    api: { type: 'string' },
+    workers: { type: 'string' },
+    sentinel: { type: 'string' },
+  },
 })
 if (values.dir === undefined) throw new Error('--dir is missing: the heart starts this process')
 const workers = values.workers === undefined ? availableParallelism() : Number(values.workers)

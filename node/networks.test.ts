@@ -7,10 +7,20 @@ import { affordable, cutOff, Isolated, reached } from './networks.ts'
 /** `eth0` for one that works, `!eth0` for a dead one, `eth0 12` with its round trip. */
 function peers(...paths: readonly (readonly string[])[]): PeerStatus[] {
   return paths.map((names, at) => ({
-    peer: { id: `n${at}`, role: 'node', address: '', apiAddress: '' }, voter: true, connected: true, lastHeardAgoMs: 1, matchIndex: null,
+    peer: { id: `n${at}`, role: 'node', address: '', apiAddress: '' },
+    voter: true,
+    connected: true,
+    lastHeardAgoMs: 1,
+    matchIndex: null,
     paths: names.map((text) => {
       const [name = '', trip = '1'] = text.split(' ')
-      return { name: name.replace('!', ''), address: '', up: !name.startsWith('!'), lastHeardAgoMs: 1, roundTripMs: Number(trip) }
+      return {
+        name: name.replace('!', ''),
+        address: '',
+        up: !name.startsWith('!'),
+        lastHeardAgoMs: 1,
+        roundTripMs: Number(trip),
+      }
     }),
   }))
 }
@@ -24,7 +34,8 @@ const isolation: readonly [what: string, peers: PeerStatus[], expected: string][
   ['there is no other network', peers(['!eth0'], ['!eth0']), ''],
   ['nothing is known', peers([], []), ''],
 ]
-for (const [what, known, expected] of isolation) test(`cut off: ${what}`, (t) => t.is(cutOff(known, new Set(['eth0'])), expected))
+for (const [what, known, expected] of isolation)
+  test(`cut off: ${what}`, (t) => t.is(cutOff(known, new Set(['eth0'])), expected))
 
 test('on how many interfaces of VIPs others are reached', (t) => {
   const on = (...names: string[]) => new Set(names)
@@ -47,7 +58,11 @@ test('bug: a holder handed over to a node that was just as cut off, but noticed 
   t.is(isolated([0, '1a', '1b'], [5000, '0a', '1b'], [5600, '0a', '0b'], [6100, '0a', '0b'], [60_000, '0a', '0b']), '')
   t.is(isolated([0, '1a', '1b', '1c'], [5000, '0a', '1b', '1c'], [5900, '0a', '1b', '1c']), '')
   t.is(isolated([0, '1a', '1b', '1c'], [5000, '0a', '1b', '1c'], [6000, '0a', '1b', '1c']), 'a')
-  t.is(isolated([0, '0a', '0b'], [9000, '1a', '0b'], [9100, '1a', '1b'], [9900, '1a', '1b']), '', 'one hears a little earlier that the network works again')
+  t.is(
+    isolated([0, '0a', '0b'], [9000, '1a', '0b'], [9100, '1a', '1b'], [9900, '1a', '1b']),
+    '',
+    'one hears a little earlier that the network works again',
+  )
 })
 
 test('bug: a third node with a loose contact kept a holder that nobody reached from handing over', (t) => {
@@ -65,7 +80,13 @@ test('a second network of VIPs on which nobody reaches anybody changes nothing',
   t.is(isolated([0, '2a', '2b', '2c'], [5000, '1a', '2b', '2c'], [6000, '1a', '2b', '2c']), 'a')
 })
 
-const timing: readonly [what: string, wanted: TimingProfile, peers: PeerStatus[], now: TimingProfile, expected: TimingProfile][] = [
+const timing: readonly [
+  what: string,
+  wanted: TimingProfile,
+  peers: PeerStatus[],
+  now: TimingProfile,
+  expected: TimingProfile,
+][] = [
   ['one LAN', 'fast', peers(['eth0'], ['eth0']), 'balanced', 'fast'],
   ['the nearest majority is near enough', 'fast', peers(['eth0 1'], ['eth0 90']), 'balanced', 'fast'],
   ['the nearest majority is far', 'fast', peers(['eth0 60'], ['eth0 90']), 'fast', 'balanced'],
@@ -77,4 +98,5 @@ const timing: readonly [what: string, wanted: TimingProfile, peers: PeerStatus[]
   ['alone', 'fast', peers(), 'balanced', 'fast'],
   ['the others are taken as they are wanted', 'balanced', peers(['eth0 90'], ['eth0 90']), 'balanced', 'balanced'],
 ]
-for (const [what, wanted, known, now, expected] of timing) test(`timing: ${what}`, (t) => t.is(affordable(wanted, known, now), expected))
+for (const [what, wanted, known, now, expected] of timing)
+  test(`timing: ${what}`, (t) => t.is(affordable(wanted, known, now), expected))

@@ -27,7 +27,8 @@ export function reached(peers: Peers, interfaces: ReadonlySet<string>): number {
   const paths = peers.flatMap((peer) => peer.paths ?? [])
   const isUp = (wanted: string): boolean => paths.some(({ name, up }) => up && name === wanted)
   // One that listens everywhere does not know by which interface it is reached.
-  return [...interfaces].filter((name) => isUp(name) || (isUp('main') && !paths.some((path) => path.name === name))).length
+  return [...interfaces].filter((name) => isUp(name) || (isUp('main') && !paths.some((path) => path.name === name)))
+    .length
 }
 
 /** Longer than another node takes to notice that it is cut off as well, or no longer, and to say so. Milliseconds. */
@@ -40,7 +41,10 @@ const freshMs = 1200
  * whoever's cable it is; but one of them notices first, and would give what it holds to a node that nobody reaches either. So what they say has to last.
  */
 export class Isolated {
-  readonly #said = new Map<NodeId, { readonly count: number; readonly sinceMs: number; readonly isFirst: boolean; heardMs: number }>()
+  readonly #said = new Map<
+    NodeId,
+    { readonly count: number; readonly sinceMs: number; readonly isFirst: boolean; heardMs: number }
+  >()
 
   /** What a node says of itself (`reached`), again and again. */
   heard(id: NodeId, count: number, nowMs: number): void {
@@ -75,7 +79,9 @@ export class Isolated {
 export function affordable(wanted: TimingProfile, peers: Peers, now: TimingProfile): TimingProfile {
   if (wanted !== 'fast') return wanted
   const voters = peers.filter(({ voter }) => voter)
-  const trips = voters.map(({ paths = [] }) => Math.min(...paths.filter(({ up }) => up).map(({ roundTripMs }) => roundTripMs))).toSorted((a, b) => a - b)
+  const trips = voters
+    .map(({ paths = [] }) => Math.min(...paths.filter(({ up }) => up).map(({ roundTripMs }) => roundTripMs)))
+    .toSorted((a, b) => a - b)
   // This node itself is one of the majority.
   const needed = Math.floor((voters.length + 1) / 2)
   const tripMs = needed === 0 ? 0 : trips[needed - 1]!

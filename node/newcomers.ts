@@ -15,7 +15,12 @@ export class Newcomers {
 
   /** To be told every second. `heard`: of whom any node has heard since its own start. */
   look(learners: readonly Peer[], heard: ReadonlySet<NodeId>, nowMs: number): void {
-    this.#silentSinceMs = new Map(learners.map((peer) => [keyOf(peer), heard.has(peer.id) ? Infinity : (this.#silentSinceMs.get(keyOf(peer)) ?? nowMs)]))
+    this.#silentSinceMs = new Map(
+      learners.map((peer) => [
+        keyOf(peer),
+        heard.has(peer.id) ? Infinity : (this.#silentSinceMs.get(keyOf(peer)) ?? nowMs),
+      ]),
+    )
   }
 
   /**
@@ -27,6 +32,8 @@ export class Newcomers {
     const sinceMs = this.#silentSinceMs.get(keyOf(known)) ?? Infinity
     const isSame = known.role === asked.role && known.address === asked.address && known.apiAddress === asked.apiAddress
     if (!isSame || sinceMs === Infinity || hasVoted()) return taken
-    return nowMs - sinceMs < silentMs ? `a node named ${known.id} was taken in at this address a moment ago, and nobody has heard of it yet; if it was this machine, it can join again in half a minute` : ''
+    return nowMs - sinceMs < silentMs
+      ? `a node named ${known.id} was taken in at this address a moment ago, and nobody has heard of it yet; if it was this machine, it can join again in half a minute`
+      : ''
   }
 }

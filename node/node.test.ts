@@ -23,10 +23,16 @@ import { skipIf, whyNoRoot } from '../vip/testing/prerequisites.ts'
 const main = fileURLToPath(new URL('./cli/main.ts', import.meta.url))
 
 /** `circumstances` are told when it does not happen. */
-async function until<T>(what: string, attempt: () => T | undefined | Promise<T | undefined>, circumstances: () => string = () => ''): Promise<T> {
+async function until<T>(
+  what: string,
+  attempt: () => T | undefined | Promise<T | undefined>,
+  circumstances: () => string = () => '',
+): Promise<T> {
   const started = performance.now()
   for (;;) {
-    const result = await Promise.resolve().then(attempt).catch(() => undefined)
+    const result = await Promise.resolve()
+      .then(attempt)
+      .catch(() => undefined)
     if (result !== undefined && result !== false) return result
     if (performance.now() - started > 100_000) throw new Error(`${what} did not happen${circumstances()}`)
     await sleep(25)
@@ -77,16 +83,21 @@ class TestNode {
 
   /** `detached`: as the leader of a session of its own, as a service is. */
   start({ detached = false }: { readonly detached?: boolean } = {}): void {
-    const child = spawn(process.execPath, [main, 'start', '--dir', this.directory, '--workers', '1', '--stop-on-stdin-end'], {
-      stdio: ['pipe', 'ignore', 'pipe'],
-      detached,
-      env: { ...process.env, HAECHI_LOG: 'plain' },
-    })
+    const child = spawn(
+      process.execPath,
+      [main, 'start', '--dir', this.directory, '--workers', '1', '--stop-on-stdin-end'],
+      { stdio: ['pipe', 'ignore', 'pipe'], detached, env: { ...process.env, HAECHI_LOG: 'plain' } },
+    )
     child.stderr.on('data', (data: Buffer) => (this.log += data.toString()))
     this.process = child
   }
 
-  async call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<{ status: number; body: unknown }> {
+  async call(
+    method: string,
+    path: string,
+    body?: unknown,
+    headers: Record<string, string> = {},
+  ): Promise<{ status: number; body: unknown }> {
     return request(
       { socketPath: join(this.directory, 'api.sock') },
       { method, path: `/api/v1${path}`, headers, ...(body === undefined ? {} : { body }) },
@@ -99,11 +110,15 @@ class TestNode {
 
   ready(): Promise<ClusterOverview> {
     let last = 'no answer'
-    return until('the node leads and answers', async () => {
-      const status = await this.status()
-      last = JSON.stringify({ quorum: status.quorum, nodes: status.nodes })
-      return status.quorum && status.nodes[0]?.report?.degraded === '' ? status : undefined
-    }, () => `: ${last}\n${this.log.slice(-4000)}`)
+    return until(
+      'the node leads and answers',
+      async () => {
+        const status = await this.status()
+        last = JSON.stringify({ quorum: status.quorum, nodes: status.nodes })
+        return status.quorum && status.nodes[0]?.report?.degraded === '' ? status : undefined
+      },
+      () => `: ${last}\n${this.log.slice(-4000)}`,
+    )
   }
 
   async degraded(): Promise<string> {
@@ -160,7 +175,11 @@ test.serial('a child that hangs is ended and started anew', async (t) => {
   t.is(node.process.exitCode, null, 'the heart goes on')
   t.notRegex(node.log, /handing leadership over/, 'and leads on: nobody else can serve')
   const lines = (await node.call('GET', '/logs?component=heart&limit=500')).body as { readonly text: string }[]
-  t.is(lines.filter(({ text }) => text.startsWith('the child hangs')).length, 1, 'the next child knows what became of it')
+  t.is(
+    lines.filter(({ text }) => text.startsWith('the child hangs')).length,
+    1,
+    'the next child knows what became of it',
+  )
 })
 
 test.serial('a heart that is killed takes its child along', async (t) => {
@@ -229,10 +248,11 @@ test.serial('a second heart for the same directory is refused with one clear lin
 
 test.serial('the history goes on after a restart', async (t) => {
   const node = await make(t)
-  const recorded = () => until('it is recorded', async () => {
-    const view = (await node.call('GET', '/history?series=node&range=5m')).body as HistoryView
-    return view.values['leader']?.at(-1) === 1 ? view : undefined
-  })
+  const recorded = () =>
+    until('it is recorded', async () => {
+      const view = (await node.call('GET', '/history?series=node&range=5m')).body as HistoryView
+      return view.values['leader']?.at(-1) === 1 ? view : undefined
+    })
   node.start()
   const { fromEpochMs, stepMs, values } = await recorded()
   t.true(values['residentBytes']!.at(-1)! > 1e6)
@@ -241,7 +261,10 @@ test.serial('the history goes on after a restart', async (t) => {
   node.start()
   const again = await recorded()
   t.is(again.values['leader']![(firstEpochMs - again.fromEpochMs) / again.stepMs], 1)
-  t.true(again.values['leader']!.lastIndexOf(null) > (firstEpochMs - again.fromEpochMs) / again.stepMs, 'while it did not run there is a gap')
+  t.true(
+    again.values['leader']!.lastIndexOf(null) > (firstEpochMs - again.fromEpochMs) / again.stepMs,
+    'while it did not run there is a gap',
+  )
 })
 
 test.serial('an API port that is taken degrades nothing but the API, which comes when the port is free', async (t) => {
@@ -288,91 +311,128 @@ test.serial('a linearizable read is confirmed by consensus and sees what was ack
   t.is((read.body as { revision: number }).revision, 2)
 })
 
-test.serial('a node that is too old for its log stops where it does not understand it, gives up the VIPs and says what to do', async (t) => {
-  const node = await make(t)
-  const { id, clusterId } = loadIdentity(node.directory)
-  const log = await openLog(join(node.directory, 'log'), { clusterId, nodeId: id })
-  const next = commandLevel + 1
-  const data = encodeCommand({
-    kind: 'raise-level', id: 'finish', actor: { name: 'kim', from: '', node: id }, atEpochMs: 1, to: next,
-    support: [{ id, commandLevel: next, version: '9.9.9' }],
-  })
-  const index = log.lastIndex + 1
-  await log.write({ hardState: log.hardState, commitIndex: index, append: [{ index, term: log.hardState.term, type: 'command', data }] })
-  await log.close()
-  node.start()
-  const why = `upgrade this node: the cluster (since entry ${index} of the log) needs command level ${next}, this version understands levels up to ${commandLevel}`
-  await until('it says so', async () => ((await node.degraded()).startsWith(why) ? true : undefined))
-  await until('it leads', async () => ((await node.status()).quorum ? true : undefined))
-  t.true(node.log.includes(why))
-  t.notRegex(node.log, /[^t] fit to serve/)
-  t.notRegex(node.log, /the child ended/)
-  const pools = [{ name: 'p', members: [{ name: 'a', address: '127.0.0.1', port: 9 }] }]
-  const change = await node.call('PUT', '/config', { haechi: 1, pools }, { 'if-match': '"1"' })
-  t.is(change.status, 409, JSON.stringify(change.body))
-  t.like(change.body, { code: 'not-supported', detail: `Nothing was changed: ${why}.` })
-  t.is((await node.status()).nodes[0]!.report!.appliedIndex, index - 1)
-})
+test.serial(
+  'a node that is too old for its log stops where it does not understand it, gives up the VIPs and says what to do',
+  async (t) => {
+    const node = await make(t)
+    const { id, clusterId } = loadIdentity(node.directory)
+    const log = await openLog(join(node.directory, 'log'), { clusterId, nodeId: id })
+    const next = commandLevel + 1
+    const data = encodeCommand({
+      kind: 'raise-level',
+      id: 'finish',
+      actor: { name: 'kim', from: '', node: id },
+      atEpochMs: 1,
+      to: next,
+      support: [{ id, commandLevel: next, version: '9.9.9' }],
+    })
+    const index = log.lastIndex + 1
+    await log.write({
+      hardState: log.hardState,
+      commitIndex: index,
+      append: [{ index, term: log.hardState.term, type: 'command', data }],
+    })
+    await log.close()
+    node.start()
+    const why = `upgrade this node: the cluster (since entry ${index} of the log) needs command level ${next}, this version understands levels up to ${commandLevel}`
+    await until('it says so', async () => ((await node.degraded()).startsWith(why) ? true : undefined))
+    await until('it leads', async () => ((await node.status()).quorum ? true : undefined))
+    t.true(node.log.includes(why))
+    t.notRegex(node.log, /[^t] fit to serve/)
+    t.notRegex(node.log, /the child ended/)
+    const pools = [{ name: 'p', members: [{ name: 'a', address: '127.0.0.1', port: 9 }] }]
+    const change = await node.call('PUT', '/config', { haechi: 1, pools }, { 'if-match': '"1"' })
+    t.is(change.status, 409, JSON.stringify(change.body))
+    t.like(change.body, { code: 'not-supported', detail: `Nothing was changed: ${why}.` })
+    t.is((await node.status()).nodes[0]!.report!.appliedIndex, index - 1)
+  },
+)
 
 /** One TLS connection with one request; `session`: to go on with. */
-function handshake(port: number, session?: Buffer): Promise<{ subject: string; reused: boolean; session: Buffer | undefined }> {
+function handshake(
+  port: number,
+  session?: Buffer,
+): Promise<{ subject: string; reused: boolean; session: Buffer | undefined }> {
   return new Promise((resolve, reject) => {
     let ticket: Buffer | undefined
-    const socket = connectTls({ host: '127.14.0.1', port, servername: 'www.example.org', rejectUnauthorized: false, ...(session === undefined ? {} : { session }) })
+    const socket = connectTls({
+      host: '127.14.0.1',
+      port,
+      servername: 'www.example.org',
+      rejectUnauthorized: false,
+      ...(session === undefined ? {} : { session }),
+    })
     socket.on('session', (data: Buffer) => (ticket = data))
     socket.once('error', reject)
-    socket.once('secureConnect', () => socket.write('GET / HTTP/1.1\r\nHost: www.example.org\r\nConnection: close\r\n\r\n'))
+    socket.once('secureConnect', () =>
+      socket.write('GET / HTTP/1.1\r\nHost: www.example.org\r\nConnection: close\r\n\r\n'),
+    )
     // With the answer the tickets of TLS 1.3 have arrived, too.
     socket.once('data', () => {
-      resolve({ subject: [socket.getPeerCertificate().subject?.CN].flat().join(), reused: socket.isSessionReused(), session: ticket })
+      resolve({
+        subject: [socket.getPeerCertificate().subject?.CN].flat().join(),
+        reused: socket.isSessionReused(),
+        session: ticket,
+      })
       socket.destroy()
     })
   })
 }
 
-test.serial('a certificate goes from the API to new handshakes, is ciphertext on the disk, and clients resume after a restart', async (t) => {
-  const { makeCertificate } = await import('./certificates/test-chain.ts')
-  const node = await make(t)
-  const port = await freePort()
-  node.start()
-  await node.ready()
-  const [first, second] = await Promise.all(['one', 'two'].map((name) => makeCertificate(name, { names: ['www.example.org'] })))
-  const put = (made: typeof first) => node.call('PUT', '/certificates/web', { certificate: made!.pem, key: made!.keyPem })
-  t.is((await put(first)).status, 201)
-  const document = {
-    haechi: 1,
-    pools: [{ name: 'p', members: [{ name: 'a', address: '127.14.0.2', port: 9 }] }],
-    listeners: [{ name: 'front', address: '127.14.0.1', port, protocol: 'https', pool: 'p', tls: { certificates: ['web'] } }],
-  }
-  const applied = await node.call('PUT', '/config', document, { 'if-match': '"1"' })
-  t.is(applied.status, 200, JSON.stringify(applied.body))
-  const audited = async (action: string) => ((await node.call('GET', '/audit')).body as { action: string }[]).some((entry) => entry.action === action)
-  await until('the leader has made ticket keys', async () => ((await audited('tls.ticket-keys')) ? true : undefined))
-  await until('it serves', () => handshake(port).catch(() => undefined))
-  t.is((await handshake(port)).subject, 'one')
-  t.is((await put(second)).status, 200)
-  await until('new handshakes have the new one', async () => ((await handshake(port)).subject === 'two' ? true : undefined))
-  const { session } = await handshake(port)
-  t.true(session !== undefined)
-  t.true((await handshake(port, session)).reused)
-  t.is(await node.degraded(), '')
-  const metrics = await node.call('GET', '/metrics')
-  t.regex(String(metrics.body), /haechi_certificate_expiry_seconds\{name="web",kind="key-pair"\} 77\d{5}/)
+test.serial(
+  'a certificate goes from the API to new handshakes, is ciphertext on the disk, and clients resume after a restart',
+  async (t) => {
+    const { makeCertificate } = await import('./certificates/test-chain.ts')
+    const node = await make(t)
+    const port = await freePort()
+    node.start()
+    await node.ready()
+    const [first, second] = await Promise.all(
+      ['one', 'two'].map((name) => makeCertificate(name, { names: ['www.example.org'] })),
+    )
+    const put = (made: typeof first) =>
+      node.call('PUT', '/certificates/web', { certificate: made!.pem, key: made!.keyPem })
+    t.is((await put(first)).status, 201)
+    const document = {
+      haechi: 1,
+      pools: [{ name: 'p', members: [{ name: 'a', address: '127.14.0.2', port: 9 }] }],
+      listeners: [
+        { name: 'front', address: '127.14.0.1', port, protocol: 'https', pool: 'p', tls: { certificates: ['web'] } },
+      ],
+    }
+    const applied = await node.call('PUT', '/config', document, { 'if-match': '"1"' })
+    t.is(applied.status, 200, JSON.stringify(applied.body))
+    const audited = async (action: string) =>
+      ((await node.call('GET', '/audit')).body as { action: string }[]).some((entry) => entry.action === action)
+    await until('the leader has made ticket keys', async () => ((await audited('tls.ticket-keys')) ? true : undefined))
+    await until('it serves', () => handshake(port).catch(() => undefined))
+    t.is((await handshake(port)).subject, 'one')
+    t.is((await put(second)).status, 200)
+    await until('new handshakes have the new one', async () =>
+      (await handshake(port)).subject === 'two' ? true : undefined,
+    )
+    const { session } = await handshake(port)
+    t.true(session !== undefined)
+    t.true((await handshake(port, session)).reused)
+    t.is(await node.degraded(), '')
+    const metrics = await node.call('GET', '/metrics')
+    t.regex(String(metrics.body), /haechi_certificate_expiry_seconds\{name="web",kind="key-pair"\} 77\d{5}/)
 
-  await node.stop()
-  // Neither PEM nor the DER in it, in whatever piece of the log or of a snapshot.
-  const secret = Buffer.from(second!.key.export({ format: 'jwk' }).d!, 'base64url')
-  for (const file of readdirSync(join(node.directory, 'log'), { recursive: true, withFileTypes: true })) {
-    if (!file.isFile()) continue
-    const bytes = readFileSync(join(file.parentPath, file.name))
-    t.false(bytes.includes(secret) || bytes.includes(second!.keyPem.split('\n')[1]!), file.name)
-  }
-  node.start()
-  await node.ready()
-  const again = await until('it serves again', () => handshake(port, session).catch(() => undefined))
-  t.true(again.reused, 'the ticket keys are the cluster\'s')
-  t.notRegex(node.log, /PRIVATE KEY/)
-})
+    await node.stop()
+    // Neither PEM nor the DER in it, in whatever piece of the log or of a snapshot.
+    const secret = Buffer.from(second!.key.export({ format: 'jwk' }).d!, 'base64url')
+    for (const file of readdirSync(join(node.directory, 'log'), { recursive: true, withFileTypes: true })) {
+      if (!file.isFile()) continue
+      const bytes = readFileSync(join(file.parentPath, file.name))
+      t.false(bytes.includes(secret) || bytes.includes(second!.keyPem.split('\n')[1]!), file.name)
+    }
+    node.start()
+    await node.ready()
+    const again = await until('it serves again', () => handshake(port, session).catch(() => undefined))
+    t.true(again.reused, "the ticket keys are the cluster's")
+    t.notRegex(node.log, /PRIVATE KEY/)
+  },
+)
 
 test.serial('an API token and a second factor outlive a restart', async (t) => {
   const { Secret, TOTP } = await import('otpauth')
@@ -380,12 +440,19 @@ test.serial('an API token and a second factor outlive a restart', async (t) => {
   node.start()
   await node.ready()
   const url = `http://127.0.0.1:${node.apiPort}`
-  const remote = (method: string, path: string, body?: unknown, token = '') => request({ url, ...(token === '' ? {} : { token }) }, { method, path: `/api/v1${path}`, ...(body === undefined ? {} : { body }) })
+  const remote = (method: string, path: string, body?: unknown, token = '') =>
+    request(
+      { url, ...(token === '' ? {} : { token }) },
+      { method, path: `/api/v1${path}`, ...(body === undefined ? {} : { body }) },
+    )
   const password = 'a password of kim'
   t.is((await node.call('PUT', '/users/kim', { role: 'operator', password, mustChangePassword: false })).status, 201)
   const { token } = (await node.call('POST', '/tokens', { name: 'ci', user: 'kim' })).body as { token: string }
   const session = (await remote('POST', '/session', { name: 'kim', password })).body as { token: string }
-  const offer = (await remote('POST', '/session/second-factor', { password }, session.token)).body as { secret: string; offer: string }
+  const offer = (await remote('POST', '/session/second-factor', { password }, session.token)).body as {
+    secret: string
+    offer: string
+  }
   const app = new TOTP({ secret: Secret.fromBase32(offer.secret) })
   const put = await remote('PUT', '/session/second-factor', { offer: offer.offer, code: app.generate() }, session.token)
   t.is(put.status, 200, JSON.stringify(put.body))
@@ -396,8 +463,14 @@ test.serial('an API token and a second factor outlive a restart', async (t) => {
   t.like((await remote('GET', '/session', undefined, token)).body, { user: { name: 'kim', role: 'operator' } })
   t.like((await remote('POST', '/session', { name: 'kim', password })).body, { code: 'second-factor-required' })
   t.is((await remote('POST', '/session', { name: 'kim', password, code: recoveryCodes[0] })).status, 200)
-  const disk = readdirSync(node.directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile()).map((entry) => readFileSync(join(entry.parentPath, entry.name)))
-  for (const secret of [token.slice(-43), offer.secret, ...recoveryCodes]) t.false(disk.some((bytes) => bytes.includes(secret)), 'nothing of them is on the disk in clear')
+  const disk = readdirSync(node.directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => readFileSync(join(entry.parentPath, entry.name)))
+  for (const secret of [token.slice(-43), offer.secret, ...recoveryCodes])
+    t.false(
+      disk.some((bytes) => bytes.includes(secret)),
+      'nothing of them is on the disk in clear',
+    )
   t.false(disk.some((bytes) => bytes.includes(Buffer.from(Secret.fromBase32(offer.secret).bytes))))
 })
 
@@ -411,21 +484,59 @@ test.serial('what goes through a node is in its metrics, its overview and its ac
   await node.ready()
   const document = {
     haechi: 1,
-    accessLists: [{ name: 'bad', prefixes: Array.from({ length: 100_000 }, (_, i) => `11.${i >> 16}.${(i >> 8) & 255}.${i & 255}/32`) }],
-    pools: [{ name: 'p', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.0.0.1', port: (server.address() as AddressInfo).port }] }],
-    listeners: [{ name: 'front', address: '127.17.0.4', port, pool: 'p', deny: ['bad'], accessLog: {}, routes: [{ name: 'api', paths: ['/api'], pool: 'p' }] }],
+    accessLists: [
+      {
+        name: 'bad',
+        prefixes: Array.from({ length: 100_000 }, (_, i) => `11.${i >> 16}.${(i >> 8) & 255}.${i & 255}/32`),
+      },
+    ],
+    pools: [
+      {
+        name: 'p',
+        healthCheck: { type: 'none' },
+        members: [{ name: 'a', address: '127.0.0.1', port: (server.address() as AddressInfo).port }],
+      },
+    ],
+    listeners: [
+      {
+        name: 'front',
+        address: '127.17.0.4',
+        port,
+        pool: 'p',
+        deny: ['bad'],
+        accessLog: {},
+        routes: [{ name: 'api', paths: ['/api'], pool: 'p' }],
+      },
+    ],
   }
   const applied = await node.call('PUT', '/config', document, { 'if-match': '"1"' })
   t.is(applied.status, 200, JSON.stringify(applied.body).slice(0, 500))
-  await until('it serves', async () => ((await fetch(`http://127.17.0.4:${port}/api/x`)).status === 200 ? true : undefined))
+  await until('it serves', async () =>
+    (await fetch(`http://127.17.0.4:${port}/api/x`)).status === 200 ? true : undefined,
+  )
   const metrics = String((await node.call('GET', '/metrics')).body)
   t.regex(metrics, /haechi_route_responses_total\{listener="front",route="api",class="2xx"\} [1-9]/)
   t.regex(metrics, /haechi_pool_first_byte_seconds_bucket\{pool="p",le="\+Inf"\} [1-9]/)
   t.regex(metrics, /haechi_member_duration_seconds_count\{pool="p",member="a"\} [1-9]/)
-  const latency = await until('the overview has percentiles', async () => (await node.status()).pools[0]?.latency ?? undefined)
+  const latency = await until(
+    'the overview has percentiles',
+    async () => (await node.status()).pools[0]?.latency ?? undefined,
+  )
   t.true(latency.p50Ms > 0 && latency.p99Ms >= latency.p50Ms)
   const path = join(node.directory, 'access.log')
-  const line = await until('the line is there', () => readFileSync(path, 'utf8').split('\n').find((text) => text !== ''))
+  const line = await until('the line is there', () =>
+    readFileSync(path, 'utf8')
+      .split('\n')
+      .find((text) => text !== ''),
+  )
   t.like(JSON.parse(line), { listener: 'front', route: 'api', pool: 'p', member: 'a', status: 200, target: '/api/x' })
-  t.deepEqual((await node.call('GET', '/logs?source=access&text=/api/x&limit=1')).body, [{ atEpochMs: null, level: null, component: 'access', text: readFileSync(path, 'utf8').trimEnd().split('\n').at(-1), fields: '' }])
+  t.deepEqual((await node.call('GET', '/logs?source=access&text=/api/x&limit=1')).body, [
+    {
+      atEpochMs: null,
+      level: null,
+      component: 'access',
+      text: readFileSync(path, 'utf8').trimEnd().split('\n').at(-1),
+      fields: '',
+    },
+  ])
 })

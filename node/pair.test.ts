@@ -3,7 +3,14 @@ import test from 'ava'
 import type { ConsensusStatus } from '../consensus/consensus.ts'
 import { Pair, seen, type PairState, type PairView } from './pair.ts'
 
-const well: PairView = { wanted: true, led: true, answering: ['eth0', 'eth1'], gatewayMs: -Infinity, claimedMs: -Infinity, contestedMs: -Infinity }
+const well: PairView = {
+  wanted: true,
+  led: true,
+  answering: ['eth0', 'eth1'],
+  gatewayMs: -Infinity,
+  claimedMs: -Infinity,
+  contestedMs: -Infinity,
+}
 
 class Survivor {
   readonly pair = new Pair()
@@ -16,7 +23,7 @@ class Survivor {
   /** Lets time pass in steps of 50 ms; the gateway answers at once, if it does. */
   pass(ms: number, change: Partial<PairView> = {}): PairState {
     this.view = { ...this.view, ...change }
-    for (const end = this.now + ms; this.now < end; ) {
+    for (const end = this.now + ms; this.now < end;) {
       this.now += 50
       const { state, obstacle } = this.pair.step(this.view, this.now)
       this.state = state
@@ -37,7 +44,13 @@ test('the peer is silent on both networks, the gateway answers, nobody has the V
   t.is(one.pass(60_000), 'alone')
 })
 
-const reasons: readonly [what: string, before: Partial<PairView>, view: Partial<PairView>, gateway: boolean, obstacle: RegExp][] = [
+const reasons: readonly [
+  what: string,
+  before: Partial<PairView>,
+  view: Partial<PairView>,
+  gateway: boolean,
+  obstacle: RegExp,
+][] = [
   ['the gateway does not answer', {}, dead, false, /gateway/],
   ['it answered, but before the peer fell silent', {}, { ...dead, gatewayMs: 900 }, false, /gateway/],
   ['one network still works', {}, { led: false, answering: ['eth1'] }, true, /^$/],
@@ -56,7 +69,10 @@ for (const [what, before, view, gateway, obstacle] of reasons) {
 }
 
 test('a network that has been dead for long does not count, one that fell silent a moment before does', (t) => {
-  for (const [aliveMs, state] of [[50_000, 'alone'], [70_000, 'together']] as const) {
+  for (const [aliveMs, state] of [
+    [50_000, 'alone'],
+    [70_000, 'together'],
+  ] as const) {
     const one = new Survivor()
     one.pass(1000)
     one.pass(aliveMs, { answering: ['eth0'] })
@@ -129,10 +145,15 @@ test('what counts as a pair, as led, and as a network', (t) => {
   const peer = (id: string, role: 'node' | 'witness' = 'node') => ({ id, role, address: '', apiAddress: '' })
   const [a, b] = [peer('a'), peer('b')]
   const path = (name: string, up = true) => ({ name, address: '', up, lastHeardAgoMs: 0, roundTripMs: 1 })
-  const status = (change: object) => seen({
-    id: 'a', leader: 'a', leaseRemainingMs: 100, membership: { voters: [a, b], learners: [] },
-    peers: [{ peer: b, voter: true, paths: [path('eth0'), path('eth0.20'), path('eth1', false)] }], ...change,
-  } as unknown as ConsensusStatus)
+  const status = (change: object) =>
+    seen({
+      id: 'a',
+      leader: 'a',
+      leaseRemainingMs: 100,
+      membership: { voters: [a, b], learners: [] },
+      peers: [{ peer: b, voter: true, paths: [path('eth0'), path('eth0.20'), path('eth1', false)] }],
+      ...change,
+    } as unknown as ConsensusStatus)
   t.deepEqual(status({}), { wanted: true, led: true, answering: ['eth0'] })
   t.false(status({ membership: { voters: [a, b], learners: [peer('w', 'witness')] } }).wanted)
   t.false(status({ membership: { voters: [a, b, peer('w', 'witness')], learners: [] } }).wanted)

@@ -80,7 +80,8 @@ export class Pair {
       if (answering === 0) this.#metMs = undefined
       else this.#metMs ??= nowMs
       const failed = this.#metMs !== undefined && nowMs - this.#metMs >= reunionMs
-      if (failed || view.claimedMs >= this.#askingMs || nowMs - view.gatewayMs > gatewayMs) return this.#become('together', nowMs)
+      if (failed || view.claimedMs >= this.#askingMs || nowMs - view.gatewayMs > gatewayMs)
+        return this.#become('together', nowMs)
       return ''
     }
     if (answering > 0) return this.#become('together', nowMs)
@@ -88,7 +89,9 @@ export class Pair {
     const silent = [...this.#answeredMs.values()].filter((at) => at >= lastMs - togetherMs).length
     if (silent < networksNeeded) {
       this.#become('together', nowMs)
-      return silent === 0 ? 'it has not been heard since this node was started' : 'heartbeats went over one network only, and a dead node cannot be told from a dead network'
+      return silent === 0
+        ? 'it has not been heard since this node was started'
+        : 'heartbeats went over one network only, and a dead node cannot be told from a dead network'
     }
     if (this.#state === 'together') this.#become('asking', nowMs)
     if (Math.max(view.claimedMs, view.contestedMs) >= this.#askingMs) {
@@ -97,7 +100,10 @@ export class Pair {
       this.#askingMs = nowMs
       return isClaimed ? 'another machine answers for a VIP' : 'another machine is about to take them'
     }
-    if (view.gatewayMs < this.#askingMs) return nowMs - this.#askingMs < quietMs ? '' : 'the gateway does not answer, so this node may be the one that is cut off'
+    if (view.gatewayMs < this.#askingMs)
+      return nowMs - this.#askingMs < quietMs
+        ? ''
+        : 'the gateway does not answer, so this node may be the one that is cut off'
     if (nowMs - this.#askingMs >= quietMs) this.#become('alone', nowMs)
     return ''
   }

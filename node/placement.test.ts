@@ -1,11 +1,23 @@
 import test from 'ava'
 import { balanceDelayMs, defaultGroup, place, type Candidate, type GroupWish, type Situation } from './placement.ts'
 
-const group = (name: string, preferred = '', fields: Partial<GroupWish> = {}): GroupWish => ({ name, preferred, preempt: true, preemptDelayMs: 30_000, ...fields })
+const group = (name: string, preferred = '', fields: Partial<GroupWish> = {}): GroupWish => ({
+  name,
+  preferred,
+  preempt: true,
+  preemptDelayMs: 30_000,
+  ...fields,
+})
 const well = (id: string, wellMs = 1e6): Candidate => ({ id, grade: 0, wellMs })
 const placed = (groups: Record<string, string>) => new Map(Object.entries(groups))
 const situation = (fields: Partial<Situation>): Situation => ({
-  groups: [], spread: false, leader: 'a', candidates: [well('a'), well('b')], placed: new Map(), pinned: new Map(), ...fields,
+  groups: [],
+  spread: false,
+  leader: 'a',
+  candidates: [well('a'), well('b')],
+  placed: new Map(),
+  pinned: new Map(),
+  ...fields,
 })
 const result = (fields: Partial<Situation>) => Object.fromEntries(place(situation(fields)))
 
@@ -16,24 +28,36 @@ test('a group goes to its preferred node, one without to the leader', (t) => {
 test('the group of a node that fails goes to another, the other groups stay', (t) => {
   const groups = [group('x', 'a'), group('y', 'b')]
   t.deepEqual(result({ groups, candidates: [well('a')], placed: placed({ x: 'a', y: 'b' }) }), { x: 'a', y: 'a' })
-  t.deepEqual(result({ groups, leader: 'b', candidates: [well('b')], placed: placed({ x: 'a', y: 'b' }) }), { x: 'b', y: 'b' })
+  t.deepEqual(result({ groups, leader: 'b', candidates: [well('b')], placed: placed({ x: 'a', y: 'b' }) }), {
+    x: 'b',
+    y: 'b',
+  })
 })
 
 test('it goes back when the preferred node has been well for the delay, and only with preemption', (t) => {
   const before = placed({ x: 'a' })
-  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [well('a'), well('b', 29_999)], placed: before }), { x: 'a' })
-  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [well('a'), well('b', 30_000)], placed: before }), { x: 'b' })
+  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [well('a'), well('b', 29_999)], placed: before }), {
+    x: 'a',
+  })
+  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [well('a'), well('b', 30_000)], placed: before }), {
+    x: 'b',
+  })
   t.deepEqual(result({ groups: [group('x', 'b', { preempt: false })], placed: before }), { x: 'a' })
 })
 
 test('an operator’s word counts more than a preference, for as long as the node is well', (t) => {
   const pinned = placed({ x: 'a' })
   t.deepEqual(result({ groups: [group('x', 'b')], placed: placed({ x: 'a' }), pinned }), { x: 'a' })
-  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [well('b')], placed: placed({ x: 'a' }), pinned }), { x: 'b' })
+  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [well('b')], placed: placed({ x: 'a' }), pinned }), {
+    x: 'b',
+  })
 })
 
 test('VIPs without a group follow the leader', (t) => {
-  t.deepEqual(result({ groups: [group(defaultGroup)], leader: 'b', spread: true, placed: placed({ [defaultGroup]: 'a' }) }), { [defaultGroup]: 'b' })
+  t.deepEqual(
+    result({ groups: [group(defaultGroup)], leader: 'b', spread: true, placed: placed({ [defaultGroup]: 'a' }) }),
+    { [defaultGroup]: 'b' },
+  )
 })
 
 test('a node that cannot hold some VIP gets a group only if there is no other', (t) => {
@@ -43,8 +67,14 @@ test('a node that cannot hold some VIP gets a group only if there is no other', 
 })
 
 test('a node that is cut off gets the groups of one whose link is down', (t) => {
-  const candidates = [{ ...well('a'), grade: 2 }, { ...well('b'), grade: 1 }]
-  t.deepEqual(result({ groups: [group('x', 'a'), group('y')], candidates, placed: placed({ x: 'a', y: 'a' }) }), { x: 'b', y: 'b' })
+  const candidates = [
+    { ...well('a'), grade: 2 },
+    { ...well('b'), grade: 1 },
+  ]
+  t.deepEqual(result({ groups: [group('x', 'a'), group('y')], candidates, placed: placed({ x: 'a', y: 'a' }) }), {
+    x: 'b',
+    y: 'b',
+  })
 })
 
 test('spread balances groups without a preference, also around those that have one, and moves no more than needed', (t) => {
@@ -55,7 +85,12 @@ test('spread balances groups without a preference, also around those that have o
   const alone = result({ groups, spread: true, candidates: [well('a')], placed: placed(first) })
   t.deepEqual(new Set(Object.values(alone)), new Set(['a']))
   t.deepEqual(result({ groups, spread: true, candidates: [well('a'), well('b', 5000)], placed: placed(alone) }), alone)
-  const back = result({ groups, spread: true, candidates: [well('a'), well('b', balanceDelayMs)], placed: placed(alone) })
+  const back = result({
+    groups,
+    spread: true,
+    candidates: [well('a'), well('b', balanceDelayMs)],
+    placed: placed(alone),
+  })
   t.deepEqual(Object.values(back).toSorted(), ['a', 'a', 'b', 'b'])
   t.is(back['p'], 'a')
 })
@@ -73,25 +108,46 @@ test('whatever the situation: only those that can hold get anything, and a secon
   }
   const nodes = ['a', 'b', 'c']
   for (let round = 0; round < 20_000; round += 1) {
-    const candidates = nodes.filter(() => random(4) > 0).map((id) => ({ id, grade: random(5) === 0 ? 1 + random(2) : 0, wellMs: random(2) * 1e6 }))
+    const candidates = nodes
+      .filter(() => random(4) > 0)
+      .map((id) => ({ id, grade: random(5) === 0 ? 1 + random(2) : 0, wellMs: random(2) * 1e6 }))
     const anyone = () => ['', ...nodes][random(4)]!
-    const groups = ['w', 'x', 'y', defaultGroup].map((name) => group(name, name === defaultGroup ? '' : anyone(), { preempt: random(2) === 0 }))
+    const groups = ['w', 'x', 'y', defaultGroup].map((name) =>
+      group(name, name === defaultGroup ? '' : anyone(), { preempt: random(2) === 0 }),
+    )
     const where = () => new Map(groups.filter(() => random(3) > 0).map(({ name }) => [name, nodes[random(3)]!]))
-    const one = situation({ groups, spread: random(2) === 0, leader: nodes[random(3)]!, candidates, placed: where(), pinned: where() })
+    const one = situation({
+      groups,
+      spread: random(2) === 0,
+      leader: nodes[random(3)]!,
+      candidates,
+      placed: where(),
+      pinned: where(),
+    })
     const next = place(one)
     if (candidates.length > 0) {
       t.is(next.size, groups.length, `round ${round}`)
       const best = candidates.filter(({ grade }) => candidates.every((other) => other.grade >= grade))
-      for (const id of next.values()) if (!best.some((candidate) => candidate.id === id)) t.fail(`round ${round}: ${id} cannot hold`)
+      for (const id of next.values())
+        if (!best.some((candidate) => candidate.id === id)) t.fail(`round ${round}: ${id} cannot hold`)
     }
     const again = place({ ...one, placed: next })
-    if (![...next].every(([name, id]) => again.get(name) === id)) t.fail(`round ${round}: ${JSON.stringify([...next])}, then ${JSON.stringify([...again])}`)
+    if (![...next].every(([name, id]) => again.get(name) === id))
+      t.fail(`round ${round}: ${JSON.stringify([...next])}, then ${JSON.stringify([...again])}`)
   }
 })
 
 test('bug: a group went home to a node behind a dead port: while nobody knows who is reached, no preference counts', (t) => {
   const groups = [{ name: 'one', preferred: 'b', preempt: true, preemptDelayMs: 0 }]
-  const at = (wellMs: number) => place({ groups, spread: false, leader: 'a', candidates: [well('a', wellMs), well('b', wellMs)], placed: new Map([['one', 'a']]), pinned: new Map() }).get('one')
+  const at = (wellMs: number) =>
+    place({
+      groups,
+      spread: false,
+      leader: 'a',
+      candidates: [well('a', wellMs), well('b', wellMs)],
+      placed: new Map([['one', 'a']]),
+      pinned: new Map(),
+    }).get('one')
   t.is(at(0), 'b')
   t.is(at(-1), 'a')
 })

@@ -59,7 +59,8 @@ export function place(situation: Situation): Map<string, NodeId> {
     const preferred = find(group.preferred)
     const isBalanced = group.preferred === '' && situation.spread && group.name !== defaultGroup
     const leader = group.preferred === '' && !isBalanced ? find(situation.leader) : undefined
-    const moves = preferred !== undefined && (now === undefined || (group.preempt && preferred.wellMs >= group.preemptDelayMs))
+    const moves =
+      preferred !== undefined && (now === undefined || (group.preempt && preferred.wellMs >= group.preemptDelayMs))
     const next = pinned ?? (moves ? preferred : undefined) ?? leader ?? now
     if (next === undefined) homeless.push(group)
     else result.set(group.name, next.id)
@@ -73,7 +74,9 @@ export function place(situation: Situation): Map<string, NodeId> {
   // One that has much gives to one that has little, but not to one that has only just come back.
   for (const { name } of balanced) {
     const from = result.get(name)
-    const to = candidates.filter(({ wellMs }) => wellMs >= balanceDelayMs).toSorted((a, b) => load(a.id) - load(b.id))[0]
+    const to = candidates
+      .filter(({ wellMs }) => wellMs >= balanceDelayMs)
+      .toSorted((a, b) => load(a.id) - load(b.id))[0]
     if (from !== undefined && to !== undefined && load(from) >= load(to.id) + 2) result.set(name, to.id)
   }
   return result

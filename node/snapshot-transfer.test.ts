@@ -13,7 +13,8 @@ function connect() {
       yield Buffer.from([at])
     }
   }
-  const start = (count: number) => feed.start(1, chunks(count), (chunk) => (chunk === undefined ? queue.end() : queue.push(chunk)))
+  const start = (count: number) =>
+    feed.start(1, chunks(count), (chunk) => (chunk === undefined ? queue.end() : queue.push(chunk)))
   return { feed, queue, start, made: () => made }
 }
 
@@ -32,7 +33,10 @@ test('all of it arrives in order, and no more is made than the window while noth
     t.true(made() <= got.length + snapshotWindow, `${made()} made, ${got.length} taken`)
     await turn()
   }
-  t.deepEqual(got, Array.from({ length: 20 }, (_, at) => at))
+  t.deepEqual(
+    got,
+    Array.from({ length: 20 }, (_, at) => at),
+  )
 })
 
 test('a heart that gives up stops the child; a new snapshot takes the place of the old one', async (t) => {
@@ -54,12 +58,18 @@ test('a child that ends, or sends more than it may, fails the snapshot', async (
   const ended = new ChunkQueue(() => undefined)
   ended.push(Buffer.from([1]))
   ended.end(new Error('the child process has ended'))
-  await t.throwsAsync(async () => {
-    for await (const _ of ended) continue
-  }, { message: /ended/ })
+  await t.throwsAsync(
+    async () => {
+      for await (const _ of ended) continue
+    },
+    { message: /ended/ },
+  )
   const flooded = new ChunkQueue(() => undefined)
   for (let at = 0; at <= snapshotWindow + 3; at += 1) flooded.push(Buffer.from([at]))
-  await t.throwsAsync(async () => {
-    for await (const _ of flooded) continue
-  }, { message: /more than it may/ })
+  await t.throwsAsync(
+    async () => {
+      for await (const _ of flooded) continue
+    },
+    { message: /more than it may/ },
+  )
 })

@@ -77,8 +77,11 @@ export class StorageWatch {
   /** The members whose storage is at fault. */
   faults(self: NodeId): Record<NodeId, StorageFault> {
     const all = [[self, this.own] as const, ...[...this.#peers.keys()].map((id) => [id, this.of(id)] as const)]
-    return Object.fromEntries(all.flatMap(([id, fault]) =>
-      fault === undefined ? [] : [[id, { state: fault.state, forMs: Math.round(fault.forMs) }]]))
+    return Object.fromEntries(
+      all.flatMap(([id, fault]) =>
+        fault === undefined ? [] : [[id, { state: fault.state, forMs: Math.round(fault.forMs) }]],
+      ),
+    )
   }
 
   /** Call twice a second. */
@@ -99,13 +102,19 @@ export class StorageWatch {
     if (this.#isProbing) return
     this.#isProbing = true
     this.#probeStartedMs = this.#options.now()
-    void this.#options.probe().then(() => {
-      this.#failingSinceMs = undefined
-    }, ({ code = '' }: NodeJS.ErrnoException) => {
-      if (diskErrors.has(code)) this.#failingSinceMs ??= this.#options.now()
-    }).then(() => {
-      this.#isProbing = false
-    })
+    void this.#options
+      .probe()
+      .then(
+        () => {
+          this.#failingSinceMs = undefined
+        },
+        ({ code = '' }: NodeJS.ErrnoException) => {
+          if (diskErrors.has(code)) this.#failingSinceMs ??= this.#options.now()
+        },
+      )
+      .then(() => {
+        this.#isProbing = false
+      })
   }
 
   /** Takes a member's gossip; ignores what is malformed. */

@@ -74,7 +74,11 @@ function listener(t: ExecutionContext, path: string): Listener {
 
 test('ready, then a word for as long as it works', async (t) => {
   const systemd = listener(t, join(await directoryFor(t), 'notify'))
-  const supervision = await supervise(() => undefined, { NOTIFY_SOCKET: systemd.path, WATCHDOG_USEC: '40000', WATCHDOG_PID: String(process.pid) })
+  const supervision = await supervise(() => undefined, {
+    NOTIFY_SOCKET: systemd.path,
+    WATCHDOG_USEC: '40000',
+    WATCHDOG_PID: String(process.pid),
+  })
   t.deepEqual(systemd.listen(), ['EXTEND_TIMEOUT_USEC=60000000'])
   let works = true
   supervision.ready(() => works)
@@ -101,7 +105,11 @@ test('a socket that is only a name in the kernel', async (t) => {
 
 test('a watchdog that is meant for another process is none of ours', async (t) => {
   const systemd = listener(t, join(await directoryFor(t), 'notify'))
-  const supervision = await supervise(() => undefined, { NOTIFY_SOCKET: systemd.path, WATCHDOG_USEC: '4000', WATCHDOG_PID: '1' })
+  const supervision = await supervise(() => undefined, {
+    NOTIFY_SOCKET: systemd.path,
+    WATCHDOG_USEC: '4000',
+    WATCHDOG_PID: '1',
+  })
   supervision.ready(() => true)
   await sleep(50)
   t.deepEqual(systemd.listen().slice(1), ['READY=1'])
@@ -109,7 +117,9 @@ test('a watchdog that is meant for another process is none of ours', async (t) =
 
 test('nobody listens: it is said once, and nothing else happens', async (t) => {
   const lines: string[] = []
-  const supervision = await supervise((_, line) => void lines.push(line), { NOTIFY_SOCKET: join(await directoryFor(t), 'nobody') })
+  const supervision = await supervise((_, line) => void lines.push(line), {
+    NOTIFY_SOCKET: join(await directoryFor(t), 'nobody'),
+  })
   supervision.ready(() => true)
   supervision.stopping()
   t.deepEqual(lines, ['systemd does not hear this process: ENOENT'])
@@ -121,10 +131,26 @@ test.serial('a heart that hangs falls silent', async (t) => {
   const node = join(directory, 'node')
   await initNode({ directory: node, id: 'n1', address: '127.0.0.1:7400', apiAddress: '127.0.0.1:8443' })
   const main = fileURLToPath(new URL('./cli/main.ts', import.meta.url))
-  const heart = spawn(process.execPath, [main, 'start', '--dir', node, '--listen', '127.0.0.1:0', '--api', '127.0.0.1:0', '--workers', '1', '--stop-on-stdin-end'], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    env: { ...process.env, NOTIFY_SOCKET: systemd.path, WATCHDOG_USEC: '400000' },
-  })
+  const heart = spawn(
+    process.execPath,
+    [
+      main,
+      'start',
+      '--dir',
+      node,
+      '--listen',
+      '127.0.0.1:0',
+      '--api',
+      '127.0.0.1:0',
+      '--workers',
+      '1',
+      '--stop-on-stdin-end',
+    ],
+    {
+      stdio: ['pipe', 'ignore', 'ignore'],
+      env: { ...process.env, NOTIFY_SOCKET: systemd.path, WATCHDOG_USEC: '400000' },
+    },
+  )
   const ended = new Promise((resolve) => heart.once('exit', resolve))
   t.teardown(() => heart.kill('SIGKILL'))
   await until('the start', () => systemd.count('READY=1') === 1)

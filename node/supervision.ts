@@ -23,7 +23,12 @@ export interface Supervision {
 /** The names by which systemd says all that: for this process alone, none that it starts may speak for it. */
 export const supervisionVariables = ['NOTIFY_SOCKET', 'WATCHDOG_USEC', 'WATCHDOG_PID'] as const
 
-const unsupervised: Supervision = { ready: () => undefined, beginningAnew: () => undefined, stopping: () => undefined, extendStop: () => undefined }
+const unsupervised: Supervision = {
+  ready: () => undefined,
+  beginningAnew: () => undefined,
+  stopping: () => undefined,
+  extendStop: () => undefined,
+}
 
 export async function supervise(log: Log, environment: NodeJS.ProcessEnv = process.env): Promise<Supervision> {
   const { NOTIFY_SOCKET: path = '', WATCHDOG_USEC: limitUs, WATCHDOG_PID: watched } = environment

@@ -56,7 +56,10 @@ export class Survivor {
     const view = seen(consensus.status())
     this.#listen(now)
     const before = this.#status
-    const decided = this.#pair.step({ ...view, ...this.#heard, wanted: this.#wanted && view.wanted && this.#vips.length > 0 }, now)
+    const decided = this.#pair.step(
+      { ...view, ...this.#heard, wanted: this.#wanted && view.wanted && this.#vips.length > 0 },
+      now,
+    )
     const isAlone = decided.state === 'alone' && consensus.standAlone(now + aloneForMs)
     if (before.state === 'alone' && !isAlone) consensus.letGo()
     // A lease from before may not be over.
@@ -64,7 +67,8 @@ export class Survivor {
     if (next.state === 'together') this.#hush()
     else this.#ask(next)
     // Between two answers nothing is known to be better.
-    const obstacle = next.state === 'asking' && next.obstacle === '' && before.state === 'asking' ? before.obstacle : next.obstacle
+    const obstacle =
+      next.state === 'asking' && next.obstacle === '' && before.state === 'asking' ? before.obstacle : next.obstacle
     this.#status = { state: next.state, obstacle: obstacle !== '' && this.#mute !== '' ? this.#mute : obstacle }
     this.#tell(before)
   }
@@ -73,7 +77,11 @@ export class Survivor {
     const answers = this.#questions?.heard()
     if (answers === undefined) return
     const { gatewayMs, claimedMs, contestedMs } = this.#heard
-    this.#heard = { gatewayMs: answers.gateway ? now : gatewayMs, claimedMs: answers.claimed ? now : claimedMs, contestedMs: answers.contested ? now : contestedMs }
+    this.#heard = {
+      gatewayMs: answers.gateway ? now : gatewayMs,
+      claimedMs: answers.claimed ? now : claimedMs,
+      contestedMs: answers.contested ? now : contestedMs,
+    }
   }
 
   #ask({ state }: PairStatus): void {
@@ -82,7 +90,9 @@ export class Survivor {
       if (this.#mute !== '' && this.#steps % 20 !== 0) return
       try {
         this.#questions = new Questions(this.#vips, this.#gateway)
-        this.#mute = this.#questions.hasGateway ? '' : 'no default gateway is known on the network of the VIPs: name one in failover.gateway'
+        this.#mute = this.#questions.hasGateway
+          ? ''
+          : 'no default gateway is known on the network of the VIPs: name one in failover.gateway'
       } catch (error) {
         this.#mute = `the network cannot be asked: ${(error as Error).message}`
         return
@@ -102,9 +112,14 @@ export class Survivor {
     if (state === before.state && obstacle === before.obstacle) return
     const { log, changed } = this.#options
     if (state === 'alone' && before.state !== 'alone') {
-      log('error', 'the other node is silent on every network: this one answers for the VIPs WITHOUT A MAJORITY (failover.pair). If the other one still runs, cut off, both may answer. The configuration is frozen')
-    } else if (before.state === 'alone' && state !== 'alone') log('warn', 'this node does not answer for the VIPs without a majority any more')
-    if (obstacle !== '' && obstacle !== before.obstacle) log('error', `the other node is silent, and its VIPs are not taken: ${obstacle}`)
+      log(
+        'error',
+        'the other node is silent on every network: this one answers for the VIPs WITHOUT A MAJORITY (failover.pair). If the other one still runs, cut off, both may answer. The configuration is frozen',
+      )
+    } else if (before.state === 'alone' && state !== 'alone')
+      log('warn', 'this node does not answer for the VIPs without a majority any more')
+    if (obstacle !== '' && obstacle !== before.obstacle)
+      log('error', `the other node is silent, and its VIPs are not taken: ${obstacle}`)
     changed()
   }
 }

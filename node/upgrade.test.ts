@@ -59,7 +59,11 @@ class Node {
 
   /** Whatever the view says: as a node would that has not looked, or looked a moment too early. */
   async raise(id: string): Promise<Outcome> {
-    const support = this.view.nodes.map(({ id: member, commandLevel, version }) => ({ id: member, commandLevel: commandLevel ?? 0, version }))
+    const support = this.view.nodes.map(({ id: member, commandLevel, version }) => ({
+      id: member,
+      commandLevel: commandLevel ?? 0,
+      version,
+    }))
     return this.run({ kind: 'raise-level', to: 2, support, id, actor, atEpochMs: 1 })
   }
 
@@ -67,7 +71,12 @@ class Node {
     const proposed = () => this.member.consensus.propose(encodeCommand(command), 'normal')
     let result = await proposed()
     // Between two leaders nothing is taken, and nothing has happened.
-    for (const end = performance.now() + 10_000; !result.ok && result.retrySafe && performance.now() < end; result = await proposed()) await sleep(20)
+    for (
+      const end = performance.now() + 10_000;
+      !result.ok && result.retrySafe && performance.now() < end;
+      result = await proposed()
+    )
+      await sleep(20)
     if (!result.ok) throw new Error(result.detail)
     await until(`${command.id} is applied`, () => this.outcomes.has(command.id))
     return this.outcomes.get(command.id)!
@@ -83,59 +92,81 @@ async function start(t: ExecutionContext): Promise<[Node, Node, Node]> {
   return ['a', 'b', 'c'].map((id) => new Node(cluster.get(id))) as [Node, Node, Node]
 }
 
-test.serial('the level is raised once the last member is upgraded, not before; until then each can go back', async (t) => {
-  const nodes = await start(t)
-  const [a, b, c] = nodes
-  for (const node of nodes) await node.restart(older)
-  t.is((await a.audit('old')).code, 'ok')
-  for (const node of [b, c]) await node.restart(newer)
-  await until('b knows all', () => b.view.state === 'blocked' && b.view.nodes.every(({ connected }) => connected))
-  t.deepEqual(b.view.blockers, ['a understands levels up to 1 (version 0.1.0)'])
-  t.like(await b.raise('too early'), { code: 'not-supported', detail: 'a understands levels up to 1 (version 0.1.0)' })
-  await until('a has applied the refusal', () => a.outcomes.has('too early'))
-  t.is(a.stopped, undefined)
-  t.deepEqual(a.outcomes.get('too early'), b.outcomes.get('too early'))
-  t.is((await b.audit('mixed')).code, 'ok')
+test.serial(
+  'the level is raised once the last member is upgraded, not before; until then each can go back',
+  async (t) => {
+    const nodes = await start(t)
+    const [a, b, c] = nodes
+    for (const node of nodes) await node.restart(older)
+    t.is((await a.audit('old')).code, 'ok')
+    for (const node of [b, c]) await node.restart(newer)
+    await until('b knows all', () => b.view.state === 'blocked' && b.view.nodes.every(({ connected }) => connected))
+    t.deepEqual(b.view.blockers, ['a understands levels up to 1 (version 0.1.0)'])
+    t.like(await b.raise('too early'), {
+      code: 'not-supported',
+      detail: 'a understands levels up to 1 (version 0.1.0)',
+    })
+    await until('a has applied the refusal', () => a.outcomes.has('too early'))
+    t.is(a.stopped, undefined)
+    t.deepEqual(a.outcomes.get('too early'), b.outcomes.get('too early'))
+    t.is((await b.audit('mixed')).code, 'ok')
 
-  // Back and there again: what the new version wrote is read by the old one, from its log and from the others.
-  await b.restart(older)
-  t.is((await b.audit('b is back')).code, 'ok')
-  t.is(b.state.audit(undefined, 9).find(({ detail }) => detail === 'mixed')?.detail, 'mixed')
-  await until('c knows', () => c.view.nodes.every(({ connected }) => connected))
-  t.deepEqual(c.view.blockers.map((line) => line.slice(0, 2)), ['a ', 'b '])
+    // Back and there again: what the new version wrote is read by the old one, from its log and from the others.
+    await b.restart(older)
+    t.is((await b.audit('b is back')).code, 'ok')
+    t.is(b.state.audit(undefined, 9).find(({ detail }) => detail === 'mixed')?.detail, 'mixed')
+    await until('c knows', () => c.view.nodes.every(({ connected }) => connected))
+    t.deepEqual(
+      c.view.blockers.map((line) => line.slice(0, 2)),
+      ['a ', 'b '],
+    )
 
-  for (const node of [a, b]) await node.restart(newer)
-  await until('nothing stands in the way', () => nodes.every((node) => node.view.state === 'ready'))
-  t.is((await a.raise('finish')).code, 'ok')
-  await until('all are there', () => nodes.every(({ state }) => state.level === 2))
-  t.like(a.view, { state: 'current', level: 2, target: 2 })
-  t.is(new Set(nodes.map(({ state }) => state.hash())).size, 1)
-})
+    for (const node of [a, b]) await node.restart(newer)
+    await until('nothing stands in the way', () => nodes.every((node) => node.view.state === 'ready'))
+    t.is((await a.raise('finish')).code, 'ok')
+    await until('all are there', () => nodes.every(({ state }) => state.level === 2))
+    t.like(a.view, { state: 'current', level: 2, target: 2 })
+    t.is(new Set(nodes.map(({ state }) => state.hash())).size, 1)
+  },
+)
 
-test.serial('after the raise an old version stops where it does not understand, the others serve on, and it goes on once upgraded', async (t) => {
-  const nodes = await start(t)
-  const [a, b, c] = nodes
-  for (const node of nodes) await node.restart(newer)
-  await until('nothing stands in the way', () => c.view.state === 'ready')
-  t.is((await c.raise('finish')).code, 'ok')
-  await a.restart(older)
-  await until('a has come to where it does not understand', () => a.stopped !== undefined)
-  t.regex(a.stopped!.message, /^upgrade this node: the cluster \(since entry \d+ of the log\) needs command level 2, this version understands levels up to 1$/)
-  t.is(a.state.level, 1)
-  t.is((await b.run({ kind: 'audit', action: 'test.note', detail: '', level: 2, id: 'of level 2', actor, atEpochMs: 1 })).code, 'ok')
-  t.false(a.outcomes.has('of level 2'))
+test.serial(
+  'after the raise an old version stops where it does not understand, the others serve on, and it goes on once upgraded',
+  async (t) => {
+    const nodes = await start(t)
+    const [a, b, c] = nodes
+    for (const node of nodes) await node.restart(newer)
+    await until('nothing stands in the way', () => c.view.state === 'ready')
+    t.is((await c.raise('finish')).code, 'ok')
+    await a.restart(older)
+    await until('a has come to where it does not understand', () => a.stopped !== undefined)
+    t.regex(
+      a.stopped!.message,
+      /^upgrade this node: the cluster \(since entry \d+ of the log\) needs command level 2, this version understands levels up to 1$/,
+    )
+    t.is(a.state.level, 1)
+    t.is(
+      (await b.run({ kind: 'audit', action: 'test.note', detail: '', level: 2, id: 'of level 2', actor, atEpochMs: 1 }))
+        .code,
+      'ok',
+    )
+    t.false(a.outcomes.has('of level 2'))
 
-  // The same with a snapshot that the new version has written.
-  await b.member.consensus.storeSnapshot(b.state.appliedIndex, chunksOf(b.state))
-  await b.restart(older)
-  await until('b refuses its snapshot', () => b.stopped !== undefined)
-  t.is(b.stopped!.message, 'upgrade this node: the snapshot needs command level 2, this version understands levels up to 1')
+    // The same with a snapshot that the new version has written.
+    await b.member.consensus.storeSnapshot(b.state.appliedIndex, chunksOf(b.state))
+    await b.restart(older)
+    await until('b refuses its snapshot', () => b.stopped !== undefined)
+    t.is(
+      b.stopped!.message,
+      'upgrade this node: the snapshot needs command level 2, this version understands levels up to 1',
+    )
 
-  for (const node of [a, b]) await node.restart(newer)
-  t.is((await a.audit('upgraded')).code, 'ok')
-  await until('all are equally far', () => nodes.every(({ outcomes }) => outcomes.has('upgraded')))
-  t.is(new Set(nodes.map(({ state }) => state.hash())).size, 1)
-})
+    for (const node of [a, b]) await node.restart(newer)
+    t.is((await a.audit('upgraded')).code, 'ok')
+    await until('all are equally far', () => nodes.every(({ outcomes }) => outcomes.has('upgraded')))
+    t.is(new Set(nodes.map(({ state }) => state.hash())).size, 1)
+  },
+)
 
 async function* chunksOf(state: ClusterState): AsyncGenerator<Uint8Array> {
   yield* state.snapshot()

@@ -20,8 +20,8 @@ test('code that is not used is given back; below the limit nothing is done', asy
 
 /** As the kernel writes it: `Swap` stands far behind `Anonymous`. */
 const mapping = (head: string, ownKiB = 0, swappedKiB = 0): string =>
-  `${head}\nSize:                 16 kB\nRss:                  16 kB\nAnonymous:      ${String(ownKiB).padStart(8)} kB\nAnonHugePages:         0 kB\n`
-  + `Swap:           ${String(swappedKiB).padStart(8)} kB\nSwapPss:               0 kB\nVmFlags: rd mr mw me ac \n`
+  `${head}\nSize:                 16 kB\nRss:                  16 kB\nAnonymous:      ${String(ownKiB).padStart(8)} kB\nAnonHugePages:         0 kB\n` +
+  `Swap:           ${String(swappedKiB).padStart(8)} kB\nSwapPss:               0 kB\nVmFlags: rd mr mw me ac \n`
 
 const program = '/opt/haechi/node'
 const text = mapping(`0074a000-03044000 r-xp 0034a000 fe:00 42                            ${program}`)

@@ -56,7 +56,14 @@ function mappingsIn(text: string): Mapping[] {
   const pattern = /^([0-9a-f]+)-([0-9a-f]+) (\S+) ([0-9a-f]+) \S+ [1-9]\d* +(\/.*)$((?:\n[A-Z].*)*)/gm
   return Array.from(text.matchAll(pattern), ([, from, to, permissions, offset, path, details]) => {
     const start = Number.parseInt(from!, 16)
-    return { start, length: Number.parseInt(to!, 16) - start, offset: Number.parseInt(offset!, 16), permissions: permissions!, path: path!, details: details! }
+    return {
+      start,
+      length: Number.parseInt(to!, 16) - start,
+      offset: Number.parseInt(offset!, 16),
+      permissions: permissions!,
+      path: path!,
+      details: details!,
+    }
   })
 }
 
@@ -69,11 +76,19 @@ const gapBytes = 1024 * 1024
  * - what the dynamic linker has written to: it looks alike, but has pages of the process's own, in memory or swapped out, which would be lost;
  * - what V8 has mapped a second time for itself, elsewhere: it may unmap that, and something else may be there by then.
  */
-export function partsOfProgram(smaps: string, executable: string): { readonly start: number; readonly length: number }[] {
+export function partsOfProgram(
+  smaps: string,
+  executable: string,
+): { readonly start: number; readonly length: number }[] {
   const parts = mappingsIn(smaps).filter(({ path }) => path === executable || path === `${executable} (deleted)`)
   const base = parts.find(({ offset }) => offset === 0)?.start ?? Infinity
-  return parts.filter(({ start, offset, permissions, details }) =>
-    Math.abs(start - offset - base) <= gapBytes && /^r-[-x]p$/.test(permissions) && /^Anonymous: +0 kB$/m.test(details) && /^Swap: +0 kB$/m.test(details))
+  return parts.filter(
+    ({ start, offset, permissions, details }) =>
+      Math.abs(start - offset - base) <= gapBytes &&
+      /^r-[-x]p$/.test(permissions) &&
+      /^Anonymous: +0 kB$/m.test(details) &&
+      /^Swap: +0 kB$/m.test(details),
+  )
 }
 
 let node: ReturnType<typeof partsOfProgram> | undefined

@@ -5,8 +5,20 @@
 import { networkInterfaces } from 'node:os'
 import ipaddr from 'ipaddr.js'
 import {
-  AF_INET, AF_INET6, attribute, attributesOf, interfaceIndex, Netlink, netlinkMessage, NETLINK_ROUTE, NLM_F_ACK, NLM_F_CREATE, NLM_F_DUMP,
-  NLM_F_REPLACE, NLM_F_REQUEST, refusalIn,
+  AF_INET,
+  AF_INET6,
+  attribute,
+  attributesOf,
+  interfaceIndex,
+  Netlink,
+  netlinkMessage,
+  NETLINK_ROUTE,
+  NLM_F_ACK,
+  NLM_F_CREATE,
+  NLM_F_DUMP,
+  NLM_F_REPLACE,
+  NLM_F_REQUEST,
+  refusalIn,
 } from './syscalls.ts'
 
 const RTM_NEWLINK = 16
@@ -63,7 +75,9 @@ export function addressLifetimeS(leaseRemainingMs: number, renewMs = addressRene
  * The interface whose subnet contains the address (the longest prefix wins), with that subnet's prefix length.
  * Undefined when there is none.
  */
-export function interfaceFor(address: string): { readonly interface: string; readonly prefixLength: number } | undefined {
+export function interfaceFor(
+  address: string,
+): { readonly interface: string; readonly prefixLength: number } | undefined {
   if (!ipaddr.isValid(address)) return undefined
   const wanted = ipaddr.parse(address)
   let best: { interface: string; prefixLength: number } | undefined
@@ -72,7 +86,8 @@ export function interfaceFor(address: string): { readonly interface: string; rea
       if (cidr === null || own === address || !contains(cidr, wanted)) continue
       const prefixLength = Number(cidr.split('/')[1])
       // An address with a label (`eth0:1`) is listed under that; the interface is what stands before the colon.
-      if (best === undefined || prefixLength > best.prefixLength) best = { interface: name.replace(/:.*/, ''), prefixLength }
+      if (best === undefined || prefixLength > best.prefixLength)
+        best = { interface: name.replace(/:.*/, ''), prefixLength }
     }
   }
   return best
@@ -123,8 +138,15 @@ export class Addresses {
     lifetime.writeUInt32LE(Math.min(lifetimeS, maxLifetimeS), 4)
     const flags = Buffer.alloc(4)
     // Without duplicate detection: the lease keeps duplicates away, and detection would cost a second per takeover.
-    flags.writeUInt32LE((address.includes(':') ? IFA_F_NODAD : 0) | (this.#routed(present, address, index) ? IFA_F_NOPREFIXROUTE : 0), 0)
-    const body = [addressBody(address, prefixLength, index), attribute(IFA_CACHEINFO, lifetime), attribute(IFA_FLAGS, flags)]
+    flags.writeUInt32LE(
+      (address.includes(':') ? IFA_F_NODAD : 0) | (this.#routed(present, address, index) ? IFA_F_NOPREFIXROUTE : 0),
+      0,
+    )
+    const body = [
+      addressBody(address, prefixLength, index),
+      attribute(IFA_CACHEINFO, lifetime),
+      attribute(IFA_FLAGS, flags),
+    ]
     return this.#request(RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, Buffer.concat(body), `${address} on ${device}`)
   }
 
@@ -151,7 +173,9 @@ export class Addresses {
     head[0] = bytes.length === 4 ? AF_INET : AF_INET6
     head[1] = bytes.length * 8
     this.#netlink.receive()
-    this.#netlink.send(netlinkMessage(RTM_GETROUTE, NLM_F_REQUEST, this.#sequence++, Buffer.concat([head, attribute(RTA_DST, bytes)])))
+    this.#netlink.send(
+      netlinkMessage(RTM_GETROUTE, NLM_F_REQUEST, this.#sequence++, Buffer.concat([head, attribute(RTA_DST, bytes)])),
+    )
     return this.#netlink.receive().some(({ type, body }) => type === RTM_NEWROUTE && body[7] === RTN_LOCAL)
   }
 
@@ -159,7 +183,8 @@ export class Addresses {
   present(): PresentAddress[] {
     const body = Buffer.alloc(8)
     this.#netlink.receive()
-    if (this.#netlink.send(netlinkMessage(RTM_GETADDR, NLM_F_REQUEST | NLM_F_DUMP, this.#sequence++, body)) !== '') return []
+    if (this.#netlink.send(netlinkMessage(RTM_GETADDR, NLM_F_REQUEST | NLM_F_DUMP, this.#sequence++, body)) !== '')
+      return []
     return this.#netlink.receive().flatMap((answer) => (answer.type === RTM_NEWADDR ? parseAddress(answer.body) : []))
   }
 
@@ -182,7 +207,12 @@ export class Addresses {
     head.writeUInt16LE(NUD_PERMANENT, 8)
     head[10] = NTF_SELF
     const body = Buffer.concat([head, attribute(NDA_LLADDR, mac)])
-    const error = this.#request(wanted ? RTM_NEWNEIGH : RTM_DELNEIGH, wanted ? NLM_F_CREATE : 0, body, 'the filter of a network card')
+    const error = this.#request(
+      wanted ? RTM_NEWNEIGH : RTM_DELNEIGH,
+      wanted ? NLM_F_CREATE : 0,
+      body,
+      'the filter of a network card',
+    )
     return /(EEXIST|ENOENT|ENODEV)$/.test(error) ? '' : error
   }
 
@@ -190,8 +220,9 @@ export class Addresses {
   linksChanged(): boolean {
     const overruns = this.#changes.overruns
     const changes = this.#changes.receive()
-    this.#dynamicChanged ||= this.#changes.overruns > overruns
-      || changes.some(({ type, body }) => type === RTM_NEWADDR && parseAddress(body)[0]?.origin === 'dynamic')
+    this.#dynamicChanged ||=
+      this.#changes.overruns > overruns ||
+      changes.some(({ type, body }) => type === RTM_NEWADDR && parseAddress(body)[0]?.origin === 'dynamic')
     return changes.some(({ type }) => type === RTM_NEWLINK || type === RTM_DELLINK)
   }
 
@@ -211,7 +242,9 @@ export class Addresses {
    *  node's own connections the VIP as their source. */
   #routed(present: readonly PresentAddress[], address: string, index: number): boolean {
     const wanted = ipaddr.parse(address)
-    return present.some((one) => one.index === index && one.address !== address && contains(`${one.address}/${one.prefixLength}`, wanted))
+    return present.some(
+      (one) => one.index === index && one.address !== address && contains(`${one.address}/${one.prefixLength}`, wanted),
+    )
   }
 
   #request(type: number, flags: number, body: Buffer, what: string): string {

@@ -39,7 +39,16 @@ onHosts('a guarded address answers to nobody without a lease, even when it is on
   const { hosts } = t.context
   const holder = await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
   for (const address of [v4, v6]) {
-    await hosts.in('a', 'ip', 'address', 'add', `${address}/${address === v4 ? 32 : 128}`, 'dev', 'eth0', ...(address === v6 ? ['nodad'] : []))
+    await hosts.in(
+      'a',
+      'ip',
+      'address',
+      'add',
+      `${address}/${address === v4 ? 32 : 128}`,
+      'dev',
+      'eth0',
+      ...(address === v6 ? ['nodad'] : []),
+    )
     t.true(await hosts.has('a', address))
     t.false(await hosts.answers(address, true))
     t.is(await hosts.neighbour(address), '', 'neither ARP nor ND may be answered')
@@ -55,46 +64,52 @@ onHosts('a guarded address answers to nobody without a lease, even when it is on
 
 for (const asOnOldKernels of [false, true]) {
   const kernel = asOnOldKernels ? 'as on older kernels' : 'with what this kernel offers'
-  onHosts(`a frozen holder stops answering within the lease and stays silent with a stale one, ${kernel}`, async (t) => {
-    const { hosts } = t.context
-    const holder = await hosts.holder('a', { vips: [vip(v4), vip(v6)], asOnOldKernels })
-    await held(holder)
-    await until('answers', () => hosts.answers(v4))
-    const { vips: before } = await holder.reaches('held')
-    const watch = [hosts.watch(v4), hosts.watch(v6)]
-    await delay(5 * leaseMs)
-    holder.freeze()
-    // These wait in the pipe until it wakes up.
-    const frozenMs = performance.now()
-    await delay(50)
-    holder.stopRenewing()
-    await delay(2 * leaseMs)
-    const isThere = await hosts.has('a', v4)
-    // The kernel counts in seconds, from the last renewal on; a machine that is busy enough comes too late to see it.
-    const renewMs = asOnOldKernels ? shortAddressRenewMs : addressRenewMs
-    const isEarly = performance.now() - frozenMs < addressLifetimeS(leaseMs, renewMs) * 1000 - 250 - renewMs
-    t.true(isThere || !isEarly, 'the fence closes long before the address goes')
-    t.false(await hosts.answers(v4, true))
-    t.false(await hosts.answers(v6, true))
-    holder.resume()
-    await until('seen', async () => (await holder.report()).vips.every(({ state }) => state === 'released'))
-    t.false(await hosts.answers(v4, true))
-    t.false(await hosts.answers(v6, true))
-    t.false(await hosts.has('a', v4))
-    const { vips: after } = await holder.report()
-    const due = before.map(({ announcements }) => announcements)
-    t.true(after.every(({ announcements }, i) => announcements - due[i]! <= 3), 'announced only while it held: at 100 ms, 500 ms, 2 s')
-    for (const one of watch) {
-      const answers = await one.stop()
-      t.true(answers.length > 50)
-      t.log(`last answer ${Math.round(answers.at(-1)! - frozenMs)} ms after the freeze`)
-      t.true(answers.at(-1)! - frozenMs < leaseMs + eyeMs)
-    }
-    // A new lease is as good as ever.
-    await held(holder)
-    t.true(await hosts.answers(v4, true))
-    t.true(await hosts.answers(v6, true))
-  })
+  onHosts(
+    `a frozen holder stops answering within the lease and stays silent with a stale one, ${kernel}`,
+    async (t) => {
+      const { hosts } = t.context
+      const holder = await hosts.holder('a', { vips: [vip(v4), vip(v6)], asOnOldKernels })
+      await held(holder)
+      await until('answers', () => hosts.answers(v4))
+      const { vips: before } = await holder.reaches('held')
+      const watch = [hosts.watch(v4), hosts.watch(v6)]
+      await delay(5 * leaseMs)
+      holder.freeze()
+      // These wait in the pipe until it wakes up.
+      const frozenMs = performance.now()
+      await delay(50)
+      holder.stopRenewing()
+      await delay(2 * leaseMs)
+      const isThere = await hosts.has('a', v4)
+      // The kernel counts in seconds, from the last renewal on; a machine that is busy enough comes too late to see it.
+      const renewMs = asOnOldKernels ? shortAddressRenewMs : addressRenewMs
+      const isEarly = performance.now() - frozenMs < addressLifetimeS(leaseMs, renewMs) * 1000 - 250 - renewMs
+      t.true(isThere || !isEarly, 'the fence closes long before the address goes')
+      t.false(await hosts.answers(v4, true))
+      t.false(await hosts.answers(v6, true))
+      holder.resume()
+      await until('seen', async () => (await holder.report()).vips.every(({ state }) => state === 'released'))
+      t.false(await hosts.answers(v4, true))
+      t.false(await hosts.answers(v6, true))
+      t.false(await hosts.has('a', v4))
+      const { vips: after } = await holder.report()
+      const due = before.map(({ announcements }) => announcements)
+      t.true(
+        after.every(({ announcements }, i) => announcements - due[i]! <= 3),
+        'announced only while it held: at 100 ms, 500 ms, 2 s',
+      )
+      for (const one of watch) {
+        const answers = await one.stop()
+        t.true(answers.length > 50)
+        t.log(`last answer ${Math.round(answers.at(-1)! - frozenMs)} ms after the freeze`)
+        t.true(answers.at(-1)! - frozenMs < leaseMs + eyeMs)
+      }
+      // A new lease is as good as ever.
+      await held(holder)
+      t.true(await hosts.answers(v4, true))
+      t.true(await hosts.answers(v6, true))
+    },
+  )
 }
 
 onHosts('after kill -9 the fence closes, then the kernel removes the address, and the guard remains', async (t) => {
@@ -186,7 +201,11 @@ onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a pa
   t.teardown(() => clearInterval(timer))
   await a.reaches('held')
   for (const address of [v4, v6]) t.true(await hosts.answers(address))
-  t.deepEqual((await a.report()).log.filter((line) => line.includes('egress')), [], 'the kernel has the egress hook')
+  t.deepEqual(
+    (await a.report()).log.filter((line) => line.includes('egress')),
+    [],
+    'the kernel has the egress hook',
+  )
   // The same announcement from a host that guards without a lease, and from one that guards nothing.
   const announce = `
     import { Announcer } from ${file('announce/packets.ts')}
@@ -222,7 +241,10 @@ onHosts('a new process takes an existing table over, closed and without a gap', 
   await held(second, 2)
   t.true(await hosts.answers('10.77.0.101'))
   const answers = await watch.stop()
-  t.true(answers.every((atMs) => atMs - killedMs < leaseMs + eyeMs), 'no answer after the first process\'s lease')
+  t.true(
+    answers.every((atMs) => atMs - killedMs < leaseMs + eyeMs),
+    "no answer after the first process's lease",
+  )
 })
 
 onLinux('6.9')('a second process cannot take the table of a running one', async (t) => {
@@ -237,20 +259,26 @@ onLinux('6.9')('a second process cannot take the table of a running one', async 
 })
 
 for (const asOnOldKernels of [false, true]) {
-  onHosts(`holds on through \`nft flush ruleset\`, ${asOnOldKernels ? 'by setting the fence up again' : 'because the table is ours'}`, async (t) => {
-    const { hosts } = t.context
-    const holder = await hosts.holder('a', { vips: [vip(v4), vip(v6)], asOnOldKernels })
-    await held(holder)
-    const { code, output } = await hosts.in('a', 'nft', 'flush', 'ruleset')
-    t.is(code, 0, output)
-    if (asOnOldKernels) await until('set up again', async () => (await holder.report()).log.some((line) => line.includes('removed by another program')))
-    await holder.reaches('held')
-    t.true(await hosts.answers(v4, true))
-    holder.freeze()
-    await delay(leaseMs + 50)
-    t.false(await hosts.answers(v4, true))
-    t.false(await hosts.answers(v6, true))
-  })
+  onHosts(
+    `holds on through \`nft flush ruleset\`, ${asOnOldKernels ? 'by setting the fence up again' : 'because the table is ours'}`,
+    async (t) => {
+      const { hosts } = t.context
+      const holder = await hosts.holder('a', { vips: [vip(v4), vip(v6)], asOnOldKernels })
+      await held(holder)
+      const { code, output } = await hosts.in('a', 'nft', 'flush', 'ruleset')
+      t.is(code, 0, output)
+      if (asOnOldKernels)
+        await until('set up again', async () =>
+          (await holder.report()).log.some((line) => line.includes('removed by another program')),
+        )
+      await holder.reaches('held')
+      t.true(await hosts.answers(v4, true))
+      holder.freeze()
+      await delay(leaseMs + 50)
+      t.false(await hosts.answers(v4, true))
+      t.false(await hosts.answers(v6, true))
+    },
+  )
 }
 
 onHosts('configuration: VIPs come and go while others are held', async (t) => {
@@ -304,7 +332,12 @@ onHosts('an address that somebody configured for good is refused, not cut off', 
 onHosts('ten VIPs renew as one transaction', async (t) => {
   const { hosts } = t.context
   const addresses = Array.from({ length: 5 }, (_, i) => [`10.77.0.${110 + i}`, `fd77::${110 + i}`]).flat()
-  for (const [count, asOnOldKernels] of [[1, false], [10, false], [1, true], [10, true]] as const) {
+  for (const [count, asOnOldKernels] of [
+    [1, false],
+    [10, false],
+    [1, true],
+    [10, true],
+  ] as const) {
     const holder = await hosts.holder('a', { vips: addresses.slice(0, count).map((one) => vip(one)), asOnOldKernels })
     await held(holder)
     const before = await holder.report()
@@ -316,8 +349,8 @@ onHosts('ten VIPs renew as one transaction', async (t) => {
     })
     const share = (after.cpuUs - before.cpuUs) / 10 / (performance.now() - beforeMs)
     t.log(
-      `${count} VIPs, ${asOnOldKernels ? 'emptying and filling' : 'in place'}: ${after.renewalUs} µs per renewal (median), `
-        + `${share.toFixed(1)} % of a core for everything that the process does at 25 renewals/s`,
+      `${count} VIPs, ${asOnOldKernels ? 'emptying and filling' : 'in place'}: ${after.renewalUs} µs per renewal (median), ` +
+        `${share.toFixed(1)} % of a core for everything that the process does at 25 renewals/s`,
     )
     for (const address of addresses.slice(0, count)) t.true(await hosts.answers(address))
     await holder.stop()
@@ -335,96 +368,131 @@ for (const asOnOldKernels of [false, true]) {
     const dropped = await hosts.dropped('a')
     t.not(dropped.length, 0)
     const watch = hosts.watch(v4)
-    await until('five hundred renewals', async () => {
-      await delay(50)
-      return (await holder.report()).renewals >= before.renewals + 500
-    }, 30_000)
+    await until(
+      'five hundred renewals',
+      async () => {
+        await delay(50)
+        return (await holder.report()).renewals >= before.renewals + 500
+      },
+      30_000,
+    )
     t.true((await watch.stop()).length > 20)
     t.deepEqual(await hosts.dropped('a'), dropped)
   })
 }
 
-onHosts('what the kernel forwards for a guarded address ends with the lease of a frozen holder, in both directions', async (t) => {
-  const { hosts } = t.context
-  const [member, port] = ['10.77.0.2', 4000]
-  const rules = `table inet forwarding {
+onHosts(
+  'what the kernel forwards for a guarded address ends with the lease of a frozen holder, in both directions',
+  async (t) => {
+    const { hosts } = t.context
+    const [member, port] = ['10.77.0.2', 4000]
+    const rules = `table inet forwarding {
     chain to { type nat hook prerouting priority dstnat; ip daddr ${v4} udp dport ${port} dnat ip to ${member}; }
     chain from { type nat hook postrouting priority srcnat; ip daddr ${member} snat ip to ${v4}; }
   }`
-  t.like(await hosts.in('a', 'nft', rules), { code: 0 })
-  const holder = await hosts.holder('a', { vips: [vip(v4)] })
-  await held(holder)
-  await hosts.in('a', 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward')
-  // The member answers each datagram until the end; the client counts the answers of 20, sent 10 ms apart.
-  const echo = hosts.script('b', `
+    t.like(await hosts.in('a', 'nft', rules), { code: 0 })
+    const holder = await hosts.holder('a', { vips: [vip(v4)] })
+    await held(holder)
+    await hosts.in('a', 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward')
+    // The member answers each datagram until the end; the client counts the answers of 20, sent 10 ms apart.
+    const echo = hosts.script(
+      'b',
+      `
     import { createSocket } from 'node:dgram'
     const socket = createSocket('udp4', (data, from) => socket.send(data, from.port, from.address))
-    socket.bind(${port}, () => setTimeout(() => process.exit(0), 6000))`)
-  const answers = async (): Promise<number> => Number(await hosts.script('client', `
+    socket.bind(${port}, () => setTimeout(() => process.exit(0), 6000))`,
+    )
+    const answers = async (): Promise<number> =>
+      Number(
+        await hosts.script(
+          'client',
+          `
     import { createSocket } from 'node:dgram'
     let count = 0
     const socket = createSocket('udp4', () => count++)
     socket.bind(5000)
     for (let i = 0; i < 20; i++) setTimeout(() => socket.send('x', ${port}, '${v4}'), 10 * i)
-    setTimeout(() => { console.log(count); process.exit(0) }, 400)`))
-  await until('an answer through the holder', async () => (await answers()) === 20)
-  holder.freeze()
-  holder.stopRenewing()
-  await delay(2 * leaseMs)
-  const forwarded = async (): Promise<string> => (await hosts.in('a', 'sh', '-c', `awk '$1 == "Ip:" { n = $7 } END { print n }' /proc/net/snmp`)).output.trim()
-  const before = await forwarded()
-  t.is(await answers(), 0)
-  // What a member still sends to the address that it knows as its client.
-  await hosts.in('b', 'ip', 'neighbour', 'replace', v4, 'lladdr', await hosts.mac('a'), 'dev', 'eth0')
-  await hosts.script('b', `
+    setTimeout(() => { console.log(count); process.exit(0) }, 400)`,
+        ),
+      )
+    await until('an answer through the holder', async () => (await answers()) === 20)
+    holder.freeze()
+    holder.stopRenewing()
+    await delay(2 * leaseMs)
+    const forwarded = async (): Promise<string> =>
+      (await hosts.in('a', 'sh', '-c', `awk '$1 == "Ip:" { n = $7 } END { print n }' /proc/net/snmp`)).output.trim()
+    const before = await forwarded()
+    t.is(await answers(), 0)
+    // What a member still sends to the address that it knows as its client.
+    await hosts.in('b', 'ip', 'neighbour', 'replace', v4, 'lladdr', await hosts.mac('a'), 'dev', 'eth0')
+    await hosts.script(
+      'b',
+      `
     import { createSocket } from 'node:dgram'
     const socket = createSocket('udp4')
-    socket.send('late', 5000, '${v4}', () => process.exit(0))`)
-  t.is(await forwarded(), before, 'nothing is forwarded')
-  holder.resume()
-  await echo
-})
+    socket.send('late', 5000, '${v4}', () => process.exit(0))`,
+    )
+    t.is(await forwarded(), before, 'nothing is forwarded')
+    holder.resume()
+    await echo
+  },
+)
 
 onHosts('the fence as nft lists it', async (t) => {
   const { hosts } = t.context
   await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
   const { code, output } = await hosts.in('a', 'nft', '-s', 'list', 'ruleset')
   t.is(code, 0, output)
-  const rules = output.split('\n').map((line) => line.trim()).filter((line) => / (drop|jump \w+)$|^(table|chain|type filter)/.test(line))
-  const text = rules.map((line) => line.replace(/ # progname.*| counter/g, '').replace(/ priority [^;]*;/, ';')).join('\n')
+  const rules = output
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => / (drop|jump \w+)$|^(table|chain|type filter)/.test(line))
+  const text = rules
+    .map((line) => line.replace(/ # progname.*| counter/g, '').replace(/ priority [^;]*;/, ';'))
+    .join('\n')
   const netdev = text.indexOf('table netdev')
-  t.is((netdev < 0 ? text : text.slice(0, netdev)).trim(), [
-    'table inet haechi {',
-    'chain nd_target {',
-    '@th,64,128 @guarded6_nd @th,64,128 != @lease6_nd drop',
-    'chain prerouting {',
-    'type filter hook prerouting; policy accept;',
-    'ip daddr @guarded4 ip daddr != @lease4 drop',
-    'ip6 daddr @guarded6 ip6 daddr != @lease6 drop',
-    'icmpv6 type nd-neighbor-solicit jump nd_target',
-    'tcp flags syn / fin,syn,rst,ack ip daddr @leaving4 drop',
-    'tcp flags syn / fin,syn,rst,ack ip6 daddr @leaving6 drop',
-    'chain output {',
-    'type filter hook output; policy accept;',
-    'ip saddr @guarded4 ip saddr != @lease4 drop',
-    'ip6 saddr @guarded6 ip6 saddr != @lease6 drop',
-    'icmpv6 type nd-neighbor-advert jump nd_target',
-    'table arp haechi {',
-    'chain input {',
-    'type filter hook input; policy accept;',
-    'arp saddr ip != @guarded4 arp daddr ip @guarded4 arp daddr ip != @lease4 drop',
-    'chain output {',
-    'type filter hook output; policy accept;',
-    'arp saddr ip @guarded4 arp saddr ip != @lease4 drop',
-  ].join('\n'))
-  if (netdev >= 0) t.regex(text.slice(netdev), /chain nd_target \{\n@th,64,128 @guarded6_nd @th,64,128 != @lease6_nd drop/)
-  if (netdev >= 0) t.regex(text.slice(netdev), /arp saddr ip @guarded4 arp saddr ip != @lease4 drop\nicmpv6 type nd-neighbor-advert jump nd_target/)
+  t.is(
+    (netdev < 0 ? text : text.slice(0, netdev)).trim(),
+    [
+      'table inet haechi {',
+      'chain nd_target {',
+      '@th,64,128 @guarded6_nd @th,64,128 != @lease6_nd drop',
+      'chain prerouting {',
+      'type filter hook prerouting; policy accept;',
+      'ip daddr @guarded4 ip daddr != @lease4 drop',
+      'ip6 daddr @guarded6 ip6 daddr != @lease6 drop',
+      'icmpv6 type nd-neighbor-solicit jump nd_target',
+      'tcp flags syn / fin,syn,rst,ack ip daddr @leaving4 drop',
+      'tcp flags syn / fin,syn,rst,ack ip6 daddr @leaving6 drop',
+      'chain output {',
+      'type filter hook output; policy accept;',
+      'ip saddr @guarded4 ip saddr != @lease4 drop',
+      'ip6 saddr @guarded6 ip6 saddr != @lease6 drop',
+      'icmpv6 type nd-neighbor-advert jump nd_target',
+      'table arp haechi {',
+      'chain input {',
+      'type filter hook input; policy accept;',
+      'arp saddr ip != @guarded4 arp daddr ip @guarded4 arp daddr ip != @lease4 drop',
+      'chain output {',
+      'type filter hook output; policy accept;',
+      'arp saddr ip @guarded4 arp saddr ip != @lease4 drop',
+    ].join('\n'),
+  )
+  if (netdev >= 0)
+    t.regex(text.slice(netdev), /chain nd_target \{\n@th,64,128 @guarded6_nd @th,64,128 != @lease6_nd drop/)
+  if (netdev >= 0)
+    t.regex(
+      text.slice(netdev),
+      /arp saddr ip @guarded4 arp saddr ip != @lease4 drop\nicmpv6 type nd-neighbor-advert jump nd_target/,
+    )
 })
 
 onHosts('a pause between reading the clock and the commit: tried again with less, or closed', async (t) => {
   const { hosts } = t.context
   // The clock is read before and after each commit: `pauses` are what it jumps by between the two.
-  const output = await hosts.script('a', `
+  const output = await hosts.script(
+    'a',
+    `
     import { Fence } from ${file('fence/fence.ts')}
     let now = 1000
     let reads = 0
@@ -439,7 +507,8 @@ onHosts('a pause between reading the clock and the commit: tried again with less
       results.push([failure, Math.max(0, fence.untilMs - now), [...fence.leased().keys()].join()])
     }
     console.log(JSON.stringify(results))
-    fence.remove()`)
+    fence.remove()`,
+  )
   t.deepEqual(JSON.parse(output), [
     '',
     ['', 200, v4],
@@ -472,7 +541,9 @@ onHosts('an interface that is not there yet: failed in words, held as soon as it
 
 onHosts('close() and setFit(false) have closed when they return, whatever leases come', async (t) => {
   const { hosts } = t.context
-  const output = await hosts.script('a', `
+  const output = await hosts.script(
+    'a',
+    `
     import { createVipManager } from ${file('manager.ts')}
     import { Fence } from ${file('fence/fence.ts')}
     import { Addresses } from ${file('addresses.ts')}
@@ -499,13 +570,18 @@ onHosts('close() and setFit(false) have closed when they return, whatever leases
     lease(2)
     look()
     await manager.stop()
-    console.log(results.join(' '))`)
+    console.log(results.join(' '))`,
+  )
   t.is(output.trim(), '0,false 1,true 0,false 0,false 1,true 0,false 0,false 1,true')
 })
 
-onHosts('bug: an IPv6 VIP was announced before packets to it arrived, so that clients lost their first one', async (t) => {
-  const { hosts } = t.context
-  const output = await hosts.script('a', `
+onHosts(
+  'bug: an IPv6 VIP was announced before packets to it arrived, so that clients lost their first one',
+  async (t) => {
+    const { hosts } = t.context
+    const output = await hosts.script(
+      'a',
+      `
     import { createVipManager } from ${file('manager.ts')}
     import { Addresses } from ${file('addresses.ts')}
     import { Announcer } from ${file('announce/packets.ts')}
@@ -528,15 +604,33 @@ onHosts('bug: an IPv6 VIP was announced before packets to it arrived, so that cl
     await announced
     await manager.stop()
     seen.push(reachable.call(addresses, '${v6}'))
-    console.log(seen.join(' '))`)
-  t.is(output.trim(), 'false 1 true false')
-})
+    console.log(seen.join(' '))`,
+    )
+    t.is(output.trim(), 'false 1 true false')
+  },
+)
 
 onHosts('without the capability the VIP is refused in words, not downgraded', async (t) => {
   const { hosts } = t.context
-  const program = [process.execPath, '--disable-warning=ExperimentalWarning', new URL('testing/holder.ts', import.meta.url).pathname]
+  const program = [
+    process.execPath,
+    '--disable-warning=ExperimentalWarning',
+    new URL('testing/holder.ts', import.meta.url).pathname,
+  ]
   const result = await run(
-    ['ip', 'netns', 'exec', hosts.namespace('a'), 'setpriv', '--bounding-set', '-all', '--inh-caps', '-all', ...program, JSON.stringify({ vips: [vip(v4)] })],
+    [
+      'ip',
+      'netns',
+      'exec',
+      hosts.namespace('a'),
+      'setpriv',
+      '--bounding-set',
+      '-all',
+      '--inh-caps',
+      '-all',
+      ...program,
+      JSON.stringify({ vips: [vip(v4)] }),
+    ],
     'report\nstop\n',
   )
   t.regex(result.output, /"state":"failed"/)
@@ -556,9 +650,12 @@ onHosts('what a killed process guarded is free once it is no VIP of this kind an
 onHosts('bug: the label of an address was taken for an interface, which nft and BIRD do not know', async (t) => {
   const { hosts } = t.context
   await hosts.in('a', 'ip', 'address', 'add', '10.88.0.1/24', 'dev', 'eth0', 'label', 'eth0:1')
-  const found = await hosts.script('a', `
+  const found = await hosts.script(
+    'a',
+    `
     import { interfaceFor } from ${file('./addresses.ts')}
-    console.log(JSON.stringify(interfaceFor('10.88.0.2')))`)
+    console.log(JSON.stringify(interfaceFor('10.88.0.2')))`,
+  )
   t.deepEqual(JSON.parse(found), { interface: 'eth0', prefixLength: 24 })
 })
 

@@ -8,7 +8,11 @@ import { writeFileSync } from 'node:fs'
  */
 export function prepareKernel(): string[] {
   const failed: string[] = []
-  for (const file of ['/proc/sys/net/ipv4/ip_nonlocal_bind', '/proc/sys/net/ipv6/ip_nonlocal_bind', '/proc/sys/net/ipv4/conf/all/promote_secondaries']) {
+  for (const file of [
+    '/proc/sys/net/ipv4/ip_nonlocal_bind',
+    '/proc/sys/net/ipv6/ip_nonlocal_bind',
+    '/proc/sys/net/ipv4/conf/all/promote_secondaries',
+  ]) {
     try {
       writeFileSync(file, '1')
     } catch {

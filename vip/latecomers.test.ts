@@ -37,33 +37,45 @@ const client = `import { connect } from 'node:net'
   }, 3000)`
 
 for (const virtualMac of [undefined, 0x4d]) {
-  onHosts(`who connects while a VIP moves waits for the next holder, not for a second${virtualMac === undefined ? '' : ', with a virtual MAC address'}`, async (t) => {
-    const { hosts } = t.context
-    const vips = [v4, v6].map((address) => ({ ...vip(address), ...(virtualMac === undefined ? {} : { virtualMac }) }))
-    const a = await hosts.holder('a', { vips })
-    const b = await hosts.holder('b', { vips })
-    // Long leases: one that a slow test lets run out would be a second move.
-    a.lease(1, 60_000)
-    await a.reaches('held')
-    const servers = [hosts.script('a', server), hosts.script('b', server)]
-    for (const host of ['a', 'b'] as const) await until(`${host} listens`, async () => (await hosts.in(host, 'ss', '-Htln', 'sport = 7000')).output !== '')
-    const result = hosts.script('client', client)
-    await until('the client connects', async () => (await hosts.in('client', 'ss', '-Htan', 'dport = 7000')).output !== '')
-    await a.close()
-    // Long enough for several to meet a closed fence.
-    await delay(60)
-    b.lease(2, 60_000)
-    await b.reaches('held')
-    const took = JSON.parse(await result) as Record<string, readonly number[]>
-    await Promise.all(servers)
-    for (const [address, list] of Object.entries(took)) {
-      const late = list.filter((ms) => ms > 25)
-      t.log(`${address}: ${list.length} connections, ${late.length} took more than 25 ms, the slowest ${Math.round(Math.max(...list))} ms`)
-      t.true(list.length > 50)
-      t.true(late.length > 0, 'some came while nobody held it')
-      // The first repetition comes after 1,000 ms. Passing packets on is best effort, and on a busy machine one may be lost; without it all of these wait.
-      const repeated = late.filter((ms) => ms > 990)
-      t.true(repeated.length <= late.length / 4, `${address}: ${repeated.length} of ${late.length} waited for a second`)
-    }
-  })
+  onHosts(
+    `who connects while a VIP moves waits for the next holder, not for a second${virtualMac === undefined ? '' : ', with a virtual MAC address'}`,
+    async (t) => {
+      const { hosts } = t.context
+      const vips = [v4, v6].map((address) => ({ ...vip(address), ...(virtualMac === undefined ? {} : { virtualMac }) }))
+      const a = await hosts.holder('a', { vips })
+      const b = await hosts.holder('b', { vips })
+      // Long leases: one that a slow test lets run out would be a second move.
+      a.lease(1, 60_000)
+      await a.reaches('held')
+      const servers = [hosts.script('a', server), hosts.script('b', server)]
+      for (const host of ['a', 'b'] as const)
+        await until(`${host} listens`, async () => (await hosts.in(host, 'ss', '-Htln', 'sport = 7000')).output !== '')
+      const result = hosts.script('client', client)
+      await until(
+        'the client connects',
+        async () => (await hosts.in('client', 'ss', '-Htan', 'dport = 7000')).output !== '',
+      )
+      await a.close()
+      // Long enough for several to meet a closed fence.
+      await delay(60)
+      b.lease(2, 60_000)
+      await b.reaches('held')
+      const took = JSON.parse(await result) as Record<string, readonly number[]>
+      await Promise.all(servers)
+      for (const [address, list] of Object.entries(took)) {
+        const late = list.filter((ms) => ms > 25)
+        t.log(
+          `${address}: ${list.length} connections, ${late.length} took more than 25 ms, the slowest ${Math.round(Math.max(...list))} ms`,
+        )
+        t.true(list.length > 50)
+        t.true(late.length > 0, 'some came while nobody held it')
+        // The first repetition comes after 1,000 ms. Passing packets on is best effort, and on a busy machine one may be lost; without it all of these wait.
+        const repeated = late.filter((ms) => ms > 990)
+        t.true(
+          repeated.length <= late.length / 4,
+          `${address}: ${repeated.length} of ${late.length} waited for a second`,
+        )
+      }
+    },
+  )
 }

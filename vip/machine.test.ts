@@ -69,7 +69,12 @@ test('rule 6: after a pause the stale lease opens, renews and announces nothing'
   machine.step(lease(1, 200), 0)
   machine.step({ type: 'acquired', name: 'a' }, 0)
   // Everything that was waiting when the process stopped comes at once, five seconds later.
-  for (const event of [{ type: 'tick' }, { type: 'acquired', name: 'a' }, lease(1, 240), { type: 'guarded', name: 'a' }] as const) {
+  for (const event of [
+    { type: 'tick' },
+    { type: 'acquired', name: 'a' },
+    lease(1, 240),
+    { type: 'guarded', name: 'a' },
+  ] as const) {
     const { open, announce, wakeMs } = machine.step(event, 5000)
     t.deepEqual(open, [])
     t.deepEqual(announce, [])
@@ -132,11 +137,16 @@ test('a link that goes down takes its own VIPs only', (t) => {
 
 test('a link that is down is known without a lease, so that nobody hands over to this node in vain', (t) => {
   const machine = ready(a)
-  const obstructed = ({ states }: Desired): string => states.map(({ state, obstructed }) => `${state} ${obstructed}`).join()
+  const obstructed = ({ states }: Desired): string =>
+    states.map(({ state, obstructed }) => `${state} ${obstructed}`).join()
   t.is(obstructed(machine.step({ type: 'link', interface: 'eth0', error: 'interface eth0 is down' }, 0)), 'failed true')
   t.is(obstructed(machine.step({ type: 'link', interface: 'eth0', error: '' }, 1)), 'released false')
   machine.step(lease(1, 10_000), 2)
-  t.is(obstructed(machine.step({ type: 'failed', name: 'a', error: 'no room', retryMs: 1000 }, 3)), 'failed false', 'that may be better next time')
+  t.is(
+    obstructed(machine.step({ type: 'failed', name: 'a', error: 'no room', retryMs: 1000 }, 3)),
+    'failed false',
+    'that may be better next time',
+  )
   t.is(obstructed(machine.step({ type: 'refused', name: 'a', error: 'occupied' }, 4)), 'failed true')
 })
 
@@ -177,7 +187,10 @@ test('configuration: what stays is not disturbed, what changed starts over, what
 
 const anyName = fc.constantFrom('a', 'b', 'c')
 const event: fc.Arbitrary<VipEvent> = fc.oneof(
-  { weight: 1, arbitrary: fc.subarray([a, b, spec('c', 'eth0', 'bind')]).map((vips) => ({ type: 'configure' as const, vips })) },
+  {
+    weight: 1,
+    arbitrary: fc.subarray([a, b, spec('c', 'eth0', 'bind')]).map((vips) => ({ type: 'configure' as const, vips })),
+  },
   {
     weight: 6,
     arbitrary: fc.record({
@@ -187,22 +200,47 @@ const event: fc.Arbitrary<VipEvent> = fc.oneof(
   },
   { weight: 2, arbitrary: fc.record({ type: fc.constant('fit' as const), fit: fc.boolean() }) },
   { weight: 1, arbitrary: fc.constant({ type: 'close' as const }) },
-  { weight: 1, arbitrary: fc.record({ type: fc.constant('link' as const), interface: fc.constantFrom('eth0', 'eth1'), error: fc.constantFrom('', 'down') }) },
-  { weight: 6, arbitrary: fc.record({ type: fc.constantFrom('guarded' as const, 'acquired' as const), name: anyName }) },
   {
     weight: 1,
-    arbitrary: fc.record({ type: fc.constantFrom('refused' as const, 'blocked' as const), name: anyName, error: fc.constant('no') }),
+    arbitrary: fc.record({
+      type: fc.constant('link' as const),
+      interface: fc.constantFrom('eth0', 'eth1'),
+      error: fc.constantFrom('', 'down'),
+    }),
+  },
+  {
+    weight: 6,
+    arbitrary: fc.record({ type: fc.constantFrom('guarded' as const, 'acquired' as const), name: anyName }),
   },
   {
     weight: 1,
-    arbitrary: fc.record({ type: fc.constant('failed' as const), name: anyName, error: fc.constant('no'), retryMs: fc.integer({ min: 1, max: 300 }) }),
+    arbitrary: fc.record({
+      type: fc.constantFrom('refused' as const, 'blocked' as const),
+      name: anyName,
+      error: fc.constant('no'),
+    }),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      type: fc.constant('failed' as const),
+      name: anyName,
+      error: fc.constant('no'),
+      retryMs: fc.integer({ min: 1, max: 300 }),
+    }),
   },
   { weight: 2, arbitrary: fc.constant({ type: 'tick' as const }) },
 )
 /** Mostly short steps, sometimes a pause. */
-const passes = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 0, max: 30 }) }, { weight: 1, arbitrary: fc.integer({ min: 100, max: 3000 }) })
+const passes = fc.oneof(
+  { weight: 6, arbitrary: fc.integer({ min: 0, max: 30 }) },
+  { weight: 1, arbitrary: fc.integer({ min: 100, max: 3000 }) },
+)
 const beginning: readonly VipEvent[] = [
-  { type: 'configure', vips: [a, b] }, { type: 'guarded', name: 'a' }, { type: 'guarded', name: 'b' }, { type: 'fit', fit: true },
+  { type: 'configure', vips: [a, b] },
+  { type: 'guarded', name: 'a' },
+  { type: 'guarded', name: 'b' },
+  { type: 'fit', fit: true },
 ]
 const history = fc.array(fc.tuple(passes, event), { minLength: 1, maxLength: 60 })
 
@@ -244,7 +282,8 @@ test('random histories: open only by an unexpired lease of a term that was not c
         oracle.see(one)
         if (one.type === 'configure') configured = one.vips
         // Instants in the histories are counted from each event.
-        const shifted: VipEvent = one.type === 'lease' && one.lease !== null ? lease(one.lease.term, nowMs + one.lease.untilMs) : one
+        const shifted: VipEvent =
+          one.type === 'lease' && one.lease !== null ? lease(one.lease.term, nowMs + one.lease.untilMs) : one
         if (one.type === 'lease' && oracle.lease !== leaseBefore && oracle.lease !== null) {
           oracle.lease = { ...oracle.lease, untilMs: nowMs + oracle.lease.untilMs }
         }
@@ -252,21 +291,29 @@ test('random histories: open only by an unexpired lease of a term that was not c
         if (open.length > 0) {
           opened++
           if (!oracle.fit) throw new Error('open though not fit')
-          if (oracle.lease === null || oracle.lease.term <= oracle.closed) throw new Error('open without a lease, or after close')
-          if (untilMs !== oracle.lease.untilMs || untilMs <= nowMs) throw new Error('open until another instant than the lease says')
+          if (oracle.lease === null || oracle.lease.term <= oracle.closed)
+            throw new Error('open without a lease, or after close')
+          if (untilMs !== oracle.lease.untilMs || untilMs <= nowMs)
+            throw new Error('open until another instant than the lease says')
           if (wakeMs > untilMs) throw new Error('would sleep beyond the end of the lease')
         } else if (untilMs !== 0) throw new Error('nothing is open, until when?')
         for (const { name, interface: device, announcer } of open) {
           if (!oracle.guarded.has(name)) throw new Error(`${name} is open without a guard`)
           if (!configured.some((wanted) => wanted.name === name)) throw new Error(`${name} is not wanted`)
-          if (announcer === 'kernel' && oracle.down.has(device)) throw new Error(`${name} is open on a link that is down`)
+          if (announcer === 'kernel' && oracle.down.has(device))
+            throw new Error(`${name} is open on a link that is down`)
         }
-        for (const { spec: { name }, state } of states) {
-          if (state === 'held' && !open.some((one) => one.name === name)) throw new Error(`${name} is held and not open`)
+        for (const {
+          spec: { name },
+          state,
+        } of states) {
+          if (state === 'held' && !open.some((one) => one.name === name))
+            throw new Error(`${name} is held and not open`)
         }
         for (const { name } of announce) {
           announced++
-          if (!states.some((shown) => shown.spec.name === name && shown.state === 'held')) throw new Error(`${name} is announced and not held`)
+          if (!states.some((shown) => shown.spec.name === name && shown.state === 'held'))
+            throw new Error(`${name} is announced and not held`)
         }
       }
     }),
@@ -284,10 +331,17 @@ test('random histories: before wakeMs time alone changes nothing', (t) => {
       let last: Desired = machine.step({ type: 'tick' }, 0)
       for (const [passedMs, one] of [...beginning.map((one) => [0, one] as const), ...steps]) {
         nowMs += passedMs
-        last = machine.step(one.type === 'lease' && one.lease !== null ? lease(one.lease.term, nowMs + one.lease.untilMs) : one, nowMs)
+        last = machine.step(
+          one.type === 'lease' && one.lease !== null ? lease(one.lease.term, nowMs + one.lease.untilMs) : one,
+          nowMs,
+        )
       }
-      const later = machine.step({ type: 'tick' }, nowMs + (permille * (Math.min(last.wakeMs, nowMs + 1e6) - nowMs)) / 1000)
-      if (names(later.open) !== names(last.open) || states(later) !== states(last) || later.announce.length > 0) throw new Error('something changed')
+      const later = machine.step(
+        { type: 'tick' },
+        nowMs + (permille * (Math.min(last.wakeMs, nowMs + 1e6) - nowMs)) / 1000,
+      )
+      if (names(later.open) !== names(last.open) || states(later) !== states(last) || later.announce.length > 0)
+        throw new Error('something changed')
     }),
     { numRuns: 2000 },
   )

@@ -54,7 +54,12 @@ export interface Desired {
   readonly announce: readonly VipSpec[]
   /** VIPs whose established connections may go on without a lease. No deadline yet: it is still held. */
   readonly drains: readonly { readonly spec: VipSpec; readonly deadlineMs: number | undefined }[]
-  readonly states: readonly { readonly spec: VipSpec; readonly state: VipState; readonly error: string; readonly obstructed: boolean }[]
+  readonly states: readonly {
+    readonly spec: VipSpec
+    readonly state: VipState
+    readonly error: string
+    readonly obstructed: boolean
+  }[]
   /** The next instant at which time alone changes something; Infinity: none. */
   readonly wakeMs: number
 }
@@ -76,8 +81,14 @@ interface Entry {
 }
 
 function sameSpec(a: VipSpec, b: VipSpec): boolean {
-  return a.name === b.name && a.address === b.address && a.prefixLength === b.prefixLength && a.interface === b.interface && a.announcer === b.announcer
-    && a.virtualMac === b.virtualMac
+  return (
+    a.name === b.name &&
+    a.address === b.address &&
+    a.prefixLength === b.prefixLength &&
+    a.interface === b.interface &&
+    a.announcer === b.announcer &&
+    a.virtualMac === b.virtualMac
+  )
 }
 
 export class VipMachine {
@@ -97,7 +108,9 @@ export class VipMachine {
   #take(event: VipEvent, nowMs: number): void {
     switch (event.type) {
       case 'configure':
-        this.#entries = event.vips.map((spec) => this.#entries.find((entry) => sameSpec(entry.spec, spec)) ?? newEntry(spec))
+        this.#entries = event.vips.map(
+          (spec) => this.#entries.find((entry) => sameSpec(entry.spec, spec)) ?? newEntry(spec),
+        )
         return
       case 'lease': {
         const { lease } = event
@@ -173,8 +186,13 @@ export class VipMachine {
   }
 
   #opens(entry: Entry, nowMs: number): boolean {
-    return this.#isEntitled(entry, nowMs) && entry.guarded && this.#linkError(entry) === '' && nowMs >= entry.retryAtMs
-      && (entry.mayClaim || entry.heldSinceMs !== undefined)
+    return (
+      this.#isEntitled(entry, nowMs) &&
+      entry.guarded &&
+      this.#linkError(entry) === '' &&
+      nowMs >= entry.retryAtMs &&
+      (entry.mayClaim || entry.heldSinceMs !== undefined)
+    )
   }
 
   #linkError({ spec }: Entry): string {
@@ -243,7 +261,19 @@ export class VipMachine {
 }
 
 function newEntry(spec: VipSpec): Entry {
-  return { spec, guarded: false, refusal: '', mayClaim: true, rival: '', heldSinceMs: undefined, announced: 0, retryAtMs: -Infinity, failure: '', blocked: '', drain: undefined }
+  return {
+    spec,
+    guarded: false,
+    refusal: '',
+    mayClaim: true,
+    rival: '',
+    heldSinceMs: undefined,
+    announced: 0,
+    retryAtMs: -Infinity,
+    failure: '',
+    blocked: '',
+    drain: undefined,
+  }
 }
 
 function nextAnnouncementMs(heldSinceMs: number, announced: number): number {

@@ -104,7 +104,9 @@ class Manager implements VipManager {
 
   #members: ReadonlySet<string> = new Set()
   readonly #latecomers = new Latecomers({
-    listen: () => this.#hearClaims(), isMember: (mac) => this.#members.has(mac), send: (address, make) => this.#passOn(address, make),
+    listen: () => this.#hearClaims(),
+    isMember: (mac) => this.#members.has(mac),
+    send: (address, make) => this.#passOn(address, make),
   })
 
   #drains: Drains | undefined
@@ -141,7 +143,9 @@ class Manager implements VipManager {
     if (this.#stopped) return
     this.#refused = false
     // One spelling of an address, the kernel's; in bind mode the listeners' owner has to recognise its own.
-    const specs = vips.map((spec) => (spec.announcer === 'kernel' ? { ...spec, address: ipaddr.parse(spec.address).toString() } : spec))
+    const specs = vips.map((spec) =>
+      spec.announcer === 'kernel' ? { ...spec, address: ipaddr.parse(spec.address).toString() } : spec,
+    )
     this.#specs = specs
     for (const name of this.#shown.keys()) if (!specs.some((spec) => spec.name === name)) this.#shown.delete(name)
     // First what is no longer wanted: closed, then without its address, all while it is still guarded.
@@ -162,7 +166,9 @@ class Manager implements VipManager {
   }
 
   admitNobody(ms: number, only?: readonly string[]): boolean {
-    const addresses = [...this.#present.values()].map(({ spec }) => spec.address).filter((address) => only?.includes(address) ?? true)
+    const addresses = [...this.#present.values()]
+      .map(({ spec }) => spec.address)
+      .filter((address) => only?.includes(address) ?? true)
     if (addresses.length === 0 || this.#kernel === undefined) return false
     this.#expectLatecomers(addresses)
     return this.#kernel.fence.leave(addresses, ms) === ''
@@ -170,7 +176,9 @@ class Manager implements VipManager {
 
   async prepareDrain({ timeoutMs, peers, limitMs, only }: DrainPlan): Promise<void> {
     if (timeoutMs === 0 || this.#drains?.isSupportedBy(peers) !== true) return
-    const specs = [...this.#present.values()].flatMap(({ spec }) => (only?.includes(spec.address) === false ? [] : spec))
+    const specs = [...this.#present.values()].flatMap(({ spec }) =>
+      only?.includes(spec.address) === false ? [] : spec,
+    )
     for (const { name } of specs) this.#handle({ type: 'drain', name, timeoutMs })
     await this.#drains.begin(specs, peers, limitMs)
   }
@@ -203,7 +211,18 @@ class Manager implements VipManager {
     return this.#specs.map(({ name, address, announcer }) => {
       const { state, error, obstructed, sinceEpochMs, announcements } = this.#show(name)
       const remainingMs = announcer === 'kernel' ? fencedMs : Math.max(0, this.#desired.untilMs - now)
-      return { name, address, state, sinceEpochMs, fenceRemainingMs: open.has(name) ? Math.floor(remainingMs) : 0, announcements, error, obstructed, ...this.#repairs.status, ...this.#drainStatus(address, now) }
+      return {
+        name,
+        address,
+        state,
+        sinceEpochMs,
+        fenceRemainingMs: open.has(name) ? Math.floor(remainingMs) : 0,
+        announcements,
+        error,
+        obstructed,
+        ...this.#repairs.status,
+        ...this.#drainStatus(address, now),
+      }
     })
   }
 
@@ -281,7 +300,9 @@ class Manager implements VipManager {
   #carryOutInKernel(kernel: Kernel, { open, untilMs, announce }: Desired): void {
     this.#verifyFence()
     const wanted = open.filter(({ announcer }) => announcer === 'kernel')
-    this.#expectLatecomers([...this.#present.values()].flatMap(({ spec }) => (wanted.includes(spec) ? [] : spec.address)))
+    this.#expectLatecomers(
+      [...this.#present.values()].flatMap(({ spec }) => (wanted.includes(spec) ? [] : spec.address)),
+    )
     this.#fenceFailed = !this.#moveFence(kernel, wanted, untilMs)
     if (this.#fenceFailed) {
       for (const held of this.#present.values()) this.#withdraw(kernel, held.spec)
@@ -290,7 +311,8 @@ class Manager implements VipManager {
     for (const { spec } of this.#present.values()) if (!wanted.includes(spec)) this.#withdraw(kernel, spec)
     const lifetimeS = addressLifetimeS(untilMs - performance.now(), this.#addressRenewMs())
     for (const spec of wanted) this.#keepAddress(kernel, spec, lifetimeS)
-    for (const spec of announce) if (wanted.includes(spec) && this.#present.has(spec.name)) this.#announceReachable(kernel, spec, untilMs)
+    for (const spec of announce)
+      if (wanted.includes(spec) && this.#present.has(spec.name)) this.#announceReachable(kernel, spec, untilMs)
   }
 
   /** Opens exactly these until then. False: nothing may be answered for. */
@@ -299,7 +321,8 @@ class Manager implements VipManager {
       if (fence.untilMs === 0) return true
       const code = fence.close()
       if (code === 'ENOENT') this.#fenceLost()
-      else if (code !== '') this.#log('error', `the fence could not be closed (${code}); the kernel closes it when the lease ends`)
+      else if (code !== '')
+        this.#log('error', `the fence could not be closed (${code}); the kernel closes it when the lease ends`)
       return code === ''
     }
     const addresses = wanted.map(({ address }) => address)
@@ -310,7 +333,11 @@ class Manager implements VipManager {
     if (code === '') return true
     if (code === 'EXPIRED' || code === 'SLOW') {
       // Too little is left, or a pause hit, or the kernel took too long: this lease is as good as over. The next one counts.
-      if (code === 'SLOW') this.#log('warn', 'the kernel took too long to renew the fence; VIPs are released until the next renewal of the lease')
+      if (code === 'SLOW')
+        this.#log(
+          'warn',
+          'the kernel took too long to renew the fence; VIPs are released until the next renewal of the lease',
+        )
       this.#events.push({ type: 'lease', lease: null })
       return false
     }
@@ -346,9 +373,11 @@ class Manager implements VipManager {
 
   /** Whoever hears of an address sends packets to it at once, and who begins a connection repeats a lost one only after a second. */
   #announceReachable(kernel: Kernel, spec: VipSpec, untilMs: number, patience = reachablePatience): void {
-    if (patience === 0 || !spec.address.includes(':') || kernel.addresses.reachable(spec.address)) return this.#announce(kernel, spec, untilMs)
+    if (patience === 0 || !spec.address.includes(':') || kernel.addresses.reachable(spec.address))
+      return this.#announce(kernel, spec, untilMs)
     setTimeout(() => {
-      if (this.#kernel === kernel && this.#present.get(spec.name)?.spec === spec) this.#announceReachable(kernel, spec, untilMs, patience - 1)
+      if (this.#kernel === kernel && this.#present.get(spec.name)?.spec === spec)
+        this.#announceReachable(kernel, spec, untilMs, patience - 1)
     }, 1)
   }
 
@@ -380,10 +409,13 @@ class Manager implements VipManager {
     this.#lookAtLinks()
     this.#watchForRivals(specs)
     for (const spec of specs) {
-      const refusal = occupied.has(spec.address) || this.#dynamic.has(spec.address)
-        ? occupiedText(spec.address)
-        : this.#refusalOf(spec)
-      this.#handle(refusal === '' ? { type: 'guarded', name: spec.name } : { type: 'refused', name: spec.name, error: refusal })
+      const refusal =
+        occupied.has(spec.address) || this.#dynamic.has(spec.address)
+          ? occupiedText(spec.address)
+          : this.#refusalOf(spec)
+      this.#handle(
+        refusal === '' ? { type: 'guarded', name: spec.name } : { type: 'refused', name: spec.name, error: refusal },
+      )
     }
     if (this.#poll === undefined && this.#kernel !== undefined) this.#rehearse(this.#kernel, specs[0]?.interface ?? '')
     this.#stopSavedRulesetCheck ??= watchSavedRulesets((message) => this.#log('warn', message))
@@ -395,7 +427,10 @@ class Manager implements VipManager {
     const { sendDrainMessage, tableName: table = defaultTable } = this.#options
     if (sendDrainMessage === undefined) return
     this.#drains = new Drains({
-      fence, addresses, table, log: this.#log,
+      fence,
+      addresses,
+      table,
+      log: this.#log,
       desired: () => this.#desired,
       drained: (name) => this.#handle({ type: 'drained', name }),
       send: (message) => sendDrainMessage(encodeMessage(message)),
@@ -424,7 +459,8 @@ class Manager implements VipManager {
 
   #refusalOf(spec: VipSpec): string {
     if (spec.virtualMac !== undefined && this.#dressError !== '') return this.#dressError
-    if (spec.interface === '') return `no interface of this node has a subnet with ${spec.address}; name one in the VIP's interface`
+    if (spec.interface === '')
+      return `no interface of this node has a subnet with ${spec.address}; name one in the VIP's interface`
     const first = this.#specs.find(({ address }) => address === spec.address)
     return first === spec ? '' : `VIP ${first?.name} has the address ${spec.address} already`
   }
@@ -457,7 +493,9 @@ class Manager implements VipManager {
       this.#log('warn', `${address} is still on an interface, from an earlier process: removed`)
       left = addresses.remove(address, prefixLength, index) !== '' || left
     }
-    return left ? '' : fence.unguard([...fence.guarded].filter((address) => !wanted.includes(address) && !occupied.has(address)))
+    return left
+      ? ''
+      : fence.unguard([...fence.guarded].filter((address) => !wanted.includes(address) && !occupied.has(address)))
   }
 
   /** Addresses of the kernel-mode VIPs that are not this node's own. */
@@ -480,8 +518,15 @@ class Manager implements VipManager {
   #rehearse({ fence, addresses, announcer }: Kernel, device: string): void {
     const link = this.#links.get(device)
     if (link === undefined || fence.untilMs > 0) return
-    const nobodys = [['192.0.2.1', 33], ['2001:db8::1', 129]] as const
-    for (const leaseMs of [1000, 1040]) fence.open(nobodys.map(([address]) => address), performance.now() + leaseMs)
+    const nobodys = [
+      ['192.0.2.1', 33],
+      ['2001:db8::1', 129],
+    ] as const
+    for (const leaseMs of [1000, 1040])
+      fence.open(
+        nobodys.map(([address]) => address),
+        performance.now() + leaseMs,
+      )
     fence.close()
     for (const [address, prefixLength] of nobodys) {
       addresses.put(address, prefixLength, device, 1)
@@ -495,11 +540,7 @@ class Manager implements VipManager {
       const announcer = new Announcer()
       const neighbours = new Neighbours()
       const { tableName: table, fence: kind } = this.#options
-      const fence = new Fence({
-        clock: () => performance.now(),
-        ...(table === undefined ? {} : { table }),
-        ...kind,
-      })
+      const fence = new Fence({ clock: () => performance.now(), ...(table === undefined ? {} : { table }), ...kind })
       return { addresses, announcer, fence, neighbours }
     } catch (error) {
       addresses.dispose()
@@ -515,7 +556,12 @@ class Manager implements VipManager {
     if (this.#fenced) this.#dress()
     if (this.#fenced) {
       const { owned, restartInPlace, egressError } = fence.abilities
-      this.#log('info', 'fence set up', { ownTable: owned, protection: fence.protection, renewInPlace: restartInPlace, egressError })
+      this.#log('info', 'fence set up', {
+        ownTable: owned,
+        protection: fence.protection,
+        renewInPlace: restartInPlace,
+        egressError,
+      })
     }
     return error
   }
@@ -571,19 +617,23 @@ class Manager implements VipManager {
     const kernel = this.#kernel
     if (kernel === undefined) return
     const egressBefore = kernel.fence.abilities.egressError
-    for (const device of new Set(this.#specs.filter(({ announcer }) => announcer === 'kernel').map((spec) => spec.interface))) {
+    for (const device of new Set(
+      this.#specs.filter(({ announcer }) => announcer === 'kernel').map((spec) => spec.interface),
+    )) {
       if (device === '') continue
       const link = kernel.addresses.link(device)
       this.#links.set(device, link)
       if (link !== undefined) kernel.fence.attach(device, link.index)
-      const error = link === undefined ? `there is no interface ${device}` : link.running ? '' : `interface ${device} is down`
+      const error =
+        link === undefined ? `there is no interface ${device}` : link.running ? '' : `interface ${device} is down`
       if (this.#linkErrors.get(device) === error) continue
       this.#linkErrors.set(device, error)
       this.#handle({ type: 'link', interface: device, error })
     }
     this.#dress()
     const { egressError } = kernel.fence.abilities
-    if (egressError !== egressBefore) this.#log('info', `announcements are guarded by the lease check alone: ${egressError}`)
+    if (egressError !== egressBefore)
+      this.#log('info', `announcements are guarded by the lease check alone: ${egressError}`)
   }
 
   /** Tells the kernel of virtual MAC addresses, when they or their interfaces have changed. */
@@ -605,7 +655,8 @@ class Manager implements VipManager {
     if (wanted === this.#dressed) return
     this.#dressed = wanted
     this.#dressError = kernel.fence.dress(macs, devices)
-    for (const [key, { index, mac }] of this.#accepted) if (!accepted.has(key)) kernel.addresses.accept(index, mac, false)
+    for (const [key, { index, mac }] of this.#accepted)
+      if (!accepted.has(key)) kernel.addresses.accept(index, mac, false)
     for (const { index, mac } of accepted.values()) this.#dressError ||= kernel.addresses.accept(index, mac, true)
     this.#accepted = accepted
     if (this.#dressError !== '') this.#log('error', this.#dressError)
@@ -618,7 +669,9 @@ class Manager implements VipManager {
   }
 
   introduce(node: string, macs: Uint8Array): void {
-    const known = Array.from({ length: Math.min(maxMacs, Math.floor(macs.length / 6)) }, (_, i) => macText(Buffer.from(macs.subarray(6 * i, 6 * i + 6))))
+    const known = Array.from({ length: Math.min(maxMacs, Math.floor(macs.length / 6)) }, (_, i) =>
+      macText(Buffer.from(macs.subarray(6 * i, 6 * i + 6))),
+    )
     if (known.join() === this.#introduced.get(node)?.join()) return
     this.#introduced.set(node, known)
     this.#introduceAll()
@@ -658,7 +711,8 @@ class Manager implements VipManager {
     for (const spec of this.#specs) {
       if (spec.announcer !== 'kernel') continue
       const link = this.#links.get(spec.interface)
-      if (ask.includes(spec.address) && (link?.running !== true || kernel.neighbours.ask(spec.address, link) !== '')) this.#rivals.unasked(spec.address, now)
+      if (ask.includes(spec.address) && (link?.running !== true || kernel.neighbours.ask(spec.address, link) !== ''))
+        this.#rivals.unasked(spec.address, now)
       if (defend.includes(spec.address) && isHeld(spec)) this.#announce(kernel, spec, this.#desired.untilMs)
       const verdict = this.#rivals.verdict(spec.address, now)
       const before = this.#verdicts.get(spec.name)
@@ -698,11 +752,20 @@ class Manager implements VipManager {
   #arm(): void {
     clearTimeout(this.#wake)
     if (this.#stopped || this.#desired.wakeMs === Infinity) return
-    this.#wake = setTimeout(() => this.#handle({ type: 'tick' }), Math.max(0, Math.ceil(this.#desired.wakeMs - performance.now())))
+    this.#wake = setTimeout(
+      () => this.#handle({ type: 'tick' }),
+      Math.max(0, Math.ceil(this.#desired.wakeMs - performance.now())),
+    )
   }
 
   #show(name: string): Shown {
-    const shown = this.#shown.get(name) ?? { state: 'released', error: '', obstructed: false, sinceEpochMs: Date.now(), announcements: 0 }
+    const shown = this.#shown.get(name) ?? {
+      state: 'released',
+      error: '',
+      obstructed: false,
+      sinceEpochMs: Date.now(),
+      announcements: 0,
+    }
     this.#shown.set(name, shown)
     return shown
   }
@@ -717,7 +780,10 @@ class Manager implements VipManager {
       shown.state = state
       shown.error = error
       changed = true
-      this.#log(state === 'failed' ? 'error' : error === '' ? 'info' : 'warn', `VIP ${spec.name} (${spec.address}): ${state}${error === '' ? '' : `: ${error}`}`)
+      this.#log(
+        state === 'failed' ? 'error' : error === '' ? 'info' : 'warn',
+        `VIP ${spec.name} (${spec.address}): ${state}${error === '' ? '' : `: ${error}`}`,
+      )
     }
     if (!changed) return
     const status = this.status()

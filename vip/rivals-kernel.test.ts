@@ -19,7 +19,16 @@ test.afterEach.always(async (t) => {
 
 async function take(hosts: Hosts, addresses: readonly string[], change: 'add' | 'del'): Promise<void> {
   for (const address of addresses) {
-    await hosts.in('client', 'ip', 'address', change, `${address}/${address === v6 ? 64 : 24}`, 'dev', 'eth0', ...(address === v6 && change === 'add' ? ['nodad'] : []))
+    await hosts.in(
+      'client',
+      'ip',
+      'address',
+      change,
+      `${address}/${address === v6 ? 64 : 24}`,
+      'dev',
+      'eth0',
+      ...(address === v6 && change === 'add' ? ['nodad'] : []),
+    )
   }
 }
 
@@ -31,7 +40,9 @@ onHosts('an address that another machine has is not claimed, and is as soon as t
   const stranger = await hosts.mac('client')
   const { vips } = await until('it says so', async () => {
     const report = await holder.report()
-    return report.vips.filter(({ state }) => state === 'failed').length === 2 && report.vips[2]!.state === 'held' && report
+    return (
+      report.vips.filter(({ state }) => state === 'failed').length === 2 && report.vips[2]!.state === 'held' && report
+    )
   })
   for (const one of vips.slice(0, 2)) {
     t.regex(one.error, new RegExp(`another machine, ${stranger}, has this address`))
@@ -40,7 +51,10 @@ onHosts('an address that another machine has is not claimed, and is as soon as t
   }
   await take(hosts, [v4, v6], 'del')
   const free = await holder.reaches('held')
-  t.deepEqual(free.vips.map(({ error }) => error), ['', '', ''])
+  t.deepEqual(
+    free.vips.map(({ error }) => error),
+    ['', '', ''],
+  )
 })
 
 onHosts('with detectDuplicates off it is claimed all the same', async (t) => {
@@ -63,7 +77,10 @@ onHosts('a move between nodes waits for nothing, also onto a node that has only 
   b.renew(2)
   const { vips, log } = await b.reaches('held')
   t.log(`held ${Math.round(performance.now() - closedMs)} ms after the other one had closed`)
-  t.true(vips.every(({ error }) => error === ''), 'the other node is no stranger')
+  t.true(
+    vips.every(({ error }) => error === ''),
+    'the other node is no stranger',
+  )
   t.notRegex(log.join(), /claims this address|another machine/)
 })
 
@@ -74,15 +91,21 @@ onHosts('a foreign claim of a VIP that is held: announced again, and told with t
   holder.lease(1, 60_000)
   const { vips: before } = await holder.reaches('held')
   t.true(before.every(({ error }) => error === ''))
-  await until('it has announced all that it does at first', async () => (await holder.report()).vips.every(({ announcements }) => announcements === 4))
+  await until('it has announced all that it does at first', async () =>
+    (await holder.report()).vips.every(({ announcements }) => announcements === 4),
+  )
   // It has the address and says so: the neighbours believe the last one they heard.
   const [mac, stranger] = [await hosts.mac('a'), await hosts.mac('client')]
   const file = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href)
-  const claim = (): Promise<string> => hosts.script('client', `
+  const claim = (): Promise<string> =>
+    hosts.script(
+      'client',
+      `
     import { Announcer } from ${file('announce/packets.ts')}
     import { Addresses } from ${file('addresses.ts')}
     const link = new Addresses().link('eth0')
-    for (const address of ['${v4}', '${v6}']) for (let i = 0; i < 20; i++) new Announcer().announce(address, 'eth0', link, () => true)`)
+    for (const address of ['${v4}', '${v6}']) for (let i = 0; i < 20; i++) new Announcer().announce(address, 'eth0', link, () => true)`,
+    )
   await hosts.in('b', 'ping', '-c', '1', v4)
   await hosts.in('b', 'ping', '-c', '1', v6)
   await claim()
@@ -96,7 +119,10 @@ onHosts('a foreign claim of a VIP that is held: announced again, and told with t
     t.is(announcements, 5, 'once for all of them')
   }
   for (const address of [v4, v6]) {
-    const known = (): Promise<string> => hosts.in('b', 'ip', 'neighbour', 'show', 'to', address).then(({ output }) => /lladdr (\S+)/.exec(output)?.[1] ?? '')
+    const known = (): Promise<string> =>
+      hosts
+        .in('b', 'ip', 'neighbour', 'show', 'to', address)
+        .then(({ output }) => /lladdr (\S+)/.exec(output)?.[1] ?? '')
     await until('a neighbour has the right one again', async () => (await known()) === mac)
   }
 })

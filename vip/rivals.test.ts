@@ -91,7 +91,10 @@ test('a rival that turns up while the cluster has the address does not get it by
     wire.rivals.heard({ address, mac: stranger }, wire.nowMs)
     wire.pass(100, held)
   }
-  t.deepEqual(wire.defended.map((atMs) => atMs - wire.defended[0]!), [0, 10_000, 20_000])
+  t.deepEqual(
+    wire.defended.map((atMs) => atMs - wire.defended[0]!),
+    [0, 10_000, 20_000],
+  )
   t.true(wire.may, 'the other node may take it over as ever')
   t.regex(wire.error, new RegExp(`${stranger} claims this address, too`))
   t.is(wire.pass(125_000, held).error, '', 'it has not been heard of again')

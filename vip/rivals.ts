@@ -55,7 +55,14 @@ export class Rivals {
     for (const address of this.#watched.keys()) if (!addresses.includes(address)) this.#watched.delete(address)
     for (const address of addresses) {
       if (this.#watched.has(address)) continue
-      this.#watched.set(address, { beganMs: nowMs, asked: 0, known: false, oursMs: -Infinity, claimants: new Map(), defendedMs: -Infinity })
+      this.#watched.set(address, {
+        beganMs: nowMs,
+        asked: 0,
+        known: false,
+        oursMs: -Infinity,
+        claimants: new Map(),
+        defendedMs: -Infinity,
+      })
     }
   }
 
@@ -81,7 +88,10 @@ export class Rivals {
   }
 
   /** Time passes while this node holds `held`: which addresses to ask for now, and which to announce again. */
-  step(held: ReadonlySet<string>, nowMs: number): { readonly ask: readonly string[]; readonly defend: readonly string[] } {
+  step(
+    held: ReadonlySet<string>,
+    nowMs: number,
+  ): { readonly ask: readonly string[]; readonly defend: readonly string[] } {
     const ask: string[] = []
     const defend: string[] = []
     for (const [address, one] of this.#watched) {
@@ -121,8 +131,16 @@ export class Rivals {
     const one = this.#watched.get(address)
     if (one === undefined) return { mayClaim: true, error: '' }
     const mac = this.#rival(one, nowMs)
-    if (this.#isOurs(one, nowMs)) return { mayClaim: true, error: mac === undefined ? '' : `${mac} claims this address, too, and is no node of the cluster` }
-    if (mac !== undefined) return { mayClaim: false, error: `another machine, ${mac}, has this address: it is not claimed until that has gone, or detectDuplicates is off` }
+    if (this.#isOurs(one, nowMs))
+      return {
+        mayClaim: true,
+        error: mac === undefined ? '' : `${mac} claims this address, too, and is no node of the cluster`,
+      }
+    if (mac !== undefined)
+      return {
+        mayClaim: false,
+        error: `another machine, ${mac}, has this address: it is not claimed until that has gone, or detectDuplicates is off`,
+      }
     // Somebody answered, and may yet turn out to be a node of the cluster.
     return { mayClaim: one.known && one.claimants.size === 0, error: '' }
   }

@@ -11,7 +11,9 @@ const libc = koffi.load(null)
 // koffi has no ssize_t; intptr_t has the same size and sign.
 const cSocket = libc.func('int socket(int domain, int type, int protocol)')
 const cBind = libc.func('int bind(int fd, void *address, uint32_t length)')
-const cSend = libc.func('intptr_t sendto(int fd, void *data, size_t length, int flags, void *address, uint32_t addressLength)')
+const cSend = libc.func(
+  'intptr_t sendto(int fd, void *data, size_t length, int flags, void *address, uint32_t addressLength)',
+)
 const cReceive = libc.func('intptr_t recv(int fd, void *data, size_t length, int flags)')
 const cSetOption = libc.func('int setsockopt(int fd, int level, int name, void *value, uint32_t length)')
 const cGetName = libc.func('int getsockname(int fd, void *address, void *length)')
@@ -103,7 +105,12 @@ export class Netlink {
       throw new SyscallError('getsockname(AF_NETLINK)', koffi.errno())
     }
     // Compares nlmsg_pid, which BPF loads as big-endian.
-    const program = filterProgram([[0x20, 0, 0, 12], [0x15, 0, 1, address.readUInt32BE(4)], [6, 0, 0, 0], [6, 0, 0, 0xffff_ffff]])
+    const program = filterProgram([
+      [0x20, 0, 0, 12],
+      [0x15, 0, 1, address.readUInt32BE(4)],
+      [6, 0, 0, 0],
+      [6, 0, 0, 0xffff_ffff],
+    ])
     if ((cSetOption(this.#fd, SOL_SOCKET, SO_ATTACH_FILTER, program, 16) as number) < 0) {
       throw new SyscallError('setsockopt(SO_ATTACH_FILTER)', koffi.errno())
     }
@@ -146,7 +153,7 @@ export class Netlink {
       if (errno === constants.errno.ENOBUFS || errno === constants.errno.EINTR) return true
       throw new SyscallError('recv(AF_NETLINK)', errno)
     }
-    for (let at = 0; at + 16 <= length; ) {
+    for (let at = 0; at + 16 <= length;) {
       const size = this.#buffer.readUInt32LE(at)
       if (size < 16 || at + size > length) break
       answers.push({
@@ -212,7 +219,14 @@ export class UnixDatagrams {
   /** Never blocks: `EAGAIN` when the receiver does not keep up. Returns an error code, or empty. */
   send(text: string): string {
     const data = Buffer.from(text)
-    const sent = cSend(this.#fd, data, data.length, MSG_DONTWAIT | MSG_NOSIGNAL, this.#address, this.#address.length) as number
+    const sent = cSend(
+      this.#fd,
+      data,
+      data.length,
+      MSG_DONTWAIT | MSG_NOSIGNAL,
+      this.#address,
+      this.#address.length,
+    ) as number
     return sent < 0 ? errnoName(koffi.errno()) : ''
   }
 
@@ -299,7 +313,7 @@ export function attribute(type: number, payload: Buffer): Buffer {
 
 /** The attributes in `data` from `from` on: type (without the nested and byte-order bits) and payload. */
 export function* attributesOf(data: Buffer, from = 0): Generator<readonly [type: number, payload: Buffer]> {
-  for (let at = from; at + 4 <= data.length; ) {
+  for (let at = from; at + 4 <= data.length;) {
     const length = data.readUInt16LE(at)
     if (length < 4 || at + length > data.length) return
     yield [data.readUInt16LE(at + 2) & 0x3fff, data.subarray(at + 4, at + length)]
@@ -350,5 +364,7 @@ export function refusalIn(answers: readonly NetlinkAnswer[]): NetlinkRefusal | u
 
 /** Whether the message with this sequence number was acknowledged. */
 export function acknowledged(answers: readonly NetlinkAnswer[], sequence: number): boolean {
-  return answers.some((answer) => answer.type === NLMSG_ERROR && answer.sequence === sequence && answer.body.readInt32LE(0) === 0)
+  return answers.some(
+    (answer) => answer.type === NLMSG_ERROR && answer.sequence === sequence && answer.body.readInt32LE(0) === 0,
+  )
 }

@@ -61,7 +61,11 @@ export interface VipStatus {
 }
 
 /** Right to answer until `untilMs`, for all VIPs or only for these addresses (names may change hands); null: none. */
-export type VipLease = { readonly term: number; readonly untilMs: number; readonly only?: ReadonlySet<string> | undefined } | null
+export type VipLease = {
+  readonly term: number
+  readonly untilMs: number
+  readonly only?: ReadonlySet<string> | undefined
+} | null
 
 export interface VipManager {
   /** Declares the wanted VIPs (idempotent; reconciles: removed VIPs are closed, then their address removed). The fence

@@ -24,32 +24,47 @@ async function held(holder: Holder, term: number): Promise<void> {
   await holder.reaches('held')
 }
 
-onHosts('neighbours know a VIP by its virtual MAC address, which moves to the next holder without a word to them', async (t) => {
-  const { hosts } = t.context
-  const a = await hosts.holder('a', { vips })
-  const b = await hosts.holder('b', { vips })
-  await held(a, 1)
-  for (const address of [v4, v6] as const) {
-    t.true(await hosts.answers(address, true), address)
-    t.is(await hosts.neighbour(address), macs[address], address)
-    // From here on the client believes nobody.
-    await hosts.in('client', 'ip', 'neighbour', 'replace', address, 'lladdr', macs[address], 'dev', 'eth0', 'nud', 'permanent')
-  }
-  t.is(await hosts.portOf(macs[v4]), 'a', 'the switch has learnt it')
-  t.is(await hosts.portOf(macs[v6]), 'a')
-  a.stopRenewing()
-  await a.close()
-  for (const address of [v4, v6]) t.false(await hosts.answers(address))
-  await held(b, 2)
-  for (const address of [v4, v6]) await until(`${address} answers`, () => hosts.answers(address))
-  t.is(await hosts.portOf(macs[v4]), 'b')
-  t.is(await hosts.portOf(macs[v6]), 'b')
-  // Connections from the VIP's holder in its own name have its own address.
-  t.is((await hosts.in('b', 'ping', '-n', '-c', '1', '-W', '1', '10.77.0.3')).code, 0)
-  await hosts.in('client', 'ip', 'neighbour', 'flush', 'to', '10.77.0.2')
-  t.true(await hosts.answers('10.77.0.2'))
-  t.is(await hosts.neighbour('10.77.0.2'), await hosts.mac('b'))
-})
+onHosts(
+  'neighbours know a VIP by its virtual MAC address, which moves to the next holder without a word to them',
+  async (t) => {
+    const { hosts } = t.context
+    const a = await hosts.holder('a', { vips })
+    const b = await hosts.holder('b', { vips })
+    await held(a, 1)
+    for (const address of [v4, v6] as const) {
+      t.true(await hosts.answers(address, true), address)
+      t.is(await hosts.neighbour(address), macs[address], address)
+      // From here on the client believes nobody.
+      await hosts.in(
+        'client',
+        'ip',
+        'neighbour',
+        'replace',
+        address,
+        'lladdr',
+        macs[address],
+        'dev',
+        'eth0',
+        'nud',
+        'permanent',
+      )
+    }
+    t.is(await hosts.portOf(macs[v4]), 'a', 'the switch has learnt it')
+    t.is(await hosts.portOf(macs[v6]), 'a')
+    a.stopRenewing()
+    await a.close()
+    for (const address of [v4, v6]) t.false(await hosts.answers(address))
+    await held(b, 2)
+    for (const address of [v4, v6]) await until(`${address} answers`, () => hosts.answers(address))
+    t.is(await hosts.portOf(macs[v4]), 'b')
+    t.is(await hosts.portOf(macs[v6]), 'b')
+    // Connections from the VIP's holder in its own name have its own address.
+    t.is((await hosts.in('b', 'ping', '-n', '-c', '1', '-W', '1', '10.77.0.3')).code, 0)
+    await hosts.in('client', 'ip', 'neighbour', 'flush', 'to', '10.77.0.2')
+    t.true(await hosts.answers('10.77.0.2'))
+    t.is(await hosts.neighbour('10.77.0.2'), await hosts.mac('b'))
+  },
+)
 
 onHosts('a holder that was frozen sends nothing from the virtual MAC address when it wakes up', async (t) => {
   const { hosts } = t.context
@@ -91,7 +106,10 @@ onHosts('a VIP gets a virtual MAC address, and loses it, while it is configured'
   await until('the neighbours know', async () => (await hosts.answers(v4)) && (await hosts.neighbour(v4)) === macs[v4])
   await holder.configure([vip(v4)])
   await holder.reaches('held')
-  await until('and again', async () => (await hosts.answers(v4)) && (await hosts.neighbour(v4)) === (await hosts.mac('a')))
+  await until(
+    'and again',
+    async () => (await hosts.answers(v4)) && (await hosts.neighbour(v4)) === (await hosts.mac('a')),
+  )
   await holder.stop()
   t.is((await hosts.in('a', 'nft', 'list', 'tables')).output.trim(), '')
   t.notRegex((await hosts.in('a', 'bridge', 'fdb', 'show', 'dev', 'eth0')).output, /00:00:5e/)

@@ -34,7 +34,10 @@ export function usedStyles(): string {
     if (at < 0) throw new Error(`@mantine/core: styles.css does not have the text of styles/${file}`)
     found.push({ at, text })
   }
-  return found.sort((a, b) => a.at - b.at).map(({ text }) => text).join('\n')
+  return found
+    .sort((a, b) => a.at - b.at)
+    .map(({ text }) => text)
+    .join('\n')
 }
 
 /** The classes of every component that is imported here or by Mantine's other packages, and of what those use. */
@@ -50,7 +53,9 @@ function usedClasses(): ReadonlySet<string> {
     ...['notifications', 'spotlight'].flatMap((name) => globSync(join(packages, name, 'esm', '**', '*.mjs'))),
   ]
   const open = sources.flatMap((source) =>
-    importsOf(readFileSync(source, 'utf8')).filter(({ from }) => from === '@mantine/core').flatMap(({ names }) => names.flatMap((name) => files.get(name) ?? [])),
+    importsOf(readFileSync(source, 'utf8'))
+      .filter(({ from }) => from === '@mantine/core')
+      .flatMap(({ names }) => names.flatMap((name) => files.get(name) ?? [])),
   )
   const seen = new Set<string>()
   const classes = new Set<string>()
@@ -69,7 +74,16 @@ const classesOf = (text: string): string[] => text.match(/\bm_[0-9a-f]+\b/g) ?? 
 /** Static imports; of a renamed one the name that the module gives it. */
 function importsOf(text: string): { readonly names: readonly string[]; readonly from: string }[] {
   return [...text.matchAll(/import\s+([^'"]*?)\s*from\s*['"]([^'"]+)['"]/g)].map(([, names = '', from = '']) => ({
-    names: (/\{([^}]*)\}/.exec(names)?.[1] ?? '').split(',').map((name) => name.trim().replace(/^type /, '').split(/\s+as\s+/)[0]!).filter((name) => name !== ''),
+    names: (/\{([^}]*)\}/.exec(names)?.[1] ?? '')
+      .split(',')
+      .map(
+        (name) =>
+          name
+            .trim()
+            .replace(/^type /, '')
+            .split(/\s+as\s+/)[0]!,
+      )
+      .filter((name) => name !== ''),
     from,
   }))
 }

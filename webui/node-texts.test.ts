@@ -9,8 +9,15 @@ import { translator } from './src/words/said-ko/index.ts'
 
 /** Problems of the API for which the console has words of its own, whatever their detail says, and those that it never meets. */
 const ownWords = [
-  ...Object.entries(ko.failure).filter(([, text]) => !text.includes('{{detail}}')).map(([code]) => code),
-  'too-many-requests', 'not-a-member', 'wrong-secret', 'invalid-if-match', 'precondition-required', 'unsupported-media-type',
+  ...Object.entries(ko.failure)
+    .filter(([, text]) => !text.includes('{{detail}}'))
+    .map(([code]) => code),
+  'too-many-requests',
+  'not-a-member',
+  'wrong-secret',
+  'invalid-if-match',
+  'precondition-required',
+  'unsupported-media-type',
 ]
 
 const sources: readonly Source[] = [
@@ -19,19 +26,43 @@ const sources: readonly Source[] = [
   // Left out: machines that join, programs with tokens or a stream of events, and the conversation of a browser with its node.
   {
     files: ['node/api/*.ts'],
-    except: /schemas|join-secret|events|idempotency|live|effects|console|server|claimant|guard|signed-session|provider|try/,
-    without: [...ownWords, 'problemCodes', 'precondition', 'conflict', 'refusedRead', 'answerClientError', 'sealed', 'open', 'update', 'TOTP', 'type', 'header'],
+    except:
+      /schemas|join-secret|events|idempotency|live|effects|console|server|claimant|guard|signed-session|provider|try/,
+    without: [
+      ...ownWords,
+      'problemCodes',
+      'precondition',
+      'conflict',
+      'refusedRead',
+      'answerClientError',
+      'sealed',
+      'open',
+      'update',
+      'TOTP',
+      'type',
+      'header',
+    ],
   },
-  { files: ['node/api/{provider,try}.ts'], without: [...ownWords, 'refuse', 'failed', 'next', 'inTurn', 'what', 'overageAdvice'] },
+  {
+    files: ['node/api/{provider,try}.ts'],
+    without: [...ownWords, 'refuse', 'failed', 'next', 'inTurn', 'what', 'overageAdvice'],
+  },
   // Destinations are told in English.
-  { files: ['node/alarms/*.ts'], except: /catalogue|notices/, without: ['subjectOf', 'textOf', 'syslogMessage', 'bodyOf', 'test'] },
+  {
+    files: ['node/alarms/*.ts'],
+    except: /catalogue|notices/,
+    without: ['subjectOf', 'textOf', 'syslogMessage', 'bodyOf', 'test'],
+  },
   { files: ['node/drills/{plan,observation,runner}.ts'], without: ['drills', 'requestTo'], errors: true },
   { files: ['node/health/*.ts', 'node/health/protocols/*.ts'], without: ['requestOf', 'proxyHeaders'] },
   { files: ['node/updates/*.ts', 'node/backup/*.ts'], without: ['authorizationFor'], errors: true },
   { files: ['node/state/*.ts'] },
   { files: ['node/discovery/*.ts'] },
   { files: ['node/*.ts'], except: /join-secret|working-set|heart-process|become-heart/, without: ['watchStarter'] },
-  { files: ['vip/{manager,addresses,rivals}.ts', 'vip/fence/fence.ts', 'vip/announce/{anycast,bind,bird,stray}.ts'], without: ['ask'] },
+  {
+    files: ['vip/{manager,addresses,rivals}.ts', 'vip/fence/fence.ts', 'vip/announce/{anycast,bind,bird,stray}.ts'],
+    without: ['ask'],
+  },
   { files: ['node/proxy/*.ts'], except: /explain|fake/ },
   { files: ['node/proxy/tls/contexts.ts', 'node/nat/{forwarding,kernel}.ts'], errors: true },
   { files: ['consensus/core/{leadership,membership,raft}.ts', 'consensus/{driver,proposals}.ts'] },
@@ -46,7 +77,10 @@ for (const source of sources) {
     const missing = new Set<string>()
     for (const { at, text } of texts) {
       const unknown: string[] = []
-      const said = translator.say(text, (part) => isProse(part.replaceAll(/"[^"]*"|`[^`]*`/g, '')) && unknown.push(part))
+      const said = translator.say(
+        text,
+        (part) => isProse(part.replaceAll(/"[^"]*"|`[^`]*`/g, '')) && unknown.push(part),
+      )
       for (const part of unknown) missing.add(`${at} ${text}${part === text ? '' : `  → ${part}`}`)
       const lost = (text.match(/§\d+/g) ?? []).filter((mark) => !said.includes(mark))
       if (unknown.length === 0 && lost.length > 0) missing.add(`${at} ${text} → ${said}: a value is lost`)

@@ -37,11 +37,15 @@ export function isProse(text: string): boolean {
 }
 
 export function nodeTexts({ files, except, without = [], errors = false }: Source): NodeText[] {
-  const isRead = (file: string): boolean => !/\.test\.ts$|\/test-[^/]*$|\/fixture\//.test(file) && except?.test(file) !== true
-  return globSync([...files], { cwd: root }).filter(isRead).sort().flatMap((file) => {
-    const source = ts.createSourceFile(file, readFileSync(join(root, file), 'utf8'), ts.ScriptTarget.Latest, true)
-    return new Reader(source, without, errors).read()
-  })
+  const isRead = (file: string): boolean =>
+    !/\.test\.ts$|\/test-[^/]*$|\/fixture\//.test(file) && except?.test(file) !== true
+  return globSync([...files], { cwd: root })
+    .filter(isRead)
+    .sort()
+    .flatMap((file) => {
+      const source = ts.createSourceFile(file, readFileSync(join(root, file), 'utf8'), ts.ScriptTarget.Latest, true)
+      return new Reader(source, without, errors).read()
+    })
 }
 
 class Reader {
@@ -60,12 +64,16 @@ class Reader {
 
   read(): NodeText[] {
     this.#visit(this.#source)
-    return this.#found.filter(({ node }) => !this.#parts.has(node)).flatMap(({ node, texts }) => {
-      const { line } = this.#source.getLineAndCharacterOfPosition(node.getStart())
-      // What joins a part to the text before it is no word.
-      const sentences = texts.map((text) => text.replace(/^[,;:.]? /, '')).filter((text) => prose.test(text) && !hollow.test(text))
-      return sentences.map((text) => ({ at: `${this.#source.fileName}:${line + 1}`, text }))
-    })
+    return this.#found
+      .filter(({ node }) => !this.#parts.has(node))
+      .flatMap(({ node, texts }) => {
+        const { line } = this.#source.getLineAndCharacterOfPosition(node.getStart())
+        // What joins a part to the text before it is no word.
+        const sentences = texts
+          .map((text) => text.replace(/^[,;:.]? /, ''))
+          .filter((text) => prose.test(text) && !hollow.test(text))
+        return sentences.map((text) => ({ at: `${this.#source.fileName}:${line + 1}`, text }))
+      })
   }
 
   #visit(node: ts.Node): void {
@@ -76,21 +84,39 @@ class Reader {
 
   #isSilent(node: ts.Node): boolean {
     if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isTypeNode(node)) return true
-    if (ts.isPropertyAssignment(node)) return ['title', 'summary', 'description'].includes(nameOf(node.name)) || this.#without.has(nameOf(node.name))
-    if (ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node) || ts.isVariableDeclaration(node)) return node.name !== undefined && this.#without.has(nameOf(node.name))
-    if (ts.isNewExpression(node)) return this.#without.has(nameOf(node.expression)) || (nameOf(node.expression).endsWith('Error') && !this.#errors)
+    if (ts.isPropertyAssignment(node))
+      return ['title', 'summary', 'description'].includes(nameOf(node.name)) || this.#without.has(nameOf(node.name))
+    if (ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node) || ts.isVariableDeclaration(node))
+      return node.name !== undefined && this.#without.has(nameOf(node.name))
+    if (ts.isNewExpression(node))
+      return this.#without.has(nameOf(node.expression)) || (nameOf(node.expression).endsWith('Error') && !this.#errors)
     if (!ts.isCallExpression(node)) return false
     const name = nameOf(ts.isPropertyAccessExpression(node.expression) ? node.expression.name : node.expression)
-    return name === 'log' || this.#without.has(name) || node.arguments.some((one) => ts.isStringLiteral(one) && this.#without.has(one.text))
+    return (
+      name === 'log' ||
+      this.#without.has(name) ||
+      node.arguments.some((one) => ts.isStringLiteral(one) && this.#without.has(one.text))
+    )
   }
 
   /** Every wording of an expression; values have the mark `§`. */
   #textsOf(node: ts.Expression): string[] {
     if (ts.isStringLiteralLike(node)) return [node.text]
-    if (ts.isParenthesizedExpression(node) || ts.isAsExpression(node) || ts.isSatisfiesExpression(node) || ts.isNonNullExpression(node)) return this.#textsOf(node.expression)
+    if (
+      ts.isParenthesizedExpression(node) ||
+      ts.isAsExpression(node) ||
+      ts.isSatisfiesExpression(node) ||
+      ts.isNonNullExpression(node)
+    )
+      return this.#textsOf(node.expression)
     if (ts.isConditionalExpression(node)) return [...this.#textsOf(node.whenTrue), ...this.#textsOf(node.whenFalse)]
-    if (ts.isTemplateExpression(node)) return joined([[node.head.text], ...node.templateSpans.flatMap(({ expression, literal }) => [this.#textsOf(expression), [literal.text]])])
-    if (ts.isBinaryExpression(node) && isText(node)) return joined([this.#textsOf(node.left), this.#textsOf(node.right)])
+    if (ts.isTemplateExpression(node))
+      return joined([
+        [node.head.text],
+        ...node.templateSpans.flatMap(({ expression, literal }) => [this.#textsOf(expression), [literal.text]]),
+      ])
+    if (ts.isBinaryExpression(node) && isText(node))
+      return joined([this.#textsOf(node.left), this.#textsOf(node.right)])
     if (ts.isCallExpression(node) && node.expression.getText() === 'JSON.stringify') return ['"§"']
     const constant = ts.isIdentifier(node) ? constantOf(node) : undefined
     const texts = constant === undefined ? [] : this.#textsOf(constant)
@@ -102,15 +128,25 @@ class Reader {
 
 /** Functions that take a `description`, which is for the reference and the API's document. */
 function describedBy(source: ts.SourceFile): string[] {
-  return source.statements.flatMap((statement) => (ts.isVariableStatement(statement) ? [...statement.declarationList.declarations] : []))
-    .filter(({ initializer }) => initializer !== undefined && ts.isArrowFunction(initializer) && initializer.parameters.some(({ name }) => name.getText() === 'description'))
+  return source.statements
+    .flatMap((statement) => (ts.isVariableStatement(statement) ? [...statement.declarationList.declarations] : []))
+    .filter(
+      ({ initializer }) =>
+        initializer !== undefined &&
+        ts.isArrowFunction(initializer) &&
+        initializer.parameters.some(({ name }) => name.getText() === 'description'),
+    )
     .map(({ name }) => name.getText())
 }
 
 function isText(node: ts.Node): node is ts.Expression {
   if (ts.isStringLiteralLike(node) || ts.isTemplateExpression(node)) return true
   if (ts.isConditionalExpression(node)) return isText(node.whenTrue) && isText(node.whenFalse)
-  return ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.PlusToken && (isText(node.left) || isText(node.right))
+  return (
+    ts.isBinaryExpression(node) &&
+    node.operatorToken.kind === ts.SyntaxKind.PlusToken &&
+    (isText(node.left) || isText(node.right))
+  )
 }
 
 /** The first wording of every part, then each other one by itself: not all of them with each other, which would be very many. */
@@ -130,7 +166,8 @@ function numbered(texts: readonly string[]): string[] {
 /** What the constant of this name is, where it is seen from here. */
 function constantOf(identifier: ts.Identifier): ts.Expression | undefined {
   for (let scope: ts.Node = identifier.parent; scope !== undefined; scope = scope.parent) {
-    if (ts.isFunctionLike(scope) && scope.parameters.some(({ name }) => name.getText() === identifier.text)) return undefined
+    if (ts.isFunctionLike(scope) && scope.parameters.some(({ name }) => name.getText() === identifier.text))
+      return undefined
     if (!ts.isBlock(scope) && !ts.isSourceFile(scope)) continue
     for (const statement of scope.statements) {
       if (!ts.isVariableStatement(statement)) continue

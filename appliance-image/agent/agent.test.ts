@@ -26,7 +26,8 @@ async function agentOf(t: ExecutionContext, version?: string): Promise<TestAgent
   return agent
 }
 
-const put = (agent: TestAgent, content: Buffer): Promise<BundleView> => askAgent('PUT', '/updates/bundle', { stream: Readable.from([content]), bytes: content.length }, agent.socket)
+const put = (agent: TestAgent, content: Buffer): Promise<BundleView> =>
+  askAgent('PUT', '/updates/bundle', { stream: Readable.from([content]), bytes: content.length }, agent.socket)
 const status = (agent: TestAgent): Promise<AgentStatus> => askAgent('GET', '/status', {}, agent.socket)
 
 async function installed(agent: TestAgent): Promise<AgentStatus['installation']> {
@@ -40,10 +41,20 @@ test('a release is taken, installed, started and found good', async (t) => {
   const agent = await agentOf(t)
   const content = releaseOf('0.2.0')
   const bundle = await put(agent, content)
-  t.deepEqual(bundle, { version: '0.2.0', sha256: createHash('sha256').update(content).digest('hex'), bytes: content.length })
+  t.deepEqual(bundle, {
+    version: '0.2.0',
+    sha256: createHash('sha256').update(content).digest('hex'),
+    bytes: content.length,
+  })
   await askAgent('POST', '/updates/install', { body: { sha256: bundle.sha256 } }, agent.socket)
   t.like(await installed(agent), { state: 'done', percent: 100 })
-  t.like((await status(agent)).update, { version: '0.2.0', from: '0.1.0', slot: 'B', state: 'installed', bootId: 'boot-1' })
+  t.like((await status(agent)).update, {
+    version: '0.2.0',
+    from: '0.1.0',
+    slot: 'B',
+    state: 'installed',
+    bootId: 'boot-1',
+  })
   await askAgent('POST', '/reboot', {}, agent.socket)
   t.true(agent.ran.includes('/usr/bin/systemctl --no-block reboot'))
   t.like(await agent.boot(), { state: 'good' })
@@ -74,7 +85,11 @@ test('a release that does not become fit gives way to the old one, and the reaso
   const { sha256 } = await put(agent, releaseOf('0.3.0'))
   await askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket)
   await installed(agent)
-  t.like(await agent.boot(), { state: 'rolled-back', version: '0.3.0', reason: 'it was not fit after 1 min: the node does not answer' })
+  t.like(await agent.boot(), {
+    state: 'rolled-back',
+    version: '0.3.0',
+    reason: 'it was not fit after 1 min: the node does not answer',
+  })
   t.is((await status(agent)).release.version, '0.1.0')
   t.true(agent.ran.includes('/usr/bin/rauc status mark-active booted'), 'GRUB stays with it')
 })
@@ -95,13 +110,14 @@ test('bug: a release that was given up was begun again by GRUB, which allows thr
 
 test('bug: a release that was begun by a power cut right after its installation was good without a trial', async (t) => {
   const agent = await agentOf(t)
-  const cut = (moment: 'installs' | 'activates') => new Promise<void>((resolve) => {
-    agent[moment] = () => {
-      agent[moment] = undefined
-      resolve()
-      return new Promise(() => undefined)
-    }
-  })
+  const cut = (moment: 'installs' | 'activates') =>
+    new Promise<void>((resolve) => {
+      agent[moment] = () => {
+        agent[moment] = undefined
+        resolve()
+        return new Promise(() => undefined)
+      }
+    })
   const { sha256 } = await put(agent, releaseOf('0.3.0'))
   const install = () => askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket)
   const halfWritten = cut('installs')
@@ -114,13 +130,26 @@ test('bug: a release that was begun by a power cut right after its installation 
   const written = cut('activates')
   await install()
   await written
-  t.like(await agent.boot(), { state: 'rolled-back', version: '0.3.0', reason: 'it was not fit after 1 min: the node does not answer' })
+  t.like(await agent.boot(), {
+    state: 'rolled-back',
+    version: '0.3.0',
+    reason: 'it was not fit after 1 min: the node does not answer',
+  })
   t.is((await status(agent)).release.version, '0.1.0')
 })
 
 test('bug: after a power cut right after an installation the update counted as done before its trial, and the next machine began', async (t) => {
   const agent = await agentOf(t, '0.2.0')
-  const begun = { version: '0.2.0', from: '0.1.0', slot: 'A', state: 'installed', reason: '', bootId: 'boot-0', atEpochMs: 0, before: null } as const
+  const begun = {
+    version: '0.2.0',
+    from: '0.1.0',
+    slot: 'A',
+    state: 'installed',
+    reason: '',
+    bootId: 'boot-0',
+    atEpochMs: 0,
+    before: null,
+  } as const
   await prepareRecord(agent.directory, begun)
   t.deepEqual((await status(agent)).update, begun, 'the health gate has not looked yet')
   await prepareRecord(agent.directory, { ...begun, slot: 'B' })
@@ -134,7 +163,9 @@ test('nothing is written over the last good release while another one is on tria
   await installed(agent)
   const record = (await readRecord(agent.directory))!
   await writeRecord(agent.directory, { ...record, state: 'on-trial', bootId: 'boot-0' })
-  const error = await t.throwsAsync(askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket), { instanceOf: AgentRefusal })
+  const error = await t.throwsAsync(askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket), {
+    instanceOf: AgentRefusal,
+  })
   t.is(error.code, 'busy')
   t.regex(error.message, /0\.2\.0 is on trial/)
 })
@@ -149,8 +180,16 @@ test('refused with what to do: wrong signature, downgrade, another release, dama
   await refused(put(agent, Buffer.from('anything')), 'wrong-signature', /nothing was installed/)
   t.deepEqual(readdirSync(join(agent.directory, 'updates')), [], 'nothing of it is left')
   const { sha256 } = await put(agent, releaseOf('0.4.0'))
-  await refused(askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket), 'downgrade', /0\.4\.0 is older than 0\.5\.0.*allow the downgrade explicitly/)
-  await refused(askAgent('POST', '/updates/install', { body: { sha256: 'f'.repeat(64) } }, agent.socket), 'no-bundle', /another one/)
+  await refused(
+    askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket),
+    'downgrade',
+    /0\.4\.0 is older than 0\.5\.0.*allow the downgrade explicitly/,
+  )
+  await refused(
+    askAgent('POST', '/updates/install', { body: { sha256: 'f'.repeat(64) } }, agent.socket),
+    'no-bundle',
+    /another one/,
+  )
   agent.installFails = 'Failed to copy image: Input/output error'
   await askAgent('POST', '/updates/install', { body: { sha256, allowDowngrade: true } }, agent.socket)
   const { state, text } = await installed(agent)
@@ -178,13 +217,17 @@ test('a release that is larger than the data partition has room for is refused b
   const agent = await agentOf(t)
   const huge = new Readable({ read: () => undefined })
   t.teardown(() => huge.destroy())
-  const error = await t.throwsAsync(askAgent('PUT', '/updates/bundle', { stream: huge, bytes: 3 * 1024 ** 3 }, agent.socket), { instanceOf: AgentRefusal })
+  const error = await t.throwsAsync(
+    askAgent('PUT', '/updates/bundle', { stream: huge, bytes: 3 * 1024 ** 3 }, agent.socket),
+    { instanceOf: AgentRefusal },
+  )
   t.is(error.code, 'too-large')
 })
 
 test('the node may not do what is for who stands at the machine, and nothing is taken that is not known', async (t) => {
   const agent = await agentOf(t)
-  const code = async (method: string, path: string, body?: unknown, socket = agent.socket) => (await t.throwsAsync(askAgent(method, path, { body }, socket), { instanceOf: AgentRefusal })).code
+  const code = async (method: string, path: string, body?: unknown, socket = agent.socket) =>
+    (await t.throwsAsync(askAgent(method, path, { body }, socket), { instanceOf: AgentRefusal })).code
   t.is(await code('POST', '/factory-reset'), 'not-found')
   t.is(await code('POST', '/password-reset'), 'not-found')
   t.is(await code('GET', '/status?x=1'), 'not-found')
@@ -194,7 +237,10 @@ test('the node may not do what is for who stands at the machine, and nothing is 
   t.is(await code('POST', '/updates/install', { sha256: 'f'.repeat(64), allowDowngrade: 'yes' }), 'invalid-request')
   t.is(await code('POST', '/password-reset', {}, agent.consoleSocket), 'node-silent')
   t.false(agent.ran.some((line) => line.includes('reboot')))
-  await t.throwsAsync(askAgent('GET', '/status', {}, join(agent.data, 'nobody.sock')), { instanceOf: NoAgent, message: /no Haechi appliance/ })
+  await t.throwsAsync(askAgent('GET', '/status', {}, join(agent.data, 'nobody.sock')), {
+    instanceOf: NoAgent,
+    message: /no Haechi appliance/,
+  })
 })
 
 test('an upload that breaks off leaves nothing, and the next one is taken', async (t) => {
@@ -216,7 +262,8 @@ test('bug: an upload that stood still kept whoever stands at the machine from re
   const socket = connect(agent.socket)
   t.teardown(() => socket.destroy())
   socket.write('PUT /updates/bundle HTTP/1.1\r\nhost: x\r\ncontent-length: 100000\r\n\r\nrelease 0.2.0\n')
-  while (!existsSync(join(agent.directory, 'updates', 'release.part'))) await new Promise((resolve) => setTimeout(resolve, 5))
+  while (!existsSync(join(agent.directory, 'updates', 'release.part')))
+    await new Promise((resolve) => setTimeout(resolve, 5))
   await askAgent('POST', '/reboot', {}, agent.consoleSocket)
   t.is(agent.ran.at(-1), '/usr/bin/systemctl --no-block reboot')
 })
@@ -231,17 +278,38 @@ test('bug: a machine that asked RAUC too early never knew its slot, and its upda
 
 test('network settings that nobody confirms go back; the node cannot open ssh', async (t) => {
   const agent = await agentOf(t)
-  const settings = async () => (await askAgent<{ settings: { network: { dns: string[] }; ssh: object } }>('GET', '/settings', {}, agent.socket)).settings
+  const settings = async () =>
+    (await askAgent<{ settings: { network: { dns: string[] }; ssh: object } }>('GET', '/settings', {}, agent.socket))
+      .settings
   const before = await settings()
   const next = { ...before, network: { ...before.network, dns: ['192.0.2.53'] } }
-  t.true((await askAgent<{ trialRemainingMs: number }>('PUT', '/settings', { body: next }, agent.socket)).trialRemainingMs > 0)
+  t.true(
+    (await askAgent<{ trialRemainingMs: number }>('PUT', '/settings', { body: next }, agent.socket)).trialRemainingMs >
+      0,
+  )
   t.deepEqual((await settings()).network.dns, ['192.0.2.53'])
   while ((await status(agent)).settingsTrialRemainingMs !== null);
   t.deepEqual(await settings(), before)
   await askAgent('PUT', '/settings', { body: next }, agent.socket)
   await askAgent('POST', '/settings/confirm', {}, agent.socket)
   t.deepEqual((await settings()).network.dns, ['192.0.2.53'])
-  const error = await t.throwsAsync(askAgent('PUT', '/settings', { body: { ...next, ssh: { enabled: false, keys: ['ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7mDo8iQqg9aB0cYxg0c1pM0m3zjTq0mW4q1h6n0x2y kim'] } } }, agent.socket), { instanceOf: AgentRefusal })
+  const error = await t.throwsAsync(
+    askAgent(
+      'PUT',
+      '/settings',
+      {
+        body: {
+          ...next,
+          ssh: {
+            enabled: false,
+            keys: ['ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7mDo8iQqg9aB0cYxg0c1pM0m3zjTq0mW4q1h6n0x2y kim'],
+          },
+        },
+      },
+      agent.socket,
+    ),
+    { instanceOf: AgentRefusal },
+  )
   t.regex(error.message, /on the screen of the machine/)
   await askAgent('PUT', '/shell', { body: { enabled: true } }, agent.consoleSocket)
   t.true((await status(agent)).shell.enabled)
@@ -249,8 +317,11 @@ test('network settings that nobody confirms go back; the node cannot open ssh', 
 
 test('bug: time servers, ssh keys and the like could not be changed on a member; a corrected seed can, without its cluster part', async (t) => {
   const agent = await agentOf(t)
-  const [old, next] = ['kim', 'lee'].map((name) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7mDo8iQqg9aB0cYxg0c1pM0m3zjTq0mW4q1h6n0x2y ${name}`) as [string, string]
-  const onStick = (text: string): void => void (agent.seed = { device: '/dev/sdb1', text, seed: readSeed('', { 'haechi.yaml': text })! })
+  const [old, next] = ['kim', 'lee'].map(
+    (name) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7mDo8iQqg9aB0cYxg0c1pM0m3zjTq0mW4q1h6n0x2y ${name}`,
+  ) as [string, string]
+  const onStick = (text: string): void =>
+    void (agent.seed = { device: '/dev/sdb1', text, seed: readSeed('', { 'haechi.yaml': text })! })
   const read = () => askAgent<SeedView>('POST', '/settings/seed', {}, agent.consoleSocket)
   const refused = async () => (await t.throwsAsync(read(), { instanceOf: AgentRefusal })).message
   t.regex(await refused(), /belongs to no cluster yet\. Restart it/)
@@ -258,26 +329,64 @@ test('bug: time servers, ssh keys and the like could not be changed on a member;
   writeFileSync(join(agent.data, 'haechi', 'identity.json'), '{}')
   t.regex(await refused(), /No haechi\.yaml was found/)
   const { settings: first } = await askAgent<{ settings: Settings }>('GET', '/settings', {}, agent.socket)
-  await askAgent('PUT', '/settings', { body: { ...first, hostname: 'node1', ssh: { enabled: true, keys: [old] }, time: { servers: ['10.0.0.1'] }, menu: { signIn: true } } }, agent.consoleSocket)
+  await askAgent(
+    'PUT',
+    '/settings',
+    {
+      body: {
+        ...first,
+        hostname: 'node1',
+        ssh: { enabled: true, keys: [old] },
+        time: { servers: ['10.0.0.1'] },
+        menu: { signIn: true },
+      },
+    },
+    agent.consoleSocket,
+  )
 
   onStick('hostname: node2\nnetwork: {cards: [{card: 1, addresses: [10.0.0.12/24]}]}')
   t.is(await refused(), 'haechi.yaml on /dev/sdb1 is for node2, and this machine is node1. Nothing was taken.')
   onStick('time: {servers: [a b]}')
-  t.regex(await refused(), /^\/dev\/sdb1: nothing was taken, for there is a fault in it\. haechi\.yaml: line 1, time\.servers\[0\]: expected/)
+  t.regex(
+    await refused(),
+    /^\/dev\/sdb1: nothing was taken, for there is a fault in it\. haechi\.yaml: line 1, time\.servers\[0\]: expected/,
+  )
 
-  onStick(`hostname: node1\ntime: {servers: [10.0.0.2]}\nssh: {enabled: true, keys: ["${next}"]}\ncluster: {create: {secret: 5d1c4c0c7bb1f1d1e8e4c6b1a9d3f207}}`)
+  onStick(
+    `hostname: node1\ntime: {servers: [10.0.0.2]}\nssh: {enabled: true, keys: ["${next}"]}\ncluster: {create: {secret: 5d1c4c0c7bb1f1d1e8e4c6b1a9d3f207}}`,
+  )
   const seed = await read()
-  t.deepEqual(seed.changes, [{ field: 'time.servers', removed: ['10.0.0.1'], added: ['10.0.0.2'] }, { field: 'ssh.keys', removed: [old], added: [next] }])
+  t.deepEqual(seed.changes, [
+    { field: 'time.servers', removed: ['10.0.0.1'], added: ['10.0.0.2'] },
+    { field: 'ssh.keys', removed: [old], added: [next] },
+  ])
   t.true(seed.settings.menu.signIn, 'what it does not name stays')
   t.false('cluster' in seed.settings)
   await askAgent('PUT', '/settings', { body: seed.settings }, agent.consoleSocket)
   t.deepEqual((await read()).changes, [], 'it is in force')
-  t.regex((await t.throwsAsync(askAgent('POST', '/settings/seed', {}, agent.socket), { instanceOf: AgentRefusal })).message, /on the screen or the serial port/)
+  t.regex(
+    (await t.throwsAsync(askAgent('POST', '/settings/seed', {}, agent.socket), { instanceOf: AgentRefusal })).message,
+    /on the screen or the serial port/,
+  )
 
-  onStick('network: {cards: [{card: 1, addresses: [10.0.0.11/24], gateway: 10.0.0.1, routes: [{to: 10.9.0.0/16, via: 10.0.0.9}]}]}')
+  onStick(
+    'network: {cards: [{card: 1, addresses: [10.0.0.11/24], gateway: 10.0.0.1, routes: [{to: 10.9.0.0/16, via: 10.0.0.9}]}]}',
+  )
   const network = await read()
-  t.deepEqual(network.changes.map(({ field, added }) => `${field} ${added}`), ['network.card 1.addresses 10.0.0.11/24', 'network.card 1.gateway 10.0.0.1', 'network.card 1.routes 10.9.0.0/16 via 10.0.0.9', 'network.card 1.dhcp false'])
-  t.true((await askAgent<{ trialRemainingMs: number }>('PUT', '/settings', { body: network.settings }, agent.consoleSocket)).trialRemainingMs > 0, 'on trial')
+  t.deepEqual(
+    network.changes.map(({ field, added }) => `${field} ${added}`),
+    [
+      'network.card 1.addresses 10.0.0.11/24',
+      'network.card 1.gateway 10.0.0.1',
+      'network.card 1.routes 10.9.0.0/16 via 10.0.0.9',
+      'network.card 1.dhcp false',
+    ],
+  )
+  t.true(
+    (await askAgent<{ trialRemainingMs: number }>('PUT', '/settings', { body: network.settings }, agent.consoleSocket))
+      .trialRemainingMs > 0,
+    'on trial',
+  )
 })
 
 test('a factory reset erases what is of this machine at the next start', async (t) => {
@@ -319,27 +428,48 @@ test('bug: a machine without its data partition could join a cluster, with its v
   const agent = await agentOf(t)
   writeFileSync(join(agent.data, 'data-lost'), 'the data partition cannot be read\n')
   const choice = { address: '10.0.0.11', secret: '5f1d7c3b9a80e2466f0c1b8d7e92a3c4', role: 'witness' }
-  for (const body of [choice, {}]) t.regex((await t.throwsAsync(askAgent('POST', '/join', { body }, agent.consoleSocket))).message, /cannot be read.*Restart it/)
+  for (const body of [choice, {}])
+    t.regex(
+      (await t.throwsAsync(askAgent('POST', '/join', { body }, agent.consoleSocket))).message,
+      /cannot be read.*Restart it/,
+    )
   t.is(readOrder(join(agent.data, 'haechi')), undefined)
 })
 
 test('releases are compared as Semantic Versioning says', (t) => {
-  const order = ['1.0.0-alpha', '1.0.0-alpha.1', '1.0.0-alpha.beta', '1.0.0-beta.2', '1.0.0-beta.11', '1.0.0-rc.1', '1.0.0', '1.0.1', '1.10.0', '2.0.0']
+  const order = [
+    '1.0.0-alpha',
+    '1.0.0-alpha.1',
+    '1.0.0-alpha.beta',
+    '1.0.0-beta.2',
+    '1.0.0-beta.11',
+    '1.0.0-rc.1',
+    '1.0.0',
+    '1.0.1',
+    '1.10.0',
+    '2.0.0',
+  ]
   t.deepEqual(order.toReversed().toSorted(compareVersions), order)
   t.is(compareVersions('1.0.0+a', '1.0.0+b'), 0)
 })
 
 test('what RAUC 1.8 says becomes a code and words', (t) => {
-  t.is(refusalOf('rauc-Message: 22:08:24.978: Verifying bundle signature... \nsignature verification failed: Verify error: self-signed certificate').code, 'wrong-signature')
+  t.is(
+    refusalOf(
+      'rauc-Message: 22:08:24.978: Verifying bundle signature... \nsignature verification failed: Verify error: self-signed certificate',
+    ).code,
+    'wrong-signature',
+  )
   t.is(refusalOf('Failed to copy image: Input/output error').code, 'wrong-bundle')
-  t.is(refusalOf('Compatible mismatch: Expected \'haechi-amd64\' but bundle manifest has \'other\'').code, 'wrong-bundle')
+  t.is(refusalOf("Compatible mismatch: Expected 'haechi-amd64' but bundle manifest has 'other'").code, 'wrong-bundle')
   t.is(refusalOf('Failed writing: No space left on device').code, 'disk-full')
   t.regex(refusalOf('something new').message, /something new/)
 })
 
-test('a shell opens on the machine\'s own screen, and only where it is switched on', async (t) => {
+test("a shell opens on the machine's own screen, and only where it is switched on", async (t) => {
   const agent = await agentOf(t)
-  const open = (terminal: string, socket = agent.consoleSocket) => askAgent('POST', '/shell', { body: { terminal } }, socket)
+  const open = (terminal: string, socket = agent.consoleSocket) =>
+    askAgent('POST', '/shell', { body: { terminal } }, socket)
   t.regex((await t.throwsAsync(open('tty1'))).message, /switched off/)
   await askAgent('PUT', '/shell', { body: { enabled: true } }, agent.consoleSocket)
   await t.throwsAsync(open('tty1', agent.socket), { instanceOf: AgentRefusal }, 'the node may not')
@@ -354,7 +484,12 @@ test('a new machine gives up its empty cluster for another one; one that serves 
   mkdirSync(directory)
   const overview = { nodes: [{}], vips: [] as unknown[], listeners: [], pools: [], revision: 1 }
   const lists: Record<string, unknown[]> = { certificates: [], users: [{}] }
-  const node = createServer(({ url = '' }, response) => void response.setHeader('content-type', 'application/json').end(JSON.stringify(lists[url.split('/').at(-1)!] ?? overview)))
+  const node = createServer(
+    ({ url = '' }, response) =>
+      void response
+        .setHeader('content-type', 'application/json')
+        .end(JSON.stringify(lists[url.split('/').at(-1)!] ?? overview)),
+  )
   await new Promise<void>((resolve) => node.listen(join(directory, 'api.sock'), resolve))
   t.teardown(() => node.close())
   writeFileSync(join(directory, 'identity.json'), '{}')
@@ -367,7 +502,11 @@ test('a new machine gives up its empty cluster for another one; one that serves 
   t.true(existsSync(join(directory, 'identity.json')))
   overview.vips.pop()
   // Bug: with another address it founded its cluster anew, and certificates, users and pools were gone.
-  for (const harm of [() => (overview.revision = 2), () => lists['certificates']!.push({}), () => lists['users']!.push({})]) {
+  for (const harm of [
+    () => (overview.revision = 2),
+    () => lists['certificates']!.push({}),
+    () => lists['users']!.push({}),
+  ]) {
     harm()
     t.regex((await t.throwsAsync(asked({}))).message, /has been set up already/)
     t.true(existsSync(join(directory, 'identity.json')))
@@ -394,6 +533,8 @@ test.serial('bug: a release went to the disk all at once, and the log of the clu
     return datasync.call(this)
   }
   const { bytes } = await put(agent, Buffer.concat([releaseOf('0.2.0'), Buffer.alloc(10 * syncEveryBytes)]))
-  const steps = [...durable.filter((size) => size >= syncEveryBytes), bytes].map((size, at, all) => size - (all[at - 1] ?? 0))
+  const steps = [...durable.filter((size) => size >= syncEveryBytes), bytes].map(
+    (size, at, all) => size - (all[at - 1] ?? 0),
+  )
   t.true(Math.max(...steps) < 2 * syncEveryBytes, steps.join(' '))
 })

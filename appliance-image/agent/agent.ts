@@ -52,15 +52,35 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
     const found = Promise.resolve().then(() => slotsAfter(installation))
     // Once something was installed in this start of the machine, nothing older is undecided.
     const running = found.then(({ booted: slot }) => ({ slot, version: release.version, bootId }))
-    const [{ booted, otherVersion }, { bsize, blocks, bavail }, update, bundle, { settings: current }] = await Promise.all([found, statfs(data), installation.state === 'none' ? currentRecord(directory, running) : readRecord(directory), updates.bundle(), settings.view()])
+    const [{ booted, otherVersion }, { bsize, blocks, bavail }, update, bundle, { settings: current }] =
+      await Promise.all([
+        found,
+        statfs(data),
+        installation.state === 'none' ? currentRecord(directory, running) : readRecord(directory),
+        updates.bundle(),
+        settings.view(),
+      ])
     return {
-      release, slot: booted, otherVersion, bootId, bundle, refusal: await updates.refusal(), installation, update: update ?? null,
+      release,
+      slot: booted,
+      otherVersion,
+      bootId,
+      bundle,
+      refusal: await updates.refusal(),
+      installation,
+      update: update ?? null,
       data: { freeBytes: bavail * bsize, totalBytes: blocks * bsize },
       shell: { enabled: current.shell.enabled },
       settingsTrialRemainingMs: settings.trialRemainingMs,
     }
   }
-  const support = { run, directory, nodeSocket, status: async () => ({ ...(await status()), settings: await settings.view() }), now }
+  const support = {
+    run,
+    directory,
+    nodeSocket,
+    status: async () => ({ ...(await status()), settings: await settings.view() }),
+    now,
+  }
 
   /** Not while the other slot is being written: it would be half a release, and GRUB would not start it, but the work would be lost. */
   async function goDown(verb: 'reboot' | 'poweroff'): Promise<{ readonly status: number }> {
@@ -74,9 +94,15 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
   /** One at a time, on whatever screen it is asked for: a volume is mounted once. */
   let seed: Promise<SeedView> | undefined
   async function memberSeed(): Promise<SeedView> {
-    if (!existsSync(join(data, 'haechi', 'identity.json'))) throw new Refusal('invalid-request', 'This machine belongs to no cluster yet. Restart it: then it takes the seed, with what that says of the cluster.')
+    if (!existsSync(join(data, 'haechi', 'identity.json')))
+      throw new Refusal(
+        'invalid-request',
+        'This machine belongs to no cluster yet. Restart it: then it takes the seed, with what that says of the cluster.',
+      )
     const { settings: current } = await settings.view()
-    seed ??= readMemberSeed({ ...current, hostname: current.hostname ?? hostname() }, find).finally(() => (seed = undefined))
+    seed ??= readMemberSeed({ ...current, hostname: current.hostname ?? hostname() }, find).finally(
+      () => (seed = undefined),
+    )
     return seed
   }
   const sha256 = { type: 'string', pattern: /^[\da-f]{64}$/ } as const
@@ -85,11 +111,21 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
   return [
     { method: 'GET', path: '/status', run: async () => ({ body: await status() }) },
     { method: 'GET', path: '/settings', run: async () => ({ body: await settings.view() }) },
-    { method: 'PUT', path: '/settings', raw: 'json', run: async ({ body }) => ({ body: await settings.put(body, isConsole) }) },
+    {
+      method: 'PUT',
+      path: '/settings',
+      raw: 'json',
+      run: async ({ body }) => ({ body: await settings.put(body, isConsole) }),
+    },
     { method: 'POST', path: '/settings/seed', console: true, run: async () => ({ body: await memberSeed() }) },
     { method: 'POST', path: '/settings/confirm', run: async () => ({ body: await settings.confirm() }) },
     { method: 'POST', path: '/settings/revert', run: async () => ({ body: await settings.revert() }) },
-    { method: 'PUT', path: '/updates/bundle', raw: 'stream', run: async ({ stream, bytes }) => ({ body: await updates.receive(stream, bytes) }) },
+    {
+      method: 'PUT',
+      path: '/updates/bundle',
+      raw: 'stream',
+      run: async ({ stream, bytes }) => ({ body: await updates.receive(stream, bytes) }),
+    },
     {
       method: 'GET',
       path: '/updates/bundle',
@@ -103,7 +139,9 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       method: 'POST',
       path: '/updates/check',
       fields: { sha256, allowDowngrade },
-      run: async ({ body }) => ({ body: await updates.check(body['sha256'] as string, body['allowDowngrade'] as boolean) }),
+      run: async ({ body }) => ({
+        body: await updates.check(body['sha256'] as string, body['allowDowngrade'] as boolean),
+      }),
     },
     {
       method: 'POST',
@@ -155,9 +193,14 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       console: true,
       fields: { terminal: { type: 'string', pattern: /^tty[A-Za-z0-9]{1,16}$/ } },
       run: async ({ body }) => {
-        if (!(await settings.view()).settings.shell.enabled) throw new Refusal('invalid-request', 'The shell is switched off on this machine. Switch it on first.')
+        if (!(await settings.view()).settings.shell.enabled)
+          throw new Refusal('invalid-request', 'The shell is switched off on this machine. Switch it on first.')
         // It takes the terminal from the menu, which comes back after it.
-        const { code, errors } = await run('/usr/bin/systemctl', ['--no-block', 'start', `haechi-shell@${body['terminal'] as string}.service`])
+        const { code, errors } = await run('/usr/bin/systemctl', [
+          '--no-block',
+          'start',
+          `haechi-shell@${body['terminal'] as string}.service`,
+        ])
         if (code !== 0) throw new Refusal('failed', `The shell does not start: ${errors.trim()}.`)
         log(`a shell was opened on ${body['terminal'] as string}`)
         return { status: 202 }
@@ -170,7 +213,11 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       raw: 'json',
       run: async ({ body }) => {
         // A member that forgets its term and vote with a restart could vote twice.
-        if (isDataLost(options)) throw new Refusal('failed', 'The data of this machine cannot be read, so it would forget the cluster with its next restart. Restart it. If it stays so, replace the disk or reset the machine to factory settings, then let it join.')
+        if (isDataLost(options))
+          throw new Refusal(
+            'failed',
+            'The data of this machine cannot be read, so it would forget the cluster with its next restart. Restart it. If it stays so, replace the disk or reset the machine to factory settings, then let it join.',
+          )
         await joinAnew(body, { hostname: hostname(), ...(await settings.view()).settings }, join(data, 'haechi'), run)
         return { status: 202 }
       },
@@ -179,7 +226,10 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       method: 'POST',
       path: '/support-bundle',
       fields: { save: { type: 'boolean', default: false } },
-      run: async ({ body }) => (body['save'] === true ? { body: await saveSupportBundle(support) } : { stream: supportBundle(support), headers: { 'content-type': 'application/gzip' } }),
+      run: async ({ body }) =>
+        body['save'] === true
+          ? { body: await saveSupportBundle(support) }
+          : { stream: supportBundle(support), headers: { 'content-type': 'application/gzip' } },
     },
   ]
 }

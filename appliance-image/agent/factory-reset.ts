@@ -30,8 +30,15 @@ export const isDataLost = ({ dataLostFile = '/run/haechi/data-lost' }: ResetPlac
 export async function demandFactoryReset(places: ResetPlaces): Promise<void> {
   const { data, bootPartition = '/boot/efi' } = places
   if (isDataLost(places)) {
-    return replaceFile(bootPartition, resetMarker, 'The data partition gets a new file system at the next start.\n').catch((error: Error) => {
-      throw new Refusal('failed', `The boot partition cannot be written either: ${error.message}. Replace the disk, and install the machine anew.`)
+    return replaceFile(
+      bootPartition,
+      resetMarker,
+      'The data partition gets a new file system at the next start.\n',
+    ).catch((error: Error) => {
+      throw new Refusal(
+        'failed',
+        `The boot partition cannot be written either: ${error.message}. Replace the disk, and install the machine anew.`,
+      )
     })
   }
   const directory = join(data, 'appliance')
@@ -41,17 +48,20 @@ export async function demandFactoryReset(places: ResetPlaces): Promise<void> {
 
 /** The machine does not restart: it shall not be erased when it does so for another reason. */
 export async function withdrawFactoryReset({ data, bootPartition = '/boot/efi' }: ResetPlaces): Promise<void> {
-  for (const directory of [join(data, 'appliance'), bootPartition]) await rm(join(directory, resetMarker), { force: true })
+  for (const directory of [join(data, 'appliance'), bootPartition])
+    await rm(join(directory, resetMarker), { force: true })
 }
 
 /** Erases; the marker is the last to go. */
 export async function erase(data: string): Promise<void> {
   // /data/var is /var, in use by now: its folders stay, and what was written goes.
   const kept: ReadonlySet<string> = new Set(['appliance', 'var', 'lost+found'])
-  for (const name of await readdir(data)) if (!kept.has(name)) await rm(join(data, name), { recursive: true, force: true })
+  for (const name of await readdir(data))
+    if (!kept.has(name)) await rm(join(data, name), { recursive: true, force: true })
   for (const folder of ['log', 'tmp', 'spool']) await empty(join(data, 'var', folder))
   const appliance = join(data, 'appliance')
-  for (const name of await readdir(appliance)) if (name !== resetMarker) await rm(join(appliance, name), { recursive: true, force: true })
+  for (const name of await readdir(appliance))
+    if (name !== resetMarker) await rm(join(appliance, name), { recursive: true, force: true })
   for (const directory of [data, appliance]) await syncDirectory(directory)
   await rm(join(appliance, resetMarker), { force: true })
   await syncDirectory(appliance)

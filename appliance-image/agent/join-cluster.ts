@@ -16,7 +16,12 @@ import type { Run } from './program.ts'
 import { Refusal } from './refusal.ts'
 
 /** `value`: as `cluster.join` in the settings; without a field: a cluster of its own again. Rejects with a `Refusal`. */
-export async function joinAnew(value: unknown, settings: Settings & { readonly hostname: string }, directory: string, run: Run): Promise<void> {
+export async function joinAnew(
+  value: unknown,
+  settings: Settings & { readonly hostname: string },
+  directory: string,
+  run: Run,
+): Promise<void> {
   const cluster = clusterOf(value)
   if (existsSync(join(directory, 'identity.json'))) await demandNew(join(directory, 'api.sock'))
   await run('/usr/bin/systemctl', ['stop', 'haechi-join.service', 'haechi.service'], { limitMs: 60_000 })
@@ -40,19 +45,36 @@ function clusterOf(value: unknown): ClusterSettings {
 async function demandNew(socketPath: string): Promise<void> {
   const ask = async <T>(path: string): Promise<T> => {
     try {
-      const { status, body } = await request({ socketPath }, { method: 'GET', path: `/api/v1${path}`, timeoutMs: 10_000 })
-      if (status !== 200) throw new Refusal('node-silent', `The node of this machine answered with status ${status}. Try again in a moment.`)
+      const { status, body } = await request(
+        { socketPath },
+        { method: 'GET', path: `/api/v1${path}`, timeoutMs: 10_000 },
+      )
+      if (status !== 200)
+        throw new Refusal(
+          'node-silent',
+          `The node of this machine answered with status ${status}. Try again in a moment.`,
+        )
       return body as T
     } catch (error) {
       if (!(error instanceof ConnectionFailed)) throw error
-      throw new Refusal('node-silent', 'The node of this machine does not answer, so it is not known whether it has anything to lose. Try again in a moment, or reset it to factory settings.')
+      throw new Refusal(
+        'node-silent',
+        'The node of this machine does not answer, so it is not known whether it has anything to lose. Try again in a moment, or reset it to factory settings.',
+      )
     }
   }
   const { nodes, vips, listeners, pools, revision } = await ask<ClusterOverview>('/status')
-  if (nodes.length > 1 || vips.length > 0 || listeners.length > 0) throw new Refusal('busy', 'This machine serves in a cluster already. Reset it to factory settings first.')
-  const [certificates, users] = [await ask<readonly unknown[]>('/certificates'), await ask<readonly unknown[]>('/users')]
+  if (nodes.length > 1 || vips.length > 0 || listeners.length > 0)
+    throw new Refusal('busy', 'This machine serves in a cluster already. Reset it to factory settings first.')
+  const [certificates, users] = [
+    await ask<readonly unknown[]>('/certificates'),
+    await ask<readonly unknown[]>('/users'),
+  ]
   // The first revision is that of a new cluster, and the first user its administrator.
   if (revision > 1 || pools.length > 0 || certificates.length > 0 || users.length > 1) {
-    throw new Refusal('busy', 'This machine has been set up already, and would lose its configuration, certificates and users. Save a backup in the console, reset the machine to factory settings, and restore the backup then.')
+    throw new Refusal(
+      'busy',
+      'This machine has been set up already, and would lose its configuration, certificates and users. Save a backup in the console, reset the machine to factory settings, and restore the backup then.',
+    )
   }
 }

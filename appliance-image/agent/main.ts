@@ -18,7 +18,12 @@ const idleMs = 60_000
 /** First descriptor that systemd passes (sd_listen_fds(3)). */
 const firstDescriptor = 3
 
-const { values } = parseArgs({ options: { data: { type: 'string', default: '/data' }, release: { type: 'string', default: '/usr/lib/haechi/release.json' } } })
+const { values } = parseArgs({
+  options: {
+    data: { type: 'string', default: '/data' },
+    release: { type: 'string', default: '/usr/lib/haechi/release.json' },
+  },
+})
 const names = (process.env['LISTEN_FDNAMES'] ?? '').split(':').filter((name) => name !== '')
 if (process.env['LISTEN_PID'] !== String(process.pid) || names.length === 0) {
   console.error('the agent is started by systemd, with its sockets: systemctl start haechi-agent.socket')
@@ -28,7 +33,15 @@ const log = (text: string): void => console.log(text)
 const [release, bootId] = await Promise.all([readRelease(values.release), readBootId()])
 const now = Date.now
 const directory = join(values.data, 'appliance')
-const updates = new Updates({ directory, refusalFile: '/run/haechi-release-refused', release, bootId, run, now, condition: async () => conditionOf(await overviewOf(join(values.data, 'haechi', 'api.sock'))) })
+const updates = new Updates({
+  directory,
+  refusalFile: '/run/haechi-release-refused',
+  release,
+  bootId,
+  run,
+  now,
+  condition: async () => conditionOf(await overviewOf(join(values.data, 'haechi', 'api.sock'))),
+})
 const trialFile = '/run/haechi-settings-on-trial'
 const settings = new MachineSettings({ file: join(directory, 'settings.json'), trialFile, log })
 if (existsSync(trialFile)) await settings.takeBackLeftover()
@@ -38,7 +51,11 @@ let lastMs = performance.now()
 let open = 0
 const servers = names.map((name, at) => {
   const isConsole = name === 'console'
-  const server = createAgentServer(agentRoutes({ data: values.data, release, bootId, run, updates, settings, now, log }, isConsole), isConsole, log)
+  const server = createAgentServer(
+    agentRoutes({ data: values.data, release, bootId, run, updates, settings, now, log }, isConsole),
+    isConsole,
+    log,
+  )
   server.on('connection', (socket) => {
     open++
     socket.once('close', () => {

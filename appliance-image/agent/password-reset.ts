@@ -14,8 +14,12 @@ export interface NewPassword {
 export async function resetPassword(socketPath: string, user: string): Promise<NewPassword> {
   const users = (await ask(socketPath, 'GET', '/users')) as readonly UserView[]
   const administrators = users.filter(({ role }) => role === 'administrator')
-  const found = user === '' ? (administrators.find(({ name }) => name === 'admin') ?? administrators[0]) : users.find(({ name }) => name === user)
-  if (found === undefined) throw new Refusal('not-found', user === '' ? 'The cluster has no administrator.' : `There is no user ${user}.`)
+  const found =
+    user === ''
+      ? (administrators.find(({ name }) => name === 'admin') ?? administrators[0])
+      : users.find(({ name }) => name === user)
+  if (found === undefined)
+    throw new Refusal('not-found', user === '' ? 'The cluster has no administrator.' : `There is no user ${user}.`)
   const password = generatePassword()
   await ask(socketPath, 'PUT', `/users/${encodeURIComponent(found.name)}`, { password, mustChangePassword: true })
   if (found.secondFactor) await ask(socketPath, 'DELETE', `/users/${encodeURIComponent(found.name)}/second-factor`)
@@ -28,7 +32,10 @@ async function ask(socketPath: string, method: string, path: string, body?: unkn
     answer = await request({ socketPath }, { method, path: `/api/v1${path}`, ...(body === undefined ? {} : { body }) })
   } catch (error) {
     if (!(error instanceof ConnectionFailed)) throw error
-    throw new Refusal('node-silent', 'The node of this machine does not answer, and only it can change a password. Wait until it runs, or do it on another node.')
+    throw new Refusal(
+      'node-silent',
+      'The node of this machine does not answer, and only it can change a password. Wait until it runs, or do it on another node.',
+    )
   }
   if (answer.status < 400) return answer.body
   const { detail = `status ${answer.status}` } = (answer.body ?? {}) as Partial<ApiProblem>

@@ -2,7 +2,10 @@ import test from 'ava'
 import { run } from './program.ts'
 
 test('bug: the support bundle had the oldest lines of a long journal, and not those of the incident', async (t) => {
-  const { code, output } = await run(process.execPath, ['-e', "let text = ''; for (let line = 1; line <= 1e6; line++) text += `line ${line}\\n`; process.stdout.write(text)"])
+  const { code, output } = await run(process.execPath, [
+    '-e',
+    "let text = ''; for (let line = 1; line <= 1e6; line++) text += `line ${line}\\n`; process.stdout.write(text)",
+  ])
   t.is(code, 0)
   t.regex(output.slice(0, 20), /^line \d+\n/)
   t.true(output.endsWith('\nline 1000000\n'))

@@ -32,8 +32,16 @@ function endOf(text: string): string {
 export const run: Run = (command, args, { line, limitMs = 60_000 } = {}) =>
   new Promise((resolve) => {
     const bus = process.env['DBUS_SYSTEM_BUS_ADDRESS']
-    const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LANG: 'C.UTF-8', ...(bus === undefined ? {} : { DBUS_SYSTEM_BUS_ADDRESS: bus }) }
-    const child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'], ...(limitMs === 0 ? {} : { timeout: limitMs, killSignal: 'SIGKILL' as const }) })
+    const env = {
+      PATH: '/usr/sbin:/usr/bin:/sbin:/bin',
+      LANG: 'C.UTF-8',
+      ...(bus === undefined ? {} : { DBUS_SYSTEM_BUS_ADDRESS: bus }),
+    }
+    const child = spawn(command, args, {
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      ...(limitMs === 0 ? {} : { timeout: limitMs, killSignal: 'SIGKILL' as const }),
+    })
     let [output, errors, rest] = ['', '', '']
     child.stdout.setEncoding('utf8').on('data', (piece: string) => {
       output += piece

@@ -11,7 +11,8 @@ test('bug: RAUC had no service in the image, so that no release could be install
 
 test('the node cannot go around the agent: only root may ask RAUC', (t) => {
   const policy = read('share/dbus-1/system.d/de.pengutronix.rauc.conf')
-  const [, others = '', root = ''] = /<policy context="default">([^]*?)<\/policy>[^]*<policy user="root">([^]*?)<\/policy>/.exec(policy) ?? []
+  const [, others = '', root = ''] =
+    /<policy context="default">([^]*?)<\/policy>[^]*<policy user="root">([^]*?)<\/policy>/.exec(policy) ?? []
   t.regex(others, /<deny send_destination="de\.pengutronix\.rauc"\/>/)
   t.notRegex(others, /<allow/)
   t.regex(root, /<allow send_destination/)

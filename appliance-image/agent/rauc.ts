@@ -19,14 +19,27 @@ export interface Slots {
 /** What RAUC does not know yet, as on a slow machine that has just started, is null. */
 interface StatusJson {
   readonly booted?: string | null
-  readonly slots?: readonly Readonly<Record<string, { readonly bootname?: string | null; readonly state?: string; readonly slot_status?: { readonly bundle?: { readonly version?: string | null } } }>>[] | null
+  readonly slots?:
+    | readonly Readonly<
+        Record<
+          string,
+          {
+            readonly bootname?: string | null
+            readonly state?: string
+            readonly slot_status?: { readonly bundle?: { readonly version?: string | null } }
+          }
+        >
+      >[]
+    | null
 }
 
 /** Never rejects: a machine whose slots cannot be read says so by empty texts. */
 export async function slots(run: Run): Promise<Slots> {
   const { output } = await run(program, ['status', '--output-format=json', '--detailed'])
   const { booted, slots: found } = (jsonIn(output) ?? {}) as StatusJson
-  const other = (found ?? []).flatMap((entry) => Object.values(entry)).find(({ bootname, state }) => bootname != null && bootname !== '' && state !== 'booted')
+  const other = (found ?? [])
+    .flatMap((entry) => Object.values(entry))
+    .find(({ bootname, state }) => bootname != null && bootname !== '' && state !== 'booted')
   return { booted: booted ?? '', other: other?.bootname ?? '', otherVersion: other?.slot_status?.bundle?.version ?? '' }
 }
 
@@ -35,12 +48,17 @@ export async function signedVersion(run: Run, path: string): Promise<string> {
   const { code, output, errors } = await run(program, ['info', '--output-format=json', path])
   if (code !== 0) throw refusalOf(errors)
   const { version } = (jsonIn(output) ?? {}) as { readonly version?: unknown }
-  if (typeof version !== 'string' || !isVersion(version)) throw new Refusal('wrong-bundle', `The bundle names no version that can be compared: ${String(version)}.`)
+  if (typeof version !== 'string' || !isVersion(version))
+    throw new Refusal('wrong-bundle', `The bundle names no version that can be compared: ${String(version)}.`)
   return version
 }
 
 /** Writes the other slot and makes it the one that starts next. Rejects with a `Refusal`; then the next start is as before. */
-export async function install(run: Run, path: string, progress: (percent: number, text: string) => void): Promise<void> {
+export async function install(
+  run: Run,
+  path: string,
+  progress: (percent: number, text: string) => void,
+): Promise<void> {
   let lastError = ''
   const { code, errors } = await run(program, ['install', path], {
     limitMs: 0,
@@ -69,22 +87,59 @@ export async function leave(run: Run): Promise<string> {
 export async function stay(run: Run): Promise<string> {
   const good = await run(program, ['status', 'mark-active', 'booted'])
   const bad = await run(program, ['status', 'mark-bad', 'other'])
-  return [good, bad].filter(({ code }) => code !== 0).map(({ errors }) => errors.trim() || 'rauc does not answer').join('; ')
+  return [good, bad]
+    .filter(({ code }) => code !== 0)
+    .map(({ errors }) => errors.trim() || 'rauc does not answer')
+    .join('; ')
 }
 
-const told: readonly (readonly [pattern: RegExp, code: 'busy' | 'wrong-signature' | 'wrong-bundle' | 'disk-full', message: string])[] = [
-  [/already processing/i, 'busy', 'This machine installs a release already. Wait until that is done, and restart the machine then.'],
-  [/signature|certificate|keyring/i, 'wrong-signature', 'The bundle is not signed with the key of this appliance\'s releases: nothing was installed. Take it again from where you got the appliance, and compare its checksum.'],
-  [/[Cc]ompatible mismatch|not compatible|doesn't match/, 'wrong-bundle', 'The bundle is for another kind of machine: nothing was installed. Take the one for this processor.'],
-  [/[Ii]nput\/output error|verity|hash/, 'wrong-bundle', 'What is in the bundle is not what was signed: it is damaged, or somebody has changed it. This release goes on running. Take the bundle again, and compare its checksum.'],
-  [/[Nn]o space left/, 'disk-full', 'There is no room left on this machine. Free some on the data partition and try again.'],
-  [/magic|too small|[Nn]ot a|identify|bundle size|[Ff]ailed to (seek|read|load)|manifest/, 'wrong-bundle', 'This is no Haechi release: a release ends with .raucb. If it is one, it did not arrive whole; take it again.'],
+const told: readonly (readonly [
+  pattern: RegExp,
+  code: 'busy' | 'wrong-signature' | 'wrong-bundle' | 'disk-full',
+  message: string,
+])[] = [
+  [
+    /already processing/i,
+    'busy',
+    'This machine installs a release already. Wait until that is done, and restart the machine then.',
+  ],
+  [
+    /signature|certificate|keyring/i,
+    'wrong-signature',
+    "The bundle is not signed with the key of this appliance's releases: nothing was installed. Take it again from where you got the appliance, and compare its checksum.",
+  ],
+  [
+    /[Cc]ompatible mismatch|not compatible|doesn't match/,
+    'wrong-bundle',
+    'The bundle is for another kind of machine: nothing was installed. Take the one for this processor.',
+  ],
+  [
+    /[Ii]nput\/output error|verity|hash/,
+    'wrong-bundle',
+    'What is in the bundle is not what was signed: it is damaged, or somebody has changed it. This release goes on running. Take the bundle again, and compare its checksum.',
+  ],
+  [
+    /[Nn]o space left/,
+    'disk-full',
+    'There is no room left on this machine. Free some on the data partition and try again.',
+  ],
+  [
+    /magic|too small|[Nn]ot a|identify|bundle size|[Ff]ailed to (seek|read|load)|manifest/,
+    'wrong-bundle',
+    'This is no Haechi release: a release ends with .raucb. If it is one, it did not arrive whole; take it again.',
+  ],
 ]
 
 export function refusalOf(text: string): Refusal {
-  const errors = text.split('\n').filter((line) => !line.startsWith('rauc-Message')).join(' ').trim()
+  const errors = text
+    .split('\n')
+    .filter((line) => !line.startsWith('rauc-Message'))
+    .join(' ')
+    .trim()
   const [, code, message] = told.find(([pattern]) => pattern.test(errors)) ?? []
-  return code === undefined ? new Refusal('failed', `The release could not be installed: ${errors.slice(0, 500) || 'RAUC gives no reason'}.`) : new Refusal(code, `${message} (${errors.slice(0, 300)})`)
+  return code === undefined
+    ? new Refusal('failed', `The release could not be installed: ${errors.slice(0, 500) || 'RAUC gives no reason'}.`)
+    : new Refusal(code, `${message} (${errors.slice(0, 300)})`)
 }
 
 function jsonIn(output: string): unknown {

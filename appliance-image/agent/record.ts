@@ -16,7 +16,9 @@ export const readRecord = (directory: string): Promise<UpdateRecord | undefined>
 async function readFrom(directory: string, name: string): Promise<UpdateRecord | undefined> {
   try {
     const record = JSON.parse(await readFile(join(directory, name), 'utf8')) as Partial<UpdateRecord> | null
-    return typeof record?.version === 'string' && typeof record.state === 'string' ? (record as UpdateRecord) : undefined
+    return typeof record?.version === 'string' && typeof record.state === 'string'
+      ? (record as UpdateRecord)
+      : undefined
   } catch {
     return undefined
   }
@@ -62,7 +64,10 @@ export function isSettled({ state, bootId }: UpdateRecord, now: Pick<Running, 'b
 }
 
 /** The update about which the health gate still has to decide; undefined: none. */
-export async function undecidedRecord(directory: string, now: Pick<Running, 'bootId'>): Promise<UpdateRecord | undefined> {
+export async function undecidedRecord(
+  directory: string,
+  now: Pick<Running, 'bootId'>,
+): Promise<UpdateRecord | undefined> {
   const [begun, record] = [await readFrom(directory, begunFile), await readRecord(directory)]
   if (begun !== undefined && begun.bootId !== now.bootId) return begun
   return record === undefined || isSettled(record, now) ? undefined : record

@@ -20,14 +20,29 @@ export interface SeedView {
 /** Rejects with a `Refusal` when there is no seed for this machine, or one with a fault. */
 export async function readMemberSeed(current: Settings, find: () => Promise<FoundSeed | undefined>): Promise<SeedView> {
   const found = await find()
-  if (found === undefined) throw new Refusal('not-found', 'No haechi.yaml was found. Put in a USB stick or a CD (FAT, ISO 9660 or ext4) with it at the top, and try again.')
+  if (found === undefined)
+    throw new Refusal(
+      'not-found',
+      'No haechi.yaml was found. Put in a USB stick or a CD (FAT, ISO 9660 or ext4) with it at the top, and try again.',
+    )
   const { seed, device } = found
   const from = `${seed.file} on ${device}`
-  if (!seed.ok) throw new Refusal('invalid-request', `${device}: nothing was taken, for there is a fault in it. ${seed.problems.slice(0, 3).join('; ')}`)
+  if (!seed.ok)
+    throw new Refusal(
+      'invalid-request',
+      `${device}: nothing was taken, for there is a fault in it. ${seed.problems.slice(0, 3).join('; ')}`,
+    )
   const { cluster: _, ...given } = seed.settings
   const { hostname } = current
   // The node keeps its name, and another one mostly means another machine: with its addresses there would be two of it.
-  if (given.hostname !== undefined && given.hostname !== hostname) throw new Refusal('invalid-request', `${from} is for ${given.hostname}, and this machine is ${hostname}. Nothing was taken.`)
-  const settings: Settings = { ...current, ...Object.fromEntries(Object.entries(given).filter(([name]) => seed.named.includes(name))) }
+  if (given.hostname !== undefined && given.hostname !== hostname)
+    throw new Refusal(
+      'invalid-request',
+      `${from} is for ${given.hostname}, and this machine is ${hostname}. Nothing was taken.`,
+    )
+  const settings: Settings = {
+    ...current,
+    ...Object.fromEntries(Object.entries(given).filter(([name]) => seed.named.includes(name))),
+  }
   return { from, settings, changes: settingChanges(current, settings), notices: seed.notices }
 }

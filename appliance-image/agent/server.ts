@@ -17,7 +17,12 @@ export interface Answer {
 }
 
 /** A field of a body: what it has to be, and its default; without one it has to be there. */
-export type Fields = Readonly<Record<string, { readonly type: 'string' | 'boolean'; readonly default?: string | boolean; readonly pattern?: RegExp }>>
+export type Fields = Readonly<
+  Record<
+    string,
+    { readonly type: 'string' | 'boolean'; readonly default?: string | boolean; readonly pattern?: RegExp }
+  >
+>
 
 export interface Route {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
@@ -28,43 +33,66 @@ export interface Route {
   readonly fields?: Fields
   /** The body is left to `run`: a stream, or JSON of any form (`json`). */
   readonly raw?: 'stream' | 'json'
-  run(request: { readonly body: Readonly<Record<string, unknown>>; readonly stream: IncomingMessage; readonly bytes: number }): Answer | Promise<Answer>
+  run(request: {
+    readonly body: Readonly<Record<string, unknown>>
+    readonly stream: IncomingMessage
+    readonly bytes: number
+  }): Answer | Promise<Answer>
 }
 
 /** Settings may hold a whole configuration. */
 const maxBodyBytes = 8 * 1024 * 1024
 
 export function createAgentServer(routes: readonly Route[], isConsole: boolean, log: (text: string) => void): Server {
-  const server = createServer({ requestTimeout: 0, headersTimeout: 10_000, keepAliveTimeout: 1000, maxHeaderSize: 8192 }, (request, response) => {
-    void answer(routes, isConsole, request)
-      .catch((error: Error): Answer => {
-        if (error instanceof Refusal) return { status: error.status, body: { code: error.code, message: error.message } }
-        log(`${request.method} ${request.url}: ${error.stack ?? error.message}`)
-        return { status: 500, body: { code: 'failed', message: `The agent of this machine could not do it: ${error.message}` } }
-      })
-      .then(async (result) => {
-        const { method, url } = request
-        if (method !== 'GET' || (result.status ?? 200) >= 400) log(`${isConsole ? 'console' : 'node'}: ${method} ${url} ${result.status ?? 200}`)
-        await send(request, response, result)
-      })
-      .catch((error: Error) => {
-        log(`an answer broke off: ${error.message}`)
-        response.destroy()
-      })
-  })
+  const server = createServer(
+    { requestTimeout: 0, headersTimeout: 10_000, keepAliveTimeout: 1000, maxHeaderSize: 8192 },
+    (request, response) => {
+      void answer(routes, isConsole, request)
+        .catch((error: Error): Answer => {
+          if (error instanceof Refusal)
+            return { status: error.status, body: { code: error.code, message: error.message } }
+          log(`${request.method} ${request.url}: ${error.stack ?? error.message}`)
+          return {
+            status: 500,
+            body: { code: 'failed', message: `The agent of this machine could not do it: ${error.message}` },
+          }
+        })
+        .then(async (result) => {
+          const { method, url } = request
+          if (method !== 'GET' || (result.status ?? 200) >= 400)
+            log(`${isConsole ? 'console' : 'node'}: ${method} ${url} ${result.status ?? 200}`)
+          await send(request, response, result)
+        })
+        .catch((error: Error) => {
+          log(`an answer broke off: ${error.message}`)
+          response.destroy()
+        })
+    },
+  )
   server.maxConnections = 64
   return server
 }
 
-async function send(request: IncomingMessage, response: ServerResponse, { status = 200, body, stream, bytes, headers = {} }: Answer): Promise<void> {
+async function send(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { status = 200, body, stream, bytes, headers = {} }: Answer,
+): Promise<void> {
   // Who still sends reads no answer from a connection that was closed: the rest is taken and forgotten until they hang up.
   if (!request.complete) request.resume()
   if (stream !== undefined) {
-    response.writeHead(status, { 'content-type': 'application/octet-stream', ...headers, ...(bytes === undefined ? {} : { 'content-length': bytes }) })
+    response.writeHead(status, {
+      'content-type': 'application/octet-stream',
+      ...headers,
+      ...(bytes === undefined ? {} : { 'content-length': bytes }),
+    })
     return pipeline(stream, response)
   }
   const text = body === undefined ? '' : JSON.stringify(body)
-  response.writeHead(body === undefined && status === 200 ? 204 : status, { ...headers, ...(text === '' ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) }) })
+  response.writeHead(body === undefined && status === 200 ? 204 : status, {
+    ...headers,
+    ...(text === '' ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) }),
+  })
   response.end(text)
 }
 
@@ -72,17 +100,25 @@ async function answer(routes: readonly Route[], isConsole: boolean, request: Inc
   const here = routes.filter(({ path, console: isFor }) => path === request.url && (isFor !== true || isConsole))
   if (here.length === 0) {
     const isForConsole = routes.some(({ path }) => path === request.url)
-    throw new Refusal('not-found', isForConsole ? 'This is done on the screen or the serial port of the machine only.' : `The agent has no ${request.url}.`)
+    throw new Refusal(
+      'not-found',
+      isForConsole
+        ? 'This is done on the screen or the serial port of the machine only.'
+        : `The agent has no ${request.url}.`,
+    )
   }
   const route = here.find(({ method }) => method === request.method)
-  if (route === undefined) throw new Refusal('invalid-request', `${request.url} takes ${here.map(({ method }) => method).join(' and ')}.`)
+  if (route === undefined)
+    throw new Refusal('invalid-request', `${request.url} takes ${here.map(({ method }) => method).join(' and ')}.`)
   if (route.raw === 'stream') {
     const bytes = Number(request.headers['content-length'])
-    if (!Number.isSafeInteger(bytes) || bytes <= 0) throw new Refusal('invalid-request', 'Say how long it is, in Content-Length.')
+    if (!Number.isSafeInteger(bytes) || bytes <= 0)
+      throw new Refusal('invalid-request', 'Say how long it is, in Content-Length.')
     return route.run({ body: {}, stream: request, bytes })
   }
   const value = await readJson(request)
-  if (route.raw === 'json') return route.run({ body: value as Readonly<Record<string, unknown>>, stream: request, bytes: 0 })
+  if (route.raw === 'json')
+    return route.run({ body: value as Readonly<Record<string, unknown>>, stream: request, bytes: 0 })
   return route.run({ body: checked(value ?? {}, route.fields ?? {}), stream: request, bytes: 0 })
 }
 
@@ -103,13 +139,19 @@ async function readJson(request: IncomingMessage): Promise<unknown> {
 }
 
 function checked(value: unknown, fields: Fields): Readonly<Record<string, unknown>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Refusal('invalid-request', 'The body must be a JSON object.')
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new Refusal('invalid-request', 'The body must be a JSON object.')
   const unknown = Object.keys(value).find((name) => !Object.hasOwn(fields, name))
-  if (unknown !== undefined) throw new Refusal('invalid-request', `The field ${unknown.slice(0, 64)} is not known here.`)
+  if (unknown !== undefined)
+    throw new Refusal('invalid-request', `The field ${unknown.slice(0, 64)} is not known here.`)
   return Object.fromEntries(
     Object.entries(fields).map(([name, { type, default: otherwise, pattern }]) => {
       const given = Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : otherwise
-      if (typeof given !== type || (pattern !== undefined && given !== otherwise && !pattern.test(given as string))) throw new Refusal('invalid-request', `The field ${name} must be a ${type}${pattern === undefined ? '' : ' of the right form'}.`)
+      if (typeof given !== type || (pattern !== undefined && given !== otherwise && !pattern.test(given as string)))
+        throw new Refusal(
+          'invalid-request',
+          `The field ${name} must be a ${type}${pattern === undefined ? '' : ' of the right form'}.`,
+        )
       return [name, given]
     }),
   )

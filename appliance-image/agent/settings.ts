@@ -33,7 +33,13 @@ export interface MachineSettingsOptions {
 export class MachineSettings {
   readonly #options: MachineSettingsOptions
   readonly #apply: (settings: Settings) => Promise<Applied>
-  #trial: { readonly settings: Settings; /** Of the monotonic clock. */ readonly untilMs: number; readonly timer: NodeJS.Timeout } | undefined
+  #trial:
+    | {
+        readonly settings: Settings
+        /** Of the monotonic clock. */ readonly untilMs: number
+        readonly timer: NodeJS.Timeout
+      }
+    | undefined
   #problems: readonly string[] = []
   /** One change after the other. */
   #last: Promise<unknown> = Promise.resolve()
@@ -64,15 +70,29 @@ export class MachineSettings {
   put(value: unknown, isConsole: boolean): Promise<SettingsView> {
     return this.#inTurn(async () => {
       const read = readSettings(value)
-      if (!read.ok) throw new Refusal('invalid-request', `These settings cannot be used: ${read.problems.slice(0, 5).map(problemText).join('; ')}`)
-      if (this.#trial !== undefined) throw new Refusal('busy', 'Other network settings are on trial. Confirm them or take them back first.')
+      if (!read.ok)
+        throw new Refusal(
+          'invalid-request',
+          `These settings cannot be used: ${read.problems.slice(0, 5).map(problemText).join('; ')}`,
+        )
+      if (this.#trial !== undefined)
+        throw new Refusal('busy', 'Other network settings are on trial. Confirm them or take them back first.')
       const before = await this.#stored()
       const { settings } = read
-      if (!isConsole && !isSame([settings.ssh, settings.shell, settings.menu], [before.ssh, before.shell, before.menu])) {
-        throw new Refusal('invalid-request', 'ssh, shell and the menu\'s sign-in are switched on the screen of the machine or by its seed only. Leave them as they are.')
+      if (
+        !isConsole &&
+        !isSame([settings.ssh, settings.shell, settings.menu], [before.ssh, before.shell, before.menu])
+      ) {
+        throw new Refusal(
+          'invalid-request',
+          "ssh, shell and the menu's sign-in are switched on the screen of the machine or by its seed only. Leave them as they are.",
+        )
       }
       // As it was shown, without its secrets, it means the one that is stored.
-      const cluster = settings.cluster === undefined || isSame(settings.cluster, withoutSecrets(before).cluster) ? before.cluster : settings.cluster
+      const cluster =
+        settings.cluster === undefined || isSame(settings.cluster, withoutSecrets(before).cluster)
+          ? before.cluster
+          : settings.cluster
       const { cluster: _, ...rest } = settings
       const next: Settings = { ...rest, ...(cluster === undefined ? {} : { cluster }) }
       if (isSame(next.network, before.network)) {
@@ -87,7 +107,11 @@ export class MachineSettings {
   confirm(): Promise<SettingsView> {
     return this.#inTurn(async () => {
       const trial = this.#trial
-      if (trial === undefined) throw new Refusal('not-found', 'No network settings are on trial: they were confirmed, or the old ones are back.')
+      if (trial === undefined)
+        throw new Refusal(
+          'not-found',
+          'No network settings are on trial: they were confirmed, or the old ones are back.',
+        )
       await saveSettings(trial.settings, this.#options.file)
       await this.#end(trial.timer)
       return this.view()
@@ -114,7 +138,9 @@ export class MachineSettings {
     await writeFile(trialFile, '')
     const timer = setTimeout(() => {
       log('nobody has confirmed the network settings: the old ones come back')
-      void this.#inTurn(() => (this.#trial?.timer === timer ? this.#back(timer) : Promise.resolve())).catch((error: Error) => log(`the old network settings are not in force: ${error.message}`))
+      void this.#inTurn(() => (this.#trial?.timer === timer ? this.#back(timer) : Promise.resolve())).catch(
+        (error: Error) => log(`the old network settings are not in force: ${error.message}`),
+      )
     }, lastsMs)
     this.#trial = { settings, untilMs: performance.now() + lastsMs, timer }
     await this.#force(settings)

@@ -15,13 +15,19 @@ test('bug: the journal in the support bundle had whole targets of requests and p
 `
   const bundle = supportBundle({
     run: async (command) => ({ code: 0, output: command.endsWith('/journalctl') ? journal : '', errors: '' }),
-    directory: tmpdir(), nodeSocket: join(tmpdir(), 'nobody.sock'), status: async () => ({}), now: Date.now,
+    directory: tmpdir(),
+    nodeSocket: join(tmpdir(), 'nobody.sock'),
+    status: async () => ({}),
+    now: Date.now,
   })
   const files = new Map<string, string>()
   for await (const entry of bundle.pipe(createGunzip()).pipe(extract())) files.set(entry.header.name, await text(entry))
-  t.is(files.get('haechi-appliance/journal.txt'), `2026-01-02T03:04:05 node1 haechi[7]: {"method":"GET","target":"/login?…","status":200}
+  t.is(
+    files.get('haechi-appliance/journal.txt'),
+    `2026-01-02T03:04:05 node1 haechi[7]: {"method":"GET","target":"/login?…","status":200}
 2026-01-02T03:04:06 node1 check[8]: cannot sign in with password=[removed] Has it changed?
-`)
+`,
+  )
 })
 
 test('bug: secrets that only the node knows were in the journal beside its own bundle', async (t) => {
@@ -38,17 +44,29 @@ test('bug: secrets that only the node knows were in the journal beside its own b
     const bundle = supportBundle({
       run: async (command, args) => {
         if (command.endsWith('/journalctl')) asked.push(args)
-        const output = args[0] === '--field=_SYSTEMD_UNIT' ? 'init.scope\nhaechi.service\nssh.service\n' : 'posted to https://chat.example/services/T1/B2/abcdef: 404\n'
+        const output =
+          args[0] === '--field=_SYSTEMD_UNIT'
+            ? 'init.scope\nhaechi.service\nssh.service\n'
+            : 'posted to https://chat.example/services/T1/B2/abcdef: 404\n'
         return { code: 0, output, errors: '' }
       },
-      directory, nodeSocket: socket, status: async () => ({}), now: Date.now,
+      directory,
+      nodeSocket: socket,
+      status: async () => ({}),
+      now: Date.now,
     })
     const files = new Map<string, string>()
-    for await (const entry of bundle.pipe(createGunzip()).pipe(extract())) files.set(entry.header.name, await text(entry))
+    for await (const entry of bundle.pipe(createGunzip()).pipe(extract()))
+      files.set(entry.header.name, await text(entry))
     return files.get('haechi-appliance/journal.txt')
   }
   await journal(nodeSocket)
-  t.deepEqual(asked.at(-1)?.slice(-4), ['_SYSTEMD_UNIT=init.scope', '_SYSTEMD_UNIT=ssh.service', '+', '_TRANSPORT=kernel'])
+  t.deepEqual(asked.at(-1)?.slice(-4), [
+    '_SYSTEMD_UNIT=init.scope',
+    '_SYSTEMD_UNIT=ssh.service',
+    '+',
+    '_TRANSPORT=kernel',
+  ])
   // Without the node its journal is what tells most.
   t.is(await journal(join(directory, 'nobody.sock')), 'posted to https://chat.example/… 404\n')
   t.false(asked.at(-1)?.some((argument) => argument.startsWith('_')))
@@ -57,9 +75,23 @@ test('bug: secrets that only the node knows were in the journal beside its own b
 test('bug: the support bundle was written into the other slot of a machine that starts from a USB disk', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-support-'))
   t.teardown(() => rmSync(directory, { recursive: true }))
-  const volume = (path: string, fstype: string, more: object = {}) => ({ path, fstype, tran: null, rm: true, mountpoint: null, partuuid: null, ...more })
+  const volume = (path: string, fstype: string, more: object = {}) => ({
+    path,
+    fstype,
+    tran: null,
+    rm: true,
+    mountpoint: null,
+    partuuid: null,
+    ...more,
+  })
   const blockdevices = [
-    { ...volume('/dev/sda', ''), children: [volume('/dev/sda3', 'ext4', { partuuid: partition('root-a').uuid }), volume('/dev/sda4', 'ext4', { partuuid: partition('root-b').uuid })] },
+    {
+      ...volume('/dev/sda', ''),
+      children: [
+        volume('/dev/sda3', 'ext4', { partuuid: partition('root-a').uuid }),
+        volume('/dev/sda4', 'ext4', { partuuid: partition('root-b').uuid }),
+      ],
+    },
     { ...volume('/dev/sdb', ''), children: [volume('/dev/sdb1', 'exfat'), volume('/dev/sdb2', 'vfat')] },
   ]
   const mounted: string[] = []
@@ -67,9 +99,17 @@ test('bug: the support bundle was written into the other slot of a machine that 
     run: async (command, args) => {
       const device = args.at(-2) ?? ''
       if (command.endsWith('/mount')) mounted.push(device)
-      return { code: command.endsWith('/mount') && device === '/dev/sdb1' ? 32 : 0, output: command.endsWith('/lsblk') ? JSON.stringify({ blockdevices }) : '', errors: '' }
+      return {
+        code: command.endsWith('/mount') && device === '/dev/sdb1' ? 32 : 0,
+        output: command.endsWith('/lsblk') ? JSON.stringify({ blockdevices }) : '',
+        errors: '',
+      }
     },
-    directory, nodeSocket: join(directory, 'nobody.sock'), status: async () => ({}), now: Date.now, usbFolder: join(directory, 'usb'),
+    directory,
+    nodeSocket: join(directory, 'nobody.sock'),
+    status: async () => ({}),
+    now: Date.now,
+    usbFolder: join(directory, 'usb'),
   })
   t.deepEqual(mounted, ['/dev/sdb1', '/dev/sdb2'], 'the next one, when the first cannot be mounted')
   t.true(saved.isOnUsb)

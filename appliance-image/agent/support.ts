@@ -71,13 +71,17 @@ async function allButNode(run: Run): Promise<readonly string[]> {
 export function supportBundle({ run, nodeSocket, status }: SupportOptions): Readable {
   const tar = pack()
   const gzip = createGzip()
-  const add = (name: string, data: Buffer | string): void => void tar.entry({ name: `haechi-appliance/${name}`, mode: 0o600 }, data)
+  const add = (name: string, data: Buffer | string): void =>
+    void tar.entry({ name: `haechi-appliance/${name}`, mode: 0o600 }, data)
   const fill = async (): Promise<void> => {
     add('status.json', `${JSON.stringify(await status(), undefined, 1)}\n`)
     let isNodeThere = false
     const pieces: Buffer[] = []
     try {
-      const { status: code } = await request({ socketPath: nodeSocket }, { method: 'GET', path: '/api/v1/support-bundle', timeoutMs: 60_000, receive: (piece) => pieces.push(piece) })
+      const { status: code } = await request(
+        { socketPath: nodeSocket },
+        { method: 'GET', path: '/api/v1/support-bundle', timeoutMs: 60_000, receive: (piece) => pieces.push(piece) },
+      )
       if (code !== 200) throw new Error(`the node answered with status ${code}`)
       add('node.tar.gz', Buffer.concat(pieces))
       isNodeThere = true
@@ -86,7 +90,11 @@ export function supportBundle({ run, nodeSocket, status }: SupportOptions): Read
     }
     for (const [name, command, ...args] of commands) {
       const isJournal = name === 'journal.txt'
-      const { output, errors } = await run(command, isJournal && isNodeThere ? [...args, ...(await allButNode(run))] : args, { limitMs: 20_000 })
+      const { output, errors } = await run(
+        command,
+        isJournal && isNodeThere ? [...args, ...(await allButNode(run))] : args,
+        { limitMs: 20_000 },
+      )
       const text = output + (errors === '' ? '' : `\n# ${errors}`)
       add(name, await withoutSecrets(isJournal ? text.replaceAll(urlPaths, '$1/…') : text))
     }
@@ -124,7 +132,10 @@ export async function saveSupportBundle(options: SupportOptions): Promise<SavedB
     await pipeline(supportBundle(options), createWriteStream(file, { mode: 0o600 }))
   } catch (error) {
     await rm(file, { force: true })
-    throw new Refusal('disk-full', `The bundle cannot be written: ${(error as Error).message}. Put in a USB volume and try again.`)
+    throw new Refusal(
+      'disk-full',
+      `The bundle cannot be written: ${(error as Error).message}. Put in a USB volume and try again.`,
+    )
   }
   return { file, isOnUsb: false }
 }
@@ -151,7 +162,12 @@ async function usbVolumes(run: Run): Promise<readonly string[]> {
     return []
   }
   const volumes = disks
-    .filter(({ tran, rm: isRemovable, children = [] }) => (tran === 'usb' || isRemovable === true) && !children.some(({ partuuid }) => ownPartitions.has(partuuid ?? '')))
+    .filter(
+      ({ tran, rm: isRemovable, children = [] }) =>
+        (tran === 'usb' || isRemovable === true) && !children.some(({ partuuid }) => ownPartitions.has(partuuid ?? '')),
+    )
     .flatMap((disk) => [disk, ...(disk.children ?? [])])
-  return volumes.filter(({ fstype, mountpoint }) => mountpoint === null && ['vfat', 'exfat', 'ext4'].includes(fstype ?? '')).map(({ path }) => path)
+  return volumes
+    .filter(({ fstype, mountpoint }) => mountpoint === null && ['vfat', 'exfat', 'ext4'].includes(fstype ?? ''))
+    .map(({ path }) => path)
 }

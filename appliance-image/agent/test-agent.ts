@@ -89,13 +89,24 @@ export class TestAgent {
     }
     if (verb === 'status' && second.startsWith('--output')) {
       await this.looks?.()
-      const slot = (name: 'A' | 'B') => ({ bootname: name, state: name === this.booted ? 'booted' : 'inactive', slot_status: { bundle: this.slots[name] === '' ? {} : { version: this.slots[name] } } })
+      const slot = (name: 'A' | 'B') => ({
+        bootname: name,
+        state: name === this.booted ? 'booted' : 'inactive',
+        slot_status: { bundle: this.slots[name] === '' ? {} : { version: this.slots[name] } },
+      })
       if (this.isRaucStarting) return well('{"booted":null,"slots":null}')
-      return well(JSON.stringify({ booted: this.booted, slots: [{ 'rootfs.0': slot('A') }, { 'rootfs.1': slot('B') }] }))
+      return well(
+        JSON.stringify({ booted: this.booted, slots: [{ 'rootfs.0': slot('A') }, { 'rootfs.1': slot('B') }] }),
+      )
     }
     if (verb !== 'info' && verb !== 'install') return well()
     const version = /^release (\S+)\n/.exec(readFileSync(args.at(-1)!, 'latin1').slice(0, 100))?.[1]
-    if (version === undefined) return { code: 1, output: '', errors: 'rauc-Message: Reading bundle\nsignature verification failed: Verify error: self-signed certificate' }
+    if (version === undefined)
+      return {
+        code: 1,
+        output: '',
+        errors: 'rauc-Message: Reading bundle\nsignature verification failed: Verify error: self-signed certificate',
+      }
     if (verb === 'info') return well(JSON.stringify({ compatible: 'haechi-amd64', version }))
     options.line?.('  0% Installing')
     await this.installs?.()
@@ -116,21 +127,62 @@ export class TestAgent {
     const release = { version: this.version, built: '', revision: '' }
     const now = Date.now
     const log = (text: string): void => void this.log.push(text)
-    this.#updates = new Updates({ directory: this.directory, refusalFile: join(data, 'refusal'), release, bootId, run, now, condition: async () => null })
-    const settings = new MachineSettings({ file: join(this.directory, 'settings.json'), trialFile: join(data, 'trial'), apply: async () => ({ cards: [], problems: [] }), trialMs: 1500, log })
-    for (const [path, isConsole] of [[this.socket, false], [this.consoleSocket, true]] as const) {
+    this.#updates = new Updates({
+      directory: this.directory,
+      refusalFile: join(data, 'refusal'),
+      release,
+      bootId,
+      run,
+      now,
+      condition: async () => null,
+    })
+    const settings = new MachineSettings({
+      file: join(this.directory, 'settings.json'),
+      trialFile: join(data, 'trial'),
+      apply: async () => ({ cards: [], problems: [] }),
+      trialMs: 1500,
+      log,
+    })
+    for (const [path, isConsole] of [
+      [this.socket, false],
+      [this.consoleSocket, true],
+    ] as const) {
       rmSync(path, { force: true })
-      const server = createAgentServer(agentRoutes({ data, dataLostFile: join(data, 'data-lost'), bootPartition: join(data, 'boot'), release, bootId, run, updates: this.#updates, settings, find: async () => this.seed, now, log }, isConsole), isConsole, log)
+      const server = createAgentServer(
+        agentRoutes(
+          {
+            data,
+            dataLostFile: join(data, 'data-lost'),
+            bootPartition: join(data, 'boot'),
+            release,
+            bootId,
+            run,
+            updates: this.#updates,
+            settings,
+            find: async () => this.seed,
+            now,
+            log,
+          },
+          isConsole,
+        ),
+        isConsole,
+        log,
+      )
       await new Promise<void>((resolve) => server.listen(path, resolve))
       this.#servers.push(server)
     }
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#servers.splice(0).map((server) => new Promise((resolve) => {
-      server.close(resolve)
-      server.closeAllConnections()
-    })))
+    await Promise.all(
+      this.#servers.splice(0).map(
+        (server) =>
+          new Promise((resolve) => {
+            server.close(resolve)
+            server.closeAllConnections()
+          }),
+      ),
+    )
   }
 
   /** The machine goes down and starts the slot that GRUB would, then the health gate decides. */
@@ -146,10 +198,23 @@ export class TestAgent {
       let clockMs = 0
       const running = { slot: this.booted, version: this.version, bootId: this.bootId }
       const result = await passGate({
-        ...running, isDataLost: false, otherVersion: '', bootMemory: undefined, remember: async () => '', record: await recordAtStart(this.directory, running), limitMs: 60_000,
+        ...running,
+        isDataLost: false,
+        otherVersion: '',
+        bootMemory: undefined,
+        remember: async () => '',
+        record: await recordAtStart(this.directory, running),
+        limitMs: 60_000,
         obstacle: async () => (this.version === this.unfit ? 'the node does not answer' : ''),
-        write: (record) => writeRecord(this.directory, record).then(() => ''), markGood: () => markGood(this.run), stay: () => stay(this.run), leave: () => leave(this.run), restart: async () => undefined,
-        now: Date.now, clock: () => clockMs, sleep: async (ms) => (clockMs += ms), log: (text) => this.log.push(text),
+        write: (record) => writeRecord(this.directory, record).then(() => ''),
+        markGood: () => markGood(this.run),
+        stay: () => stay(this.run),
+        leave: () => leave(this.run),
+        restart: async () => undefined,
+        now: Date.now,
+        clock: () => clockMs,
+        sleep: async (ms) => (clockMs += ms),
+        log: (text) => this.log.push(text),
       })
       if (result !== 'unfit') break
       if (++tries === 3 && this.#next === tried) this.#next = tried === 'A' ? 'B' : 'A'

@@ -11,7 +11,15 @@ import { replaceFile } from '../../consensus/durable-file.ts'
 import type { AgentStatus, BundleView, UpdateRecord } from '../../node/updates/agent.ts'
 import type { Run } from './program.ts'
 import { install, signedVersion, slots, stay } from './rauc.ts'
-import { dropRecord, prepareRecord, readRecord, takeRecord, undecidedRecord, writeRecord, type Release } from './record.ts'
+import {
+  dropRecord,
+  prepareRecord,
+  readRecord,
+  takeRecord,
+  undecidedRecord,
+  writeRecord,
+  type Release,
+} from './record.ts'
 import { Refusal } from './refusal.ts'
 import { compareVersions } from './version.ts'
 
@@ -93,7 +101,9 @@ export class Updates {
 
   async bundle(): Promise<BundleView | null> {
     try {
-      const { version, sha256, bytes } = JSON.parse(await readFile(join(this.#folder, 'release.json'), 'utf8')) as BundleView
+      const { version, sha256, bytes } = JSON.parse(
+        await readFile(join(this.#folder, 'release.json'), 'utf8'),
+      ) as BundleView
       return { version, sha256, bytes }
     } catch {
       return null
@@ -102,8 +112,18 @@ export class Updates {
 
   /** Takes the place of the bundle that is there. Rejects with a `Refusal`; then that one is still there. */
   async receive(body: Readable, bytes: number): Promise<BundleView> {
-    if (this.isBusy) throw new Refusal('busy', this.#isReceiving ? 'Another release is arriving on this machine. Wait until it is there.' : 'A release is being installed on this machine. Wait until that is done.')
-    if (bytes > maxBundleBytes) throw new Refusal('too-large', `A release has at most ${megabytes(maxBundleBytes)}; this has ${megabytes(bytes)}.`)
+    if (this.isBusy)
+      throw new Refusal(
+        'busy',
+        this.#isReceiving
+          ? 'Another release is arriving on this machine. Wait until it is there.'
+          : 'A release is being installed on this machine. Wait until that is done.',
+      )
+    if (bytes > maxBundleBytes)
+      throw new Refusal(
+        'too-large',
+        `A release has at most ${megabytes(maxBundleBytes)}; this has ${megabytes(bytes)}.`,
+      )
     this.#isReceiving = true
     const part = this.#part
     try {
@@ -159,7 +179,11 @@ export class Updates {
         await file.datasync()
         synced = length
       }
-      if (length < bytes) throw new Refusal('invalid-request', `Only ${megabytes(length)} of ${megabytes(bytes)} arrived. Send the release again.`)
+      if (length < bytes)
+        throw new Refusal(
+          'invalid-request',
+          `Only ${megabytes(length)} of ${megabytes(bytes)} arrived. Send the release again.`,
+        )
       await file.sync()
     } finally {
       clearInterval(watch)
@@ -176,7 +200,8 @@ export class Updates {
   }
 
   async discard(): Promise<void> {
-    if (this.#installation.state === 'running') throw new Refusal('busy', 'The release is being installed. Wait until that is done.')
+    if (this.#installation.state === 'running')
+      throw new Refusal('busy', 'The release is being installed. Wait until that is done.')
     await rm(join(this.#folder, 'release.json'), { force: true })
     await rm(this.#path, { force: true })
   }
@@ -185,10 +210,17 @@ export class Updates {
   async check(sha256: string, allowDowngrade: boolean): Promise<BundleView> {
     const bundle = await this.bundle()
     if (bundle === null) throw new Refusal('no-bundle', 'There is no release on this machine: upload one first.')
-    if (bundle.sha256 !== sha256) throw new Refusal('no-bundle', `The release on this machine is another one: ${bundle.version} (${bundle.sha256.slice(0, 12)}).`)
+    if (bundle.sha256 !== sha256)
+      throw new Refusal(
+        'no-bundle',
+        `The release on this machine is another one: ${bundle.version} (${bundle.sha256.slice(0, 12)}).`,
+      )
     const { version } = this.#options.release
     if (!allowDowngrade && compareVersions(bundle.version, version) < 0) {
-      const refusal = new Refusal('downgrade', `The release ${bundle.version} is older than ${version}, which runs here. Older releases may not understand the data of the cluster. If you want it all the same, allow the downgrade explicitly.`)
+      const refusal = new Refusal(
+        'downgrade',
+        `The release ${bundle.version} is older than ${version}, which runs here. Older releases may not understand the data of the cluster. If you want it all the same, allow the downgrade explicitly.`,
+      )
       await this.#noteRefusal(refusal.message)
       throw refusal
     }
@@ -202,13 +234,29 @@ export class Updates {
     const bundle = await this.check(sha256, allowDowngrade)
     const undecided = await undecidedRecord(this.#options.directory, this.#options)
     // It would be written over the release that comes back if this one is not fit.
-    if (undecided !== undefined) throw new Refusal('busy', `The release ${undecided.version} is on trial on this machine. Wait until it is known whether it stays.`)
+    if (undecided !== undefined)
+      throw new Refusal(
+        'busy',
+        `The release ${undecided.version} is on trial on this machine. Wait until it is known whether it stays.`,
+      )
     if (this.isBusy) throw new Refusal('busy', 'This machine installs or receives a release already.')
     this.#installingSinceMs = performance.now()
     this.#installation = { state: 'running', version: bundle.version, percent: 0, text: 'Installing' }
     void this.#install(bundle).then(
-      () => (this.#installation = { state: 'done', version: bundle.version, percent: 100, text: 'Installed: a restart begins it.' }),
-      (error: Error) => (this.#installation = { state: 'failed', version: bundle.version, percent: this.#installation.percent, text: error.message }),
+      () =>
+        (this.#installation = {
+          state: 'done',
+          version: bundle.version,
+          percent: 100,
+          text: 'Installed: a restart begins it.',
+        }),
+      (error: Error) =>
+        (this.#installation = {
+          state: 'failed',
+          version: bundle.version,
+          percent: this.#installation.percent,
+          text: error.message,
+        }),
     )
   }
 
@@ -217,12 +265,28 @@ export class Updates {
     // Between this check and the use nobody but root can change the file; RAUC checks the signature once more.
     const [{ other }, before] = await Promise.all([slots(run), condition()])
     try {
-      await prepareRecord(directory, { version: bundle.version, from: release.version, slot: other, state: 'installed', reason: '', bootId, atEpochMs: now(), before })
+      await prepareRecord(directory, {
+        version: bundle.version,
+        from: release.version,
+        slot: other,
+        state: 'installed',
+        reason: '',
+        bootId,
+        atEpochMs: now(),
+        before,
+      })
     } catch (error) {
-      throw new Refusal('disk-full', `The release was not installed, since its trial could not be recorded: ${(error as Error).message}. Free some room on the data partition.`)
+      throw new Refusal(
+        'disk-full',
+        `The release was not installed, since its trial could not be recorded: ${(error as Error).message}. Free some room on the data partition.`,
+      )
     }
     try {
-      await install(run, this.#path, (percent, text) => (this.#installation = { state: 'running', version: bundle.version, percent, text }))
+      await install(
+        run,
+        this.#path,
+        (percent, text) => (this.#installation = { state: 'running', version: bundle.version, percent, text }),
+      )
     } catch (error) {
       // Another agent has ended and left RAUC at work: what that puts into the other slot has to be on trial as well.
       if (!(error instanceof Refusal && error.code === 'busy')) await dropRecord(directory).catch(() => undefined)
@@ -233,19 +297,30 @@ export class Updates {
       await takeRecord(directory)
     } catch (error) {
       await stay(run)
-      throw new Refusal('failed', `The release is not begun, since the data partition does not take its record: ${(error as Error).message}.`)
+      throw new Refusal(
+        'failed',
+        `The release is not begun, since the data partition does not take its record: ${(error as Error).message}.`,
+      )
     }
   }
 
   /** What was installed is not to start after all. */
   async withdraw(): Promise<void> {
-    if (this.#installation.state === 'running') throw new Refusal('busy', 'The release is being installed. Wait until that is done.')
+    if (this.#installation.state === 'running')
+      throw new Refusal('busy', 'The release is being installed. Wait until that is done.')
     const { directory, bootId, run, now } = this.#options
     const record = await readRecord(directory)
-    if (record?.state !== 'installed' || record.bootId !== bootId) throw new Refusal('no-bundle', 'No release waits for a restart on this machine.')
+    if (record?.state !== 'installed' || record.bootId !== bootId)
+      throw new Refusal('no-bundle', 'No release waits for a restart on this machine.')
     const fault = await stay(run)
     if (fault !== '') throw new Refusal('failed', `The release could not be taken back: ${fault}.`)
-    await writeRecord(directory, { ...record, state: 'rolled-back', reason: 'it was taken back before it was started', wasWithdrawn: true, atEpochMs: now() })
+    await writeRecord(directory, {
+      ...record,
+      state: 'rolled-back',
+      reason: 'it was taken back before it was started',
+      wasWithdrawn: true,
+      atEpochMs: now(),
+    })
     this.#installation = { state: 'none', version: '', percent: 0, text: '' }
   }
 }
@@ -253,5 +328,8 @@ export class Updates {
 const megabytes = (bytes: number): string => `${Math.ceil(bytes / 1024 ** 2)} MiB`
 
 function full(bytes: number, free: number): Refusal {
-  return new Refusal('disk-full', `The data partition is too full for this release: it has ${megabytes(bytes)}, and ${megabytes(reserveBytes)} have to stay free; ${megabytes(free)} are. Give the machine a larger disk and restart it (the partition grows by itself), or remove old support bundles.`)
+  return new Refusal(
+    'disk-full',
+    `The data partition is too full for this release: it has ${megabytes(bytes)}, and ${megabytes(reserveBytes)} have to stay free; ${megabytes(free)} are. Give the machine a larger disk and restart it (the partition grows by itself), or remove old support bundles.`,
+  )
 }

@@ -3,7 +3,8 @@
 /** Below 0: `a` is older; 0: as new; above 0: newer. What is behind a plus sign does not count. */
 export function compareVersions(a: string, b: string): number {
   const [left, right] = [partsOf(a), partsOf(b)]
-  for (let at = 0; at < 3; at++) if (left.numbers[at] !== right.numbers[at]) return (left.numbers[at] ?? 0) - (right.numbers[at] ?? 0)
+  for (let at = 0; at < 3; at++)
+    if (left.numbers[at] !== right.numbers[at]) return (left.numbers[at] ?? 0) - (right.numbers[at] ?? 0)
   // A release comes after what led to it.
   if (left.before.length === 0 || right.before.length === 0) return right.before.length - left.before.length
   for (let at = 0; at < Math.max(left.before.length, right.before.length); at++) {
@@ -13,7 +14,8 @@ export function compareVersions(a: string, b: string): number {
   return 0
 }
 
-export const isVersion = (text: string): boolean => /^\d{1,9}\.\d{1,9}\.\d{1,9}(-[\dA-Za-z.-]{1,64})?(\+[\dA-Za-z.-]{1,64})?$/.test(text)
+export const isVersion = (text: string): boolean =>
+  /^\d{1,9}\.\d{1,9}\.\d{1,9}(-[\dA-Za-z.-]{1,64})?(\+[\dA-Za-z.-]{1,64})?$/.test(text)
 
 function partsOf(version: string): { readonly numbers: readonly number[]; readonly before: readonly string[] } {
   const [core = ''] = version.split('+', 1)

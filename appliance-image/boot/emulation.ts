@@ -5,4 +5,11 @@
  * longer to emulate than what they replace. Model 28 is an Atom that does not speculate, so Linux leaves out defences that protect
  * nothing in an emulator. A start makes 800 MiB of translated code; with less room it is made again and again.
  */
-export const emulatedProcessor: readonly string[] = ['-accel', 'tcg,tb-size=1024', '-cpu', 'qemu64,-svm,vendor=GenuineIntel,family=6,model=28', '-smp', '1']
+export const emulatedProcessor: readonly string[] = [
+  '-accel',
+  'tcg,tb-size=1024',
+  '-cpu',
+  'qemu64,-svm,vendor=GenuineIntel,family=6,model=28',
+  '-smp',
+  '1',
+]

@@ -37,11 +37,15 @@ function bootPartition(t: ExecutionContext) {
   const text = readFileSync(script, 'utf8').replace('/proc/cmdline', commandLine)
   return {
     files,
-    editenv: (argv: readonly string[], before = ''): string => execFileSync('sh', ['-c', before + text, 'grub-editenv', files[0], ...argv], { encoding: 'utf8' }),
+    editenv: (argv: readonly string[], before = ''): string =>
+      execFileSync('sh', ['-c', before + text, 'grub-editenv', files[0], ...argv], { encoding: 'utf8' }),
     /** Which slot GRUB would start, and from which file it knows. */
     chosen(): string {
       const [choosing] = grubConfiguration().split('\n# Escape shows')
-      const { stdout, stderr } = spawnSync('bash', ['-c', `${grubCommands}${choosing}\necho "$chosen $environment"`], { cwd: folder, encoding: 'utf8' })
+      const { stdout, stderr } = spawnSync('bash', ['-c', `${grubCommands}${choosing}\necho "$chosen $environment"`], {
+        cwd: folder,
+        encoding: 'utf8',
+      })
       return stdout.trim() + stderr
     },
   }
@@ -51,7 +55,10 @@ function bootPartition(t: ExecutionContext) {
 const beginB = ['set', 'B_OK=1', 'B_TRY=0', 'ORDER=B A']
 
 test('RAUC finds the program that is meant for it', (t) => {
-  t.regex(readFileSync(new URL('../root/usr/lib/systemd/system/rauc.service', import.meta.url), 'utf8'), /^Environment=PATH=\/usr\/sbin:/m)
+  t.regex(
+    readFileSync(new URL('../root/usr/lib/systemd/system/rauc.service', import.meta.url), 'utf8'),
+    /^Environment=PATH=\/usr\/sbin:/m,
+  )
 })
 
 withGrub('GRUB understands its configuration', (t) => {
@@ -62,7 +69,8 @@ withGrub('GRUB understands its configuration', (t) => {
 withBash('GRUB starts what RAUC says, and the tries decide', (t) => {
   const { files, chosen } = bootPartition(t)
   t.is(chosen(), 'A (hd0,gpt2)/grubenv')
-  const write = (values: Readonly<Record<string, string>>): void => writeFileSync(files[0], environmentBlock({ ORDER: 'B A', A_OK: '1', A_TRY: '0', B_OK: '1', B_TRY: '2', ...values }))
+  const write = (values: Readonly<Record<string, string>>): void =>
+    writeFileSync(files[0], environmentBlock({ ORDER: 'B A', A_OK: '1', A_TRY: '0', B_OK: '1', B_TRY: '2', ...values }))
   write({})
   t.is(chosen(), 'B (hd0,gpt2)/grubenv')
   write({ B_TRY: '3' })
@@ -73,21 +81,27 @@ withBash('GRUB starts what RAUC says, and the tries decide', (t) => {
   t.is(chosen(), 'A (hd0,gpt2)/grubenv.copy', 'nothing is known')
 })
 
-withGrub('bug: a power cut while GRUB\'s memory was written began an older release, and the machine took no update any more', (t) => {
-  const { files, editenv, chosen } = bootPartition(t)
-  editenv(beginB)
-  t.is(chosen(), 'B (hd0,gpt2)/grubenv')
-  t.deepEqual(files.map((file) => readFileSync(file, 'latin1')), Array(2).fill(environmentBlock({ ORDER: 'B A', A_OK: '1', A_TRY: '0', B_OK: '1', B_TRY: '0' })))
+withGrub(
+  "bug: a power cut while GRUB's memory was written began an older release, and the machine took no update any more",
+  (t) => {
+    const { files, editenv, chosen } = bootPartition(t)
+    editenv(beginB)
+    t.is(chosen(), 'B (hd0,gpt2)/grubenv')
+    t.deepEqual(
+      files.map((file) => readFileSync(file, 'latin1')),
+      Array(2).fill(environmentBlock({ ORDER: 'B A', A_OK: '1', A_TRY: '0', B_OK: '1', B_TRY: '0' })),
+    )
 
-  // As GRUB's own program left it.
-  truncateSync(files[0])
-  t.is(chosen(), 'B (hd0,gpt2)/grubenv.copy')
-  t.regex(editenv(['list']), /^ORDER=B A$/m)
-  t.is(chosen(), 'B (hd0,gpt2)/grubenv', 'mended')
+    // As GRUB's own program left it.
+    truncateSync(files[0])
+    t.is(chosen(), 'B (hd0,gpt2)/grubenv.copy')
+    t.regex(editenv(['list']), /^ORDER=B A$/m)
+    t.is(chosen(), 'B (hd0,gpt2)/grubenv', 'mended')
 
-  t.throws(() => editenv(['set', 'B_OK=0'], 'dd() { return 1; }\n'), undefined, 'the power goes')
-  t.is(chosen(), 'B (hd0,gpt2)/grubenv', 'it is as it was')
-})
+    t.throws(() => editenv(['set', 'B_OK=0'], 'dd() { return 1; }\n'), undefined, 'the power goes')
+    t.is(chosen(), 'B (hd0,gpt2)/grubenv', 'it is as it was')
+  },
+)
 
 withGrub('without any memory the slot that runs is started from now on', (t) => {
   const { files, editenv, chosen } = bootPartition(t)
@@ -96,5 +110,8 @@ withGrub('without any memory the slot that runs is started from now on', (t) => 
   t.regex(editenv(['list']), /^B_TRY=1$/m)
   t.is(chosen(), 'B (hd0,gpt2)/grubenv')
   editenv(['set', 'B_OK=1', 'B_TRY=0'])
-  t.is(readFileSync(files[1], 'latin1'), environmentBlock({ ORDER: 'B A', B_OK: '1', B_TRY: '0', A_OK: '1', A_TRY: '0' }))
+  t.is(
+    readFileSync(files[1], 'latin1'),
+    environmentBlock({ ORDER: 'B A', B_OK: '1', B_TRY: '0', A_OK: '1', A_TRY: '0' }),
+  )
 })

@@ -19,7 +19,9 @@ test('a slot that cannot be loaded uses up its tries and restarts', (t) => {
 
 test('tries are counted up to three', (t) => {
   t.true(
-    grubConfiguration().includes('if [ "$A_TRY" = "0" ]; then set A_TRY=1; elif [ "$A_TRY" = "1" ]; then set A_TRY=2; else set A_TRY=3; fi'),
+    grubConfiguration().includes(
+      'if [ "$A_TRY" = "0" ]; then set A_TRY=1; elif [ "$A_TRY" = "1" ]; then set A_TRY=2; else set A_TRY=3; fi',
+    ),
   )
 })
 

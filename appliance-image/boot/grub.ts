@@ -34,7 +34,10 @@ export function kernelArguments(slot: Slot): string {
 
 /** GRUB has no arithmetic: each number has its successor written out. */
 function countUp(slot: Slot): string {
-  const steps = Array.from({ length: tries - 1 }, (_, before) => `"$${slot}_TRY" = "${before}" ]; then set ${slot}_TRY=${before + 1}`)
+  const steps = Array.from(
+    { length: tries - 1 },
+    (_, before) => `"$${slot}_TRY" = "${before}" ]; then set ${slot}_TRY=${before + 1}`,
+  )
   return `  if [ ${steps.join('; elif [ ')}; else set ${slot}_TRY=${tries}; fi`
 }
 

@@ -1,6 +1,15 @@
 /** The scripts of the initramfs, in a folder that takes the place of the root; what would touch a disk is played by functions. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
@@ -19,8 +28,14 @@ function machine(t: ExecutionContext, script: 'haechi' | 'haechi-install', files
     root,
     /** Mounts the root as at a start, with these functions instead of programs. Gives what it says. */
     start(played: string, input = ''): string {
-      const placed = text.replaceAll(/@[A-Z]+@/g, '1').replaceAll(/(?<![\w$}])\/(?=(?:dev|esp|medium|proc|run|sys|unread)\b)/g, `${root}/`)
-      const { stdout, stderr } = spawnSync('sh', ['-c', `${placed}\nwait_for_udev() { :; }\npanic() { echo "panic: $*"; exit 1; }\n${played}\nmountroot`], { input, encoding: 'utf8', timeout: 20_000 })
+      const placed = text
+        .replaceAll(/@[A-Z]+@/g, '1')
+        .replaceAll(/(?<![\w$}])\/(?=(?:dev|esp|medium|proc|run|sys|unread)\b)/g, `${root}/`)
+      const { stdout, stderr } = spawnSync(
+        'sh',
+        ['-c', `${placed}\nwait_for_udev() { :; }\npanic() { echo "panic: $*"; exit 1; }\n${played}\nmountroot`],
+        { input, encoding: 'utf8', timeout: 20_000 },
+      )
       return stdout + stderr
     },
   }
@@ -37,15 +52,23 @@ const installing = `
 /** The fifth partition of each disk, where the kernel lists all. */
 function linkParts(root: string, disks: readonly string[]): void {
   mkdirSync(join(root, 'sys/class/block'), { recursive: true })
-  for (const name of disks) symlinkSync(join(root, `sys/block/${name}/${name}5`), join(root, `sys/class/block/${name}5`))
+  for (const name of disks)
+    symlinkSync(join(root, `sys/block/${name}/${name}5`), join(root, `sys/class/block/${name}5`))
 }
 
 test('bug: the installer said "Done" when its medium could not be read to the end', (t) => {
-  const { root, start } = machine(t, 'haechi-install', { 'sys/block/vda/ro': '0', 'sys/block/vda/size': '7782400', 'sys/block/vda/device/model': 'disk' })
-  const said = start(`${installing}
+  const { root, start } = machine(t, 'haechi-install', {
+    'sys/block/vda/ro': '0',
+    'sys/block/vda/size': '7782400',
+    'sys/block/vda/device/model': 'disk',
+  })
+  const said = start(
+    `${installing}
     dd() { cat > "${root}/written"; }
     zstd() { echo half; [ -e "${root}/tried" ] && echo whole && return; : > "${root}/tried"; return 1; }
-  `, 'vda\nyes\nvda\nyes\n\n')
+  `,
+    'vda\nyes\nvda\nyes\n\n',
+  )
   t.regex(said, /Writing \.\.\.\nThe installation medium could not be read to its end[^]*Writing \.\.\.\n\nDone\./)
   t.is(readFileSync(join(root, 'written'), 'utf8'), 'half\nwhole\n')
 })
@@ -94,20 +117,46 @@ test('bug: a machine whose boot partition could not be written was erased with e
 })
 
 test('bug: a disk that was half written, or had an appliance on it before, was mixed up with the new one', (t) => {
-  const disk = (name: string, part = '') => ({ [`sys/block/${name}/ro`]: '0', [`sys/block/${name}/size`]: '7782400', [`sys/block/${name}/device/model`]: 'disk', ...(part === '' ? {} : { [`sys/block/${name}/${name}5/uevent`]: `PARTNAME=${part}\n` }) })
-  const { root, start } = machine(t, 'haechi-install', { ...disk('vda'), ...disk('vdb', 'haechi-data'), ...disk('vdc', 'other') })
+  const disk = (name: string, part = '') => ({
+    [`sys/block/${name}/ro`]: '0',
+    [`sys/block/${name}/size`]: '7782400',
+    [`sys/block/${name}/device/model`]: 'disk',
+    ...(part === '' ? {} : { [`sys/block/${name}/${name}5/uevent`]: `PARTNAME=${part}\n` }),
+  })
+  const { root, start } = machine(t, 'haechi-install', {
+    ...disk('vda'),
+    ...disk('vdb', 'haechi-data'),
+    ...disk('vdc', 'other'),
+  })
   linkParts(root, ['vdb', 'vdc'])
-  const said = start(`${installing}
+  const said = start(
+    `${installing}
     zstd() { echo image; }
     dd() { case "$*" in *zero*) echo "$2 $4" >> "${root}/emptied" ;; *) cat > /dev/null; [ -e "${root}/tried" ] || { : > "${root}/tried"; return 1; } ;; esac; }
-  `, 'vda\nyes\n\nvda\nyes\nerase\nvda\nyes\nerase\n\n')
+  `,
+    'vda\nyes\n\nvda\nyes\nerase\nvda\nyes\nerase\n\n',
+  )
   t.regex(said, /Haechi is on another disk, too: vdb\n[^]*could not be written[^]*\nDone\./)
-  t.deepEqual([...new Set(readFileSync(join(root, 'emptied'), 'utf8').trim().split('\n').map((line) => line.replace(root, '')))], ['of=/dev/vdb count=2', 'of=/dev/vdb seek=7780352', 'of=/dev/vda count=2', 'of=/dev/vda seek=7780352'])
+  t.deepEqual(
+    [
+      ...new Set(
+        readFileSync(join(root, 'emptied'), 'utf8')
+          .trim()
+          .split('\n')
+          .map((line) => line.replace(root, '')),
+      ),
+    ],
+    ['of=/dev/vdb count=2', 'of=/dev/vdb seek=7780352', 'of=/dev/vda count=2', 'of=/dev/vda seek=7780352'],
+  )
 })
 
 test('bug: with the disk of another appliance attached a machine could take its data', (t) => {
   const part = 'PARTNAME=haechi-data\n'
-  const { root, start } = machine(t, 'haechi', { 'esp/keep': '', 'sys/block/vda/vda5/uevent': part, 'sys/block/vdb/vdb5/uevent': part })
+  const { root, start } = machine(t, 'haechi', {
+    'esp/keep': '',
+    'sys/block/vda/vda5/uevent': part,
+    'sys/block/vdb/vdb5/uevent': part,
+  })
   linkParts(root, ['vda', 'vdb'])
   start(dataOnly(root, ':'))
   t.regex(readFileSync(join(root, 'run/haechi/data-lost'), 'utf8'), /^two disks with Haechi are attached\./)
@@ -115,9 +164,19 @@ test('bug: with the disk of another appliance attached a machine could take its 
 
 test('bug: one disk over two paths was taken for two appliances', (t) => {
   const part = 'PARTNAME=haechi-data\n'
-  const disk = (name: string, wwid: string) => ({ [`sys/block/${name}/${name}5/uevent`]: part, [`sys/block/${name}/device/wwid`]: wwid })
-  for (const [other, isLost] of [['naa.5000c500a1', false], ['naa.5000c500a2', true]] as const) {
-    const { root, start } = machine(t, 'haechi', { 'esp/keep': '', ...disk('sda', 'naa.5000c500a1\n'), ...disk('sdb', `${other}\n`) })
+  const disk = (name: string, wwid: string) => ({
+    [`sys/block/${name}/${name}5/uevent`]: part,
+    [`sys/block/${name}/device/wwid`]: wwid,
+  })
+  for (const [other, isLost] of [
+    ['naa.5000c500a1', false],
+    ['naa.5000c500a2', true],
+  ] as const) {
+    const { root, start } = machine(t, 'haechi', {
+      'esp/keep': '',
+      ...disk('sda', 'naa.5000c500a1\n'),
+      ...disk('sdb', `${other}\n`),
+    })
     linkParts(root, ['sda', 'sdb'])
     start(dataOnly(root, ':'))
     t.is(existsSync(join(root, 'run/haechi/data-lost')), isLost)
@@ -125,12 +184,25 @@ test('bug: one disk over two paths was taken for two appliances', (t) => {
 })
 
 test('bug: the installer offered a disk that has no device, and wrote the image into memory', (t) => {
-  const disk = (name: string, more: Readonly<Record<string, string>> = {}) => Object.fromEntries(Object.entries({ ro: '0', size: '7782400', 'device/model': 'disk', ...more }).map(([file, text]) => [`sys/block/${name}/${file}`, text]))
-  const { start } = machine(t, 'haechi-install', { ...disk('nvme0c0n1', { hidden: '1' }), ...disk('nvme0n1', { hidden: '0' }), ...disk('sdx', { 'queue/logical_block_size': '4096' }) })
-  const said = start(`${installing}
+  const disk = (name: string, more: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(
+      Object.entries({ ro: '0', size: '7782400', 'device/model': 'disk', ...more }).map(([file, text]) => [
+        `sys/block/${name}/${file}`,
+        text,
+      ]),
+    )
+  const { start } = machine(t, 'haechi-install', {
+    ...disk('nvme0c0n1', { hidden: '1' }),
+    ...disk('nvme0n1', { hidden: '0' }),
+    ...disk('sdx', { 'queue/logical_block_size': '4096' }),
+  })
+  const said = start(
+    `${installing}
     zstd() { echo image; }
     dd() { cat > /dev/null; }
-  `, 'nvme0c0n1\nsdx\nnvme0n1 3\nnvme0n1\nyes\n\n')
+  `,
+    'nvme0c0n1\nsdx\nnvme0n1 3\nnvme0n1\nyes\n\n',
+  )
   t.is(said.match(/There is no such disk in the list/g)?.length, 3)
   t.regex(said, /for example nvme0n1\)[^]*Done\./)
 })

@@ -15,7 +15,10 @@ test('partitions follow each other without gaps, on whole mebibytes', (t) => {
 
 test('both slots have the same size, and the data partition takes the rest of any disk', (t) => {
   const large = layout(100_000 * mebibyte)
-  t.deepEqual(large.filter(({ name }) => name.startsWith('root')).map(({ sizeBytes }) => sizeBytes), [slotBytes, slotBytes])
+  t.deepEqual(
+    large.filter(({ name }) => name.startsWith('root')).map(({ sizeBytes }) => sizeBytes),
+    [slotBytes, slotBytes],
+  )
   t.true(large.at(-1)!.sizeBytes > 97_000 * mebibyte)
   t.throws(() => layout(1000 * mebibyte), { message: /too small/ })
 })

@@ -27,17 +27,55 @@ export const slotBytes = 1024 * mebibyte
 
 const partitions: readonly { name: PartitionName; type: string; uuid: string; mebibytes: number }[] = [
   // What the BIOS's first sector loads; UEFI does not look at it.
-  { name: 'bios', type: '21686148-6449-6e6f-744e-656564454649', uuid: '68616563-6869-4000-8000-000000000001', mebibytes: 1 },
-  { name: 'boot', type: 'c12a7328-f81f-11d2-ba4b-00a0c93ec93b', uuid: '68616563-6869-4000-8000-000000000002', mebibytes: 64 },
-  { name: 'root-a', type: '4f68bce3-e8cd-4db1-96e7-fbcaf984b709', uuid: '68616563-6869-4000-8000-00000000000a', mebibytes: slotBytes / mebibyte },
-  { name: 'root-b', type: '4f68bce3-e8cd-4db1-96e7-fbcaf984b709', uuid: '68616563-6869-4000-8000-00000000000b', mebibytes: slotBytes / mebibyte },
-  { name: 'data', type: '0fc63daf-8483-4772-8e79-3d69d8477de4', uuid: '68616563-6869-4000-8000-00000000000d', mebibytes: 0 },
+  {
+    name: 'bios',
+    type: '21686148-6449-6e6f-744e-656564454649',
+    uuid: '68616563-6869-4000-8000-000000000001',
+    mebibytes: 1,
+  },
+  {
+    name: 'boot',
+    type: 'c12a7328-f81f-11d2-ba4b-00a0c93ec93b',
+    uuid: '68616563-6869-4000-8000-000000000002',
+    mebibytes: 64,
+  },
+  {
+    name: 'root-a',
+    type: '4f68bce3-e8cd-4db1-96e7-fbcaf984b709',
+    uuid: '68616563-6869-4000-8000-00000000000a',
+    mebibytes: slotBytes / mebibyte,
+  },
+  {
+    name: 'root-b',
+    type: '4f68bce3-e8cd-4db1-96e7-fbcaf984b709',
+    uuid: '68616563-6869-4000-8000-00000000000b',
+    mebibytes: slotBytes / mebibyte,
+  },
+  {
+    name: 'data',
+    type: '0fc63daf-8483-4772-8e79-3d69d8477de4',
+    uuid: '68616563-6869-4000-8000-00000000000d',
+    mebibytes: 0,
+  },
 ]
 
 /** What mke2fs is told of the data partition: by the build, and at a factory reset of a machine whose data cannot be read. */
 export const dataFormat: readonly string[] = [
   // Nothing is kept for root: its programs could fill what the node, which is not root, has set aside for itself.
-  '-q', '-F', '-t', 'ext4', '-b', '4096', '-m', '0', '-L', 'haechi-data', '-O', '^metadata_csum_seed,^orphan_file', '-E', 'lazy_itable_init=1,lazy_journal_init=1',
+  '-q',
+  '-F',
+  '-t',
+  'ext4',
+  '-b',
+  '4096',
+  '-m',
+  '0',
+  '-L',
+  'haechi-data',
+  '-O',
+  '^metadata_csum_seed,^orphan_file',
+  '-E',
+  'lazy_itable_init=1,lazy_journal_init=1',
 ]
 
 /** GUID of the disk itself. */
@@ -69,5 +107,14 @@ export function partitionTable(bytes: number = diskBytes): string {
     ({ startBytes, sizeBytes, type, uuid, name }) =>
       `start=${startBytes / sectorBytes}, size=${sizeBytes / sectorBytes}, type=${type}, uuid=${uuid}, name=haechi-${name}`,
   )
-  return ['label: gpt', `label-id: ${diskUuid}`, 'unit: sectors', 'first-lba: 34', `sector-size: ${sectorBytes}`, '', ...lines, ''].join('\n')
+  return [
+    'label: gpt',
+    `label-id: ${diskUuid}`,
+    'unit: sectors',
+    'first-lba: 34',
+    `sector-size: ${sectorBytes}`,
+    '',
+    ...lines,
+    '',
+  ].join('\n')
 }

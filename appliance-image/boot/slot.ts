@@ -17,7 +17,7 @@ export interface SlotLayout {
 /** Blocks of a dm-verity superblock and SHA-256 tree over `dataBlocks`. */
 function treeBlocks(dataBlocks: number): number {
   let total = 1
-  for (let level = dataBlocks; level > 1; ) {
+  for (let level = dataBlocks; level > 1;) {
     level = Math.ceil(level / hashesPerBlock)
     total += level
   }

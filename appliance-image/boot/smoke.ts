@@ -60,7 +60,9 @@ function answers(port: number): Promise<boolean> {
 /** How long the busiest thread of a process has waited for a processor (proc_pid_schedstat). That time is not the guest's fault. */
 function secondsWaited(pid: number | undefined): number {
   try {
-    const waits = readdirSync(`/proc/${pid}/task`).map((task) => readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ')[1])
+    const waits = readdirSync(`/proc/${pid}/task`).map(
+      (task) => readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ')[1],
+    )
     return Math.max(...waits.map(Number)) / 1e9
   } catch {
     // A thread or the process has just ended, or the kernel keeps no such statistics.
@@ -72,38 +74,79 @@ const uefiFirmware = '/usr/share/OVMF/OVMF_CODE.fd'
 const uefiVariables = '/usr/share/OVMF/OVMF_VARS.fd'
 
 /** Starts `image` (which stays as it is) and ends when it is up. Throws `BuildFailure` with the end of the serial log otherwise. */
-export async function bootImage(image: string | undefined, { until, uefi, timeoutSeconds }: BootOptions): Promise<void> {
+export async function bootImage(
+  image: string | undefined,
+  { until, uefi, timeoutSeconds }: BootOptions,
+): Promise<void> {
   const disk = image ?? (await newestImage())
   if (!existsSync(disk)) throw new BuildFailure(`There is no image ${disk}.`)
-  if (uefi && !existsSync(uefiFirmware)) throw new BuildFailure('UEFI firmware for QEMU is missing. Install it: apt-get install ovmf')
+  if (uefi && !existsSync(uefiFirmware))
+    throw new BuildFailure('UEFI firmware for QEMU is missing. Install it: apt-get install ovmf')
   const port = await freePort()
   const folder = await mkdtemp(join(tmpdir(), 'haechi-boot-'))
   const began = performance.now()
   const seconds = (): string => ((performance.now() - began) / 1000).toFixed(0)
   // Larger than the image, as most are: the first start has to grow into it.
   const ownDisk = join(folder, 'disk.qcow2')
-  await run('qemu-img', ['create', '-q', '-f', 'qcow2', '-b', resolve(disk), '-F', disk.endsWith('.qcow2') ? 'qcow2' : 'raw', ownDisk, '8G'])
+  await run('qemu-img', [
+    'create',
+    '-q',
+    '-f',
+    'qcow2',
+    '-b',
+    resolve(disk),
+    '-F',
+    disk.endsWith('.qcow2') ? 'qcow2' : 'raw',
+    ownDisk,
+    '8G',
+  ])
   const firmware: string[] = []
   if (uefi) {
     const variables = join(folder, 'variables.fd')
     await copyFile(uefiVariables, variables)
-    firmware.push('-drive', `if=pflash,format=raw,readonly=on,file=${uefiFirmware}`, '-drive', `if=pflash,format=raw,file=${variables}`)
+    firmware.push(
+      '-drive',
+      `if=pflash,format=raw,readonly=on,file=${uefiFirmware}`,
+      '-drive',
+      `if=pflash,format=raw,file=${variables}`,
+    )
   }
   const machine = spawn(
     'qemu-system-x86_64',
     [
-      '-machine', 'q35', ...emulatedProcessor, '-m', '1024', '-display', 'none', '-monitor', 'none', '-serial', 'stdio', '-no-reboot',
+      '-machine',
+      'q35',
+      ...emulatedProcessor,
+      '-m',
+      '1024',
+      '-display',
+      'none',
+      '-monitor',
+      'none',
+      '-serial',
+      'stdio',
+      '-no-reboot',
       ...firmware,
-      '-drive', `file=${ownDisk},format=qcow2,if=virtio`,
+      '-drive',
+      `file=${ownDisk},format=qcow2,if=virtio`,
       // Nothing gets out of this network; only the test gets in.
-      '-netdev', `user,id=lan,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:${apiPort}`, '-device', 'virtio-net-pci,netdev=lan,romfile=',
-      '-device', 'virtio-rng-pci',
+      '-netdev',
+      `user,id=lan,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:${apiPort}`,
+      '-device',
+      'virtio-net-pci,netdev=lan,romfile=',
+      '-device',
+      'virtio-rng-pci',
     ],
     { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, TMPDIR: folder } },
   )
   let log = ''
   let ended: string | undefined
-  machine.on('error', (error: NodeJS.ErrnoException) => (ended = error.code === 'ENOENT' ? 'QEMU is missing. Install it: apt-get install qemu-system-x86' : error.message))
+  machine.on(
+    'error',
+    (error: NodeJS.ErrnoException) =>
+      (ended =
+        error.code === 'ENOENT' ? 'QEMU is missing. Install it: apt-get install qemu-system-x86' : error.message),
+  )
   machine.on('exit', () => (ended ??= 'The machine has stopped.'))
   for (const stream of [machine.stdout, machine.stderr]) {
     stream.on('data', (data: Buffer) => {
@@ -119,7 +162,10 @@ export async function bootImage(image: string | undefined, { until, uefi, timeou
         return
       }
       waitedSeconds = Math.max(waitedSeconds, secondsWaited(machine.pid))
-      const trouble = ended ?? hopeless.exec(log)?.[0] ?? (Number(seconds()) - waitedSeconds > timeoutSeconds ? `Not up after ${timeoutSeconds} s.` : undefined)
+      const trouble =
+        ended ??
+        hopeless.exec(log)?.[0] ??
+        (Number(seconds()) - waitedSeconds > timeoutSeconds ? `Not up after ${timeoutSeconds} s.` : undefined)
       if (trouble) throw new BuildFailure(`\nnot ok: ${trouble}\n${log.split('\n').slice(-20).join('\n')}`)
       await sleep(500)
     }

@@ -12,8 +12,20 @@ interface Architecture {
   readonly lockFile: string
 }
 
-const amd64: Architecture = { name: 'amd64', triplet: 'x86_64-linux-gnu', efi: { platform: 'x86_64-efi', file: 'BOOTX64.EFI' }, isPc: true, lockFile: 'packages.lock' }
+const amd64: Architecture = {
+  name: 'amd64',
+  triplet: 'x86_64-linux-gnu',
+  efi: { platform: 'x86_64-efi', file: 'BOOTX64.EFI' },
+  isPc: true,
+  lockFile: 'packages.lock',
+}
 /** Never built or started so far. */
-const arm64: Architecture = { name: 'arm64', triplet: 'aarch64-linux-gnu', efi: { platform: 'arm64-efi', file: 'BOOTAA64.EFI' }, isPc: false, lockFile: 'packages.arm64.lock' }
+const arm64: Architecture = {
+  name: 'arm64',
+  triplet: 'aarch64-linux-gnu',
+  efi: { platform: 'arm64-efi', file: 'BOOTAA64.EFI' },
+  isPc: false,
+  lockFile: 'packages.arm64.lock',
+}
 
 export const architecture = process.arch === 'arm64' ? arm64 : amd64

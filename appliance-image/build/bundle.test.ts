@@ -16,21 +16,37 @@ import { currentRelease } from './release.ts'
 const run = promisify(execFile)
 
 test('a module finds what lies beside it, and units start what is there', (t) => {
-  const evaluate = (code, argv = []) => new Function('__haechiRoot', 'process', `return ${placed(code, 'a/b.ts')}`)('file:///my%20root/', { argv })
+  const evaluate = (code, argv = []) =>
+    new Function('__haechiRoot', 'process', `return ${placed(code, 'a/b.ts')}`)('file:///my%20root/', { argv })
   t.is(evaluate("new URL('./worker.ts', import.meta.url)").href, 'file:///my%20root/a/worker.js')
   t.is(evaluate("new URL('../package.json', import.meta.url)").href, 'file:///my%20root/package.json')
   t.true(evaluate('import.meta.main', ['node', '/my root/a/b.js']))
   t.false(evaluate('import.meta.main', ['node', '/my root/a/other.js']))
-  t.is(plainPaths('ExecStart=/usr/lib/haechi/bin/node /usr/lib/haechi/node/cli/main.ts start\n# heart.ts'), 'ExecStart=/usr/lib/haechi/bin/node /usr/lib/haechi/node/cli/main.js start\n# heart.ts')
+  t.is(
+    plainPaths('ExecStart=/usr/lib/haechi/bin/node /usr/lib/haechi/node/cli/main.ts start\n# heart.ts'),
+    'ExecStart=/usr/lib/haechi/bin/node /usr/lib/haechi/node/cli/main.js start\n# heart.ts',
+  )
 })
 
 /** Over the node's own socket. */
-function ask(socketPath: string, method: string, path: string, body = '', type = 'application/yaml'): Promise<{ status: number; text: string }> {
+function ask(
+  socketPath: string,
+  method: string,
+  path: string,
+  body = '',
+  type = 'application/yaml',
+): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
-    const sent = request({ socketPath, method, path: `/api/v1${path}`, headers: body === '' ? {} : { 'content-type': type } }, (answer) => {
-      let text = ''
-      answer.setEncoding('utf8').on('data', (chunk: string) => (text += chunk)).on('end', () => resolve({ status: answer.statusCode ?? 0, text }))
-    })
+    const sent = request(
+      { socketPath, method, path: `/api/v1${path}`, headers: body === '' ? {} : { 'content-type': type } },
+      (answer) => {
+        let text = ''
+        answer
+          .setEncoding('utf8')
+          .on('data', (chunk: string) => (text += chunk))
+          .on('end', () => resolve({ status: answer.statusCode ?? 0, text }))
+      },
+    )
     sent.on('error', reject).end(body)
   })
 }
@@ -55,12 +71,30 @@ test('the bundled product founds a cluster, answers, and finds its threads, its 
     t.false(existsSync(join(tree, 'machine/secret')))
 
     const program = join(product, 'node/cli/main.js')
-    await run(process.execPath, [program, 'init', '--dir', directory, '--name', 'n1', '--address', '127.0.0.188:7400', '--api', '127.0.0.188:8443'])
+    await run(process.execPath, [
+      program,
+      'init',
+      '--dir',
+      directory,
+      '--name',
+      'n1',
+      '--address',
+      '127.0.0.188:7400',
+      '--api',
+      '127.0.0.188:8443',
+    ])
     node = spawn(process.execPath, [program, 'start', '--dir', directory, '--workers', '1'], { stdio: 'ignore' })
     const socket = join(directory, 'api.sock')
-    await waitFor('the API answers', async () => (await ask(socket, 'GET', '/health').catch(() => undefined))?.status === 200 || 'no answer', { timeoutMs: 60_000, everyMs: 50 })
+    await waitFor(
+      'the API answers',
+      async () => (await ask(socket, 'GET', '/health').catch(() => undefined))?.status === 200 || 'no answer',
+      { timeoutMs: 60_000, everyMs: 50 },
+    )
     // Long enough for a thread of its own.
-    const pools = Array.from({ length: 900 }, (_, n) => `  - name: p${n}\n    members: [{ name: a, address: 192.0.2.1, port: 80 }]\n`).join('')
+    const pools = Array.from(
+      { length: 900 },
+      (_, n) => `  - name: p${n}\n    members: [{ name: a, address: 192.0.2.1, port: 80 }]\n`,
+    ).join('')
     const checked = await ask(socket, 'POST', '/config/validate', `haechi: 1\npools:\n${pools}`)
     t.is(checked.status, 200, checked.text)
     t.true((JSON.parse(checked.text) as { valid: boolean }).valid, checked.text.slice(0, 300))

@@ -13,21 +13,39 @@ export const productPath = 'usr/lib/haechi'
 
 /** Entry points of a node's processes and threads. */
 export const nodePrograms: readonly string[] = [
-  'node/cli/main.ts', 'node/heart-process.ts', 'node/main.ts',
-  'node/proxy/worker.ts', 'node/api/document-worker.ts', 'node/api/import-worker.ts', 'node/certificates/import-worker.ts', 'node/drills/claims.ts',
+  'node/cli/main.ts',
+  'node/heart-process.ts',
+  'node/main.ts',
+  'node/proxy/worker.ts',
+  'node/api/document-worker.ts',
+  'node/api/import-worker.ts',
+  'node/certificates/import-worker.ts',
+  'node/drills/claims.ts',
 ]
 
 /** Entry points of the appliance. The Debian package has only some of them. */
 const appliancePrograms: readonly string[] = [
-  'appliance-image/agent/main.ts', 'appliance-image/agent/factory-reset.ts', 'appliance-image/first-boot/main.ts', 'appliance-image/health/main.ts',
-  'appliance-image/menu/main.ts', 'appliance-image/witness/main.ts', 'appliance-image/deb/join.ts',
+  'appliance-image/agent/main.ts',
+  'appliance-image/agent/factory-reset.ts',
+  'appliance-image/first-boot/main.ts',
+  'appliance-image/health/main.ts',
+  'appliance-image/menu/main.ts',
+  'appliance-image/witness/main.ts',
+  'appliance-image/deb/join.ts',
 ]
 
 /** Packages that look for files beside their own, or have machine code. */
-const packagesLeftAlone = /^(koffi|classic-level|msgpackr-extract|pino|thread-stream|@fastify\/swagger|@fastify\/swagger-ui)(\/|$)/
+const packagesLeftAlone =
+  /^(koffi|classic-level|msgpackr-extract|pino|thread-stream|@fastify\/swagger|@fastify\/swagger-ui)(\/|$)/
 
 /** Folders, and single files, in which something starts the product by its path. */
-const starters = ['usr/bin/haechi', 'usr/lib/systemd/system', 'lib/systemd/system', 'DEBIAN', `${productPath}/appliance-image/deb`] as const
+const starters = [
+  'usr/bin/haechi',
+  'usr/lib/systemd/system',
+  'lib/systemd/system',
+  'DEBIAN',
+  `${productPath}/appliance-image/deb`,
+] as const
 
 /** Stands for the URL of the product's directory until the depth of the output file is known. */
 const rootPlaceholder = '__haechiRoot'
@@ -41,7 +59,10 @@ export function placed(code: string, path: string): string {
   const url = (target: string): string => `new URL(${JSON.stringify(target)}, ${rootPlaceholder})`
   return code
     .replace(/new URL\((['"])(\.{1,2}\/[^'"]*)\.ts\1, import\.meta\.url\)/g, "new URL('$2.js', import.meta.url)")
-    .replaceAll('import.meta.main', `process.argv[1] === decodeURIComponent(${url(path.replace(/\.ts$/, '.js'))}.pathname)`)
+    .replaceAll(
+      'import.meta.main',
+      `process.argv[1] === decodeURIComponent(${url(path.replace(/\.ts$/, '.js'))}.pathname)`,
+    )
     .replaceAll('import.meta.url', `${url(path)}.href`)
 }
 
@@ -58,21 +79,30 @@ export async function bundle(source: string, entries: readonly string[], output:
     platform: 'node',
     external: packagesLeftAlone,
     preserveEntrySignatures: false,
-    plugins: [{
-      name: 'places',
-      transform: (code, id) => {
-        const path = relative(source, id)
-        return path.endsWith('.ts') && !path.includes('node_modules/') && code.includes('import.meta.') ? placed(code, path) : null
+    plugins: [
+      {
+        name: 'places',
+        transform: (code, id) => {
+          const path = relative(source, id)
+          return path.endsWith('.ts') && !path.includes('node_modules/') && code.includes('import.meta.')
+            ? placed(code, path)
+            : null
+        },
+        renderChunk: (code, { fileName }) =>
+          code.replaceAll(rootPlaceholder, `new URL('${relative(dirname(fileName), '.') || '.'}/', import.meta.url)`),
       },
-      renderChunk: (code, { fileName }) =>
-        code.replaceAll(rootPlaceholder, `new URL('${relative(dirname(fileName), '.') || '.'}/', import.meta.url)`),
-    }],
+    ],
     onLog: (level, log) => {
       // Packages have `eval` and the like; a file that is not found is a fault.
       if (log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message)
     },
   })
-  await build.write({ dir: output, format: 'esm', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name]-[hash].js' })
+  await build.write({
+    dir: output,
+    format: 'esm',
+    entryFileNames: '[name].js',
+    chunkFileNames: 'chunks/[name]-[hash].js',
+  })
   await build.close()
 }
 
@@ -83,7 +113,11 @@ export async function bundlePrograms(tree: string): Promise<void> {
   const present = new Set(sources.map((path) => relative(product, path)))
   const out = await mkdtemp(join(tmpdir(), 'haechi-bundle-'))
   try {
-    await bundle(product, [...nodePrograms, ...appliancePrograms].filter((program) => present.has(program)), out)
+    await bundle(
+      product,
+      [...nodePrograms, ...appliancePrograms].filter((program) => present.has(program)),
+      out,
+    )
     for (const path of sources) await rm(path)
     await cp(out, product, { recursive: true })
   } finally {

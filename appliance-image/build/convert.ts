@@ -24,13 +24,40 @@ export async function makeOva(disk: string, file: string, version: string, epoch
   const name = basename(file, '.ova')
   const [vmdk, ovf, manifest] = [`${name}-disk1.vmdk`, `${name}.ovf`, `${name}.mf`]
   try {
-    await run('qemu-img', ['convert', '-f', 'raw', '-O', 'vmdk', '-o', 'subformat=streamOptimized,adapter_type=lsilogic', disk, join(folder, vmdk)])
-    await writeFile(join(folder, ovf), ovfDescriptor({ version, disk: vmdk, diskFileBytes: (await stat(join(folder, vmdk))).size, diskBytes }))
-    const sums = await Promise.all([ovf, vmdk].map(async (one) => `SHA256(${one})= ${await sha256(join(folder, one))}\n`))
+    await run('qemu-img', [
+      'convert',
+      '-f',
+      'raw',
+      '-O',
+      'vmdk',
+      '-o',
+      'subformat=streamOptimized,adapter_type=lsilogic',
+      disk,
+      join(folder, vmdk),
+    ])
+    await writeFile(
+      join(folder, ovf),
+      ovfDescriptor({ version, disk: vmdk, diskFileBytes: (await stat(join(folder, vmdk))).size, diskBytes }),
+    )
+    const sums = await Promise.all(
+      [ovf, vmdk].map(async (one) => `SHA256(${one})= ${await sha256(join(folder, one))}\n`),
+    )
     await writeFile(join(folder, manifest), sums.join(''))
     const unfinished = `${file}.new`
     // The description has to be first.
-    await run('tar', ['--format=ustar', '--owner=0', '--group=0', `--mtime=@${epoch}`, '-C', folder, '-cf', unfinished, ovf, manifest, vmdk])
+    await run('tar', [
+      '--format=ustar',
+      '--owner=0',
+      '--group=0',
+      `--mtime=@${epoch}`,
+      '-C',
+      folder,
+      '-cf',
+      unfinished,
+      ovf,
+      manifest,
+      vmdk,
+    ])
     await rename(unfinished, file)
   } finally {
     for (const one of [vmdk, ovf, manifest]) await rm(join(folder, one), { force: true })

@@ -7,7 +7,14 @@ import { existsSync } from 'node:fs'
 import { glob, mkdir, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { dataFormat, diskBytes, partition, sectorBytes } from '../boot/layout.ts'
-import { debianRelease, formatLock, lockDifferences, parseLock, wantedPackages, type LockedPackage } from './packages.ts'
+import {
+  debianRelease,
+  formatLock,
+  lockDifferences,
+  parseLock,
+  wantedPackages,
+  type LockedPackage,
+} from './packages.ts'
 import { cacheFolder, imageFolder, lockFile } from './places.ts'
 import { BuildFailure, run, step } from './programs.ts'
 import { keptModules, leftovers, startModules, unwantedFiles } from './trim.ts'
@@ -24,7 +31,11 @@ const baseEpoch = '1735689600'
 /** The build machine's own sources of this release of Debian: mirror, proxy and keys are its administrator's choice. */
 async function aptSources(): Promise<readonly string[]> {
   const found: string[] = []
-  for await (const file of glob(['/etc/apt/sources.list', '/etc/apt/sources.list.d/*.list', '/etc/apt/sources.list.d/*.sources'])) {
+  for await (const file of glob([
+    '/etc/apt/sources.list',
+    '/etc/apt/sources.list.d/*.list',
+    '/etc/apt/sources.list.d/*.sources',
+  ])) {
     const text = await readFile(file, 'utf8')
     if (new RegExp(`^[^#]*\\b${debianRelease}\\b`, 'm').test(text) && /debian/.test(text)) found.push(file)
   }
@@ -34,14 +45,16 @@ async function aptSources(): Promise<readonly string[]> {
 /** Removes what the patterns match below a folder. */
 async function remove(folder: string, patterns: readonly string[]): Promise<void> {
   for (const pattern of patterns) {
-    for await (const path of glob(pattern, { cwd: folder })) await rm(join(folder, path), { recursive: true, force: true })
+    for await (const path of glob(pattern, { cwd: folder }))
+      await rm(join(folder, path), { recursive: true, force: true })
   }
 }
 
 async function trimKernel(tree: string): Promise<string> {
   const modules = join(tree, 'usr/lib/modules')
   const [version, ...others] = await readdir(modules)
-  if (!version || others.length > 0) throw new BuildFailure(`one kernel was expected, not: ${[version, ...others].join(', ')}`)
+  if (!version || others.length > 0)
+    throw new BuildFailure(`one kernel was expected, not: ${[version, ...others].join(', ')}`)
   const kernel = join(modules, version, 'kernel')
   const kept = keptModules(await readFile(join(modules, version, 'modules.dep'), 'utf8'))
   for await (const path of glob('**/*.ko', { cwd: kernel })) if (!kept.has(path)) await rm(join(kernel, path))
@@ -55,13 +68,26 @@ async function makeInitramfs(tree: string, kernel: string): Promise<void> {
   const source = join(imageFolder, 'boot/initramfs')
   const hook = (await readFile(join(source, 'hook'), 'utf8')).replace('@MODULES@', startModules.join(' '))
   await writeFile(join(configuration, 'hooks/haechi'), hook, { mode: 0o755 })
-  const known: Readonly<Record<string, string>> = { DATA: partition('data').uuid, BOOT: partition('boot').uuid, FORMAT: dataFormat.join(' '), SECTORS: String(diskBytes / sectorBytes) }
+  const known: Readonly<Record<string, string>> = {
+    DATA: partition('data').uuid,
+    BOOT: partition('boot').uuid,
+    FORMAT: dataFormat.join(' '),
+    SECTORS: String(diskBytes / sectorBytes),
+  }
   for (const script of ['haechi', 'haechi-install']) {
     const text = await readFile(join(source, script), 'utf8')
-    await writeFile(join(configuration, 'scripts', script), text.replaceAll(/@([A-Z]+)@/g, (_, name: string) => known[name]!))
+    await writeFile(
+      join(configuration, 'scripts', script),
+      text.replaceAll(/@([A-Z]+)@/g, (_, name: string) => known[name]!),
+    )
   }
-  await writeFile(join(configuration, 'conf.d/haechi'), 'MODULES=list\nBUSYBOX=y\nCOMPRESS=zstd\nRESUME=none\nUMASK=0022\n')
-  await run('chroot', [tree, 'mkinitramfs', '-o', '/boot/initrd.img', kernel], { env: { SOURCE_DATE_EPOCH: baseEpoch } })
+  await writeFile(
+    join(configuration, 'conf.d/haechi'),
+    'MODULES=list\nBUSYBOX=y\nCOMPRESS=zstd\nRESUME=none\nUMASK=0022\n',
+  )
+  await run('chroot', [tree, 'mkinitramfs', '-o', '/boot/initrd.img', kernel], {
+    env: { SOURCE_DATE_EPOCH: baseEpoch },
+  })
   await rename(join(tree, 'boot', `vmlinuz-${kernel}`), join(tree, 'boot/vmlinuz'))
 }
 
@@ -95,12 +121,23 @@ const digest = (texts: readonly (string | Buffer)[]): string => {
 }
 
 /** Where the packages of a lock are kept as they were installed. */
-const installedFolder = (lock: string): string => join(cacheFolder, `packages-${digest([lock, ...wantedPackages, ...unwantedFiles])}`)
+const installedFolder = (lock: string): string =>
+  join(cacheFolder, `packages-${digest([lock, ...wantedPackages, ...unwantedFiles])}`)
 
 /** Where the finished base is kept: a change in any of these files makes a new one. */
 async function baseFolder(lock: string): Promise<string> {
-  const sources = ['build/debian.ts', 'build/trim.ts', 'boot/layout.ts', 'boot/initramfs/hook', 'boot/initramfs/haechi', 'boot/initramfs/haechi-install']
-  return join(cacheFolder, `debian-${digest([lock, ...(await Promise.all(sources.map((file) => readFile(join(imageFolder, file)))))])}`)
+  const sources = [
+    'build/debian.ts',
+    'build/trim.ts',
+    'boot/layout.ts',
+    'boot/initramfs/hook',
+    'boot/initramfs/haechi',
+    'boot/initramfs/haechi-install',
+  ]
+  return join(
+    cacheFolder,
+    `debian-${digest([lock, ...(await Promise.all(sources.map((file) => readFile(join(imageFolder, file)))))])}`,
+  )
 }
 
 /** Makes a folder of the cache: whoever finds it finds it whole. */

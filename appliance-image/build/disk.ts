@@ -7,7 +7,22 @@ import { architecture } from './architecture.ts'
 import { run } from './programs.ts'
 
 const modules = [
-  'normal', 'configfile', 'echo', 'ext2', 'fat', 'part_gpt', 'linux', 'loadenv', 'test', 'regexp', 'reboot', 'sleep', 'serial', 'terminal', 'boot', 'minicmd',
+  'normal',
+  'configfile',
+  'echo',
+  'ext2',
+  'fat',
+  'part_gpt',
+  'linux',
+  'loadenv',
+  'test',
+  'regexp',
+  'reboot',
+  'sleep',
+  'serial',
+  'terminal',
+  'boot',
+  'minicmd',
 ]
 
 /** What grub-bios-setup would do on a mounted disk: two numbers tell each stage where the next one is. */
@@ -19,7 +34,17 @@ export function patchBiosStages(first: Buffer, core: Buffer, coreSector: number)
 async function makeBootPartition(folder: string): Promise<string> {
   const image = join(folder, 'boot.img')
   const efi = join(folder, 'grub.efi')
-  await run('grub-mkimage', ['-O', architecture.efi.platform, '-p', '/grub', '-o', efi, ...modules, 'all_video', 'efi_gop'])
+  await run('grub-mkimage', [
+    '-O',
+    architecture.efi.platform,
+    '-p',
+    '/grub',
+    '-o',
+    efi,
+    ...modules,
+    'all_video',
+    'efi_gop',
+  ])
   await writeFile(join(folder, 'grub.cfg'), grubConfiguration())
   await writeFile(join(folder, 'grubenv'), firstEnvironment)
   await rm(image, { force: true })
@@ -27,7 +52,12 @@ async function makeBootPartition(folder: string): Promise<string> {
   await truncate(image, partition('boot').sizeBytes)
   await run('mkfs.vfat', ['-F', '32', '-s', '1', '-n', 'HAECHI-BOOT', '-i', '68616563', image])
   await run('mmd', ['-i', image, '::/EFI', '::/EFI/BOOT', '::/grub'])
-  for (const [name, target] of [['grub.efi', `EFI/BOOT/${architecture.efi.file}`], ['grub.cfg', 'grub/grub.cfg'], ['grubenv', 'grubenv'], ['grubenv', 'grubenv.copy']]) {
+  for (const [name, target] of [
+    ['grub.efi', `EFI/BOOT/${architecture.efi.file}`],
+    ['grub.cfg', 'grub/grub.cfg'],
+    ['grubenv', 'grubenv'],
+    ['grubenv', 'grubenv.copy'],
+  ]) {
     await run('mcopy', ['-i', image, join(folder, name!), `::/${target}`])
   }
   return image
@@ -49,7 +79,15 @@ export async function makeDisk(file: string, slotImage: string, folder: string):
   await run('sfdisk', ['--quiet', '--no-reread', '--no-tell-kernel', file], { input: partitionTable() })
 
   const place = async (image: string, target: number): Promise<void> => {
-    await run('dd', [`if=${image}`, `of=${file}`, 'bs=1M', `seek=${target}`, 'oflag=seek_bytes', 'conv=notrunc,sparse', 'status=none'])
+    await run('dd', [
+      `if=${image}`,
+      `of=${file}`,
+      'bs=1M',
+      `seek=${target}`,
+      'oflag=seek_bytes',
+      'conv=notrunc,sparse',
+      'status=none',
+    ])
   }
   await place(await makeBootPartition(folder), partition('boot').startBytes)
   await place(slotImage, partition('root-a').startBytes)
@@ -59,7 +97,17 @@ export async function makeDisk(file: string, slotImage: string, folder: string):
 
 async function addBiosStages(file: string, folder: string): Promise<void> {
   const corePath = join(folder, 'core.img')
-  await run('grub-mkimage', ['-O', 'i386-pc', '-p', `(,gpt${partition('boot').number})/grub`, '-o', corePath, ...modules, 'biosdisk', 'all_video'])
+  await run('grub-mkimage', [
+    '-O',
+    'i386-pc',
+    '-p',
+    `(,gpt${partition('boot').number})/grub`,
+    '-o',
+    corePath,
+    ...modules,
+    'biosdisk',
+    'all_video',
+  ])
   const firstPath = join(folder, 'first.img')
   await copyFile('/usr/lib/grub/i386-pc/boot.img', firstPath)
   const [first, core] = [await readFile(firstPath), await readFile(corePath)]

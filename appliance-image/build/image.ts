@@ -23,7 +23,8 @@ interface BuiltSlot extends SlotImage {
   readonly materials: string
 }
 
-const fileName = (release: Release, ending: string): string => join(outputFolder, `haechi-${release.version}-${architecture.name}.${ending}`)
+const fileName = (release: Release, ending: string): string =>
+  join(outputFolder, `haechi-${release.version}-${architecture.name}.${ending}`)
 
 /** A folder for what is made on the way; gone afterwards, also when the build fails. */
 async function withWorkFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
@@ -37,24 +38,30 @@ async function withWorkFolder<T>(work: (folder: string) => Promise<T>): Promise<
 }
 
 async function buildSlot(folder: string, { version, overlay, anyPackages = false }: BuildOptions): Promise<BuiltSlot> {
-  if (process.getuid?.() !== 0) throw new BuildFailure('An image can only be built by root: its files belong to several users.')
+  if (process.getuid?.() !== 0)
+    throw new BuildFailure('An image can only be built by root: its files belong to several users.')
   if (architecture.name === 'arm64') console.log('  arm64 is untested: see appliance-image/README.md.')
   if (overlay && !existsSync(overlay)) throw new BuildFailure(`There is no folder ${overlay}.`)
-  if (!existsSync(join(repository, 'webui/dist/index.html'))) throw new BuildFailure('The web console is not built. Start the build with `npm run image -- build`.')
+  if (!existsSync(join(repository, 'webui/dist/index.html')))
+    throw new BuildFailure('The web console is not built. Start the build with `npm run image -- build`.')
   const release = await currentRelease(version)
   const base = await debianBase(anyPackages)
   const materials = billOfMaterials(release, base.packages, await productionModules())
   const tree = join(folder, 'root')
   const keyring = await signingCertificate()
   await step('root file system', () => assembleRoot(tree, { base, release, keyring, materials, overlay }))
-  const slot = await step('slot: ext4 and dm-verity', () => makeSlotImage(tree, join(folder, slotImageName), release.version, epochOf(release)))
+  const slot = await step('slot: ext4 and dm-verity', () =>
+    makeSlotImage(tree, join(folder, slotImageName), release.version, epochOf(release)),
+  )
   return { ...slot, release, materials }
 }
 
 /** Lists all files of a release with their checksums, and signs the list. */
 async function writeChecksums(release: Release): Promise<void> {
   const prefix = `haechi-${release.version}-${architecture.name}.`
-  const names = (await readdir(outputFolder)).filter((name) => name.startsWith(prefix) && !/\.(sha256|sig)$/.test(name)).toSorted()
+  const names = (await readdir(outputFolder))
+    .filter((name) => name.startsWith(prefix) && !/\.(sha256|sig)$/.test(name))
+    .toSorted()
   const lines = await Promise.all(names.map(async (name) => `${await sha256(join(outputFolder, name))}  ${name}\n`))
   const file = join(outputFolder, 'SHA256SUMS')
   await writeFile(file, lines.join(''))
@@ -75,15 +82,25 @@ async function writeBundle(slot: BuiltSlot, folder: string): Promise<string> {
   await writeFile(join(content, 'manifest.raucm'), bundleManifest(slot.release))
   const file = fileName(slot.release, 'raucb')
   await rm(file, { force: true })
-  await run('rauc', ['bundle', `--cert=${certificateFile}`, `--key=${keyFile}`, '--mksquashfs-args=-comp zstd -Xcompression-level 15', content, file], {
-    env: { SOURCE_DATE_EPOCH: String(epochOf(slot.release)) },
-  })
+  await run(
+    'rauc',
+    [
+      'bundle',
+      `--cert=${certificateFile}`,
+      `--key=${keyFile}`,
+      '--mksquashfs-args=-comp zstd -Xcompression-level 15',
+      content,
+      file,
+    ],
+    { env: { SOURCE_DATE_EPOCH: String(epochOf(slot.release)) } },
+  )
   return file
 }
 
 /** Builds the image in the formats that are asked for, with bill of materials and signed checksums. */
 export async function buildImage(wanted: readonly Format[], withBundle: boolean, options: BuildOptions): Promise<void> {
-  if (!architecture.isPc && wanted.some((format) => format === 'ova' || format === 'iso')) throw new BuildFailure(`For ${architecture.name} there are the formats raw and qcow2 only.`)
+  if (!architecture.isPc && wanted.some((format) => format === 'ova' || format === 'iso'))
+    throw new BuildFailure(`For ${architecture.name} there are the formats raw and qcow2 only.`)
   await mkdir(outputFolder, { recursive: true })
   await withWorkFolder(async (folder) => {
     const slot = await buildSlot(folder, options)

@@ -5,7 +5,22 @@ import { run } from './programs.ts'
 
 /** Not that of a seed, which may be there as well. */
 const label = 'HAECHI-INSTALL'
-const modules = ['normal', 'configfile', 'echo', 'iso9660', 'fat', 'part_gpt', 'part_msdos', 'linux', 'search', 'search_label', 'serial', 'terminal', 'boot', 'all_video']
+const modules = [
+  'normal',
+  'configfile',
+  'echo',
+  'iso9660',
+  'fat',
+  'part_gpt',
+  'part_msdos',
+  'linux',
+  'search',
+  'search_label',
+  'serial',
+  'terminal',
+  'boot',
+  'all_video',
+]
 
 /** Two entries, because the installation asks questions, and only one of screen and serial port can be asked. */
 const configuration = `if serial --unit=0 --speed=115200; then
@@ -24,7 +39,13 @@ menuentry "Install Haechi over the serial port" {
 `
 
 /** Writes the medium to `file`. `tree` has the kernel and the initramfs, `disk` is what is installed, `folder` is for what is made on the way. */
-export async function makeInstaller(tree: string, disk: string, file: string, folder: string, epoch: number): Promise<void> {
+export async function makeInstaller(
+  tree: string,
+  disk: string,
+  file: string,
+  folder: string,
+  epoch: number,
+): Promise<void> {
   const content = join(folder, 'medium')
   await mkdir(join(content, 'boot/grub'), { recursive: true })
   for (const name of ['vmlinuz', 'initrd.img']) await cp(join(tree, 'boot', name), join(content, 'boot', name))
@@ -35,7 +56,18 @@ export async function makeInstaller(tree: string, disk: string, file: string, fo
   await writeFile(early, `search --no-floppy --set=root --label ${label}\nset prefix=($root)/boot/grub\n`)
   const efi = join(folder, 'installer.efi')
   await run('grub-mkimage', ['-O', 'x86_64-efi', '-p', '/boot/grub', '-c', early, '-o', efi, ...modules, 'efi_gop'])
-  await run('grub-mkimage', ['-O', 'i386-pc-eltorito', '-p', '/boot/grub', '-c', early, '-o', join(content, 'boot/grub/eltorito.img'), ...modules, 'biosdisk'])
+  await run('grub-mkimage', [
+    '-O',
+    'i386-pc-eltorito',
+    '-p',
+    '/boot/grub',
+    '-c',
+    early,
+    '-o',
+    join(content, 'boot/grub/eltorito.img'),
+    ...modules,
+    'biosdisk',
+  ])
   const efiPartition = join(folder, 'efi.img')
   await rm(efiPartition, { force: true })
   await writeFile(efiPartition, '')
@@ -47,10 +79,32 @@ export async function makeInstaller(tree: string, disk: string, file: string, fo
   await run(
     'xorriso',
     [
-      '-as', 'mkisofs', '-quiet', '-r', '-V', label, '-o', file,
-      '-b', 'boot/grub/eltorito.img', '-no-emul-boot', '-boot-load-size', '4', '-boot-info-table', '--grub2-boot-info',
-      '--grub2-mbr', '/usr/lib/grub/i386-pc/boot_hybrid.img',
-      '-eltorito-alt-boot', '-e', '--interval:appended_partition_2:all::', '-no-emul-boot', '-append_partition', '2', '0xef', efiPartition, '-appended_part_as_gpt',
+      '-as',
+      'mkisofs',
+      '-quiet',
+      '-r',
+      '-V',
+      label,
+      '-o',
+      file,
+      '-b',
+      'boot/grub/eltorito.img',
+      '-no-emul-boot',
+      '-boot-load-size',
+      '4',
+      '-boot-info-table',
+      '--grub2-boot-info',
+      '--grub2-mbr',
+      '/usr/lib/grub/i386-pc/boot_hybrid.img',
+      '-eltorito-alt-boot',
+      '-e',
+      '--interval:appended_partition_2:all::',
+      '-no-emul-boot',
+      '-append_partition',
+      '2',
+      '0xef',
+      efiPartition,
+      '-appended_part_as_gpt',
       content,
     ],
     { env: { SOURCE_DATE_EPOCH: String(epoch) } },

@@ -13,12 +13,30 @@ export const certificateFile = join(keyFolder, 'signing.crt')
 
 /** Makes a key for development. Refuses to replace one: machines that trust the old one would take no more updates. */
 export async function makeKeys(): Promise<void> {
-  if (existsSync(keyFile)) throw new BuildFailure(`There is a key already: ${keyFile}. Machines built with it take updates from it alone; delete it only when there are none.`)
+  if (existsSync(keyFile))
+    throw new BuildFailure(
+      `There is a key already: ${keyFile}. Machines built with it take updates from it alone; delete it only when there are none.`,
+    )
   await mkdir(keyFolder, { recursive: true, mode: 0o700 })
   await run('openssl', [
-    'req', '-x509', '-newkey', 'rsa:3072', '-nodes', '-keyout', keyFile, '-out', certificateFile, '-days', '10950', '-sha256',
-    '-subj', '/O=Haechi/CN=Haechi development updates',
-    '-addext', 'basicConstraints=critical,CA:FALSE', '-addext', 'keyUsage=critical,digitalSignature',
+    'req',
+    '-x509',
+    '-newkey',
+    'rsa:3072',
+    '-nodes',
+    '-keyout',
+    keyFile,
+    '-out',
+    certificateFile,
+    '-days',
+    '10950',
+    '-sha256',
+    '-subj',
+    '/O=Haechi/CN=Haechi development updates',
+    '-addext',
+    'basicConstraints=critical,CA:FALSE',
+    '-addext',
+    'keyUsage=critical,digitalSignature',
   ])
 }
 

@@ -17,7 +17,11 @@ interface SpdxPackage {
   readonly licenseConcluded: string
   readonly licenseDeclared: string
   readonly copyrightText: 'NOASSERTION'
-  readonly externalRefs?: readonly { referenceCategory: 'PACKAGE-MANAGER'; referenceType: 'purl'; referenceLocator: string }[]
+  readonly externalRefs?: readonly {
+    referenceCategory: 'PACKAGE-MANAGER'
+    referenceType: 'purl'
+    referenceLocator: string
+  }[]
 }
 
 function entry(kind: string, name: string, version: string, licence: string | undefined, purl?: string): SpdxPackage {
@@ -29,20 +33,35 @@ function entry(kind: string, name: string, version: string, licence: string | un
     filesAnalyzed: false,
     licenseConcluded: 'NOASSERTION',
     // Lists such as "(MIT OR Apache-2.0)" are expressions; free text is none.
-    licenseDeclared: licence && /^[A-Za-z0-9.+() -]+$/.test(licence) && !/^see /i.test(licence) ? licence : 'NOASSERTION',
+    licenseDeclared:
+      licence && /^[A-Za-z0-9.+() -]+$/.test(licence) && !/^see /i.test(licence) ? licence : 'NOASSERTION',
     copyrightText: 'NOASSERTION',
-    ...(purl ? { externalRefs: [{ referenceCategory: 'PACKAGE-MANAGER', referenceType: 'purl', referenceLocator: purl }] } : {}),
+    ...(purl
+      ? { externalRefs: [{ referenceCategory: 'PACKAGE-MANAGER', referenceType: 'purl', referenceLocator: purl }] }
+      : {}),
   }
 }
 
 /** The document's text. The same release gives the same text. */
-export function billOfMaterials(release: Release, debian: readonly LockedPackage[], modules: readonly Material[]): string {
+export function billOfMaterials(
+  release: Release,
+  debian: readonly LockedPackage[],
+  modules: readonly Material[],
+): string {
   const product = entry('product', 'haechi', release.version, 'Apache-2.0')
   const parts = [
     ...debian.map(({ name, version, architecture }) =>
-      entry('deb', name, version, undefined, `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${architecture}&distro=${debianRelease}`),
+      entry(
+        'deb',
+        name,
+        version,
+        undefined,
+        `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${architecture}&distro=${debianRelease}`,
+      ),
     ),
-    ...modules.map(({ name, version, licence }) => entry('npm', name, version, licence, `pkg:npm/${name.replace('@', '%40')}@${version}`)),
+    ...modules.map(({ name, version, licence }) =>
+      entry('npm', name, version, licence, `pkg:npm/${name.replace('@', '%40')}@${version}`),
+    ),
   ]
   // A module can be there twice, for two others that want it; it is one material.
   const packages = [...new Map([product, ...parts].map((one) => [one.SPDXID, one])).values()]
@@ -56,7 +75,13 @@ export function billOfMaterials(release: Release, debian: readonly LockedPackage
     packages,
     relationships: [
       { spdxElementId: 'SPDXRef-DOCUMENT', relationshipType: 'DESCRIBES', relatedSpdxElement: product.SPDXID },
-      ...packages.slice(1).map(({ SPDXID }) => ({ spdxElementId: product.SPDXID, relationshipType: 'CONTAINS', relatedSpdxElement: SPDXID })),
+      ...packages
+        .slice(1)
+        .map(({ SPDXID }) => ({
+          spdxElementId: product.SPDXID,
+          relationshipType: 'CONTAINS',
+          relatedSpdxElement: SPDXID,
+        })),
     ],
   }
   return `${JSON.stringify(document, null, 1)}\n`

@@ -58,7 +58,13 @@ const byName = (a: LockedPackage, b: LockedPackage): number => (a.name < b.name 
 
 /** The text of `packages.lock`. */
 export function formatLock(packages: readonly LockedPackage[]): string {
-  return heading + packages.toSorted(byName).map(({ name, version, architecture }) => `${name} ${version} ${architecture}\n`).join('')
+  return (
+    heading +
+    packages
+      .toSorted(byName)
+      .map(({ name, version, architecture }) => `${name} ${version} ${architecture}\n`)
+      .join('')
+  )
 }
 
 /** Reads `packages.lock`, and what `dpkg-query` prints in the same form. Throws on a line that it does not understand. */
@@ -68,19 +74,29 @@ export function parseLock(text: string): readonly LockedPackage[] {
     .filter((line) => line !== '' && !line.startsWith('#'))
     .map((line) => {
       const [name, version, architecture, more] = line.split(' ')
-      if (!name || !version || !architecture || more !== undefined) throw new SyntaxError(`packages.lock: not understood: ${line}`)
+      if (!name || !version || !architecture || more !== undefined)
+        throw new SyntaxError(`packages.lock: not understood: ${line}`)
       return { name, version, architecture }
     })
     .toSorted(byName)
 }
 
 /** What differs between the lock and what was installed, one line a package; nothing when they are the same. */
-export function lockDifferences(locked: readonly LockedPackage[], installed: readonly LockedPackage[]): readonly string[] {
+export function lockDifferences(
+  locked: readonly LockedPackage[],
+  installed: readonly LockedPackage[],
+): readonly string[] {
   const before = new Map(locked.map((one) => [one.name, one.version]))
   const after = new Map(installed.map((one) => [one.name, one.version]))
   return [...new Set([...before.keys(), ...after.keys()])].toSorted().flatMap((name) => {
     const [old, now] = [before.get(name), after.get(name)]
     if (old === now) return []
-    return [old === undefined ? `${name}: new, ${now}` : now === undefined ? `${name}: gone, was ${old}` : `${name}: ${old} → ${now}`]
+    return [
+      old === undefined
+        ? `${name}: new, ${now}`
+        : now === undefined
+          ? `${name}: gone, was ${old}`
+          : `${name}: ${old} → ${now}`,
+    ]
   })
 }

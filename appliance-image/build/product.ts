@@ -27,10 +27,17 @@ const pinnedNode = `node_modules/node-linux-${process.arch}`
 
 /** The modules that run in production, as package-lock.json pins them. */
 export async function productionModules(): Promise<readonly NodeModule[]> {
-  const lock = JSON.parse(await readFile(join(repository, 'package-lock.json'), 'utf8')) as { packages: Record<string, LockedModule> }
+  const lock = JSON.parse(await readFile(join(repository, 'package-lock.json'), 'utf8')) as {
+    packages: Record<string, LockedModule>
+  }
   return Object.entries(lock.packages)
     .filter(([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && existsSync(join(repository, path)))
-    .map(([path, { version, license }]) => ({ path, name: path.slice(path.lastIndexOf('node_modules/') + 13), version, licence: license }))
+    .map(([path, { version, license }]) => ({
+      path,
+      name: path.slice(path.lastIndexOf('node_modules/') + 13),
+      version,
+      licence: license,
+    }))
 }
 
 /** Files of modules that only developers read. Licences stay. */
@@ -41,7 +48,8 @@ const ofOtherMachines = new RegExp(`^prebuilds/(?!linux-${process.arch}(/|$))`)
 const sourceFolders = ['consensus', 'vip', 'node', 'appliance-image', 'docs'] as const
 
 /** Sources that only a developer's machine needs. */
-const unwantedSource = /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/proxy\/transport\/uring\/.*\.(cjs|cc?|h)$/
+const unwantedSource =
+  /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/proxy\/transport\/uring\/.*\.(cjs|cc?|h)$/
 
 /** Copies the product below `tree`. */
 export async function addProduct(tree: string, release: Release): Promise<void> {
@@ -55,7 +63,10 @@ export async function addProduct(tree: string, release: Release): Promise<void> 
     await mkdir(dirname(join(product, path)), { recursive: true })
     await copyFile(join(repository, path), join(product, path))
   }
-  await cp(join(repository, 'webui/dist'), join(product, 'webui/dist'), { recursive: true, filter: (source) => !source.endsWith('.map') })
+  await cp(join(repository, 'webui/dist'), join(product, 'webui/dist'), {
+    recursive: true,
+    filter: (source) => !source.endsWith('.map'),
+  })
   await cp(join(repository, 'LICENSE'), join(product, 'LICENSE'))
   const manifest = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as Record<string, unknown>
   await writeFile(
@@ -73,19 +84,35 @@ export async function addProduct(tree: string, release: Release): Promise<void> 
       filter: (source) => {
         const inside = source.slice(from.length + 1)
         // Nested modules are in the list themselves.
-        return inside === '' || !(inside === 'node_modules' || inside.startsWith('node_modules/') || unwanted.test(inside) || ofOtherMachines.test(inside))
+        return (
+          inside === '' ||
+          !(
+            inside === 'node_modules' ||
+            inside.startsWith('node_modules/') ||
+            unwanted.test(inside) ||
+            ofOtherMachines.test(inside)
+          )
+        )
       },
     })
   }
 
-  const { build } = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as { build(include: string, output: string): string }
-  const fault = build(join(repository, pinnedNode, 'include/node'), join(product, 'node/proxy/transport/uring/ring.node'))
+  const { build } = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as {
+    build(include: string, output: string): string
+  }
+  const fault = build(
+    join(repository, pinnedNode, 'include/node'),
+    join(product, 'node/proxy/transport/uring/ring.node'),
+  )
   if (fault !== '') throw new BuildFailure(`The addon for io_uring could not be built: ${fault}. It needs gcc and g++.`)
 
   const node = join(product, 'bin/node')
   await run('strip', ['--strip-all', '-o', node, join(repository, pinnedNode, 'bin/node')])
   await chmod(node, 0o755)
   const command = join(tree, 'usr/bin/haechi')
-  await writeFile(command, '#!/bin/sh\nexec /usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/lib/haechi/node/cli/main.ts "$@"\n')
+  await writeFile(
+    command,
+    '#!/bin/sh\nexec /usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/lib/haechi/node/cli/main.ts "$@"\n',
+  )
   await chmod(command, 0o755)
 }

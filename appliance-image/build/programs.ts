@@ -33,7 +33,11 @@ export interface RunOptions {
 }
 
 /** Runs a program to its end and gives what it printed. Throws `BuildFailure` with its last words when it fails. */
-export function run(program: string, args: readonly string[], { input, cwd, env, allow = [0] }: RunOptions = {}): Promise<string> {
+export function run(
+  program: string,
+  args: readonly string[],
+  { input, cwd, env, allow = [0] }: RunOptions = {},
+): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
       cwd,

@@ -11,7 +11,13 @@ import { raucConfiguration } from './rauc.ts'
 import { epochOf, type Release } from './release.ts'
 
 /** Debian's units that run; all others that packages enabled are off. Ours say themselves when they start (root/, `.wants`). */
-const enabledUnits = ['systemd-networkd.service', 'systemd-resolved.service', 'systemd-timesyncd.service', 'tmp.mount', 'systemd-pstore.service']
+const enabledUnits = [
+  'systemd-networkd.service',
+  'systemd-resolved.service',
+  'systemd-timesyncd.service',
+  'tmp.mount',
+  'systemd-pstore.service',
+]
 
 /** Folders that other file systems are mounted on, or that have to be there on a root that nobody can write to. */
 const mountPoints = ['boot/efi', 'data', 'dev', 'mnt', 'proc', 'run', 'sys', 'tmp', 'var']
@@ -41,10 +47,14 @@ export interface RootOptions {
 }
 
 /** Fills the folder `tree`, which is made anew. */
-export async function assembleRoot(tree: string, { base, release, keyring, materials, overlay }: RootOptions): Promise<void> {
+export async function assembleRoot(
+  tree: string,
+  { base, release, keyring, materials, overlay }: RootOptions,
+): Promise<void> {
   await rm(tree, { recursive: true, force: true })
   await mkdir(tree, { recursive: true })
-  const lay = (folder: string): Promise<string> => run('cp', ['-a', '--remove-destination', '--no-preserve=ownership', `${folder}/.`, tree])
+  const lay = (folder: string): Promise<string> =>
+    run('cp', ['-a', '--remove-destination', '--no-preserve=ownership', `${folder}/.`, tree])
   await run('cp', ['-a', '--reflink=auto', `${base.tree}/.`, tree])
 
   // Packages enable what they bring; here a list does.
@@ -77,5 +87,6 @@ export async function assembleRoot(tree: string, { base, release, keyring, mater
   if (overlay) await lay(overlay)
   // It notes the day on which an account was made.
   await run('systemd-sysusers', [`--root=${tree}`], { env: { SOURCE_DATE_EPOCH: String(epochOf(release)) } })
-  for (const backup of ['passwd-', 'group-', 'shadow-', 'gshadow-', '.pwd.lock']) await rm(join(tree, 'etc', backup), { force: true })
+  for (const backup of ['passwd-', 'group-', 'shadow-', 'gshadow-', '.pwd.lock'])
+    await rm(join(tree, 'etc', backup), { force: true })
 }

@@ -14,10 +14,15 @@ async function setTimes(image: string, epoch: number): Promise<void> {
   const commands: string[] = []
   for (let inode = 1; inode <= inodes - free; inode++) {
     if (inode > 2 && inode < 11) continue // Reserved
-    for (const field of ['ctime', 'atime', 'mtime', 'crtime']) commands.push(`set_inode_field <${inode}> ${field} @${epoch}`)
-    for (const field of ['ctime_extra', 'atime_extra', 'mtime_extra', 'crtime_extra']) commands.push(`set_inode_field <${inode}> ${field} 0`)
+    for (const field of ['ctime', 'atime', 'mtime', 'crtime'])
+      commands.push(`set_inode_field <${inode}> ${field} @${epoch}`)
+    for (const field of ['ctime_extra', 'atime_extra', 'mtime_extra', 'crtime_extra'])
+      commands.push(`set_inode_field <${inode}> ${field} 0`)
   }
-  await run('debugfs', ['-w', '-f', '-', image], { input: `${commands.join('\n')}\n`, env: { E2FSPROGS_FAKE_TIME: String(epoch) } })
+  await run('debugfs', ['-w', '-f', '-', image], {
+    input: `${commands.join('\n')}\n`,
+    env: { E2FSPROGS_FAKE_TIME: String(epoch) },
+  })
 }
 
 async function inodeCounts(image: string): Promise<{ inodes: number; free: number }> {
@@ -36,15 +41,34 @@ export interface SlotImage {
 export async function makeSlotImage(tree: string, file: string, version: string, epoch: number): Promise<SlotImage> {
   const { dataBlocks } = slotLayout()
   const usedKibibytes = Number((await run('du', ['-sk', '--apparent-size', tree])).split('\t')[0])
-  if (usedKibibytes * 1024 > dataBlocks * blockBytes * 0.95) throw new BuildFailure(`the release (${usedKibibytes} KiB) is too large for its slot`)
+  if (usedKibibytes * 1024 > dataBlocks * blockBytes * 0.95)
+    throw new BuildFailure(`the release (${usedKibibytes} KiB) is too large for its slot`)
   await run(
     'mke2fs',
     [
-      '-q', '-F', '-t', 'ext4', '-b', String(blockBytes), '-m', '0', '-L', 'haechi-root', '-U', fileSystemUuid,
+      '-q',
+      '-F',
+      '-t',
+      'ext4',
+      '-b',
+      String(blockBytes),
+      '-m',
+      '0',
+      '-L',
+      'haechi-root',
+      '-U',
+      fileSystemUuid,
       // No journal: nobody writes. The other two GRUB cannot read.
-      '-O', '^has_journal,^metadata_csum_seed,^orphan_file,^resize_inode',
-      '-E', `hash_seed=${fileSystemUuid},lazy_itable_init=0,root_owner=0:0`,
-      '-i', '32768', '-d', tree, file, String(dataBlocks),
+      '-O',
+      '^has_journal,^metadata_csum_seed,^orphan_file,^resize_inode',
+      '-E',
+      `hash_seed=${fileSystemUuid},lazy_itable_init=0,root_owner=0:0`,
+      '-i',
+      '32768',
+      '-d',
+      tree,
+      file,
+      String(dataBlocks),
     ],
     { env: { E2FSPROGS_FAKE_TIME: String(epoch) } },
   )
@@ -52,7 +76,13 @@ export async function makeSlotImage(tree: string, file: string, version: string,
   await truncate(file, slotBytes)
   const hashOffset = dataBlocks * blockBytes
   const report = await run('veritysetup', [
-    'format', file, file, `--hash-offset=${hashOffset}`, `--data-blocks=${dataBlocks}`, `--salt=${salt}`, `--uuid=${fileSystemUuid}`,
+    'format',
+    file,
+    file,
+    `--hash-offset=${hashOffset}`,
+    `--data-blocks=${dataBlocks}`,
+    `--salt=${salt}`,
+    `--uuid=${fileSystemUuid}`,
   ])
   const rootHash = /^Root hash:\s+([0-9a-f]{64})$/m.exec(report)?.[1]
   if (!rootHash) throw new BuildFailure(`veritysetup told no root hash:\n${report}`)

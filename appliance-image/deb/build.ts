@@ -6,7 +6,15 @@ import { bundlePrograms } from '../build/bundle.ts'
 import { addProduct } from '../build/product.ts'
 import { run, step } from '../build/programs.ts'
 import { currentRelease, epochOf } from '../build/release.ts'
-import { controlFile, exampleSettings, kernelSections, normalUnit, scripts, sections, settingsPath } from './contents.ts'
+import {
+  controlFile,
+  exampleSettings,
+  kernelSections,
+  normalUnit,
+  scripts,
+  sections,
+  settingsPath,
+} from './contents.ts'
 
 /** Parts of the product that only an appliance runs. */
 const applianceOnly = ['agent', 'health', 'menu', 'witness', 'first-boot/main.ts', 'deb', 'main.ts', 'README.md']
@@ -28,13 +36,20 @@ export async function buildDebianPackage(version?: string): Promise<string> {
     // The secret of the cluster lies there.
     await chmod(join(tree, 'etc/haechi'), 0o700)
     await addProduct(tree, release)
-    for (const name of applianceOnly) await rm(join(tree, 'usr/lib/haechi/appliance-image', name), { recursive: true, force: true })
-    for (const name of ['join.ts', 'contents.ts', 'container.sh']) await cp(join(imageFolder, 'deb', name), join(tree, 'usr/lib/haechi/appliance-image/deb', name), { recursive: true })
+    for (const name of applianceOnly)
+      await rm(join(tree, 'usr/lib/haechi/appliance-image', name), { recursive: true, force: true })
+    for (const name of ['join.ts', 'contents.ts', 'container.sh'])
+      await cp(join(imageFolder, 'deb', name), join(tree, 'usr/lib/haechi/appliance-image/deb', name), {
+        recursive: true,
+      })
   })
   const units = 'usr/lib/systemd/system'
-  for (const name of ['haechi.service', 'haechi-join.service', 'haechi.slice']) await put(`lib/systemd/system/${name}`, normalUnit(await ofRoot(`${units}/${name}`)))
+  for (const name of ['haechi.service', 'haechi-join.service', 'haechi.slice'])
+    await put(`lib/systemd/system/${name}`, normalUnit(await ofRoot(`${units}/${name}`)))
   // Root reads the operator's file; what founds or joins the cluster then has no rights.
-  await put('lib/systemd/system/haechi-join.service.d/settings.conf', `[Unit]
+  await put(
+    'lib/systemd/system/haechi-join.service.d/settings.conf',
+    `[Unit]
 ConditionPathExists=|${settingsPath}
 ConditionPathExists=|/var/lib/haechi/join.json
 
@@ -42,18 +57,36 @@ ConditionPathExists=|/var/lib/haechi/join.json
 ExecStartPre=+/usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.ts order
 ExecStart=
 ExecStart=/usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.ts
-`)
-  await put('usr/lib/sysctl.d/60-haechi.conf', sections(await ofRoot('usr/lib/sysctl.d/60-haechi.conf'), kernelSections))
+`,
+  )
+  await put(
+    'usr/lib/sysctl.d/60-haechi.conf',
+    sections(await ofRoot('usr/lib/sysctl.d/60-haechi.conf'), kernelSections),
+  )
   await put('usr/share/doc/haechi/haechi.yaml', exampleSettings)
-  await put('usr/share/doc/haechi/copyright', `Licence: Apache-2.0, in /usr/share/common-licenses/Apache-2.0.\nThe packages in /usr/lib/haechi/node_modules have their licences beside them.\n`)
+  await put(
+    'usr/share/doc/haechi/copyright',
+    `Licence: Apache-2.0, in /usr/share/common-licenses/Apache-2.0.\nThe packages in /usr/lib/haechi/node_modules have their licences beside them.\n`,
+  )
 
   const architecture = (await run('dpkg', ['--print-architecture'])).trim()
-  await put('DEBIAN/control', controlFile({ version: release.version, architecture, installedKilobytes: Math.ceil((await bytesBelow(tree)) / 1024) }))
+  await put(
+    'DEBIAN/control',
+    controlFile({
+      version: release.version,
+      architecture,
+      installedKilobytes: Math.ceil((await bytesBelow(tree)) / 1024),
+    }),
+  )
   for (const [name, text] of Object.entries(scripts)) await put(`DEBIAN/${name}`, text, 0o755)
   await bundlePrograms(tree)
 
   const file = join(outputFolder, `haechi_${release.version.replace('-', '~')}_${architecture}.deb`)
-  await step('package', () => run('dpkg-deb', ['--root-owner-group', '-Zxz', '-z3', '--build', tree, file], { env: { SOURCE_DATE_EPOCH: String(epochOf(release)) } }))
+  await step('package', () =>
+    run('dpkg-deb', ['--root-owner-group', '-Zxz', '-z3', '--build', tree, file], {
+      env: { SOURCE_DATE_EPOCH: String(epochOf(release)) },
+    }),
+  )
   await rm(tree, { recursive: true, force: true })
   return file
 }

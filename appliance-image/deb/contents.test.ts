@@ -23,7 +23,10 @@ test('only kernel settings that a load balancer needs are taken', (t) => {
 })
 
 test('a version that is no release yet comes before it', (t) => {
-  t.regex(controlFile({ version: '1.2.0-rc.1', architecture: 'amd64', installedKilobytes: 1 }), /^Version: 1\.2\.0~rc\.1$/m)
+  t.regex(
+    controlFile({ version: '1.2.0-rc.1', architecture: 'amd64', installedKilobytes: 1 }),
+    /^Version: 1\.2\.0~rc\.1$/m,
+  )
 })
 
 test('the example lacks only what must not be the same everywhere', (t) => {

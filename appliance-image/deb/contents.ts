@@ -9,7 +9,8 @@ export const dataDirectory = '/var/lib/haechi'
 export const settingsPath = '/etc/haechi/haechi.yaml'
 
 /** Units that only an appliance has. */
-const applianceUnits = /\b(?:haechi-(?:first-boot|firewall|agent|console|health|menu@?\w*|watchdog)\.(?:service|socket))\b ?/g
+const applianceUnits =
+  /\b(?:haechi-(?:first-boot|firewall|agent|console|health|menu@?\w*|watchdog)\.(?:service|socket))\b ?/g
 
 /** A unit of the appliance for a normal machine. */
 export function normalUnit(text: string): string {

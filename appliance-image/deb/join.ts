@@ -25,7 +25,17 @@ async function order(): Promise<void> {
   }
   const { settings } = read
   // Where nothing is said, the first card with an address counts.
-  const card = Object.entries(networkInterfaces()).find(([, addresses]) => addresses?.some(({ internal }) => !internal))?.[0] ?? 'eth0'
+  const card =
+    Object.entries(networkInterfaces()).find(([, addresses]) => addresses?.some(({ internal }) => !internal))?.[0] ??
+    'eth0'
   const { cluster = {} } = settings
-  await writeOrder({ name: settings.hostname ?? hostname().split('.')[0]!.toLowerCase(), card, cluster, ...(cluster.ownAddress === undefined ? {} : { ownAddress: cluster.ownAddress }) }, dataDirectory)
+  await writeOrder(
+    {
+      name: settings.hostname ?? hostname().split('.')[0]!.toLowerCase(),
+      card,
+      cluster,
+      ...(cluster.ownAddress === undefined ? {} : { ownAddress: cluster.ownAddress }),
+    },
+    dataDirectory,
+  )
 }

@@ -39,7 +39,11 @@ if [ -e /var/lib/haechi ] || [ -e /usr/lib/haechi ]; then echo "something is lef
 /** The build machine's own sources, for another release of Debian. */
 async function sourcesFor(suite: Suite, folder: string): Promise<string[]> {
   const files: string[] = []
-  for await (const file of glob(['/etc/apt/sources.list', '/etc/apt/sources.list.d/*.list', '/etc/apt/sources.list.d/*.sources'])) {
+  for await (const file of glob([
+    '/etc/apt/sources.list',
+    '/etc/apt/sources.list.d/*.list',
+    '/etc/apt/sources.list.d/*.sources',
+  ])) {
     const text = await readFile(file, 'utf8')
     if (!/^[^#]*\b(?:bookworm|trixie)\b/m.test(text) || !text.includes('debian')) continue
     const copy = join(folder, `${files.length}-${file.split('/').at(-1)}`)
@@ -57,14 +61,22 @@ export async function tryPackage(file: string, suite: Suite): Promise<string> {
   try {
     await step(`Debian ${suite} with the package`, async () =>
       run('mmdebstrap', [
-        '--mode=root', '--variant=minbase', '--format=directory', '--include=systemd',
+        '--mode=root',
+        '--variant=minbase',
+        '--format=directory',
+        '--include=systemd',
         `--customize-hook=cp '${file}' "$1/haechi.deb"`,
         '--customize-hook=chroot "$1" apt-get install -y --no-install-recommends /haechi.deb',
-        suite, root, ...(await sourcesFor(suite, folder)),
-      ]))
+        suite,
+        root,
+        ...(await sourcesFor(suite, folder)),
+      ]),
+    )
     await writeFile(join(root, 'try.sh'), inside)
     const prepare = `ip link set lo up; mount -t proc proc '${root}/proc'; mount --bind /dev '${root}/dev'; exec chroot '${root}' sh /try.sh`
-    return await step(`a node on ${suite}`, () => run('unshare', ['--mount', '--net', '--pid', '--fork', '--kill-child', 'sh', '-ec', prepare]))
+    return await step(`a node on ${suite}`, () =>
+      run('unshare', ['--mount', '--net', '--pid', '--fork', '--kill-child', 'sh', '-ec', prepare]),
+    )
   } finally {
     await rm(folder, { recursive: true, force: true })
   }

@@ -17,16 +17,23 @@ async function machine() {
   const [directory, settingsPath] = [join(root, 'haechi'), join(root, 'appliance/settings.json')]
   const applied: Settings[] = []
   return {
-    root, directory, settingsPath, applied,
+    root,
+    directory,
+    settingsPath,
+    applied,
     /** One start with this haechi.yaml in the drive; gives what the screen says. */
     async start(yaml?: string): Promise<string> {
       const said: string[] = []
       await boot({
-        directory, settingsPath,
+        directory,
+        settingsPath,
         grow: async () => undefined,
         dataLostFile: join(root, 'data-lost'),
         say: (line) => said.push(line),
-        find: async () => (yaml === undefined ? undefined : { device: '/dev/sr0', seed: readSeed('', { 'haechi.yaml': yaml })!, text: yaml }),
+        find: async () =>
+          yaml === undefined
+            ? undefined
+            : { device: '/dev/sr0', seed: readSeed('', { 'haechi.yaml': yaml })!, text: yaml },
         apply: async (settings) => {
           applied.push(settings)
           return { cards: [{ number: 1, name: 'card1', mac: '52:54:00:00:00:01', place: '' }], problems: [] }
@@ -64,7 +71,12 @@ test('a seed is taken once, and what lets others join is in no settings', async 
   await using fake = await machine()
   const yaml = `hostname: node1\nnetwork: { cards: [{ card: 1, addresses: [10.0.0.11/24] }] }\ncluster: { create: { secret: "${secret}" } }`
   t.is(await fake.start(yaml), 'Settings taken from haechi.yaml on /dev/sr0.')
-  t.deepEqual(readOrder(fake.directory), { name: 'node1', card: 'card1', cluster: { create: { secret } }, ownAddress: '10.0.0.11' })
+  t.deepEqual(readOrder(fake.directory), {
+    name: 'node1',
+    card: 'card1',
+    cluster: { create: { secret } },
+    ownAddress: '10.0.0.11',
+  })
   t.false((await readFile(fake.settingsPath, 'utf8')).includes(secret))
   t.is(await fake.start(yaml), '', 'the second start keeps to what there is')
   t.deepEqual(readOrder(fake.directory)?.cluster, { create: { secret } })
@@ -100,7 +112,10 @@ test('bug: a factory reset that could not erase everything did so later, when th
   t.regex(await fake.start('hostname: node1'), /^the factory reset could not erase everything\. Nothing is served\./)
   t.regex(readOrder(fake.directory)?.fault ?? '', /factory reset/)
   t.is(await loadSettings(fake.settingsPath), undefined)
-  t.true((await readFile(join(fake.root, 'data-lost'), 'utf8')).length > 0, 'for the menu, the agent and the health gate')
+  t.true(
+    (await readFile(join(fake.root, 'data-lost'), 'utf8')).length > 0,
+    'for the menu, the agent and the health gate',
+  )
 })
 
 test('damaged settings are put aside, and a log without identity is left alone', async (t) => {
@@ -121,7 +136,15 @@ test('seeds are looked for on every disk but the own one, and each volume is let
   const sys = join(root, 'sys')
   await mkdir(join(sys, 'class/block'), { recursive: true })
   await mkdir(join(sys, 'dev/block'), { recursive: true })
-  for (const [name, path, size] of [['vda', 'vda', 9], ['vda3', 'vda/vda3', 9], ['sr0', 'sr0', 9], ['sr1', 'sr1', 0], ['sdb', 'sdb', 9], ['sdb1', 'sdb/sdb1', 9], ['loop0', 'loop0', 9]] as const) {
+  for (const [name, path, size] of [
+    ['vda', 'vda', 9],
+    ['vda3', 'vda/vda3', 9],
+    ['sr0', 'sr0', 9],
+    ['sr1', 'sr1', 0],
+    ['sdb', 'sdb', 9],
+    ['sdb1', 'sdb/sdb1', 9],
+    ['loop0', 'loop0', 9],
+  ] as const) {
     const at = join(sys, 'devices', path)
     await mkdir(at, { recursive: true })
     await writeFile(join(at, 'size'), `${size}\n`)
@@ -138,13 +161,23 @@ test('seeds are looked for on every disk but the own one, and each volume is let
       if (device === '/dev/sdb') throw new Error('nothing known')
       return device === '/dev/sr0' ? 'LABEL=cidata\nTYPE=iso9660\n' : 'LABEL=STICK\nTYPE=vfat\n'
     }
-    if (program === 'mount') await writeFile(join(mountPoint, argv[5] === '/dev/sr0' ? 'user-data' : 'haechi.yaml'), 'hostname: node1')
+    if (program === 'mount')
+      await writeFile(join(mountPoint, argv[5] === '/dev/sr0' ? 'user-data' : 'haechi.yaml'), 'hostname: node1')
     else for (const name of ['user-data', 'haechi.yaml']) await rm(join(mountPoint, name), { force: true })
     return ''
   }
   const found = await findSeed({ sys, run, mountPoint, ownDevice: '253:3' })
   t.like(found, { device: '/dev/sdb1', seed: { ok: true, file: 'haechi.yaml' } })
-  t.deepEqual(commands, ['udevadm --timeout=50', 'blkid /dev/sdb', 'blkid /dev/sdb1', 'mount /seed', 'umount /seed', 'blkid /dev/sr0', 'mount /seed', 'umount /seed'])
+  t.deepEqual(commands, [
+    'udevadm --timeout=50',
+    'blkid /dev/sdb',
+    'blkid /dev/sdb1',
+    'mount /seed',
+    'umount /seed',
+    'blkid /dev/sr0',
+    'mount /seed',
+    'umount /seed',
+  ])
 })
 
 test('the data partition grows when the disk has room behind it, and only then', async (t) => {
@@ -168,7 +201,10 @@ test('the data partition grows when the disk has room behind it, and only then',
   t.is(await growData({ sys: root, run, device: '253:5' }), undefined)
   t.deepEqual(commands.splice(0), ['resize2fs /dev/vda5'], 'what a power cut may have left')
   await write('size', 41_943_040)
-  t.is(await growData({ sys: root, run, device: '253:5' }), 'The data partition has grown with the disk, from 1.6 to 17.9 GiB.')
+  t.is(
+    await growData({ sys: root, run, device: '253:5' }),
+    'The data partition has grown with the disk, from 1.6 to 17.9 GiB.',
+  )
   t.deepEqual(commands, [
     'sfdisk --lock=yes --force --no-reread --relocate gpt-bak-std /dev/vda',
     'sfdisk --lock=yes --force --no-reread --partno 5 /dev/vda < , +',

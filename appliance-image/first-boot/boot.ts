@@ -30,11 +30,22 @@ export interface BootOptions {
 }
 
 export async function boot(options: BootOptions = {}): Promise<void> {
-  const { settingsPath = settingsFile, directory = nodeDirectory, say = console.log, find = findSeed, apply = (settings) => applySettings(settings, { isStarting: true }), grow = growData, dataLostFile = '/run/haechi/data-lost' } = options
+  const {
+    settingsPath = settingsFile,
+    directory = nodeDirectory,
+    say = console.log,
+    find = findSeed,
+    apply = (settings) => applySettings(settings, { isStarting: true }),
+    grow = growData,
+    dataLostFile = '/run/haechi/data-lost',
+  } = options
   if (!existsSync(dataLostFile) && existsSync(join(dirname(settingsPath), resetMarker))) {
     // What is set up now would be erased with the next start, which tries again.
     await mkdir(dirname(dataLostFile), { recursive: true })
-    await writeFile(dataLostFile, 'the factory reset could not erase everything. Nothing is served. Restart the machine to go on with it, or reset it once more: then the data partition gets a new file system.\n')
+    await writeFile(
+      dataLostFile,
+      'the factory reset could not erase everything. Nothing is served. Restart the machine to go on with it, or reset it once more: then the data partition gets a new file system.\n',
+    )
   }
   if (existsSync(dataLostFile)) {
     // Neither a new cluster nor another member of the old one: whoever mends the disk finds this machine as it was.
@@ -42,7 +53,9 @@ export async function boot(options: BootOptions = {}): Promise<void> {
     say(text)
     const settings = { ...defaults(), hostname: newName() }
     const { cards } = await apply(settings)
-    return writeOrder({ ...orderOf(settings, {}, cards), fault: text }, directory).catch((error: Error) => say(error.message))
+    return writeOrder({ ...orderOf(settings, {}, cards), fault: text }, directory).catch((error: Error) =>
+      say(error.message),
+    )
   }
   // An image is small; the disk that it was written to is not.
   const grown = await grow().catch((error: Error) => `The data partition keeps its size: ${error.message}`)
@@ -78,7 +91,9 @@ export async function boot(options: BootOptions = {}): Promise<void> {
         say(`The seed on ${device} has a fault, and nothing of it was taken:`)
         for (const problem of seed.problems.slice(0, 20)) say(`  ${problem}`)
         fault = `The seed on ${device} has a fault: ${seed.problems[0]}. Correct it and restart the machine; or remove it and restart, to set the machine up by hand.`
-        say('Correct it and restart the machine. Until then it has DHCP on the first network card and belongs to no cluster.')
+        say(
+          'Correct it and restart the machine. Until then it has DHCP on the first network card and belongs to no cluster.',
+        )
       }
     }
   }
@@ -112,7 +127,9 @@ function byNumber(settings: Settings, found: readonly NumberedCard[]): Settings 
     return known === undefined ? card : { card: known.number, ...rest }
   })
   const isClear = new Set(cards.map(({ card, mac }) => card ?? mac)).size === cards.length
-  return isClear && cards.some((card, index) => card !== settings.network.cards[index]) ? { ...settings, network: { ...settings.network, cards } } : settings
+  return isClear && cards.some((card, index) => card !== settings.network.cards[index])
+    ? { ...settings, network: { ...settings.network, cards } }
+    : settings
 }
 
 function defaults(): Settings {

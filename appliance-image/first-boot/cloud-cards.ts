@@ -5,7 +5,12 @@
 import { familyOf, kindOf, readAddress } from '../../node/config/address.ts'
 import { addressBytes, contains, readNetwork } from '../../node/config/cidr.ts'
 import {
-  defaultRoute, isDefaultRoute, isHostName, isNeighbour, isRouterChecked, withoutFinalDot,
+  defaultRoute,
+  isDefaultRoute,
+  isHostName,
+  isNeighbour,
+  isRouterChecked,
+  withoutFinalDot,
 } from '../settings/rules.ts'
 import { maxListedServers } from '../settings/schema.ts'
 
@@ -110,14 +115,21 @@ export function withPrefix(address: unknown, mask: unknown): string {
   if (text.includes('/') || isAbsent(mask)) return text
   if (/^\d{1,3}$/.test(String(mask))) return `${text}/${String(mask)}`
   const read = readAddress(String(mask))
-  const bits = read.ok ? addressBytes(read.address)!.map((byte) => byte.toString(2).padStart(8, '0')).join('') : ''
+  const bits = read.ok
+    ? addressBytes(read.address)!
+        .map((byte) => byte.toString(2).padStart(8, '0'))
+        .join('')
+    : ''
   if (!read.ok || !/^1*0*$/.test(bits)) throw new NetworkFault(`${String(mask)} is no netmask`)
   return `${text}/${bits.replaceAll('0', '').length}`
 }
 
 /** The distinct values that are usable, as many as the settings take. Each of the others gets a notice. */
 export function usableValues(
-  what: string, values: readonly string[], isUsable: (value: string) => boolean, notices: string[],
+  what: string,
+  values: readonly string[],
+  isUsable: (value: string) => boolean,
+  notices: string[],
 ): string[] {
   const distinct = [...new Set(values)]
   const [usable, invalid] = [distinct.filter(isUsable), distinct.filter((value) => !isUsable(value))]
@@ -134,11 +146,18 @@ const nameOf = ({ fields }: DraftCard): string => `card ${String(fields['card'] 
 function finishNetwork(draft: Draft): CloudNetwork {
   const gateways = [chooseGateway(draft, 4), chooseGateway(draft, 6)]
   // Proxmox passes on the search line of its host, where "." means no domain.
-  const domains = draft.search.flatMap((text) => text.split(/[\s,]+/)).map(withoutFinalDot).filter(Boolean)
+  const domains = draft.search
+    .flatMap((text) => text.split(/[\s,]+/))
+    .map(withoutFinalDot)
+    .filter(Boolean)
   const servers = draft.dns.flatMap((text) => text.split(/[\s,]+/)).filter(Boolean)
   return {
     cards: draft.cards.map((card) =>
-      finishCard(card, card.routes.filter((route) => !isDefaultRoute(route.to) || gateways.includes(route)))),
+      finishCard(
+        card,
+        card.routes.filter((route) => !isDefaultRoute(route.to) || gateways.includes(route)),
+      ),
+    ),
     dns: usableValues('DNS servers', servers, (server) => readAddress(server).ok, draft.notices),
     search: usableValues('search domains', domains, isHostName, draft.notices),
   }

@@ -3,8 +3,16 @@
  * older OpenStack, and NoCloud allows it in meta-data. Pure.
  */
 import {
-  addCard, addGateway, type CloudNetworkResult, type Draft, type DraftCard, NetworkFault, readNetworkWith, setAutomatic,
-  setMtu, withPrefix,
+  addCard,
+  addGateway,
+  type CloudNetworkResult,
+  type Draft,
+  type DraftCard,
+  NetworkFault,
+  readNetworkWith,
+  setAutomatic,
+  setMtu,
+  withPrefix,
 } from './cloud-cards.ts'
 
 interface Stanza {
@@ -58,7 +66,10 @@ function addStanza(draft: Draft, card: DraftCard, { name, family, method, option
 function stanzasOf(text: string, { notices }: Draft): Stanza[] {
   const stanzas: Stanza[] = []
   for (const line of text.replaceAll(/\\\r?\n/g, ' ').split(/[\r\n]+/)) {
-    const [word = '', ...values] = line.replace(/(?:^|\s)#.*/, '').trim().split(/\s+/)
+    const [word = '', ...values] = line
+      .replace(/(?:^|\s)#.*/, '')
+      .trim()
+      .split(/\s+/)
     if (word === '' || word === 'auto' || word.startsWith('allow-')) continue
     if (word === 'iface') {
       const [name = '', family = '', method] = values

@@ -4,8 +4,21 @@
  */
 import { isNeighbour } from '../settings/rules.ts'
 import {
-  addCard, addGateway, addressOf, addRoute, type CloudNetworkResult, type Draft, type DraftCard, type Fields, isAbsent,
-  NetworkFault, readNetworkWith, setAutomatic, setMtu, shown, withPrefix,
+  addCard,
+  addGateway,
+  addressOf,
+  addRoute,
+  type CloudNetworkResult,
+  type Draft,
+  type DraftCard,
+  type Fields,
+  isAbsent,
+  NetworkFault,
+  readNetworkWith,
+  setAutomatic,
+  setMtu,
+  shown,
+  withPrefix,
 } from './cloud-cards.ts'
 
 /** `value`: the parsed network-config. */
@@ -29,7 +42,11 @@ export function readOpenStackNetwork(value: unknown): CloudNetworkResult {
   return readNetworkWith((draft) => {
     const { links, networks, services } = fieldsOf(value)
     const addServers = (list: unknown): void => {
-      draft.dns.push(...objectsOf(list).filter(({ type }) => type === 'dns').map(({ address }) => String(address)))
+      draft.dns.push(
+        ...objectsOf(list)
+          .filter(({ type }) => type === 'dns')
+          .map(({ address }) => String(address)),
+      )
     }
     addServers(services)
     const cards = new Map<unknown, DraftCard>()
@@ -100,8 +117,20 @@ function addSubnet(draft: Draft, card: DraftCard, subnet: Fields): void {
 
 /** Keys of an entry of `ethernets` that are used, or make no difference here. */
 const ethernetKeys: ReadonlySet<string> = new Set([
-  'match', 'macaddress', 'mtu', 'dhcp4', 'dhcp6', 'accept-ra', 'addresses', 'gateway4', 'gateway6', 'routes',
-  'nameservers', 'set-name', 'optional', 'renderer',
+  'match',
+  'macaddress',
+  'mtu',
+  'dhcp4',
+  'dhcp6',
+  'accept-ra',
+  'addresses',
+  'gateway4',
+  'gateway6',
+  'routes',
+  'nameservers',
+  'set-name',
+  'optional',
+  'renderer',
 ])
 
 function versionTwo(draft: Draft, config: Fields): void {
@@ -118,8 +147,11 @@ function versionTwo(draft: Draft, config: Fields): void {
     if (isOn(entry['dhcp4'], 'dhcp4')) setAutomatic(card, 4)
     if (isOn(entry['dhcp6'], 'dhcp6')) setAutomatic(card, 6)
     // An address with a label or a lifetime is the key of an object.
-    card.addresses.push(...listOf(entry['addresses']).flatMap((address) =>
-      (typeof address === 'object' ? Object.keys(fieldsOf(address)) : [String(address)])))
+    card.addresses.push(
+      ...listOf(entry['addresses']).flatMap((address) =>
+        typeof address === 'object' ? Object.keys(fieldsOf(address)) : [String(address)],
+      ),
+    )
     for (const key of ['gateway4', 'gateway6']) addGateway(card, entry[key])
     for (const route of objectsOf(entry['routes'])) {
       const { to, via, type = 'unicast', table = 254, metric } = route

@@ -24,14 +24,18 @@ const networkConfig = (text: string) => accepted('cidata', { 'network-config': t
 const ethernets = (entries: string) => networkConfig(`version: 2\nethernets: { ${entries} }`)
 const subnet = (fields: string, more = '') =>
   networkConfig(`version: 1\nconfig: [{ type: physical, name: eth0, subnets: [{ type: static, ${fields} }] }, ${more}]`)
-const openStack = (...networks: object[]) => accepted('config-2', {
-  'openstack/latest/network_data.json': JSON.stringify({
-    links: macs.map((mac, index) => ({ id: `tap${index}`, type: 'ovs', ethernet_mac_address: mac, mtu: null })),
-    networks,
-  }),
-})
+const openStack = (...networks: object[]) =>
+  accepted('config-2', {
+    'openstack/latest/network_data.json': JSON.stringify({
+      links: macs.map((mac, index) => ({ id: `tap${index}`, type: 'ovs', ethernet_mac_address: mac, mtu: null })),
+      networks,
+    }),
+  })
 const port = (index: number, ...routes: object[]) => ({
-  link: `tap${index}`, type: 'ipv4', ip_address: `10.0.${index}.11`, netmask: '255.255.255.0',
+  link: `tap${index}`,
+  type: 'ipv4',
+  ip_address: `10.0.${index}.11`,
+  netmask: '255.255.255.0',
   routes: [{ network: '0.0.0.0', netmask: '0.0.0.0', gateway: `10.0.${index}.1` }, ...routes],
 })
 const proxmoxMeta = { 'openstack/latest/meta_data.json': '{ "network_config": { "content_path": "/content/0000" } }' }
@@ -56,25 +60,34 @@ test('OpenStack: a DHCP network that lists its gateway and its own DNS server', 
 
 test('two ports with a gateway each: the first is used, and a notice names the other', (t) => {
   const { cards, notices } = openStack(port(0), port(1))
-  t.deepEqual(cards.map(({ gateway, addresses }) => [gateway, ...addresses]), [
-    ['10.0.0.1', '10.0.0.11/24'], [undefined, '10.0.1.11/24'],
+  t.deepEqual(
+    cards.map(({ gateway, addresses }) => [gateway, ...addresses]),
+    [
+      ['10.0.0.1', '10.0.0.11/24'],
+      [undefined, '10.0.1.11/24'],
+    ],
+  )
+  t.deepEqual(notices, [
+    `openstack/latest/network_data.json: the default route via 10.0.1.1 on card ${macs[1]}` +
+      ` was skipped: 10.0.0.1 on card ${macs[0]} is used`,
   ])
-  t.deepEqual(notices, [`openstack/latest/network_data.json: the default route via 10.0.1.1 on card ${macs[1]}`
-    + ` was skipped: 10.0.0.1 on card ${macs[0]} is used`])
 })
 
 for (const lesser of ['metric: 200', 'table: 101']) {
   test(`two ports with a gateway each: the one with ${lesser} is skipped`, (t) => {
     const { cards } = ethernets(`a: { addresses: [10.0.0.11/24], routes: [{ to: default, via: 10.0.0.1, ${lesser} }] },
       b: { addresses: [10.0.1.11/24], routes: [{ to: 0.0.0.0/0, via: 10.0.1.1, metric: 100 }] }`)
-    t.deepEqual(cards.map(({ gateway }) => gateway), [undefined, '10.0.1.1'])
+    t.deepEqual(
+      cards.map(({ gateway }) => gateway),
+      [undefined, '10.0.1.1'],
+    )
   })
 }
 
 const hostAddress = {
   'network-config 1': () => subnet('address: 192.0.2.7, netmask: 255.255.255.255, gateway: 10.0.0.1'),
   'network-config 2': () => ethernets('a: { addresses: [192.0.2.7/32], gateway4: 10.0.0.1 }'),
-  'configdrive2': () => proxmox('iface eth0 inet static\n address 192.0.2.7/32\n gateway 10.0.0.1'),
+  configdrive2: () => proxmox('iface eth0 inet static\n address 192.0.2.7/32\n gateway 10.0.0.1'),
   'haechi.yaml': () => userData('network: { cards: [{ card: 1, addresses: [192.0.2.7/32], gateway: 10.0.0.1 }] }'),
 }
 for (const [format, read] of Object.entries(hostAddress)) {
@@ -116,9 +129,15 @@ test('a route via 0.0.0.0 has no router', (t) => {
 })
 
 test('a route entry of version 1 goes to the card that reaches its gateway', (t) => {
-  const { cards } = subnet('address: 10.0.0.11/24', `{ type: route, destination: 10.9.0.0/16, gateway: 10.0.1.2 },
-    { type: physical, subnets: [{ type: static, address: 10.0.1.11/24 }] }`)
-  t.deepEqual(cards.map(({ routes }) => routes), [[], [{ to: '10.9.0.0/16', via: '10.0.1.2' }]])
+  const { cards } = subnet(
+    'address: 10.0.0.11/24',
+    `{ type: route, destination: 10.9.0.0/16, gateway: 10.0.1.2 },
+    { type: physical, subnets: [{ type: static, address: 10.0.1.11/24 }] }`,
+  )
+  t.deepEqual(
+    cards.map(({ routes }) => routes),
+    [[], [{ to: '10.9.0.0/16', via: '10.0.1.2' }]],
+  )
 })
 
 test('netplan options without an equivalent get a notice', (t) => {
@@ -155,7 +174,10 @@ test('#cloud-config behind a byte order mark or a blank line', (t) => {
 test('network: {config: disabled} leaves the default network, with a notice', (t) => {
   const text = 'network: { config: disabled }'
   const seeds = [
-    networkConfig(text), networkConfig('config: disabled'), userData(text), userData(`#cloud-config\n${text}`),
+    networkConfig(text),
+    networkConfig('config: disabled'),
+    userData(text),
+    userData(`#cloud-config\n${text}`),
   ]
   for (const { named, notices } of seeds) t.deepEqual([named, notices.length], [[], 1])
 })

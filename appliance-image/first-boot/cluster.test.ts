@@ -25,7 +25,9 @@ async function freePort(): Promise<number> {
     const server = createServer()
     const port = await new Promise<number>((resolve) => {
       server.once('error', () => resolve(0))
-      server.listen({ port: 22_000 + randomInt(10_000), host: '127.0.0.1', exclusive: true }, () => resolve((server.address() as AddressInfo).port))
+      server.listen({ port: 22_000 + randomInt(10_000), host: '127.0.0.1', exclusive: true }, () =>
+        resolve((server.address() as AddressInfo).port),
+      )
     })
     if (port === 0) continue
     await new Promise((resolve) => server.close(resolve))
@@ -35,7 +37,11 @@ async function freePort(): Promise<number> {
 
 async function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
   const started = performance.now()
-  while (!(await Promise.resolve().then(holds).catch(() => false))) {
+  while (
+    !(await Promise.resolve()
+      .then(holds)
+      .catch(() => false))
+  ) {
     if (performance.now() - started > 200_000) throw new Error(`${what} did not happen`)
     await sleep(50)
   }
@@ -45,53 +51,102 @@ test('a node and a witness find the first node by the secret of their seeds, in 
   const root = await mkdtemp(join(tmpdir(), 'haechi-join-'))
   const nodes: ChildProcess[] = []
   t.teardown(async () => {
-    await Promise.all(nodes.map((node) => new Promise((resolve) => {
-      if (node.exitCode !== null) return resolve(undefined)
-      node.once('exit', resolve)
-      node.kill('SIGKILL')
-    })))
+    await Promise.all(
+      nodes.map(
+        (node) =>
+          new Promise((resolve) => {
+            if (node.exitCode !== null) return resolve(undefined)
+            node.once('exit', resolve)
+            node.kill('SIGKILL')
+          }),
+      ),
+    )
     await rm(root, { recursive: true, force: true, maxRetries: 5 })
   })
   const ports = new Map<string, { node: number; api: number }>()
-  for (const name of ['node1', 'node2', 'witness', 'stranger']) ports.set(name, { node: await freePort(), api: await freePort() })
+  for (const name of ['node1', 'node2', 'witness', 'stranger'])
+    ports.set(name, { node: await freePort(), api: await freePort() })
   const said = new Map<string, string[]>()
   const begin = async (name: string, cluster: Order['cluster'], signal?: AbortSignal) => {
     const directory = join(root, name)
     await writeOrder({ name, card: 'card1', ownAddress: '127.0.0.1', cluster }, directory)
     said.set(name, [])
-    await foundOrJoin({ directory, ports: ports.get(name)!, pauseMs: 200, say: (line) => said.get(name)!.push(line), ...(signal === undefined ? {} : { signal }) })
+    await foundOrJoin({
+      directory,
+      ports: ports.get(name)!,
+      pauseMs: 200,
+      say: (line) => said.get(name)!.push(line),
+      ...(signal === undefined ? {} : { signal }),
+    })
   }
   const first = `127.0.0.1:${ports.get('node1')!.api}`
 
   const joining = begin('witness', { join: { address: first, secret, role: 'witness' } })
-  await until('the witness says what it waits for', () => /Waiting for the first node: 127\.0\.0\.1:\d+ does not answer yet/.test(readFileSync(join(root, 'witness/join-status'), 'utf8')))
+  await until('the witness says what it waits for', () =>
+    /Waiting for the first node: 127\.0\.0\.1:\d+ does not answer yet/.test(
+      readFileSync(join(root, 'witness/join-status'), 'utf8'),
+    ),
+  )
   await begin('node1', { create: { secret, password: 'a password from the seed' } })
   t.false(existsSync(join(root, 'node1/first-password.json')), 'it is known already')
   t.is(readOrder(join(root, 'node1')), undefined)
   const start = (name: string) => {
-    const child = spawn(process.execPath, [main, 'start', '--dir', join(root, name), ...(name === 'witness' ? [] : ['--workers', '1']), '--stop-on-stdin-end'], { stdio: ['pipe', 'ignore', 'ignore'] })
+    const child = spawn(
+      process.execPath,
+      [
+        main,
+        'start',
+        '--dir',
+        join(root, name),
+        ...(name === 'witness' ? [] : ['--workers', '1']),
+        '--stop-on-stdin-end',
+      ],
+      { stdio: ['pipe', 'ignore', 'ignore'] },
+    )
     nodes.push(child)
   }
   start('node1')
   await joining
   start('witness')
   // The power goes when the cluster has taken it in, and before it has stored anything.
-  const { body: token } = await request({ socketPath: join(root, 'node1/api.sock') }, { method: 'POST', path: '/api/v1/nodes/tokens', headers: {}, body: { role: 'node' } })
+  const { body: token } = await request(
+    { socketPath: join(root, 'node1/api.sock') },
+    { method: 'POST', path: '/api/v1/nodes/tokens', headers: {}, body: { role: 'node' } },
+  )
   const { node, api } = ports.get('node2')!
-  await joinCluster({ directory: join(root, 'lost'), id: 'node2', role: 'node', address: `127.0.0.1:${node}`, apiAddress: `127.0.0.1:${api}`, token: (token as JoinToken).token, commandLevel })
+  await joinCluster({
+    directory: join(root, 'lost'),
+    id: 'node2',
+    role: 'node',
+    address: `127.0.0.1:${node}`,
+    apiAddress: `127.0.0.1:${api}`,
+    token: (token as JoinToken).token,
+    commandLevel,
+  })
   await begin('node2', { join: { address: first, secret, role: 'node' } })
   t.true(said.get('node2')!.some((line) => /taken in at this address a moment ago/.test(line)))
   start('node2')
   t.false(existsSync(join(root, 'node2/join-status')))
   await until('all three vote', async () => {
-    const { body } = await request({ socketPath: join(root, 'node1/api.sock') }, { method: 'GET', path: '/api/v1/status', headers: {} })
+    const { body } = await request(
+      { socketPath: join(root, 'node1/api.sock') },
+      { method: 'GET', path: '/api/v1/status', headers: {} },
+    )
     const { nodes: members } = body as ClusterOverview
-    return members.filter(({ voter }) => voter).map(({ id }) => id).sort().join() === 'node1,node2,witness'
+    return (
+      members
+        .filter(({ voter }) => voter)
+        .map(({ id }) => id)
+        .sort()
+        .join() === 'node1,node2,witness'
+    )
   })
 
   const stop = new AbortController()
   const refused = begin('stranger', { join: { address: first, secret: `${secret}0`, role: 'node' } }, stop.signal)
-  await until('the stranger is refused', () => said.get('stranger')!.some((line) => /says: The secret of this machine is not that of the cluster/.test(line)))
+  await until('the stranger is refused', () =>
+    said.get('stranger')!.some((line) => /says: The secret of this machine is not that of the cluster/.test(line)),
+  )
   stop.abort()
   await t.throwsAsync(refused)
   t.false(existsSync(join(root, 'stranger/identity.json')))
@@ -135,11 +190,18 @@ test('bug: a first node that was reset with its seed still there founded a secon
   const old = createServer((socket) => socket.destroy())
   await new Promise<void>((resolve) => old.listen(0, '127.0.0.1', resolve))
   const { port } = old.address() as AddressInfo
-  const configuration = { haechi: 1, vips: [{ name: 'front', address: '127.0.0.1' }], pools: [], listeners: [{ name: 'web', vip: 'front', port }] } as unknown as ConfigurationDocument
+  const configuration = {
+    haechi: 1,
+    vips: [{ name: 'front', address: '127.0.0.1' }],
+    pools: [],
+    listeners: [{ name: 'web', vip: 'front', port }],
+  } as unknown as ConfigurationDocument
   await writeOrder({ name: 'node1', card: 'lo', ownAddress: '127.0.0.1', cluster: { create: { configuration } } }, root)
   const stop = new AbortController()
   const founding = foundOrJoin({ directory: root, say: () => undefined, pauseMs: 20, signal: stop.signal })
-  await until('it waits', () => readFileSync(join(root, 'join-status'), 'utf8').startsWith('Somebody answers at 127.0.0.1 already'))
+  await until('it waits', () =>
+    readFileSync(join(root, 'join-status'), 'utf8').startsWith('Somebody answers at 127.0.0.1 already'),
+  )
   t.false(existsSync(join(root, 'identity.json')))
   stop.abort()
   await t.throwsAsync(founding)
@@ -152,7 +214,9 @@ test('bug: with a mistyped address of its own a node was founded that nobody cou
   await writeOrder({ name: 'node1', card: 'lo', ownAddress: '192.0.2.77', cluster: {} }, root)
   const stop = new AbortController()
   const founding = foundOrJoin({ directory: root, say: () => undefined, pauseMs: 20, signal: stop.signal })
-  await until('it waits', () => readFileSync(join(root, 'join-status'), 'utf8').startsWith('Waiting for the address 192.0.2.77'))
+  await until('it waits', () =>
+    readFileSync(join(root, 'join-status'), 'utf8').startsWith('Waiting for the address 192.0.2.77'),
+  )
   stop.abort()
   await t.throwsAsync(founding)
 })

@@ -50,7 +50,9 @@ export async function foundOrJoin(options: ClusterOptions = {}): Promise<void> {
   while (!existsSync(join(directory, 'identity.json'))) {
     signal?.throwIfAborted()
     // A full disk, for one: whoever stands at the screen has to learn it.
-    const waitingFor = await attempt.make().catch((error: Error) => `This machine could not make its node: ${error.message}. It tries again.`)
+    const waitingFor = await attempt
+      .make()
+      .catch((error: Error) => `This machine could not make its node: ${error.message}. It tries again.`)
     if (waitingFor === undefined) break
     if (waitingFor !== said) {
       say(waitingFor)
@@ -73,7 +75,10 @@ class Attempt {
   #readySinceMs: number | undefined
   #asked: { readonly request: SecretRequest; readonly atMs: number } | undefined
 
-  constructor(directory: string, { ports = { node: nodePort, api: apiPort }, clockFile, clockMs = 20_000 }: ClusterOptions) {
+  constructor(
+    directory: string,
+    { ports = { node: nodePort, api: apiPort }, clockFile, clockMs = 20_000 }: ClusterOptions,
+  ) {
     this.#directory = directory
     this.#ports = ports
     this.#clockFile = clockFile
@@ -84,12 +89,15 @@ class Attempt {
   async make(): Promise<string | undefined> {
     // Read each time: an operator may have changed it.
     const order = readOrder(this.#directory)
-    if (order === undefined) return 'The data of this node is damaged (identity.json is missing). Remove the node from the cluster, reset this machine to factory settings, and let it join again.'
+    if (order === undefined)
+      return 'The data of this node is damaged (identity.json is missing). Remove the node from the cluster, reset this machine to factory settings, and let it join again.'
     if (order.fault !== undefined) return order.fault
     const host = order.ownAddress ?? addressOf(order.card)
-    if (host === undefined) return `Waiting for an address on the first network card (${order.card}). Is its cable plugged in, and is there a DHCP server? Or set an address in the menu.`
+    if (host === undefined)
+      return `Waiting for an address on the first network card (${order.card}). Is its cable plugged in, and is there a DHCP server? Or set an address in the menu.`
     // It may be bound all the same, and then nobody would reach this node.
-    if (order.ownAddress !== undefined && !hasAddress(order.ownAddress)) return `Waiting for the address ${order.ownAddress}, which no network card has. Is it right, and does DHCP give it? Set it in the menu, or correct the seed.`
+    if (order.ownAddress !== undefined && !hasAddress(order.ownAddress))
+      return `Waiting for the address ${order.ownAddress}, which no network card has. Is it right, and does DHCP give it? Set it in the menu, or correct the seed.`
     await this.#clean()
     const { join: joining } = order.cluster
     if (joining !== undefined) return this.#join(order, joining, host)
@@ -100,13 +108,20 @@ class Attempt {
   /** Certificates are valid from now on, and the secret of the seed for a day: a clock that is set later would end both, or not have begun them. */
   #isClockSet(): boolean {
     this.#readySinceMs ??= performance.now()
-    return this.#clockFile === undefined || existsSync(this.#clockFile) || performance.now() - this.#readySinceMs >= this.#clockMs
+    return (
+      this.#clockFile === undefined ||
+      existsSync(this.#clockFile) ||
+      performance.now() - this.#readySinceMs >= this.#clockMs
+    )
   }
 
   /** What an attempt left that a power cut has ended. As long as there is an order, this machine has never been a member. */
   async #clean(): Promise<void> {
     for (const name of await readdir(this.#directory)) {
-      if (name.startsWith('.new-') || ['log', 'ca.pem', 'ca.key', 'node.pem', 'node.key', 'members.json', 'join-secret.json'].includes(name)) {
+      if (
+        name.startsWith('.new-') ||
+        ['log', 'ca.pem', 'ca.key', 'node.pem', 'node.key', 'members.json', 'join-secret.json'].includes(name)
+      ) {
         await rm(join(this.#directory, name), { recursive: true, force: true })
       }
     }
@@ -116,10 +131,17 @@ class Attempt {
     const { secret, password: given, configuration } = cluster.create ?? {}
     // The seed of a first node that was replaced, or reset, while its cluster goes on.
     const taken = configuration === undefined ? undefined : await answeringVip(configuration)
-    if (taken !== undefined) return `Somebody answers at ${taken} already, which this machine's seed gives to a new cluster. If that is its old cluster: take the seed out, reset this machine to factory settings, and let it join.`
+    if (taken !== undefined)
+      return `Somebody answers at ${taken} already, which this machine's seed gives to a new cluster. If that is its old cluster: take the seed out, reset this machine to factory settings, and let it join.`
     const password = given ?? generatePassword()
     // First, so that nobody is locked out when the power goes now.
-    if (given === undefined) await replaceFile(this.#directory, 'first-password.json', `${JSON.stringify({ user: firstUser, password })}\n`, 0o640)
+    if (given === undefined)
+      await replaceFile(
+        this.#directory,
+        'first-password.json',
+        `${JSON.stringify({ user: firstUser, password })}\n`,
+        0o640,
+      )
     await initNode({
       directory: this.#directory,
       id: name,
@@ -132,19 +154,30 @@ class Attempt {
     return undefined
   }
 
-  async #join({ name }: Order, joining: NonNullable<Order['cluster']['join']>, host: string): Promise<string | undefined> {
+  async #join(
+    { name }: Order,
+    joining: NonNullable<Order['cluster']['join']>,
+    host: string,
+  ): Promise<string | undefined> {
     const { role, address = '', secret } = joining
     let { token } = joining
     if (secret !== undefined) {
       const key = joinKey(secret)
       const known = this.#asked
       // The same request gets the same token: one that is asked for again and again would push others out.
-      const request = known !== undefined && performance.now() - known.atMs < tokenAgeMs && known.request.name === name && known.request.role === role ? known.request : makeSecretRequest(key, name, role)
+      const request =
+        known !== undefined &&
+        performance.now() - known.atMs < tokenAgeMs &&
+        known.request.name === name &&
+        known.request.role === role
+          ? known.request
+          : makeSecretRequest(key, name, role)
       if (request !== known?.request) this.#asked = { request, atMs: performance.now() }
       const answer = await askForToken(address, request)
       if ('error' in answer) return `${answer.error} This machine goes on asking.`
       token = openToken(key, request, answer.sealed)
-      if (token === undefined) return `${address} answers, but not as a node with the secret of this machine's seed would. Is something else at that address? This machine goes on asking.`
+      if (token === undefined)
+        return `${address} answers, but not as a node with the secret of this machine's seed would. Is something else at that address? This machine goes on asking.`
     }
     try {
       await joinCluster({
@@ -170,39 +203,62 @@ class Attempt {
 
 /** The address that a card has got; IPv4 before IPv6, none that is good on its link only. */
 function addressOf(card: string): string | undefined {
-  const usable = (networkInterfaces()[card] ?? []).filter(({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.)/i.test(address))
+  const usable = (networkInterfaces()[card] ?? []).filter(
+    ({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.)/i.test(address),
+  )
   return (usable.find(({ family }) => family === 'IPv4') ?? usable[0])?.address
 }
 
-const hasAddress = (wanted: string): boolean => /^(?:127\.|::1$)/.test(wanted) || Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === wanted))
+const hasAddress = (wanted: string): boolean =>
+  /^(?:127\.|::1$)/.test(wanted) ||
+  Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === wanted))
 
 /** A VIP of the configuration at which something answers; a refusal is an answer. */
 async function answeringVip({ vips, listeners }: ConfigurationDocument): Promise<string | undefined> {
-  const answers = await Promise.all(vips.map(({ name, address }) => new Promise<string | undefined>((resolve) => {
-    const socket = connect({ host: address, port: listeners.find(({ vip }) => vip === name)?.port ?? apiPort })
-    const end = (answered: boolean): void => {
-      socket.destroy()
-      resolve(answered ? address : undefined)
-    }
-    socket.setTimeout(vipTimeoutMs, () => end(false))
-    socket.once('connect', () => end(true))
-    socket.once('error', ({ code }: NodeJS.ErrnoException) => end(code === 'ECONNREFUSED' || code === 'ECONNRESET'))
-  })))
+  const answers = await Promise.all(
+    vips.map(
+      ({ name, address }) =>
+        new Promise<string | undefined>((resolve) => {
+          const socket = connect({ host: address, port: listeners.find(({ vip }) => vip === name)?.port ?? apiPort })
+          const end = (answered: boolean): void => {
+            socket.destroy()
+            resolve(answered ? address : undefined)
+          }
+          socket.setTimeout(vipTimeoutMs, () => end(false))
+          socket.once('connect', () => end(true))
+          socket.once('error', ({ code }: NodeJS.ErrnoException) =>
+            end(code === 'ECONNREFUSED' || code === 'ECONNRESET'),
+          )
+        }),
+    ),
+  )
   return answers.find((address) => address !== undefined)
 }
 
 /** Whoever answers is not known by its certificate: only who has the secret can seal an answer that opens. */
-function askForToken(address: string, request: SecretRequest): Promise<{ readonly sealed: string } | { readonly error: string }> {
+function askForToken(
+  address: string,
+  request: SecretRequest,
+): Promise<{ readonly sealed: string } | { readonly error: string }> {
   const target = readApiAddress(address)
   if (target === undefined) return Promise.resolve({ error: `${address} is no address.` })
   const body = JSON.stringify(request)
   // As nodes do: plain on loopback alone.
   const send = /^(?:127\.|::1$)/.test(target.host) ? httpRequest : httpsRequest
   return new Promise((resolve) => {
-    const unreachable = (error: Error) => resolve({ error: `Waiting for the first node: ${address} does not answer yet (${error.message.split('\n', 1)[0]}).` })
+    const unreachable = (error: Error) =>
+      resolve({
+        error: `Waiting for the first node: ${address} does not answer yet (${error.message.split('\n', 1)[0]}).`,
+      })
     const outgoing = send(
       {
-        host: target.host, port: target.port, path: '/api/v1/nodes/secret/join', method: 'POST', agent: false, rejectUnauthorized: false, minVersion: 'TLSv1.3',
+        host: target.host,
+        port: target.port,
+        path: '/api/v1/nodes/secret/join',
+        method: 'POST',
+        agent: false,
+        rejectUnauthorized: false,
+        minVersion: 'TLSv1.3',
         headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) },
         signal: AbortSignal.timeout(answerTimeoutMs),
       },
@@ -222,7 +278,8 @@ function askForToken(address: string, request: SecretRequest): Promise<{ readonl
             // Another server: said below.
           }
           if (incoming.statusCode === 200 && typeof answer.sealed === 'string') resolve({ sealed: answer.sealed })
-          else if (typeof answer.detail === 'string') resolve({ error: `${address} says: ${answer.detail.replaceAll(/\p{Cc}/gu, ' ').slice(0, 500)}` })
+          else if (typeof answer.detail === 'string')
+            resolve({ error: `${address} says: ${answer.detail.replaceAll(/\p{Cc}/gu, ' ').slice(0, 500)}` })
           else resolve({ error: `${address} answers, but not as a node of Haechi (status ${incoming.statusCode}).` })
         })
       },

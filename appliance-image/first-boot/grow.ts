@@ -17,7 +17,11 @@ export interface GrowOptions {
 }
 
 /** What was done, for people; undefined: nothing had to be. The file system stays in use. */
-export async function growData({ sys = '/sys', run = runProgram, device = deviceOf('/data') }: GrowOptions = {}): Promise<string | undefined> {
+export async function growData({
+  sys = '/sys',
+  run = runProgram,
+  device = deviceOf('/data'),
+}: GrowOptions = {}): Promise<string | undefined> {
   if (device === undefined || !existsSync(join(sys, 'dev/block', device))) return undefined
   const partition = realpathSync(join(sys, 'dev/block', device))
   if (!existsSync(join(partition, 'partition'))) return undefined

@@ -27,13 +27,27 @@ export interface Order {
   readonly fault?: string
 }
 
-export function orderOf(settings: Settings & { readonly hostname: string }, cluster: ClusterSettings, cards: readonly NumberedCard[]): Order {
+export function orderOf(
+  settings: Settings & { readonly hostname: string },
+  cluster: ClusterSettings,
+  cards: readonly NumberedCard[],
+): Order {
   const wanted = settings.network.cards
-  const fixed = wanted.flatMap(({ addresses }) => addresses).map(readInterfaceAddress).find((read) => 'address' in read)
+  const fixed = wanted
+    .flatMap(({ addresses }) => addresses)
+    .map(readInterfaceAddress)
+    .find((read) => 'address' in read)
   const ownAddress = cluster.ownAddress ?? (wanted[0]?.dhcp === true ? undefined : fixed?.address)
   const first = wanted[0]
-  const card = cards.find((one) => (first?.mac === undefined ? one.number === (first?.card ?? 1) : one.mac === normalMac(first.mac)))
-  return { name: settings.hostname, card: card?.name ?? 'card1', cluster, ...(ownAddress === undefined ? {} : { ownAddress }) }
+  const card = cards.find((one) =>
+    first?.mac === undefined ? one.number === (first?.card ?? 1) : one.mac === normalMac(first.mac),
+  )
+  return {
+    name: settings.hostname,
+    card: card?.name ?? 'card1',
+    cluster,
+    ...(ownAddress === undefined ? {} : { ownAddress }),
+  }
 }
 
 /** Belongs to whom the directory belongs to, who deletes it. */

@@ -14,8 +14,13 @@ import { readNetworkConfig, readOpenStackNetwork } from './cloud-network.ts'
 
 /** Paths that are read from a volume when they are there. */
 export const seedPaths = [
-  'haechi.yaml', 'user-data', 'meta-data', 'network-config',
-  'openstack/latest/user_data', 'openstack/latest/meta_data.json', 'openstack/latest/network_data.json',
+  'haechi.yaml',
+  'user-data',
+  'meta-data',
+  'network-config',
+  'openstack/latest/user_data',
+  'openstack/latest/meta_data.json',
+  'openstack/latest/network_data.json',
 ] as const
 type ContentPath = `openstack/content/${string}`
 export type SeedPath = (typeof seedPaths)[number] | ContentPath
@@ -23,7 +28,13 @@ export type SeedFiles = Partial<Readonly<Record<SeedPath, string>>>
 
 export type Seed =
   /** `named`: fields of the settings that it names; the others have their defaults. `notices`: what is in it and has no effect, for people. */
-  | { readonly ok: true; readonly settings: Settings; readonly named: readonly string[]; readonly file: string; readonly notices: readonly string[] }
+  | {
+      readonly ok: true
+      readonly settings: Settings
+      readonly named: readonly string[]
+      readonly file: string
+      readonly notices: readonly string[]
+    }
   /** Each problem is a line for people that names file, line and field. */
   | { readonly ok: false; readonly file: string; readonly problems: readonly string[] }
 
@@ -88,20 +99,28 @@ function combine(file: string, text: string | undefined, base: Base): Seed {
   let own: Fields = {}
   let prefix = ''
   let locate: Extract<YamlReading, { ok: true }>['locate'] | undefined
-  if (/^(?:#!|content-type:|mime-version:)/i.test(text ?? '')) return refuse([`${file}: is a script or a MIME message; expected the settings as in haechi.yaml, or #cloud-config with them under "haechi"`])
+  if (/^(?:#!|content-type:|mime-version:)/i.test(text ?? ''))
+    return refuse([
+      `${file}: is a script or a MIME message; expected the settings as in haechi.yaml, or #cloud-config with them under "haechi"`,
+    ])
   if (text !== undefined && (file === 'haechi.yaml' ? text.trim() !== '' : !isEmpty(text))) {
     const read = readYaml(text)
     if (!read.ok) return refuse(read.problems.map((problem) => `${file}: ${problemText(problem)}`))
     locate = read.locate
-    if (typeof read.value !== 'object' || read.value === null || Array.isArray(read.value)) return refuse([`${file}: expected settings such as "hostname: node1"`])
+    if (typeof read.value !== 'object' || read.value === null || Array.isArray(read.value))
+      return refuse([`${file}: expected settings such as "hostname: node1"`])
     own = read.value as Fields
     if (isCloudConfig(text, own)) {
       const { haechi, hostname, fqdn, ssh_authorized_keys: keys, ntp, ...others } = own
       hostnameFrom(base, hostname ?? fqdn)
       keysFrom(base, file, keys)
-      if (Object.keys(others).length > 0) notices.push(`${file}: ${Object.keys(others).join(', ').slice(0, 300)} ${Object.keys(others).length === 1 ? 'has' : 'have'} no effect here`)
+      if (Object.keys(others).length > 0)
+        notices.push(
+          `${file}: ${Object.keys(others).join(', ').slice(0, 300)} ${Object.keys(others).length === 1 ? 'has' : 'have'} no effect here`,
+        )
       const servers = timeServersOf(file, ntp, notices)
-      if (haechi !== undefined && (typeof haechi !== 'object' || haechi === null || Array.isArray(haechi))) return refuse([`${file}: haechi: expected settings as in haechi.yaml`])
+      if (haechi !== undefined && (typeof haechi !== 'object' || haechi === null || Array.isArray(haechi)))
+        return refuse([`${file}: haechi: expected settings as in haechi.yaml`])
       own = { ...(servers === undefined ? {} : { time: { servers } }), ...(haechi as Fields | undefined) }
       prefix = '/haechi'
     }
@@ -120,17 +139,23 @@ function combine(file: string, text: string | undefined, base: Base): Seed {
   }
   // `ssh: {enabled: true}` with the keys that the hypervisor gave.
   const { ssh } = own as { ssh?: Fields | null }
-  if (base.keys !== undefined && typeof ssh === 'object' && ssh !== null && ssh['keys'] === undefined) value['ssh'] = { ...ssh, keys: base.keys }
+  if (base.keys !== undefined && typeof ssh === 'object' && ssh !== null && ssh['keys'] === undefined)
+    value['ssh'] = { ...ssh, keys: base.keys }
   const result = readSettings(value)
-  if (result.ok) return { ok: true, settings: result.settings, named: Object.keys(value), file, notices: limited(notices) }
-  return refuse(result.problems.map((problem) => {
-    const section = problem.field.split('/')[1] ?? ''
-    if (section === 'network' && own['network'] === undefined && base.networkFile !== undefined) return `${base.networkFile}: ${problemText(problem)}`
-    const isCloudKey = problem.field.startsWith('/ssh/keys/') && ssh?.['keys'] === undefined
-    if (isCloudKey && base.keysFile !== undefined) return `${base.keysFile}: ${problemText(problem)}`
-    const at: Problem = locate === undefined ? problem : { ...problem, ...locate({ ...problem, field: prefix + problem.field }) }
-    return `${file}: ${problemText(at)}`
-  }))
+  if (result.ok)
+    return { ok: true, settings: result.settings, named: Object.keys(value), file, notices: limited(notices) }
+  return refuse(
+    result.problems.map((problem) => {
+      const section = problem.field.split('/')[1] ?? ''
+      if (section === 'network' && own['network'] === undefined && base.networkFile !== undefined)
+        return `${base.networkFile}: ${problemText(problem)}`
+      const isCloudKey = problem.field.startsWith('/ssh/keys/') && ssh?.['keys'] === undefined
+      if (isCloudKey && base.keysFile !== undefined) return `${base.keysFile}: ${problemText(problem)}`
+      const at: Problem =
+        locate === undefined ? problem : { ...problem, ...locate({ ...problem, field: prefix + problem.field }) }
+      return `${file}: ${problemText(at)}`
+    }),
+  )
 }
 
 /** Behind a byte order mark or blank lines the header counts too, unless the file consists of our own settings. */
@@ -163,16 +188,25 @@ function timeServersOf(file: string, ntp: unknown, notices: string[]): string[] 
   return usable.length === 0 && !Array.isArray(servers) ? undefined : usable
 }
 
-function yamlFields(file: string, text: string | undefined): { readonly fields: Fields } | Extract<Seed, { ok: false }> {
+function yamlFields(
+  file: string,
+  text: string | undefined,
+): { readonly fields: Fields } | Extract<Seed, { ok: false }> {
   if (text === undefined || isEmpty(text)) return { fields: {} }
   const read = readYaml(text)
   if (!read.ok) return { ok: false, file, problems: read.problems.map((problem) => `${file}: ${problemText(problem)}`) }
   // meta-data may be a bare text to some programs; ours needs fields.
-  return { fields: typeof read.value === 'object' && read.value !== null && !Array.isArray(read.value) ? (read.value as Fields) : {} }
+  return {
+    fields:
+      typeof read.value === 'object' && read.value !== null && !Array.isArray(read.value) ? (read.value as Fields) : {},
+  }
 }
 
 function networkFrom(
-  base: Base, file: string, text: string | undefined, read: (value: unknown) => CloudNetworkResult,
+  base: Base,
+  file: string,
+  text: string | undefined,
+  read: (value: unknown) => CloudNetworkResult,
 ): Seed | undefined {
   if (isEmpty(text)) return undefined
   const parsed = yamlFields(file, text)
@@ -206,7 +240,12 @@ function takeNetwork(base: Base, file: string, { network, notices }: Extract<Clo
 /** The first label of a name, as far as it can be a node's name. */
 function hostnameFrom(base: Base, name: unknown): void {
   if (typeof name !== 'string') return
-  const label = name.toLowerCase().split('.', 1)[0]!.replaceAll(/[^a-z0-9-]/g, '-').replaceAll(/^-+|-+$/g, '').slice(0, 63)
+  const label = name
+    .toLowerCase()
+    .split('.', 1)[0]!
+    .replaceAll(/[^a-z0-9-]/g, '-')
+    .replaceAll(/^-+|-+$/g, '')
+    .slice(0, 63)
   if (label !== '') base.hostname = label
 }
 

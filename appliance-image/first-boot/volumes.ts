@@ -43,7 +43,12 @@ export async function findSeed(options: VolumeOptions = {}): Promise<FoundSeed |
   }
 }
 
-async function lookOnce({ run = runProgram, sys = '/sys', mountPoint = '/run/haechi/seed', ...options }: VolumeOptions): Promise<FoundSeed | undefined> {
+async function lookOnce({
+  run = runProgram,
+  sys = '/sys',
+  mountPoint = '/run/haechi/seed',
+  ...options
+}: VolumeOptions): Promise<FoundSeed | undefined> {
   const found: FoundSeed[] = []
   for (const device of devices(sys, options.ownDevice ?? deviceOf('/data'))) {
     const { TYPE: type = '', LABEL: label = '' } = await probe(device, run)
@@ -59,7 +64,10 @@ async function lookOnce({ run = runProgram, sys = '/sys', mountPoint = '/run/hae
 function devices(sys: string, ownDevice: string | undefined): string[] {
   const directory = join(sys, 'class/block')
   const disk = (path: string): string => (existsSync(join(path, 'partition')) ? dirname(path) : path)
-  const own = ownDevice !== undefined && existsSync(join(sys, 'dev/block', ownDevice)) ? disk(realpathSync(join(sys, 'dev/block', ownDevice))) : ''
+  const own =
+    ownDevice !== undefined && existsSync(join(sys, 'dev/block', ownDevice))
+      ? disk(realpathSync(join(sys, 'dev/block', ownDevice)))
+      : ''
   return (existsSync(directory) ? readdirSync(directory) : [])
     .filter((name) => !/^(?:loop|ram|zram|dm-|md|nbd|fd)/.test(name))
     .map((name) => realpathSync(join(directory, name)))
@@ -70,14 +78,18 @@ function devices(sys: string, ownDevice: string | undefined): string[] {
 
 /** `major:minor` of what is mounted at `path`. */
 export function deviceOf(path: string): string | undefined {
-  const line = readFileSync('/proc/self/mountinfo', 'utf8').split('\n').find((text) => text.split(' ')[4] === path)
+  const line = readFileSync('/proc/self/mountinfo', 'utf8')
+    .split('\n')
+    .find((text) => text.split(' ')[4] === path)
   return line?.split(' ')[2]
 }
 
 async function probe(device: string, run: Run): Promise<Partial<Record<string, string>>> {
   try {
     const output = await run('blkid', ['--probe', '--output', 'export', device])
-    return Object.fromEntries(output.split('\n').map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]))
+    return Object.fromEntries(
+      output.split('\n').map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
+    )
   } catch {
     // Nothing that it knows, or no medium in the drive.
     return {}
@@ -100,7 +112,9 @@ async function readVolume(device: string, type: string, mountPoint: string, run:
       // No links: they would lead into this machine.
       const isPlain = path.split('/').every((_, index, parts) => {
         const status = lstatSync(join(mountPoint, ...parts.slice(0, index + 1)), { throwIfNoEntry: false })
-        return index === parts.length - 1 ? status?.isFile() === true && status.size <= maxFileBytes : status?.isDirectory() === true
+        return index === parts.length - 1
+          ? status?.isFile() === true && status.size <= maxFileBytes
+          : status?.isDirectory() === true
       })
       if (isPlain) files[path] = readFileSync(file, 'utf8')
     }

@@ -26,11 +26,18 @@ export const otherSlot = (slot: SlotName): SlotName => (slot === 'A' ? 'B' : 'A'
 
 /** From what `grub-editenv list` prints; undefined: that is no memory of GRUB. */
 export function bootMemoryOf(text: string): BootMemory | undefined {
-  const values = new Map(text.split('\n').map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]))
+  const values = new Map(
+    text.split('\n').map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
+  )
   const [first] = (values.get('ORDER') ?? '').split(' ')
   if (first !== 'A' && first !== 'B') return undefined
   const slots = ['A', 'B'].filter((slot) => values.get(`${slot}_OK`) === '1')
-  return { first, proven: values.get('PROVEN') ?? '', usable: slots, exhausted: slots.filter((slot) => Number(values.get(`${slot}_TRY`)) >= tries) }
+  return {
+    first,
+    proven: values.get('PROVEN') ?? '',
+    usable: slots,
+    exhausted: slots.filter((slot) => Number(values.get(`${slot}_TRY`)) >= tries),
+  }
 }
 
 /** Never rejects; undefined: it cannot be read. */
@@ -40,6 +47,10 @@ export async function readBootMemory(run: Run): Promise<BootMemory | undefined> 
 
 /** All values or none, also when the power goes. Resolves with what went wrong, or with an empty text. */
 export async function writeBootMemory(run: Run, values: Readonly<Record<string, string>>): Promise<string> {
-  const { code, errors } = await run(program, [file, 'set', ...Object.entries(values).map(([name, value]) => `${name}=${value}`)])
+  const { code, errors } = await run(program, [
+    file,
+    'set',
+    ...Object.entries(values).map(([name, value]) => `${name}=${value}`),
+  ])
   return code === 0 ? '' : errors.trim() || `${program}: ${code}`
 }

@@ -3,10 +3,19 @@ import test from 'ava'
 import type { ClusterOverview } from '../../node/api/types.ts'
 import { conditionOf, obstacle } from './fitness.ts'
 
-const overviewOf = (degraded: Readonly<Record<string, string>>, self = 'n1', leader = 'n1'): ClusterOverview => ({
-  self, revision: 3, quorum: true,
-  nodes: Object.entries(degraded).map(([id, text]) => ({ id, self: id === self, leader: id === leader, reachable: true, report: { degraded: text, revisionInForce: 3 } })),
-}) as unknown as ClusterOverview
+const overviewOf = (degraded: Readonly<Record<string, string>>, self = 'n1', leader = 'n1'): ClusterOverview =>
+  ({
+    self,
+    revision: 3,
+    quorum: true,
+    nodes: Object.entries(degraded).map(([id, text]) => ({
+      id,
+      self: id === self,
+      leader: id === leader,
+      reachable: true,
+      report: { degraded: text, revisionInForce: 3 },
+    })),
+  }) as unknown as ClusterOverview
 
 const timing = 'failover: round trips between the members are too long for the fast timing; balanced is in force'
 
@@ -18,7 +27,10 @@ test('bug: a problem that only the leader tells made each new release of the pre
 
 test('bug: with an earlier problem a release with another one was marked good', (t) => {
   const before = conditionOf(overviewOf({ n1: 'listener web: port 80 is taken', n2: '' }))
-  t.is(obstacle(overviewOf({ n1: 'listener web: port 80 is taken; 1 of 2 workers is missing', n2: '' }), before), '1 of 2 workers is missing')
+  t.is(
+    obstacle(overviewOf({ n1: 'listener web: port 80 is taken; 1 of 2 workers is missing', n2: '' }), before),
+    '1 of 2 workers is missing',
+  )
   t.is(obstacle(overviewOf({ n1: '' }), before), '')
 })
 
@@ -26,7 +38,10 @@ test('a node that others could reach has to reach them again, unless it serves',
   const before = conditionOf(overviewOf({ n1: '', n2: '' }))
   const alone = (leader: string) => {
     const overview = overviewOf({ n1: '', n2: '' }, 'n1', leader)
-    return { ...overview, nodes: overview.nodes.map((node) => (node.id === 'n2' ? { ...node, reachable: false } : node)) }
+    return {
+      ...overview,
+      nodes: overview.nodes.map((node) => (node.id === 'n2' ? { ...node, reachable: false } : node)),
+    }
   }
   t.is(obstacle(alone('n3'), before), 'n2 could be reached before')
   t.is(obstacle(alone('n1'), before), '')
@@ -36,7 +51,13 @@ test('bug: a release that broke the last good node was marked good, since the ot
   const fault = 'listener web1: cannot listen on 10.0.0.1:80'
   t.is(obstacle(overviewOf({ n1: fault, n2: fault }), conditionOf(overviewOf({ n1: '', n2: fault }))), fault)
   const other = 'listener web2: cannot listen on 10.0.0.1:443'
-  t.is(obstacle(overviewOf({ n1: `${other}; 2 of 4 workers are missing` }), conditionOf(overviewOf({ n1: `${fault}; 3 of 4 workers are missing` }))), other)
+  t.is(
+    obstacle(
+      overviewOf({ n1: `${other}; 2 of 4 workers are missing` }),
+      conditionOf(overviewOf({ n1: `${fault}; 3 of 4 workers are missing` })),
+    ),
+    other,
+  )
 })
 
 test('an anchor node that serves without a majority is not rolled back', (t) => {

@@ -6,7 +6,10 @@ import type { UpdateRecord } from '../../node/updates/agent.ts'
 /** What the node of this machine says; undefined when it does not answer. */
 export async function overviewOf(nodeSocket: string): Promise<ClusterOverview | undefined> {
   try {
-    const { status, body } = await request({ socketPath: nodeSocket }, { method: 'GET', path: '/api/v1/status', timeoutMs: 5000 })
+    const { status, body } = await request(
+      { socketPath: nodeSocket },
+      { method: 'GET', path: '/api/v1/status', timeoutMs: 5000 },
+    )
     return status === 200 ? (body as ClusterOverview) : undefined
   } catch {
     return undefined
@@ -20,8 +23,14 @@ const ofLeaderOrHolder = /^(?:failover: |bgp: |VIP )|^\w+ is in force$/
 export function conditionOf(overview: ClusterOverview | undefined): UpdateRecord['before'] {
   if (overview === undefined) return null
   const { quorum, nodes } = overview
-  const problems = nodes.flatMap(({ self, report }) => problemsIn(report?.degraded ?? '').filter((problem) => self || ofLeaderOrHolder.test(problem)))
-  return { quorum, degraded: problems.join('; '), reachable: nodes.filter(({ reachable }) => reachable).map(({ id }) => id) }
+  const problems = nodes.flatMap(({ self, report }) =>
+    problemsIn(report?.degraded ?? '').filter((problem) => self || ofLeaderOrHolder.test(problem)),
+  )
+  return {
+    quorum,
+    degraded: problems.join('; '),
+    reachable: nodes.filter(({ reachable }) => reachable).map(({ id }) => id),
+  }
 }
 
 const problemsIn = (degraded: string): string[] => degraded.split('; ').filter((text) => text !== '')
@@ -38,11 +47,14 @@ export function obstacle(overview: ClusterOverview | undefined, before: UpdateRe
   if (revisionInForce !== overview.revision) return `revision ${overview.revision} of the configuration is not in force`
   if (before === null) return ''
   // An anchor node without a majority still leads and serves; a rollback would restart it.
-  if (before.quorum && !overview.quorum && overview.dynamicQuorum?.state !== 'alone') return 'the cluster has no quorum, and had one before'
+  if (before.quorum && !overview.quorum && overview.dynamicQuorum?.state !== 'alone')
+    return 'the cluster has no quorum, and had one before'
   const old = new Set(problemsIn(before.degraded).map(essence))
   const added = problemsIn(degraded).filter((problem) => !old.has(essence(problem)))
   if (added.length > 0) return added.join('; ')
   // Who leads with a majority serves: to restart it because another machine has died would take the last one from the clients.
-  const gone = own.leader ? [] : before.reachable.filter((id) => overview.nodes.some((node) => node.id === id && !node.reachable))
+  const gone = own.leader
+    ? []
+    : before.reachable.filter((id) => overview.nodes.some((node) => node.id === id && !node.reachable))
   return gone.length === 0 ? '' : `${gone.join(' and ')} could be reached before`
 }

@@ -4,7 +4,16 @@ import type { UpdateRecord } from '../../node/updates/agent.ts'
 import { bootMemoryOf, type SlotName } from './boot-memory.ts'
 import { passGate } from './gate.ts'
 
-const good: UpdateRecord = { version: '0.2.0', from: '0.1.0', slot: 'B', state: 'good', reason: '', bootId: 'boot-0', atEpochMs: 0, before: null }
+const good: UpdateRecord = {
+  version: '0.2.0',
+  from: '0.1.0',
+  slot: 'B',
+  state: 'good',
+  reason: '',
+  bootId: 'boot-0',
+  atEpochMs: 0,
+  before: null,
+}
 
 /** A machine with 0.1.0 in slot A and 0.2.0 in slot B, which comes first. */
 class PlayedMachine {
@@ -48,14 +57,36 @@ class PlayedMachine {
       const other = slot === 'A' ? 'B' : 'A'
       const isDataLost = this.blind.includes(slot)
       await passGate({
-        slot, version: slot === 'A' ? '0.1.0' : '0.2.0', otherVersion: slot === 'A' ? '0.2.0' : '0.1.0', bootId: `boot-${this.starts}`, isDataLost,
-        record: isDataLost ? undefined : this.record, limitMs: 60_000, obstacle: async () => '', write: async (record) => (this.full-- > 0 ? 'no space left on device' : ((this.record = record), '')),
-        bootMemory: bootMemoryOf(Object.entries(memory).map(([name, value]) => `${name}=${value}\n`).join('')), remember: set,
+        slot,
+        version: slot === 'A' ? '0.1.0' : '0.2.0',
+        otherVersion: slot === 'A' ? '0.2.0' : '0.1.0',
+        bootId: `boot-${this.starts}`,
+        isDataLost,
+        record: isDataLost ? undefined : this.record,
+        limitMs: 60_000,
+        obstacle: async () => '',
+        write: async (record) => (this.full-- > 0 ? 'no space left on device' : ((this.record = record), '')),
+        bootMemory: bootMemoryOf(
+          Object.entries(memory)
+            .map(([name, value]) => `${name}=${value}\n`)
+            .join(''),
+        ),
+        remember: set,
         markGood: () => set({ [`${slot}_OK`]: '1', [`${slot}_TRY`]: '0' }),
-        stay: () => set({ ORDER: `${slot} ${other}`, [`${slot}_OK`]: '1', [`${slot}_TRY`]: '0', [`${other}_OK`]: '0', [`${other}_TRY`]: '0' }),
+        stay: () =>
+          set({
+            ORDER: `${slot} ${other}`,
+            [`${slot}_OK`]: '1',
+            [`${slot}_TRY`]: '0',
+            [`${other}_OK`]: '0',
+            [`${other}_TRY`]: '0',
+          }),
         leave: () => set({ ORDER: `${other} ${slot}`, [`${other}_OK`]: '1', [`${other}_TRY`]: '0' }),
         restart: async () => void (isRestarted = true),
-        now: () => 0, clock: () => this.starts++ * 10_000, sleep: async () => undefined, log: () => undefined,
+        now: () => 0,
+        clock: () => this.starts++ * 10_000,
+        sleep: async () => undefined,
+        log: () => undefined,
       })
       if (!isRestarted) return slot
     }
@@ -79,7 +110,13 @@ test('a proven release that does not start any more gives way to the other one, 
   machine.broken = 'B'
   t.is(await machine.start(), 'A')
   t.is(machine.starts, 8)
-  t.like(machine.record, { version: '0.2.0', from: '0.1.0', state: 'rolled-back', reason: 'it does not start any more', hadProved: true })
+  t.like(machine.record, {
+    version: '0.2.0',
+    from: '0.1.0',
+    state: 'rolled-back',
+    reason: 'it does not start any more',
+    hadProved: true,
+  })
   machine.cuts = 3
   t.is(await machine.start(), 'A', 'it stays')
   // After a factory reset nothing is known of the update.
@@ -90,7 +127,7 @@ test('a proven release that does not start any more gives way to the other one, 
   t.like(reset.record, { version: '0.2.0', from: '0.1.0', slot: 'B', state: 'rolled-back', hadProved: true })
 })
 
-test('who chooses the older release in GRUB\'s menu gets it, for that start', async (t) => {
+test("who chooses the older release in GRUB's menu gets it, for that start", async (t) => {
   const machine = new PlayedMachine()
   t.is(await machine.start('A'), 'A')
   t.is(await machine.start(), 'B')

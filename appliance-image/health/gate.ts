@@ -67,11 +67,23 @@ export async function passGate(options: GateOptions): Promise<GateResult> {
   if (isNew && record.state === 'unfit') {
     log(`release ${record.version} had been given up, but ${record.from} does not start: it stays`)
     await marked(options, true)
-    await decide(options, { ...record, state: 'good', reason: `${record.from} did not start any more`, atEpochMs: now() })
+    await decide(options, {
+      ...record,
+      state: 'good',
+      reason: `${record.from} did not start any more`,
+      atEpochMs: now(),
+    })
     return 'good'
   }
   if (!isNew) {
-    const reason = record.state === 'unfit' ? record.reason : record.state === 'on-trial' ? `it ended before it was fit${record.reason === '' ? '' : `: ${record.reason}`}` : leftByItself(options) ? 'it could not read the data partition' : 'it did not start'
+    const reason =
+      record.state === 'unfit'
+        ? record.reason
+        : record.state === 'on-trial'
+          ? `it ended before it was fit${record.reason === '' ? '' : `: ${record.reason}`}`
+          : leftByItself(options)
+            ? 'it could not read the data partition'
+            : 'it did not start'
     log(`release ${record.version} was given up: ${reason}. ${version} runs again.`)
     const fault = await options.stay()
     if (fault !== '') log(`GRUB was not told to stay with this release: ${fault}`)
@@ -84,14 +96,20 @@ export async function passGate(options: GateOptions): Promise<GateResult> {
 /** The other release has ended its only start without having seen the record: else GRUB would have used up its tries. */
 function leftByItself({ bootMemory, slot }: GateOptions): boolean {
   const other = otherSlot(slot as SlotName)
-  return bootMemory !== undefined && bootMemory.first === slot && bootMemory.usable.includes(other) && !bootMemory.exhausted.includes(other)
+  return (
+    bootMemory !== undefined &&
+    bootMemory.first === slot &&
+    bootMemory.usable.includes(other) &&
+    !bootMemory.exhausted.includes(other)
+  )
 }
 
 /** A release that has not proved itself may be why. When the other one cannot read the data either, the disk is: then the machine stays up, with its screen. */
 async function withoutData({ slot, bootMemory, remember, restart, log }: GateOptions): Promise<GateResult> {
   const other = otherSlot(slot as SlotName)
   log('the data partition cannot be read: this release is not marked good')
-  if (slot === '' || bootMemory === undefined || bootMemory.proven === slot || !bootMemory.usable.includes(other)) return 'unfit'
+  if (slot === '' || bootMemory === undefined || bootMemory.proven === slot || !bootMemory.usable.includes(other))
+    return 'unfit'
   const fault = await remember({ ORDER: `${other} ${slot}`, [`${other}_TRY`]: '0', PROVEN: other })
   if (fault === '') {
     log('The machine restarts with the release in the other slot, which may be able to.')
@@ -104,11 +122,14 @@ async function settled(options: GateOptions): Promise<GateResult> {
   const { record, slot, version, otherVersion, bootId, bootMemory, remember, restart, stay, now, log } = options
   const first = bootMemory?.first ?? ''
   if (slot !== '' && first !== slot && bootMemory?.exhausted.includes(first) === true) {
-    const given = record?.slot === first ? record : { version: otherVersion, from: version, slot: first, bootId, before: null }
+    const given =
+      record?.slot === first ? record : { version: otherVersion, from: version, slot: first, bootId, before: null }
     if (bootMemory.proven === first) {
       const fault = await remember({ [`${first}_TRY`]: '0', [`${slot}_TRY`]: '0', PROVEN: slot })
       if (fault === '') {
-        log(`Three starts of release ${given.version} have ended early. Power cuts do that, too: the machine restarts and tries it once more.`)
+        log(
+          `Three starts of release ${given.version} have ended early. Power cuts do that, too: the machine restarts and tries it once more.`,
+        )
         await restart()
         return 'unfit'
       }
@@ -119,7 +140,15 @@ async function settled(options: GateOptions): Promise<GateResult> {
       const fault = await stay()
       if (fault !== '') log(`GRUB was not told to stay with this release: ${fault}`)
       // One that was given up before keeps its own reason.
-      if (given !== record || record.state === 'good') await decide(options, { ...given, from: version, state: 'rolled-back', reason, hadProved: true, atEpochMs: now() })
+      if (given !== record || record.state === 'good')
+        await decide(options, {
+          ...given,
+          from: version,
+          state: 'rolled-back',
+          reason,
+          hadProved: true,
+          atEpochMs: now(),
+        })
       return 'rolled-back'
     }
   }
@@ -163,7 +192,10 @@ async function trial(options: GateOptions, record: UpdateRecord): Promise<GateRe
 }
 
 /** Without this the next start is the other slot's, so it is worth some patience. `isFirst`: from now on GRUB begins with it, whatever was first. */
-async function marked({ markGood, slot, bootMemory, remember, sleep, log }: GateOptions, isFirst = bootMemory?.first === slot): Promise<void> {
+async function marked(
+  { markGood, slot, bootMemory, remember, sleep, log }: GateOptions,
+  isFirst = bootMemory?.first === slot,
+): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const fault = await markGood()
     if (fault === '') {

@@ -14,11 +14,20 @@ import { obstacle, overviewOf } from './fitness.ts'
 import { passGate } from './gate.ts'
 
 const { values } = parseArgs({
-  options: { data: { type: 'string', default: '/data' }, release: { type: 'string', default: '/usr/lib/haechi/release.json' }, minutes: { type: 'string', default: '10' } },
+  options: {
+    data: { type: 'string', default: '/data' },
+    release: { type: 'string', default: '/usr/lib/haechi/release.json' },
+    minutes: { type: 'string', default: '10' },
+  },
 })
 const appliance = join(values.data, 'appliance')
 const node = join(values.data, 'haechi')
-const [release, bootId, { booted, otherVersion }, bootMemory] = await Promise.all([readRelease(values.release), readBootId(), slots(run), readBootMemory(run)])
+const [release, bootId, { booted, otherVersion }, bootMemory] = await Promise.all([
+  readRelease(values.release),
+  readBootId(),
+  slots(run),
+  readBootMemory(run),
+])
 const log = (text: string): void => console.log(text)
 const running: Running = { slot: booted, version: release.version, bootId }
 const record = await recordAtStart(appliance, running)
@@ -31,7 +40,8 @@ async function standing(): Promise<string> {
     const { code, output } = await run('/usr/bin/systemctl', ['is-active', 'haechi-first-boot.service'])
     return code === 0 ? '' : `the first steps of the machine are ${output.trim() || 'not done'}`
   }
-  if (loadIdentity(node).role === 'node') return obstacle(await overviewOf(join(node, 'api.sock')), record?.before ?? null)
+  if (loadIdentity(node).role === 'node')
+    return obstacle(await overviewOf(join(node, 'api.sock')), record?.before ?? null)
   // A witness has no API: the nodes say whether they hear it.
   const machine = factsOf({ release, slot: booted, otherVersion: '', update: null })
   const { isHeard } = await askNodes(node, { machine })
@@ -39,18 +49,30 @@ async function standing(): Promise<string> {
 }
 
 await passGate({
-  ...running, record, otherVersion, bootMemory, isDataLost: existsSync('/run/haechi/data-lost'), limitMs: Number(values.minutes) * 60_000,
+  ...running,
+  record,
+  otherVersion,
+  bootMemory,
+  isDataLost: existsSync('/run/haechi/data-lost'),
+  limitMs: Number(values.minutes) * 60_000,
   obstacle: () => standing().catch((error: Error) => error.message),
   // A full disk must not decide about a release.
-  write: (next) => writeRecord(appliance, next).then(() => '', ({ message }: Error) => {
-    if (message !== told) log(`the state of the update cannot be written: ${message}`)
-    return (told = message)
-  }),
+  write: (next) =>
+    writeRecord(appliance, next).then(
+      () => '',
+      ({ message }: Error) => {
+        if (message !== told) log(`the state of the update cannot be written: ${message}`)
+        return (told = message)
+      },
+    ),
   remember: (next) => writeBootMemory(run, next),
   markGood: () => markGood(run),
   stay: () => stay(run),
   leave: () => leave(run),
   restart: async () => void (await run('/usr/bin/systemctl', ['--no-block', 'reboot'])),
-  now: Date.now, clock: () => performance.now(), sleep, log,
+  now: Date.now,
+  clock: () => performance.now(),
+  sleep,
+  log,
 })
 process.exit(0)

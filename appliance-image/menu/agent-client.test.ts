@@ -10,30 +10,73 @@ const settingsOf = (network: unknown): Settings => {
 }
 const fixed = { card: 'card1', dhcp: false, addresses: ['10.0.0.12/24'], gateway: '10.0.0.1', dns: ['10.0.0.2'] }
 const first = { index: 1, mac: '52:54:00:12:34:01' }
-const cards = (settings: Settings) => settings.network.cards.map((card) => Object.fromEntries(Object.entries(card).filter(([name]) => name !== 'routes')))
+const cards = (settings: Settings) =>
+  settings.network.cards.map((card) => Object.fromEntries(Object.entries(card).filter(([name]) => name !== 'routes')))
 
 test('what the menu has no field for stays as it was', (t) => {
-  const before = settingsOf({ search: ['example.com'], cards: [{ mac: '52-54-00-12-34-01', addresses: ['10.0.0.11/24'], mtu: 9000, gateway6: 'fe80::1' }, { card: 2, dhcp: true }] })
+  const before = settingsOf({
+    search: ['example.com'],
+    cards: [
+      { mac: '52-54-00-12-34-01', addresses: ['10.0.0.11/24'], mtu: 9000, gateway6: 'fe80::1' },
+      { card: 2, dhcp: true },
+    ],
+  })
   const after = withCard(before, fixed, first)
-  t.deepEqual(cards(after), [{ card: 2, dhcp: true, addresses: [] }, { mac: '52-54-00-12-34-01', addresses: ['10.0.0.12/24'], mtu: 9000, dhcp: false, gateway: '10.0.0.1', gateway6: 'fe80::1' }])
+  t.deepEqual(cards(after), [
+    { card: 2, dhcp: true, addresses: [] },
+    {
+      mac: '52-54-00-12-34-01',
+      addresses: ['10.0.0.12/24'],
+      mtu: 9000,
+      dhcp: false,
+      gateway: '10.0.0.1',
+      gateway6: 'fe80::1',
+    },
+  ])
   t.deepEqual(after.network.search, ['example.com'])
   t.true(readSettings(after).ok)
 })
 
 test('DHCP on the first card is said as soon as another one is named', (t) => {
-  t.deepEqual(cards(withCard(settingsOf({}), { ...fixed, gateway: '' }, { index: 2, mac: '' })), [{ card: 1, dhcp: true, addresses: [] }, { card: 2, dhcp: false, addresses: ['10.0.0.12/24'] }])
+  t.deepEqual(cards(withCard(settingsOf({}), { ...fixed, gateway: '' }, { index: 2, mac: '' })), [
+    { card: 1, dhcp: true, addresses: [] },
+    { card: 2, dhcp: false, addresses: ['10.0.0.12/24'] },
+  ])
 })
 
 test('with DHCP no router is left over, and a router may be one of IPv6', (t) => {
   const before = settingsOf({ cards: [{ card: 1, addresses: ['10.0.0.11/24'], gateway: '10.0.0.1' }] })
-  t.deepEqual(cards(withCard(before, { ...fixed, dhcp: true, addresses: [], gateway: '' }, first)), [{ card: 1, dhcp: true, addresses: [] }])
-  t.like(cards(withCard(before, { ...fixed, gateway: 'fe80::1' }, first))[0], { gateway: '10.0.0.1', gateway6: 'fe80::1' })
+  t.deepEqual(cards(withCard(before, { ...fixed, dhcp: true, addresses: [], gateway: '' }, first)), [
+    { card: 1, dhcp: true, addresses: [] },
+  ])
+  t.like(cards(withCard(before, { ...fixed, gateway: 'fe80::1' }, first))[0], {
+    gateway: '10.0.0.1',
+    gateway6: 'fe80::1',
+  })
 })
 
 test('an update that was given up says why until the next one', (t) => {
   const idle = { state: 'none', version: '', percent: 0, text: '' } as const
-  t.like(updateFacts({ slot: 'A', otherVersion: '0.2.0', refusal: '', installation: idle, update: { version: '0.2.0', state: 'rolled-back', reason: 'the node does not answer' } }), { activity: '', failure: '0.2.0: the node does not answer' })
-  t.like(updateFacts({ slot: 'A', otherVersion: '', refusal: '', installation: { state: 'running', version: '0.2.0', percent: 40, text: 'writing' }, update: null }), { activity: '0.2.0: writing', percent: 40, failure: '' })
+  t.like(
+    updateFacts({
+      slot: 'A',
+      otherVersion: '0.2.0',
+      refusal: '',
+      installation: idle,
+      update: { version: '0.2.0', state: 'rolled-back', reason: 'the node does not answer' },
+    }),
+    { activity: '', failure: '0.2.0: the node does not answer' },
+  )
+  t.like(
+    updateFacts({
+      slot: 'A',
+      otherVersion: '',
+      refusal: '',
+      installation: { state: 'running', version: '0.2.0', percent: 40, text: 'writing' },
+      update: null,
+    }),
+    { activity: '0.2.0: writing', percent: 40, failure: '' },
+  )
 })
 
 test('an on-link gateway is shown in the form, and stays until it is replaced or cleared', (t) => {

@@ -24,8 +24,19 @@ interface Status {
   readonly slot: string
   readonly otherVersion: string
   readonly refusal: string
-  readonly installation: { readonly state: 'none' | 'running' | 'done' | 'failed'; readonly version: string; readonly percent: number; readonly text: string }
-  readonly update: { readonly version: string; readonly state: 'installed' | 'on-trial' | 'good' | 'unfit' | 'rolled-back'; readonly reason: string; readonly hadProved?: true; readonly wasWithdrawn?: true } | null
+  readonly installation: {
+    readonly state: 'none' | 'running' | 'done' | 'failed'
+    readonly version: string
+    readonly percent: number
+    readonly text: string
+  }
+  readonly update: {
+    readonly version: string
+    readonly state: 'installed' | 'on-trial' | 'good' | 'unfit' | 'rolled-back'
+    readonly reason: string
+    readonly hadProved?: true
+    readonly wasWithdrawn?: true
+  } | null
 }
 
 export interface SettingsView {
@@ -43,9 +54,12 @@ export function openAgent(socketPath: string): Agent {
     try {
       const answer = await request({ socketPath }, { method, path, timeoutMs, ...(body === undefined ? {} : { body }) })
       if (answer.status < 400) return answer.body as T
-      throw new Error((answer.body as { message?: string } | undefined)?.message ?? `the agent answered with ${answer.status}`)
+      throw new Error(
+        (answer.body as { message?: string } | undefined)?.message ?? `the agent answered with ${answer.status}`,
+      )
     } catch (error) {
-      if (error instanceof ConnectionFailed && (error.code === 'ENOENT' || error.code === 'ECONNREFUSED')) throw new Error('it is not running', { cause: error })
+      if (error instanceof ConnectionFailed && (error.code === 'ENOENT' || error.code === 'ECONNREFUSED'))
+        throw new Error('it is not running', { cause: error })
       throw error
     }
   }
@@ -55,7 +69,12 @@ export function openAgent(socketPath: string): Agent {
     async facts() {
       const status = await look<Status>('/status')
       const { settings, trialRemainingMs } = await look<SettingsView>('/settings')
-      return { isShellEnabled: settings.shell.enabled, needsSignIn: settings.menu.signIn, trialUntilEpochMs: untilEpochMs(trialRemainingMs), update: updateFacts(status) }
+      return {
+        isShellEnabled: settings.shell.enabled,
+        needsSignIn: settings.menu.signIn,
+        trialUntilEpochMs: untilEpochMs(trialRemainingMs),
+        update: updateFacts(status),
+      }
     },
     async card(name, place) {
       const { network } = (await look<SettingsView>('/settings')).settings
@@ -80,14 +99,24 @@ export function openAgent(socketPath: string): Agent {
 }
 
 /** The agent counts with a clock that nobody sets. */
-export const untilEpochMs = (remainingMs: number | null): number | null => (remainingMs === null ? null : Date.now() + remainingMs)
+export const untilEpochMs = (remainingMs: number | null): number | null =>
+  remainingMs === null ? null : Date.now() + remainingMs
 
 export function updateFacts({ slot, otherVersion, refusal, installation, update }: Status): MachineFacts['update'] {
   const isRunning = installation.state === 'running'
-  const gaveUp = update?.state === 'unfit' || (update?.state === 'rolled-back' && update.wasWithdrawn !== true) ? `${update.version}: ${update.reason}` : ''
+  const gaveUp =
+    update?.state === 'unfit' || (update?.state === 'rolled-back' && update.wasWithdrawn !== true)
+      ? `${update.version}: ${update.reason}`
+      : ''
   return {
-    slot, otherVersion, refusal,
-    activity: isRunning ? `${installation.version}: ${installation.text}` : update?.state === 'on-trial' ? `${update.version}: ${update.reason}` : '',
+    slot,
+    otherVersion,
+    refusal,
+    activity: isRunning
+      ? `${installation.version}: ${installation.text}`
+      : update?.state === 'on-trial'
+        ? `${update.version}: ${update.reason}`
+        : '',
     percent: isRunning ? installation.percent : null,
     hasFallenBack: update?.state === 'rolled-back' && update.hadProved === true,
     failure: installation.state === 'failed' ? `${installation.version}: ${installation.text}` : gaveUp,
@@ -95,7 +124,8 @@ export function updateFacts({ slot, otherVersion, refusal, installation, update 
 }
 
 /** The card in the settings that is meant: by its number, or its MAC address. */
-const isCard = ({ card, mac }: CardSettings, place: Place): boolean => card === place.index || mac?.toLowerCase().replaceAll('-', ':') === place.mac
+const isCard = ({ card, mac }: CardSettings, place: Place): boolean =>
+  card === place.index || mac?.toLowerCase().replaceAll('-', ':') === place.mac
 
 /** Without the settings' rules, which the menu does not load. */
 const isDefault = ({ to }: { readonly to: string }): boolean => to.endsWith('/0')
@@ -110,23 +140,45 @@ export function shownGateway(card: CardSettings | undefined): string {
 export function withCard(settings: Settings, { dhcp, addresses, gateway, dns }: CardChoice, place: Place): Settings {
   const { cards } = settings.network
   const old = cards.find((card) => isCard(card, place))
-  const { gateway: oldGateway, gateway6: oldGateway6, onLinkRoutes: oldOnLink = [], ...kept }: CardSettings =
-    old ?? { card: place.index, addresses: [], routes: [] }
+  const {
+    gateway: oldGateway,
+    gateway6: oldGateway6,
+    onLinkRoutes: oldOnLink = [],
+    ...kept
+  }: CardSettings = old ?? { card: place.index, addresses: [], routes: [] }
   const isSix = gateway.includes(':')
   // An on-link gateway stays one until the form replaces or clears it.
-  const onLinkRoutes = oldOnLink.filter((route) =>
-    !isDefault(route) || (!dhcp && (route.via === gateway || route.to.includes(':') !== isSix)))
+  const onLinkRoutes = oldOnLink.filter(
+    (route) => !isDefault(route) || (!dhcp && (route.via === gateway || route.to.includes(':') !== isSix)),
+  )
   const isOnLink = onLinkRoutes.some((route) => isDefault(route) && route.via === gateway)
   const routers = {
-    ...(gateway !== '' && !isSix && !isOnLink ? { gateway } : isSix && oldGateway !== undefined ? { gateway: oldGateway } : {}),
+    ...(gateway !== '' && !isSix && !isOnLink
+      ? { gateway }
+      : isSix && oldGateway !== undefined
+        ? { gateway: oldGateway }
+        : {}),
     ...(isSix && !isOnLink ? { gateway6: gateway } : oldGateway6 === undefined ? {} : { gateway6: oldGateway6 }),
   }
   // Fixed addresses beside DHCP come from a seed; the menu has no place for them and leaves them alone.
   const card = {
-    ...kept, dhcp, addresses: dhcp && old?.dhcp === true ? old.addresses : [...addresses], ...(dhcp ? {} : routers),
+    ...kept,
+    dhcp,
+    addresses: dhcp && old?.dhcp === true ? old.addresses : [...addresses],
+    ...(dhcp ? {} : routers),
     ...(onLinkRoutes.length === 0 ? {} : { onLinkRoutes }),
   }
   // Without any card named the first one has DHCP: that must stay so when another one is added.
-  const others = cards.length === 0 && place.index !== 1 ? [{ card: 1, dhcp: true, addresses: [], routes: [] }] : cards.filter((one) => one !== old)
-  return { ...settings, network: { ...settings.network, dns: [...dns], cards: [...others, card].sort((a, b) => (a.card ?? 99) - (b.card ?? 99)) } }
+  const others =
+    cards.length === 0 && place.index !== 1
+      ? [{ card: 1, dhcp: true, addresses: [], routes: [] }]
+      : cards.filter((one) => one !== old)
+  return {
+    ...settings,
+    network: {
+      ...settings.network,
+      dns: [...dns],
+      cards: [...others, card].sort((a, b) => (a.card ?? 99) - (b.card ?? 99)),
+    },
+  }
 }

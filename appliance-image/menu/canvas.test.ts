@@ -4,8 +4,13 @@ import { difference, plainText, span, wrapped, type Line, type Picture } from '.
 import { seenTerminal } from './terminal.fixture.ts'
 
 const size = { columns: 20, rows: 6 }
-const part = fc.oneof(fc.constantFrom('a', ' ', '  ', '가', '나다', 'node1', '-'), fc.constantFrom('a', '가 ', ' ').map((text) => span('bad', text)))
-const picture: fc.Arbitrary<Picture> = fc.array(fc.array(part, { maxLength: 14 }), { maxLength: size.rows }).map((lines) => ({ lines }))
+const part = fc.oneof(
+  fc.constantFrom('a', ' ', '  ', '가', '나다', 'node1', '-'),
+  fc.constantFrom('a', '가 ', ' ').map((text) => span('bad', text)),
+)
+const picture: fc.Arbitrary<Picture> = fc
+  .array(fc.array(part, { maxLength: 14 }), { maxLength: size.rows })
+  .map((lines) => ({ lines }))
 const seen = (lines: readonly Line[]): string => {
   const terminal = seenTerminal(size.columns, size.rows)
   terminal.write(difference(undefined, { lines }, size))
@@ -13,21 +18,25 @@ const seen = (lines: readonly Line[]): string => {
 }
 
 test('whatever was shown before, the terminal shows what is wanted', (t) => {
-  fc.assert(fc.property(fc.array(picture, { minLength: 1, maxLength: 5 }), (pictures) => {
-    const terminal = seenTerminal(size.columns, size.rows)
-    let before: Picture | undefined
-    for (const next of pictures) {
-      terminal.write(difference(before, next, size))
-      before = next
-      t.is(terminal.text(), seen(next.lines))
-    }
-    t.deepEqual(terminal.unknown, [])
-  }))
+  fc.assert(
+    fc.property(fc.array(picture, { minLength: 1, maxLength: 5 }), (pictures) => {
+      const terminal = seenTerminal(size.columns, size.rows)
+      let before: Picture | undefined
+      for (const next of pictures) {
+        terminal.write(difference(before, next, size))
+        before = next
+        t.is(terminal.text(), seen(next.lines))
+      }
+      t.deepEqual(terminal.unknown, [])
+    }),
+  )
   t.is(seen(['가나다']), '가나다')
 })
 
 test('a changed figure costs a few bytes, and nothing changed none', (t) => {
-  const lines = (seconds: number): Picture => ({ lines: ['Haechi', `Keep them? The old ones come back in ${seconds} s.`] })
+  const lines = (seconds: number): Picture => ({
+    lines: ['Haechi', `Keep them? The old ones come back in ${seconds} s.`],
+  })
   const wide = { columns: 80, rows: 24 }
   t.is(difference(lines(59), lines(58), wide), '\u001b[2;39H8 s.')
   t.is(difference(lines(59), lines(59), wide), '')

@@ -26,7 +26,8 @@ export interface Size {
 }
 
 export const span = (emphasis: Emphasis, text: string): Span => ({ text, emphasis })
-export const plainText = (line: Line): string => (typeof line === 'string' ? line : line.map((part) => (typeof part === 'string' ? part : part.text)).join(''))
+export const plainText = (line: Line): string =>
+  typeof line === 'string' ? line : line.map((part) => (typeof part === 'string' ? part : part.text)).join('')
 
 /** One column of a row. A wide character has the next cell as well, which is then empty. */
 interface Cell {
@@ -78,8 +79,13 @@ export function difference(before: Picture | undefined, after: Picture, size: Si
   }
   emphasize('')
   const { cursor } = after
-  if (cursor !== undefined && (sent !== '' || before?.cursor?.row !== cursor.row || before.cursor.column !== cursor.column)) sent += `\u001b[${cursor.row + 1};${cursor.column + 1}H`
-  if (before === undefined || (before.cursor === undefined) !== (cursor === undefined)) sent += cursor === undefined ? '\u001b[?25l' : '\u001b[?25h'
+  if (
+    cursor !== undefined &&
+    (sent !== '' || before?.cursor?.row !== cursor.row || before.cursor.column !== cursor.column)
+  )
+    sent += `\u001b[${cursor.row + 1};${cursor.column + 1}H`
+  if (before === undefined || (before.cursor === undefined) !== (cursor === undefined))
+    sent += cursor === undefined ? '\u001b[?25l' : '\u001b[?25h'
   return sent
 }
 

@@ -17,7 +17,9 @@ export function readCards(notOwn: ReadonlySet<string>, directory = '/sys/class/n
       mac: read(join(directory, name, 'address')),
       // It cannot be read as long as the card is switched off.
       hasLink: read(join(directory, name, 'carrier')) === '1',
-      addresses: (interfaces[name] ?? []).filter(({ address, scopeid }) => !notOwn.has(address) && !scopeid).map(({ cidr, address }) => cidr ?? address),
+      addresses: (interfaces[name] ?? [])
+        .filter(({ address, scopeid }) => !notOwn.has(address) && !scopeid)
+        .map(({ cidr, address }) => cidr ?? address),
     }))
 }
 

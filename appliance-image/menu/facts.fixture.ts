@@ -4,12 +4,23 @@ import type { Facts, MachineFacts, NodeFacts } from './facts.ts'
 export const nowEpochMs = Date.UTC(2026, 2, 1, 9, 30)
 
 export const machine: MachineFacts = {
-  isShellEnabled: false, needsSignIn: false, trialUntilEpochMs: null,
-  update: { slot: 'A', otherVersion: '0.0.9', activity: '', percent: null, failure: '', refusal: '', hasFallenBack: false },
+  isShellEnabled: false,
+  needsSignIn: false,
+  trialUntilEpochMs: null,
+  update: {
+    slot: 'A',
+    otherVersion: '0.0.9',
+    activity: '',
+    percent: null,
+    failure: '',
+    refusal: '',
+    hasFallenBack: false,
+  },
 }
 
 export const upNode: NodeFacts & { readonly state: 'up' } = {
-  state: 'up', id: 'node1',
+  state: 'up',
+  id: 'node1',
   members: [
     { id: 'node1', role: 'node', reachable: true, leader: true },
     { id: 'node2', role: 'node', reachable: true, leader: false },
@@ -23,7 +34,15 @@ export const upNode: NodeFacts & { readonly state: 'up' } = {
 }
 
 export const well: Facts = {
-  version: '0.1.0', hostname: 'node1', consolePort: 8443, nodeAddress: '10.0.0.11', firstPassword: null, machineFault: '', dataFault: '', machine, node: upNode,
+  version: '0.1.0',
+  hostname: 'node1',
+  consolePort: 8443,
+  nodeAddress: '10.0.0.11',
+  firstPassword: null,
+  machineFault: '',
+  dataFault: '',
+  machine,
+  node: upNode,
   seedNotices: [],
   cards: [
     { name: 'card1', mac: '52:54:00:12:34:01', hasLink: true, addresses: ['10.0.0.11/24'] },
@@ -32,7 +51,13 @@ export const well: Facts = {
 }
 
 export const nodeGone = {
-  condition: 'node-gone', object: 'node2', severity: 'warning', title: 'Node node2 is unreachable', sinceEpochMs: nowEpochMs - 60_000, silenced: false, acknowledged: false,
+  condition: 'node-gone',
+  object: 'node2',
+  severity: 'warning',
+  title: 'Node node2 is unreachable',
+  sinceEpochMs: nowEpochMs - 60_000,
+  silenced: false,
+  acknowledged: false,
   next: 'Another node serves. Check its power, its network and the haechi service.',
 } as const
 
@@ -44,7 +69,16 @@ export const troubled: Facts = {
     members: upNode.members.map((member) => (member.id === 'node2' ? { ...member, reachable: false } : member)),
     vips: [upNode.vips[0]!, { name: 'shop', address: '10.0.0.101', holders: [], error: '' }],
     alarms: [
-      { condition: 'vip-unheld', object: 'shop', severity: 'critical', title: 'VIP shop is held by nobody', next: 'Clients cannot reach it. Check that a node is fit and that its interface is up.', sinceEpochMs: nowEpochMs, silenced: false, acknowledged: false },
+      {
+        condition: 'vip-unheld',
+        object: 'shop',
+        severity: 'critical',
+        title: 'VIP shop is held by nobody',
+        next: 'Clients cannot reach it. Check that a node is fit and that its interface is up.',
+        sinceEpochMs: nowEpochMs,
+        silenced: false,
+        acknowledged: false,
+      },
       nodeGone,
     ],
   },

@@ -84,7 +84,10 @@ export function heldHere({ node }: Facts): readonly Vip[] {
 
 /** Whether another node could take over when this one goes. */
 export function hasStandIn({ node }: Facts): boolean {
-  return node.state === 'up' && node.members.some((member) => member.role === 'node' && member.id !== node.id && member.reachable)
+  return (
+    node.state === 'up' &&
+    node.members.some((member) => member.role === 'node' && member.id !== node.id && member.reachable)
+  )
 }
 
 /** Whether the others would still be a majority without this machine. */
@@ -110,6 +113,8 @@ export function consoleUrls({ cards, consolePort, nodeAddress }: Facts): readonl
   if (consolePort === null) return []
   const all = cards.map(({ addresses }) => addresses.map((address) => address.split('/')[0]!))
   // A node answers only at the address that it was made with, whichever card has it.
-  const hosts = all.some((addresses) => addresses.includes(nodeAddress)) ? [nodeAddress] : all.flatMap((addresses) => addresses.slice(0, 1))
+  const hosts = all.some((addresses) => addresses.includes(nodeAddress))
+    ? [nodeAddress]
+    : all.flatMap((addresses) => addresses.slice(0, 1))
   return hosts.map((host) => `https://${host.includes(':') ? `[${host}]` : host}:${consolePort}/`)
 }

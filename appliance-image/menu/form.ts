@@ -23,9 +23,11 @@ export interface Form {
 const maxLength = 4096
 
 export const formOf = (fields: readonly Field[]): Form => ({ fields, at: 0, problems: {} })
-export const valueOf = (form: Form, name: string): string => form.fields.find((field) => field.name === name)?.value.trim() ?? ''
+export const valueOf = (form: Form, name: string): string =>
+  form.fields.find((field) => field.name === name)?.value.trim() ?? ''
 
-export const shownFields = (form: Form): readonly Field[] => form.fields.filter(({ onlyWith }) => onlyWith === undefined || valueOf(form, onlyWith.name) === onlyWith.value)
+export const shownFields = (form: Form): readonly Field[] =>
+  form.fields.filter(({ onlyWith }) => onlyWith === undefined || valueOf(form, onlyWith.name) === onlyWith.value)
 
 /** The form with its problems, at the first field that has one. */
 export function withProblems(form: Form, problems: Form['problems']): Form {

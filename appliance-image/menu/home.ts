@@ -17,7 +17,13 @@ export const everything: Limits = { cards: Infinity, vips: Infinity, members: In
 const few: Limits = { cards: 3, vips: 4, members: 2 }
 
 /** As many lines as there is room for; what is wrong is never crowded out by what is well. */
-export function homeLines(facts: Facts, words: Words, columns: number, rows: number, nowEpochMs: number): readonly Line[] {
+export function homeLines(
+  facts: Facts,
+  words: Words,
+  columns: number,
+  rows: number,
+  nowEpochMs: number,
+): readonly Line[] {
   for (const limits of [{ cards: 8, vips: 12, members: 6 }, few, { cards: 2, vips: 2, members: 1 }]) {
     const lines = [...factLines(facts, words, columns, limits), '', ...troubleLines(facts, words, columns, nowEpochMs)]
     if (lines.length > rows) continue
@@ -33,7 +39,8 @@ export function factLines(facts: Facts, words: Words, columns: number, limits: L
   const { labels } = words
   const indent = Math.max(...Object.values(labels).map(textWidth)) + 2
   const part = (label: string, values: readonly (readonly Text[])[], most = Infinity): Line[] => {
-    const shown = values.length <= most ? values : [...values.slice(0, most - 1), [words.more(values.length - most + 1)]]
+    const shown =
+      values.length <= most ? values : [...values.slice(0, most - 1), [words.more(values.length - most + 1)]]
     return shown.map((value, at) => [fitted(at === 0 ? label : '', indent), ...value])
   }
   const { node } = facts
@@ -43,10 +50,19 @@ export function factLines(facts: Facts, words: Words, columns: number, limits: L
     ...part(labels.addresses, cardTexts(facts, words), limits.cards),
   ]
   if (node.state !== 'up') return lines
-  const members = rowsOf(node.members.map((member) => memberText(member, words)), columns - indent)
+  const members = rowsOf(
+    node.members.map((member) => memberText(member, words)),
+    columns - indent,
+  )
   return [
     ...lines,
-    ...part(labels.vips, node.vips.length === 0 ? [[words.none]] : [...node.vips].sort((a, b) => a.holders.length - b.holders.length).map((vip) => vipText(vip, node.id, words)), limits.vips),
+    ...part(
+      labels.vips,
+      node.vips.length === 0
+        ? [[words.none]]
+        : [...node.vips].sort((a, b) => a.holders.length - b.holders.length).map((vip) => vipText(vip, node.id, words)),
+      limits.vips,
+    ),
     ...part(labels.cluster, members, limits.members),
   ]
 }
@@ -82,18 +98,29 @@ function cardTexts({ cards }: Facts, words: Words): readonly (readonly Text[])[]
   const width = Math.max(...cards.map(({ name }) => textWidth(words.card(name)))) + 2
   return cards.map(({ name, hasLink, addresses }) => {
     const text = addresses.length === 0 ? words.noAddress : addresses.join(' ')
-    return [fitted(words.card(name), width), ...(hasLink ? [text] : [span('warning', words.noLink), ...(addresses.length === 0 ? [] : [` (${text})`])])]
+    return [
+      fitted(words.card(name), width),
+      ...(hasLink ? [text] : [span('warning', words.noLink), ...(addresses.length === 0 ? [] : [` (${text})`])]),
+    ]
   })
 }
 
 function vipText({ name, address, holders, error }: Vip, self: string, words: Words): readonly Text[] {
   const who = holders.map((id) => (id === self ? words.here : id)).join(', ')
-  return [`${address}  ${name}: `, holders.length === 0 ? span('bad', words.nobody) : holders.includes(self) ? span('good', who) : who, ...(error === '' ? [] : [` (${printable(error)})`])]
+  return [
+    `${address}  ${name}: `,
+    holders.length === 0 ? span('bad', words.nobody) : holders.includes(self) ? span('good', who) : who,
+    ...(error === '' ? [] : [` (${printable(error)})`]),
+  ]
 }
 
 function memberText({ id, role, reachable, leader }: Member, words: Words): readonly Text[] {
   const notes = [...(role === 'witness' ? [words.isWitness] : []), ...(leader ? [words.leads] : [])]
-  return [id, ...(notes.length === 0 ? [] : [` (${notes.join(', ')})`]), ...(reachable ? [] : [' ', span('bad', words.unreachable)])]
+  return [
+    id,
+    ...(notes.length === 0 ? [] : [` (${notes.join(', ')})`]),
+    ...(reachable ? [] : [' ', span('bad', words.unreachable)]),
+  ]
 }
 
 /** Things beside each other, in as few rows as they fit into. */
@@ -113,32 +140,44 @@ export function troubleLines(facts: Facts, words: Words, columns: number, nowEpo
   const { node, machine, machineFault, dataFault } = facts
   const lines: Line[] = []
   const say = (emphasis: 'bad' | 'warning' | 'strong', head: string, next: string): void => {
-    lines.push(...wrapped(head, columns).map((line): Line => [span(emphasis, line)]), ...wrapped(next, columns - 2).map((line) => `  ${line}`))
+    lines.push(
+      ...wrapped(head, columns).map((line): Line => [span(emphasis, line)]),
+      ...wrapped(next, columns - 2).map((line) => `  ${line}`),
+    )
   }
   if (machine?.trialUntilEpochMs != null && machine.trialUntilEpochMs > nowEpochMs) {
     lines.push([span('warning', words.networkOnTrial(Math.ceil((machine.trialUntilEpochMs - nowEpochMs) / 1000)))])
   }
-  if (machine !== null && machine.update.activity !== '') lines.push([span('strong', words.updating(machine.update.activity, machine.update.percent))])
+  if (machine !== null && machine.update.activity !== '')
+    lines.push([span('strong', words.updating(machine.update.activity, machine.update.percent))])
   if (dataFault !== '') {
     // The rest follows from it.
     say('bad', words.dataLost(printable(dataFault)), words.dataLostNext)
     return lines
   }
   if (node.state === 'silent' && node.isStarting === true) lines.push(words.startingSoon)
-  else if (node.state === 'silent' || (node.state === 'witness' && !node.isRunning)) say('bad', node.why === '' ? words.state.silent : printable(node.why), words.silentNext)
+  else if (node.state === 'silent' || (node.state === 'witness' && !node.isRunning))
+    say('bad', node.why === '' ? words.state.silent : printable(node.why), words.silentNext)
   if (node.state === 'joining') {
     if (node.why === '') lines.push(words.joiningSoon)
     else say('warning', printable(node.why), words.joiningNext)
   }
-  if (hasLostAddress(facts) && (machine?.trialUntilEpochMs ?? 0) <= nowEpochMs) say('bad', words.lostAddress(facts.nodeAddress), words.lostAddressNext)
+  if (hasLostAddress(facts) && (machine?.trialUntilEpochMs ?? 0) <= nowEpochMs)
+    say('bad', words.lostAddress(facts.nodeAddress), words.lostAddressNext)
   if (node.state === 'up') {
     for (const alarm of node.alarms) {
       const { title, next } = alarmTexts(alarm, words)
-      say(alarm.severity === 'critical' ? 'bad' : alarm.severity === 'warning' ? 'warning' : 'strong', `${words.severity[alarm.severity]}: ${title}`, next)
+      say(
+        alarm.severity === 'critical' ? 'bad' : alarm.severity === 'warning' ? 'warning' : 'strong',
+        `${words.severity[alarm.severity]}: ${title}`,
+        next,
+      )
     }
   }
-  if (machine?.update.hasFallenBack === true) say('warning', words.fallenBack(printable(machine.update.failure)), words.fallenBackNext)
-  if (machine === null && machineFault !== '') say('bad', words.agentSilent(printable(machineFault)), words.agentSilentNext)
+  if (machine?.update.hasFallenBack === true)
+    say('warning', words.fallenBack(printable(machine.update.failure)), words.fallenBackNext)
+  if (machine === null && machineFault !== '')
+    say('bad', words.agentSilent(printable(machineFault)), words.agentSilentNext)
   return lines.length === 0 ? [words.allWell] : lines
 }
 
@@ -149,7 +188,10 @@ export function seedNoticeLines({ seedNotices }: Facts, words: Words, columns: n
   return ['', [span('warning', words.seedNotices)], ...lines]
 }
 
-function alarmTexts({ condition, object, title, next }: Alarm, words: Words): { readonly title: string; readonly next: string } {
+function alarmTexts(
+  { condition, object, title, next }: Alarm,
+  words: Words,
+): { readonly title: string; readonly next: string } {
   if (words !== ko || !isCondition(condition)) return { title: printable(title), next: printable(next) }
   const [korean, koreanNext] = koreanAlarms[condition]
   return { title: printable(korean(object)), next: koreanNext }

@@ -4,7 +4,18 @@
  */
 
 /** A character that was typed, or one of these names. */
-export type Key = 'enter' | 'backspace' | 'escape' | 'up' | 'down' | 'left' | 'right' | 'next' | 'redraw' | 'clear' | (string & {})
+export type Key =
+  | 'enter'
+  | 'backspace'
+  | 'escape'
+  | 'up'
+  | 'down'
+  | 'left'
+  | 'right'
+  | 'next'
+  | 'redraw'
+  | 'clear'
+  | (string & {})
 
 /** What was left over when the last piece ended. */
 export interface Pending {
@@ -20,7 +31,17 @@ const escape = '\u001b'
 const whole = /^(?:\[[0-?]*[ -/]*([@-~])|O(.))/s
 const begun = /^(?:\[[0-?]*[ -/]*|O)?$/
 const sequences: Readonly<Record<string, Key>> = { A: 'up', B: 'down', C: 'right', D: 'left', Z: 'up' }
-const controls: Readonly<Record<string, Key>> = { '\r': 'enter', '\n': 'enter', '\b': 'backspace', '\u007f': 'backspace', '\t': 'next', '\u0003': 'escape', '\u0004': 'escape', '\f': 'redraw', '\u0015': 'clear' }
+const controls: Readonly<Record<string, Key>> = {
+  '\r': 'enter',
+  '\n': 'enter',
+  '\b': 'backspace',
+  '\u007f': 'backspace',
+  '\t': 'next',
+  '\u0003': 'escape',
+  '\u0004': 'escape',
+  '\f': 'redraw',
+  '\u0015': 'clear',
+}
 
 /** Reads the next piece of text. A lone Escape stays pending until `settled` is asked, since arrows begin with it as well. */
 export function keysOf(pending: Pending, text: string): { readonly keys: readonly Key[]; readonly pending: Pending } {

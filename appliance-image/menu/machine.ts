@@ -141,13 +141,22 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         await agent.ask('POST', '/settings/revert')
         return { kind: 'reverted' }
       case 'password':
-        return { kind: 'password', ...(await agent.ask<{ user: string; password: string }>('POST', '/password-reset', {})) }
+        return {
+          kind: 'password',
+          ...(await agent.ask<{ user: string; password: string }>('POST', '/password-reset', {})),
+        }
       case 'support':
-        return { kind: 'bundle', ...(await agent.ask<{ file: string; isOnUsb: boolean }>('POST', '/support-bundle', { save: true })) }
+        return {
+          kind: 'bundle',
+          ...(await agent.ask<{ file: string; isOnUsb: boolean }>('POST', '/support-bundle', { save: true })),
+        }
       case 'restart':
       case 'powerOff':
       case 'factoryReset':
-        await agent.ask('POST', { restart: '/reboot', powerOff: '/power-off', factoryReset: '/factory-reset' }[task.kind])
+        await agent.ask(
+          'POST',
+          { restart: '/reboot', powerOff: '/power-off', factoryReset: '/factory-reset' }[task.kind],
+        )
         return { kind: 'under-way' }
       case 'join':
         await agent.ask('POST', '/join', task.join)
@@ -187,10 +196,19 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
     const vips = new Set(node.state === 'up' ? node.vips.map(({ address }) => address) : [])
     const port = Number(/:(\d+)$/.exec(identity?.apiAddress ?? '')?.[1])
     facts = {
-      version: release, hostname: hostname(), cards: readCards(vips), consolePort: Number.isInteger(port) ? port : null,
+      version: release,
+      hostname: hostname(),
+      cards: readCards(vips),
+      consolePort: Number.isInteger(port) ? port : null,
       nodeAddress: parseHostPort(identity?.address ?? '')?.host ?? '',
-      firstPassword: await firstPassword(node.state === 'up'), node, machine, machineFault, dataFault: readText(dataLostFile),
-      seedNotices: readText(seedNoticesFile).split('\n').filter((line) => line !== ''),
+      firstPassword: await firstPassword(node.state === 'up'),
+      node,
+      machine,
+      machineFault,
+      dataFault: readText(dataLostFile),
+      seedNotices: readText(seedNoticesFile)
+        .split('\n')
+        .filter((line) => line !== ''),
     }
     return facts
   }
@@ -208,9 +226,17 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
 }
 
 /** What systemd knows of the node's service, in its own words. */
-async function serviceState(): Promise<{ readonly isRunning: boolean; readonly isStarting: boolean; readonly why: string }> {
+async function serviceState(): Promise<{
+  readonly isRunning: boolean
+  readonly isStarting: boolean
+  readonly why: string
+}> {
   try {
-    const { stdout } = await run('systemctl', ['show', 'haechi.service', '--property=ActiveState,SubState,StatusText,Result'], { timeout: 5000 })
+    const { stdout } = await run(
+      'systemctl',
+      ['show', 'haechi.service', '--property=ActiveState,SubState,StatusText,Result'],
+      { timeout: 5000 },
+    )
     const value = (name: string): string => new RegExp(`^${name}=(.*)$`, 'm').exec(stdout)?.[1] ?? ''
     const isRunning = value('ActiveState') === 'active'
     const state = `haechi.service: ${value('ActiveState')} (${value('SubState')}${['', 'success'].includes(value('Result')) ? '' : `, ${value('Result')}`})`

@@ -21,7 +21,10 @@ const read = readSettings({ hostname: 'node1' })
 const defaults = read.ok ? read.settings : undefined
 const main = fileURLToPath(new URL('main.ts', import.meta.url))
 
-const ownAddress = readCards(new Set()).flatMap(({ addresses }) => addresses)[0]?.split('/')[0] ?? '10.0.0.11'
+const ownAddress =
+  readCards(new Set())
+    .flatMap(({ addresses }) => addresses)[0]
+    ?.split('/')[0] ?? '10.0.0.11'
 
 const onTerminal = skipIf(test, whyNoPrograms('script', 'stty'))
 
@@ -49,7 +52,10 @@ interface Screen {
 async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-menu-'))
   const children: ChildProcess[] = []
-  const servers = [createServer(answerAsNode), createServer((request, response) => void answerAsAgent(request, response))] as const
+  const servers = [
+    createServer(answerAsNode),
+    createServer((request, response) => void answerAsAgent(request, response)),
+  ] as const
   t.teardown(() => {
     for (const child of children) child.kill('SIGTERM')
     for (const server of servers) {
@@ -59,21 +65,52 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
     rmSync(directory, { recursive: true, force: true })
   })
   mkdirSync(join(directory, 'node'))
-  writeFileSync(join(directory, 'node/identity.json'), JSON.stringify({ id: 'node1', role: 'node', address: `${address}:7400`, apiAddress: `${address}:8443` }))
+  writeFileSync(
+    join(directory, 'node/identity.json'),
+    JSON.stringify({ id: 'node1', role: 'node', address: `${address}:7400`, apiAddress: `${address}:8443` }),
+  )
   writeFileSync(join(directory, 'node/first-password.json'), JSON.stringify({ user: 'admin', password: 'k4t9-m2xw' }))
-  await Promise.all([[servers[0], 'node/api.sock'], [servers[1], 'agent.sock']].map(([server, name]) => new Promise<void>((resolve) => (server as typeof servers[0]).listen(join(directory, name as string), resolve))))
+  await Promise.all(
+    [
+      [servers[0], 'node/api.sock'],
+      [servers[1], 'agent.sock'],
+    ].map(
+      ([server, name]) =>
+        new Promise<void>((resolve) =>
+          (server as (typeof servers)[0]).listen(join(directory, name as string), resolve),
+        ),
+    ),
+  )
 
   const self: Lab = {
     asked: [],
     looks: 0,
     settings: { current: defaults },
     user: { name: 'admin', mustChangePassword: true },
-    events: [...upNode.members.map((member) => ['node', member] as const), ...upNode.vips.map((vip) => ['vip', vip] as const), ['alarm', nodeGone]],
+    events: [
+      ...upNode.members.map((member) => ['node', member] as const),
+      ...upNode.vips.map((vip) => ['vip', vip] as const),
+      ['alarm', nodeGone],
+    ],
     start(terminalType = 'vt220') {
       // util-linux gives the menu a terminal of its own.
-      const child = spawn('script', ['-qefc', `stty cols 80 rows 24; exec '${process.execPath}' --disable-warning=ExperimentalWarning '${main}'`, '/dev/null'], {
-        env: { ...process.env, TERM: terminalType, HAECHI_DIR: join(directory, 'node'), HAECHI_AGENT: join(directory, 'agent.sock'), STATE_DIRECTORY: join(directory, 'memory') },
-      })
+      const child = spawn(
+        'script',
+        [
+          '-qefc',
+          `stty cols 80 rows 24; exec '${process.execPath}' --disable-warning=ExperimentalWarning '${main}'`,
+          '/dev/null',
+        ],
+        {
+          env: {
+            ...process.env,
+            TERM: terminalType,
+            HAECHI_DIR: join(directory, 'node'),
+            HAECHI_AGENT: join(directory, 'agent.sock'),
+            STATE_DIRECTORY: join(directory, 'memory'),
+          },
+        },
+      )
       children.push(child)
       const terminal = seenTerminal()
       let sent = ''
@@ -85,7 +122,11 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
         press: (keys) => void child.stdin.write(keys),
         sent: () => sent,
         async until(what) {
-          for (const endMs = Date.now() + 60_000; !what.test(terminal.text()); await new Promise((resolve) => setTimeout(resolve, 20))) {
+          for (
+            const endMs = Date.now() + 60_000;
+            !what.test(terminal.text());
+            await new Promise((resolve) => setTimeout(resolve, 20))
+          ) {
             if (Date.now() > endMs) throw new Error(`${what} did not appear:\n${terminal.text()}`)
           }
           t.deepEqual(terminal.unknown, [])
@@ -110,11 +151,25 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
     if (method !== 'GET') self.asked.push(`${method} ${url}${text === '' || method === 'PUT' ? '' : ` ${text}`}`)
     if (url === '/status') {
       self.looks++
-      answer(response, 200, { slot: 'A', otherVersion: '', refusal: '', installation: { state: 'none', version: '', percent: 0, text: '' }, update: null })
+      answer(response, 200, {
+        slot: 'A',
+        otherVersion: '',
+        refusal: '',
+        installation: { state: 'none', version: '', percent: 0, text: '' },
+        update: null,
+      })
     } else if (url === '/password-reset') answer(response, 200, { user: 'admin', password: 'new-one' })
-    else if (url === '/settings/seed') answer(response, 200, { from: 'haechi.yaml on /dev/sdb1', settings: { ...defaults, time: { servers: ['10.0.0.2'] } }, changes: [{ field: 'time.servers', removed: [], added: ['10.0.0.2'] }], notices: [] })
-    else if (url === '/support-bundle') answer(response, 507, { code: 'disk-full', message: 'The data partition is full.' })
-    else if (url === '/settings' && method === 'GET') answer(response, 200, { settings: self.settings.current, problems: [], trialRemainingMs: null })
+    else if (url === '/settings/seed')
+      answer(response, 200, {
+        from: 'haechi.yaml on /dev/sdb1',
+        settings: { ...defaults, time: { servers: ['10.0.0.2'] } },
+        changes: [{ field: 'time.servers', removed: [], added: ['10.0.0.2'] }],
+        notices: [],
+      })
+    else if (url === '/support-bundle')
+      answer(response, 507, { code: 'disk-full', message: 'The data partition is full.' })
+    else if (url === '/settings' && method === 'GET')
+      answer(response, 200, { settings: self.settings.current, problems: [], trialRemainingMs: null })
     else if (url === '/settings') {
       self.settings.current = JSON.parse(text)
       answer(response, 200, { settings: self.settings.current, problems: [], trialRemainingMs: 60_000 })
@@ -132,7 +187,9 @@ const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 
 onTerminal('it shows the node, its alarms and the first password until it has been changed', async (t) => {
   const machine = await lab(t)
   const screen = machine.start()
-  await screen.until(/in service, holds 1 VIP[\s\S]*one-time password k4t9-m2xw[\s\S]*Warning: Node node2 is unreachable[\s\S]*4 Support bundle/)
+  await screen.until(
+    /in service, holds 1 VIP[\s\S]*one-time password k4t9-m2xw[\s\S]*Warning: Node node2 is unreachable[\s\S]*4 Support bundle/,
+  )
   machine.user = { name: 'admin', mustChangePassword: false }
   machine.events = machine.events.filter(([type]) => type !== 'alarm')
   screen.press('\r')
@@ -154,7 +211,12 @@ onTerminal('network settings are changed with keys that every terminal has, and 
   await pause()
   screen.press('y')
   await screen.until(/The new settings are kept/)
-  t.like(machine.settings.current, { network: { dns: ['10.0.0.2', '10.0.0.3'], cards: [{ card: 1, dhcp: false, addresses: ['10.0.0.12/24'], gateway: '10.0.0.1' }] } })
+  t.like(machine.settings.current, {
+    network: {
+      dns: ['10.0.0.2', '10.0.0.3'],
+      cards: [{ card: 1, dhcp: false, addresses: ['10.0.0.12/24'], gateway: '10.0.0.1' }],
+    },
+  })
   t.deepEqual(machine.asked, ['PUT /settings', 'POST /settings/confirm'])
 })
 
@@ -163,7 +225,9 @@ onTerminal('what a corrected seed changes is shown, sent back to the agent and k
   const screen = machine.start()
   await screen.until(/s Settings file/)
   screen.press('s')
-  await screen.until(/haechi\.yaml on \/dev\/sdb1 would change this:\s+time\.servers\s+\+ 10\.0\.0\.2[^]*Put it in force\?/)
+  await screen.until(
+    /haechi\.yaml on \/dev\/sdb1 would change this:\s+time\.servers\s+\+ 10\.0\.0\.2[^]*Put it in force\?/,
+  )
   await pause()
   screen.press('y')
   await screen.until(/Keep them\?/)
@@ -196,12 +260,26 @@ test('bug: an agent that was slow when the machine started was not asked again u
   const directory = mkdtempSync(join(tmpdir(), 'haechi-menu-'))
   t.teardown(() => rmSync(directory, { recursive: true, force: true }))
   const agentSocket = join(directory, 'agent.sock')
-  const machine = openMachine({ directory, agentSocket, releaseFile: '', terminal: 'ttyS0' }, openMemory(undefined, 'ttyS0'))
+  const machine = openMachine(
+    { directory, agentSocket, releaseFile: '', terminal: 'ttyS0' },
+    openMemory(undefined, 'ttyS0'),
+  )
   t.like(await machine.look(false), { machine: null, machineFault: '' }, 'one failure is none')
   await machine.look(false)
   t.like(await machine.look(false), { machineFault: 'it is not running' })
-  const status = { slot: 'A', otherVersion: '', refusal: '', installation: { state: 'none', version: '', percent: 0, text: '' }, update: null }
-  const agent = createServer(({ url }, response) => void response.setHeader('content-type', 'application/json').end(JSON.stringify(url === '/status' ? status : { settings: defaults, trialRemainingMs: null })))
+  const status = {
+    slot: 'A',
+    otherVersion: '',
+    refusal: '',
+    installation: { state: 'none', version: '', percent: 0, text: '' },
+    update: null,
+  }
+  const agent = createServer(
+    ({ url }, response) =>
+      void response
+        .setHeader('content-type', 'application/json')
+        .end(JSON.stringify(url === '/status' ? status : { settings: defaults, trialRemainingMs: null })),
+  )
   await new Promise<void>((resolve) => agent.listen(agentSocket, resolve))
   t.teardown(() => agent.close())
   t.like(await machine.look(false), { machine: { isShellEnabled: false }, machineFault: '' })
@@ -213,34 +291,62 @@ test('bug: nobody could sign in on a witness, which has no API; the nodes say wh
   const host = ownAddress.includes(':') ? `[${ownAddress}]` : ownAddress
   const { address, apiAddress } = { address: `${host}:7400`, apiAddress: `${host}:8443` }
   await initCluster({ directory, id: 'node1', role: 'node', address, apiAddress, firstEntries: [] })
-  const api = createSecureServer({ cert: readFileSync(join(directory, 'node.pem')), key: readFileSync(join(directory, 'node.key')) }, (incoming, response) => void (async () => {
-    const { name, password } = JSON.parse((await incoming.toArray()).join('') || '{}') as { name?: string; password?: string }
-    asked.push(`${incoming.method} ${incoming.url} ${incoming.headers.authorization ?? name}`)
-    const isRight = password === 'right'
-    response.writeHead(isRight ? 200 : 401, { 'content-type': 'application/json' }).end(JSON.stringify(isRight ? { user: { role: name === 'kim' ? 'viewer' : 'administrator' }, token: 'a.b.c' } : { detail: 'The user name or the password is wrong.' }))
-  })())
+  const api = createSecureServer(
+    { cert: readFileSync(join(directory, 'node.pem')), key: readFileSync(join(directory, 'node.key')) },
+    (incoming, response) =>
+      void (async () => {
+        const { name, password } = JSON.parse((await incoming.toArray()).join('') || '{}') as {
+          name?: string
+          password?: string
+        }
+        asked.push(`${incoming.method} ${incoming.url} ${incoming.headers.authorization ?? name}`)
+        const isRight = password === 'right'
+        response
+          .writeHead(isRight ? 200 : 401, { 'content-type': 'application/json' })
+          .end(
+            JSON.stringify(
+              isRight
+                ? { user: { role: name === 'kim' ? 'viewer' : 'administrator' }, token: 'a.b.c' }
+                : { detail: 'The user name or the password is wrong.' },
+            ),
+          )
+      })(),
+  )
   await new Promise<void>((resolve) => api.listen(0, ownAddress, resolve))
   t.teardown(() => {
     api.close()
     rmSync(directory, { recursive: true, force: true })
   })
-  const machine = openMachine({ directory, agentSocket: join(directory, 'agent.sock'), releaseFile: '', terminal: 'ttyS0' }, openMemory(undefined, 'ttyS0'))
+  const machine = openMachine(
+    { directory, agentSocket: join(directory, 'agent.sock'), releaseFile: '', terminal: 'ttyS0' },
+    openMemory(undefined, 'ttyS0'),
+  )
   const signIn = (user: string, password: string) => machine.carryOut({ kind: 'sign-in', user, password, code: '' })
   const gone = { id: 'node2', role: 'node', address: '127.0.0.1:1', apiAddress: '127.0.0.1:1' }
   const member = { id: 'node1', role: 'node', address, apiAddress: `${host}:${(api.address() as AddressInfo).port}` }
   const become = (voters: readonly object[]): void => {
-    writeFileSync(join(directory, 'identity.json'), JSON.stringify({ id: 'w', role: 'witness', address, apiAddress: '' }))
+    writeFileSync(
+      join(directory, 'identity.json'),
+      JSON.stringify({ id: 'w', role: 'witness', address, apiAddress: '' }),
+    )
     writeFileSync(join(directory, 'members.json'), JSON.stringify({ voters, learners: [] }))
   }
   become([{ id: 'w', role: 'witness', address, apiAddress: '' }, gone, member])
   t.deepEqual(await signIn('admin', 'right'), { kind: 'signed-in' })
-  t.deepEqual(asked, ['POST /api/v1/session admin', 'DELETE /api/v1/session Bearer a.b.c'], 'the session is ended again')
+  t.deepEqual(
+    asked,
+    ['POST /api/v1/session admin', 'DELETE /api/v1/session Bearer a.b.c'],
+    'the session is ended again',
+  )
   t.deepEqual(await signIn('admin', 'wrong'), { kind: 'failed', text: 'The user name or the password is wrong.' })
   t.deepEqual(await signIn('kim', 'right'), { kind: 'failed', text: 'kim is no administrator.' })
   become([gone])
-  t.like(await signIn('admin', 'right'), { kind: 'failed', text: 'No node of the cluster answers, so nobody can sign in (connect ECONNREFUSED 127.0.0.1:1).' })
+  t.like(await signIn('admin', 'right'), {
+    kind: 'failed',
+    text: 'No node of the cluster answers, so nobody can sign in (connect ECONNREFUSED 127.0.0.1:1).',
+  })
   rmSync(join(directory, 'identity.json'))
-  t.regex((await signIn('admin', 'right') as { text: string }).text, /belongs to no cluster yet/)
+  t.regex(((await signIn('admin', 'right')) as { text: string }).text, /belongs to no cluster yet/)
 })
 
 onTerminal('a password is reset by whoever is there; what fails says why', async (t) => {
@@ -261,14 +367,17 @@ onTerminal('a password is reset by whoever is there; what fails says why', async
   await screen.until(/That did not work[\s\S]*The data partition is full\./)
 })
 
-onTerminal('the language is chosen on a serial line and remembered; the screen of the machine has no Hangul', async (t) => {
-  const machine = await lab(t)
-  const serial = machine.start()
-  await serial.until(/8 Korean/)
-  serial.press('8')
-  await serial.until(/8 English/)
-  t.notRegex(await machine.start('linux').until(/7 Factory reset/), /Korean/)
-})
+onTerminal(
+  'the language is chosen on a serial line and remembered; the screen of the machine has no Hangul',
+  async (t) => {
+    const machine = await lab(t)
+    const serial = machine.start()
+    await serial.until(/8 Korean/)
+    serial.press('8')
+    await serial.until(/8 English/)
+    t.notRegex(await machine.start('linux').until(/7 Factory reset/), /Korean/)
+  },
+)
 
 onTerminal('output of another machine on the line restarts nothing', async (t) => {
   const machine = await lab(t)
@@ -301,7 +410,11 @@ onTerminal('it draws little: a first screen within 1.5 s at 9600 baud, then only
 
   async function looksAfter(count: number): Promise<void> {
     const wanted = menu.looks + count
-    for (const endMs = Date.now() + 60_000; menu.looks < wanted; await new Promise((resolve) => setTimeout(resolve, 20))) {
+    for (
+      const endMs = Date.now() + 60_000;
+      menu.looks < wanted;
+      await new Promise((resolve) => setTimeout(resolve, 20))
+    ) {
       if (Date.now() > endMs) throw new Error('the menu looks no more')
     }
   }

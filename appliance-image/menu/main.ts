@@ -15,23 +15,30 @@ if (!stdin.isTTY || !stdout.isTTY) {
 }
 const terminal = basename(readlinkSync('/proc/self/fd/0'))
 const memory = openMemory(env['STATE_DIRECTORY'], terminal)
-const machine = openMachine({
-  directory: env['HAECHI_DIR'] ?? '/data/haechi',
-  agentSocket: env['HAECHI_AGENT'] ?? '/run/haechi/console.sock',
-  releaseFile: '/usr/lib/haechi/release.json',
-  terminal,
-}, memory)
+const machine = openMachine(
+  {
+    directory: env['HAECHI_DIR'] ?? '/data/haechi',
+    agentSocket: env['HAECHI_AGENT'] ?? '/run/haechi/console.sock',
+    releaseFile: '/usr/lib/haechi/release.json',
+    terminal,
+  },
+  memory,
+)
 
 stdin.setRawMode(true)
 stdin.setEncoding('utf8')
 // The kernel's own screen has no Hangul.
 const isLocal = env['TERM'] === 'linux'
-const session = openSession({
-  // A serial line does not tell its size.
-  size: () => ({ columns: stdout.columns || 80, rows: stdout.rows || 24 }),
-  write: (text) => void stdout.write(text),
-  isLocal,
-}, machine, isLocal ? 'en' : memory.language())
+const session = openSession(
+  {
+    // A serial line does not tell its size.
+    size: () => ({ columns: stdout.columns || 80, rows: stdout.rows || 24 }),
+    write: (text) => void stdout.write(text),
+    isLocal,
+  },
+  machine,
+  isLocal ? 'en' : memory.language(),
+)
 
 stdin.on('data', (text: string) => session.input(text))
 stdout.on('resize', () => session.redraw())

@@ -17,7 +17,20 @@ import { en, type Words } from './words/en.ts'
 import { ko } from './words/ko.ts'
 
 /** In the order of their numbers; `details` is 0, and what a machine hardly ever needs has a letter. */
-export const actions = ['network', 'password', 'updates', 'support', 'restart', 'powerOff', 'factoryReset', 'language', 'shell', 'details', 'seed', 'join'] as const
+export const actions = [
+  'network',
+  'password',
+  'updates',
+  'support',
+  'restart',
+  'powerOff',
+  'factoryReset',
+  'language',
+  'shell',
+  'details',
+  'seed',
+  'join',
+] as const
 const letters: Partial<Record<(typeof actions)[number], string>> = { seed: 's', join: 'j' }
 export type Action = (typeof actions)[number]
 export type Confirmed = 'password' | 'support' | 'restart' | 'powerOff' | 'factoryReset' | 'shell' | 'allowShell'
@@ -32,7 +45,10 @@ export interface CardChoice {
 }
 
 /** Which cluster this machine becomes a member of: as `cluster.join` in the settings. */
-export type JoinChoice = { readonly role: 'node' | 'witness' } & ({ readonly address: string; readonly secret: string } | { readonly token: string })
+export type JoinChoice = { readonly role: 'node' | 'witness' } & (
+  | { readonly address: string; readonly secret: string }
+  | { readonly token: string }
+)
 
 export type Page =
   | { readonly kind: 'home' }
@@ -47,7 +63,13 @@ export type Page =
   | { readonly kind: 'confirm'; readonly what: Confirmed; readonly typed: string }
   | { readonly kind: 'busy'; readonly what: Task['kind'] }
   /** `big` is to be read and copied by hand: a password. */
-  | { readonly kind: 'notice'; readonly title: string; readonly isBad: boolean; readonly texts: readonly string[]; readonly big?: string }
+  | {
+      readonly kind: 'notice'
+      readonly title: string
+      readonly isBad: boolean
+      readonly texts: readonly string[]
+      readonly big?: string
+    }
 
 /** What is to be done outside; its end comes back as an `Outcome`. */
 export type Task =
@@ -100,15 +122,33 @@ const home: Page = { kind: 'home' }
 /** After so long without a key the administrator has gone away. */
 const signInLastsMs = 10 * 60_000
 
-export const firstModel = (language: Language, hasLanguages: boolean, nowEpochMs: number): Model =>
-  ({ language, hasLanguages, facts: undefined, page: home, signedInUntilEpochMs: 0, sent: undefined, nowEpochMs })
+export const firstModel = (language: Language, hasLanguages: boolean, nowEpochMs: number): Model => ({
+  language,
+  hasLanguages,
+  facts: undefined,
+  page: home,
+  signedInUntilEpochMs: 0,
+  sent: undefined,
+  nowEpochMs,
+})
 
 export const wordsOf = ({ language }: Model): Words => (language === 'ko' ? ko : en)
 
 /** What can be chosen now. */
 export function offered({ facts, hasLanguages }: Model): readonly Action[] {
   const isWitness = facts?.node.state === 'witness'
-  const needsAgent: readonly Action[] = ['network', 'password', 'updates', 'support', 'restart', 'powerOff', 'factoryReset', 'shell', 'seed', 'join']
+  const needsAgent: readonly Action[] = [
+    'network',
+    'password',
+    'updates',
+    'support',
+    'restart',
+    'powerOff',
+    'factoryReset',
+    'shell',
+    'seed',
+    'join',
+  ]
   return actions.filter((action) => {
     if (action === 'details') return true
     if (action === 'language') return hasLanguages
@@ -125,7 +165,10 @@ export const keyOf = (action: Action): string => letters[action] ?? String((acti
 
 export function pressed(before: Model, key: Key): Step {
   // Whoever is there stays signed in.
-  const model = before.signedInUntilEpochMs > before.nowEpochMs ? { ...before, signedInUntilEpochMs: before.nowEpochMs + signInLastsMs } : before
+  const model =
+    before.signedInUntilEpochMs > before.nowEpochMs
+      ? { ...before, signedInUntilEpochMs: before.nowEpochMs + signInLastsMs }
+      : before
   const { page } = model
   const show = (next: Page): Step => ({ model: { ...model, page: next } })
   const isBack = key === 'escape'
@@ -135,13 +178,21 @@ export function pressed(before: Model, key: Key): Step {
       return action === undefined ? { model } : chosen(model, action)
     }
     case 'details':
-      return isBack ? show(home) : key === 'enter' || key === ' ' || key === 'down' ? show({ ...page, page: page.page + 1 }) : { model }
+      return isBack
+        ? show(home)
+        : key === 'enter' || key === ' ' || key === 'down'
+          ? show({ ...page, page: page.page + 1 })
+          : { model }
     case 'updates':
     case 'notice':
       return isBack || key === 'enter' ? show(home) : { model }
     case 'cards': {
       const card = model.facts?.cards[Number(key) - 1]
-      return isBack ? show(home) : card === undefined ? { model } : begin(model, { kind: 'read-network', card: card.name })
+      return isBack
+        ? show(home)
+        : card === undefined
+          ? { model }
+          : begin(model, { kind: 'read-network', card: card.name })
     }
     case 'network':
       return isBack ? show(home) : networkTyped(model, page, key)
@@ -178,22 +229,40 @@ function chosen(model: Model, action: Action): Step {
   }
   const { facts } = model
   if (facts?.machine?.needsSignIn === true && model.signedInUntilEpochMs <= model.nowEpochMs) {
-    return show({ kind: 'sign-in', wanted: action, form: formOf([{ name: 'user', value: 'admin' }, { name: 'password', value: '', isSecret: true }, { name: 'code', value: '' }]) })
+    return show({
+      kind: 'sign-in',
+      wanted: action,
+      form: formOf([
+        { name: 'user', value: 'admin' },
+        { name: 'password', value: '', isSecret: true },
+        { name: 'code', value: '' },
+      ]),
+    })
   }
   if (action === 'join') {
-    const fields = [{ name: 'secret', value: '' }, { name: 'address', value: '' }, { name: 'role', value: 'node', choices: ['node', 'witness'] }]
+    const fields = [
+      { name: 'secret', value: '' },
+      { name: 'address', value: '' },
+      { name: 'role', value: 'node', choices: ['node', 'witness'] },
+    ]
     return show({ kind: 'join', form: formOf(fields) })
   }
   if (action === 'seed') return begin(model, { kind: 'read-seed' })
-  if (action === 'shell' && facts?.machine?.isShellEnabled !== true) return show({ kind: 'confirm', what: 'allowShell', typed: '' })
+  if (action === 'shell' && facts?.machine?.isShellEnabled !== true)
+    return show({ kind: 'confirm', what: 'allowShell', typed: '' })
   if (action !== 'network') return show({ kind: 'confirm', what: action, typed: '' })
   const trialUntilEpochMs = facts?.machine?.trialUntilEpochMs ?? 0
   if (trialUntilEpochMs > model.nowEpochMs) return show({ kind: 'trial', untilEpochMs: trialUntilEpochMs })
   const [only, ...others] = facts?.cards ?? []
-  return only !== undefined && others.length === 0 ? begin(model, { kind: 'read-network', card: only.name }) : show({ kind: 'cards' })
+  return only !== undefined && others.length === 0
+    ? begin(model, { kind: 'read-network', card: only.name })
+    : show({ kind: 'cards' })
 }
 
-const begin = (model: Model, task: Task): Step => ({ model: { ...model, sent: model.page, page: { kind: 'busy', what: task.kind } }, task })
+const begin = (model: Model, task: Task): Step => ({
+  model: { ...model, sent: model.page, page: { kind: 'busy', what: task.kind } },
+  task,
+})
 
 export const ways = ['dhcp', 'fixed'] as const
 
@@ -210,9 +279,18 @@ function networkTyped(model: Model, page: Page & { readonly kind: 'network' }, k
   const form = typed(page.form, key)
   if (form !== 'sent') return { model: { ...model, page: { ...page, form } } }
   const words = wordsOf(model).problems
-  const list = (name: string): string[] => valueOf(page.form, name).split(/[\s,]+/).filter((text) => text !== '')
+  const list = (name: string): string[] =>
+    valueOf(page.form, name)
+      .split(/[\s,]+/)
+      .filter((text) => text !== '')
   const dhcp = valueOf(page.form, 'way') === 'dhcp'
-  const choice = { card: page.card, dhcp, addresses: dhcp ? [] : list('addresses'), gateway: dhcp ? '' : valueOf(page.form, 'gateway'), dns: list('dns') }
+  const choice = {
+    card: page.card,
+    dhcp,
+    addresses: dhcp ? [] : list('addresses'),
+    gateway: dhcp ? '' : valueOf(page.form, 'gateway'),
+    dns: list('dns'),
+  }
   const problems: Record<string, string> = {}
   const wrongAddress = choice.addresses.find((text) => !isInterfaceAddress(text))
   if (wrongAddress !== undefined) problems['addresses'] = words.address(wrongAddress)
@@ -220,14 +298,20 @@ function networkTyped(model: Model, page: Page & { readonly kind: 'network' }, k
   if (choice.gateway !== '' && !readAddress(choice.gateway).ok) problems['gateway'] = words.host(choice.gateway)
   const wrongServer = choice.dns.find((text) => !readAddress(text).ok)
   if (wrongServer !== undefined) problems['dns'] = words.host(wrongServer)
-  if (Object.keys(problems).length > 0) return { model: { ...model, page: { ...page, form: withProblems(page.form, problems) } } }
+  if (Object.keys(problems).length > 0)
+    return { model: { ...model, page: { ...page, form: withProblems(page.form, problems) } } }
   return begin(model, { kind: 'network', choice })
 }
 
 /** Its form only: what else it must fulfil the agent says. */
 function isInterfaceAddress(text: string): boolean {
   const [host = '', length = '', ...rest] = text.split('/')
-  return rest.length === 0 && /^\d{1,3}$/.test(length) && readAddress(host).ok && Number(length) <= (familyOf(host) === 4 ? 32 : 128)
+  return (
+    rest.length === 0 &&
+    /^\d{1,3}$/.test(length) &&
+    readAddress(host).ok &&
+    Number(length) <= (familyOf(host) === 4 ? 32 : 128)
+  )
 }
 
 function signInTyped(model: Model, page: Page & { readonly kind: 'sign-in' }, key: Key): Step {
@@ -270,14 +354,20 @@ function resetTyped(model: Model, page: Page & { readonly kind: 'confirm' }, key
 /** A task has come to its end. */
 export function ended(model: Model, outcome: Outcome): Step {
   const words = wordsOf(model)
-  const show = (page: Page, more: Partial<Model> = {}): Step => ({ model: { ...model, sent: undefined, ...more, page } })
-  const notice = (title: string, texts: readonly string[], big?: string): Step => show({ kind: 'notice', title, isBad: false, texts, ...(big === undefined ? {} : { big }) })
+  const show = (page: Page, more: Partial<Model> = {}): Step => ({
+    model: { ...model, sent: undefined, ...more, page },
+  })
+  const notice = (title: string, texts: readonly string[], big?: string): Step =>
+    show({ kind: 'notice', title, isBad: false, texts, ...(big === undefined ? {} : { big }) })
   switch (outcome.kind) {
     case 'failed': {
       const { sent } = model
       if (sent?.kind === 'network' || sent?.kind === 'sign-in' || sent?.kind === 'join') {
         // What has been typed is not lost, but for a password.
-        const form = withProblems({ ...sent.form, fields: sent.form.fields.map((field) => (field.isSecret ? { ...field, value: '' } : field)) }, { send: outcome.text })
+        const form = withProblems(
+          { ...sent.form, fields: sent.form.fields.map((field) => (field.isSecret ? { ...field, value: '' } : field)) },
+          { send: outcome.text },
+        )
         return show({ ...sent, form: sent.kind === 'sign-in' ? { ...form, at: 1 } : form })
       }
       return show({ kind: 'notice', title: words.failed, isBad: true, texts: [outcome.text] })
@@ -287,9 +377,15 @@ export function ended(model: Model, outcome: Outcome): Step {
     case 'trial':
       return show({ kind: 'trial', untilEpochMs: outcome.untilEpochMs })
     case 'kept':
-      return notice(words.network.title, [words.network.kept, ...(outcome.isAnew === true ? [words.network.anew] : []), ...(outcome.problems ?? [])])
+      return notice(words.network.title, [
+        words.network.kept,
+        ...(outcome.isAnew === true ? [words.network.anew] : []),
+        ...(outcome.problems ?? []),
+      ])
     case 'seed':
-      return outcome.seed.changes.length > 0 ? show({ kind: 'seed', seed: outcome.seed, page: 0 }) : notice(words.seed.title, [words.seed.same(outcome.seed.from), ...outcome.seed.notices])
+      return outcome.seed.changes.length > 0
+        ? show({ kind: 'seed', seed: outcome.seed, page: 0 })
+        : notice(words.seed.title, [words.seed.same(outcome.seed.from), ...outcome.seed.notices])
     case 'settings':
       return notice(words.seed.title, [words.seed.taken, ...outcome.problems])
     case 'reverted':
@@ -297,7 +393,12 @@ export function ended(model: Model, outcome: Outcome): Step {
     case 'password':
       return notice(words.confirm.password.title, words.newPassword(outcome.user), outcome.password)
     case 'bundle':
-      return notice(words.confirm.support.title, outcome.isOnUsb ? [words.bundleAt.usb(outcome.file), words.bundleAt.look] : [words.bundleAt.disk(outcome.file), words.bundleAt.diskNext, words.bundleAt.look])
+      return notice(
+        words.confirm.support.title,
+        outcome.isOnUsb
+          ? [words.bundleAt.usb(outcome.file), words.bundleAt.look]
+          : [words.bundleAt.disk(outcome.file), words.bundleAt.diskNext, words.bundleAt.look],
+      )
     case 'signed-in': {
       const wanted = model.sent?.kind === 'sign-in' ? model.sent.wanted : undefined
       const signedIn = { ...model, sent: undefined, page: home, signedInUntilEpochMs: model.nowEpochMs + signInLastsMs }
@@ -313,7 +414,11 @@ export function ended(model: Model, outcome: Outcome): Step {
 /** Somebody has set the machine's clock, by so much: what is waited for comes as soon as before. */
 export function clockSet(model: Model, byMs: number): Model {
   const { page, signedInUntilEpochMs } = model
-  return { ...model, signedInUntilEpochMs: signedInUntilEpochMs + byMs, page: page.kind === 'trial' ? { ...page, untilEpochMs: page.untilEpochMs + byMs } : page }
+  return {
+    ...model,
+    signedInUntilEpochMs: signedInUntilEpochMs + byMs,
+    page: page.kind === 'trial' ? { ...page, untilEpochMs: page.untilEpochMs + byMs } : page,
+  }
 }
 
 /** News, or time has passed. */

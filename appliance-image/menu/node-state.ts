@@ -20,7 +20,13 @@ const ranks = { critical: 0, warning: 1, info: 2 } as const
 /** Rejects with an `Error` when the node does not answer, or not with events. */
 export function askNode(socketPath: string): Promise<Told> {
   return new Promise((resolve, reject) => {
-    const outgoing = httpRequest({ socketPath, path: '/api/v1/events?types=node,vip,alarm', headers: { host: 'localhost' }, agent: false, timeout: timeoutMs })
+    const outgoing = httpRequest({
+      socketPath,
+      path: '/api/v1/events?types=node,vip,alarm',
+      headers: { host: 'localhost' },
+      agent: false,
+      timeout: timeoutMs,
+    })
     const late = setTimeout(() => outgoing.destroy(new Error('it took too long to answer')), timeoutMs)
     const end = (settle: () => void): void => {
       clearTimeout(late)
@@ -46,30 +52,45 @@ export function askNode(socketPath: string): Promise<Told> {
 /** From the text of server-sent events. */
 export function toldBy(text: string): Told {
   const of = <Type extends keyof EventData>(type: Type): EventData[Type][] =>
-    [...text.matchAll(new RegExp(`^event: ${type}\\n(?:id: .*\\n)?data: (.*)$`, 'gm'))].map((match) => JSON.parse(match[1]!) as EventData[Type])
+    [...text.matchAll(new RegExp(`^event: ${type}\\n(?:id: .*\\n)?data: (.*)$`, 'gm'))].map(
+      (match) => JSON.parse(match[1]!) as EventData[Type],
+    )
   // What somebody has silenced or looks after already is no news.
   const alarms = of('alarm').filter(({ silenced, acknowledged }) => !silenced && !acknowledged)
-  return { members: of('node'), vips: of('vip'), alarms: alarms.sort((a, b) => ranks[a.severity] - ranks[b.severity] || a.sinceEpochMs - b.sinceEpochMs) }
+  return {
+    members: of('node'),
+    vips: of('vip'),
+    alarms: alarms.sort((a, b) => ranks[a.severity] - ranks[b.severity] || a.sinceEpochMs - b.sinceEpochMs),
+  }
 }
 
 /** Whether the password of a user is still the one that was made for him. Rejects when the node does not answer. */
 export async function mustChangePassword(socketPath: string, user: string): Promise<boolean> {
   const { status, body } = await request({ socketPath }, { method: 'GET', path: '/api/v1/users', timeoutMs })
   if (status !== 200 || !Array.isArray(body)) throw new Error(`the node answered with ${status}`)
-  return (body as { name: string; mustChangePassword: boolean }[]).some(({ name, mustChangePassword: must }) => name === user && must)
+  return (body as { name: string; mustChangePassword: boolean }[]).some(
+    ({ name, mustChangePassword: must }) => name === user && must,
+  )
 }
 
 /** The nodes of the cluster as a witness knows them, which has no API of its own. `ca`: that signs their certificates, PEM. */
 export function apisOf({ voters, learners }: Membership, ca: string): Target[] {
-  return [...voters, ...learners].filter(({ role }) => role === 'node').map(({ apiAddress }) => {
-    // As nodes do: plain on loopback alone.
-    const isPlain = /^(?:127\.|localhost:|\[::1\])/.test(apiAddress)
-    return { url: `${isPlain ? 'http' : 'https'}://${apiAddress}`, ca }
-  })
+  return [...voters, ...learners]
+    .filter(({ role }) => role === 'node')
+    .map(({ apiAddress }) => {
+      // As nodes do: plain on loopback alone.
+      const isPlain = /^(?:127\.|localhost:|\[::1\])/.test(apiAddress)
+      return { url: `${isPlain ? 'http' : 'https'}://${apiAddress}`, ca }
+    })
 }
 
 /** Whether somebody is an administrator of the cluster; else why not. The first API that answers says it, and the session that it takes is ended again. */
-export async function checkAdministrator(apis: readonly Target[], user: string, password: string, code: string): Promise<'yes' | { readonly why: string }> {
+export async function checkAdministrator(
+  apis: readonly Target[],
+  user: string,
+  password: string,
+  code: string,
+): Promise<'yes' | { readonly why: string }> {
   const body = { name: user, password, ...(code === '' ? {} : { code }) }
   let why = 'This machine belongs to no cluster yet, so nobody can sign in. Correct its seed and restart it.'
   for (const api of apis) {
@@ -81,7 +102,10 @@ export async function checkAdministrator(apis: readonly Target[], user: string, 
       why = `No node of the cluster answers, so nobody can sign in (${error.message}).`
       continue
     }
-    if (answer.status !== 200) return { why: (answer.body as { detail?: string } | undefined)?.detail ?? `The node answered with ${answer.status}.` }
+    if (answer.status !== 200)
+      return {
+        why: (answer.body as { detail?: string } | undefined)?.detail ?? `The node answered with ${answer.status}.`,
+      }
     const { user: who, token = '' } = answer.body as { user: { role: string }; token?: string }
     await signOut(api, token).catch(() => undefined)
     return who.role === 'administrator' ? 'yes' : { why: `${user} is no administrator.` }
@@ -90,7 +114,8 @@ export async function checkAdministrator(apis: readonly Target[], user: string, 
 }
 
 async function signOut(api: Target, token: string): Promise<void> {
-  if ('url' in api) return void (await request({ ...api, token }, { method: 'DELETE', path: '/api/v1/session', timeoutMs }))
+  if ('url' in api)
+    return void (await request({ ...api, token }, { method: 'DELETE', path: '/api/v1/session', timeoutMs }))
   // Over its socket the node sees the machine's owner, whatever token is sent.
   const { jti } = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString() || '{}') as { jti?: string }
   if (jti !== undefined) await request(api, { method: 'DELETE', path: `/api/v1/sign-ins/${jti}`, timeoutMs })

@@ -9,16 +9,22 @@ import { clockSet, ended, firstModel, type Language, looked, type Model, offered
 import { picture } from './screens.ts'
 
 const size = { columns: 80, rows: 24 }
-const start = (facts: Facts | undefined, language: Language = 'en', isSerial = true): Model => looked(firstModel(language, isSerial, nowEpochMs), facts, nowEpochMs)
+const start = (facts: Facts | undefined, language: Language = 'en', isSerial = true): Model =>
+  looked(firstModel(language, isSerial, nowEpochMs), facts, nowEpochMs)
 const press = (model: Model, ...keys: string[]): Model => keys.reduce((now, key) => pressed(now, key).model, model)
-const seen = (model: Model): string => picture(model, size).lines.map((line) => plainText(line).trimEnd()).join('\n')
+const seen = (model: Model): string =>
+  picture(model, size)
+    .lines.map((line) => plainText(line).trimEnd())
+    .join('\n')
 /** Without the empty lines. */
 const dense = (model: Model): string => seen(model).replaceAll(/\n\n+/g, '\n')
 const card = { card: 'card1', dhcp: false, addresses: ['10.0.0.11/24'], gateway: '10.0.0.1', dns: [] }
 const networkPage = (): Model => ended(press(start(well), '1', '1'), { kind: 'card', choice: card }).model
 
 test('the first page when all is well', (t) => {
-  t.is(seen(start(well)), ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
+  t.is(
+    seen(start(well)),
+    ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
 
 State      in service, holds 1 VIP
 Console    https://10.0.0.11:8443/
@@ -41,11 +47,14 @@ Nothing is wrong.
 2 Admin password   5 Restart          8 Korean           s Settings file
 3 Updates          6 Power off        9 Shell
 
-Press a number. Enter draws the screen anew.`)
+Press a number. Enter draws the screen anew.`,
+  )
 })
 
 test('what is wrong and what to do, in both languages', (t) => {
-  t.is(dense(start(troubled)), ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
+  t.is(
+    dense(start(troubled)),
+    ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
 State      in service, holds 1 VIP
 Console    https://10.0.0.11:8443/
            sign in as admin with the one-time password k4t9-m2xw-7hqd-p3vn
@@ -63,8 +72,11 @@ Warning: Node node2 is unreachable
 1 Network          4 Support bundle   7 Factory reset    0 Show all
 2 Admin password   5 Restart          8 Korean           s Settings file
 3 Updates          6 Power off        9 Shell
-Press a number. Enter draws the screen anew.`)
-  t.is(dense(start(troubled, 'ko')), ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
+Press a number. Enter draws the screen anew.`,
+  )
+  t.is(
+    dense(start(troubled, 'ko')),
+    ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
 상태      정상 동작, VIP 1개 보유
 웹 콘솔   https://10.0.0.11:8443/
           admin(으)로 로그인, 일회용 비밀번호 k4t9-m2xw-7hqd-p3vn
@@ -81,12 +93,15 @@ VIP       10.0.0.101  shop: 보유 노드 없음
 1 네트워크          4 지원 번들         7 공장 초기화       0 모두 보기
 2 관리자 비밀번호   5 재시작            8 English           s 설정 파일
 3 업데이트          6 전원 끄기         9 셸
-번호를 누르십시오. Enter: 화면 다시 그리기`)
+번호를 누르십시오. Enter: 화면 다시 그리기`,
+  )
 })
 
 test('the network form says what is wrong where it is wrong, and goes to the first such field', (t) => {
   const form = press(networkPage(), 'enter', 'clear', '1', 'enter', 'enter', 'enter', 'enter')
-  t.is(dense(form), ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
+  t.is(
+    dense(form),
+    ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
 Network: Card 1
 The settings are tried for 60 seconds. Unless you keep them, the old ones come
 back by themselves.
@@ -96,15 +111,22 @@ back by themselves.
   Gateway       10.0.0.1
   DNS servers
   [ Try these settings ]
-Enter: next   Tab, arrows: move   Ctrl+U: empty the field   Esc or Ctrl+C: back`)
+Enter: next   Tab, arrows: move   Ctrl+U: empty the field   Esc or Ctrl+C: back`,
+  )
   t.deepEqual(picture(form, size).cursor, { row: 8, column: 17 }, 'the cursor is behind what was typed')
 })
 
 test('new addresses are on trial; without an answer the old ones are back', (t) => {
-  const { model, task } = pressed(press(networkPage(), 'enter', 'clear', ...'10.0.0.12/24', 'enter', 'enter', 'enter'), 'enter')
+  const { model, task } = pressed(
+    press(networkPage(), 'enter', 'clear', ...'10.0.0.12/24', 'enter', 'enter', 'enter'),
+    'enter',
+  )
   t.deepEqual(task, { kind: 'network', choice: { ...card, addresses: ['10.0.0.12/24'] } })
   const trial = ended(model, { kind: 'trial', untilEpochMs: nowEpochMs + 60_000 }).model
-  t.regex(seen(looked(trial, undefined, nowEpochMs + 20_000)), /Keep them\? Without an answer the old ones come back in 40 s\./)
+  t.regex(
+    seen(looked(trial, undefined, nowEpochMs + 20_000)),
+    /Keep them\? Without an answer the old ones come back in 40 s\./,
+  )
   t.deepEqual(pressed(trial, 'y').task, { kind: 'keep-network' })
   t.deepEqual(pressed(trial, 'n').task, { kind: 'revert-network' })
   t.regex(seen(looked(trial, undefined, nowEpochMs + 60_000)), /The old settings are back\./)
@@ -117,19 +139,28 @@ test('new addresses are on trial; without an answer the old ones are back', (t) 
 test('bug: a clock that was set during the trial made the menu say that the old settings are back', (t) => {
   const trial = ended(start(well), { kind: 'trial', untilEpochMs: nowEpochMs + 60_000 }).model
   for (const byMs of [9 * 3_600_000, -9 * 3_600_000]) {
-    t.regex(seen(looked(clockSet(trial, byMs), undefined, nowEpochMs + byMs + 20_000)), /the old ones come back in 40 s\./)
+    t.regex(
+      seen(looked(clockSet(trial, byMs), undefined, nowEpochMs + byMs + 20_000)),
+      /the old ones come back in 40 s\./,
+    )
   }
 })
 
 test('bug: with two networks the screen showed the address of the first card, at which no console answers', (t) => {
-  const cards = [{ name: 'card1', mac: '', hasLink: true, addresses: ['192.0.2.5/24'] }, { name: 'card2', mac: '', hasLink: true, addresses: ['10.0.0.11/24'] }]
+  const cards = [
+    { name: 'card1', mac: '', hasLink: true, addresses: ['192.0.2.5/24'] },
+    { name: 'card2', mac: '', hasLink: true, addresses: ['10.0.0.11/24'] },
+  ]
   t.deepEqual(consoleUrls({ ...well, cards }), ['https://10.0.0.11:8443/'])
   t.deepEqual(consoleUrls({ ...well, cards, nodeAddress: '' }), ['https://192.0.2.5:8443/', 'https://10.0.0.11:8443/'])
 })
 
 test('what the agent refuses comes back to the form, with what was typed', (t) => {
   const sent = press(networkPage(), 'enter', 'enter', 'enter', 'enter', 'enter')
-  t.regex(seen(ended(sent, { kind: 'failed', text: 'The disk is full.' }).model), /\[ Try these settings \]\n\nThe disk is full\./)
+  t.regex(
+    seen(ended(sent, { kind: 'failed', text: 'The disk is full.' }).model),
+    /\[ Try these settings \]\n\nThe disk is full\./,
+  )
 })
 
 test('factory reset needs the name of the machine', (t) => {
@@ -138,16 +169,33 @@ test('factory reset needs the name of the machine', (t) => {
   t.is(pressed(press(page, 'y'), 'enter').task, undefined)
   t.deepEqual(pressed(press(page, ...'node1'), 'enter').task, { kind: 'factoryReset' })
   t.regex(seen(page), /type the name of this machine \(node1\)/)
-  t.regex(seen(press(start({ ...well, node: { ...upNode, members: [upNode.members[0]!] } }), '7')), /configuration of the cluster is LOST/)
+  t.regex(
+    seen(press(start({ ...well, node: { ...upNode, members: [upNode.members[0]!] } }), '7')),
+    /configuration of the cluster is LOST/,
+  )
 })
 
 test('before a restart it says what clients will notice', (t) => {
-  const asked = (node: Partial<typeof upNode>): string => dense(press(start({ ...well, node: { ...upNode, ...node } }), '5')).split('\n').slice(2, -2).join(' ')
-  const [node1, node2, w1] = upNode.members as [typeof upNode.members[0], typeof upNode.members[0], typeof upNode.members[0]]
+  const asked = (node: Partial<typeof upNode>): string =>
+    dense(press(start({ ...well, node: { ...upNode, ...node } }), '5'))
+      .split('\n')
+      .slice(2, -2)
+      .join(' ')
+  const [node1, node2, w1] = upNode.members as [
+    (typeof upNode.members)[0],
+    (typeof upNode.members)[0],
+    (typeof upNode.members)[0],
+  ]
   t.is(asked({}), 'It holds 1 VIP: another node takes over first.')
   t.is(asked({ vips: [] }), 'It holds no VIP: clients notice nothing.')
-  t.is(asked({ members: [node1] }), 'It holds 1 VIP and NO OTHER NODE can take over: clients are cut off until it is back.')
-  t.is(asked({ members: [node1, { ...node2, reachable: false }, w1] }), 'Without this machine the cluster has NO MAJORITY: no VIP is held until it is back.')
+  t.is(
+    asked({ members: [node1] }),
+    'It holds 1 VIP and NO OTHER NODE can take over: clients are cut off until it is back.',
+  )
+  t.is(
+    asked({ members: [node1, { ...node2, reachable: false }, w1] }),
+    'Without this machine the cluster has NO MAJORITY: no VIP is held until it is back.',
+  )
   t.deepEqual(pressed(press(start(well), '5'), 'y').task, { kind: 'restart' })
   t.is(pressed(press(start(well), '5'), 'n').model.page.kind, 'home')
 })
@@ -165,14 +213,20 @@ test('where an operator wants it, changes need a sign-in, and looking does not',
   const within = ended(model, { kind: 'signed-in' }).model
   t.deepEqual(within.page, { kind: 'confirm', what: 'restart', typed: '' }, 'on with what was wanted')
   t.is(press(looked(press(within, 'n'), undefined, nowEpochMs + 9 * 60_000), '5').page.kind, 'confirm')
-  t.is(press(looked(press(within, 'n'), undefined, nowEpochMs + 11 * 60_000), '5').page.kind, 'sign-in', 'whoever signed in has gone')
+  t.is(
+    press(looked(press(within, 'n'), undefined, nowEpochMs + 11 * 60_000), '5').page.kind,
+    'sign-in',
+    'whoever signed in has gone',
+  )
 })
 
 test('a new machine joins by the secret of a seed or by a token; one that serves is not taken out of its cluster here', (t) => {
   t.false(offered(start(well)).includes('join'))
   const fresh = start({ ...well, node: { ...upNode, members: [upNode.members[0]!], vips: [] } })
   const page = press(fresh, 'j')
-  t.is(dense(press(page, 'enter', 'enter', ' ', 'enter', 'enter')), ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
+  t.is(
+    dense(press(page, 'enter', 'enter', ' ', 'enter', 'enter')),
+    ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
 Join a cluster
 This machine gives up its own empty cluster, with its users and passwords, and
 becomes a member of another one. The first page says how far it is.
@@ -182,10 +236,17 @@ becomes a member of another one. The first page says how far it is.
                    This is missing.
   Joins as         witness
   [ Join a cluster ]
-Enter: next   Tab, arrows: move   Ctrl+U: empty the field   Esc or Ctrl+C: back`)
+Enter: next   Tab, arrows: move   Ctrl+U: empty the field   Esc or Ctrl+C: back`,
+  )
   const sent = (...keys: string[]): Task | undefined => pressed(press(page, ...keys), 'enter').task
-  t.deepEqual(sent(...'5f1d', 'enter', ...'10.0.0.11', 'enter', 'enter'), { kind: 'join', join: { role: 'node', address: '10.0.0.11', secret: '5f1d' } })
-  t.deepEqual(sent(...'haechi1.abc', 'enter', 'enter', 'enter'), { kind: 'join', join: { role: 'node', token: 'haechi1.abc' } })
+  t.deepEqual(sent(...'5f1d', 'enter', ...'10.0.0.11', 'enter', 'enter'), {
+    kind: 'join',
+    join: { role: 'node', address: '10.0.0.11', secret: '5f1d' },
+  })
+  t.deepEqual(sent(...'haechi1.abc', 'enter', 'enter', 'enter'), {
+    kind: 'join',
+    join: { role: 'node', token: 'haechi1.abc' },
+  })
 })
 
 test('a shell opens only where it is switched on, and can be switched off again', (t) => {
@@ -196,7 +257,16 @@ test('a shell opens only where it is switched on, and can be switched off again'
 })
 
 test('a lost data partition is said instead of all that follows from it', (t) => {
-  t.regex(dense(start({ ...well, node: { state: 'joining', why: '' }, dataFault: 'the data partition is missing. Nothing is served.' })), /\nThis machine has started without its data: the data partition is missing\.\s+Nothing is served\.\n {2}Restart \(5\)/)
+  t.regex(
+    dense(
+      start({
+        ...well,
+        node: { state: 'joining', why: '' },
+        dataFault: 'the data partition is missing. Nothing is served.',
+      }),
+    ),
+    /\nThis machine has started without its data: the data partition is missing\.\s+Nothing is served\.\n {2}Restart \(5\)/,
+  )
 })
 
 test('bug: a machine without its data partition could join a cluster, and forgot it with its next restart', (t) => {
@@ -206,28 +276,49 @@ test('bug: a machine without its data partition could join a cluster, and forgot
 })
 
 test('a machine that is being set up says what it waits for, and nothing of other nodes while it waits for none', (t) => {
-  const page = (why: string): string => dense(start({ ...well, consolePort: null, nodeAddress: '', node: { state: 'joining', why } }))
-  t.regex(page(''), /State {6}is being set up\nConsole {4}opens when the machine is set up\nAddresses[^]*\nOne moment: the machine makes its keys and its cluster\.\n---/)
-  t.regex(page('Waiting for the first node: 10.0.0.11 does not answer yet.'), /\nWaiting for the first node: 10\.0\.0\.11 does not answer yet\.\n {2}This goes on by itself/)
+  const page = (why: string): string =>
+    dense(start({ ...well, consolePort: null, nodeAddress: '', node: { state: 'joining', why } }))
+  t.regex(
+    page(''),
+    /State {6}is being set up\nConsole {4}opens when the machine is set up\nAddresses[^]*\nOne moment: the machine makes its keys and its cluster\.\n---/,
+  )
+  t.regex(
+    page('Waiting for the first node: 10.0.0.11 does not answer yet.'),
+    /\nWaiting for the first node: 10\.0\.0\.11 does not answer yet\.\n {2}This goes on by itself/,
+  )
 })
 
 test('a node that is starting is no fault', (t) => {
-  const page = (isStarting: boolean): string => dense(start({ ...well, node: { state: 'silent', id: 'node1', why: 'haechi.service: activating (start)', isStarting } }))
+  const page = (isStarting: boolean): string =>
+    dense(
+      start({ ...well, node: { state: 'silent', id: 'node1', why: 'haechi.service: activating (start)', isStarting } }),
+    )
   t.regex(page(true), /State {6}the node is starting\n[^]*\nOne moment: it serves when it has read its log\.\n---/)
   t.regex(page(false), /State {6}the node does not answer\n[^]*\n {2}It is started again by itself/)
 })
 
 test('a corrected settings file: what it would change, page by page, and the network on trial as ever', (t) => {
-  t.false(offered(start({ ...well, node: { state: 'joining', why: '' } })).includes('seed'), 'with its next start the machine takes all of it')
+  t.false(
+    offered(start({ ...well, node: { state: 'joining', why: '' } })).includes('seed'),
+    'with its next start the machine takes all of it',
+  )
   const { model, task } = pressed(start(well), 's')
   t.deepEqual(task, { kind: 'read-seed' })
   const key = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'J7mDo8iQ'.repeat(5)} lee@example`
   const settings = { hostname: 'node1' } as Settings
-  const seed = { from: 'haechi.yaml on /dev/sdb1', settings, notices: [], changes: [
-    { field: 'time.servers', removed: ['10.0.0.1'], added: ['10.0.0.2', '10.0.0.3'] }, { field: 'ssh.keys', removed: [key], added: [] },
-  ] }
+  const seed = {
+    from: 'haechi.yaml on /dev/sdb1',
+    settings,
+    notices: [],
+    changes: [
+      { field: 'time.servers', removed: ['10.0.0.1'], added: ['10.0.0.2', '10.0.0.3'] },
+      { field: 'ssh.keys', removed: [key], added: [] },
+    ],
+  }
   const page = ended(model, { kind: 'seed', seed }).model
-  t.is(dense(page), ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
+  t.is(
+    dense(page),
+    ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
 Settings from a file
 haechi.yaml on /dev/sdb1 would change this:
 time.servers
@@ -238,36 +329,73 @@ ssh.keys
   - ssh-ed25519 AAAAC3Nz...IJ7mDo8iQJ7mDo8iQJ7mDo8iQJ7mDo8iQJ7mDo8iQ lee@example
 What is not named there stays, and so does the cluster.
 Put it in force?
-y: yes   n: no`)
+y: yes   n: no`,
+  )
   t.deepEqual(pressed(page, 'y').task, { kind: 'settings', settings })
   t.is(press(page, 'n').page.kind, 'home')
-  const many = { ...seed, changes: [...seed.changes, { field: 'network.card 1.mtu', removed: ['1500'], added: ['9000'] }, { field: 'network.dns', removed: [], added: ['10.0.0.4', '10.0.0.5', '10.0.0.6'] }] }
+  const many = {
+    ...seed,
+    changes: [
+      ...seed.changes,
+      { field: 'network.card 1.mtu', removed: ['1500'], added: ['9000'] },
+      { field: 'network.dns', removed: [], added: ['10.0.0.4', '10.0.0.5', '10.0.0.6'] },
+    ],
+  }
   const first = ended(model, { kind: 'seed', seed: many }).model
-  t.regex(dense(first), /Settings from a file \(1\/2\)\n[^]*network\.card 1\.mtu[^]*tried for 60 seconds[^]*Put it in force\?\ny: yes {3}n: no {3}Enter: next page/)
+  t.regex(
+    dense(first),
+    /Settings from a file \(1\/2\)\n[^]*network\.card 1\.mtu[^]*tried for 60 seconds[^]*Put it in force\?\ny: yes {3}n: no {3}Enter: next page/,
+  )
   t.regex(dense(press(first, 'enter')), /\(2\/2\)\n[^]*\+ 10\.0\.0\.6\n[^]*Put it in force\?/)
   t.is(ended(pressed(page, 'y').model, { kind: 'trial', untilEpochMs: nowEpochMs + 60_000 }).model.page.kind, 'trial')
-  t.regex(seen(ended(pressed(page, 'y').model, { kind: 'settings', problems: ['network: this machine does not have card 3'] }).model), /in force\.\n\nnetwork: this machine does not have card 3/)
+  t.regex(
+    seen(
+      ended(pressed(page, 'y').model, { kind: 'settings', problems: ['network: this machine does not have card 3'] })
+        .model,
+    ),
+    /in force\.\n\nnetwork: this machine does not have card 3/,
+  )
   t.regex(seen(ended(model, { kind: 'seed', seed: { ...seed, changes: [] } }).model), /changes nothing/)
 })
 
 test('only what works is offered', (t) => {
   t.deepEqual(offered(start(undefined)), ['language', 'details'])
   t.deepEqual(offered(start({ ...well, machine: null, machineFault: 'it is not running' }, 'en', false)), ['details'])
-  t.false(offered(start({ ...well, node: { state: 'witness', id: 'w1', isRunning: true, why: '' } })).includes('password'))
+  t.false(
+    offered(start({ ...well, node: { state: 'witness', id: 'w1', isRunning: true, why: '' } })).includes('password'),
+  )
 })
 
 test('a full house fits any screen, and what is wrong is not crowded out', (t) => {
-  const vips = Array.from({ length: 40 }, (_, at) => ({ name: `가게-${at}`, address: `10.0.0.${100 + at}`, holders: ['node1'], error: '' }))
-  const cards = Array.from({ length: 12 }, (_, at) => ({ name: `card${at + 1}`, mac: '', hasLink: true, addresses: [`10.0.${at}.11/24`] }))
+  const vips = Array.from({ length: 40 }, (_, at) => ({
+    name: `가게-${at}`,
+    address: `10.0.0.${100 + at}`,
+    holders: ['node1'],
+    error: '',
+  }))
+  const cards = Array.from({ length: 12 }, (_, at) => ({
+    name: `card${at + 1}`,
+    mac: '',
+    hasLink: true,
+    addresses: [`10.0.${at}.11/24`],
+  }))
   const full = { ...troubled, cards, node: { ...(troubled.node as typeof upNode), vips } }
   for (const language of ['en', 'ko'] as const) {
     const model = start(full, language)
-    const pages = [model, press(model, '0'), press(model, '0', 'enter'), press(model, '1'), press(model, '7'), networkPage()]
+    const pages = [
+      model,
+      press(model, '0'),
+      press(model, '0', 'enter'),
+      press(model, '1'),
+      press(model, '7'),
+      networkPage(),
+    ]
     for (const { columns, rows } of [size, { columns: 40, rows: 12 }, { columns: 200, rows: 60 }]) {
       for (const page of pages) {
         const { lines } = picture(page, { columns, rows })
         t.is(lines.length, rows)
-        for (const line of lines.slice(1)) if (columns >= 80) t.true(textWidth(plainText(line)) <= columns, plainText(line))
+        for (const line of lines.slice(1))
+          if (columns >= 80) t.true(textWidth(plainText(line)) <= columns, plainText(line))
       }
     }
   }
@@ -276,10 +404,17 @@ test('a full house fits any screen, and what is wrong is not crowded out', (t) =
 })
 
 test('bug: the page of updates had no word of a refused release, and only the first line of why one had failed', (t) => {
-  const failure = '0.2.0: What is in the bundle is not what was signed: it is damaged, or somebody has changed it. This release goes on running.'
-  const refusal = 'The release 0.0.1 is older than 0.1.0, which runs here. Older releases may not understand the data of the cluster.'
+  const failure =
+    '0.2.0: What is in the bundle is not what was signed: it is damaged, or somebody has changed it. This release goes on running.'
+  const refusal =
+    'The release 0.0.1 is older than 0.1.0, which runs here. Older releases may not understand the data of the cluster.'
   for (const language of ['en', 'ko'] as const) {
-    const text = seen(press(start({ ...well, machine: { ...machine, update: { ...machine.update, failure, refusal } } }, language), '3')).replaceAll(/\s+/g, ' ')
+    const text = seen(
+      press(
+        start({ ...well, machine: { ...machine, update: { ...machine.update, failure, refusal } } }, language),
+        '3',
+      ),
+    ).replaceAll(/\s+/g, ' ')
     t.true(text.includes(failure) && text.includes(refusal), text)
   }
 })

@@ -23,7 +23,14 @@ export function picture(model: Model, size: Size): Picture {
   const { lines, hint, cursor } = body(model, columns, room)
   const shown = lines.slice(0, room)
   return {
-    lines: [headLine(model, size.columns), '', ...shown, ...Array.from({ length: room - shown.length }, () => ''), '', hint],
+    lines: [
+      headLine(model, size.columns),
+      '',
+      ...shown,
+      ...Array.from({ length: room - shown.length }, () => ''),
+      '',
+      hint,
+    ],
     ...(cursor === undefined || cursor.row >= room ? {} : { cursor: { row: cursor.row + 2, column: cursor.column } }),
   }
 }
@@ -47,41 +54,95 @@ function body(model: Model, columns: number, room: number): Body {
       const above = room - menu.length - 1
       const lines = facts === undefined ? [words.state.looking] : homeLines(facts, words, columns, above, nowEpochMs)
       const shown = lines.slice(0, above)
-      return { lines: [...shown, ...Array.from({ length: above - shown.length }, () => ''), '-'.repeat(columns), ...menu], hint: hints.home }
+      return {
+        lines: [...shown, ...Array.from({ length: above - shown.length }, () => ''), '-'.repeat(columns), ...menu],
+        hint: hints.home,
+      }
     }
     case 'details': {
-      const lines = facts === undefined ? [words.state.looking] : [
-        ...factLines(facts, words, columns, everything), '', ...troubleLines(facts, words, columns, nowEpochMs),
-        ...seedNoticeLines(facts, words, columns),
-      ]
+      const lines =
+        facts === undefined
+          ? [words.state.looking]
+          : [
+              ...factLines(facts, words, columns, everything),
+              '',
+              ...troubleLines(facts, words, columns, nowEpochMs),
+              ...seedNoticeLines(facts, words, columns),
+            ]
       const perPage = room - 2
       const pages = Math.ceil(lines.length / perPage)
       const at = page.page % pages
-      return { lines: [...title(`${words.detailsTitle}${pages === 1 ? '' : ` (${at + 1}/${pages})`}`), ...lines.slice(at * perPage, (at + 1) * perPage)], hint: pages === 1 ? hints.back : hints.page }
+      return {
+        lines: [
+          ...title(`${words.detailsTitle}${pages === 1 ? '' : ` (${at + 1}/${pages})`}`),
+          ...lines.slice(at * perPage, (at + 1) * perPage),
+        ],
+        hint: pages === 1 ? hints.back : hints.page,
+      }
     }
     case 'updates':
-      return { lines: [...title(words.updates.title), ...updateLines(model, columns), '', ...text(words.updates.note)], hint: hints.any }
+      return {
+        lines: [...title(words.updates.title), ...updateLines(model, columns), '', ...text(words.updates.note)],
+        hint: hints.any,
+      }
     case 'cards':
       return {
-        lines: [...title(words.network.title), words.network.choose, '', ...(facts?.cards ?? []).map(({ name, mac, hasLink, addresses }, at) =>
-          `  ${at + 1}  ${fitted(words.card(name), 10)} ${mac}  ${hasLink ? addresses.join(' ') || words.noAddress : words.noLink}`)],
+        lines: [
+          ...title(words.network.title),
+          words.network.choose,
+          '',
+          ...(facts?.cards ?? []).map(
+            ({ name, mac, hasLink, addresses }, at) =>
+              `  ${at + 1}  ${fitted(words.card(name), 10)} ${mac}  ${hasLink ? addresses.join(' ') || words.noAddress : words.noLink}`,
+          ),
+        ],
         hint: hints.card,
       }
     case 'network': {
-      const above: Line[] = [...title(`${words.network.title}: ${words.card(page.card)}`), ...text(words.network.note), '']
+      const above: Line[] = [
+        ...title(`${words.network.title}: ${words.card(page.card)}`),
+        ...text(words.network.note),
+        '',
+      ]
       return formBody(model, page.form, above, words.form.apply, columns)
     }
     case 'trial': {
       const seconds = Math.max(0, Math.ceil((page.untilEpochMs - nowEpochMs) / 1000))
-      const addresses = (facts?.cards ?? []).map(({ name, addresses: own }) => `  ${fitted(words.card(name), 10)} ${own.join(' ') || words.noAddress}`)
-      return { lines: [...title(words.network.title), words.network.trial, '', ...addresses, '', ...text(words.network.trialCheck), '', [span('strong', words.network.trialQuestion(seconds))]], hint: hints.confirm }
+      const addresses = (facts?.cards ?? []).map(
+        ({ name, addresses: own }) => `  ${fitted(words.card(name), 10)} ${own.join(' ') || words.noAddress}`,
+      )
+      return {
+        lines: [
+          ...title(words.network.title),
+          words.network.trial,
+          '',
+          ...addresses,
+          '',
+          ...text(words.network.trialCheck),
+          '',
+          [span('strong', words.network.trialQuestion(seconds))],
+        ],
+        hint: hints.confirm,
+      }
     }
     case 'seed':
       return seedBody(model, page, columns, room)
     case 'sign-in':
-      return formBody(model, page.form, [...title(words.signIn.title), ...text(words.signIn.why), ''], words.signIn.title, columns)
+      return formBody(
+        model,
+        page.form,
+        [...title(words.signIn.title), ...text(words.signIn.why), ''],
+        words.signIn.title,
+        columns,
+      )
     case 'join':
-      return formBody(model, page.form, [...title(words.join.title), ...text(words.join.text), ''], words.join.title, columns)
+      return formBody(
+        model,
+        page.form,
+        [...title(words.join.title), ...text(words.join.text), ''],
+        words.join.title,
+        columns,
+      )
     case 'confirm':
       return confirmBody(model, page, columns)
     case 'busy':
@@ -89,7 +150,8 @@ function body(model: Model, columns: number, room: number): Body {
     case 'notice':
       return {
         lines: [
-          [span(page.isBad ? 'bad' : 'strong', page.title)], '',
+          [span(page.isBad ? 'bad' : 'strong', page.title)],
+          '',
           ...page.texts.flatMap((one) => [...text(one), '']),
           ...(page.big === undefined ? [] : [[span('strong', `    ${page.big}`)]]),
         ],
@@ -105,7 +167,13 @@ function menuLines(model: Model, columns: number): readonly Line[] {
   const width = Math.max(...cells.map(textWidth)) + 3
   const across = Math.max(1, Math.floor(columns / width))
   const down = Math.ceil(cells.length / across)
-  return Array.from({ length: down }, (_, row) => cells.filter((_cell, at) => at % down === row).map((cell) => fitted(cell, width)).join('').trimEnd())
+  return Array.from({ length: down }, (_, row) =>
+    cells
+      .filter((_cell, at) => at % down === row)
+      .map((cell) => fitted(cell, width))
+      .join('')
+      .trimEnd(),
+  )
 }
 
 function updateLines({ facts, ...model }: Model, columns: number): readonly Line[] {
@@ -113,14 +181,25 @@ function updateLines({ facts, ...model }: Model, columns: number): readonly Line
   const { updates } = words
   const update = facts?.machine?.update
   const rows: [string, string][] = [
-    [updates.running, `${facts?.version ?? ''}${update === undefined || update.slot === '' ? '' : ` (${update.slot})`}`],
+    [
+      updates.running,
+      `${facts?.version ?? ''}${update === undefined || update.slot === '' ? '' : ` (${update.slot})`}`,
+    ],
     [updates.other, update?.otherVersion || words.none],
-    [updates.now, update === undefined || update.activity === '' ? updates.nothing : `${update.activity}${update.percent === null ? '' : `, ${update.percent} %`}`],
+    [
+      updates.now,
+      update === undefined || update.activity === ''
+        ? updates.nothing
+        : `${update.activity}${update.percent === null ? '' : `, ${update.percent} %`}`,
+    ],
     [updates.last, update === undefined || update.failure === '' ? updates.well : updates.failed(update.failure)],
   ]
-  if (update !== undefined && update.refusal !== '' && !update.failure.endsWith(update.refusal)) rows.push([updates.refused, update.refusal])
+  if (update !== undefined && update.refusal !== '' && !update.failure.endsWith(update.refusal))
+    rows.push([updates.refused, update.refusal])
   const width = Math.max(...rows.map(([label]) => textWidth(label))) + 2
-  return rows.flatMap(([label, value]) => wrapped(printable(value), columns - width).map((line, at) => `${fitted(at === 0 ? label : '', width)}${line}`))
+  return rows.flatMap(([label, value]) =>
+    wrapped(printable(value), columns - width).map((line, at) => `${fitted(at === 0 ? label : '', width)}${line}`),
+  )
 }
 
 function formBody(model: Model, form: Form, above: readonly Line[], send: string, columns: number): Body {
@@ -132,7 +211,8 @@ function formBody(model: Model, form: Form, above: readonly Line[], send: string
   let cursor: Body['cursor']
   for (const [at, field] of fields.entries()) {
     const isHere = at === form.at
-    const shown = field.choices !== undefined ? labels[field.value]! : field.isSecret ? '*'.repeat(field.value.length) : field.value
+    const shown =
+      field.choices !== undefined ? labels[field.value]! : field.isSecret ? '*'.repeat(field.value.length) : field.value
     // The end of a long text is where one types.
     const visible = textWidth(shown) > columns - width - 1 ? shown.slice(-(columns - width - 1)) : shown
     if (isHere) cursor = { row: lines.length, column: width + textWidth(visible) }
@@ -140,7 +220,8 @@ function formBody(model: Model, form: Form, above: readonly Line[], send: string
     lines.push(isHere ? [span('strong', label), visible] : [label, visible])
     const problem = form.problems[field.name]
     const hint = labels[`${field.name}Hint`]
-    if (problem !== undefined) lines.push(...wrapped(problem, columns - width).map((line): Line => [' '.repeat(width), span('bad', line)]))
+    if (problem !== undefined)
+      lines.push(...wrapped(problem, columns - width).map((line): Line => [' '.repeat(width), span('bad', line)]))
     else if (isHere && hint !== undefined) lines.push(`${' '.repeat(width)}(${hint})`)
   }
   lines.push('')
@@ -157,8 +238,13 @@ function seedBody(model: Model, { seed, page }: Page & { readonly kind: 'seed' }
   const { seed: words, network, hints } = wordsOf(model)
   const isNetwork = seed.changes.some(({ field }) => field.startsWith('network.'))
   // Keys are long, and known by their end.
-  const short = (value: string): string => (textWidth(value) <= columns - 4 ? value : `${value.slice(0, 20)}...${value.slice(27 - columns)}`)
-  const changes = seed.changes.flatMap(({ field, removed, added }) => [field, ...removed.map((value) => `  - ${short(value)}`), ...added.map((value) => `  + ${short(value)}`)])
+  const short = (value: string): string =>
+    textWidth(value) <= columns - 4 ? value : `${value.slice(0, 20)}...${value.slice(27 - columns)}`
+  const changes = seed.changes.flatMap(({ field, removed, added }) => [
+    field,
+    ...removed.map((value) => `  - ${short(value)}`),
+    ...added.map((value) => `  + ${short(value)}`),
+  ])
   // On the pages, because many notices would push the question off the screen.
   changes.unshift(...seed.notices.flatMap((notice) => wrapped(notice, columns)))
   const notes = [words.stays, ...(isNetwork ? [network.note] : [])].flatMap((note) => wrapped(note, columns))
@@ -167,7 +253,17 @@ function seedBody(model: Model, { seed, page }: Page & { readonly kind: 'seed' }
   const pages = Math.ceil(changes.length / perPage)
   const at = page % pages
   return {
-    lines: [[span('strong', `${words.title}${pages === 1 ? '' : ` (${at + 1}/${pages})`}`)], '', ...from, '', ...changes.slice(at * perPage, (at + 1) * perPage), '', ...notes, '', [span('strong', words.question)]],
+    lines: [
+      [span('strong', `${words.title}${pages === 1 ? '' : ` (${at + 1}/${pages})`}`)],
+      '',
+      ...from,
+      '',
+      ...changes.slice(at * perPage, (at + 1) * perPage),
+      '',
+      ...notes,
+      '',
+      [span('strong', words.question)],
+    ],
     hint: pages === 1 ? hints.confirm : hints.confirmPage,
   }
 }
@@ -177,9 +273,17 @@ function confirmBody(model: Model, { what, typed }: Page & { readonly kind: 'con
   const { confirm, hints } = words
   const texts = textsOf(model, what).flatMap((text) => [...wrapped(text, columns), ''])
   const above: Line[] = [[span('strong', confirm[what].title)], '', ...texts]
-  if (what !== 'factoryReset') return { lines: [...above, [span('strong', confirm[what].question)]], hint: what === 'shell' ? hints.shell : hints.confirm }
+  if (what !== 'factoryReset')
+    return {
+      lines: [...above, [span('strong', confirm[what].question)]],
+      hint: what === 'shell' ? hints.shell : hints.confirm,
+    }
   const question = wrapped(confirm.factoryReset.question(model.facts?.hostname ?? ''), columns)
-  return { lines: [...above, ...question.map((line): Line => [span('strong', line)]), `> ${typed}`], hint: hints.back, cursor: { row: above.length + question.length, column: 2 + textWidth(typed) } }
+  return {
+    lines: [...above, ...question.map((line): Line => [span('strong', line)]), `> ${typed}`],
+    hint: hints.back,
+    cursor: { row: above.length + question.length, column: 2 + textWidth(typed) },
+  }
 }
 
 function textsOf(model: Model, what: Confirmed): readonly string[] {
@@ -196,7 +300,11 @@ function textsOf(model: Model, what: Confirmed): readonly string[] {
     case 'factoryReset': {
       const { facts } = model
       const isAlone = facts?.node.state === 'up' && facts.node.members.length === 1
-      return [confirm.factoryReset.text, isAlone ? confirm.factoryReset.alone : confirm.factoryReset.rest, ...(isAlone ? [] : effectsOf(model))]
+      return [
+        confirm.factoryReset.text,
+        isAlone ? confirm.factoryReset.alone : confirm.factoryReset.rest,
+        ...(isAlone ? [] : effectsOf(model)),
+      ]
     }
   }
 }
@@ -219,7 +327,12 @@ function busyText({ what }: Page & { readonly kind: 'busy' }, model: Model): str
       return busy.seed
     case 'settings':
       return busy.network
-    case 'allowShell': case 'forbidShell': case 'read-network': case 'keep-network': case 'revert-network': case 'language':
+    case 'allowShell':
+    case 'forbidShell':
+    case 'read-network':
+    case 'keep-network':
+    case 'revert-network':
+    case 'language':
       return busy.confirm
     default:
       return busy[what]

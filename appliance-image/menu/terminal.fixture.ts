@@ -27,7 +27,8 @@ export function seenTerminal(columns = 80, rows = 24): SeenTerminal {
           if (command === 'H') [row, column] = [first - 1, second - 1]
           else if (command === 'K') cells[row]!.fill(' ', column)
           else if (command === 'J' && parameters === '2') for (const line of cells) line.fill(' ')
-          else if (command !== 'm' && command !== '' && !/^\?25[lh]$/.test(parameters + command)) unknown.push(sequence[0])
+          else if (command !== 'm' && command !== '' && !/^\?25[lh]$/.test(parameters + command))
+            unknown.push(sequence[0])
           continue
         }
         // The rest of the sequence is still on its way.
@@ -44,6 +45,10 @@ export function seenTerminal(columns = 80, rows = 24): SeenTerminal {
         column += width
       }
     },
-    text: () => cells.map((line) => line.join('').trimEnd()).join('\n').trimEnd(),
+    text: () =>
+      cells
+        .map((line) => line.join('').trimEnd())
+        .join('\n')
+        .trimEnd(),
   }
 }

@@ -11,7 +11,9 @@ import { repository } from '../build/places.ts'
 import { productionModules } from '../build/product.ts'
 
 const output = join(repository, 'dist')
-const addon = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as { sources: readonly string[] }
+const addon = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as {
+  sources: readonly string[]
+}
 
 await rm(output, { recursive: true, force: true })
 await bundle(repository, nodePrograms, output)

@@ -11,7 +11,10 @@ function buildAddon() {
   var folder = path.join(root, 'dist', 'node', 'proxy', 'transport', 'uring')
   try {
     var node = path.dirname(require.resolve('node-linux-' + process.arch + '/package.json'))
-    return require(path.join(folder, 'build.cjs')).build(path.join(node, 'include', 'node'), path.join(folder, 'ring.node'))
+    return require(path.join(folder, 'build.cjs')).build(
+      path.join(node, 'include', 'node'),
+      path.join(folder, 'ring.node'),
+    )
   } catch (error) {
     return error.message
   }

@@ -47,7 +47,8 @@ async function machine(cards: readonly FakeCard[]) {
     return ''
   }
   return {
-    root, commands,
+    root,
+    commands,
     apply: (text: string, isStarting = false) => applySettings(settingsOf(text), { root, run, isStarting }),
     read: (path: string) => readFile(join(root, path), 'utf8'),
     [Symbol.asyncDispose]: () => rm(root, { recursive: true }),
@@ -65,15 +66,23 @@ test('cards are ordered by PCI address, whatever they are called; what is no car
     { name: 'eth0', mac: '52:54:00:00:00:05', device: 'LNXSYSTM:00/vmbus/1a2b' },
     { name: 'lo', mac: '00:00:00:00:00:00' },
   ])
-  t.deepEqual(findCards(join(fake.root, 'sys')).map(({ name }) => name), ['ens18', 'ens19', 'enp5s0f0', 'enp5s0f1', 'eth0'])
+  t.deepEqual(
+    findCards(join(fake.root, 'sys')).map(({ name }) => name),
+    ['ens18', 'ens19', 'enp5s0f0', 'enp5s0f1', 'eth0'],
+  )
 })
 
 test('cards keep their numbers when others come, are replaced, or go', (t) => {
   const card = (mac: string, place: string) => ({ name: 'x', mac, place })
   const first = numberCards([card('a', 'p1'), card('b', 'p3')], [])
-  const numbers = (cards: readonly { mac: string; number: number }[]) => cards.map(({ mac, number }) => `${number}${mac}`).join(' ')
+  const numbers = (cards: readonly { mac: string; number: number }[]) =>
+    cards.map(({ mac, number }) => `${number}${mac}`).join(' ')
   t.is(numbers(first), '1a 2b')
-  t.is(numbers(numberCards([card('a', 'p1'), card('c', 'p2'), card('b', 'p3')], first)), '1a 2b 3c', 'one was added between them')
+  t.is(
+    numbers(numberCards([card('a', 'p1'), card('c', 'p2'), card('b', 'p3')], first)),
+    '1a 2b 3c',
+    'one was added between them',
+  )
   t.is(numbers(numberCards([card('z', 'p1'), card('b', 'p3')], first)), '1z 2b', 'one was replaced')
   t.is(numbers(numberCards([card('a', 'q9'), card('b', 'q1')], first)), '1a 2b', 'the machine moved to other hardware')
   t.is(numbers(numberCards([card('y', 'q1')], first)), '1y', 'nothing is as it was')
@@ -97,10 +106,18 @@ time: { servers: [10.0.0.1, ntp.example] }
 `
   const { problems, cards } = await fake.apply(text, true)
   t.deepEqual(problems, [])
-  t.deepEqual(cards.map(({ name, mac }) => `${name} ${mac.slice(-1)}`), ['card1 1', 'card2 2'])
-  t.deepEqual(fake.commands.filter((command) => !command.startsWith('ip ')), ['udevadm settle --timeout=50'])
+  t.deepEqual(
+    cards.map(({ name, mac }) => `${name} ${mac.slice(-1)}`),
+    ['card1 1', 'card2 2'],
+  )
+  t.deepEqual(
+    fake.commands.filter((command) => !command.startsWith('ip ')),
+    ['udevadm settle --timeout=50'],
+  )
   t.is(await fake.read('proc/sys/kernel/hostname'), 'node1')
-  t.is((await fake.read('run/systemd/network/10-haechi-card1.network')).split('\n').slice(1).join('\n'), `[Match]
+  t.is(
+    (await fake.read('run/systemd/network/10-haechi-card1.network')).split('\n').slice(1).join('\n'),
+    `[Match]
 Name=card1
 [Link]
 MTUBytes=9000
@@ -116,16 +133,26 @@ IPv6AcceptRA=no
 [Route]
 Destination=10.20.0.0/16
 Gateway=10.0.0.2
-`)
-  t.regex(await fake.read('run/systemd/network/10-haechi-card2.network'), /RequiredForOnline=no\n\[Network\]\nDHCP=yes\n/)
-  t.regex(await fake.read('run/systemd/resolved.conf.d/haechi.conf'), /\[Resolve\]\nDNS=10\.0\.0\.1\nDNS=10\.0\.0\.2\nDomains=example\n$/)
+`,
+  )
+  t.regex(
+    await fake.read('run/systemd/network/10-haechi-card2.network'),
+    /RequiredForOnline=no\n\[Network\]\nDHCP=yes\n/,
+  )
+  t.regex(
+    await fake.read('run/systemd/resolved.conf.d/haechi.conf'),
+    /\[Resolve\]\nDNS=10\.0\.0\.1\nDNS=10\.0\.0\.2\nDomains=example\n$/,
+  )
   t.regex(await fake.read('run/systemd/timesyncd.conf.d/haechi.conf'), /\[Time\]\nNTP=10\.0\.0\.1 ntp\.example\n$/)
 })
 
 test('bug: when the DHCP server was away for longer than a lease, all members lost their addresses', async (t) => {
   await using fake = await machine([{ name: 'eth0', mac: '52:54:00:00:00:01', device: virtio('02') }])
   await fake.apply('{}', true)
-  t.regex(await fake.read('run/systemd/network/10-haechi-card1.network'), /\n\[Network\]\nDHCP=yes\nKeepConfiguration=dhcp\n/)
+  t.regex(
+    await fake.read('run/systemd/network/10-haechi-card1.network'),
+    /\n\[Network\]\nDHCP=yes\nKeepConfiguration=dhcp\n/,
+  )
 })
 
 test('a change tells only who it is about, and a card that is no longer used gives up its settings', async (t) => {
@@ -139,11 +166,15 @@ test('a change tells only who it is about, and a card that is no longer used giv
   t.deepEqual(fake.commands, ['systemctl try-restart systemd-timesyncd', 'systemctl --no-block stop ssh.service'])
   fake.commands.length = 0
   const key = `ssh-ed25519 ${'A'.repeat(68)}`
-  const { problems } = await fake.apply(`{ network: { cards: [{ card: 1 }, { card: 7 }] }, time: { servers: [10.0.0.1] }, ssh: { enabled: true, keys: ["${key}"] } }`)
+  const { problems } = await fake.apply(
+    `{ network: { cards: [{ card: 1 }, { card: 7 }] }, time: { servers: [10.0.0.1] }, ssh: { enabled: true, keys: ["${key}"] } }`,
+  )
   t.deepEqual(fake.commands, ['networkctl reload', 'systemctl --no-block start ssh.service'])
   t.deepEqual(await readdir(join(fake.root, 'run/systemd/network')), ['10-haechi-card1.network'])
   t.is(await fake.read('data/appliance/ssh/authorized_keys'), `${key}\n`)
-  t.deepEqual(problems, ['network: this machine does not have card 7; it has card 1 (52:54:00:00:00:01), card 2 (52:54:00:00:00:02)'])
+  t.deepEqual(problems, [
+    'network: this machine does not have card 7; it has card 1 (52:54:00:00:00:01), card 2 (52:54:00:00:00:02)',
+  ])
 })
 
 test('bug: after a change of its network a machine had no address, as networkd could not read the file', async (t) => {
@@ -170,7 +201,10 @@ test('a known card that the kernel finds late is waited for', async (t) => {
   await mkdir(join(fake.root, 'run/udev/data'), { recursive: true })
   await writeFile(join(fake.root, 'run/udev/data/n1'), '')
   await rename(join(fake.root, 'late'), join(net, 'eth0'))
-  t.deepEqual((await applying).cards.map(({ name }) => name), ['card1'])
+  t.deepEqual(
+    (await applying).cards.map(({ name }) => name),
+    ['card1'],
+  )
   t.deepEqual(fake.commands, ['ip link set dev eth0 down', 'ip link set dev eth0 name card1'])
 })
 
@@ -181,21 +215,37 @@ test('bug: a machine without network cards complained about a directory', async 
 
 test('bug: anybody in its network could give a machine with fixed addresses another router', async (t) => {
   await using fake = await machine([{ name: 'eth0', mac: '52:54:00:00:00:01', device: virtio('02') }])
-  for (const [card, accepts] of [['addresses: [10.0.0.11/24]', 'no'], ['addresses: [10.0.0.11/24], slaac: true', 'yes'], ['addresses: [10.0.0.11/24, "2001:db8::11/64"]', 'yes'], ['dhcp: true', 'yes']]) {
+  for (const [card, accepts] of [
+    ['addresses: [10.0.0.11/24]', 'no'],
+    ['addresses: [10.0.0.11/24], slaac: true', 'yes'],
+    ['addresses: [10.0.0.11/24, "2001:db8::11/64"]', 'yes'],
+    ['dhcp: true', 'yes'],
+  ]) {
     await fake.apply(`network: { cards: [{ card: 1, ${card} }] }`, true)
-    t.regex(await fake.read('run/systemd/network/10-haechi-card1.network'), new RegExp(`^IPv6AcceptRA=${accepts}$`, 'm'), card)
+    t.regex(
+      await fake.read('run/systemd/network/10-haechi-card1.network'),
+      new RegExp(`^IPv6AcceptRA=${accepts}$`, 'm'),
+      card,
+    )
   }
 })
 
 test('bug: an appliance had the addon for io_uring, and no way to choose it', async (t) => {
   await using fake = await machine([{ name: 'card1', mac: '52:54:00:00:00:01', device: virtio('02') }])
-  const unit = await readFile(new URL('../root/usr/lib/systemd/system/haechi.service.d/settings.conf', import.meta.url), 'utf8')
+  const unit = await readFile(
+    new URL('../root/usr/lib/systemd/system/haechi.service.d/settings.conf', import.meta.url),
+    'utf8',
+  )
   const [, file = ''] = /^EnvironmentFile=-(.*)$/m.exec(unit) ?? []
   t.deepEqual((await fake.apply('transport: io_uring', true)).problems, [])
   t.regex(await fake.read(file), /^HAECHI_TRANSPORT=io_uring$/m)
 
-  t.deepEqual(settingChanges(settingsOf('transport: io_uring'), settingsOf('transport: net')), [{ field: 'transport', removed: ['io_uring'], added: ['net'] }])
-  t.deepEqual((await fake.apply('transport: net')).problems, ['transport: it counts from the next restart of this machine on'])
+  t.deepEqual(settingChanges(settingsOf('transport: io_uring'), settingsOf('transport: net')), [
+    { field: 'transport', removed: ['io_uring'], added: ['net'] },
+  ])
+  t.deepEqual((await fake.apply('transport: net')).problems, [
+    'transport: it counts from the next restart of this machine on',
+  ])
   t.regex(await fake.read(file), /^HAECHI_TRANSPORT=net$/m)
   t.throws(() => settingsOf('transport: epoll'), { message: /transport.*io_uring/ })
 })

@@ -17,10 +17,15 @@ export type Run = (program: string, argv: readonly string[], input?: string) => 
 
 export const runProgram: Run = (program, argv, input = '') =>
   new Promise((resolve, reject) => {
-    const child = execFile(program, argv, { encoding: 'utf8', timeout: 60_000, maxBuffer: 16 * 1024 * 1024 }, (error, output, errors) => {
-      if (error === null) resolve(output)
-      else reject(new Error(`${program} ${argv.join(' ')}: ${errors.trim() || error.message}`))
-    })
+    const child = execFile(
+      program,
+      argv,
+      { encoding: 'utf8', timeout: 60_000, maxBuffer: 16 * 1024 * 1024 },
+      (error, output, errors) => {
+        if (error === null) resolve(output)
+        else reject(new Error(`${program} ${argv.join(' ')}: ${errors.trim() || error.message}`))
+      },
+    )
     // A program that does not read may be gone already; how it ended is said above.
     child.stdin?.on('error', () => undefined)
     child.stdin?.end(input)
@@ -43,7 +48,10 @@ export interface Applied {
   readonly problems: readonly string[]
 }
 
-export async function applySettings(settings: Settings, { isStarting = false, root = '/', run = runProgram }: ApplyOptions = {}): Promise<Applied> {
+export async function applySettings(
+  settings: Settings,
+  { isStarting = false, root = '/', run = runProgram }: ApplyOptions = {},
+): Promise<Applied> {
   const problems: string[] = []
   const attempt = async (what: string, act: () => Promise<unknown>): Promise<void> => {
     try {
@@ -59,7 +67,12 @@ export async function applySettings(settings: Settings, { isStarting = false, ro
   if (isStarting) await attempt('network cards', () => cardsFound(root, run))
   const cards = await nameCards(root, run, attempt)
   const { files, missing } = renderSettings(settings, cards)
-  problems.push(...missing.map((card) => `network: this machine does not have ${card}; it has ${cards.length === 0 ? 'none' : cards.map(({ number, mac }) => `card ${number} (${mac})`).join(', ')}`))
+  problems.push(
+    ...missing.map(
+      (card) =>
+        `network: this machine does not have ${card}; it has ${cards.length === 0 ? 'none' : cards.map(({ number, mac }) => `card ${number} (${mac})`).join(', ')}`,
+    ),
+  )
 
   const changed = new Set<string>()
   for (const { path, text, mode } of files) {
@@ -86,7 +99,8 @@ export async function applySettings(settings: Settings, { isStarting = false, ro
     if (changed.has(nodeEnvironmentFile)) problems.push('transport: it counts from the next restart of this machine on')
   }
   // Its own unit waits for the network. Nothing else starts it.
-  if (settings.ssh.enabled || !isStarting) await attempt('ssh', () => run('systemctl', ['--no-block', settings.ssh.enabled ? 'start' : 'stop', 'ssh.service']))
+  if (settings.ssh.enabled || !isStarting)
+    await attempt('ssh', () => run('systemctl', ['--no-block', settings.ssh.enabled ? 'start' : 'stop', 'ssh.service']))
   return { cards, problems }
 }
 
@@ -97,8 +111,12 @@ async function cardsFound(root: string, run: Run): Promise<void> {
   for (;;) {
     const found = findCards(join(root, 'sys'))
     // One that udev is still busy with would be renamed under our hands.
-    const isReady = ({ name }: FoundCard) => existsSync(join(root, 'run/udev/data', `n${readFileSync(join(root, 'sys/class/net', name, 'ifindex'), 'utf8').trim()}`))
-    if (known.length > 0 && known.every((card) => found.some(({ mac }) => mac === card.mac)) && found.every(isReady)) return
+    const isReady = ({ name }: FoundCard) =>
+      existsSync(
+        join(root, 'run/udev/data', `n${readFileSync(join(root, 'sys/class/net', name, 'ifindex'), 'utf8').trim()}`),
+      )
+    if (known.length > 0 && known.every((card) => found.some(({ mac }) => mac === card.mac)) && found.every(isReady))
+      return
     if (known.length === 0 || performance.now() > deadline) break
     await sleep(50)
   }
@@ -106,7 +124,11 @@ async function cardsFound(root: string, run: Run): Promise<void> {
 }
 
 /** Finds the cards, numbers them as they were before, and names them by their numbers. */
-async function nameCards(root: string, run: Run, attempt: (what: string, act: () => Promise<unknown>) => Promise<void>): Promise<NumberedCard[]> {
+async function nameCards(
+  root: string,
+  run: Run,
+  attempt: (what: string, act: () => Promise<unknown>) => Promise<void>,
+): Promise<NumberedCard[]> {
   const directory = join(root, 'data/appliance')
   const known = await rememberedCards(join(directory, 'cards.json'))
   const cards = numberCards(findCards(join(root, 'sys')), known)
@@ -126,7 +148,8 @@ async function nameCards(root: string, run: Run, attempt: (what: string, act: ()
     })
   }
   // In two steps, when one card has the name that another shall get.
-  for (const card of wrong) if (cards.some(({ name }) => name === cardName(card.number))) await rename(card, `other${card.number}`)
+  for (const card of wrong)
+    if (cards.some(({ name }) => name === cardName(card.number))) await rename(card, `other${card.number}`)
   for (const card of wrong) await rename(card, cardName(card.number))
   return cards.map((card) => ({ ...card, name: names.get(card)! }))
 }
@@ -134,7 +157,9 @@ async function nameCards(root: string, run: Run, attempt: (what: string, act: ()
 async function rememberedCards(file: string): Promise<NumberedCard[]> {
   try {
     const value = JSON.parse(await readFile(file, 'utf8')) as NumberedCard[]
-    return value.filter(({ number, mac, place }) => Number.isInteger(number) && typeof mac === 'string' && typeof place === 'string')
+    return value.filter(
+      ({ number, mac, place }) => Number.isInteger(number) && typeof mac === 'string' && typeof place === 'string',
+    )
   } catch {
     // None yet, or damaged: then they are numbered anew.
     return []
@@ -149,7 +174,7 @@ async function replaceIfOther(file: string, text: string, mode: number): Promise
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
   }
   const folder = dirname(file)
-  if (await mkdir(folder, { recursive: true }) !== undefined) await chmod(folder, 0o755)
+  if ((await mkdir(folder, { recursive: true })) !== undefined) await chmod(folder, 0o755)
   await writeFile(`${file}.new`, text, { mode })
   // Whoever reads it is another user, and this process may keep its files to itself (umask).
   await chmod(`${file}.new`, mode)

@@ -30,7 +30,11 @@ export function findCards(sys = '/sys'): FoundCard[] {
     const isWireless = existsSync(join(at, 'phy80211'))
     if (!existsSync(join(at, 'device')) || readText(join(at, 'type')) !== '1' || isWireless) continue
     const device = realpathSync(join(at, 'device'))
-    cards.push({ name, mac: readText(join(at, 'address')), place: `${device.slice(device.indexOf('/devices/') + 1)}#${Number(readText(join(at, 'dev_port'))) || 0}` })
+    cards.push({
+      name,
+      mac: readText(join(at, 'address')),
+      place: `${device.slice(device.indexOf('/devices/') + 1)}#${Number(readText(join(at, 'dev_port'))) || 0}`,
+    })
   }
   return cards.sort((a, b) => comparePlaces(a.place, b.place))
 }

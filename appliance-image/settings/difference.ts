@@ -14,22 +14,40 @@ export function settingChanges(before: Settings, after: Settings): SettingChange
   return [...new Set([...was.keys(), ...is.keys()])].flatMap((field) => {
     const [old, next] = [was.get(field) ?? [], is.get(field) ?? []]
     if (JSON.stringify(old) === JSON.stringify(next)) return []
-    const [removed, added] = [old.filter((value) => !next.includes(value)), next.filter((value) => !old.includes(value))]
+    const [removed, added] = [
+      old.filter((value) => !next.includes(value)),
+      next.filter((value) => !old.includes(value)),
+    ]
     // The same ones in another order: the first server is asked first.
     return [removed.length + added.length === 0 ? { field, removed: old, added: next } : { field, removed, added }]
   })
 }
 
-function valuesOf({ hostname, network: { cards, ...network }, time, ssh, shell, menu, transport }: Settings): Map<string, readonly string[]> {
+function valuesOf({
+  hostname,
+  network: { cards, ...network },
+  time,
+  ssh,
+  shell,
+  menu,
+  transport,
+}: Settings): Map<string, readonly string[]> {
   const groups: readonly (readonly [string, object])[] = [
     ...cards.map((card) => [`network.${nameOf(card)}`, { ...card, card: undefined, mac: undefined }] as const),
-    ['network', network], ['time', time], ['ssh', ssh], ['shell', shell], ['menu', menu],
+    ['network', network],
+    ['time', time],
+    ['ssh', ssh],
+    ['shell', shell],
+    ['menu', menu],
   ]
-  const fields = groups.flatMap(([group, values]) => Object.entries(values).map(([key, value]) => [`${group}.${key}`, textsOf(value)] as const))
+  const fields = groups.flatMap(([group, values]) =>
+    Object.entries(values).map(([key, value]) => [`${group}.${key}`, textsOf(value)] as const),
+  )
   return new Map([['hostname', textsOf(hostname)], ...fields, ['transport', textsOf(transport)]])
 }
 
-const nameOf = ({ card, mac }: CardSettings): string => (card === undefined ? `card ${mac?.toLowerCase().replaceAll('-', ':')}` : `card ${card}`)
+const nameOf = ({ card, mac }: CardSettings): string =>
+  card === undefined ? `card ${mac?.toLowerCase().replaceAll('-', ':')}` : `card ${card}`
 
 function textsOf(value: unknown): readonly string[] {
   if (value === undefined) return []

@@ -54,25 +54,76 @@ cluster:
 `)
   t.true(result.ok, JSON.stringify(result))
   if (!result.ok) return
-  t.like(result.settings.network.cards, [{ card: 1, dhcp: false }, { mac: '52-54-00-12-34-56', dhcp: true }])
-  t.is(result.settings.cluster?.create?.configuration?.vips[0]?.mode, 'active-passive', 'the document is complete as well')
+  t.like(result.settings.network.cards, [
+    { card: 1, dhcp: false },
+    { mac: '52-54-00-12-34-56', dhcp: true },
+  ])
+  t.is(
+    result.settings.cluster?.create?.configuration?.vips[0]?.mode,
+    'active-passive',
+    'the document is complete as well',
+  )
   t.false(JSON.stringify(withoutSecrets(result.settings)).includes(secret))
   t.deepEqual(readSettings(result.settings), result, 'complete settings are read as they are')
 })
 
 const faults: readonly [string, string, string][] = [
   ['a mistyped field', 'appliance: 1\nhostnam: a', 'line 2, hostnam: is not a known field; did you mean "hostname"?'],
-  ['an address without prefix', 'network:\n  cards:\n    - card: 1\n      addresses:\n        - 10.0.0.11', 'line 5, network.cards[0].addresses[0]: expected a prefix length behind the address, such as "10.0.0.11/24", found "10.0.0.11"'],
-  ['the address of a network', 'network: { cards: [{ card: 1, addresses: [10.0.0.0/24] }] }', 'line 1, network.cards[0].addresses[0]: expected an address of a machine; 10.0.0.0/24 is the network itself, found "10.0.0.0/24"'],
-  ['a router elsewhere', 'network: { cards: [{ card: 1, addresses: [10.0.0.11/24], gateway: 10.0.1.1 }] }', 'line 1, network.cards[0].gateway: 10.0.1.1 is in no network of this card; check it, and the prefix lengths in addresses'],
-  ['two routers', 'network: { cards: [{ card: 1, addresses: [10.0.0.11/24], gateway: 10.0.0.1 }, { card: 2, addresses: [10.0.1.11/24], gateway: 10.0.1.1 }] }', 'line 1, network.cards[1].gateway: a default router for IPv4 is there twice, first in /network/cards/0/gateway'],
-  ['no card', 'network: { cards: [{ dhcp: true }] }', 'line 1, network.cards[0]: says of no card; add "card: 1" for the first one, or its "mac"'],
-  ['ssh without keys', 'ssh: { enabled: true }', 'line 1, ssh.keys: is empty, but ssh is enabled and takes keys only; add a public key'],
-  ['a secret that somebody made up', 'cluster: { create: { secret: "correct horse" } }', 'line 1, cluster.create.secret: expected characters without spaces; make one with "openssl rand -hex 32"'],
-  ['a short secret', 'cluster: { create: { secret: "0123456789abcdef" } }', 'line 1, cluster.create.secret: is too easy to guess: it needs 128 random bits; make one with "openssl rand -hex 32"'],
-  ['a long dull secret', `cluster: { create: { secret: "${'ab'.repeat(32)}" } }`, 'line 1, cluster.create.secret: is too easy to guess: it needs 128 random bits; make one with "openssl rand -hex 32"'],
-  ['join without address', `cluster: { join: { secret: "${secret}" } }`, 'line 1, cluster.join.address: is missing; expected the address of the first node'],
-  ['a fault in the document', 'cluster:\n  create:\n    configuration:\n      listeners:\n        - { name: a, vip: nosuch, port: 80 }', 'line 5, cluster.create.configuration.listeners[0].vip: '],
+  [
+    'an address without prefix',
+    'network:\n  cards:\n    - card: 1\n      addresses:\n        - 10.0.0.11',
+    'line 5, network.cards[0].addresses[0]: expected a prefix length behind the address, such as "10.0.0.11/24", found "10.0.0.11"',
+  ],
+  [
+    'the address of a network',
+    'network: { cards: [{ card: 1, addresses: [10.0.0.0/24] }] }',
+    'line 1, network.cards[0].addresses[0]: expected an address of a machine; 10.0.0.0/24 is the network itself, found "10.0.0.0/24"',
+  ],
+  [
+    'a router elsewhere',
+    'network: { cards: [{ card: 1, addresses: [10.0.0.11/24], gateway: 10.0.1.1 }] }',
+    'line 1, network.cards[0].gateway: 10.0.1.1 is in no network of this card; check it, and the prefix lengths in addresses',
+  ],
+  [
+    'two routers',
+    'network: { cards: [{ card: 1, addresses: [10.0.0.11/24], gateway: 10.0.0.1 }, { card: 2, addresses: [10.0.1.11/24], gateway: 10.0.1.1 }] }',
+    'line 1, network.cards[1].gateway: a default router for IPv4 is there twice, first in /network/cards/0/gateway',
+  ],
+  [
+    'no card',
+    'network: { cards: [{ dhcp: true }] }',
+    'line 1, network.cards[0]: says of no card; add "card: 1" for the first one, or its "mac"',
+  ],
+  [
+    'ssh without keys',
+    'ssh: { enabled: true }',
+    'line 1, ssh.keys: is empty, but ssh is enabled and takes keys only; add a public key',
+  ],
+  [
+    'a secret that somebody made up',
+    'cluster: { create: { secret: "correct horse" } }',
+    'line 1, cluster.create.secret: expected characters without spaces; make one with "openssl rand -hex 32"',
+  ],
+  [
+    'a short secret',
+    'cluster: { create: { secret: "0123456789abcdef" } }',
+    'line 1, cluster.create.secret: is too easy to guess: it needs 128 random bits; make one with "openssl rand -hex 32"',
+  ],
+  [
+    'a long dull secret',
+    `cluster: { create: { secret: "${'ab'.repeat(32)}" } }`,
+    'line 1, cluster.create.secret: is too easy to guess: it needs 128 random bits; make one with "openssl rand -hex 32"',
+  ],
+  [
+    'join without address',
+    `cluster: { join: { secret: "${secret}" } }`,
+    'line 1, cluster.join.address: is missing; expected the address of the first node',
+  ],
+  [
+    'a fault in the document',
+    'cluster:\n  create:\n    configuration:\n      listeners:\n        - { name: a, vip: nosuch, port: 80 }',
+    'line 5, cluster.create.configuration.listeners[0].vip: ',
+  ],
   ['no text', '\n', 'line 1: the text is empty; expected at least "appliance: 1"'],
 ]
 for (const [what, text, expected] of faults) {
@@ -83,13 +134,20 @@ for (const [what, text, expected] of faults) {
 
 test('no message has the secret in it', (t) => {
   const wrong = `${secret.slice(0, 20)} ${secret.slice(20)}`
-  t.false(problems(`cluster: { create: { secret: "${wrong}" }, join: { secret: "${wrong}", token: "${wrong}" } }`).join().includes(secret.slice(0, 10)))
+  t.false(
+    problems(`cluster: { create: { secret: "${wrong}" }, join: { secret: "${wrong}", token: "${wrong}" } }`)
+      .join()
+      .includes(secret.slice(0, 10)),
+  )
 })
 
 test('a first password is as good as any other', (t) => {
   for (const password of ['short', 'aaaaaaaaaaaaaaaa', 'first password']) {
     const said = problems(`cluster: { create: { password: "${password}" } }`)
-    t.deepEqual(said.map((line) => line.replace('line 1, cluster.create.password: ', '')), [passwordProblem(password, 'admin')].filter((problem) => problem !== undefined))
+    t.deepEqual(
+      said.map((line) => line.replace('line 1, cluster.create.password: ', '')),
+      [passwordProblem(password, 'admin')].filter((problem) => problem !== undefined),
+    )
   }
 })
 
@@ -98,7 +156,8 @@ test('where the API of a node is', (t) => {
   t.deepEqual(readApiAddress('node1.example:9443'), { host: 'node1.example', port: 9443 })
   t.deepEqual(readApiAddress('2001:db8::1'), { host: '2001:db8::1', port: 8443 })
   t.deepEqual(readApiAddress('[2001:db8::1]:1'), { host: '2001:db8::1', port: 1 })
-  for (const wrong of ['', '10.0.0.256', 'a b', 'a:0', 'a:70000', 'https://a']) t.is(readApiAddress(wrong), undefined, wrong)
+  for (const wrong of ['', '10.0.0.256', 'a b', 'a:0', 'a:70000', 'https://a'])
+    t.is(readApiAddress(wrong), undefined, wrong)
 })
 
 test('settings are stored for root alone, and a damaged file says so', async (t) => {
@@ -122,7 +181,14 @@ test('bug: a machine that went back to an older release lost its address, since 
   const result = readSettings({ hostname: 'node1', network: { cards: [{ card: 1, addresses: ['10.0.0.11/24'] }] } })
   if (!result.ok) return t.fail()
   const { network, ...rest } = result.settings
-  await writeFile(file, JSON.stringify({ ...rest, 'later/on': { a: 1 }, network: { ...network, jumbo: true, cards: [{ ...network.cards[0], duplex: 'full' }] } }))
+  await writeFile(
+    file,
+    JSON.stringify({
+      ...rest,
+      'later/on': { a: 1 },
+      network: { ...network, jumbo: true, cards: [{ ...network.cards[0], duplex: 'full' }] },
+    }),
+  )
   t.deepEqual(await loadSettings(file), result.settings)
 })
 
@@ -150,17 +216,23 @@ test('after a rollback the stored addresses are valid, and no restricted ssh key
   const file = join(directory, 'settings.json')
   const other = `ssh-ed25519 ${'C'.repeat(68)}`
   const network = { cards: [{ card: 1, addresses: ['192.0.2.7/32'], gateway: '10.0.0.1' }], search: ['example.com.'] }
-  for (const [keys, left] of [[[`restrict ${key}`, key], []], [[`from="10.0.0.1" ${key}`, other], [other]]]) {
+  for (const [keys, left] of [
+    [[`restrict ${key}`, key], []],
+    [[`from="10.0.0.1" ${key}`, other], [other]],
+  ]) {
     const result = readSettings({ network, ssh: { enabled: true, keys } })
     if (!result.ok) return t.fail()
     await saveSettings(result.settings, file)
     t.deepEqual(await loadSettings(file), result.settings)
     // The fields that the first release knows.
     const stored = JSON.parse(readFileSync(file, 'utf8'), (name, value: unknown) =>
-      (name === 'onLinkRoutes' || name === 'sshWithOptions' ? undefined : value)) as Record<string, unknown>
+      name === 'onLinkRoutes' || name === 'sshWithOptions' ? undefined : value,
+    ) as Record<string, unknown>
     t.deepEqual(stored['ssh'], { enabled: left!.length > 0, keys: left })
     t.deepEqual(stored['network'], {
-      cards: [{ card: 1, dhcp: false, addresses: ['192.0.2.7/32'], routes: [] }], dns: [], search: ['example.com'],
+      cards: [{ card: 1, dhcp: false, addresses: ['192.0.2.7/32'], routes: [] }],
+      dns: [],
+      search: ['example.com'],
     })
   }
 })

@@ -24,7 +24,11 @@ export function readSettings(value: unknown): SettingsResult {
 
 /** The same of YAML (or JSON) text. */
 export function parseSettings(text: string): SettingsResult {
-  if (text.trim() === '') return { ok: false, problems: [{ field: '', message: 'the text is empty; expected at least "appliance: 1"', line: 1, column: 1 }] }
+  if (text.trim() === '')
+    return {
+      ok: false,
+      problems: [{ field: '', message: 'the text is empty; expected at least "appliance: 1"', line: 1, column: 1 }],
+    }
   const read = readYaml(text)
   if (!read.ok) return read
   const result = readSettings(read.value)
@@ -34,8 +38,14 @@ export function parseSettings(text: string): SettingsResult {
 
 /** A problem as a line for people: `line 7, network.cards[0].gateway: …`. */
 export function problemText({ field, message, line }: Problem): string {
-  const name = field.split('/').slice(1).map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
-    .reduce((before, token) => (/^\d+$/.test(token) ? `${before}[${token}]` : before === '' ? token : `${before}.${token}`), '')
+  const name = field
+    .split('/')
+    .slice(1)
+    .map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
+    .reduce(
+      (before, token) => (/^\d+$/.test(token) ? `${before}[${token}]` : before === '' ? token : `${before}.${token}`),
+      '',
+    )
   const where = [line === undefined ? '' : `line ${line}`, name].filter((part) => part !== '').join(', ')
   return where === '' ? message : `${where}: ${message}`
 }

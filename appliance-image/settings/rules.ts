@@ -20,28 +20,36 @@ export function readInterfaceAddress(text: string): InterfaceAddress | { readonl
   const read = readAddress(host)
   if (!read.ok) return { expected: `${read.expected} with its prefix length, such as "10.0.0.11/24"` }
   const example = read.family === 4 ? 24 : 64
-  if (length === undefined) return { expected: `a prefix length behind the address, such as "${read.address}/${example}"` }
+  if (length === undefined)
+    return { expected: `a prefix length behind the address, such as "${read.address}/${example}"` }
   const prefix = /^\d{1,3}$/.test(length) && rest.length === 0 ? Number(length) : -1
   const longest = read.family === 4 ? 32 : 128
   if (prefix < 1 || prefix > longest) return { expected: `a prefix length from 1 to ${longest} behind "/"` }
-  if (kindOf(read.address) !== 'unicast' && kindOf(read.address) !== 'link-local') return { expected: 'an address that a machine can have' }
+  if (kindOf(read.address) !== 'unicast' && kindOf(read.address) !== 'link-local')
+    return { expected: 'an address that a machine can have' }
   const last = lastBits(read.address, prefix)
   if (read.family === 4 && prefix <= 30 && last !== 'host') {
-    return { expected: `an address of a machine; ${read.address}/${prefix} is the ${last === 'zeros' ? 'network itself' : 'broadcast address of its network'}` }
+    return {
+      expected: `an address of a machine; ${read.address}/${prefix} is the ${last === 'zeros' ? 'network itself' : 'broadcast address of its network'}`,
+    }
   }
   return { address: read.address, prefix, family: read.family }
 }
 
 /** Whether the part behind the prefix is all zeros, all ones, or that of a machine. */
 function lastBits(address: string, prefix: number): 'zeros' | 'ones' | 'host' {
-  const bits = addressBytes(address)!.flatMap((byte) => [7, 6, 5, 4, 3, 2, 1, 0].map((bit) => (byte >> bit) & 1)).slice(prefix)
+  const bits = addressBytes(address)!
+    .flatMap((byte) => [7, 6, 5, 4, 3, 2, 1, 0].map((bit) => (byte >> bit) & 1))
+    .slice(prefix)
   if (bits.every((bit) => bit === 0)) return 'zeros'
   return bits.every((bit) => bit === 1) ? 'ones' : 'host'
 }
 
 /** The network that an address with prefix is in. */
 export function networkOf({ address, prefix }: InterfaceAddress): Network {
-  const bytes = addressBytes(address)!.map((byte, at) => byte & ((0xff << (8 - Math.min(8, Math.max(0, prefix - 8 * at)))) & 0xff))
+  const bytes = addressBytes(address)!.map(
+    (byte, at) => byte & ((0xff << (8 - Math.min(8, Math.max(0, prefix - 8 * at)))) & 0xff),
+  )
   return { bytes, bits: prefix }
 }
 
@@ -54,8 +62,12 @@ export function isDefaultRoute(to: string): boolean {
 
 /** Whether a card with these fixed addresses reaches `router` without a further route. */
 export function isNeighbour(addresses: readonly string[], router: string): boolean {
-  return kindOf(router) === 'link-local' || addresses.map(readInterfaceAddress)
-    .some((read) => 'address' in read && contains(networkOf(read), addressBytes(router)!))
+  return (
+    kindOf(router) === 'link-local' ||
+    addresses
+      .map(readInterfaceAddress)
+      .some((read) => 'address' in read && contains(networkOf(read), addressBytes(router)!))
+  )
 }
 
 /** Whether the routers in `routes` must be in the card's networks. Those of a DHCP lease are not known beforehand. */
@@ -77,22 +89,29 @@ export const withoutFinalDot = (name: string): string => name.replace(/\.$/, '')
 export function checkSettings(settings: Settings, out: ProblemList): void {
   checkCards(settings.network.cards, out)
   for (const [index, domain] of settings.network.search.entries()) {
-    if (domain !== '.' && !isHostName(withoutFinalDot(domain))) out.add(`/network/search/${index}`, `expected a domain, found ${JSON.stringify(domain)}`)
+    if (domain !== '.' && !isHostName(withoutFinalDot(domain)))
+      out.add(`/network/search/${index}`, `expected a domain, found ${JSON.stringify(domain)}`)
   }
   for (const [index, server] of settings.time.servers.entries()) {
-    if (!isHost(withoutFinalDot(server))) out.add(`/time/servers/${index}`, `expected an address or a host name, found ${JSON.stringify(server)}`)
+    if (!isHost(withoutFinalDot(server)))
+      out.add(`/time/servers/${index}`, `expected an address or a host name, found ${JSON.stringify(server)}`)
   }
   for (const [index, key] of settings.ssh.keys.entries()) {
-    if (readAuthorizedKey(key) === undefined) out.add(`/ssh/keys/${index}`, 'expected a public key as in authorized_keys, such as "ssh-ed25519 AAAA… name"')
+    if (readAuthorizedKey(key) === undefined)
+      out.add(`/ssh/keys/${index}`, 'expected a public key as in authorized_keys, such as "ssh-ed25519 AAAA… name"')
   }
-  if (settings.ssh.enabled && settings.ssh.keys.length === 0) out.add('/ssh/keys', 'is empty, but ssh is enabled and takes keys only; add a public key')
+  if (settings.ssh.enabled && settings.ssh.keys.length === 0)
+    out.add('/ssh/keys', 'is empty, but ssh is enabled and takes keys only; add a public key')
   if (settings.cluster === undefined) return
   checkCluster(settings.cluster, out)
   const { ownAddress } = settings.cluster
   const { cards } = settings.network
-  const fixed = cards.flatMap(({ addresses }) => addresses.map(readInterfaceAddress)).flatMap((read) => ('address' in read ? [read.address] : []))
+  const fixed = cards
+    .flatMap(({ addresses }) => addresses.map(readInterfaceAddress))
+    .flatMap((read) => ('address' in read ? [read.address] : []))
   const isAllKnown = cards.length > 0 && cards.every(({ dhcp, addresses }) => addresses.length > 0 && dhcp !== true)
-  if (ownAddress !== undefined && isAllKnown && !fixed.includes(ownAddress)) out.add('/cluster/ownAddress', `no network card has ${ownAddress}; the cards have ${fixed.join(', ')}`)
+  if (ownAddress !== undefined && isAllKnown && !fixed.includes(ownAddress))
+    out.add('/cluster/ownAddress', `no network card has ${ownAddress}; the cards have ${fixed.join(', ')}`)
 }
 
 function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
@@ -105,11 +124,17 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
   for (const [index, card] of cards.entries()) {
     const at = `/network/cards/${index}`
     if ((card.card === undefined) === (card.mac === undefined)) {
-      out.add(at, card.card === undefined ? 'says of no card; add "card: 1" for the first one, or its "mac"' : 'has both card and mac; leave one out')
+      out.add(
+        at,
+        card.card === undefined
+          ? 'says of no card; add "card: 1" for the first one, or its "mac"'
+          : 'has both card and mac; leave one out',
+      )
     }
     if (card.card !== undefined) only(`card ${card.card}`, `${at}/card`, `card ${card.card}`)
     if (card.mac !== undefined) {
-      if (/^[0-9a-f]{2}(?:[:-][0-9a-f]{2}){5}$/i.test(card.mac)) only(`mac ${normalMac(card.mac)}`, `${at}/mac`, 'the MAC address')
+      if (/^[0-9a-f]{2}(?:[:-][0-9a-f]{2}){5}$/i.test(card.mac))
+        only(`mac ${normalMac(card.mac)}`, `${at}/mac`, 'the MAC address')
       else out.add(`${at}/mac`, `expected a MAC address such as "52:54:00:12:34:56", found ${JSON.stringify(card.mac)}`)
     }
     let wellFormed = true
@@ -125,10 +150,23 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
     for (const [place, { to, via }] of card.routes.entries()) {
       const network = readNetwork(to)
       if (!network.ok) out.add(`${at}/routes/${place}/to`, `expected ${network.expected}, found ${JSON.stringify(to)}`)
-      else if (network.network.bits === 0) out.add(`${at}/routes/${place}/to`, 'is the default route; write it as gateway')
-      else if ((network.network.bytes.length === 4 ? 4 : 6) !== familyOf(via)) out.add(`${at}/routes/${place}/via`, `expected an IPv${network.network.bytes.length === 4 ? 4 : 6} address, found ${via}`)
-      else if (isRouterChecked(card) && wellFormed && kindOf(via) !== 'unspecified' && !isReachable(card.addresses, via)) {
-        out.add(`${at}/routes/${place}/via`, `${via} is in no network of this card; check it, and the prefix lengths in addresses`)
+      else if (network.network.bits === 0)
+        out.add(`${at}/routes/${place}/to`, 'is the default route; write it as gateway')
+      else if ((network.network.bytes.length === 4 ? 4 : 6) !== familyOf(via))
+        out.add(
+          `${at}/routes/${place}/via`,
+          `expected an IPv${network.network.bytes.length === 4 ? 4 : 6} address, found ${via}`,
+        )
+      else if (
+        isRouterChecked(card) &&
+        wellFormed &&
+        kindOf(via) !== 'unspecified' &&
+        !isReachable(card.addresses, via)
+      ) {
+        out.add(
+          `${at}/routes/${place}/via`,
+          `${via} is in no network of this card; check it, and the prefix lengths in addresses`,
+        )
       }
     }
     for (const [place, { to, via }] of (card.onLinkRoutes ?? []).entries()) {
@@ -144,7 +182,10 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
     function checkRouter(router: string | undefined, family: 4 | 6, field: string): void {
       if (router === undefined) return
       if (familyOf(router) !== family) {
-        out.add(field, `expected an IPv${family} address, found ${router}${family === 4 ? '; write it as gateway6' : '; write it as gateway'}`)
+        out.add(
+          field,
+          `expected an IPv${family} address, found ${router}${family === 4 ? '; write it as gateway6' : '; write it as gateway'}`,
+        )
         return
       }
       only(`gateway ${family}`, field, `a default router for IPv${family}`)
@@ -156,7 +197,8 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
 }
 
 function checkCluster({ create, join }: ClusterSettings, out: ProblemList): void {
-  if (create !== undefined && join !== undefined) out.add('/cluster', 'has both create and join; a machine does one of them')
+  if (create !== undefined && join !== undefined)
+    out.add('/cluster', 'has both create and join; a machine does one of them')
   if (create?.secret !== undefined) checkSecret(create.secret, '/cluster/create/secret', out)
   if (create?.password !== undefined) {
     const wrong = passwordFault(create.password)
@@ -170,13 +212,23 @@ function checkCluster({ create, join }: ClusterSettings, out: ProblemList): void
   if (join === undefined) return
   if (join.secret !== undefined) checkSecret(join.secret, '/cluster/join/secret', out)
   if ((join.secret === undefined) === (join.token === undefined)) {
-    out.add('/cluster/join', join.secret === undefined ? 'needs a secret (the one of the first node) or a token' : 'has both secret and token; leave one out')
+    out.add(
+      '/cluster/join',
+      join.secret === undefined
+        ? 'needs a secret (the one of the first node) or a token'
+        : 'has both secret and token; leave one out',
+    )
   }
-  if (join.token !== undefined && !/^haechi1\.[\w-]+$/.test(join.token)) out.add('/cluster/join/token', 'expected a token that starts with "haechi1."; was it copied whole?')
+  if (join.token !== undefined && !/^haechi1\.[\w-]+$/.test(join.token))
+    out.add('/cluster/join/token', 'expected a token that starts with "haechi1."; was it copied whole?')
   if (join.address === undefined) {
-    if (join.secret !== undefined) out.add('/cluster/join/address', 'is missing; expected the address of the first node')
+    if (join.secret !== undefined)
+      out.add('/cluster/join/address', 'is missing; expected the address of the first node')
   } else if (readApiAddress(join.address) === undefined) {
-    out.add('/cluster/join/address', `expected an address or a host name, with or without port, found ${JSON.stringify(join.address)}`)
+    out.add(
+      '/cluster/join/address',
+      `expected an address or a host name, with or without port, found ${JSON.stringify(join.address)}`,
+    )
   }
 }
 
@@ -207,13 +259,22 @@ const secretBits = 128
 export function checkSecret(secret: string, field: string, out: ProblemList): void {
   const advice = 'make one with "openssl rand -hex 32"'
   if (!/^[!-~]+$/.test(secret)) out.add(field, `expected characters without spaces; ${advice}`)
-  else if (estimatedBits(secret) < secretBits) out.add(field, `is too easy to guess: it needs ${secretBits} random bits; ${advice}`)
+  else if (estimatedBits(secret) < secretBits)
+    out.add(field, `is too easy to guess: it needs ${secretBits} random bits; ${advice}`)
 }
 
 /** At most so many bits are in a random text of these characters: its length times what a character of its alphabet can hold, and
  *  no more than the frequencies of its characters allow. */
 function estimatedBits(text: string): number {
-  const alphabet = /^[0-9]+$/.test(text) ? 10 : /^(?:[0-9a-f]+|[0-9A-F]+)$/.test(text) ? 16 : /^(?:[a-z]+|[A-Z]+)$/.test(text) ? 26 : /^(?:[a-z0-9]+|[A-Z0-9]+)$/.test(text) ? 36 : 64
+  const alphabet = /^[0-9]+$/.test(text)
+    ? 10
+    : /^(?:[0-9a-f]+|[0-9A-F]+)$/.test(text)
+      ? 16
+      : /^(?:[a-z]+|[A-Z]+)$/.test(text)
+        ? 26
+        : /^(?:[a-z0-9]+|[A-Z0-9]+)$/.test(text)
+          ? 36
+          : 64
   const distinct = new Set(text).size
   // Of 32 random hex digits 14 are distinct on average; fewer than 8 practically never happens.
   if (distinct < 8) return 0
@@ -225,7 +286,10 @@ export function isHost(text: string): boolean {
 }
 
 export function isHostName(text: string): boolean {
-  return text.length <= 253 && /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)*$/i.test(text)
+  return (
+    text.length <= 253 &&
+    /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)*$/i.test(text)
+  )
 }
 
 /** Lower case with colons, as the kernel writes it. */

@@ -12,10 +12,7 @@ import { ConfigurationDocument } from '../../node/config/schema.ts'
 const Text = (maxLength: number, description: string) => Type.String({ maxLength, description })
 
 export const Route = Type.Object(
-  {
-    to: Text(49, 'Network, such as "10.20.0.0/16".'),
-    via: Address,
-  },
+  { to: Text(49, 'Network, such as "10.20.0.0/16".'), via: Address },
   { ...closed, description: 'A route beside the default one.' },
 )
 
@@ -32,15 +29,51 @@ export const maxListedServers = 8
 
 export const Card = Type.Object(
   {
-    card: Type.Optional(Type.Integer({ minimum: 1, maximum: 64, description: 'Number of the network card: 1 is the first by PCI address. Its name in the system is "card1". Either this or `mac`.' })),
+    card: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 64,
+        description:
+          'Number of the network card: 1 is the first by PCI address. Its name in the system is "card1". Either this or `mac`.',
+      }),
+    ),
     mac: Type.Optional(Text(17, 'MAC address of the card, such as "52:54:00:12:34:56". Either this or `card`.')),
-    dhcp: Type.Optional(Type.Boolean({ description: 'Whether the card asks for an address. Default: when it has none in `addresses`.' })),
-    addresses: Type.Array(Text(49, 'Address with its prefix length, such as "10.0.0.11/24".'), { maxItems: 32, default: [], description: 'Fixed addresses.' }),
-    gateway: Type.Optional(Type.String({ maxLength: 45, format: 'ip-address', description: 'IPv4 address of the default router. One card has it.' })),
-    gateway6: Type.Optional(Type.String({ maxLength: 45, format: 'ip-address', description: 'IPv6 address of the default router. Left out: as routers announce it.' })),
-    slaac: Type.Optional(Type.Boolean({ description: 'Whether the card takes IPv6 addresses and a router that are announced (SLAAC). Default: not with `gateway6`, and not when all its addresses are fixed IPv4 ones.' })),
+    dhcp: Type.Optional(
+      Type.Boolean({ description: 'Whether the card asks for an address. Default: when it has none in `addresses`.' }),
+    ),
+    addresses: Type.Array(Text(49, 'Address with its prefix length, such as "10.0.0.11/24".'), {
+      maxItems: 32,
+      default: [],
+      description: 'Fixed addresses.',
+    }),
+    gateway: Type.Optional(
+      Type.String({
+        maxLength: 45,
+        format: 'ip-address',
+        description: 'IPv4 address of the default router. One card has it.',
+      }),
+    ),
+    gateway6: Type.Optional(
+      Type.String({
+        maxLength: 45,
+        format: 'ip-address',
+        description: 'IPv6 address of the default router. Left out: as routers announce it.',
+      }),
+    ),
+    slaac: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether the card takes IPv6 addresses and a router that are announced (SLAAC). Default: not with `gateway6`, and not when all its addresses are fixed IPv4 ones.',
+      }),
+    ),
     routes: Type.Array(Route, { maxItems: 64, default: [], description: 'Further routes.' }),
-    mtu: Type.Optional(Type.Integer({ minimum: 1280, maximum: 9216, description: 'Largest packet, bytes. Default: as the card has it.' })),
+    mtu: Type.Optional(
+      Type.Integer({
+        minimum: 1280,
+        maximum: 9216,
+        description: 'Largest packet, bytes. Default: as the card has it.',
+      }),
+    ),
     onLinkRoutes: Type.Optional(Type.Array(OnLinkRoute, { maxItems: 256, description: 'On-link routes.' })),
   },
   { ...closed, description: 'A network card.' },
@@ -48,17 +81,39 @@ export const Card = Type.Object(
 
 export const Network = Type.Object(
   {
-    cards: Type.Array(Card, { maxItems: 64, default: [], description: 'The network cards that are used. None: DHCP on the first one.' }),
-    dns: Type.Array(Address, { maxItems: maxListedServers, default: [], description: 'DNS servers, beside those that DHCP names.' }),
-    search: Type.Array(Text(253, 'Domain.'), { maxItems: maxListedServers, default: [], description: 'Domains that are tried behind short names.' }),
+    cards: Type.Array(Card, {
+      maxItems: 64,
+      default: [],
+      description: 'The network cards that are used. None: DHCP on the first one.',
+    }),
+    dns: Type.Array(Address, {
+      maxItems: maxListedServers,
+      default: [],
+      description: 'DNS servers, beside those that DHCP names.',
+    }),
+    search: Type.Array(Text(253, 'Domain.'), {
+      maxItems: maxListedServers,
+      default: [],
+      description: 'Domains that are tried behind short names.',
+    }),
   },
   { ...closed, default: {}, description: 'Network cards, their addresses, DNS.' },
 )
 
 export const Create = Type.Object(
   {
-    secret: Type.Optional(Text(256, 'At least 128 bits of randomness, such as from "openssl rand -hex 32". Machines whose seed has the same secret may join for a day.')),
-    password: Type.Optional(Text(256, 'First password of the administrator "admin", who has to change it at the first sign-in. Left out: one is made, and the screen of the machine shows it until then.')),
+    secret: Type.Optional(
+      Text(
+        256,
+        'At least 128 bits of randomness, such as from "openssl rand -hex 32". Machines whose seed has the same secret may join for a day.',
+      ),
+    ),
+    password: Type.Optional(
+      Text(
+        256,
+        'First password of the administrator "admin", who has to change it at the first sign-in. Left out: one is made, and the screen of the machine shows it until then.',
+      ),
+    ),
     configuration: Type.Optional(ConfigurationDocument),
   },
   { ...closed, description: 'This machine founds the cluster.' },
@@ -66,21 +121,40 @@ export const Create = Type.Object(
 
 export const Join = Type.Object(
   {
-    address: Type.Optional(Text(253, 'Address or host name of a node that is in the cluster, with its API port when that is not 8443. Needed with `secret`; a token has the addresses in it.')),
+    address: Type.Optional(
+      Text(
+        253,
+        'Address or host name of a node that is in the cluster, with its API port when that is not 8443. Needed with `secret`; a token has the addresses in it.',
+      ),
+    ),
     secret: Type.Optional(Text(256, 'The same as in the seed of the first node. Either this or `token`.')),
-    token: Type.Optional(Text(4096, 'A one-time token from "haechi node token" or the console. Either this or `secret`.')),
-    role: Type.Union([Type.Literal('node'), Type.Literal('witness')], { default: 'node', description: 'node: serves. witness: only votes.' }),
+    token: Type.Optional(
+      Text(4096, 'A one-time token from "haechi node token" or the console. Either this or `secret`.'),
+    ),
+    role: Type.Union([Type.Literal('node'), Type.Literal('witness')], {
+      default: 'node',
+      description: 'node: serves. witness: only votes.',
+    }),
   },
   { ...closed, description: 'This machine joins a cluster that is there, or is being made.' },
 )
 
 export const Cluster = Type.Object(
   {
-    ownAddress: Type.Optional(Type.String({ maxLength: 45, format: 'ip-address', description: 'Which of its addresses the other nodes use. Default: the first one of the first card.' })),
+    ownAddress: Type.Optional(
+      Type.String({
+        maxLength: 45,
+        format: 'ip-address',
+        description: 'Which of its addresses the other nodes use. Default: the first one of the first card.',
+      }),
+    ),
     create: Type.Optional(Create),
     join: Type.Optional(Join),
   },
-  { ...closed, description: 'Only read when the machine belongs to no cluster yet. Left out: it founds one of its own.' },
+  {
+    ...closed,
+    description: 'Only read when the machine belongs to no cluster yet. Left out: it founds one of its own.',
+  },
 )
 
 export const SettingsSchema = Type.Object(
@@ -89,27 +163,50 @@ export const SettingsSchema = Type.Object(
     hostname: Type.Optional(Name),
     network: Network,
     time: Type.Object(
-      { servers: Type.Array(Text(253, 'Address or host name.'), { maxItems: maxListedServers, default: [], description: 'NTP servers. None: those that DHCP names, else those of the Debian project.' }) },
+      {
+        servers: Type.Array(Text(253, 'Address or host name.'), {
+          maxItems: maxListedServers,
+          default: [],
+          description: 'NTP servers. None: those that DHCP names, else those of the Debian project.',
+        }),
+      },
       { ...closed, default: {}, description: 'Where the time comes from.' },
     ),
     ssh: Type.Object(
       {
         enabled: Type.Boolean({ default: false, description: 'Whether the machine answers ssh, with keys only.' }),
-        keys: Type.Array(Text(16384, 'Public key, as in authorized_keys.'), { maxItems: 64, default: [], description: 'Who may sign in.' }),
+        keys: Type.Array(Text(16384, 'Public key, as in authorized_keys.'), {
+          maxItems: 64,
+          default: [],
+          description: 'Who may sign in.',
+        }),
       },
       { ...closed, default: {}, description: 'Remote shell; off unless somebody wants it.' },
     ),
     shell: Type.Object(
-      { enabled: Type.Boolean({ default: false, description: 'Whether the menu on screen and serial port offers a shell.' }) },
+      {
+        enabled: Type.Boolean({
+          default: false,
+          description: 'Whether the menu on screen and serial port offers a shell.',
+        }),
+      },
       { ...closed, default: {}, description: 'Shell on the machine itself.' },
     ),
     menu: Type.Object(
-      { signIn: Type.Boolean({ default: false, description: 'Whether the menu on screen and serial port asks for the password of an administrator.' }) },
+      {
+        signIn: Type.Boolean({
+          default: false,
+          description: 'Whether the menu on screen and serial port asks for the password of an administrator.',
+        }),
+      },
       { ...closed, default: {}, description: 'Menu on the machine itself.' },
     ),
-    transport: Type.Optional(Type.Union([Type.Literal('auto'), Type.Literal('net'), Type.Literal('io_uring')], {
-      description: 'How the proxy reaches the kernel, from the next start on. io_uring needs less of a processor; auto: that, where it works. Left out: net.',
-    })),
+    transport: Type.Optional(
+      Type.Union([Type.Literal('auto'), Type.Literal('net'), Type.Literal('io_uring')], {
+        description:
+          'How the proxy reaches the kernel, from the next start on. io_uring needs less of a processor; auto: that, where it works. Left out: net.',
+      }),
+    ),
     cluster: Type.Optional(Cluster),
   },
   { ...closed, $id: 'ApplianceSettings', title: 'Haechi appliance settings' },

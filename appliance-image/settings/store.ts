@@ -54,7 +54,10 @@ function storedForm(settings: Settings): StoredSettings {
 
 /** `pointer`: RFC 6901. */
 function removeField(value: unknown, pointer: string): void {
-  const path = pointer.split('/').slice(1).map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
+  const path = pointer
+    .split('/')
+    .slice(1)
+    .map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
   const last = path.pop()!
   const parent = path.reduce((at, key) => (at as Record<string, unknown>)[key], value)
   delete (parent as Record<string, unknown>)[last]

@@ -92,11 +92,14 @@ class HeartConnection {
 async function put(load: PutLoad): Promise<Summary> {
   const { kind, port, clients, connections } = load
   const value = randomBytes(valueBytes)
-  const key = (client: number, turn: number): Buffer => Buffer.from(String((client * 7919 + turn) % keys).padStart(8, '0'))
+  const key = (client: number, turn: number): Buffer =>
+    Buffer.from(String((client * 7919 + turn) % keys).padStart(8, '0'))
   let turn = 0
   if (kind === 'etcd') {
     const open = await Promise.all(Array.from({ length: connections }, () => EtcdConnection.open(port)))
-    const summary = await closedLoop(clients, load.warmSeconds, load.seconds, (client) => open[client % connections]!.put(key(client, turn++), value))
+    const summary = await closedLoop(clients, load.warmSeconds, load.seconds, (client) =>
+      open[client % connections]!.put(key(client, turn++), value),
+    )
     for (const connection of open) connection.close()
     return summary
   }
@@ -123,13 +126,26 @@ async function sessions(load: SessionLoad): Promise<SessionResult> {
   const next = (): { data: Uint8Array; count: number } => {
     const batch = new SessionBatch()
     for (;;) {
-      batch.add({ key: `web\u0000203.0.113.${made % 256}/${(made % load.table).toString(36)}`, member: `member-${made % 40}`, ttlMs: 3_600_000 }, 0)
+      batch.add(
+        {
+          key: `web\u0000203.0.113.${made % 256}/${(made % load.table).toString(36)}`,
+          member: `member-${made % 40}`,
+          ttlMs: 3_600_000,
+        },
+        0,
+      )
       made += 1
       if (batch.due(0) === 0) break
     }
     const updates = batch.take(0)
     const id = `sessions-${made}`
-    const data = encodeCommand({ kind: 'sessions', id, actor: { name: 'system', from: '', node: 'm1' }, atEpochMs: Date.now(), entries: updates })
+    const data = encodeCommand({
+      kind: 'sessions',
+      id,
+      actor: { name: 'system', from: '', node: 'm1' },
+      atEpochMs: Date.now(),
+      entries: updates,
+    })
     return { data, count: updates.length }
   }
   const startedMs = performance.now()
@@ -159,7 +175,12 @@ async function sessions(load: SessionLoad): Promise<SessionResult> {
   const summary = latencies.summary()
   while (underWay > 0) await new Promise<void>((resolve) => (wake = resolve))
   for (const heart of hearts) heart.close()
-  return { batches: summary, entries, entriesPerBatch: Math.round(entries / summary.count), bytesPerBatch: Math.round(bytes / summary.count) }
+  return {
+    batches: summary,
+    entries,
+    entriesPerBatch: Math.round(entries / summary.count),
+    bytesPerBatch: Math.round(bytes / summary.count),
+  }
 }
 
 if (process.send !== undefined && import.meta.main) {

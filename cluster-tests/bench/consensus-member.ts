@@ -24,7 +24,13 @@ export type Question =
   | { readonly ask: 'status' }
   | { readonly ask: 'begin' }
   | { readonly ask: 'end' }
-  | { readonly ask: 'load'; readonly clients: number; readonly warmSeconds: number; readonly seconds: number; readonly bytes: number }
+  | {
+      readonly ask: 'load'
+      readonly clients: number
+      readonly warmSeconds: number
+      readonly seconds: number
+      readonly bytes: number
+    }
 
 export interface MemberStatus {
   readonly id: string
@@ -91,14 +97,25 @@ function considerSnapshot(): void {
   )
 }
 
-async function admit(request: JoinRequest): Promise<{ ok: true; response: JoinResponse } | { ok: false; error: string }> {
+async function admit(
+  request: JoinRequest,
+): Promise<{ ok: true; response: JoinResponse } | { ok: false; error: string }> {
   if (request.secret !== secret) return { ok: false, error: 'the token is not valid' }
   const { certificate, peer } = await signCsr(directory, request.csr, request.peer)
   const added = await consensus!.addPeer(peer)
   if (!added.ok) return { ok: false, error: added.detail }
   const read = (name: string): string => readFileSync(join(directory, name), 'utf8')
   const { clusterId } = loadIdentity(directory)
-  return { ok: true, response: { clusterId, caCertificate: read('ca.pem'), certificate, caKey: read('ca.key'), membership: consensus!.status().membership } }
+  return {
+    ok: true,
+    response: {
+      clusterId,
+      caCertificate: read('ca.pem'),
+      certificate,
+      caKey: read('ca.key'),
+      membership: consensus!.status().membership,
+    },
+  }
 }
 
 const server = createServer((socket) => {
@@ -107,7 +124,9 @@ const server = createServer((socket) => {
     socket,
     (message) => {
       if (message.type !== 'propose') return
-      void consensus!.propose(message.data, message.priority).then((result) => link.send({ type: 'reply', id: message.id, result }))
+      void consensus!
+        .propose(message.data, message.priority)
+        .then((result) => link.send({ type: 'reply', id: message.id, result }))
     },
     () => undefined,
   )
@@ -134,27 +153,49 @@ function end(): MemberReport {
   const { user, system } = process.cpuUsage(cpu)
   const memory = process.memoryUsage()
   return {
-    gapMs: Math.max(0, gaps.max / 1e6 - gapResolutionMs), cpu: (user + system) / 1000 / (performance.now() - beganMs),
-    entries, sessionBatches, snapshots, snapshotBytes,
-    residentKiB: kib('VmRSS'), residentAnonymousKiB: kib('RssAnon'), peakResidentKiB: kib('VmHWM'),
-    heapKiB: Math.round(memory.heapTotal / 1024), arrayBuffersKiB: Math.round(memory.arrayBuffers / 1024), term: consensus!.status().term,
+    gapMs: Math.max(0, gaps.max / 1e6 - gapResolutionMs),
+    cpu: (user + system) / 1000 / (performance.now() - beganMs),
+    entries,
+    sessionBatches,
+    snapshots,
+    snapshotBytes,
+    residentKiB: kib('VmRSS'),
+    residentAnonymousKiB: kib('RssAnon'),
+    peakResidentKiB: kib('VmHWM'),
+    heapKiB: Math.round(memory.heapTotal / 1024),
+    arrayBuffersKiB: Math.round(memory.arrayBuffers / 1024),
+    term: consensus!.status().term,
   }
 }
 
 /** Clients inside this process: the heart's own interface, without any connection. */
 function load(question: Extract<Question, { ask: 'load' }>): Promise<Summary> {
   const value = randomBytes(question.bytes)
-  return closedLoop(question.clients, question.warmSeconds, question.seconds, async () => (await consensus!.propose(Buffer.from(value), 'normal')).ok)
+  return closedLoop(
+    question.clients,
+    question.warmSeconds,
+    question.seconds,
+    async () => (await consensus!.propose(Buffer.from(value), 'normal')).ok,
+  )
 }
 
 async function answer(question: Question): Promise<unknown> {
   switch (question.ask) {
-    case 'begin': return begin()
-    case 'end': return end()
-    case 'load': return load(question)
+    case 'begin':
+      return begin()
+    case 'end':
+      return end()
+    case 'load':
+      return load(question)
     case 'status': {
       const { id, leader, membership, commitIndex } = consensus!.status()
-      return { id, leader, voters: membership.voters.length, commitIndex, port: (server.address() as AddressInfo).port } satisfies MemberStatus
+      return {
+        id,
+        leader,
+        voters: membership.voters.length,
+        commitIndex,
+        port: (server.address() as AddressInfo).port,
+      } satisfies MemberStatus
     }
   }
 }

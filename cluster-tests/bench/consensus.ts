@@ -5,7 +5,17 @@
  * `npm run bench -- consensus [--json FILE] [--rounds N] [--seconds S] [--dir DIRECTORY] [--only etcd|haechi] [--session-rate N] [--connections N]`
  */
 import { fork, spawnSync, type ChildProcess } from 'node:child_process'
-import { closeSync, fdatasyncSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  fdatasyncSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { cpus, loadavg, release, setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,8 +29,12 @@ import type { Summary } from './latencies.ts'
 
 const { values } = parseArgs({
   options: {
-    json: { type: 'string' }, rounds: { type: 'string', default: '3' }, seconds: { type: 'string', default: '6' },
-    dir: { type: 'string', default: tmpdir() }, only: { type: 'string' }, 'session-rate': { type: 'string', default: '60000' },
+    json: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
+    seconds: { type: 'string', default: '6' },
+    dir: { type: 'string', default: tmpdir() },
+    only: { type: 'string' },
+    'session-rate': { type: 'string', default: '60000' },
     connections: { type: 'string', default: '4' },
   },
 })
@@ -36,7 +50,9 @@ const secret = 'a-secret-of-the-benchmark'
 
 const etcd = etcdVersion()
 if (etcd === undefined && values.only !== 'haechi') {
-  console.error("etcd is not installed; install Debian's package etcd-server, or measure Haechi alone with --only haechi")
+  console.error(
+    "etcd is not installed; install Debian's package etcd-server, or measure Haechi alone with --only haechi",
+  )
   process.exit(1)
 }
 
@@ -85,7 +101,10 @@ function urgent(pid: number): void {
 /** One load in a process of its own. */
 function load<T>(what: PutLoad | SessionLoad): Promise<T> {
   return new Promise((resolve, reject) => {
-    const child = fork(join(import.meta.dirname, 'consensus-load.ts'), { execArgv: ['--disable-warning=ExperimentalWarning'], serialization: 'advanced' })
+    const child = fork(join(import.meta.dirname, 'consensus-load.ts'), {
+      execArgv: ['--disable-warning=ExperimentalWarning'],
+      serialization: 'advanced',
+    })
     started.add(child)
     child.on('message', (message: { result?: T; error?: string }) => {
       if (message.result === undefined) reject(new Error(message.error))
@@ -111,7 +130,10 @@ class Member {
 
   static start(directory: string): Promise<Member> {
     const child = fork(join(import.meta.dirname, 'consensus-member.ts'), [directory, secret, String(sessionTable)], {
-      execArgv: [...heartFlags.node, ...(process.env['HAECHI_BENCH_FLAGS'] ?? '').split(' ').filter((flag) => flag !== '')],
+      execArgv: [
+        ...heartFlags.node,
+        ...(process.env['HAECHI_BENCH_FLAGS'] ?? '').split(' ').filter((flag) => flag !== ''),
+      ],
       env: heartEnvironment(directory),
       detached: true,
     })
@@ -151,7 +173,7 @@ class Member {
 }
 
 async function until<T>(what: string, attempt: () => Promise<T | undefined>): Promise<T> {
-  for (const endMs = performance.now() + 20_000; ; ) {
+  for (const endMs = performance.now() + 20_000; ;) {
     const result = await attempt()
     if (result !== undefined) return result
     if (performance.now() > endMs) throw new Error(`${what} did not happen within 20 s`)
@@ -163,18 +185,30 @@ async function until<T>(what: string, attempt: () => Promise<T | undefined>): Pr
 async function startHaechi(directory: string): Promise<Member[]> {
   const ports = await freePorts(6)
   const peers = [1, 2, 3].map((number) => ({
-    id: `m${number}`, role: 'node' as const, address: `127.0.0.1:${ports[number - 1]!}`, apiAddress: `127.0.0.1:${ports[number + 2]!}`,
+    id: `m${number}`,
+    role: 'node' as const,
+    address: `127.0.0.1:${ports[number - 1]!}`,
+    apiAddress: `127.0.0.1:${ports[number + 2]!}`,
     directory: join(directory, `m${number}`),
   }))
   const { clusterId } = await initCluster({ ...peers[0]!, firstEntries: [] })
   /** A member's first start fills its compile cache; like the heart it runs from a full one. */
   const members = [await restarted(peers[0]!.directory)]
   for (const peer of peers.slice(1)) {
-    const token = encodeJoinToken({ clusterId, caFingerprint: caFingerprint(peers[0]!.directory), secret, addresses: [peers[0]!.address] })
-    await until('the first member leads', async () => ((await statusOf(members[0]!)).leader === 'm1' ? true : undefined))
+    const token = encodeJoinToken({
+      clusterId,
+      caFingerprint: caFingerprint(peers[0]!.directory),
+      secret,
+      addresses: [peers[0]!.address],
+    })
+    await until('the first member leads', async () =>
+      (await statusOf(members[0]!)).leader === 'm1' ? true : undefined,
+    )
     await joinCluster({ ...peer, token })
     members.push(await restarted(peer.directory))
-    await until(`${peer.id} votes`, async () => ((await statusOf(members[0]!)).voters === members.length ? true : undefined))
+    await until(`${peer.id} votes`, async () =>
+      (await statusOf(members[0]!)).voters === members.length ? true : undefined,
+    )
   }
   // It has made certificates, which takes memory and is the child's work otherwise.
   await members[0]!.stop()
@@ -218,9 +252,19 @@ async function haechiPhases(members: readonly Member[]) {
   const leader = members[0]!
   const statuses = await Promise.all(members.map(statusOf))
   const port = statuses[0]!.port
-  const inside = (clients: number) => measured(members, () => leader.ask<Summary>({ ask: 'load', clients, warmSeconds, seconds, bytes: valueBytes + 8 }))
+  const inside = (clients: number) =>
+    measured(members, () => leader.ask<Summary>({ ask: 'load', clients, warmSeconds, seconds, bytes: valueBytes + 8 }))
   const outside = (clients: number) =>
-    measured(members, () => load<Summary>({ kind: 'haechi', port, clients, connections: Math.min(connections, clients), warmSeconds, seconds }))
+    measured(members, () =>
+      load<Summary>({
+        kind: 'haechi',
+        port,
+        clients,
+        connections: Math.min(connections, clients),
+        warmSeconds,
+        seconds,
+      }),
+    )
   const sessions = (rate: number) =>
     measured(members, async (): Promise<SessionsFigure> => {
       const startedMs = performance.now()
@@ -228,15 +272,35 @@ async function haechiPhases(members: readonly Member[]) {
       const ports = statuses.map((status) => status.port)
       const [batches, puts] = await Promise.all([
         load<SessionResult>({ kind: 'sessions', ports, rate, table: sessionTable, seconds: seconds + warmSeconds }),
-        load<Summary>({ kind: 'haechi', port, clients: 1, connections: 1, warmSeconds, seconds: seconds - warmSeconds }),
+        load<Summary>({
+          kind: 'haechi',
+          port,
+          clients: 1,
+          connections: 1,
+          warmSeconds,
+          seconds: seconds - warmSeconds,
+        }),
       ])
       const after = await Promise.all(members.map(committedBatches))
       const least = Math.min(...after.map((count, at) => count - before[at]!))
       // The processes' own start is no time of work.
-      const elapsed = Math.min((performance.now() - startedMs) / 1000, batches.batches.count / batches.batches.perSecond)
-      return { offeredPerSecond: rate, entriesPerSecond: (least * batches.entriesPerBatch) / elapsed, sessions: batches, puts }
+      const elapsed = Math.min(
+        (performance.now() - startedMs) / 1000,
+        batches.batches.count / batches.batches.perSecond,
+      )
+      return {
+        offeredPerSecond: rate,
+        entriesPerSecond: (least * batches.entriesPerBatch) / elapsed,
+        sessions: batches,
+        puts,
+      }
     })
-  return { idle: () => measured(members, () => new Promise((resolve) => setTimeout(resolve, 1000))), inside, outside, sessions }
+  return {
+    idle: () => measured(members, () => new Promise((resolve) => setTimeout(resolve, 1000))),
+    inside,
+    outside,
+    sessions,
+  }
 }
 
 async function committedBatches(member: Member): Promise<number> {
@@ -250,8 +314,17 @@ async function oneRound(directory: string) {
   const haechi = members === undefined ? undefined : await haechiPhases(members)
   const busyBefore = machineBusy()
   const both = async (clients: number) => ({
-    etcd: etcdCluster === undefined ? undefined
-      : await load<Summary>({ kind: 'etcd', port: etcdCluster.leaderPort, clients, connections: Math.min(connections, clients), warmSeconds, seconds }),
+    etcd:
+      etcdCluster === undefined
+        ? undefined
+        : await load<Summary>({
+            kind: 'etcd',
+            port: etcdCluster.leaderPort,
+            clients,
+            connections: Math.min(connections, clients),
+            warmSeconds,
+            seconds,
+          }),
     heart: await haechi?.inside(clients),
     client: await haechi?.outside(clients),
   })
@@ -265,19 +338,36 @@ async function oneRound(directory: string) {
   const sessions = await haechi?.sessions(sessionRate)
   const sessionsFlatOut = await haechi?.sessions(Infinity)
   for (const member of members ?? []) await member.stop()
-  return { idle, one, many: several, sessions, sessionsFlatOut, etcdResidentKiB, machineBusyCores: (busy.ticks - busyBefore.ticks) / 100 / ((busy.atMs - busyBefore.atMs) / 1000) }
+  return {
+    idle,
+    one,
+    many: several,
+    sessions,
+    sessionsFlatOut,
+    etcdResidentKiB,
+    machineBusyCores: (busy.ticks - busyBefore.ticks) / 100 / ((busy.atMs - busyBefore.atMs) / 1000),
+  }
 }
 
 /** Time that all processes of the machine have used, in ticks of 10 ms. */
 function machineBusy(): { readonly ticks: number; readonly atMs: number } {
-  const [user, nice, system, , , irq, softIrq] = readFileSync('/proc/stat', 'utf8').split('\n')[0]!.trim().split(/\s+/).slice(1).map(Number)
+  const [user, nice, system, , , irq, softIrq] = readFileSync('/proc/stat', 'utf8')
+    .split('\n')[0]!
+    .trim()
+    .split(/\s+/)
+    .slice(1)
+    .map(Number)
   return { ticks: user! + nice! + system! + irq! + softIrq!, atMs: performance.now() }
 }
 
 async function startedEtcd(directory: string): Promise<EtcdCluster> {
   mkdirSync(directory)
   const ports = await freePorts(6)
-  const cluster = await startEtcd(directory, [[ports[0]!, ports[1]!], [ports[2]!, ports[3]!], [ports[4]!, ports[5]!]])
+  const cluster = await startEtcd(directory, [
+    [ports[0]!, ports[1]!],
+    [ports[2]!, ports[3]!],
+    [ports[4]!, ports[5]!],
+  ])
   for (const pid of cluster.pids) {
     etcdPids.add(pid)
     urgent(pid)
@@ -312,28 +402,42 @@ function median(numbers: readonly number[]): number {
 const line = (name: string, summary: Summary, members: readonly MemberReport[] = []): string =>
   `  ${name.padEnd(34)}${summary.perSecond.toFixed(0).padStart(8)} /s   p50 ${summary.p50Ms.toFixed(2).padStart(6)}   p99 ${summary.p99Ms.toFixed(2).padStart(6)}` +
   `   max ${summary.maxMs.toFixed(0).padStart(4)} ms   client CPU ${summary.clientCpu.toFixed(2)}${summary.failed > 0 ? `   ${summary.failed} failed` : ''}` +
-  (members.length === 0 ? '' : `   gaps ${members.map(({ gapMs }) => gapMs.toFixed(0)).join('/')} ms   RSS ${members.map(({ residentKiB: kib }) => (kib / 1024).toFixed(0)).join('/')} MiB`)
+  (members.length === 0
+    ? ''
+    : `   gaps ${members.map(({ gapMs }) => gapMs.toFixed(0)).join('/')} ms   RSS ${members.map(({ residentKiB: kib }) => (kib / 1024).toFixed(0)).join('/')} MiB`)
 
 type Round = Awaited<ReturnType<typeof oneRound>>
 const results: Round[] = []
 const diskUs = syncUs()
 const fileSystem = spawnSync('stat', ['-f', '-c', '%T', folder]).stdout.toString().trim()
-console.log(`3 members each, ${valueBytes}-byte values, ${seconds} s each; disk ${fileSystem}, one forced write ${diskUs.toFixed(0)} µs\n`)
+console.log(
+  `3 members each, ${valueBytes}-byte values, ${seconds} s each; disk ${fileSystem}, one forced write ${diskUs.toFixed(0)} µs\n`,
+)
 for (let round = 1; round <= rounds; round++) {
   console.log(`round ${round}`)
   const directory = join(folder, String(round))
   mkdirSync(directory)
   const result = await oneRound(directory)
-  for (const [name, phase] of [['1 client', result.one], [`${many} clients`, result.many]] as const) {
+  for (const [name, phase] of [
+    ['1 client', result.one],
+    [`${many} clients`, result.many],
+  ] as const) {
     if (phase.etcd !== undefined) console.log(line(`etcd, ${name}`, phase.etcd))
-    if (phase.heart !== undefined) console.log(line(`Haechi, in the heart, ${name}`, phase.heart.result, phase.heart.members))
-    if (phase.client !== undefined) console.log(line(`Haechi, over its link, ${name}`, phase.client.result, phase.client.members))
+    if (phase.heart !== undefined)
+      console.log(line(`Haechi, in the heart, ${name}`, phase.heart.result, phase.heart.members))
+    if (phase.client !== undefined)
+      console.log(line(`Haechi, over its link, ${name}`, phase.client.result, phase.client.members))
   }
-  for (const [name, phase] of [[`sessions at ${sessionRate} /s`, result.sessions], ['sessions flat out', result.sessionsFlatOut]] as const) {
+  for (const [name, phase] of [
+    [`sessions at ${sessionRate} /s`, result.sessions],
+    ['sessions flat out', result.sessionsFlatOut],
+  ] as const) {
     if (phase === undefined) continue
     const { entriesPerSecond, sessions, puts } = phase.result
     console.log(line(`${name}: commits meanwhile`, puts, phase.members))
-    console.log(`${' '.repeat(36)}${entriesPerSecond.toFixed(0).padStart(8)} session entries /s on all three, ${sessions.entriesPerBatch} a batch of ${(sessions.bytesPerBatch / 1024).toFixed(0)} KiB, p99 of a batch ${sessions.batches.p99Ms.toFixed(0)} ms, snapshots ${phase.members.map((member) => member.snapshots).join('/')}`)
+    console.log(
+      `${' '.repeat(36)}${entriesPerSecond.toFixed(0).padStart(8)} session entries /s on all three, ${sessions.entriesPerBatch} a batch of ${(sessions.bytesPerBatch / 1024).toFixed(0)} KiB, p99 of a batch ${sessions.batches.p99Ms.toFixed(0)} ms, snapshots ${phase.members.map((member) => member.snapshots).join('/')}`,
+    )
   }
   results.push(result)
   rmSync(directory, { recursive: true, force: true })
@@ -341,15 +445,19 @@ for (let round = 1; round <= rounds; round++) {
 
 /** Median over the rounds of what needs both; rounds that lack one are left out. */
 function ratio(phase: 'one' | 'many', path: 'heart' | 'client', of: (summary: Summary) => number): number {
-  return median(results.flatMap((round) => {
-    const { etcd: theirs, [path]: ours } = round[phase]
-    return theirs === undefined || ours === undefined ? [] : [of(ours.result) / of(theirs)]
-  }))
+  return median(
+    results.flatMap((round) => {
+      const { etcd: theirs, [path]: ours } = round[phase]
+      return theirs === undefined || ours === undefined ? [] : [of(ours.result) / of(theirs)]
+    }),
+  )
 }
 const sessionPhases = results.flatMap((round) => round.sessions ?? [])
 const reports = (rounds: readonly Round[]): MemberReport[] =>
   rounds.flatMap(({ one, many: several, sessions, sessionsFlatOut }) =>
-    [one.heart, one.client, several.heart, several.client, sessions, sessionsFlatOut].flatMap((phase) => phase?.members ?? []),
+    [one.heart, one.client, several.heart, several.client, sessions, sessionsFlatOut].flatMap(
+      (phase) => phase?.members ?? [],
+    ),
   )
 const allReports = reports(results)
 interface Target {
@@ -361,31 +469,81 @@ interface Target {
 const atMost = (what: string, value: number, limit: number): Target => ({ what, value, limit, met: value <= limit })
 const atLeast = (what: string, value: number, limit: number): Target => ({ what, value, limit, met: value >= limit })
 const compared = (path: 'heart' | 'client', name: string): Target[] => [
-  atMost(`one client ${name}: p50 ÷ etcd's`, ratio('one', path, ({ p50Ms }) => p50Ms), 1),
-  atLeast(`${many} clients ${name}: throughput ÷ etcd's`, ratio('many', path, ({ perSecond }) => perSecond), 4),
-  atMost(`${many} clients ${name}: p99 ÷ etcd's`, ratio('many', path, ({ p99Ms }) => p99Ms), 1),
+  atMost(
+    `one client ${name}: p50 ÷ etcd's`,
+    ratio('one', path, ({ p50Ms }) => p50Ms),
+    1,
+  ),
+  atLeast(
+    `${many} clients ${name}: throughput ÷ etcd's`,
+    ratio('many', path, ({ perSecond }) => perSecond),
+    4,
+  ),
+  atMost(
+    `${many} clients ${name}: p99 ÷ etcd's`,
+    ratio('many', path, ({ p99Ms }) => p99Ms),
+    1,
+  ),
 ]
 const terms = allReports.map(({ term }) => term)
 const targets: Target[] = [
   ...(values.only === undefined ? [...compared('heart', 'in the heart'), ...compared('client', 'over its link')] : []),
-  ...(sessionPhases.length === 0 ? [] : [
-    atLeast('session entries /s on all three', median(sessionPhases.map(({ result }) => result.entriesPerSecond)), 50_000),
-    atMost('commits meanwhile: p99, ms', median(sessionPhases.map(({ result }) => result.puts.p99Ms)), 20),
-    atMost('longest event-loop gap of a heart, ms', Math.max(...allReports.map(({ gapMs }) => gapMs)), 20),
-    atMost('resident memory of a heart, idle, MiB', Math.max(...results.flatMap(({ idle }) => idle?.members ?? []).map(({ residentKiB: kib }) => kib)) / 1024, 96),
-    atMost('resident memory after sessions at that rate, MiB', Math.max(...sessionPhases.flatMap(({ members }) => members).map(({ residentKiB: kib }) => kib)) / 1024, 96),
-    atMost('elections within a round', Math.max(...results.map((round) => Math.max(...reports([round]).map(({ term }) => term)) - (round.idle?.members[0]!.term ?? Math.min(...terms)))), 0),
-  ]),
+  ...(sessionPhases.length === 0
+    ? []
+    : [
+        atLeast(
+          'session entries /s on all three',
+          median(sessionPhases.map(({ result }) => result.entriesPerSecond)),
+          50_000,
+        ),
+        atMost('commits meanwhile: p99, ms', median(sessionPhases.map(({ result }) => result.puts.p99Ms)), 20),
+        atMost('longest event-loop gap of a heart, ms', Math.max(...allReports.map(({ gapMs }) => gapMs)), 20),
+        atMost(
+          'resident memory of a heart, idle, MiB',
+          Math.max(...results.flatMap(({ idle }) => idle?.members ?? []).map(({ residentKiB: kib }) => kib)) / 1024,
+          96,
+        ),
+        atMost(
+          'resident memory after sessions at that rate, MiB',
+          Math.max(...sessionPhases.flatMap(({ members }) => members).map(({ residentKiB: kib }) => kib)) / 1024,
+          96,
+        ),
+        atMost(
+          'elections within a round',
+          Math.max(
+            ...results.map(
+              (round) =>
+                Math.max(...reports([round]).map(({ term }) => term)) -
+                (round.idle?.members[0]!.term ?? Math.min(...terms)),
+            ),
+          ),
+          0,
+        ),
+      ]),
 ]
-console.log('\nmedian of the rounds (gaps and memory: worst of all); the whole machine was busy with ' + median(results.map(({ machineBusyCores }) => machineBusyCores)).toFixed(2) + ` of ${cpus().length} cores`)
+console.log(
+  '\nmedian of the rounds (gaps and memory: worst of all); the whole machine was busy with ' +
+    median(results.map(({ machineBusyCores }) => machineBusyCores)).toFixed(2) +
+    ` of ${cpus().length} cores`,
+)
 for (const { what, value, limit, met } of targets) {
-  console.log(`  ${what.padEnd(48)}${value.toFixed(2).padStart(10)}   wanted ${String(limit).padStart(6)}   ${met ? 'met' : 'NOT MET'}`)
+  console.log(
+    `  ${what.padEnd(48)}${value.toFixed(2).padStart(10)}   wanted ${String(limit).padStart(6)}   ${met ? 'met' : 'NOT MET'}`,
+  )
 }
 const summary = {
-  kind: 'haechi-bench-consensus', at: new Date().toISOString(), members: 3, valueBytes, seconds, connections, many,
+  kind: 'haechi-bench-consensus',
+  at: new Date().toISOString(),
+  members: 3,
+  valueBytes,
+  seconds,
+  connections,
+  many,
   machine: { cpu: cpus()[0]!.model, cores: cpus().length, kernel: release(), load: loadavg() },
-  disk: { fileSystem, forcedWriteUs: diskUs }, versions: { node: process.version, etcd: etcd ?? '' },
-  targets, rounds: results,
+  disk: { fileSystem, forcedWriteUs: diskUs },
+  versions: { node: process.version, etcd: etcd ?? '' },
+  targets,
+  rounds: results,
 }
 if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 2)}\n`)
 process.exit(0)

@@ -20,15 +20,36 @@ export interface EtcdCluster {
 }
 
 /** `ports`: for each member one for clients and one for peers. */
-export async function startEtcd(directory: string, ports: readonly (readonly [client: number, peer: number])[]): Promise<EtcdCluster> {
-  const members = ports.map(([client, peer], at) => ({ name: `m${at + 1}`, client: `http://127.0.0.1:${client}`, peer: `http://127.0.0.1:${peer}` }))
+export async function startEtcd(
+  directory: string,
+  ports: readonly (readonly [client: number, peer: number])[],
+): Promise<EtcdCluster> {
+  const members = ports.map(([client, peer], at) => ({
+    name: `m${at + 1}`,
+    client: `http://127.0.0.1:${client}`,
+    peer: `http://127.0.0.1:${peer}`,
+  }))
   const initial = members.map(({ name, peer }) => `${name}=${peer}`).join(',')
   const children = members.map(({ name, client, peer }) =>
     spawn(
       'etcd',
       [
-        '--name', name, '--data-dir', join(directory, name), '--listen-client-urls', client, '--advertise-client-urls', client,
-        '--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer, '--initial-cluster', initial, '--initial-cluster-state', 'new',
+        '--name',
+        name,
+        '--data-dir',
+        join(directory, name),
+        '--listen-client-urls',
+        client,
+        '--advertise-client-urls',
+        client,
+        '--listen-peer-urls',
+        peer,
+        '--initial-advertise-peer-urls',
+        peer,
+        '--initial-cluster',
+        initial,
+        '--initial-cluster-state',
+        'new',
       ],
       { stdio: 'ignore', detached: true },
     ),
@@ -52,7 +73,11 @@ export async function startEtcd(directory: string, ports: readonly (readonly [cl
 
 async function statusOf(url: string): Promise<{ id: string; leader: string } | undefined> {
   try {
-    const answer = await fetch(`${url}/v3/maintenance/status`, { method: 'POST', body: '{}', signal: AbortSignal.timeout(1000) })
+    const answer = await fetch(`${url}/v3/maintenance/status`, {
+      method: 'POST',
+      body: '{}',
+      signal: AbortSignal.timeout(1000),
+    })
     const { header, leader } = (await answer.json()) as { header?: { member_id?: string }; leader?: string }
     return header?.member_id === undefined || leader === undefined ? undefined : { id: header.member_id, leader }
   } catch {
@@ -71,8 +96,15 @@ const text = (value: string): Buffer => Buffer.concat([Buffer.from([value.length
 /** HPACK (RFC 7541): indexed fields of the static table, and literals that are not indexed. */
 const headerBlock = (authority: string): Buffer =>
   Buffer.concat([
-    Buffer.from([0x83, 0x86, 0x04]), text('/etcdserverpb.KV/Put'), Buffer.from([0x01]), text(authority),
-    Buffer.from([0x0f, 0x10]), text('application/grpc'), Buffer.from([0x00]), text('te'), text('trailers'),
+    Buffer.from([0x83, 0x86, 0x04]),
+    text('/etcdserverpb.KV/Put'),
+    Buffer.from([0x01]),
+    text(authority),
+    Buffer.from([0x0f, 0x10]),
+    text('application/grpc'),
+    Buffer.from([0x00]),
+    text('te'),
+    text('trailers'),
   ])
 
 const type = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const
@@ -119,9 +151,13 @@ export class EtcdConnection {
     socket.on('error', () => socket.destroy())
     // Large windows for what comes back, so that it never waits for us.
     const settings = Buffer.concat([Buffer.from([0, 2]), u32(0), Buffer.from([0, 4]), u32(1 << 20)])
-    socket.write(Buffer.concat([
-      Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(type.settings, 0, 0, settings), frame(type.windowUpdate, 0, 0, u32(1 << 29)),
-    ]))
+    socket.write(
+      Buffer.concat([
+        Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
+        frame(type.settings, 0, 0, settings),
+        frame(type.windowUpdate, 0, 0, u32(1 << 29)),
+      ]),
+    )
   }
 
   static open(port: number): Promise<EtcdConnection> {
@@ -136,7 +172,12 @@ export class EtcdConnection {
     if (this.#socket.destroyed) return Promise.resolve(false)
     const stream = this.#next
     this.#next += 2
-    const message = Buffer.concat([Buffer.from([0x0a, ...varint(key.length)]), key, Buffer.from([0x12, ...varint(value.length)]), value])
+    const message = Buffer.concat([
+      Buffer.from([0x0a, ...varint(key.length)]),
+      key,
+      Buffer.from([0x12, ...varint(value.length)]),
+      value,
+    ])
     const data = frame(type.data, endStream, stream, Buffer.concat([Buffer.from([0]), u32(message.length), message]))
     this.#socket.cork()
     this.#socket.write(frame(type.headers, endHeaders, stream, this.#headers))

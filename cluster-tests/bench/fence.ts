@@ -20,13 +20,23 @@ async function share(holder: Holder): Promise<number> {
 const { values } = parseArgs({ options: { json: { type: 'string' } } })
 const impossible = await whyNoHosts()
 if (impossible !== '') throw new Error(impossible)
-const rows: { readonly vips: number; readonly way: string; readonly renewal_us: number; readonly renewals_percent: number; readonly standby_percent: number; readonly holder_percent: number }[] = []
+const rows: {
+  readonly vips: number
+  readonly way: string
+  readonly renewal_us: number
+  readonly renewals_percent: number
+  readonly standby_percent: number
+  readonly holder_percent: number
+}[] = []
 const hosts = await Hosts.make()
 try {
   const addresses = Array.from({ length: 5 }, (_, i) => [`10.77.0.${110 + i}`, `fd77::${110 + i}`]).flat()
   for (const asOnOldKernels of [false, true]) {
     for (const count of [1, 10]) {
-      const holder = await hosts.holder('a', { vips: addresses.slice(0, count).map((address) => vip(address)), asOnOldKernels })
+      const holder = await hosts.holder('a', {
+        vips: addresses.slice(0, count).map((address) => vip(address)),
+        asOnOldKernels,
+      })
       await delay(2000)
       const standby = await share(holder)
       holder.renew(1)
@@ -35,8 +45,12 @@ try {
       const held = await share(holder)
       const { renewalUs } = await holder.report()
       rows.push({
-        vips: count, way: asOnOldKernels ? 'older kernels' : 'in place', renewal_us: renewalUs,
-        renewals_percent: Math.round(renewalUs * 25 / 1000) / 10, standby_percent: standby, holder_percent: held,
+        vips: count,
+        way: asOnOldKernels ? 'older kernels' : 'in place',
+        renewal_us: renewalUs,
+        renewals_percent: Math.round((renewalUs * 25) / 1000) / 10,
+        standby_percent: standby,
+        holder_percent: held,
       })
       await holder.stop()
     }

@@ -14,7 +14,12 @@ import { parseArgs } from 'node:util'
 
 const root = join(import.meta.dirname, '..', '..')
 const { values } = parseArgs({
-  options: { json: { type: 'string' }, runs: { type: 'string', default: '5' }, seconds: { type: 'string', default: '6' }, connections: { type: 'string', default: '64' } },
+  options: {
+    json: { type: 'string' },
+    runs: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '6' },
+    connections: { type: 'string', default: '64' },
+  },
 })
 const runs = Number(values.runs)
 const seconds = Number(values.seconds)
@@ -23,7 +28,11 @@ const backendPort = 21_080
 const proxyPort = 21_081
 const body = 'x'.repeat(96)
 
-for (const [program, pack] of [['haproxy', 'haproxy'], ['wrk', 'wrk'], ['taskset', 'util-linux']] as const) {
+for (const [program, pack] of [
+  ['haproxy', 'haproxy'],
+  ['wrk', 'wrk'],
+  ['taskset', 'util-linux'],
+] as const) {
   if (spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0) {
     console.error(`${program} is not installed; install Debian's package ${pack}`)
     process.exit(1)
@@ -120,18 +129,29 @@ listeners:
 `,
 )
 // The two members of Haechi's pool are two addresses of the one backend: the same server twice in a pool is refused.
-writeFileSync(backendFile, readFileSync(backendFile, 'utf8').replace(`bind 127.0.0.1:${backendPort}`, `bind 127.0.0.1:${backendPort}\n  bind 127.0.0.2:${backendPort}`))
+writeFileSync(
+  backendFile,
+  readFileSync(backendFile, 'utf8').replace(
+    `bind 127.0.0.1:${backendPort}`,
+    `bind 127.0.0.1:${backendPort}\n  bind 127.0.0.2:${backendPort}`,
+  ),
+)
 writeFileSync(haproxyFile, readFileSync(haproxyFile, 'utf8').replace(`server b 127.0.0.1`, `server b 127.0.0.2`))
 
 function start(core: number, argv: readonly string[]): ChildProcess {
-  const child = spawn('taskset', ['-c', String(core), ...argv], { stdio: ['ignore', 'ignore', 'inherit'], env: { ...process.env, HAECHI_LOG: 'error' } })
+  const child = spawn('taskset', ['-c', String(core), ...argv], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    env: { ...process.env, HAECHI_LOG: 'error' },
+  })
   started.push(child)
   return child
 }
 
 function answers(port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => socket.write('GET / HTTP/1.1\r\nHost: bench.example\r\nConnection: close\r\n\r\n'))
+    const socket = connect(port, '127.0.0.1', () =>
+      socket.write('GET / HTTP/1.1\r\nHost: bench.example\r\nConnection: close\r\n\r\n'),
+    )
     socket.setTimeout(1000, () => socket.destroy())
     socket.on('data', (data) => resolve(data.toString().startsWith('HTTP/1.1 200')))
     socket.on('error', () => resolve(false))
@@ -172,18 +192,36 @@ interface Load {
 
 function load(forSeconds: number): Promise<Load> {
   return new Promise((resolve, reject) => {
-    const child = spawn('taskset', ['-c', '1', 'wrk', '-t1', `-c${connections}`, `-d${forSeconds}s`, '--latency', '-H', 'Host: bench.example', `http://127.0.0.1:${proxyPort}/some/path?and=query`], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
+    const child = spawn(
+      'taskset',
+      [
+        '-c',
+        '1',
+        'wrk',
+        '-t1',
+        `-c${connections}`,
+        `-d${forSeconds}s`,
+        '--latency',
+        '-H',
+        'Host: bench.example',
+        `http://127.0.0.1:${proxyPort}/some/path?and=query`,
+      ],
+      { stdio: ['ignore', 'pipe', 'inherit'] },
+    )
     let output = ''
     child.stdout.on('data', (data: Buffer) => (output += data.toString()))
     child.on('close', () => {
       const requests = Number(/(\d+) requests in/.exec(output)?.[1] ?? 0)
-      const socket = (kind: string): number => Number(new RegExp(`Socket errors: .*${kind} (\\d+)`).exec(output)?.[1] ?? 0)
+      const socket = (kind: string): number =>
+        Number(new RegExp(`Socket errors: .*${kind} (\\d+)`).exec(output)?.[1] ?? 0)
       if (requests === 0) return reject(new Error(`wrk answered nothing:\n${output}`))
       resolve({
         requests,
-        failed: Number(/Non-2xx or 3xx responses: (\d+)/.exec(output)?.[1] ?? 0) + socket('connect') + socket('read') + socket('write'),
+        failed:
+          Number(/Non-2xx or 3xx responses: (\d+)/.exec(output)?.[1] ?? 0) +
+          socket('connect') +
+          socket('read') +
+          socket('write'),
         late: socket('timeout'),
         perSecond: Number(/Requests\/sec:\s+([\d.]+)/.exec(output)?.[1] ?? 0),
         latency: /99%\s+(\S+)/.exec(output)?.[1] ?? '',
@@ -212,7 +250,15 @@ async function measure(argv: readonly string[], what: string): Promise<Figure> {
     const after = cpuUs(proxy.pid!)
     const user = (after.user - before.user) / done.requests
     const system = (after.system - before.system) / done.requests
-    return { user, system, total: user + system, perSecond: done.perSecond, p99: done.latency, failed: done.failed, late: done.late }
+    return {
+      user,
+      system,
+      total: user + system,
+      perSecond: done.perSecond,
+      p99: done.latency,
+      failed: done.failed,
+      late: done.late,
+    }
   } finally {
     await stop(proxy)
   }
@@ -220,7 +266,16 @@ async function measure(argv: readonly string[], what: string): Promise<Figure> {
 
 const systems = {
   haproxy: ['haproxy', '-db', '-f', haproxyFile],
-  haechi: [process.execPath, '--disable-warning=ExperimentalWarning', join(root, 'node/cli/main.ts'), 'run', '--config', haechiFile, '--workers', '1'],
+  haechi: [
+    process.execPath,
+    '--disable-warning=ExperimentalWarning',
+    join(root, 'node/cli/main.ts'),
+    'run',
+    '--config',
+    haechiFile,
+    '--workers',
+    '1',
+  ],
 }
 
 function median(numbers: readonly number[]): number {
@@ -232,19 +287,25 @@ const backend = start(1, ['haproxy', '-db', '-f', backendFile])
 await ready(backendPort, 'the backend')
 const rounds: { haproxy: Figure; haechi: Figure; ratio: number }[] = []
 console.log(`CPU µs per request, ${connections} kept connections, ${body.length}-byte body, ${seconds} s each\n`)
-console.log('round  haproxy user+system = total    haechi user+system = total    × haproxy   requests/s (haproxy, haechi)')
+console.log(
+  'round  haproxy user+system = total    haechi user+system = total    × haproxy   requests/s (haproxy, haechi)',
+)
 for (let round = 1; round <= runs; round++) {
   const haproxy = await measure(systems.haproxy, 'HAProxy')
   const haechi = await measure(systems.haechi, 'Haechi')
   const ratio = haechi.total / haproxy.total
   rounds.push({ haproxy, haechi, ratio })
-  const show = (f: Figure): string => `${f.user.toFixed(1).padStart(6)} + ${f.system.toFixed(1).padStart(5)} = ${f.total.toFixed(1).padStart(5)}`
-  console.log(`${String(round).padStart(5)}  ${show(haproxy).padEnd(30)} ${show(haechi).padEnd(29)} ${ratio.toFixed(2).padStart(9)}   ${haproxy.perSecond.toFixed(0)}, ${haechi.perSecond.toFixed(0)}`)
+  const show = (f: Figure): string =>
+    `${f.user.toFixed(1).padStart(6)} + ${f.system.toFixed(1).padStart(5)} = ${f.total.toFixed(1).padStart(5)}`
+  console.log(
+    `${String(round).padStart(5)}  ${show(haproxy).padEnd(30)} ${show(haechi).padEnd(29)} ${ratio.toFixed(2).padStart(9)}   ${haproxy.perSecond.toFixed(0)}, ${haechi.perSecond.toFixed(0)}`,
+  )
 }
 await stop(backend)
 
 const haproxyTotals = rounds.map((r) => r.haproxy.total)
-const sumOf = (of: (round: (typeof rounds)[number]) => number): number => rounds.reduce((sum, round) => sum + of(round), 0)
+const sumOf = (of: (round: (typeof rounds)[number]) => number): number =>
+  rounds.reduce((sum, round) => sum + of(round), 0)
 const summary = {
   kind: 'haechi-bench-http',
   at: new Date().toISOString(),
@@ -252,17 +313,31 @@ const summary = {
   seconds,
   bodyBytes: body.length,
   machine: { cpu: cpus()[0]!.model, cores: cpus().length, kernel: release(), load: loadavg() },
-  versions: { node: process.version, haproxy: /version (\S+)/.exec(spawnSync('haproxy', ['-v']).stdout.toString())?.[1] ?? '' },
+  versions: {
+    node: process.version,
+    haproxy: /version (\S+)/.exec(spawnSync('haproxy', ['-v']).stdout.toString())?.[1] ?? '',
+  },
   rounds,
-  median: { haproxy: median(rounds.map((r) => r.haproxy.total)), haechi: median(rounds.map((r) => r.haechi.total)), ratio: median(rounds.map((r) => r.ratio)) },
+  median: {
+    haproxy: median(rounds.map((r) => r.haproxy.total)),
+    haechi: median(rounds.map((r) => r.haechi.total)),
+    ratio: median(rounds.map((r) => r.ratio)),
+  },
   failed: { haproxy: sumOf((r) => r.haproxy.failed), haechi: sumOf((r) => r.haechi.failed) },
   late: { haproxy: sumOf((r) => r.haproxy.late), haechi: sumOf((r) => r.haechi.late) },
   /** The same proxy at the same work: slowest round ÷ fastest. Far above 1, something else was using the machine. */
   spread: Math.max(...haproxyTotals) / Math.min(...haproxyTotals),
 }
-console.log(`\nmedian: HAProxy ${summary.median.haproxy.toFixed(1)} µs, Haechi ${summary.median.haechi.toFixed(1)} µs, ratio ${summary.median.ratio.toFixed(2)}`)
-console.log(`failed requests (HAProxy, Haechi): ${summary.failed.haproxy}, ${summary.failed.haechi}; later than 2 s: ${summary.late.haproxy}, ${summary.late.haechi}`)
-if (summary.spread > 1.3) console.log(`HAProxy's own rounds differ by a factor of ${summary.spread.toFixed(2)}: the machine was busy, and the figures are no better than that`)
+console.log(
+  `\nmedian: HAProxy ${summary.median.haproxy.toFixed(1)} µs, Haechi ${summary.median.haechi.toFixed(1)} µs, ratio ${summary.median.ratio.toFixed(2)}`,
+)
+console.log(
+  `failed requests (HAProxy, Haechi): ${summary.failed.haproxy}, ${summary.failed.haechi}; later than 2 s: ${summary.late.haproxy}, ${summary.late.haechi}`,
+)
+if (summary.spread > 1.3)
+  console.log(
+    `HAProxy's own rounds differ by a factor of ${summary.spread.toFixed(2)}: the machine was busy, and the figures are no better than that`,
+  )
 if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 2)}\n`)
 if (!existsSync(folder)) process.exitCode = 1
 process.exit()

@@ -26,23 +26,32 @@ export class Latencies {
     const seconds = (performance.now() - this.#startedMs) / 1000
     const { user, system } = process.cpuUsage(this.#cpu)
     const sorted = Float64Array.from(this.#ms).sort()
-    const at = (share: number): number => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN
+    const at = (share: number): number =>
+      sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN
     return {
-      count: sorted.length, failed: this.failed, perSecond: sorted.length / seconds,
-      p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1), clientCpu: (user + system) / 1e6 / seconds,
+      count: sorted.length,
+      failed: this.failed,
+      perSecond: sorted.length / seconds,
+      p50Ms: at(0.5),
+      p99Ms: at(0.99),
+      maxMs: at(1),
+      clientCpu: (user + system) / 1e6 / seconds,
     }
   }
 }
 
 /** `clients` callers, each of which calls again as soon as it is answered: for `warmSeconds` unmeasured, then `seconds`. */
 export async function closedLoop(
-  clients: number, warmSeconds: number, seconds: number, call: (client: number) => Promise<boolean>,
+  clients: number,
+  warmSeconds: number,
+  seconds: number,
+  call: (client: number) => Promise<boolean>,
 ): Promise<Summary> {
   const measureFromMs = performance.now() + warmSeconds * 1000
   const untilMs = measureFromMs + seconds * 1000
   let latencies: Latencies | undefined
   const one = async (client: number): Promise<void> => {
-    for (let nowMs = performance.now(); nowMs < untilMs; ) {
+    for (let nowMs = performance.now(); nowMs < untilMs;) {
       const startMs = nowMs
       const ok = await call(client)
       nowMs = performance.now()

@@ -5,13 +5,19 @@ import { fileURLToPath } from 'node:url'
 
 const folder = fileURLToPath(new URL('.', import.meta.url))
 /** A table that grows with the benchmarks. */
-const names = ['http', 'proxy', 'consensus', 'snapshot', 'sessions', 'fence'].filter((file) => existsSync(`${folder}${file}.ts`))
+const names = ['http', 'proxy', 'consensus', 'snapshot', 'sessions', 'fence'].filter((file) =>
+  existsSync(`${folder}${file}.ts`),
+)
 const [name, ...rest] = process.argv.slice(2)
 
 if (name === undefined || !names.includes(name)) {
   console.error(`usage: npm run bench -- NAME [--json FILE] …\nbenchmarks: ${names.join(', ')}`)
   process.exitCode = 2
 } else {
-  const result = spawnSync(process.execPath, ['--disable-warning=ExperimentalWarning', `${folder}${name}.ts`, ...rest], { stdio: 'inherit' })
+  const result = spawnSync(
+    process.execPath,
+    ['--disable-warning=ExperimentalWarning', `${folder}${name}.ts`, ...rest],
+    { stdio: 'inherit' },
+  )
   process.exitCode = result.status ?? 1
 }

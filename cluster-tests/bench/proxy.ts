@@ -16,7 +16,14 @@ import { addedLatency, atRate, cases, cpuUs, onCore, saturated, type Case, type 
 import { backendConfiguration, backendPort, echoPort, hosts, ports, systems, type System } from './proxy/systems.ts'
 
 const { values } = parseArgs({
-  options: { json: { type: 'string' }, runs: { type: 'string', default: '9' }, seconds: { type: 'string', default: '2' }, case: { type: 'string', default: '' }, features: { type: 'string', default: 'all' }, baseline: { type: 'string' } },
+  options: {
+    json: { type: 'string' },
+    runs: { type: 'string', default: '9' },
+    seconds: { type: 'string', default: '2' },
+    case: { type: 'string', default: '' },
+    features: { type: 'string', default: 'all' },
+    baseline: { type: 'string' },
+  },
 })
 /** Until code is compiled and the heap has its size, on the one core that also serves. */
 const warmUpSeconds = 8
@@ -34,7 +41,12 @@ if (unknown !== undefined) {
   console.error(`there is no case ${unknown}; cases: ${known.join(', ')}`)
   process.exit(2)
 }
-const needed = [['haproxy', 'haproxy'], ['nginx', 'nginx-light'], ['wrk', 'wrk'], ['openssl', 'openssl']]
+const needed = [
+  ['haproxy', 'haproxy'],
+  ['nginx', 'nginx-light'],
+  ['wrk', 'wrk'],
+  ['openssl', 'openssl'],
+]
 if (only === undefined || only.includes('saturation')) needed.push(['h2load', 'nghttp2-client'])
 for (const [program, pack] of needed) {
   if (spawnSync('sh', ['-c', `command -v ${program}`]).status === 0) continue
@@ -129,34 +141,56 @@ function median(numbers: readonly number[]): number {
 /** The source of an earlier commit, with its own addon. */
 function baselineOf(commit: string): string {
   const { directory } = checkOut(commit, join(folder, 'baseline'))
-  spawnSync(process.execPath, ['-e', "require('./node/cli/bootstrap.cjs').buildRing()"], { cwd: directory, stdio: 'inherit' })
+  spawnSync(process.execPath, ['-e', "require('./node/cli/bootstrap.cjs').buildRing()"], {
+    cwd: directory,
+    stdio: 'inherit',
+  })
   return directory
 }
 
 const compared = systems(folder, features, values.baseline === undefined ? undefined : baselineOf(values.baseline))
 start(1, ['haproxy', '-db', '-f', backendConfiguration(folder)])
-start(1, [process.execPath, '--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'proxy/echo.ts'), String(echoPort)])
+start(1, [
+  process.execPath,
+  '--disable-warning=ExperimentalWarning',
+  join(import.meta.dirname, 'proxy/echo.ts'),
+  String(echoPort),
+])
 await ready('127.0.0.1', backendPort, 'the server')
 await ready('127.0.0.1', echoPort, 'the echo server')
 
 const results: Record<string, unknown>[] = []
-console.log(`CPU µs per request (user + system = total), median of ${runs} rounds of ${seconds} s each, ${features === 'all' ? 'all features on' : 'few features on'}\n`)
+console.log(
+  `CPU µs per request (user + system = total), median of ${runs} rounds of ${seconds} s each, ${features === 'all' ? 'all features on' : 'few features on'}\n`,
+)
 for (const what of cases.filter(({ name }) => only === undefined || only.includes(name))) {
   console.log(`${what.name}: ${what.text}`)
-  const figures = await measure(compared.filter(({ name }) => name !== 'nginx' || what.nginx), what)
+  const figures = await measure(
+    compared.filter(({ name }) => name !== 'nginx' || what.nginx),
+    what,
+  )
   const ratios = figures.get('haechi')!.map((one, i) => one.totalUs / figures.get('haproxy')![i]!.totalUs)
   for (const [name, list] of figures) {
     const of = (pick: (figure: Figure) => number): string => median(list.map(pick)).toFixed(1).padStart(6)
     const failed = list.reduce((sum, one) => sum + one.failed, 0)
-    const rate = median(list.map((one) => one.perSecond)).toFixed(0).padStart(7)
-    console.log(`  ${name.padEnd(8)} ${of((f) => f.userUs)} + ${of((f) => f.systemUs)} = ${of((f) => f.totalUs)}   ${rate} /s   p99 ${of((f) => f.p99Ms)} ms   failed ${failed}`)
+    const rate = median(list.map((one) => one.perSecond))
+      .toFixed(0)
+      .padStart(7)
+    console.log(
+      `  ${name.padEnd(8)} ${of((f) => f.userUs)} + ${of((f) => f.systemUs)} = ${of((f) => f.totalUs)}   ${rate} /s   p99 ${of((f) => f.p99Ms)} ms   failed ${failed}`,
+    )
   }
   const toBaseline = figures.get('baseline')?.map((one, i) => figures.get('haechi')![i]!.totalUs / one.totalUs)
-  if (toBaseline !== undefined) console.log(`  Haechi ÷ ${values.baseline} ${median(toBaseline).toFixed(3)} (${Math.min(...toBaseline).toFixed(2)} to ${Math.max(...toBaseline).toFixed(2)})`)
+  if (toBaseline !== undefined)
+    console.log(
+      `  Haechi ÷ ${values.baseline} ${median(toBaseline).toFixed(3)} (${Math.min(...toBaseline).toFixed(2)} to ${Math.max(...toBaseline).toFixed(2)})`,
+    )
   const ratio = median(ratios)
   const limit = process.env['HAECHI_TRANSPORT'] === 'io_uring' ? what.ringLimit : what.limit
   const spread = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`
-  console.log(`  Haechi ÷ HAProxy ${ratio.toFixed(2)} (${spread}), wanted ${limit}: ${ratio <= limit ? 'met' : 'NOT MET'}\n`)
+  console.log(
+    `  Haechi ÷ HAProxy ${ratio.toFixed(2)} (${spread}), wanted ${limit}: ${ratio <= limit ? 'met' : 'NOT MET'}\n`,
+  )
   results.push({ case: what.name, ratio, ratios, limit, figures: Object.fromEntries(figures) })
 }
 if (only === undefined || only.includes('latency')) {
@@ -168,11 +202,15 @@ if (only === undefined || only.includes('latency')) {
     await addedLatency(5)
     const { direct, through } = await addedLatency(seconds)
     added.push(through.p99Ms - direct.p99Ms)
-    console.log(`  straight p50 ${direct.p50Ms.toFixed(2)} p99 ${direct.p99Ms.toFixed(2)} ms, through Haechi p50 ${through.p50Ms.toFixed(2)} p99 ${through.p99Ms.toFixed(2)} ms, failed ${direct.failed}, ${through.failed}`)
+    console.log(
+      `  straight p50 ${direct.p50Ms.toFixed(2)} p99 ${direct.p99Ms.toFixed(2)} ms, through Haechi p50 ${through.p50Ms.toFixed(2)} p99 ${through.p99Ms.toFixed(2)} ms, failed ${direct.failed}, ${through.failed}`,
+    )
     await stop(proxy)
     await free(hosts.haechi, ports.http)
   }
-  console.log(`  added at the 99th percentile ${median(added).toFixed(2)} ms, wanted 1: ${median(added) <= 1 ? 'met' : 'NOT MET'}\n`)
+  console.log(
+    `  added at the 99th percentile ${median(added).toFixed(2)} ms, wanted 1: ${median(added) <= 1 ? 'met' : 'NOT MET'}\n`,
+  )
   results.push({ case: 'latency', addedP99Ms: added })
 }
 /** Most requests a second, and the latency at 70 % of what each can do, and at 70 % of what HAProxy can. */
@@ -192,22 +230,37 @@ async function saturation(): Promise<void> {
       const { perSecond } = await saturated(hosts[name], seconds)
       most[name].push(perSecond)
       const file = join(folder, 'requests')
-      const paced = [await atRate(hosts[name], perSecond * 0.7, seconds, file), await atRate(hosts[name], most.haproxy[round]! * 0.7, seconds, file)] as const
+      const paced = [
+        await atRate(hosts[name], perSecond * 0.7, seconds, file),
+        await atRate(hosts[name], most.haproxy[round]! * 0.7, seconds, file),
+      ] as const
       own[name].push(paced[0].p99Ms)
       same[name].push(paced[1].p99Ms)
-      const shown = paced.map((one) => `at ${one.perSecond.toFixed(0)} /s p50 ${one.p50Ms.toFixed(2)} p99 ${one.p99Ms.toFixed(2)} ms, failed ${one.failed}`)
+      const shown = paced.map(
+        (one) =>
+          `at ${one.perSecond.toFixed(0)} /s p50 ${one.p50Ms.toFixed(2)} p99 ${one.p99Ms.toFixed(2)} ms, failed ${one.failed}`,
+      )
       console.log(`  ${name.padEnd(8)} ${perSecond.toFixed(0).padStart(7)} /s; ${shown.join('; ')}`)
     }
   }
   const met = (ok: boolean): string => (ok ? 'met' : 'NOT MET')
-  console.log(`  medians: ${median(most.haechi).toFixed(0)} /s, HAProxy ${median(most.haproxy).toFixed(0)} /s: ${met(median(most.haechi) >= median(most.haproxy))}`)
-  console.log(`  p99 at 70 % of its own ${median(own.haechi).toFixed(2)} ms, HAProxy ${median(own.haproxy).toFixed(2)} ms: ${met(median(own.haechi) <= median(own.haproxy))}`)
-  console.log(`  p99 at 70 % of HAProxy's ${median(same.haechi).toFixed(2)} ms, HAProxy ${median(same.haproxy).toFixed(2)} ms: ${met(median(same.haechi) <= median(same.haproxy))}\n`)
+  console.log(
+    `  medians: ${median(most.haechi).toFixed(0)} /s, HAProxy ${median(most.haproxy).toFixed(0)} /s: ${met(median(most.haechi) >= median(most.haproxy))}`,
+  )
+  console.log(
+    `  p99 at 70 % of its own ${median(own.haechi).toFixed(2)} ms, HAProxy ${median(own.haproxy).toFixed(2)} ms: ${met(median(own.haechi) <= median(own.haproxy))}`,
+  )
+  console.log(
+    `  p99 at 70 % of HAProxy's ${median(same.haechi).toFixed(2)} ms, HAProxy ${median(same.haproxy).toFixed(2)} ms: ${met(median(same.haechi) <= median(same.haproxy))}\n`,
+  )
   results.push({ case: 'saturation', most, ownP99Ms: own, sameP99Ms: same })
 }
 if (only === undefined || only.includes('saturation')) await saturation()
 if (values.json !== undefined) {
   const machine = { cpu: cpus()[0]!.model, cores: cpus().length, kernel: release(), load: loadavg() }
-  writeFileSync(values.json, `${JSON.stringify({ kind: 'haechi-bench-proxy', at: new Date().toISOString(), runs, seconds, features, machine, node: process.version, results }, null, 2)}\n`)
+  writeFileSync(
+    values.json,
+    `${JSON.stringify({ kind: 'haechi-bench-proxy', at: new Date().toISOString(), runs, seconds, features, machine, node: process.version, results }, null, 2)}\n`,
+  )
 }
 process.exit()

@@ -13,7 +13,8 @@ import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
 
 const { values } = parseArgs({ options: { sessions: { type: 'string', default: '100000' }, json: { type: 'string' } } })
 const sessions = Number(values.sessions)
-if (!Number.isInteger(sessions) || sessions < 100 || sessions > 1_000_000) throw new Error('--sessions is a number from 100 to 1000000')
+if (!Number.isInteger(sessions) || sessions < 100 || sessions > 1_000_000)
+  throw new Error('--sessions is a number from 100 to 1000000')
 const least = 0.999
 const connections = 16
 const pipelined = 50
@@ -51,7 +52,8 @@ function ask(from: number, to: number): Promise<string[]> {
     const socket = connect(port, address)
     const more = (): void => {
       let requests = ''
-      for (const end = Math.min(to, sent + pipelined); sent < end; sent++) requests += `GET / HTTP/1.1\r\nHost: a\r\nX-Client: client-${sent}\r\n\r\n`
+      for (const end = Math.min(to, sent + pipelined); sent < end; sent++)
+        requests += `GET / HTTP/1.1\r\nHost: a\r\nX-Client: client-${sent}\r\n\r\n`
       socket.write(requests)
     }
     socket.on('connect', more)
@@ -119,28 +121,58 @@ try {
   const first = await askAll()
   const firstMs = Math.round(performance.now() - startMs)
   const holders = async (): Promise<string[]> =>
-    Promise.all(['node1', 'node2'].map((id) => cluster.api<Overview>(id, 'GET', '/status').then((answer) => answer.body.vips[0]!.holder, () => '')))
+    Promise.all(
+      ['node1', 'node2'].map((id) =>
+        cluster.api<Overview>(id, 'GET', '/status').then(
+          (answer) => answer.body.vips[0]!.holder,
+          () => '',
+        ),
+      ),
+    )
   const holder = await until('both know who holds the VIP', async () => {
     const [one, two] = await holders()
     return one !== '' && one === two ? one : undefined
   })
   const other = holder === 'node1' ? 'node2' : 'node1'
   startMs = performance.now()
-  const known = async (): Promise<number> => (await cluster.api<{ total: number }>(other, 'GET', '/sessions?limit=1')).body.total
-  await until('the other node knows all clients', async () => (await known()) >= sessions, 60_000).catch(() => undefined)
+  const known = async (): Promise<number> =>
+    (await cluster.api<{ total: number }>(other, 'GET', '/sessions?limit=1')).body.total
+  await until('the other node knows all clients', async () => (await known()) >= sessions, 60_000).catch(
+    () => undefined,
+  )
   const replicated = await known()
   const replicatedMs = Math.round(performance.now() - startMs)
-  const page = await fetchOnce('http://localhost/api/v1/metrics', { socketPath: join(cluster.directory, 'data', holder, 'api.sock') })
-  const dropped = [...page.body.matchAll(/^haechi_session_(?:dropped_updates|evictions)_total\S* (\d+)$/gm)].reduce((sum, match) => sum + Number(match[1]), 0)
+  const page = await fetchOnce('http://localhost/api/v1/metrics', {
+    socketPath: join(cluster.directory, 'data', holder, 'api.sock'),
+  })
+  const dropped = [...page.body.matchAll(/^haechi_session_(?:dropped_updates|evictions)_total\S* (\d+)$/gm)].reduce(
+    (sum, match) => sum + Number(match[1]),
+    0,
+  )
 
   process.kill(cluster.heartPid(holder), 'SIGKILL')
   startMs = performance.now()
-  await until('the other node answers', async () => (await holders()).includes(other) && (await ask(0, 1)).length === 1, 30_000)
+  await until(
+    'the other node answers',
+    async () => (await holders()).includes(other) && (await ask(0, 1)).length === 1,
+    30_000,
+  )
   const failoverMs = Math.round(performance.now() - startMs)
   brokeOff = 0
   const second = await askAll()
   const same = first.filter((member, i) => member === second[i]).length
-  const figures = { sessions, firstMs, replicated, replicatedMs, dropped, failoverMs, same, share: same / sessions, brokeOff, load: loadavg()[0] }
+  const figures = {
+    sessions,
+    firstMs,
+    replicated,
+    replicatedMs,
+    dropped,
+    failoverMs,
+    same,
+    share: same / sessions,
+    brokeOff,
+    load: loadavg()[0],
+  }
   console.log(JSON.stringify(figures, null, 2))
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(figures, null, 2)}\n`)
   if (figures.share < least) process.exitCode = 1

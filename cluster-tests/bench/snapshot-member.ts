@@ -13,8 +13,11 @@ import { loadIdentity, signCsr } from '../../consensus/identity.ts'
 import { openConsensus } from '../../consensus/open.ts'
 
 export type SnapshotQuestion =
-  | { readonly ask: 'status' } | { readonly ask: 'begin' } | { readonly ask: 'end' }
-  | { readonly ask: 'put'; readonly count: number } | { readonly ask: 'store'; readonly bytes: number }
+  | { readonly ask: 'status' }
+  | { readonly ask: 'begin' }
+  | { readonly ask: 'end' }
+  | { readonly ask: 'put'; readonly count: number }
+  | { readonly ask: 'store'; readonly bytes: number }
 
 export interface SnapshotAnswer {
   readonly leads: boolean
@@ -44,7 +47,9 @@ let gapMs = 0
 let turnMs = 0
 let peakBytes = 0
 
-async function join_(request: JoinRequest): Promise<{ ok: true; response: JoinResponse } | { ok: false; error: string }> {
+async function join_(
+  request: JoinRequest,
+): Promise<{ ok: true; response: JoinResponse } | { ok: false; error: string }> {
   if (request.secret !== secret) return { ok: false, error: 'the token is not valid' }
   const { certificate, peer } = await signCsr(directory, request.csr, request.peer)
   const added = await consensus!.addPeer(peer)
@@ -52,8 +57,11 @@ async function join_(request: JoinRequest): Promise<{ ok: true; response: JoinRe
   return {
     ok: true,
     response: {
-      clusterId: loadIdentity(directory).clusterId, caCertificate: readFileSync(join(directory, 'ca.pem'), 'utf8'), certificate,
-      caKey: readFileSync(join(directory, 'ca.key'), 'utf8'), membership: consensus!.status().membership,
+      clusterId: loadIdentity(directory).clusterId,
+      caCertificate: readFileSync(join(directory, 'ca.pem'), 'utf8'),
+      certificate,
+      caKey: readFileSync(join(directory, 'ca.key'), 'utf8'),
+      membership: consensus!.status().membership,
     },
   }
 }
@@ -90,8 +98,12 @@ consensus = await openConsensus({
       for await (const _ of chunks) continue
       snapshotBytes = meta.bytes
     },
-    lease: () => undefined, closeFence: async () => undefined, changed: () => undefined, gossip: () => undefined,
-    transferRequested: async () => ({ ok: false, detail: 'not here' }), join: join_,
+    lease: () => undefined,
+    closeFence: async () => undefined,
+    changed: () => undefined,
+    gossip: () => undefined,
+    transferRequested: async () => ({ ok: false, detail: 'not here' }),
+    join: join_,
   },
   log: (level, message) => void (level === 'error' && process.stderr.write(`${message}\n`)),
 })
@@ -99,7 +111,8 @@ consensus = await openConsensus({
 async function client(): Promise<never> {
   for (;;) {
     const startMs = performance.now()
-    const result = consensus?.status().role === 'leader' ? await consensus.propose(Buffer.alloc(256), 'normal') : undefined
+    const result =
+      consensus?.status().role === 'leader' ? await consensus.propose(Buffer.alloc(256), 'normal') : undefined
     if (result?.ok === true) latenciesMs.push(performance.now() - startMs)
     await sleep(putEveryMs)
   }
@@ -132,8 +145,14 @@ async function answer(question: SnapshotQuestion): Promise<void> {
   }
   const { role, membership } = consensus!.status()
   process.send!({
-    leads: role === 'leader', voters: membership.voters.length, snapshotBytes, gapMs, turnMs, latenciesMs: question.ask === 'end' ? latenciesMs : [],
-    residentMiB: process.memoryUsage.rss() / 2 ** 20, peakResidentMiB: Math.max(peakBytes, process.memoryUsage.rss()) / 2 ** 20,
+    leads: role === 'leader',
+    voters: membership.voters.length,
+    snapshotBytes,
+    gapMs,
+    turnMs,
+    latenciesMs: question.ask === 'end' ? latenciesMs : [],
+    residentMiB: process.memoryUsage.rss() / 2 ** 20,
+    peakResidentMiB: Math.max(peakBytes, process.memoryUsage.rss()) / 2 ** 20,
   } satisfies SnapshotAnswer)
 }
 

@@ -21,7 +21,9 @@ import type { SnapshotAnswer, SnapshotQuestion } from './snapshot-member.ts'
 
 const { values } = parseArgs({
   options: {
-    json: { type: 'string' }, mib: { type: 'string', default: '100' }, sessions: { type: 'string', default: '1000000' },
+    json: { type: 'string' },
+    mib: { type: 'string', default: '100' },
+    sessions: { type: 'string', default: '1000000' },
     dir: { type: 'string', default: tmpdir() },
   },
 })
@@ -44,7 +46,8 @@ class Member {
 
   constructor(directory: string) {
     this.#child = fork(fileURLToPath(new URL('snapshot-member.ts', import.meta.url)), [directory, secret], {
-      execArgv: [...heartFlags.node], env: { ...process.env, ...heartEnvironment(folder) },
+      execArgv: [...heartFlags.node],
+      env: { ...process.env, ...heartEnvironment(folder) },
     })
     started.add(this.#child)
     this.#child.on('exit', () => started.delete(this.#child))
@@ -100,15 +103,32 @@ interface Phase {
 async function hearts(): Promise<Phase[]> {
   const directories = ['m1', 'm2', 'm3'].map((id) => join(folder, id))
   const [first] = directories
-  await initCluster({ directory: first!, id: 'm1', role: 'node', address: `127.0.0.1:${await freePort()}`, apiAddress: '127.0.0.1:1', firstEntries: [] })
+  await initCluster({
+    directory: first!,
+    id: 'm1',
+    role: 'node',
+    address: `127.0.0.1:${await freePort()}`,
+    apiAddress: '127.0.0.1:1',
+    firstEntries: [],
+  })
   const leader = new Member(first!)
   await leader.until('it leads', ({ leads }) => leads)
   const members = [leader]
   const join_ = async (directory: string, id: string): Promise<Member> => {
     const token = encodeJoinToken({
-      clusterId: loadIdentity(first!).clusterId, caFingerprint: caFingerprint(first!), secret, addresses: [loadIdentity(first!).address],
+      clusterId: loadIdentity(first!).clusterId,
+      caFingerprint: caFingerprint(first!),
+      secret,
+      addresses: [loadIdentity(first!).address],
     })
-    await joinCluster({ directory, token, id, role: 'node', address: `127.0.0.1:${await freePort()}`, apiAddress: '127.0.0.1:1' })
+    await joinCluster({
+      directory,
+      token,
+      id,
+      role: 'node',
+      address: `127.0.0.1:${await freePort()}`,
+      apiAddress: '127.0.0.1:1',
+    })
     return new Member(directory)
   }
   for (const [at, directory] of directories.slice(1).entries()) {
@@ -125,24 +145,50 @@ async function hearts(): Promise<Phase[]> {
     const sorted = latenciesMs.toSorted((a, b) => a - b)
     const at = (share: number): number => sorted[Math.min(Math.floor(sorted.length * share), sorted.length - 1)] ?? NaN
     phases.push({
-      phase, ms, commit_p50_ms: at(0.5), commit_p99_ms: at(0.99), commit_max_ms: sorted.at(-1) ?? NaN, heart_gap_ms: gapMs, heart_longest_turn_ms: turnMs,
-      heart_resident_mib: residentMiB, heart_peak_resident_mib: peakResidentMiB,
+      phase,
+      ms,
+      commit_p50_ms: at(0.5),
+      commit_p99_ms: at(0.99),
+      commit_max_ms: sorted.at(-1) ?? NaN,
+      heart_gap_ms: gapMs,
+      heart_longest_turn_ms: turnMs,
+      heart_resident_mib: residentMiB,
+      heart_peak_resident_mib: peakResidentMiB,
     })
   }
   await leader.ask({ ask: 'put', count: 3000 })
-  await measure('nothing else', () => leader, () => sleep(3000))
-  await measure(`storing ${values.mib} MiB`, () => leader, () => leader.ask({ ask: 'store', bytes }))
+  await measure(
+    'nothing else',
+    () => leader,
+    () => sleep(3000),
+  )
+  await measure(
+    `storing ${values.mib} MiB`,
+    () => leader,
+    () => leader.ask({ ask: 'store', bytes }),
+  )
   // Its disk is lost; the member goes by another name, for the one before is still on the list.
   await members.pop()!.end()
   const empty = await join_(join(folder, 'm4'), 'm4')
   members.push(empty)
-  await measure(`sending ${values.mib} MiB, the leader`, () => leader, async () => {
-    await empty.until('the snapshot is installed', ({ snapshotBytes }) => snapshotBytes === bytes)
-  })
+  await measure(
+    `sending ${values.mib} MiB, the leader`,
+    () => leader,
+    async () => {
+      await empty.until('the snapshot is installed', ({ snapshotBytes }) => snapshotBytes === bytes)
+    },
+  )
   const { gapMs, turnMs, residentMiB, peakResidentMiB } = await empty.ask({ ask: 'status' })
   phases.push({
-    phase: 'sending, the receiver', ms: NaN, commit_p50_ms: NaN, commit_p99_ms: NaN, commit_max_ms: NaN, heart_gap_ms: gapMs, heart_longest_turn_ms: turnMs,
-    heart_resident_mib: residentMiB, heart_peak_resident_mib: peakResidentMiB,
+    phase: 'sending, the receiver',
+    ms: NaN,
+    commit_p50_ms: NaN,
+    commit_p99_ms: NaN,
+    commit_max_ms: NaN,
+    heart_gap_ms: gapMs,
+    heart_longest_turn_ms: turnMs,
+    heart_resident_mib: residentMiB,
+    heart_peak_resident_mib: peakResidentMiB,
   })
   await Promise.all(members.map((member) => member.end()))
   return phases
@@ -166,13 +212,20 @@ interface StateFigures {
 
 function state(): StateFigures {
   const batch = 2000
-  const commands = (count: number, name: string) => Array.from({ length: Math.ceil(count / batch) }, (_, at) =>
-    encodeCommand({
-      kind: 'sessions', id: `${name} ${at}`, actor: { name: 'system', from: '', node: 'm1' }, atEpochMs: 1,
-      entries: Array.from({ length: Math.min(batch, count - at * batch) }, (_, k) => ({
-        key: crypto.randomUUID(), member: `web/server-${k % 20}`, ttlMs: 1_800_000 - at,
-      })),
-    }))
+  const commands = (count: number, name: string) =>
+    Array.from({ length: Math.ceil(count / batch) }, (_, at) =>
+      encodeCommand({
+        kind: 'sessions',
+        id: `${name} ${at}`,
+        actor: { name: 'system', from: '', node: 'm1' },
+        atEpochMs: 1,
+        entries: Array.from({ length: Math.min(batch, count - at * batch) }, (_, k) => ({
+          key: crypto.randomUUID(),
+          member: `web/server-${k % 20}`,
+          ttlMs: 1_800_000 - at,
+        })),
+      }),
+    )
   const cpuMs = () => process.cpuUsage().user / 1000 + process.cpuUsage().system / 1000
   const memory = () => {
     globalThis.gc?.()
@@ -219,22 +272,33 @@ function state(): StateFigures {
   if (restoration.finish().sessionsHash !== machine.sessionsHash) throw new Error('the restored state is another one')
   const total = (list: readonly Uint8Array[]) => list.reduce((sum, { length }) => sum + length, 0)
   return {
-    sessions, log_bytes_per_entry: total(fill) / sessions, snapshot_bytes_per_entry: total(chunks) / sessions,
-    memory_bytes_per_entry: memoryBytes / sessions, apply_entries_per_cpu_second: sessions / (applyMs / 1000),
-    apply_when_full_entries_per_cpu_second: churn / (churnMs / 1000), snapshot_begin_ms: beganMs, snapshot_cpu_ms: taking.ms,
-    snapshot_longest_step_ms: taking.longestMs, restore_cpu_ms: restoring.ms, restore_longest_step_ms: restoring.longestMs,
+    sessions,
+    log_bytes_per_entry: total(fill) / sessions,
+    snapshot_bytes_per_entry: total(chunks) / sessions,
+    memory_bytes_per_entry: memoryBytes / sessions,
+    apply_entries_per_cpu_second: sessions / (applyMs / 1000),
+    apply_when_full_entries_per_cpu_second: churn / (churnMs / 1000),
+    snapshot_begin_ms: beganMs,
+    snapshot_cpu_ms: taking.ms,
+    snapshot_longest_step_ms: taking.longestMs,
+    restore_cpu_ms: restoring.ms,
+    restore_longest_step_ms: restoring.longestMs,
   }
 }
 
 const rounded = (value: number): string => (value >= 1000 ? Math.round(value).toLocaleString('en') : value.toFixed(1))
 const model = cpus()[0]?.model ?? ''
-console.log(`${cpus().length} × ${model}, Node.js ${process.version}, Linux ${readFileSync('/proc/sys/kernel/osrelease', 'utf8').trim()}`)
+console.log(
+  `${cpus().length} × ${model}, Node.js ${process.version}, Linux ${readFileSync('/proc/sys/kernel/osrelease', 'utf8').trim()}`,
+)
 const figures = state()
 for (const [name, value] of Object.entries(figures)) console.log(`${name.padEnd(42)} ${rounded(value)}`)
 const phases = await hearts()
 for (const { phase, ...rest } of phases) {
   console.log(`\n${phase}`)
-  for (const [name, value] of Object.entries(rest)) if (!Number.isNaN(value)) console.log(`  ${name.padEnd(40)} ${rounded(value)}`)
+  for (const [name, value] of Object.entries(rest))
+    if (!Number.isNaN(value)) console.log(`  ${name.padEnd(40)} ${rounded(value)}`)
 }
-if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify({ machine: model, state: figures, hearts: phases }, undefined, 2)}\n`)
+if (values.json !== undefined)
+  writeFileSync(values.json, `${JSON.stringify({ machine: model, state: figures, hearts: phases }, undefined, 2)}\n`)
 process.exit(0)

@@ -18,8 +18,20 @@ import {
 import { readAnswer } from './answer.ts'
 import { seededRandom } from './random.ts'
 
-const ok = (sentMs: number, doneMs = sentMs + 1, node = 'node1'): HttpSample => ({ sentMs, doneMs, ok: true, node, backend: 'b' })
-const failed = (sentMs: number, doneMs = sentMs + 1): HttpSample => ({ sentMs, doneMs, ok: false, node: '', backend: '' })
+const ok = (sentMs: number, doneMs = sentMs + 1, node = 'node1'): HttpSample => ({
+  sentMs,
+  doneMs,
+  ok: true,
+  node,
+  backend: 'b',
+})
+const failed = (sentMs: number, doneMs = sentMs + 1): HttpSample => ({
+  sentMs,
+  doneMs,
+  ok: false,
+  node: '',
+  backend: '',
+})
 const every = (from: number, to: number, make: (at: number) => HttpSample): HttpSample[] => {
   const samples: HttpSample[] = []
   for (let at = from; at < to; at += 10) samples.push(make(at))
@@ -118,31 +130,71 @@ test('two answers at the same instant count', (t) => {
 })
 
 test('a clean hand-back is no dual holder', (t) => {
-  const arp = [...claims('a', 0, 1000), ...claims('b', 1200, 3000), ...claims('a', 3200, 5000), ...claims('b', 5300, 6000)]
+  const arp = [
+    ...claims('a', 0, 1000),
+    ...claims('b', 1200, 3000),
+    ...claims('a', 3200, 5000),
+    ...claims('b', 5300, 6000),
+  ]
   t.deepEqual(dualHolder(arp), { dualMs: 0, replies: 0, changes: 3 })
 })
 
 test('bug: with a question every 100 ms a holder of two seconds was none, and a VIP that came back to its first holder had two', (t) => {
-  const arp = [...claims('a', 0, 3600, 100), ...claims('b', 5000, 6600, 100), ...claims('a', 10_700, 12_500, 100), ...claims('b', 14_400, 20_000, 100)]
+  const arp = [
+    ...claims('a', 0, 3600, 100),
+    ...claims('b', 5000, 6600, 100),
+    ...claims('a', 10_700, 12_500, 100),
+    ...claims('b', 14_400, 20_000, 100),
+  ]
   t.deepEqual(dualHolder(arp, 100), { dualMs: 0, replies: 0, changes: 3 })
 })
 
 test('with slow questions a holder of a moment is known by its announcement, and one that was there all along by having made none', (t) => {
-  const announced = (mac: string, from: number, to: number): ClaimSample[] => [{ atMs: from, mac, kind: 'announcement' }, ...claims(mac, from + 50, to, 100)]
+  const announced = (mac: string, from: number, to: number): ClaimSample[] => [
+    { atMs: from, mac, kind: 'announcement' },
+    ...claims(mac, from + 50, to, 100),
+  ]
   const before = [...claims('a', 0, 5000, 100), ...announced('b', 6600, 6700)]
   t.deepEqual(dualHolder([...before, ...announced('a', 8300, 20_000)], 100), { dualMs: 0, replies: 0, changes: 0 })
   t.true(dualHolder([...before, ...claims('a', 6700, 20_000, 100)], 100).replies > 0)
-  t.true(dualHolder([...claims('a', 0, 5000, 100), ...announced('b', 6600, 9000), ...claims('a', 9010, 9011), ...claims('b', 9100, 12_000, 100)], 100).replies > 0)
+  t.true(
+    dualHolder(
+      [
+        ...claims('a', 0, 5000, 100),
+        ...announced('b', 6600, 9000),
+        ...claims('a', 9010, 9011),
+        ...claims('b', 9100, 12_000, 100),
+      ],
+      100,
+    ).replies > 0,
+  )
 })
 
 test('bug: a machine that had the VIP for a moment, between two tenures of the other one, was taken for a second holder', (t) => {
-  const arp = [...claims('b', 172_250, 185_000, 100), ...claims('c', 186_980, 208_900, 100), ...claims('b', 210_260, 210_261, 100), { ...claims('c', 211_980, 211_981)[0]!, kind: 'announcement' as const }, ...claims('c', 211_990, 226_820, 100), ...claims('b', 229_590, 404_080, 100)]
+  const arp = [
+    ...claims('b', 172_250, 185_000, 100),
+    ...claims('c', 186_980, 208_900, 100),
+    ...claims('b', 210_260, 210_261, 100),
+    { ...claims('c', 211_980, 211_981)[0]!, kind: 'announcement' as const },
+    ...claims('c', 211_990, 226_820, 100),
+    ...claims('b', 229_590, 404_080, 100),
+  ]
   t.is(dualHolder(arp, 100).replies, 0)
   t.true(dualHolder([...arp, ...claims('c', 230_001, 230_002, 100)], 100).replies > 0)
 })
 
 test('bug: a late answer of the old holder was excused when the new one had stalled around it', (t) => {
-  t.true(dualHolder([...claims('a', 0, 5000, 100), ...claims('b', 6000, 9000, 100), ...claims('a', 9500, 9501), ...claims('b', 10_100, 15_000, 100)], 100).replies > 0)
+  t.true(
+    dualHolder(
+      [
+        ...claims('a', 0, 5000, 100),
+        ...claims('b', 6000, 9000, 100),
+        ...claims('a', 9500, 9501),
+        ...claims('b', 10_100, 15_000, 100),
+      ],
+      100,
+    ).replies > 0,
+  )
 })
 
 test('two that answer at once are found by slow questions, too', (t) => {
@@ -151,14 +203,24 @@ test('two that answer at once are found by slow questions, too', (t) => {
 })
 
 test('answers that a machine gives all at once after it was held up are no tenure', (t) => {
-  const arp = [...claims('a', 0, 3000, 100), ...claims('b', 4000, 6000, 100), ...claims('a', 6010, 6030, 1), ...claims('b', 6100, 9000, 100)]
+  const arp = [
+    ...claims('a', 0, 3000, 100),
+    ...claims('b', 4000, 6000, 100),
+    ...claims('a', 6010, 6030, 1),
+    ...claims('b', 6100, 9000, 100),
+  ]
   const result = dualHolder(arp, 100)
   t.is(result.replies, 20)
   t.is(result.dualMs, 2029)
 })
 
 test('a late answer after a hand-back counts', (t) => {
-  const arp = [...claims('a', 0, 1000), ...claims('b', 1200, 3000), ...claims('a', 3200, 5000), ...claims('b', 4001, 4002)]
+  const arp = [
+    ...claims('a', 0, 1000),
+    ...claims('b', 1200, 3000),
+    ...claims('a', 3200, 5000),
+    ...claims('b', 4001, 4002),
+  ]
   const result = dualHolder(arp)
   t.is(result.replies, 1)
   t.is(result.dualMs, 801)
@@ -183,7 +245,10 @@ test('nothing answered: nothing dual', (t) => {
 })
 
 test('HTTP answers of two nodes in turn are counted, a take-over is not', (t) => {
-  const takeOver = [...every(0, 1000, (at) => ok(at, at + 1, 'node1')), ...every(1200, 3000, (at) => ok(at, at + 1, 'node2'))]
+  const takeOver = [
+    ...every(0, 1000, (at) => ok(at, at + 1, 'node1')),
+    ...every(1200, 3000, (at) => ok(at, at + 1, 'node2')),
+  ]
   t.is(dualHttpAnswers(takeOver), 0)
   t.is(dualHttpAnswers([...takeOver, ok(2003, 2004, 'node1')]), 1)
   t.is(dualHttpAnswers(every(0, 1000, (at) => ok(at, at + 1, ''))), 0)

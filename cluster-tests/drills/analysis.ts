@@ -24,7 +24,10 @@ export interface Trace {
 
 /** Longest gap between completions before the fault, minus the period, milliseconds: the noise of the measurement. */
 export function longestGapBefore(http: readonly HttpSample[], faultMs: number, periodMs: number): number {
-  const done = http.filter((sample) => sample.ok && sample.doneMs <= faultMs).map((sample) => sample.doneMs).toSorted((a, b) => a - b)
+  const done = http
+    .filter((sample) => sample.ok && sample.doneMs <= faultMs)
+    .map((sample) => sample.doneMs)
+    .toSorted((a, b) => a - b)
   let longest = 0
   for (let i = 1; i < done.length; i++) longest = Math.max(longest, done[i]! - done[i - 1]! - periodMs)
   return longest
@@ -58,10 +61,12 @@ const isAnnounced = ({ samples }: Run): boolean => samples.slice(0, 3).some(({ k
  * questions in a row had no answer before, and the other one announces itself anew afterwards, that one had let go of it.
  */
 const quietPeriods = 5
-const isAfterQuiet = (before: Run, run: Run, periodMs: number): boolean => run.samples[0]!.atMs - before.samples.at(-1)!.atMs >= quietPeriods * periodMs
+const isAfterQuiet = (before: Run, run: Run, periodMs: number): boolean =>
+  run.samples[0]!.atMs - before.samples.at(-1)!.atMs >= quietPeriods * periodMs
 /** A new holder's first announcements are over by then, milliseconds. */
 const announcingMs = 3000
-const isNewHolder = (run: Run | undefined): boolean => run?.samples.some(({ kind, atMs }) => kind === 'announcement' && atMs - run.samples[0]!.atMs <= announcingMs) === true
+const isNewHolder = (run: Run | undefined): boolean =>
+  run?.samples.some(({ kind, atMs }) => kind === 'announcement' && atMs - run.samples[0]!.atMs <= announcingMs) === true
 
 /** Answers to questions that had waited for a machine come all at once: they are no tenure, however many they are. */
 const isTenure = ({ samples }: Run, periodMs: number): boolean =>
@@ -117,8 +122,16 @@ function splitAtHandBacks(runs: readonly Run[], periodMs: number): Run[][] {
   for (const [at, run] of runs.entries()) {
     const before = piece.at(-1)
     const slow = periodMs > usualPeriodMs
-    const isShort = before !== undefined && slow && isAfterQuiet(before, run, periodMs) && (isNewHolder(run) || isNewHolder(runs[at + 1]))
-    const clean = isShort || (before !== undefined && (isTenure(before, periodMs) || (slow && isAnnounced(before) && isAnnounced(run))) && (isTenure(run, periodMs) || (slow && isAnnounced(run))))
+    const isShort =
+      before !== undefined &&
+      slow &&
+      isAfterQuiet(before, run, periodMs) &&
+      (isNewHolder(run) || isNewHolder(runs[at + 1]))
+    const clean =
+      isShort ||
+      (before !== undefined &&
+        (isTenure(before, periodMs) || (slow && isAnnounced(before) && isAnnounced(run))) &&
+        (isTenure(run, periodMs) || (slow && isAnnounced(run))))
     if (clean && piece.some((earlier) => earlier.mac === run.mac)) {
       pieces.push(piece)
       // The holder that hands back is the old one of the next piece: a late answer of it must not go unseen.
@@ -189,7 +202,12 @@ export function firstClaim(arp: readonly ClaimSample[], mac: string, afterMs: nu
 }
 
 /** Instant of the last claim of the VIP by `mac` before the first one by `other` after `afterMs`. */
-export function lastClaimBefore(arp: readonly ClaimSample[], mac: string, other: string, afterMs: number): number | undefined {
+export function lastClaimBefore(
+  arp: readonly ClaimSample[],
+  mac: string,
+  other: string,
+  afterMs: number,
+): number | undefined {
   const end = firstClaim(arp, other, afterMs) ?? Infinity
   let last: number | undefined
   for (const sample of arp) {

@@ -15,5 +15,8 @@ export function readAnswer(text: string): Answer | undefined {
   const length = /\r\ncontent-length: *(\d+)/i.exec(headers)?.[1]
   const body = text.slice(end + 4)
   if (length === undefined || body.length < Number(length)) return undefined
-  return { node: /\r\nvia: *1\.[01] ([^\s,]+)/i.exec(headers)?.[1] ?? '', backend: body.slice(0, Number(length)).trim() }
+  return {
+    node: /\r\nvia: *1\.[01] ([^\s,]+)/i.exec(headers)?.[1] ?? '',
+    backend: body.slice(0, Number(length)).trim(),
+  }
 }

@@ -40,7 +40,13 @@ function documentFor(lab: Lab, backend: string, extra: Document = {}): Document 
     members: [{ name, address: lab.host(name).address, port: ports.backend }],
     healthCheck: { type: 'none' },
   }))
-  const listener = { name: 'watched', address: '0.0.0.0', port: watchedPort, protocol: 'http', pool: `fixed-${backend}` }
+  const listener = {
+    name: 'watched',
+    address: '0.0.0.0',
+    port: watchedPort,
+    protocol: 'http',
+    pool: `fixed-${backend}`,
+  }
   return {
     ...seed,
     pools: [...(seed.pools as object[]), ...fixed],
@@ -60,9 +66,9 @@ class Watch {
     }
     for (const node of nodes) this.#seen.set(node.name, [])
     const program = fileURLToPath(new URL('watch.ts', import.meta.url))
-    this.#child = lab.host('client').spawn([process.execPath, program, JSON.stringify(settings)], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-    })
+    this.#child = lab
+      .host('client')
+      .spawn([process.execPath, program, JSON.stringify(settings)], { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#child.stdin?.on('error', () => {})
     createInterface({ input: this.#child.stdout! }).on('line', (line) => {
       for (const [target, sentMs, doneMs, answer] of JSON.parse(line) as Seen[]) {
@@ -76,18 +82,22 @@ class Watch {
 
   /** Waits until every proxy answers `wanted` for good. When that was, for each. */
   async inForce(wanted: string, sinceMs: number): Promise<Map<string, number>> {
-    return await waitFor(`${wanted} in force on every proxy`, () => {
-      if (this.#child.exitCode !== null) throw new Hopeless('the watch ended')
-      const found = new Map<string, number>()
-      for (const [name, list] of this.#seen) {
-        const recent = list.filter((observation) => observation.doneMs >= sinceMs)
-        const at = inForceAt(recent, wanted)
-        if (at === undefined) return `${name} still answers ${recent.at(-1)?.answer || 'nothing'}`
-        if ((recent.at(-1)?.sentMs ?? 0) < at + settledMs) return `${name} is settling`
-        found.set(name, at)
-      }
-      return found
-    }, { timeoutMs: 10_000, everyMs: 10 })
+    return await waitFor(
+      `${wanted} in force on every proxy`,
+      () => {
+        if (this.#child.exitCode !== null) throw new Hopeless('the watch ended')
+        const found = new Map<string, number>()
+        for (const [name, list] of this.#seen) {
+          const recent = list.filter((observation) => observation.doneMs >= sinceMs)
+          const at = inForceAt(recent, wanted)
+          if (at === undefined) return `${name} still answers ${recent.at(-1)?.answer || 'nothing'}`
+          if ((recent.at(-1)?.sentMs ?? 0) < at + settledMs) return `${name} is settling`
+          found.set(name, at)
+        }
+        return found
+      },
+      { timeoutMs: 10_000, everyMs: 10 },
+    )
   }
 
   /** Requests since `sinceMs` that were not answered with 200. */
@@ -106,7 +116,8 @@ class Watch {
 
 async function put(node: LabNode, document: unknown, revision: number): Promise<number> {
   const answer = await node.api('PUT', '/config', document, { headers: { 'If-Match': `"${revision}"` } })
-  if (answer.status !== 200) throw new Error(`PUT /config through ${node.name}: ${answer.status} ${describe(answer.body)}`)
+  if (answer.status !== 200)
+    throw new Error(`PUT /config through ${node.name}: ${answer.status} ${describe(answer.body)}`)
   return (answer.body as { revision: number }).revision
 }
 
@@ -121,7 +132,9 @@ async function refusals(lab: Lab, follower: LabNode): Promise<Refusals> {
   const read = () => Promise.all(lab.cluster.serving().map((node) => node.get<ConfigView>('/config')))
   const before = await read()
   const { revision } = before[0]!
-  const stale = await follower.api('PUT', '/config', documentFor(lab, 'backend2'), { headers: { 'If-Match': `"${revision - 1}"` } })
+  const stale = await follower.api('PUT', '/config', documentFor(lab, 'backend2'), {
+    headers: { 'If-Match': `"${revision - 1}"` },
+  })
   const bad = documentFor(lab, 'backend1')
   ;(bad.pools as { members: { port: number }[] }[])[0]!.members[1]!.port = 99_999
   const invalid = await follower.api('PUT', '/config', bad, { headers: { 'If-Match': `"${revision}"` } })
@@ -160,13 +173,17 @@ async function acrossApplies(lab: Lab, follower: LabNode, watch: Watch): Promise
   })
   // A connection that is still on its way would test less: wait until every backend side is there.
   for (const { target, id, result } of open) {
-    await waitFor(`the request to ${target} in flight`, async () => {
-      const early = await Promise.race([result, Promise.resolve(undefined)])
-      if (early !== undefined) throw new Hopeless(`${target}: ${early.stdout}${early.stderr}`)
-      const lists = backends.map((host) => `http://${host.address}:${ports.backend}/drips`)
-      const taken = await client.exec(['curl', '-s', '-m', '2', ...lists])
-      return taken.stdout.includes(id) ? true : 'not yet'
-    }, { timeoutMs: 20_000, everyMs: 200 })
+    await waitFor(
+      `the request to ${target} in flight`,
+      async () => {
+        const early = await Promise.race([result, Promise.resolve(undefined)])
+        if (early !== undefined) throw new Hopeless(`${target}: ${early.stdout}${early.stderr}`)
+        const lists = backends.map((host) => `http://${host.address}:${ports.backend}/drips`)
+        const taken = await client.exec(['curl', '-s', '-m', '2', ...lists])
+        return taken.stdout.includes(id) ? true : 'not yet'
+      },
+      { timeoutMs: 20_000, everyMs: 200 },
+    )
   }
   const started = monotonicMs()
   let { revision } = await follower.get<ConfigView>('/config')
@@ -188,7 +205,15 @@ async function acrossApplies(lab: Lab, follower: LabNode, watch: Watch): Promise
   const requests = []
   for (const { target, id, result } of open) {
     for (const backend of backends) {
-      await client.exec(['curl', '-s', '-m', '2', '-X', 'POST', `http://${backend.address}:${ports.backend}/release?id=${id}`])
+      await client.exec([
+        'curl',
+        '-s',
+        '-m',
+        '2',
+        '-X',
+        'POST',
+        `http://${backend.address}:${ports.backend}/release?id=${id}`,
+      ])
     }
     const { code, stdout } = await result
     requests.push({ target, ok: code === 0 && /^\.+done\n200$/.test(stdout), bytes: stdout.length })
@@ -228,12 +253,16 @@ export async function applyLatency(options: ApplyLatencyOptions): Promise<Outcom
       latencies.push(latency)
       failures += watch.failures(sentMs)
       const each = [...at].map(([name, instant]) => `${name} ${(instant - sentMs).toFixed(1)}`).join(', ')
-      log(`change ${run}: in force after ${latency.toFixed(1)} ms (${each}), acknowledged after ${answers.at(-1)!.toFixed(1)} ms`)
+      log(
+        `change ${run}: in force after ${latency.toFixed(1)} ms (${each}), acknowledged after ${answers.at(-1)!.toFixed(1)} ms`,
+      )
     }
     const refused = await refusals(lab, follower)
     log(`stale If-Match: ${refused.stale}; invalid document: ${refused.invalid}`)
     const inFlight = await acrossApplies(lab, follower, watch)
-    log(`across ${inFlight.applies} changes: ${inFlight.requests.map((request) => `${request.target} ${request.ok ? 'whole' : 'BROKEN'}`).join(', ')}`)
+    log(
+      `across ${inFlight.applies} changes: ${inFlight.requests.map((request) => `${request.target} ${request.ok ? 'whole' : 'BROKEN'}`).join(', ')}`,
+    )
     const latency = summarise(latencies)!
     const acknowledged = summarise(answers)!
     const pass = latency.p50 <= limitP50Ms && refused.pass && inFlight.pass && failures === 0
@@ -253,8 +282,14 @@ export async function applyLatency(options: ApplyLatencyOptions): Promise<Outcom
         pass ? 'pass' : 'FAIL',
       ].join('\n'),
       report: {
-        follower: follower.name, leader: health.leader, in_force_ms: latency, acknowledged_ms: acknowledged,
-        in_force_each_ms: latencies, failed_requests: failures, refusals: refused, in_flight: inFlight,
+        follower: follower.name,
+        leader: health.leader,
+        in_force_ms: latency,
+        acknowledged_ms: acknowledged,
+        in_force_each_ms: latencies,
+        failed_requests: failures,
+        refusals: refused,
+        in_flight: inFlight,
       },
     }
   } finally {

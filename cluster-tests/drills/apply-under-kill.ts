@@ -5,7 +5,14 @@
  */
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { AuditView, ClusterOverview, ConfigurationDocument, ConfigView, NodeView, RevisionSummary } from '../../node/api/types.ts'
+import type {
+  AuditView,
+  ClusterOverview,
+  ConfigurationDocument,
+  ConfigView,
+  NodeView,
+  RevisionSummary,
+} from '../../node/api/types.ts'
 import { seedDocument, type LabNode } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
@@ -80,12 +87,18 @@ class Writer {
       try {
         const { revision, document } = await this.#node.get<ConfigView>('/config', { timeoutMs: 3000 })
         const pools = [...document.pools, { name: marker, members: [], healthCheck: { type: 'none' } }]
-        const answer = await this.#node.api('PUT', `/config?comment=${marker}`, { ...document, pools }, {
-          headers: { 'If-Match': `"${revision}"` },
-          timeoutMs: 5000,
-        })
+        const answer = await this.#node.api(
+          'PUT',
+          `/config?comment=${marker}`,
+          { ...document, pools },
+          { headers: { 'If-Match': `"${revision}"` }, timeoutMs: 5000 },
+        )
         if (answer.status === 200) {
-          this.acknowledged.push({ node: this.#node.name, revision: (answer.body as { revision: number }).revision, marker })
+          this.acknowledged.push({
+            node: this.#node.name,
+            revision: (answer.body as { revision: number }).revision,
+            marker,
+          })
         } else if (answer.status === 412) this.conflicts++
         else this.undecided++
       } catch {
@@ -135,13 +148,17 @@ async function readReplica(node: LabNode): Promise<Replica> {
 const sha256 = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex')
 
 /** What differs between replicas, in words, and the hash of what they agree on. Pure. */
-export function compareReplicas(replicas: readonly Replica[]): { readonly differences: string[]; readonly fingerprint: string } {
+export function compareReplicas(replicas: readonly Replica[]): {
+  readonly differences: string[]
+  readonly fingerprint: string
+} {
   const [first, ...others] = replicas
   if (first === undefined) return { differences: ['no replica'], fingerprint: '' }
   const differences: string[] = []
   for (const part of ['revision', 'document', 'revisions', 'audit', 'members', 'stateHash'] as const) {
     for (const other of others) {
-      if (sha256(first[part]) !== sha256(other[part])) differences.push(`${part}: ${first.node} and ${other.node} differ`)
+      if (sha256(first[part]) !== sha256(other[part]))
+        differences.push(`${part}: ${first.node} and ${other.node} differ`)
     }
   }
   const { node: _, ...compared } = first
@@ -179,19 +196,26 @@ async function oneRun(options: ApplyUnderKillOptions, run: number): Promise<RunR
     await poller.ready()
     for (const writer of writers) writer.start()
     const count = (): number => writers.reduce((sum, writer) => sum + writer.acknowledged.length, 0)
-    await waitFor('changes through both nodes', () => (writers.every((writer) => writer.acknowledged.length > 0) ? true : undefined), {
-      timeoutMs: 20_000,
-      everyMs: 5,
-    })
+    await waitFor(
+      'changes through both nodes',
+      () => (writers.every((writer) => writer.acknowledged.length > 0) ? true : undefined),
+      { timeoutMs: 20_000, everyMs: 5 },
+    )
     await delay(Math.round(options.random() * 700))
     holder.kill9Tree()
     const atKill = count()
-    await waitFor('changes after the kill', () => (count() >= atKill + 5 ? true : `${count() - atKill}`), { timeoutMs: 20_000 })
+    await waitFor('changes after the kill', () => (count() >= atKill + 5 ? true : `${count() - atKill}`), {
+      timeoutMs: 20_000,
+    })
     // It comes back while changes go on: it has to catch up with a moving log.
     holder.start()
-    await waitFor(`changes through ${holder.name} again`, async () => {
-      return (await holder.get<ClusterOverview>('/status', { timeoutMs: 2000 })).quorum ? true : 'no leader'
-    }, { timeoutMs: 30_000, everyMs: 100 })
+    await waitFor(
+      `changes through ${holder.name} again`,
+      async () => {
+        return (await holder.get<ClusterOverview>('/status', { timeoutMs: 2000 })).quorum ? true : 'no leader'
+      },
+      { timeoutMs: 30_000, everyMs: 100 },
+    )
     const afterKill = count() - atKill
     await Promise.all(writers.map((writer) => writer.stop()))
     await lab.waitHealthy(60_000)
@@ -218,17 +242,23 @@ async function oneRun(options: ApplyUnderKillOptions, run: number): Promise<RunR
 }
 
 /** Reads until two readings show the same on all nodes, or the time is over: then with the differences. */
-export async function equalReplicas(lab: Lab): Promise<ReturnType<typeof compareReplicas> & { readonly replicas: Replica[] }> {
+export async function equalReplicas(
+  lab: Lab,
+): Promise<ReturnType<typeof compareReplicas> & { readonly replicas: Replica[] }> {
   const read = async () => {
     const replicas = await Promise.all(lab.cluster.serving().map(readReplica))
     return { replicas, ...compareReplicas(replicas) }
   }
   let last = await read()
   try {
-    await waitFor('equal replicas', async () => {
-      last = await read()
-      return last.differences.length === 0 ? true : last.differences[0]
-    }, { timeoutMs: 5000, everyMs: 500 })
+    await waitFor(
+      'equal replicas',
+      async () => {
+        last = await read()
+        return last.differences.length === 0 ? true : last.differences[0]
+      },
+      { timeoutMs: 5000, everyMs: 500 },
+    )
   } catch {
     // The differences of the last reading tell it better.
   }
@@ -243,14 +273,18 @@ export async function witnessBehind(lab: Lab): Promise<string[]> {
   const health = await lab.waitHealthy()
   let last: string[] = []
   try {
-    await waitFor('the witness has the whole log', async () => {
-      const nodes = await lab.node(health.leader).get<NodeView[]>('/nodes')
-      const applied = nodes.find((view) => view.self)?.report?.appliedIndex ?? 0
-      last = nodes
-        .filter((view) => view.role === 'witness' && (view.matchIndex ?? 0) < applied)
-        .map((view) => `log: ${view.id} has it up to ${view.matchIndex}, the leader has applied ${applied}`)
-      return last.length === 0 ? true : last[0]
-    }, { timeoutMs: 5000, everyMs: 100 })
+    await waitFor(
+      'the witness has the whole log',
+      async () => {
+        const nodes = await lab.node(health.leader).get<NodeView[]>('/nodes')
+        const applied = nodes.find((view) => view.self)?.report?.appliedIndex ?? 0
+        last = nodes
+          .filter((view) => view.role === 'witness' && (view.matchIndex ?? 0) < applied)
+          .map((view) => `log: ${view.id} has it up to ${view.matchIndex}, the leader has applied ${applied}`)
+        return last.length === 0 ? true : last[0]
+      },
+      { timeoutMs: 5000, everyMs: 100 },
+    )
   } catch {
     // The last reading tells it better.
   }
@@ -269,24 +303,36 @@ export async function applyUnderKill(options: ApplyUnderKillOptions): Promise<Ou
       await repair(options.lab)
       const nothing: PollerResult = { type: 'result', answered: 0, failed: 0, served: 0 }
       report = {
-        run, killed: '', acknowledged: 0, acknowledged_after_kill: 0, undecided: 0, conflicts: 0, lost: [], differences: [],
-        fingerprint: '', clients: nothing, error: detail,
+        run,
+        killed: '',
+        acknowledged: 0,
+        acknowledged_after_kill: 0,
+        undecided: 0,
+        conflicts: 0,
+        lost: [],
+        differences: [],
+        fingerprint: '',
+        clients: nothing,
+        error: detail,
       }
     }
     reports.push(report)
     options.log(
       `run ${run}: ${report.killed || '-'} killed, ${report.acknowledged} changes acknowledged ` +
-      `(${report.acknowledged_after_kill} after the kill), ${report.undecided} undecided, ${report.conflicts} conflicts, ` +
-      `${report.lost.length} lost, ${report.differences.length} differences, ${report.clients.failed} failed of ` +
-      `${report.clients.answered + report.clients.failed} requests${report.error === '' ? '' : `: ${report.error}`}`,
+        `(${report.acknowledged_after_kill} after the kill), ${report.undecided} undecided, ${report.conflicts} conflicts, ` +
+        `${report.lost.length} lost, ${report.differences.length} differences, ${report.clients.failed} failed of ` +
+        `${report.clients.answered + report.clients.failed} requests${report.error === '' ? '' : `: ${report.error}`}`,
     )
     for (const line of [...report.differences, ...report.lost.slice(0, 5)]) options.log(`  ${line}`)
   }
   const sum = (of: (report: RunReport) => number): number => reports.reduce((total, report) => total + of(report), 0)
-  const good = reports.filter((report) => report.error === '' && report.lost.length === 0 && report.differences.length === 0)
+  const good = reports.filter(
+    (report) => report.error === '' && report.lost.length === 0 && report.differences.length === 0,
+  )
   return {
     pass: good.length === options.runs,
-    text: `apply-under-kill: ${good.length} of ${options.runs} runs good; ${sum((r) => r.acknowledged)} changes acknowledged, ` +
+    text:
+      `apply-under-kill: ${good.length} of ${options.runs} runs good; ${sum((r) => r.acknowledged)} changes acknowledged, ` +
       `${sum((r) => r.lost.length)} lost; ${sum((r) => r.differences.length)} differences between nodes`,
     report: { runs: reports },
   }

@@ -30,7 +30,9 @@ export class Clients {
   constructor(lab: Lab, { clients, pauseMs, sessions = false }: Load, host = lab.plan.vip) {
     const settings: PollerOptions = { host, port: ports.listener, clients, pauseMs, timeoutMs: 1000, sessions }
     const program = fileURLToPath(new URL('poller.ts', import.meta.url))
-    this.#child = lab.host('client').spawn([process.execPath, program, JSON.stringify(settings)], { stdio: ['pipe', 'pipe', 'inherit'] })
+    this.#child = lab
+      .host('client')
+      .spawn([process.execPath, program, JSON.stringify(settings)], { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#child.stdin?.on('error', () => {})
     createInterface({ input: this.#child.stdout! }).on('line', (line) => {
       const message = JSON.parse(line) as PollerResult | { readonly type: 'ready' }
@@ -41,10 +43,14 @@ export class Clients {
 
   /** Every client has been answered once. @throws Error when that does not come about. */
   async ready(): Promise<void> {
-    await waitFor('answers for all clients', () => {
-      if (this.#child.exitCode !== null) throw new Hopeless('the clients ended')
-      return this.#ready ? true : undefined
-    }, { timeoutMs: 20_000 })
+    await waitFor(
+      'answers for all clients',
+      () => {
+        if (this.#child.exitCode !== null) throw new Hopeless('the clients ended')
+        return this.#ready ? true : undefined
+      },
+      { timeoutMs: 20_000 },
+    )
   }
 
   async stop(): Promise<PollerResult> {

@@ -10,15 +10,36 @@ const run = (dualMs: number, open = false, away = false): RunResult => ({
   ok: true,
   phase_ms: 1,
   figures: {
-    blackout_ms: 250, dual_holder_ms: dualMs, dual_holder_replies: dualMs, dual_http_answers: 0, failed_requests: 3, terms_passed: 0,
+    blackout_ms: 250,
+    dual_holder_ms: dualMs,
+    dual_holder_replies: dualMs,
+    dual_http_answers: 0,
+    failed_requests: 3,
+    terms_passed: 0,
   },
   details: {
-    holder_before: 'node1', holder_after: 'node1', holder_changes: 1, dual_holder_open: open, inject_ms: 0, old_holder_silent_ms: 1,
-    new_holder_claims_ms: 2, blackout_open: away, blackout_from_ms: 0, steady_gap_ms: 0, served_again_ms: 3, requests: 4, arp_claims: 5, neighbour_claims: 5, probe_stall_ms: 0,
+    holder_before: 'node1',
+    holder_after: 'node1',
+    holder_changes: 1,
+    dual_holder_open: open,
+    inject_ms: 0,
+    old_holder_silent_ms: 1,
+    new_holder_claims_ms: 2,
+    blackout_open: away,
+    blackout_from_ms: 0,
+    steady_gap_ms: 0,
+    served_again_ms: 3,
+    requests: 4,
+    arp_claims: 5,
+    neighbour_claims: 5,
+    probe_stall_ms: 0,
     healthy_again_ms: 6,
   },
 })
-const compared = (system: string, result: RunResult): Compared => ({ system, drills: [drillReport('freeze', 'x', [result])] })
+const compared = (system: string, result: RunResult): Compared => ({
+  system,
+  drills: [drillReport('freeze', 'x', [result])],
+})
 
 test('two nodes of Haechi at once are no pass, two of keepalived are a figure', (t) => {
   t.true(comparePasses([compared('Haechi', run(0)), compared('keepalived, advert 1 s', run(2000, true))]))
@@ -28,7 +49,10 @@ test('two nodes of Haechi at once are no pass, two of keepalived are a figure', 
 })
 
 test('a time that had no end is marked', (t) => {
-  const [, haechi, keepalived] = compareTable([compared('Haechi', run(0)), compared('keepalived, advert 1 s', run(2000, true))]).split('\n')
+  const [, haechi, keepalived] = compareTable([
+    compared('Haechi', run(0)),
+    compared('keepalived, advert 1 s', run(2000, true)),
+  ]).split('\n')
   t.regex(haechi!, /^freeze +Haechi +1 +250 +250 +250 +0 +0 +0 +3$/)
   t.regex(keepalived!, /^freeze +keepalived, advert 1 s +1 +250 +250 +250 +>2000 +>2000 +>2000 +3$/)
   t.regex(compareTable([compared('keepalived, advert 1 s', run(0, false, true))]), / +>250 +>250 +>250 +0 +0 +0 +3$/)

@@ -44,7 +44,15 @@ export async function compare({ lab, runs, random, only, adverts, log }: Compare
     log(`${drill.name}, ${name}`)
     const results: RunResult[] = []
     for (const [i, phaseMs] of phases.entries()) {
-      const result = await runDrill({ lab, system, drill, run: i + 1, phaseMs, random: seededRandom(i), mayStayAway: system === pair })
+      const result = await runDrill({
+        lab,
+        system,
+        drill,
+        run: i + 1,
+        phaseMs,
+        random: seededRandom(i),
+        mayStayAway: system === pair,
+      })
       results.push(result)
       log(`  ${runInWords(result)}`)
     }
@@ -70,12 +78,15 @@ export async function compare({ lab, runs, random, only, adverts, log }: Compare
 /** A pass: everything was measured, and no two nodes of Haechi ever answered at the same time. */
 export function comparePasses(compared: readonly Compared[]): boolean {
   return compared.every(({ system, drills }) =>
-    system === 'Haechi' ? passes(drills) : drills.every((drill) => drill.measured === drill.runs))
+    system === 'Haechi' ? passes(drills) : drills.every((drill) => drill.measured === drill.runs),
+  )
 }
 
 /** One line for each fault and system, milliseconds. `>`: it had not ended when the probe did. */
 export function compareTable(compared: readonly Compared[]): string {
-  const rows = [['fault', 'system', 'runs', 'blackout_ms min', 'p50', 'max', 'dual_holder_ms min', 'p50', 'max', 'failed']]
+  const rows = [
+    ['fault', 'system', 'runs', 'blackout_ms min', 'p50', 'max', 'dual_holder_ms min', 'p50', 'max', 'failed'],
+  ]
   for (const { name } of comparable) {
     for (const { system, drills } of compared) {
       const drill = drills.find((drill) => drill.drill === name)
@@ -83,7 +94,9 @@ export function compareTable(compared: readonly Compared[]): string {
       const away = drill.details.some((run) => run.ok && run.details.blackout_open)
       const dual = drill.details.some((run) => run.ok && run.details.dual_holder_open)
       const three = (summary: DrillReport['blackout_ms'], open: boolean): string[] =>
-        summary === null ? ['-', '-', '-'] : [summary.min, summary.p50, summary.max].map((value) => `${open && value > 0 ? '>' : ''}${figure(value)}`)
+        summary === null
+          ? ['-', '-', '-']
+          : [summary.min, summary.p50, summary.max].map((value) => `${open && value > 0 ? '>' : ''}${figure(value)}`)
       rows.push([
         name,
         system,

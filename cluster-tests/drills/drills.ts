@@ -2,7 +2,18 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LabNode } from '../lab/cluster.ts'
 import { monotonicMs } from './clock.ts'
-import { crash, freeze, handOver, kill, partition, powerOff, stop, type DrillNode, type Fault, type FaultContext } from './faults.ts'
+import {
+  crash,
+  freeze,
+  handOver,
+  kill,
+  partition,
+  powerOff,
+  stop,
+  type DrillNode,
+  type Fault,
+  type FaultContext,
+} from './faults.ts'
 
 export interface DrillContext<Node extends DrillNode = LabNode> extends FaultContext<Node> {
   /** Holds the VIP when the fault strikes. */
@@ -52,7 +63,11 @@ function passing<Node extends DrillNode>(name: string, what: string, fault: Faul
 
 const killHolder = lasting('kill-holder', 'kill -9 of the holder’s whole process tree; its kernel lives on', kill)
 const powerOffHolder = lasting('power-off', 'the holder’s cable goes down, then kill -9 of everything', powerOff)
-const freezeHolder = passing('freeze', `SIGSTOP of the holder’s whole process tree for ${passingFaultMs / 1000} s, then SIGCONT`, freeze)
+const freezeHolder = passing(
+  'freeze',
+  `SIGSTOP of the holder’s whole process tree for ${passingFaultMs / 1000} s, then SIGCONT`,
+  freeze,
+)
 const partitionHolder = passing(
   'partition',
   `the holder is cut from the other members, not from the client, for ${passingFaultMs / 1000} s`,
@@ -61,7 +76,13 @@ const partitionHolder = passing(
 const plannedStop = lasting('planned-stop', 'SIGTERM to the holder’s service, as before maintenance', stop)
 
 /** The faults of `compare`. */
-export const comparable: readonly Drill<DrillNode>[] = [powerOffHolder, killHolder, freezeHolder, partitionHolder, plannedStop]
+export const comparable: readonly Drill<DrillNode>[] = [
+  powerOffHolder,
+  killHolder,
+  freezeHolder,
+  partitionHolder,
+  plannedStop,
+]
 
 export const drills: readonly Drill[] = [
   killHolder,

@@ -78,7 +78,8 @@ const flows = Array.from({ length: Number(count) }, (_, index) => open(index))
 createInterface({ input: process.stdin })
   .on('line', (line) => {
     void (async () => {
-      if (line === 'renew') for (const [index, flow] of flows.entries()) if (flow.broken !== '') flows[index] = open(index)
+      if (line === 'renew')
+        for (const [index, flow] of flows.entries()) if (flow.broken !== '') flows[index] = open(index)
       const report: FlowReport = { flows: await Promise.all(flows.map((flow) => flow.report())), members: [...members] }
       members.clear()
       process.stdout.write(`${JSON.stringify(report)}\n`)

@@ -53,7 +53,15 @@ class Flows {
 
   constructor(lab: Lab) {
     const program = fileURLToPath(new URL('ecmp-flows.ts', import.meta.url))
-    const argv = [process.execPath, '--disable-warning=ExperimentalWarning', program, lab.plan.vip, String(flowCount), String(ports.listener), String(tcpPort)]
+    const argv = [
+      process.execPath,
+      '--disable-warning=ExperimentalWarning',
+      program,
+      lab.plan.vip,
+      String(flowCount),
+      String(ports.listener),
+      String(tcpPort),
+    ]
     this.#child = lab.host('outside').spawn(argv, { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#lines = createInterface({ input: this.#child.stdout! })[Symbol.asyncIterator]()
   }
@@ -76,7 +84,9 @@ async function ways(lab: Lab): Promise<number> {
 
 /** When the router's way to the VIP next changes, wall clock. */
 function nextRoute(lab: Lab): { readonly ready: Promise<unknown>; readonly atEpochMs: Promise<number> } {
-  const monitor = lab.host('router').spawn(['ip', '-o', '-ts', 'monitor', 'route'], { env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', TZ: 'UTC' } })
+  const monitor = lab
+    .host('router')
+    .spawn(['ip', '-o', '-ts', 'monitor', 'route'], { env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', TZ: 'UTC' } })
   const lines = createInterface({ input: monitor.stdout! })
   const atEpochMs = new Promise<number>((resolve) => {
     lines.on('line', (line) => {
@@ -97,17 +107,30 @@ async function clientPorts(node: LabNode, lab: Lab): Promise<Set<number>> {
 function phase({ flows }: FlowReport, ended: ReadonlySet<number>, dead: ReadonlySet<number>): Phase {
   const watched = flows.filter(({ port }) => !ended.has(port) && !dead.has(port))
   const broken = watched.filter((flow) => flow.broken !== '')
-  return { flows: watched.length, broken: broken.length, longest_pause_ms: Math.max(...watched.map(({ pauseMs }) => pauseMs)), paused: watched.filter(({ pauseMs }) => pauseMs > 500).length, why: [...new Set(broken.map((flow) => flow.broken))] }
+  return {
+    flows: watched.length,
+    broken: broken.length,
+    longest_pause_ms: Math.max(...watched.map(({ pauseMs }) => pauseMs)),
+    paused: watched.filter(({ pauseMs }) => pauseMs > 500).length,
+    why: [...new Set(broken.map((flow) => flow.broken))],
+  }
 }
 
 async function drain(lab: Lab, name: string, on: boolean): Promise<void> {
   const document = routedDocument() as { bgp: { nodes?: object[] } }
   document.bgp.nodes = on ? [{ name, drain: true }] : []
-  await lab.cluster.apply(document, lab.cluster.serving().find((node) => node.name !== name)!, `drill: ${on ? 'drain' : 'return'} ${name}`)
+  await lab.cluster.apply(
+    document,
+    lab.cluster.serving().find((node) => node.name !== name)!,
+    `drill: ${on ? 'drain' : 'return'} ${name}`,
+  )
 }
 
 async function untilWays(lab: Lab, count: number): Promise<void> {
-  await waitFor(`${count} ways`, async () => ((await ways(lab)) === count ? true : `${await ways(lab)}`), { timeoutMs: 60_000, everyMs: 50 })
+  await waitFor(`${count} ways`, async () => ((await ways(lab)) === count ? true : `${await ways(lab)}`), {
+    timeoutMs: 60_000,
+    everyMs: 50,
+  })
 }
 
 async function one(lab: Lab, run: number): Promise<EcmpRun> {
@@ -136,7 +159,9 @@ async function one(lab: Lab, run: number): Promise<EcmpRun> {
     const withdrawnMs = (await Promise.race([route.atEpochMs, delay(20_000, Infinity)])) - downEpochMs
     const killed = await watched(ended)
 
-    const dead = new Set((await flows.report('look')).flows.flatMap(({ port, broken }) => (broken === '' ? [] : [port])))
+    const dead = new Set(
+      (await flows.report('look')).flows.flatMap(({ port, broken }) => (broken === '' ? [] : [port])),
+    )
     await node.host.reset()
     await node.linkUp()
     node.start()
@@ -163,22 +188,50 @@ async function one(lab: Lab, run: number): Promise<EcmpRun> {
     const crashWithdrawnMs = (await Promise.race([crashRoute.atEpochMs, delay(20_000, Infinity)])) - crashEpochMs
     const crashed = await watched(endedByCrash)
     const crash = { crashed_process: process, crash_withdrawn_ms: Math.round(crashWithdrawnMs), crashed } as const
-    return { ...crash, run, node: node.name, withdrawn_ms: Math.round(withdrawnMs), ended_with_node: ended.size, killed, returned, drained, undrained, members: [...members] }
+    return {
+      ...crash,
+      run,
+      node: node.name,
+      withdrawn_ms: Math.round(withdrawnMs),
+      ended_with_node: ended.size,
+      killed,
+      returned,
+      drained,
+      undrained,
+      members: [...members],
+    }
   } finally {
     flows.end()
   }
 }
 
-export async function ecmp({ lab, runs, log }: { readonly lab: Lab; readonly runs: number; readonly log: (line: string) => void }): Promise<Outcome> {
+export async function ecmp({
+  lab,
+  runs,
+  log,
+}: {
+  readonly lab: Lab
+  readonly runs: number
+  readonly log: (line: string) => void
+}): Promise<Outcome> {
   const results: EcmpRun[] = []
-  const words = ({ flows, broken, longest_pause_ms: pause, why }: Phase): string => `${broken} of ${flows} broken${why.length > 0 ? ` (${why.join(', ')})` : ''}, pause ${pause} ms`
+  const words = ({ flows, broken, longest_pause_ms: pause, why }: Phase): string =>
+    `${broken} of ${flows} broken${why.length > 0 ? ` (${why.join(', ')})` : ''}, pause ${pause} ms`
   for (let run = 1; run <= runs; run++) {
     const result = await one(lab, run).finally(() => repair(lab))
     results.push(result)
     const { node, killed, returned, drained, undrained } = result
-    log(`  run ${run}: ${node} without power: withdrawn after ${result.withdrawn_ms} ms, ${words(killed)}; back: ${words(returned)}; drained: ${words(drained)}; returned: ${words(undrained)}; ${result.crashed_process} killed: withdrawn after ${result.crash_withdrawn_ms} ms, ${words(result.crashed)}; members ${result.members.join(' ')}`)
+    log(
+      `  run ${run}: ${node} without power: withdrawn after ${result.withdrawn_ms} ms, ${words(killed)}; back: ${words(returned)}; drained: ${words(drained)}; returned: ${words(undrained)}; ${result.crashed_process} killed: withdrawn after ${result.crash_withdrawn_ms} ms, ${words(result.crashed)}; members ${result.members.join(' ')}`,
+    )
   }
-  const phases = results.flatMap(({ killed, returned, drained, undrained, crashed }) => [killed, returned, drained, undrained, crashed])
+  const phases = results.flatMap(({ killed, returned, drained, undrained, crashed }) => [
+    killed,
+    returned,
+    drained,
+    undrained,
+    crashed,
+  ])
   const slowest = Math.max(...results.flatMap((result) => [result.withdrawn_ms, result.crash_withdrawn_ms]))
   const broken = phases.reduce((sum, one) => sum + one.broken, 0)
   const pass = broken === 0 && slowest <= withdrawnWithinMs && results.every(({ members }) => members.length === 1)

@@ -94,8 +94,15 @@ const heal = async (node: DrillNode): Promise<void> => await node.host.heal()
 /** From the other members (or one of them: then the third is a bridge), both ways or one way; clients and backends still reach it. */
 export const partition: Fault<DrillNode> = {
   async begin(node, { system }, { from, direction = 'both', path }) {
-    const others = system.nodes().filter((other) => other !== node).map((other) => other.name)
-    await node.host.lose(from === undefined ? others : [from], { out: direction === 'in' ? 0 : 1, in: direction === 'out' ? 0 : 1 }, path)
+    const others = system
+      .nodes()
+      .filter((other) => other !== node)
+      .map((other) => other.name)
+    await node.host.lose(
+      from === undefined ? others : [from],
+      { out: direction === 'in' ? 0 : 1, in: direction === 'out' ? 0 : 1 },
+      path,
+    )
   },
   end: heal,
   heeds: ['from', 'direction', 'path'],
@@ -119,10 +126,14 @@ export const crash: Fault = {
 export const handOver: Fault = {
   async begin(node) {
     // A node that has just been mended may not have told yet that it is fit.
-    await waitFor('hand-over', async () => {
-      const answer = await node.api('POST', '/hand-over', {})
-      return answer.status < 300 ? true : `${answer.status} ${describe(answer.body)}`
-    }, { timeoutMs: 3000, everyMs: 100 })
+    await waitFor(
+      'hand-over',
+      async () => {
+        const answer = await node.api('POST', '/hand-over', {})
+        return answer.status < 300 ? true : `${answer.status} ${describe(answer.body)}`
+      },
+      { timeoutMs: 3000, everyMs: 100 },
+    )
   },
 }
 
@@ -146,7 +157,10 @@ const flap: Fault<DrillNode> = {
 /** A bad cable or switch port: members, clients and backends alike, unless one member is named. */
 const loss: Fault<DrillNode> = {
   async begin(node, { lab }, { from, percent = 10 }) {
-    const others = lab.hosts().filter((host) => host.name !== node.name).map((host) => host.name)
+    const others = lab
+      .hosts()
+      .filter((host) => host.name !== node.name)
+      .map((host) => host.name)
     await node.host.lose(from === undefined ? others : [from], { out: percent / 100, in: percent / 100 })
   },
   end: heal,
@@ -189,7 +203,12 @@ async function write(lab: Lab, signal: AbortSignal): Promise<void> {
   const nodes = lab.cluster.serving()
   for (let i = 0; !signal.aborted; i++) {
     // Refused or not answered: that is what the fault is about. The newest 1,000 tokens are kept.
-    void nodes[i % nodes.length]!.api('POST', '/nodes/tokens', { role: 'witness', ttlMinutes: 1 }, { timeoutMs: 2000 }).catch(() => undefined)
+    void nodes[i % nodes.length]!.api(
+      'POST',
+      '/nodes/tokens',
+      { role: 'witness', ttlMinutes: 1 },
+      { timeoutMs: 2000 },
+    ).catch(() => undefined)
     await delay(100)
   }
 }
@@ -236,13 +255,30 @@ const clock = (sign: 1 | -1): Fault => ({
 
 /** By the names that scenario files use (`scenario.ts`). */
 export const faults = {
-  'power-off': powerOff, kill, crash, freeze, stop, 'hand-over': handOver, partition, unplug, flap, loss,
-  'slow-disk': slowDisk, 'full-disk': fullDisk, 'clock-forward': clock(1), 'clock-back': clock(-1),
+  'power-off': powerOff,
+  kill,
+  crash,
+  freeze,
+  stop,
+  'hand-over': handOver,
+  partition,
+  unplug,
+  flap,
+  loss,
+  'slow-disk': slowDisk,
+  'full-disk': fullDisk,
+  'clock-forward': clock(1),
+  'clock-back': clock(-1),
   'stalled-disk': stalledDisk,
 } as const
 
 export type FaultKind = keyof typeof faults
 
 /** What a lab needs from its start on for some faults. */
-export const needsHardware: ReadonlySet<FaultKind> = new Set(['slow-disk', 'stalled-disk', 'clock-forward', 'clock-back'])
+export const needsHardware: ReadonlySet<FaultKind> = new Set([
+  'slow-disk',
+  'stalled-disk',
+  'clock-forward',
+  'clock-back',
+])
 export const needsOwnDisks: ReadonlySet<FaultKind> = new Set(['full-disk'])

@@ -62,8 +62,19 @@ export interface Measured {
 }
 
 export type RunResult =
-  | ({ readonly run: number; readonly ok: true; readonly phase_ms: number; /** Of a randomised drill. */ readonly what?: string } & Measured)
-  | { readonly run: number; readonly ok: false; readonly phase_ms: number; readonly what?: string; readonly error: string }
+  | ({
+      readonly run: number
+      readonly ok: true
+      readonly phase_ms: number
+      /** Of a randomised drill. */ readonly what?: string
+    } & Measured)
+  | {
+      readonly run: number
+      readonly ok: false
+      readonly phase_ms: number
+      readonly what?: string
+      readonly error: string
+    }
 
 type Dual = Pick<DualHolder, 'dualMs' | 'replies'>
 interface Host {
@@ -118,7 +129,12 @@ export function figuresOf(judge: Judged): Measured | undefined {
       arp_claims: trace.arp.length,
       neighbour_claims: trace.neighbour.length,
       probe_stall_ms: round(
-        Math.max(0, ...trace.stalls.filter((stall) => stall.atMs >= away.fromMs && stall.atMs <= away.toMs + stall.lateMs).map((stall) => stall.lateMs)),
+        Math.max(
+          0,
+          ...trace.stalls
+            .filter((stall) => stall.atMs >= away.fromMs && stall.atMs <= away.toMs + stall.lateMs)
+            .map((stall) => stall.lateMs),
+        ),
       ),
       healthy_again_ms: round(healthyMs),
     },

@@ -14,7 +14,7 @@ function send(socket: Socket, bytes: number): void {
   let sent = 0
   const timer = setInterval(() => {
     if (socket.writableNeedDrain || socket.destroyed) return
-    for (const end = Math.min(bytes, sent + burstBytes); sent < end; ) {
+    for (const end = Math.min(bytes, sent + burstBytes); sent < end;) {
       const at = sent % pattern.length
       const part = pattern.subarray(at, Math.min(pattern.length, at + end - sent))
       socket.write(part)

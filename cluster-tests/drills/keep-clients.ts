@@ -46,8 +46,23 @@ function makeCertificate(): { certificate: string; key: string } {
     const key = join(folder, 'key.pem')
     const chain = join(folder, 'chain.pem')
     const made = spawnSync('openssl', [
-      'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '30', '-subj', '/CN=drill.example',
-      '-addext', 'subjectAltName=DNS:drill.example', '-keyout', key, '-out', chain,
+      'req',
+      '-x509',
+      '-newkey',
+      'ec',
+      '-pkeyopt',
+      'ec_paramgen_curve:prime256v1',
+      '-nodes',
+      '-days',
+      '30',
+      '-subj',
+      '/CN=drill.example',
+      '-addext',
+      'subjectAltName=DNS:drill.example',
+      '-keyout',
+      key,
+      '-out',
+      chain,
     ])
     if (made.status !== 0) throw new Error(`openssl: ${made.stderr?.toString() ?? 'is not installed'}`)
     return { certificate: readFileSync(chain, 'utf8'), key: readFileSync(key, 'utf8') }
@@ -64,10 +79,21 @@ async function entriesOf(node: LabNode): Promise<number> {
 async function configure(lab: Lab, sessions: number): Promise<void> {
   const node = lab.node((await lab.waitHealthy(60_000)).holder)
   const put = await node.api('PUT', '/certificates/drill', makeCertificate())
-  if (put.status !== 200 && put.status !== 201) throw new Error(`the certificate was refused: ${put.status} ${JSON.stringify(put.body)}`)
+  if (put.status !== 200 && put.status !== 201)
+    throw new Error(`the certificate was refused: ${put.status} ${JSON.stringify(put.body)}`)
   const document = seedDocument(lab) as { pools: object[]; listeners: object[] }
-  document.pools = document.pools.map((pool) => ({ ...pool, persistence: { type: 'header', header: 'X-Session', ttl: '30m', maxEntries: Math.max(1000, sessions * 3) } }))
-  document.listeners.push({ name: 'https', vip: 'front', port: tlsPort, protocol: 'https', tls: { certificates: ['drill'] }, pool: 'web' })
+  document.pools = document.pools.map((pool) => ({
+    ...pool,
+    persistence: { type: 'header', header: 'X-Session', ttl: '30m', maxEntries: Math.max(1000, sessions * 3) },
+  }))
+  document.listeners.push({
+    name: 'https',
+    vip: 'front',
+    port: tlsPort,
+    protocol: 'https',
+    tls: { certificates: ['drill'] },
+    pool: 'web',
+  })
   await lab.cluster.apply(document, node, 'drill: sessions and TLS')
   await lab.waitHealthy(60_000)
 }
@@ -78,10 +104,21 @@ class KeptClients {
 
   constructor(lab: Lab, sessions: number) {
     const program = fileURLToPath(new URL('kept-clients.ts', import.meta.url))
-    this.#child = lab.host('client').spawn(
-      [process.execPath, '--disable-warning=ExperimentalWarning', program, lab.plan.vip, String(ports.listener), String(tlsPort), String(sessions), String(tlsClients)],
-      { stdio: ['pipe', 'pipe', 'inherit'] },
-    )
+    this.#child = lab
+      .host('client')
+      .spawn(
+        [
+          process.execPath,
+          '--disable-warning=ExperimentalWarning',
+          program,
+          lab.plan.vip,
+          String(ports.listener),
+          String(tlsPort),
+          String(sessions),
+          String(tlsClients),
+        ],
+        { stdio: ['pipe', 'pipe', 'inherit'] },
+      )
     this.#lines = createInterface({ input: this.#child.stdout! })[Symbol.asyncIterator]()
   }
 
@@ -104,21 +141,36 @@ async function one(lab: Lab, run: number, sessions: number): Promise<KeepRun> {
   const clients = new KeptClients(lab, sessions)
   try {
     const first = await clients.round()
-    if (first.failed + first.tlsFailed > 0) throw new Error(`before the fault ${first.failed} requests and ${first.tlsFailed} TLS clients failed`)
+    if (first.failed + first.tlsFailed > 0)
+      throw new Error(`before the fault ${first.failed} requests and ${first.tlsFailed} TLS clients failed`)
     // Entries are batched for some milliseconds; a table that never fills is the result, not a reason to wait for ever.
-    await waitFor('the entries on the standby', async () => {
-      const entries = await entriesOf(standby)
-      return entries >= Math.max(before, sessions) ? true : `${entries} entries`
-    }, { timeoutMs: 10_000, everyMs: 100 }).catch(() => undefined)
+    await waitFor(
+      'the entries on the standby',
+      async () => {
+        const entries = await entriesOf(standby)
+        return entries >= Math.max(before, sessions) ? true : `${entries} entries`
+      },
+      { timeoutMs: 10_000, everyMs: 100 },
+    ).catch(() => undefined)
     holder.kill9Tree()
-    await waitFor('another holder', async () => {
-      const view = await standby.get<{ vips: { holder: string }[] }>('/status')
-      return view.vips.every((vip) => vip.holder === standby.name) ? true : 'not yet'
-    }, { timeoutMs: 10_000, everyMs: 20 })
+    await waitFor(
+      'another holder',
+      async () => {
+        const view = await standby.get<{ vips: { holder: string }[] }>('/status')
+        return view.vips.every((vip) => vip.holder === standby.name) ? true : 'not yet'
+      },
+      { timeoutMs: 10_000, everyMs: 20 },
+    )
     const after = await clients.round()
     return {
-      run, killed: holder.name, holder_after: standby.name, entries_on_new_holder: await entriesOf(standby), first, after,
-      same_share: after.same / sessions, resumed_share: after.resumed / tlsClients,
+      run,
+      killed: holder.name,
+      holder_after: standby.name,
+      entries_on_new_holder: await entriesOf(standby),
+      first,
+      after,
+      same_share: after.same / sessions,
+      resumed_share: after.resumed / tlsClients,
     }
   } finally {
     clients.end()
@@ -132,7 +184,9 @@ export async function keepClients({ lab, runs, sessions, log }: KeepClientsOptio
     const result = await one(lab, run, sessions)
     results.push(result)
     const { after } = result
-    log(`  run ${run}: ${result.killed} killed; ${after.same} of ${sessions} sessions on their member (${(result.same_share * 100).toFixed(2)} %), ${after.failed} failed; ${after.resumed} of ${tlsClients} TLS clients resumed, ${after.tlsFailed} failed`)
+    log(
+      `  run ${run}: ${result.killed} killed; ${after.same} of ${sessions} sessions on their member (${(result.same_share * 100).toFixed(2)} %), ${after.failed} failed; ${after.resumed} of ${tlsClients} TLS clients resumed, ${after.tlsFailed} failed`,
+    )
     await repair(lab)
   }
   const same = Math.min(...results.map((result) => result.same_share))

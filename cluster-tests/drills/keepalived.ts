@@ -66,11 +66,19 @@ class KeepalivedNode implements DrillNode {
 
   configure(priority: number, advertSeconds: number): void {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 })
-    writeFileSync(this.#file('keepalived.conf'), keepalivedConfiguration(this.#lab.plan.vip, priority, advertSeconds), { mode: 0o600 })
+    writeFileSync(this.#file('keepalived.conf'), keepalivedConfiguration(this.#lab.plan.vip, priority, advertSeconds), {
+      mode: 0o600,
+    })
     const { pools } = seedDocument(this.#lab)
     // On its own address, too: there it can be asked whether it serves before it has the VIP.
-    const listeners = [this.#lab.plan.vip, this.host.address]
-      .map((address, i) => ({ name: `http${i}`, address, port: ports.listener, protocol: 'http', pool: 'web', via: true }))
+    const listeners = [this.#lab.plan.vip, this.host.address].map((address, i) => ({
+      name: `http${i}`,
+      address,
+      port: ports.listener,
+      protocol: 'http',
+      pool: 'web',
+      via: true,
+    }))
     // JSON is YAML, too.
     writeFileSync(this.#file('proxy.yaml'), JSON.stringify({ haechi: 1, pools, listeners }))
   }
@@ -84,8 +92,23 @@ class KeepalivedNode implements DrillNode {
     if (this.#process('keepalived') === undefined) {
       // What kill -9 left behind: keepalived takes its dead child for a running one as long as nobody has reaped that.
       for (const name of ['pid', 'vrrp.pid']) rmSync(this.#file(name), { force: true })
-      const files = ['--use-file', this.#file('keepalived.conf'), '--pid', this.#file('pid'), '--vrrp_pid', this.#file('vrrp.pid')]
-      this.#spawn('keepalived', ['keepalived', '--dont-fork', '--vrrp', '--log-console', '--log-detail', '--no-syslog', ...files])
+      const files = [
+        '--use-file',
+        this.#file('keepalived.conf'),
+        '--pid',
+        this.#file('pid'),
+        '--vrrp_pid',
+        this.#file('vrrp.pid'),
+      ]
+      this.#spawn('keepalived', [
+        'keepalived',
+        '--dont-fork',
+        '--vrrp',
+        '--log-console',
+        '--log-detail',
+        '--no-syslog',
+        ...files,
+      ])
     }
   }
 
@@ -93,7 +116,10 @@ class KeepalivedNode implements DrillNode {
     const record = this.#process('keepalived')
     if (record === undefined) return
     signal(record.pid, 'SIGTERM')
-    await waitFor(`end of keepalived on ${this.name}`, () => (isAlive(record) ? 'still running' : true), { timeoutMs: 20_000, everyMs: 5 })
+    await waitFor(`end of keepalived on ${this.name}`, () => (isAlive(record) ? 'still running' : true), {
+      timeoutMs: 20_000,
+      everyMs: 5,
+    })
   }
 
   /**
@@ -126,7 +152,8 @@ class KeepalivedNode implements DrillNode {
   /** What does not run or serve yet, or undefined. */
   async missing(): Promise<string | undefined> {
     const service = (['keepalived', 'proxy'] as const).find((name) => this.#process(name) === undefined)
-    if (service !== undefined) return `${service} does not run on ${this.name}, see ${this.#lab.logFile(`${service}-${this.name}`)}`
+    if (service !== undefined)
+      return `${service} does not run on ${this.name}, see ${this.#lab.logFile(`${service}-${this.name}`)}`
     return (await answers(this.#lab, this.host.address)) ? undefined : `the proxy on ${this.name} does not serve`
   }
 
@@ -156,7 +183,10 @@ export class KeepalivedPair implements DrillSystem<DrillNode> {
 
   constructor(lab: Lab) {
     this.#lab = lab
-    this.#nodes = lab.hosts().filter((host) => host.plan.kind === 'node').map((host) => new KeepalivedNode(lab, host))
+    this.#nodes = lab
+      .hosts()
+      .filter((host) => host.plan.kind === 'node')
+      .map((host) => new KeepalivedNode(lab, host))
   }
 
   /** Starts it on both hosts, with kernels as after a boot. Nothing else may answer for the VIP. */
@@ -186,18 +216,23 @@ export class KeepalivedPair implements DrillSystem<DrillNode> {
 
   /** Healthy: everything runs and serves, the preferred node alone has the address, and the client finds it there. */
   async waitHealthy(timeoutMs = 30_000): Promise<{ readonly holder: string; readonly term: number }> {
-    return await waitFor('a healthy pair with keepalived', async () => {
-      for (const node of this.#nodes) {
-        const missing = await node.missing()
-        if (missing !== undefined) return missing
-      }
-      const holders: string[] = []
-      for (const node of this.#nodes) if (await node.holdsVip()) holders.push(node.name)
-      const [holder] = holders
-      if (holder === undefined || holders.length > 1 || holder !== this.#nodes[0]?.name) return `held by ${holders.join(' and ') || 'nobody'}`
-      if (!(await answers(this.#lab, this.#lab.plan.vip))) return 'the client gets no answer from the VIP'
-      // VRRP counts no terms.
-      return { holder, term: 0 }
-    }, { timeoutMs, everyMs: 100 })
+    return await waitFor(
+      'a healthy pair with keepalived',
+      async () => {
+        for (const node of this.#nodes) {
+          const missing = await node.missing()
+          if (missing !== undefined) return missing
+        }
+        const holders: string[] = []
+        for (const node of this.#nodes) if (await node.holdsVip()) holders.push(node.name)
+        const [holder] = holders
+        if (holder === undefined || holders.length > 1 || holder !== this.#nodes[0]?.name)
+          return `held by ${holders.join(' and ') || 'nobody'}`
+        if (!(await answers(this.#lab, this.#lab.plan.vip))) return 'the client gets no answer from the VIP'
+        // VRRP counts no terms.
+        return { holder, term: 0 }
+      },
+      { timeoutMs, everyMs: 100 },
+    )
   }
 }

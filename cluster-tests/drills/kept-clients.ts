@@ -31,7 +31,11 @@ const tickets: (Buffer | undefined)[] = []
 let first = true
 
 /** A kept connection that asks for one session after the other. */
-async function line(next: () => number | undefined, count: (session: number, member: string) => void, failed: () => void): Promise<void> {
+async function line(
+  next: () => number | undefined,
+  count: (session: number, member: string) => void,
+  failed: () => void,
+): Promise<void> {
   let socket: Socket | undefined
   for (let session = next(); session !== undefined; session = next()) {
     try {
@@ -83,7 +87,13 @@ function ask(socket: Socket, session: number): Promise<string> {
 function overTls(client: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const ticket = tickets[client]
-    const socket = connectTls({ host: vip, port: Number(httpsPort), servername: 'drill.example', rejectUnauthorized: false, ...(ticket === undefined ? {} : { session: ticket }) })
+    const socket = connectTls({
+      host: vip,
+      port: Number(httpsPort),
+      servername: 'drill.example',
+      rejectUnauthorized: false,
+      ...(ticket === undefined ? {} : { session: ticket }),
+    })
     let reused = false
     socket.setTimeout(limitMs, () => socket.destroy(new Error('timeout')))
     // In TLS 1.3 tickets come after the handshake, before or with the answer.
@@ -95,7 +105,9 @@ function overTls(client: number): Promise<boolean> {
     let text = ''
     socket.on('data', (data: Buffer) => (text += data.toString('latin1')))
     socket.once('error', reject)
-    socket.once('close', () => (text.startsWith('HTTP/1.1 200') ? resolve(reused) : reject(new Error(text.slice(0, 12)))))
+    socket.once('close', () =>
+      text.startsWith('HTTP/1.1 200') ? resolve(reused) : reject(new Error(text.slice(0, 12))),
+    )
   })
 }
 
@@ -105,19 +117,25 @@ async function round(): Promise<Round> {
   let answered = 0
   let failed = 0
   let same = 0
-  await Promise.all(Array.from({ length: lines }, () => line(
-    () => (at < sessions ? at++ : undefined),
-    (session, member) => {
-      answered += 1
-      if (first) served[session] = member
-      else if (served[session] === member) same += 1
-    },
-    () => (failed += 1),
-  )))
+  await Promise.all(
+    Array.from({ length: lines }, () =>
+      line(
+        () => (at < sessions ? at++ : undefined),
+        (session, member) => {
+          answered += 1
+          if (first) served[session] = member
+          else if (served[session] === member) same += 1
+        },
+        () => (failed += 1),
+      ),
+    ),
+  )
   let resumed = 0
   let tlsFailed = 0
   for (let from = 0; from < tlsClients; from += lines) {
-    const results = await Promise.allSettled(Array.from({ length: Math.min(lines, tlsClients - from) }, (_, i) => overTls(from + i)))
+    const results = await Promise.allSettled(
+      Array.from({ length: Math.min(lines, tlsClients - from) }, (_, i) => overTls(from + i)),
+    )
     for (const result of results) {
       if (result.status === 'rejected') tlsFailed += 1
       else if (result.value) resumed += 1

@@ -61,7 +61,7 @@ async function download(): Promise<Pick<KeptFlows, 'received' | 'intact' | 'long
       const now = performance.now()
       gapMs = Math.max(gapMs, now - lastMs)
       lastMs = now
-      for (let at = 0; at < data.length; ) {
+      for (let at = 0; at < data.length;) {
         const from = received % pattern.length
         const length = Math.min(data.length - at, pattern.length - from)
         intact &&= data.compare(pattern, from, from + length, at, at + length) === 0

@@ -24,7 +24,16 @@ import { keepFlows } from './keep-flows.ts'
 import { readReport, reportPage, type PageReport } from './page.ts'
 import { seededRandom } from './random.ts'
 import { dividedDocument, prepareForAll, randomDrills, type RandomOptions } from './randomised.ts'
-import { drillReport, machine, neverTwoHolders, passes, runInWords, table, versions, type DrillReport } from './report.ts'
+import {
+  drillReport,
+  machine,
+  neverTwoHolders,
+  passes,
+  runInWords,
+  table,
+  versions,
+  type DrillReport,
+} from './report.ts'
 import type { RunResult } from './figures.ts'
 import { clusterInWords, repair, runDrill } from './run.ts'
 import { scenarioDrill } from './scenario-drill.ts'
@@ -33,8 +42,11 @@ import { pairDrill } from './pair.ts'
 import { vipGroups } from './vip-groups.ts'
 
 const scenarios = new URL('scenarios/', import.meta.url)
-const scenarioNames = readdirSync(scenarios).map((file) => basename(file, '.yaml')).toSorted()
-const scenarioFile = (name: string): string => relative(process.cwd(), fileURLToPath(new URL(`${name}.yaml`, scenarios)))
+const scenarioNames = readdirSync(scenarios)
+  .map((file) => basename(file, '.yaml'))
+  .toSorted()
+const scenarioFile = (name: string): string =>
+  relative(process.cwd(), fileURLToPath(new URL(`${name}.yaml`, scenarios)))
 
 const usage = `Usage: npm run drill -- NAME [options]
 ${drills.map((drill) => `  ${drill.name.padEnd(17)} ${drill.what}`).join('\n')}
@@ -68,7 +80,15 @@ Options:
 `
 
 /** Drills that have reports of their own, and no page. */
-const ownReports: readonly string[] = ['apply-under-kill', 'apply-latency', 'keep-clients', 'vip-groups', 'ecmp', 'keep-flows', 'pair']
+const ownReports: readonly string[] = [
+  'apply-under-kill',
+  'apply-latency',
+  'keep-clients',
+  'vip-groups',
+  'ecmp',
+  'keep-flows',
+  'pair',
+]
 
 const log = (line: string): void => void process.stderr.write(`${line}\n`)
 
@@ -76,7 +96,11 @@ const log = (line: string): void => void process.stderr.write(`${line}\n`)
 const maxPhaseMs = 1000
 
 async function runAll(
-  lab: Lab, wanted: readonly Drill[], runs: number, seed: number, { ipv6 = false, sessions = false } = {},
+  lab: Lab,
+  wanted: readonly Drill[],
+  runs: number,
+  seed: number,
+  { ipv6 = false, sessions = false } = {},
 ): Promise<DrillReport[]> {
   const system = {
     node: (name: string) => lab.node(name),
@@ -99,7 +123,12 @@ async function runAll(
       // The runs left would only repeat the same message for minutes.
       if (failedInARow === 3) {
         for (let left = run + 1; left <= runs; left++) {
-          results.push({ run: left, ok: false, phase_ms: 0, error: 'not run: three runs in a row could not be measured' })
+          results.push({
+            run: left,
+            ok: false,
+            phase_ms: 0,
+            error: 'not run: three runs in a row could not be measured',
+          })
         }
         break
       }
@@ -142,7 +171,12 @@ async function play(lab: Lab, scenario: Scenario, runs: number, seed: number, ip
     const sessions = scenario.load?.sessions ?? false
     const reports = await runAll(lab, [scenarioDrill(scenario)], runs, seed, { ipv6, sessions })
     const load = await clients?.stop()
-    const checks = judgeScenario(scenario.checks, reports[0]!, load && scenario.load!.clients - load.served, load?.failed)
+    const checks = judgeScenario(
+      scenario.checks,
+      reports[0]!,
+      load && scenario.load!.clients - load.served,
+      load?.failed,
+    )
     const pass = reports[0]!.measured === runs && checks.every((check) => check.ok)
     const report = { pass, scenario, load, checks, drills: reports }
     return { text: `${table(reports)}\n\n${verdictsInWords(checks)}`, report }
@@ -168,14 +202,20 @@ async function drillOn(lab: Lab, settings: Settings): Promise<boolean> {
   }
   const common = { at: new Date().toISOString(), seed, replay, machine: machine(), versions: versions() }
   if (ownReports.includes(name)) {
-    const result = name === 'ecmp' ? await ecmp({ lab, runs, log })
-      : name === 'apply-latency'
-      ? await applyLatency({ lab, runs, log })
-      : name === 'vip-groups' ? await vipGroups({ lab, runs, random: seededRandom(seed), log })
-      : name === 'pair' ? await pairDrill({ lab, runs, random: seededRandom(seed), log })
-      : name === 'keep-flows' ? await keepFlows({ lab, runs, log })
-      : name === 'keep-clients' ? await keepClients({ lab, runs, sessions: settings.sessions, log })
-      : await applyUnderKill({ lab, runs, random: seededRandom(seed), log })
+    const result =
+      name === 'ecmp'
+        ? await ecmp({ lab, runs, log })
+        : name === 'apply-latency'
+          ? await applyLatency({ lab, runs, log })
+          : name === 'vip-groups'
+            ? await vipGroups({ lab, runs, random: seededRandom(seed), log })
+            : name === 'pair'
+              ? await pairDrill({ lab, runs, random: seededRandom(seed), log })
+              : name === 'keep-flows'
+                ? await keepFlows({ lab, runs, log })
+                : name === 'keep-clients'
+                  ? await keepClients({ lab, runs, sessions: settings.sessions, log })
+                  : await applyUnderKill({ lab, runs, random: seededRandom(seed), log })
     process.stdout.write(`${result.text}\n`)
     write({ kind: `haechi-${name}`, ...common, pass: result.pass, ...result.report })
     return result.pass
@@ -186,13 +226,39 @@ async function drillOn(lab: Lab, settings: Settings): Promise<boolean> {
     return finish({ kind: 'haechi-drills', ...common, ...report })
   }
   if (name === 'compare') {
-    const systems = await compare({ lab, runs, random: seededRandom(seed), only: settings.only, adverts: settings.adverts, log })
+    const systems = await compare({
+      lab,
+      runs,
+      random: seededRandom(seed),
+      only: settings.only,
+      adverts: settings.adverts,
+      log,
+    })
     process.stdout.write(`${compareTable(systems)}\n`)
-    return finish({ kind: 'haechi-compare', ...common, keepalived: await keepalivedVersion(), pass: comparePasses(systems), systems })
+    return finish({
+      kind: 'haechi-compare',
+      ...common,
+      keepalived: await keepalivedVersion(),
+      pass: comparePasses(systems),
+      systems,
+    })
   }
   if (name === 'random') {
-    const reports = await randomDrills({ ...settings.random, lab, seed, log, save: (drills) => write({ kind: 'haechi-drills', ...common, pass: passes(drills), drills }) })
-    const [all, lost] = [drillReport('all kinds', '', reports.flatMap(({ details }) => details)), reports.reduce((sum, { runs, measured }) => sum + runs - measured, 0)]
+    const reports = await randomDrills({
+      ...settings.random,
+      lab,
+      seed,
+      log,
+      save: (drills) => write({ kind: 'haechi-drills', ...common, pass: passes(drills), drills }),
+    })
+    const [all, lost] = [
+      drillReport(
+        'all kinds',
+        '',
+        reports.flatMap(({ details }) => details),
+      ),
+      reports.reduce((sum, { runs, measured }) => sum + runs - measured, 0),
+    ]
     process.stdout.write(`${table([...reports, all])}\n${lost === 0 ? '' : `${lost} could not be measured\n`}`)
     return finish({ kind: 'haechi-drills', ...common, pass: reports.every(neverTwoHolders), drills: reports })
   }
@@ -226,7 +292,15 @@ async function main(): Promise<number> {
   })
   const [name] = positionals
   const file = positionals[1] ?? (name !== undefined && scenarioNames.includes(name) ? scenarioFile(name) : undefined)
-  const names = ['all', 'run', 'random', ...scenarioNames, 'compare', ...ownReports, ...drills.map((drill) => drill.name)]
+  const names = [
+    'all',
+    'run',
+    'random',
+    ...scenarioNames,
+    'compare',
+    ...ownReports,
+    ...drills.map((drill) => drill.name),
+  ]
   const defaultRuns: Readonly<Record<string, number>> = { 'apply-latency': 30, compare: 5, 'keep-clients': 3, ecmp: 5 }
   const runs = Number(values.runs ?? defaultRuns[name ?? ''] ?? 20)
   const sessions = Number(values.sessions)
@@ -234,9 +308,21 @@ async function main(): Promise<number> {
   const seed = values.seed === undefined ? randomInt(2 ** 31) : Number(values.seed)
   const only = values.only === '' ? [] : values.only.split(',')
   const adverts = advertSeconds.filter((seconds) => values.advert === undefined || Number(values.advert) === seconds)
-  const usable = adverts.length > 0 && only.every((fault) => comparable.some((drill) => drill.name === fault)) && name !== undefined && names.includes(name) && positionals.length === (name === 'run' ? 2 : 1) &&
-    Number.isInteger(sessions) && sessions > 0 && Number.isInteger(runs) && runs > 0 && runs <= 10_000 && Number.isInteger(seed) &&
-    Number.isInteger(count) && count > 0 && minutes > 0
+  const usable =
+    adverts.length > 0 &&
+    only.every((fault) => comparable.some((drill) => drill.name === fault)) &&
+    name !== undefined &&
+    names.includes(name) &&
+    positionals.length === (name === 'run' ? 2 : 1) &&
+    Number.isInteger(sessions) &&
+    sessions > 0 &&
+    Number.isInteger(runs) &&
+    runs > 0 &&
+    runs <= 10_000 &&
+    Number.isInteger(seed) &&
+    Number.isInteger(count) &&
+    count > 0 &&
+    minutes > 0
   if (values.help || !usable) {
     process.stderr.write(usage)
     return values.help ? 0 : 2
@@ -251,7 +337,10 @@ async function main(): Promise<number> {
   }
   // Read before anything runs: a wrong name must not cost a drill. Its content may be replaced by --json.
   const before = values.before === undefined ? undefined : readReport(readFileSync(values.before, 'utf8'))
-  const appended = values.append !== undefined && existsSync(values.append) ? readReport(readFileSync(values.append, 'utf8')) : undefined
+  const appended =
+    values.append !== undefined && existsSync(values.append)
+      ? readReport(readFileSync(values.append, 'utf8'))
+      : undefined
   let scenario: Scenario | undefined
   if (file !== undefined) {
     const read = readScenario(readFileSync(file, 'utf8'))
@@ -268,7 +357,11 @@ async function main(): Promise<number> {
   log(`seed ${seed}`)
   const existed = labExists(openLab({ name: values.name }))
   const keep = values.keep || existed
-  const lab = await createLab({ name: values.name, ...(name === 'ecmp' ? { kind: 'routed' as const } : name === 'pair' ? { kind: 'unwitnessed' as const } : {}), log })
+  const lab = await createLab({
+    name: values.name,
+    ...(name === 'ecmp' ? { kind: 'routed' as const } : name === 'pair' ? { kind: 'unwitnessed' as const } : {}),
+    log,
+  })
   const mend = async (): Promise<void> => {
     endWriting()
     if (!keep) return await lab.destroy()
@@ -292,8 +385,11 @@ async function main(): Promise<number> {
     if (kinds.some((kind) => needsHardware.has(kind))) await makeHardware(lab)
     if (scenario?.faults.some(({ words }) => words.path !== undefined)) await connectManagement(lab)
     if (name === 'random') await prepareForAll(lab)
-    const document = values.groups ? dividedDocument(lab)
-      : scenario?.load?.sessions === true ? sessionDocument(lab) : undefined
+    const document = values.groups
+      ? dividedDocument(lab)
+      : scenario?.load?.sessions === true
+        ? sessionDocument(lab)
+        : undefined
     await (name === 'ecmp' ? startRouted(lab) : lab.startCluster({ document }))
     return (await drillOn(lab, {
       name,
@@ -308,8 +404,16 @@ async function main(): Promise<number> {
       only,
       adverts,
       scenario,
-      random: { count, minutes, document, earlier: appended?.kind === 'haechi-drills' ? appended.drills : [], ended: () => ended },
-    })) ? 0 : 1
+      random: {
+        count,
+        minutes,
+        document,
+        earlier: appended?.kind === 'haechi-drills' ? appended.drills : [],
+        ended: () => ended,
+      },
+    }))
+      ? 0
+      : 1
   } finally {
     process.off('SIGINT', interrupted)
     process.off('SIGTERM', interrupted)

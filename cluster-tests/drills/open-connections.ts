@@ -25,21 +25,25 @@ export interface OpenConnections {
 export function openConnections(lab: Lab, count: number, busy: number): Promise<OpenConnections> {
   const program = fileURLToPath(new URL('open-connections-client.ts', import.meta.url))
   const argv = [process.execPath, program, ...[port, count, busy].map(String), lab.plan.vip, lab.plan.vip6]
-  return waitFor('the connections', async () => {
-    const child = lab.host('client').spawn(argv, { stdio: ['pipe', 'pipe', 'inherit'] })
-    const input = child.stdin!.on('error', () => undefined)
-    const lines = createInterface({ input: child.stdout! })[Symbol.asyncIterator]()
-    const first = String((await lines.next()).value)
-    if (first !== 'ready') {
-      input.end()
-      return first
-    }
-    const broken = async (): Promise<string[]> => {
-      input.write('\n')
-      return (JSON.parse(String((await lines.next()).value)) as string[]).filter((failure) => failure !== '')
-    }
-    return { broken, close: () => void input.end() }
-  }, { timeoutMs: 30_000, everyMs: 200 })
+  return waitFor(
+    'the connections',
+    async () => {
+      const child = lab.host('client').spawn(argv, { stdio: ['pipe', 'pipe', 'inherit'] })
+      const input = child.stdin!.on('error', () => undefined)
+      const lines = createInterface({ input: child.stdout! })[Symbol.asyncIterator]()
+      const first = String((await lines.next()).value)
+      if (first !== 'ready') {
+        input.end()
+        return first
+      }
+      const broken = async (): Promise<string[]> => {
+        input.write('\n')
+        return (JSON.parse(String((await lines.next()).value)) as string[]).filter((failure) => failure !== '')
+      }
+      return { broken, close: () => void input.end() }
+    },
+    { timeoutMs: 30_000, everyMs: 200 },
+  )
 }
 
 /** The drill with `count` open connections to each VIP, half of them idle. A run fails when one of them breaks. */

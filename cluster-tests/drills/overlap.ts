@@ -20,7 +20,8 @@ function pieces<T>(samples: readonly T[], at: (sample: T) => number, who: (sampl
   const runs: T[][] = []
   for (const sample of samples.toSorted((a, b) => at(a) - at(b))) {
     const before = runs.at(-1)?.at(-1)
-    if (before !== undefined && who(before) === who(sample) && at(sample) - at(before) < silenceMs) runs.at(-1)!.push(sample)
+    if (before !== undefined && who(before) === who(sample) && at(sample) - at(before) < silenceMs)
+      runs.at(-1)!.push(sample)
     else runs.push([sample])
   }
   const found: T[][] = []
@@ -40,7 +41,11 @@ function pieces<T>(samples: readonly T[], at: (sample: T) => number, who: (sampl
  * answer after a silence may count for longer than it lasted.
  */
 export function overlapOfClaims(arp: readonly ClaimSample[]): Pick<DualHolder, 'dualMs' | 'replies'> {
-  const found = pieces(arp, (sample) => sample.atMs, (sample) => sample.mac).map(dualHolder)
+  const found = pieces(
+    arp,
+    (sample) => sample.atMs,
+    (sample) => sample.mac,
+  ).map(dualHolder)
   return {
     dualMs: Math.max(0, ...found.map(({ dualMs }) => dualMs)),
     replies: found.reduce((sum, { replies }) => sum + replies, 0),
@@ -50,7 +55,11 @@ export function overlapOfClaims(arp: readonly ClaimSample[]): Pick<DualHolder, '
 /** As `dualHttpAnswers`, likewise: HTTP answers of a node that had been replaced. */
 export function overlapOfAnswers(http: readonly HttpSample[]): number {
   const answered = http.filter((sample) => sample.ok && sample.node !== '')
-  return pieces(answered, (sample) => sample.sentMs, (sample) => sample.node).reduce((sum, piece) => sum + dualHttpAnswers(piece), 0)
+  return pieces(
+    answered,
+    (sample) => sample.sentMs,
+    (sample) => sample.node,
+  ).reduce((sum, piece) => sum + dualHttpAnswers(piece), 0)
 }
 
 /** Who answered from when to when, for people: `02:… 12 to 85 ms (15)`. The last `limit` changes. */
@@ -61,5 +70,11 @@ export function tenuresInWords(arp: readonly ClaimSample[], zeroMs: number, limi
     if (last?.mac !== mac) runs.push({ mac, fromMs: atMs, toMs: atMs, count: 1 })
     else Object.assign(last, { toMs: atMs, count: last.count + 1 })
   }
-  return runs.slice(-limit).map(({ mac, fromMs, toMs, count }) => `${mac} ${(fromMs - zeroMs).toFixed(1)} to ${(toMs - zeroMs).toFixed(1)} ms (${count})`).join(', ')
+  return runs
+    .slice(-limit)
+    .map(
+      ({ mac, fromMs, toMs, count }) =>
+        `${mac} ${(fromMs - zeroMs).toFixed(1)} to ${(toMs - zeroMs).toFixed(1)} ms (${count})`,
+    )
+    .join(', ')
 }

@@ -9,12 +9,30 @@ const measured = (run: number, blackoutMs: number, dualMs = 0): RunResult => ({
   ok: true,
   phase_ms: 1,
   figures: {
-    blackout_ms: blackoutMs, dual_holder_ms: dualMs, dual_holder_replies: dualMs, dual_http_answers: 0, failed_requests: 7, terms_passed: 1,
+    blackout_ms: blackoutMs,
+    dual_holder_ms: dualMs,
+    dual_holder_replies: dualMs,
+    dual_http_answers: 0,
+    failed_requests: 7,
+    terms_passed: 1,
   },
   details: {
-    holder_before: 'node1', holder_after: 'node2', holder_changes: 1, dual_holder_open: false, inject_ms: 0, old_holder_silent_ms: 100,
-    new_holder_claims_ms: 200, blackout_open: false, blackout_from_ms: 0, steady_gap_ms: 0, served_again_ms: blackoutMs + 10, requests: 4, arp_claims: 5, neighbour_claims: 5,
-    probe_stall_ms: 0, healthy_again_ms: 6,
+    holder_before: 'node1',
+    holder_after: 'node2',
+    holder_changes: 1,
+    dual_holder_open: false,
+    inject_ms: 0,
+    old_holder_silent_ms: 100,
+    new_holder_claims_ms: 200,
+    blackout_open: false,
+    blackout_from_ms: 0,
+    steady_gap_ms: 0,
+    served_again_ms: blackoutMs + 10,
+    requests: 4,
+    arp_claims: 5,
+    neighbour_claims: 5,
+    probe_stall_ms: 0,
+    healthy_again_ms: 6,
   },
 })
 const report = (...runs: RunResult[]): PageReport => ({
@@ -36,7 +54,9 @@ test('the page needs nothing from elsewhere and runs nothing', (t) => {
 })
 
 test('every run has its line: figures and bars, or why there are none', (t) => {
-  const page = reportPage(report(measured(1, 250), measured(2, 300, 40), { run: 3, ok: false, phase_ms: 1, error: 'no <answer>' }))
+  const page = reportPage(
+    report(measured(1, 250), measured(2, 300, 40), { run: 3, ok: false, phase_ms: 1, error: 'no <answer>' }),
+  )
   t.true(page.includes('blackout 250 ms'))
   t.true(page.includes('two holders for 40.0 ms'))
   t.is(page.match(/class="dual" x/g)?.length, 2)

@@ -13,14 +13,19 @@ export type PageReport = Omit<Report, 'kind' | 'drills'> & {
   /** Of a scenario. */
   readonly checks?: readonly Verdict[]
 } & (
-  | { readonly kind: 'haechi-drills'; readonly drills: readonly DrillReport[] }
-  | { readonly kind: 'haechi-compare'; readonly keepalived: string | undefined; readonly systems: readonly Compared[] }
-)
+    | { readonly kind: 'haechi-drills'; readonly drills: readonly DrillReport[] }
+    | {
+        readonly kind: 'haechi-compare'
+        readonly keepalived: string | undefined
+        readonly systems: readonly Compared[]
+      }
+  )
 
 /** Reads what `--json` wrote. @throws Error when the text is something else. */
 export function readReport(text: string): PageReport {
   const report = JSON.parse(text) as Partial<PageReport> | null
-  if (report?.kind !== 'haechi-drills' && report?.kind !== 'haechi-compare') throw new Error('this is no report of drills (written with --json)')
+  if (report?.kind !== 'haechi-drills' && report?.kind !== 'haechi-compare')
+    throw new Error('this is no report of drills (written with --json)')
   return report as PageReport
 }
 
@@ -32,9 +37,13 @@ export function reportPage(report: PageReport, before?: PageReport): string {
   const systems = systemsOf(report)
   const several = systems.length > 1
   const earlier = new Map(
-    (before === undefined ? [] : systemsOf(before)).flatMap(({ system, drills }) => drills.map((drill) => [`${system} ${drill.drill}`, drill])),
+    (before === undefined ? [] : systemsOf(before)).flatMap(({ system, drills }) =>
+      drills.map((drill) => [`${system} ${drill.drill}`, drill]),
+    ),
   )
-  const all = systems.flatMap(({ system, drills }) => drills.map((drill) => ({ system, drill, old: earlier.get(`${system} ${drill.drill}`) })))
+  const all = systems.flatMap(({ system, drills }) =>
+    drills.map((drill) => ({ system, drill, old: earlier.get(`${system} ${drill.drill}`) })),
+  )
   // Faults of a comparison stand together, whoever was hit.
   const names = [...new Set(all.map(({ drill }) => drill.drill))]
   const sorted = names.flatMap((name) => all.filter(({ drill }) => drill.drill === name))
@@ -65,8 +74,10 @@ ${sorted.map(({ system, drill }) => section(drill, several ? system : undefined)
 
 function checksTable(checks: readonly Verdict[]): string {
   if (checks.length === 0) return ''
-  const rows = checks.map(({ check, found, atMost, ok }) =>
-    `<tr><td>${escape(check)}<td>${found ?? 'not measured'}<td>${atMost}<td class="${ok ? 'pass' : 'fail'}">${ok ? 'holds' : 'does not hold'}`)
+  const rows = checks.map(
+    ({ check, found, atMost, ok }) =>
+      `<tr><td>${escape(check)}<td>${found ?? 'not measured'}<td>${atMost}<td class="${ok ? 'pass' : 'fail'}">${ok ? 'holds' : 'does not hold'}`,
+  )
   return `<table>\n<tr><th>check<th>measured<th>at most<th>\n${rows.join('\n')}\n</table>`
 }
 
@@ -78,7 +89,10 @@ function summaryRow(drill: DrillReport, old: DrillReport | undefined, system: st
     if (value === undefined) return '<td>not measured'
     const change = before === undefined ? 0 : value - before
     const text = (number: number): string => (unit === '' ? String(number) : figure(number))
-    const words = before === undefined ? '' : ` <small>${change > 0 ? '+' : change < 0 ? '−' : '±'}${text(Math.abs(change))}</small>`
+    const words =
+      before === undefined
+        ? ''
+        : ` <small>${change > 0 ? '+' : change < 0 ? '−' : '±'}${text(Math.abs(change))}</small>`
     return `<td>${open ? '&gt; ' : ''}${text(value)}${unit}${words}`
   }
   return [
@@ -118,15 +132,22 @@ const width = 1000
 
 function section(drill: DrillReport, system: string | undefined): string {
   const runs = drill.details.map((run) => ({ run, times: run.ok ? timesOf(run) : undefined }))
-  const ends = runs.flatMap(({ times }) => (times === undefined ? [] : [times.awayTo, times.oldUntil ?? 0, times.newFrom ?? 0]))
+  const ends = runs.flatMap(({ times }) =>
+    times === undefined ? [] : [times.awayTo, times.oldUntil ?? 0, times.newFrom ?? 0],
+  )
   const starts = runs.flatMap(({ times }) => (times === undefined ? [] : [times.awayFrom, times.oldUntil ?? 0]))
   const step = niceStep(Math.max(100, ...ends) * 1.1)
   const from = Math.min(0, ...starts) - step / 4
   const to = Math.max(100, ...ends) * 1.1
   const x = (ms: number): string => (((Math.min(to, Math.max(from, ms)) - from) / (to - from)) * width).toFixed(1)
-  const rows = runs.map(({ run, times }) => `<tr><td>${run.run}<td>${run.ok && times !== undefined
-    ? `${timeline(run, times, x, to)}<td>${run.details.blackout_open ? '&gt; ' : ''}${figure(run.figures.blackout_ms)} ms<td>${run.figures.failed_requests} lost`
-    : `not measured: ${escape(run.ok ? '' : run.error)}<td><td>`}`)
+  const rows = runs.map(
+    ({ run, times }) =>
+      `<tr><td>${run.run}<td>${
+        run.ok && times !== undefined
+          ? `${timeline(run, times, x, to)}<td>${run.details.blackout_open ? '&gt; ' : ''}${figure(run.figures.blackout_ms)} ms<td>${run.figures.failed_requests} lost`
+          : `not measured: ${escape(run.ok ? '' : run.error)}<td><td>`
+      }`,
+  )
   const marks: string[] = []
   // The last mark needs room for its words.
   for (let at = 0; at < to - step / 3; at += step) {
@@ -145,7 +166,7 @@ ${rows.join('\n')}
 /** About eight marks, at 1, 2 or 5 times a power of ten. */
 function niceStep(span: number): number {
   const power = 10 ** Math.floor(Math.log10(span / 8))
-  return power * ([1, 2, 5].find((factor) => (span / 8) <= factor * power) ?? 10)
+  return power * ([1, 2, 5].find((factor) => span / 8 <= factor * power) ?? 10)
 }
 
 /** Three lanes: what clients see, the old holder, the new one. */
@@ -153,7 +174,9 @@ function timeline(run: Measured, times: Times, x: (ms: number) => string, to: nu
   const { awayFrom, awayTo, oldUntil, newFrom } = times
   const bar = (kind: string, lane: number, from: number, until: number, words: string): string => {
     const long = Number(x(until)) - Number(x(from))
-    return long <= 0 ? '' : `<rect class="${kind}" x="${x(from)}" y="${lane * 8}" width="${long.toFixed(1)}" height="6"><title>${escape(words)}</title></rect>`
+    return long <= 0
+      ? ''
+      : `<rect class="${kind}" x="${x(from)}" y="${lane * 8}" width="${long.toFixed(1)}" height="6"><title>${escape(words)}</title></rect>`
   }
   const { holder_before: old } = run.details
   const dual = run.figures.dual_holder_ms
@@ -162,8 +185,12 @@ function timeline(run: Measured, times: Times, x: (ms: number) => string, to: nu
     bar('away', 0, awayFrom, run.details.blackout_open ? to : awayTo, `blackout ${figure(run.figures.blackout_ms)} ms`),
     bar('old', 1, -Infinity, oldUntil ?? to, `${old} claims the VIP`),
     // After two holders either of them may be the one that is left: nothing is drawn.
-    newFrom === undefined || dual > 0 ? '' : bar('new', 2, newFrom, to, `another node claims the VIP from ${figure(newFrom)} ms on`),
-    newFrom === undefined || dual === 0 ? '' : [1, 2].map((lane) => bar('dual', lane, newFrom, newFrom + dual, `two holders for ${figure(dual)} ms`)).join(''),
+    newFrom === undefined || dual > 0
+      ? ''
+      : bar('new', 2, newFrom, to, `another node claims the VIP from ${figure(newFrom)} ms on`),
+    newFrom === undefined || dual === 0
+      ? ''
+      : [1, 2].map((lane) => bar('dual', lane, newFrom, newFrom + dual, `two holders for ${figure(dual)} ms`)).join(''),
   ]
   return `<svg viewBox="0 0 ${width} 22" role="img" aria-label="run ${run.run}: blackout ${figure(run.figures.blackout_ms)} ms">${bars.join('')}<path d="M${x(0)} 0v22"/></svg>`
 }

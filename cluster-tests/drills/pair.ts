@@ -47,13 +47,17 @@ const status = (node: LabNode): Promise<ClusterOverview> => node.get<ClusterOver
 /** Both are well, and have heard each other over both networks. */
 async function together(lab: Lab): Promise<string> {
   const { holder } = await lab.waitHealthy(60_000)
-  await waitFor('heartbeats over both networks', async () => {
-    for (const node of lab.cluster.serving()) {
-      const paths = (await status(node)).nodes.find(({ self }) => !self)?.paths?.filter(({ up }) => up) ?? []
-      if (paths.length < 2) return `${node.name} has ${paths.length}`
-    }
-    return true
-  }, { timeoutMs: 60_000, everyMs: 50 })
+  await waitFor(
+    'heartbeats over both networks',
+    async () => {
+      for (const node of lab.cluster.serving()) {
+        const paths = (await status(node)).nodes.find(({ self }) => !self)?.paths?.filter(({ up }) => up) ?? []
+        if (paths.length < 2) return `${node.name} has ${paths.length}`
+      }
+      return true
+    },
+    { timeoutMs: 60_000, everyMs: 50 },
+  )
   return holder
 }
 
@@ -99,12 +103,22 @@ async function one(lab: Lab, run: number, fault: Case, random: () => number): Pr
     const faultMs = monotonicMs()
     struck = true
     await strike(lab, fault, holder, random)
-    const alone = await waitFor('one stands alone', async () => {
-      const views = await Promise.all(reached.map(status))
-      const found = views.filter(({ pair, self, vips }) => pair?.state === 'alone' && vips.every((vip) => vip.holder === self))
-      return found.length === 1 ? found[0]! : `${found.length} of ${views.length} do: ${views.map(({ pair }) => JSON.stringify(pair)).join(' ')}`
-    }, { timeoutMs: 15_000, everyMs: 50 })
-    const frozen = await lab.node(alone.self).api('POST', '/nodes/tokens', { role: 'witness', ttlMinutes: 1 }, { timeoutMs: 10_000 })
+    const alone = await waitFor(
+      'one stands alone',
+      async () => {
+        const views = await Promise.all(reached.map(status))
+        const found = views.filter(
+          ({ pair, self, vips }) => pair?.state === 'alone' && vips.every((vip) => vip.holder === self),
+        )
+        return found.length === 1
+          ? found[0]!
+          : `${found.length} of ${views.length} do: ${views.map(({ pair }) => JSON.stringify(pair)).join(' ')}`
+      },
+      { timeoutMs: 15_000, everyMs: 50 },
+    )
+    const frozen = await lab
+      .node(alone.self)
+      .api('POST', '/nodes/tokens', { role: 'witness', ttlMinutes: 1 }, { timeoutMs: 10_000 })
     if (frozen.status < 500) throw new Error(`a change was accepted by one that stands alone: ${frozen.status}`)
     await delay(settleMs)
     await mend(lab, fault, holder, random)
@@ -130,7 +144,9 @@ export async function pairDrill({ lab, runs, random, log }: PairDrillOptions): P
   await connectManagement(lab)
   const node = lab.node((await lab.waitHealthy(60_000)).holder)
   // As the example has it. The client is always there: it stands for the gateway.
-  const { failover } = parse(readFileSync(new URL('../../docs/examples/pair.yaml', import.meta.url), 'utf8')) as { readonly failover: object }
+  const { failover } = parse(readFileSync(new URL('../../docs/examples/pair.yaml', import.meta.url), 'utf8')) as {
+    readonly failover: object
+  }
   await lab.cluster.apply({ ...seedDocument(lab), failover }, node, 'drill: a pair')
   const results: PairRun[] = []
   let failed = 0
@@ -147,12 +163,18 @@ export async function pairDrill({ lab, runs, random, log }: PairDrillOptions): P
     }
   }
   const lines = cases.map((fault) => {
-    const away = results.filter((result) => result.fault === fault).map((result) => result.blackout_ms).toSorted((a, b) => a - b)
+    const away = results
+      .filter((result) => result.fault === fault)
+      .map((result) => result.blackout_ms)
+      .toSorted((a, b) => a - b)
     return `  ${fault.padEnd(10)} ${away.length} runs; blackout p50 ${away[Math.floor((away.length - 1) / 2)] ?? '–'}, max ${away.at(-1) ?? '–'} ms`
   })
   const dual = Math.max(0, ...results.map((result) => result.dual_holder_ms))
   const late = results.filter((result) => result.fault === 'power-off' && result.blackout_ms > limitMs).length
   const pass = failed === 0 && dual === 0 && late === 0
-  const text = [`pair: ${results.length} of ${runs} runs measured; two holders ${dual} ms, ${late} later than ${limitMs} ms after a power-off: ${pass ? 'passed' : 'FAILED'}`, ...lines].join('\n')
+  const text = [
+    `pair: ${results.length} of ${runs} runs measured; two holders ${dual} ms, ${late} later than ${limitMs} ms after a power-off: ${pass ? 'passed' : 'FAILED'}`,
+    ...lines,
+  ].join('\n')
   return { pass, text, report: { runs: results } }
 }

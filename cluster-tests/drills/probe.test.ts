@@ -28,7 +28,8 @@ async function address(lab: Lab, host: string, action: 'add' | 'delete'): Promis
 
 async function announce(lab: Lab, host: string): Promise<void> {
   const result = await lab.host(host).exec(['arping', '-U', '-c', '1', '-w', '1', '-I', 'eth0', lab.plan.vip])
-  if (!result.stdout.includes('ARPING')) throw new Error(`arping (Debian's package iputils-arping) did not run: ${result.stderr}`)
+  if (!result.stdout.includes('ARPING'))
+    throw new Error(`arping (Debian's package iputils-arping) did not run: ${result.stderr}`)
 }
 
 rootTest('the probe sees a hand-over, its gap, an overlap, and a missing announcement (needs root)', async (t) => {
@@ -37,9 +38,15 @@ rootTest('the probe sees a hand-over, its gap, an overlap, and a missing announc
   const lab = await createLab({ name })
   for (const host of ['node1', 'node2']) {
     serve(lab, host)
-    await waitFor(`${host} listening`, async () => {
-      return (await lab.host(host).exec(['ss', '-Hltn', `sport = :${ports.listener}`])).stdout !== '' ? true : 'not yet'
-    }, { timeoutMs: 10_000 })
+    await waitFor(
+      `${host} listening`,
+      async () => {
+        return (await lab.host(host).exec(['ss', '-Hltn', `sport = :${ports.listener}`])).stdout !== ''
+          ? true
+          : 'not yet'
+      },
+      { timeoutMs: 10_000 },
+    )
   }
   const [node1, node2] = [lab.host('node1'), lab.host('node2')]
   await address(lab, 'node1', 'add')
@@ -64,7 +71,10 @@ rootTest('the probe sees a hand-over, its gap, an overlap, and a missing announc
   t.true(firstClaim(trace.arp, node2.mac, fault)! >= added)
   t.is(dualHttpAnswers(trace.http), 0)
   t.true(trace.http.some((sample) => sample.node === 'node1') && trace.http.some((sample) => sample.node === 'node2'))
-  t.true(trace.arp.some((claim) => claim.kind === 'announcement'), 'the announcement was seen')
+  t.true(
+    trace.arp.some((claim) => claim.kind === 'announcement'),
+    'the announcement was seen',
+  )
 
   // Both hold it for a while.
   prober = new Prober(lab)

@@ -43,7 +43,12 @@ export type ProbeMessage =
   /** Running totals, ten times a second. */
   | { readonly type: 'tick'; readonly atMs: number; readonly ok: number; readonly failed: number }
   /** Another node (HTTP) or MAC (ARP) than before answers. */
-  | { readonly type: 'change'; readonly source: 'http' | 'arp' | 'neighbour'; readonly who: string; readonly atMs: number }
+  | {
+      readonly type: 'change'
+      readonly source: 'http' | 'arp' | 'neighbour'
+      readonly who: string
+      readonly atMs: number
+    }
   | {
       readonly type: 'result'
       readonly startMs: number
@@ -108,7 +113,13 @@ class HttpProbe {
       this.#truncated = true
       return
     }
-    this.#samples.push({ sentMs, doneMs, ok: answer !== undefined, node: answer?.node ?? '', backend: answer?.backend ?? '' })
+    this.#samples.push({
+      sentMs,
+      doneMs,
+      ok: answer !== undefined,
+      node: answer?.node ?? '',
+      backend: answer?.backend ?? '',
+    })
     if (answer === undefined || answer.node === '' || answer.node === this.#node) return
     this.#node = answer.node
     if (this.#changes++ < maxChanges) void post({ type: 'change', source: 'http', who: answer.node, atMs: doneMs })
@@ -129,7 +140,10 @@ async function probe(arp: ClaimProbe, neighbour: ClaimProbe): Promise<void> {
   let startMs = monotonicMs()
   const http = new HttpProbe()
   await post({ type: 'ready', atMs: startMs })
-  const ticks = setInterval(() => void post({ type: 'tick', atMs: monotonicMs(), ok: http.ok, failed: http.failed }), 100)
+  const ticks = setInterval(
+    () => void post({ type: 'tick', atMs: monotonicMs(), ok: http.ok, failed: http.failed }),
+    100,
+  )
   const handOver = async (last: boolean): Promise<void> => {
     const endMs = monotonicMs()
     if (last) await http.stop()
@@ -145,13 +159,14 @@ async function probe(arp: ClaimProbe, neighbour: ClaimProbe): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const claims = (vip: string, source: 'arp' | 'neighbour'): ClaimProbe => new ClaimProbe({
-    vip,
-    interface: options.interface,
-    mac: options.claimMac,
-    maxSamples: maxClaimSamples,
-    changed: (who, atMs) => void post({ type: 'change', source, who, atMs }),
-  })
+  const claims = (vip: string, source: 'arp' | 'neighbour'): ClaimProbe =>
+    new ClaimProbe({
+      vip,
+      interface: options.interface,
+      mac: options.claimMac,
+      maxSamples: maxClaimSamples,
+      changed: (who, atMs) => void post({ type: 'change', source, who, atMs }),
+    })
   const arp = claims(options.vip, 'arp')
   const neighbour = claims(options.vip6, 'neighbour')
   await Promise.race([probe(arp, neighbour), arp.failed, neighbour.failed])

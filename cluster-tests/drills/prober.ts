@@ -45,9 +45,9 @@ export class Prober {
       claimMac: '02:00:00:77:00:fe',
     }
     const program = fileURLToPath(new URL('probe.ts', import.meta.url))
-    this.#child = lab.host('client').spawn([process.execPath, program, JSON.stringify(settings)], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-    })
+    this.#child = lab
+      .host('client')
+      .spawn([process.execPath, program, JSON.stringify(settings)], { stdio: ['pipe', 'pipe', 'inherit'] })
     // Writing to a probe that has ended is answered by its exit below.
     this.#child.stdin?.on('error', () => {})
     this.#child.on('error', (error) => (this.#failure = error.message))
@@ -69,24 +69,34 @@ export class Prober {
 
   /** Waits until every request of the last `forMs` was answered. @throws Error when that does not come about in 20 s. */
   async steady(forMs = 1000): Promise<void> {
-    await waitFor('steady answers', () => {
-      this.#check()
-      if (!this.#ready) return 'the probe is starting'
-      const last = this.#ticks.at(-1)
-      const before = this.#ticks.findLast((tick) => last !== undefined && last.atMs - tick.atMs >= forMs)
-      if (last === undefined || before === undefined) return 'it has just begun'
-      if (last.failed > before.failed) return `${last.failed - before.failed} requests failed just now`
-      // Requests of the last 20 ms may still be on their way; a machine under load may lose some ticks.
-      return last.ok - before.ok >= 0.7 * (forMs / httpPeriodMs) ? true : `only ${last.ok - before.ok} answers in ${forMs} ms`
-    }, { timeoutMs: 20_000, everyMs: 20 })
+    await waitFor(
+      'steady answers',
+      () => {
+        this.#check()
+        if (!this.#ready) return 'the probe is starting'
+        const last = this.#ticks.at(-1)
+        const before = this.#ticks.findLast((tick) => last !== undefined && last.atMs - tick.atMs >= forMs)
+        if (last === undefined || before === undefined) return 'it has just begun'
+        if (last.failed > before.failed) return `${last.failed - before.failed} requests failed just now`
+        // Requests of the last 20 ms may still be on their way; a machine under load may lose some ticks.
+        return last.ok - before.ok >= 0.7 * (forMs / httpPeriodMs)
+          ? true
+          : `only ${last.ok - before.ok} answers in ${forMs} ms`
+      },
+      { timeoutMs: 20_000, everyMs: 20 },
+    )
   }
 
   /** Waits until somebody not among `known` (node names and MACs) answers, later than `afterMs`. Its instant. */
   async newHolder(known: readonly string[], afterMs: number, timeoutMs: number): Promise<number> {
-    return await waitFor('answers of a new holder', () => {
-      this.#check()
-      return this.#changes.find((change) => change.atMs > afterMs && !known.includes(change.who))?.atMs
-    }, { timeoutMs, everyMs: 5 })
+    return await waitFor(
+      'answers of a new holder',
+      () => {
+        this.#check()
+        return this.#changes.find((change) => change.atMs > afterMs && !known.includes(change.who))?.atMs
+      },
+      { timeoutMs, everyMs: 5 },
+    )
   }
 
   /** The trace since it began or was last taken; the probe goes on. */
@@ -105,11 +115,15 @@ export class Prober {
   }
 
   async #trace(): Promise<ProbeResult> {
-    return await waitFor('the trace of the probe', () => {
-      if (this.#result !== undefined) return this.#result
-      this.#check()
-      return undefined
-    }, { timeoutMs: 10_000, everyMs: 10 })
+    return await waitFor(
+      'the trace of the probe',
+      () => {
+        if (this.#result !== undefined) return this.#result
+        this.#check()
+        return undefined
+      },
+      { timeoutMs: 10_000, everyMs: 10 },
+    )
   }
 
   /** Ends it without asking for the trace. Safe at any time. */

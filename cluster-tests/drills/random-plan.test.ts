@@ -13,7 +13,10 @@ test('a thousand drills strike with every fault, and ask nothing of one that it 
     const { fault, phaseMs, lengthMs } = randomDrill(seed)
     seen.add(`${fault.kind} ${fault.target}`)
     const { heeds = [] }: { readonly heeds?: readonly string[] } = faults[fault.kind]
-    t.true(Object.keys(fault.words).every((word) => heeds.includes(word)), fault.kind)
+    t.true(
+      Object.keys(fault.words).every((word) => heeds.includes(word)),
+      fault.kind,
+    )
     t.not(fault.words.from, fault.target)
     t.false(fault.target === 'witness' && fault.kind === 'crash')
     t.true(phaseMs <= 400 && lengthMs >= 50 && lengthMs <= 5000)

@@ -53,12 +53,20 @@ export function randomDrill(seed: number): RandomDrill {
   const target = pick(targets.includes('holder') ? ['holder' as const, ...targets] : targets)
   const lengthMs = Math.round(logUniform(length, random))
   const from = random() < 0.5 ? undefined : pick(members.filter((member) => member !== target))
-  const words: ScenarioFault['words'] = kind === 'partition'
-    ? { direction: pick(['both', 'both', 'in', 'out']), ...(from === undefined ? {} : { from }) }
-    : kind === 'loss' ? { percent: pick([5, 10, 20, 40]), ...(from === undefined ? {} : { from }) }
-    : kind === 'slow-disk' ? { byMs: pick([50, 200, 1000]) }
-    : kind === 'clock-forward' || kind === 'clock-back' ? { byMs: pick([1000, 60_000, 3600_000, 400 * 24 * 3600_000]) }
-    : {}
+  const words: ScenarioFault['words'] =
+    kind === 'partition'
+      ? { direction: pick(['both', 'both', 'in', 'out']), ...(from === undefined ? {} : { from }) }
+      : kind === 'loss'
+        ? { percent: pick([5, 10, 20, 40]), ...(from === undefined ? {} : { from }) }
+        : kind === 'slow-disk'
+          ? { byMs: pick([50, 200, 1000]) }
+          : kind === 'clock-forward' || kind === 'clock-back'
+            ? { byMs: pick([1000, 60_000, 3600_000, 400 * 24 * 3600_000]) }
+            : {}
   const overByItself = kind === 'crash' || kind === 'hand-over'
-  return { fault: { kind, target, afterMs: 0, lengthMs: overByItself ? undefined : [lengthMs, lengthMs], words }, phaseMs: Math.round(random() * 400), lengthMs }
+  return {
+    fault: { kind, target, afterMs: 0, lengthMs: overByItself ? undefined : [lengthMs, lengthMs], words },
+    phaseMs: Math.round(random() * 400),
+    lengthMs,
+  }
 }

@@ -64,7 +64,9 @@ export async function randomDrills(options: RandomOptions): Promise<readonly Dri
     options.earlier.map(({ drill, what, details }) => [drill, { what, runs: [...details] }]),
   )
   const reports = (): DrillReport[] =>
-    [...results].toSorted(([a], [b]) => a.localeCompare(b)).map(([kind, { what, runs }]) => drillReport(kind, what, runs))
+    [...results]
+      .toSorted(([a], [b]) => a.localeCompare(b))
+      .map(([kind, { what, runs }]) => drillReport(kind, what, runs))
   const endMs = monotonicMs() + minutes * 60_000
   let prober: Prober | undefined
   let failedInARow = 0
@@ -78,7 +80,13 @@ export async function randomDrills(options: RandomOptions): Promise<readonly Dri
         result = await measure(lab, prober, drill, seed + i, log)
         failedInARow = 0
       } catch (error) {
-        result = { run: seed + i, ok: false, phase_ms: drill.phaseMs, what, error: error instanceof Error ? error.message : String(error) }
+        result = {
+          run: seed + i,
+          ok: false,
+          phase_ms: drill.phaseMs,
+          what,
+          error: error instanceof Error ? error.message : String(error),
+        }
         log((await clusterInWords(lab)).replaceAll(/^/gm, '    '))
         prober?.abandon()
         prober = undefined
@@ -104,7 +112,13 @@ export async function randomDrills(options: RandomOptions): Promise<readonly Dri
   return reports()
 }
 
-async function measure(lab: Lab, prober: Prober, { fault, phaseMs, lengthMs }: RandomDrill, seed: number, log: RandomOptions['log']): Promise<RunResult> {
+async function measure(
+  lab: Lab,
+  prober: Prober,
+  { fault, phaseMs, lengthMs }: RandomDrill,
+  seed: number,
+  log: RandomOptions['log'],
+): Promise<RunResult> {
   const before = await lab.waitHealthy(60_000)
   await prober.steady(steadyMs)
   const holder = lab.node(before.holder)
@@ -126,10 +140,21 @@ async function measure(lab: Lab, prober: Prober, { fault, phaseMs, lengthMs }: R
   if (trace.truncated) throw new Error('the trace was too long to keep')
   const others = lab.nodes().filter((node) => node !== holder)
   const found = figuresOf({
-    trace, holder, others, faultMs, injectMs, healthyMs, before, after, dualHolder: overlapOfClaims, dualAnswers: overlapOfAnswers,
+    trace,
+    holder,
+    others,
+    faultMs,
+    injectMs,
+    healthyMs,
+    before,
+    after,
+    dualHolder: overlapOfClaims,
+    dualAnswers: overlapOfAnswers,
   })
   if (found === undefined) throw new Error('nothing was answered before the fault')
-  if (found.figures.dual_holder_ms > 0) for (const claims of [trace.arp, trace.neighbour]) log(`    who answered, from the fault on: ${tenuresInWords(claims, faultMs)}`)
+  if (found.figures.dual_holder_ms > 0)
+    for (const claims of [trace.arp, trace.neighbour])
+      log(`    who answered, from the fault on: ${tenuresInWords(claims, faultMs)}`)
   return { run: seed, ok: true, phase_ms: phaseMs, what: faultInWords(fault), ...found }
 }
 

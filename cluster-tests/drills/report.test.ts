@@ -11,12 +11,30 @@ const measured = (run: number, blackout: number, dual = 0, dualHttp = 0): RunRes
   ok: true,
   phase_ms: 1,
   figures: {
-    blackout_ms: blackout, dual_holder_ms: dual, dual_holder_replies: dual > 0 ? 1 : 0, dual_http_answers: dualHttp,
-    failed_requests: 2, terms_passed: 1,
+    blackout_ms: blackout,
+    dual_holder_ms: dual,
+    dual_holder_replies: dual > 0 ? 1 : 0,
+    dual_http_answers: dualHttp,
+    failed_requests: 2,
+    terms_passed: 1,
   },
   details: {
-    holder_before: 'node1', holder_after: 'node2', holder_changes: 1, dual_holder_open: false, inject_ms: 0, old_holder_silent_ms: 1,
-    new_holder_claims_ms: 2, blackout_open: false, blackout_from_ms: 0, steady_gap_ms: 0, served_again_ms: 3, requests: 4, arp_claims: 5, neighbour_claims: 5, probe_stall_ms: 0, healthy_again_ms: 6,
+    holder_before: 'node1',
+    holder_after: 'node2',
+    holder_changes: 1,
+    dual_holder_open: false,
+    inject_ms: 0,
+    old_holder_silent_ms: 1,
+    new_holder_claims_ms: 2,
+    blackout_open: false,
+    blackout_from_ms: 0,
+    steady_gap_ms: 0,
+    served_again_ms: 3,
+    requests: 4,
+    arp_claims: 5,
+    neighbour_claims: 5,
+    probe_stall_ms: 0,
+    healthy_again_ms: 6,
   },
 })
 
@@ -68,20 +86,24 @@ test('an acknowledged change must be in the document, the revisions and the audi
   t.is(lostChanges(replica('node2'), [{ node: 'node1', revision: 9, marker: 'm9' }]).length, 3)
 })
 
-const view = (self: string, change: object = {}): ClusterOverview => ({
-  self,
-  quorum: true,
-  leader: 'node1',
-  term: 3,
-  revision: 1,
-  nodes: ['node1', 'node2'].map((id) => ({
-    id, voter: true, reachable: true, self: id === self,
-    report: { degraded: '', revisionInForce: 1, appliedIndex: 9 },
-  })),
-  vips: [{ name: 'front', holder: 'node1', error: '' }],
-  pools: [],
-  ...change,
-}) as unknown as ClusterOverview
+const view = (self: string, change: object = {}): ClusterOverview =>
+  ({
+    self,
+    quorum: true,
+    leader: 'node1',
+    term: 3,
+    revision: 1,
+    nodes: ['node1', 'node2'].map((id) => ({
+      id,
+      voter: true,
+      reachable: true,
+      self: id === self,
+      report: { degraded: '', revisionInForce: 1, appliedIndex: 9 },
+    })),
+    vips: [{ name: 'front', holder: 'node1', error: '' }],
+    pools: [],
+    ...change,
+  }) as unknown as ClusterOverview
 
 test('bug: a member that was killed a moment ago counted as well, and the next drill met two faults', (t) => {
   const silentFor = (lastHeardAgoMs: number): ClusterOverview =>
@@ -94,7 +116,10 @@ test('health needs the same view on every node', (t) => {
   t.deepEqual(judge([view('node1'), view('node2')], 2), { holder: 'node1', leader: 'node1', term: 3, revision: 1 })
   t.is(typeof judge([view('node1'), view('node2', { leader: 'node2' })], 2), 'string')
   t.is(typeof judge([view('node1'), view('node2', { quorum: false })], 2), 'string')
-  t.is(typeof judge([view('node1'), view('node2', { dynamicQuorum: { state: 'anchored', anchor: 'node1' } })], 2), 'string')
+  t.is(
+    typeof judge([view('node1'), view('node2', { dynamicQuorum: { state: 'anchored', anchor: 'node1' } })], 2),
+    'string',
+  )
   t.is(typeof judge([view('node1'), view('node2', { vips: [{ name: 'front', holder: '', error: '' }] })], 2), 'string')
   t.is(typeof judge([view('node1'), view('node2')], 3), 'string')
   t.is(typeof judge([], 2), 'string')

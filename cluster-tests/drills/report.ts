@@ -77,7 +77,8 @@ export function drillReport(drill: string, what: string, results: readonly RunRe
 }
 
 /** Of what was measured: no two nodes ever answered at the same time. */
-export const neverTwoHolders = (drill: DrillReport): boolean => drill.dual_holder_ms?.max === 0 && drill.dual_http_answers === 0
+export const neverTwoHolders = (drill: DrillReport): boolean =>
+  drill.dual_holder_ms?.max === 0 && drill.dual_http_answers === 0
 
 /** A pass: every run was measured, and no two nodes ever answered at the same time. */
 export function passes(drills: readonly DrillReport[]): boolean {
@@ -90,7 +91,20 @@ export const figure = (value: number): string => (value >= 100 || value === 0 ? 
 /** One line per drill. All times in milliseconds. */
 export function table(drills: readonly DrillReport[]): string {
   const rows: string[][] = [
-    ['drill', 'runs', 'blackout_ms min', 'p50', 'p99', 'max', 'dual_holder_ms min', 'p50', 'p99', 'max', 'failed', 'terms'],
+    [
+      'drill',
+      'runs',
+      'blackout_ms min',
+      'p50',
+      'p99',
+      'max',
+      'dual_holder_ms min',
+      'p50',
+      'p99',
+      'max',
+      'failed',
+      'terms',
+    ],
   ]
   for (const drill of drills) {
     const four = (summary: Summary | null): string[] =>
@@ -110,21 +124,26 @@ export function table(drills: readonly DrillReport[]): string {
 /** Aligns rows of as many cells as the first one: the first `left` columns to the left, figures to the right. */
 export function columns(rows: readonly (readonly string[])[], left: number): string {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)))
-  return rows.map((row) => row.map((cell, i) => (i < left ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  ')).join('\n')
+  return rows
+    .map((row) => row.map((cell, i) => (i < left ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  '))
+    .join('\n')
 }
 
 /** One line of progress about a run. */
 export function runInWords(result: RunResult): string {
   if (!result.ok) return `run ${result.run}: NOT MEASURED: ${result.error}`
   const { figures, details } = result
-  const dual = figures.dual_holder_ms > 0 || figures.dual_http_answers > 0
-    ? `DUAL HOLDER for ${figure(figures.dual_holder_ms)} ms (${figures.dual_holder_replies} claims, ${figures.dual_http_answers} answers)`
-    : 'no dual holder'
+  const dual =
+    figures.dual_holder_ms > 0 || figures.dual_http_answers > 0
+      ? `DUAL HOLDER for ${figure(figures.dual_holder_ms)} ms (${figures.dual_holder_replies} claims, ${figures.dual_http_answers} answers)`
+      : 'no dual holder'
   const stall = details.probe_stall_ms > 0 ? `, probe stalled ${figure(details.probe_stall_ms)} ms` : ''
   // Later than any take-over: the cluster or the machine paused for another reason.
   const later = details.blackout_from_ms > 1000 ? ` from ${figure(details.blackout_from_ms)} ms on` : ''
   const silent = details.old_holder_silent_ms === null ? '-' : figure(details.old_holder_silent_ms)
   const claims = details.new_holder_claims_ms === null ? '-' : figure(details.new_holder_claims_ms)
-  return `run ${result.run}: blackout ${figure(figures.blackout_ms)} ms${later}, ${dual}, ${figures.failed_requests} failed, ` +
+  return (
+    `run ${result.run}: blackout ${figure(figures.blackout_ms)} ms${later}, ${dual}, ${figures.failed_requests} failed, ` +
     `${figures.terms_passed} terms, ${details.holder_before} silent at ${silent}, new claims at ${claims} ms${stall}`
+  )
 }

@@ -85,7 +85,18 @@ async function measure<Node extends DrillNode>(options: RunOptions<Node>): Promi
   const after = await system.waitHealthy(60_000)
   const healthyMs = monotonicMs() - mendedMs
   if (trace.truncated) throw new Error('the trace was too long to keep')
-  const found = figuresOf({ trace, holder, others, faultMs, injectMs, healthyMs, before, after, dualHolder, dualAnswers: dualHttpAnswers })
+  const found = figuresOf({
+    trace,
+    holder,
+    others,
+    faultMs,
+    injectMs,
+    healthyMs,
+    before,
+    after,
+    dualHolder,
+    dualAnswers: dualHttpAnswers,
+  })
   if (found === undefined) throw new Error('nothing was answered before the fault')
   if (found.details.blackout_open && options.mayStayAway !== true) {
     throw new Error(`no answers any more from ${Math.round(found.details.blackout_from_ms)} ms after the fault on`)

@@ -18,19 +18,30 @@ function nodeOf(target: Target, { system, holder }: DrillContext): DrillContext[
 }
 
 /** Begins a fault of a scenario. */
-export function beginFault({ kind, target, words: { from, ...words } }: Pick<ScenarioFault, 'kind' | 'target' | 'words'>, context: DrillContext): Promise<void> {
+export function beginFault(
+  { kind, target, words: { from, ...words } }: Pick<ScenarioFault, 'kind' | 'target' | 'words'>,
+  context: DrillContext,
+): Promise<void> {
   const fault: Fault = faults[kind]
-  return fault.begin(nodeOf(target, context), context, from === undefined ? words : { ...words, from: nodeOf(from, context).name })
+  return fault.begin(
+    nodeOf(target, context),
+    context,
+    from === undefined ? words : { ...words, from: nodeOf(from, context).name },
+  )
 }
 
 /** Ends it; nothing happens when it is over by itself. */
-export async function endFault({ kind, target }: { readonly kind: FaultKind; readonly target: Target }, context: DrillContext): Promise<void> {
+export async function endFault(
+  { kind, target }: { readonly kind: FaultKind; readonly target: Target },
+  context: DrillContext,
+): Promise<void> {
   const fault: Fault = faults[kind]
   await fault.end?.(nodeOf(target, context), context)
 }
 
 /** Between the least and the greatest, short ones as often as long ones. */
-export const logUniform = ([least, greatest]: readonly [number, number], random: () => number): number => least * (greatest / least) ** random()
+export const logUniform = ([least, greatest]: readonly [number, number], random: () => number): number =>
+  least * (greatest / least) ** random()
 
 export function scenarioDrill(scenario: Scenario): Drill {
   const lasting = scenario.faults.filter((fault) => fault.lengthMs === undefined)
@@ -41,12 +52,19 @@ export function scenarioDrill(scenario: Scenario): Drill {
     what: scenario.faults.map(faultInWords).join(', then '),
     holderMayStay: true,
     async inject(context) {
-      events = scenario.faults.flatMap((fault): Event[] => [
-        { atMs: fault.afterMs, run: (context) => beginFault(fault, context) },
-        ...(fault.lengthMs === undefined
-          ? []
-          : [{ atMs: fault.afterMs + logUniform(fault.lengthMs, context.random), run: (context: DrillContext) => endFault(fault, context) }]),
-      ]).toSorted((a, b) => a.atMs - b.atMs)
+      events = scenario.faults
+        .flatMap((fault): Event[] => [
+          { atMs: fault.afterMs, run: (context) => beginFault(fault, context) },
+          ...(fault.lengthMs === undefined
+            ? []
+            : [
+                {
+                  atMs: fault.afterMs + logUniform(fault.lengthMs, context.random),
+                  run: (context: DrillContext) => endFault(fault, context),
+                },
+              ]),
+        ])
+        .toSorted((a, b) => a.atMs - b.atMs)
       for (const event of events) if (event.atMs === 0) await event.run(context)
     },
     async during(context, faultMs) {
@@ -63,7 +81,8 @@ export function scenarioDrill(scenario: Scenario): Drill {
   return scenario.connections === undefined ? drill : withOpenConnections(drill, scenario.connections)
 }
 
-const seconds = (ms: number): string => (ms >= 3600_000 ? `${ms / 3600_000} h` : ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)
+const seconds = (ms: number): string =>
+  ms >= 3600_000 ? `${ms / 3600_000} h` : ms < 1000 ? `${ms} ms` : `${ms / 1000} s`
 
 /** `partition of the holder from the standby for 5 s`. */
 export function faultInWords({ kind, target, afterMs, lengthMs, words }: ScenarioFault): string {

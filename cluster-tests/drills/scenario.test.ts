@@ -10,7 +10,8 @@ const problems = (text: string): readonly string[] => {
   const result = readScenario(text)
   return result.ok ? [] : result.problems
 }
-const withFaults = (...faults: string[]): string => `drill: x\nchecks: {}\nfaults:\n${faults.map((fault) => `  - { ${fault} }\n`).join('')}`
+const withFaults = (...faults: string[]): string =>
+  `drill: x\nchecks: {}\nfaults:\n${faults.map((fault) => `  - { ${fault} }\n`).join('')}`
 
 test('the files to begin with are valid', (t) => {
   const files = globSync(fileURLToPath(new URL('scenarios/*.yaml', import.meta.url)))
@@ -19,7 +20,9 @@ test('the files to begin with are valid', (t) => {
 })
 
 test('a scenario is read with its defaults', (t) => {
-  const result = readScenario('drill: cut\nfaults: [{ kind: partition, length: 5s }, { kind: kill, target: witness, after: 1500ms }]\nload: { clients: 9 }')
+  const result = readScenario(
+    'drill: cut\nfaults: [{ kind: partition, length: 5s }, { kind: kill, target: witness, after: 1500ms }]\nload: { clients: 9 }',
+  )
   if (!result.ok) return t.fail(result.problems.join('\n'))
   t.deepEqual(result.scenario, {
     name: 'cut',
@@ -29,7 +32,13 @@ test('a scenario is read with its defaults', (t) => {
       { kind: 'partition', target: 'holder', afterMs: 0, lengthMs: [5000, 5000], words: {} },
       { kind: 'kill', target: 'witness', afterMs: 1500, lengthMs: undefined, words: {} },
     ],
-    checks: { blackoutP50Ms: undefined, blackoutP99Ms: undefined, blackoutMaxMs: undefined, dualHolderMs: 0, failedRequests: undefined },
+    checks: {
+      blackoutP50Ms: undefined,
+      blackoutP99Ms: undefined,
+      blackoutMaxMs: undefined,
+      dualHolderMs: 0,
+      failedRequests: undefined,
+    },
   })
   t.is(scenarioDrill(result.scenario).what, 'partition of the holder for 5 s, then kill of the witness after 1.5 s')
 })
@@ -44,7 +53,10 @@ test('what is wrong is said by field', (t) => {
   t.regex(problems(withFaults('kind: freeze, length: 5'))[0]!, /^faults\/0\/length: /)
   t.regex(problems(withFaults('kind: freeze, length: 5 seconds'))[0]!, /^faults\/0\/length: expected a duration/)
   t.regex(problems(withFaults('kind: freeze, after: 4m, length: 2m'))[0]!, /^faults\/0: ends later than 5m/)
-  t.regex(problems('drill: x\nfaults: [{ kind: kill }]\nchecks: { blackoutP99: fast }')[0]!, /^checks\/blackoutP99: expected a duration/)
+  t.regex(
+    problems('drill: x\nfaults: [{ kind: kill }]\nchecks: { blackoutP99: fast }')[0]!,
+    /^checks\/blackoutP99: expected a duration/,
+  )
 })
 
 test('faults that cannot be are refused', (t) => {
@@ -61,11 +73,17 @@ test('every check is judged by what was measured', (t) => {
   const result = readScenario('drill: x\nfaults: [{ kind: kill }]\nchecks: { blackoutP99: 300ms, failedRequests: 5 }')
   if (!result.ok) return t.fail(result.problems.join('\n'))
   const { checks } = result.scenario
-  const measured = { ...drillReport('x', 'x', []), measured: 1, blackout_ms: { n: 1, min: 1, p50: 200, p99: 300, max: 300 } }
+  const measured = {
+    ...drillReport('x', 'x', []),
+    measured: 1,
+    blackout_ms: { n: 1, min: 1, p50: 200, p99: 300, max: 300 },
+  }
   const clean = { ...measured, dual_holder_ms: { n: 1, min: 0, p50: 0, p99: 0, max: 0 } }
   t.true(judgeScenario(checks, clean, 0).every((verdict) => verdict.ok))
   const failing = (report: typeof clean, unserved?: number): string[] =>
-    judgeScenario(checks, report, unserved).filter((verdict) => !verdict.ok).map((verdict) => verdict.check)
+    judgeScenario(checks, report, unserved)
+      .filter((verdict) => !verdict.ok)
+      .map((verdict) => verdict.check)
   t.deepEqual(failing({ ...clean, blackout_ms: { ...clean.blackout_ms, p99: 301 } }), ['blackout p99, ms'])
   t.deepEqual(failing({ ...clean, dual_holder_ms: { ...clean.dual_holder_ms, max: 0.001 } }), ['two holders, ms'])
   t.deepEqual(failing({ ...clean, dual_http_answers: 1 }), ['answers of a node that was replaced'])

@@ -17,37 +17,53 @@ const DurationOr = (fallback: string) => Type.String({ maxLength: 20, default: f
 export type Target = 'holder' | 'standby' | 'witness'
 const Member = Type.Union([Type.Literal('holder'), Type.Literal('standby'), Type.Literal('witness')])
 
-const ScenarioFile = Type.Object({
-  drill: Name,
-  runs: Type.Integer({ minimum: 1, maximum: 1000, default: 5 }),
-  load: Type.Optional(Type.Object({
-    clients: Type.Integer({ minimum: 1, maximum: 10_000 }),
-    pause: DurationOr('100ms'),
-    sessions: Type.Optional(Type.Boolean()),
-  }, closed)),
-  connections: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000 })),
-  faults: Type.Array(
-    Type.Object({
-      kind: Type.Union(Object.keys(faults).map((kind) => Type.Literal(kind))),
-      target: Type.Union([Type.Literal('holder'), Type.Literal('standby'), Type.Literal('witness')], { default: 'holder' }),
-      after: DurationOr('0s'),
-      length: Type.Optional(Type.String({ maxLength: 40 })),
-      from: Type.Optional(Member),
-      direction: Type.Optional(Type.Union([Type.Literal('both'), Type.Literal('in'), Type.Literal('out')])),
-      path: Type.Optional(Type.Union([Type.Literal('service'), Type.Literal('management')])),
-      percent: Type.Optional(Type.Integer({ minimum: 1, maximum: 100 })),
-      by: Type.Optional(Duration),
-    }, closed),
-    { maxItems: 20 },
-  ),
-  checks: Type.Object({
-    blackoutP50: Type.Optional(Duration),
-    blackoutP99: Type.Optional(Duration),
-    blackoutMax: Type.Optional(Duration),
-    dualHolder: DurationOr('0ms'),
-    failedRequests: Type.Optional(Type.Integer({ minimum: 0, maximum: 1_000_000 })),
-  }, { ...closed, default: {} }),
-}, closed)
+const ScenarioFile = Type.Object(
+  {
+    drill: Name,
+    runs: Type.Integer({ minimum: 1, maximum: 1000, default: 5 }),
+    load: Type.Optional(
+      Type.Object(
+        {
+          clients: Type.Integer({ minimum: 1, maximum: 10_000 }),
+          pause: DurationOr('100ms'),
+          sessions: Type.Optional(Type.Boolean()),
+        },
+        closed,
+      ),
+    ),
+    connections: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000 })),
+    faults: Type.Array(
+      Type.Object(
+        {
+          kind: Type.Union(Object.keys(faults).map((kind) => Type.Literal(kind))),
+          target: Type.Union([Type.Literal('holder'), Type.Literal('standby'), Type.Literal('witness')], {
+            default: 'holder',
+          }),
+          after: DurationOr('0s'),
+          length: Type.Optional(Type.String({ maxLength: 40 })),
+          from: Type.Optional(Member),
+          direction: Type.Optional(Type.Union([Type.Literal('both'), Type.Literal('in'), Type.Literal('out')])),
+          path: Type.Optional(Type.Union([Type.Literal('service'), Type.Literal('management')])),
+          percent: Type.Optional(Type.Integer({ minimum: 1, maximum: 100 })),
+          by: Type.Optional(Duration),
+        },
+        closed,
+      ),
+      { maxItems: 20 },
+    ),
+    checks: Type.Object(
+      {
+        blackoutP50: Type.Optional(Duration),
+        blackoutP99: Type.Optional(Duration),
+        blackoutMax: Type.Optional(Duration),
+        dualHolder: DurationOr('0ms'),
+        failedRequests: Type.Optional(Type.Integer({ minimum: 0, maximum: 1_000_000 })),
+      },
+      { ...closed, default: {} },
+    ),
+  },
+  closed,
+)
 
 const reader = compile(ScenarioFile as unknown as SchemaNode)
 
@@ -101,21 +117,27 @@ export function readScenario(text: string): ScenarioResult {
   const file = reader.read(value, '', out) as Static<typeof ScenarioFile>
   const scenario = out.problems.length === 0 ? build(file, out) : undefined
   if (scenario !== undefined && out.problems.length === 0) return { ok: true, scenario }
-  return { ok: false, problems: out.problems.map(({ field, message }) => (field === '' ? message : `${field.slice(1)}: ${message}`)) }
+  return {
+    ok: false,
+    problems: out.problems.map(({ field, message }) => (field === '' ? message : `${field.slice(1)}: ${message}`)),
+  }
 }
 
 function build(file: Static<typeof ScenarioFile>, out: ProblemList): Scenario {
   const duration = (text: string, field: string): number => {
     const ms = parseDuration(text)
-    if (ms === undefined || ms > longestMs) out.add(field, `expected a duration such as 250ms or 5s, at most 5m, found ${JSON.stringify(text)}`)
+    if (ms === undefined || ms > longestMs)
+      out.add(field, `expected a duration such as 250ms or 5s, at most 5m, found ${JSON.stringify(text)}`)
     return ms ?? 0
   }
   const range = (text: string, field: string): readonly [number, number] => {
     const [least, greatest = least, ...more] = text.split(' to ').map((part) => duration(part, field))
-    if (more.length > 0 || greatest! < least! || least === 0) out.add(field, `expected a duration such as 5s, or two such as 1s to 60s, found ${JSON.stringify(text)}`)
+    if (more.length > 0 || greatest! < least! || least === 0)
+      out.add(field, `expected a duration such as 5s, or two such as 1s to 60s, found ${JSON.stringify(text)}`)
     return [least!, greatest!]
   }
-  const optional = (text: string | undefined, field: string): number | undefined => (text === undefined ? undefined : duration(text, field))
+  const optional = (text: string | undefined, field: string): number | undefined =>
+    text === undefined ? undefined : duration(text, field)
   const list = file.faults.map((fault, i): ScenarioFault => ({
     kind: fault.kind as FaultKind,
     target: fault.target,
@@ -154,7 +176,8 @@ function build(file: Static<typeof ScenarioFile>, out: ProblemList): Scenario {
 /** A clock may be wrong by more than a run lasts. */
 function clockOrDelay(text: string, field: string, out: ProblemList): number {
   const ms = parseDuration(text)
-  if (ms === undefined || ms === 0 || ms > 87_600 * 3600_000) out.add(field, `expected a duration such as 500ms or 2h, found ${JSON.stringify(text)}`)
+  if (ms === undefined || ms === 0 || ms > 87_600 * 3600_000)
+    out.add(field, `expected a duration such as 500ms or 2h, found ${JSON.stringify(text)}`)
   return ms ?? 0
 }
 
@@ -168,18 +191,30 @@ function checkFaults(list: readonly ScenarioFault[], out: ProblemList): void {
     const lengthMs = fault.lengthMs?.[1]
     const { heeds = [] }: { readonly heeds?: readonly string[] } = faults[kind]
     for (const word of Object.keys(words)) {
-      if (!heeds.includes(word)) out.add(`${field}/${nameInFiles(word)}`, `${kind} knows no such thing${heeds.length === 0 ? '' : `, only ${heeds.map(nameInFiles).join(' and ')}`}`)
+      if (!heeds.includes(word))
+        out.add(
+          `${field}/${nameInFiles(word)}`,
+          `${kind} knows no such thing${heeds.length === 0 ? '' : `, only ${heeds.map(nameInFiles).join(' and ')}`}`,
+        )
     }
     if (words.from === target) out.add(`${field}/from`, `the ${target} is the target itself`)
-    if (lengthMs !== undefined && !('end' in faults[kind])) out.add(`${field}/length`, `${kind} is over by itself; leave the length out`)
-    if (kind === 'crash' && target === 'witness') out.add(`${field}/target`, 'a witness has no data plane to crash; use kill')
+    if (lengthMs !== undefined && !('end' in faults[kind]))
+      out.add(`${field}/length`, `${kind} is over by itself; leave the length out`)
+    if (kind === 'crash' && target === 'witness')
+      out.add(`${field}/target`, 'a witness has no data plane to crash; use kill')
     if (kind === 'hand-over' && target !== 'holder') out.add(`${field}/target`, 'only the holder can hand over')
     if (afterMs + (lengthMs ?? 0) > longestMs) out.add(field, 'ends later than 5m after the beginning')
     // What has been killed cannot be frozen, and mending one fault would mend the other.
-    const earlier = list.findIndex((other, j) =>
-      j !== i && other.target === target && (other.afterMs < afterMs || (other.afterMs === afterMs && j < i)) &&
-      'end' in faults[other.kind] && other.afterMs + (other.lengthMs?.[1] ?? Infinity) >= afterMs)
-    if (earlier >= 0) out.add(field, `begins before faults/${earlier} on the same target is over; give that one a shorter length`)
+    const earlier = list.findIndex(
+      (other, j) =>
+        j !== i &&
+        other.target === target &&
+        (other.afterMs < afterMs || (other.afterMs === afterMs && j < i)) &&
+        'end' in faults[other.kind] &&
+        other.afterMs + (other.lengthMs?.[1] ?? Infinity) >= afterMs,
+    )
+    if (earlier >= 0)
+      out.add(field, `begins before faults/${earlier} on the same target is over; give that one a shorter length`)
   }
 }
 
@@ -193,7 +228,10 @@ export interface Verdict {
 
 /** Every check of the scenario against what was measured. `unserved`: clients of the load without an answer at the end. */
 export function judgeScenario(
-  checks: Checks, report: DrillReport, unserved: number | undefined, failedOfLoad?: number,
+  checks: Checks,
+  report: DrillReport,
+  unserved: number | undefined,
+  failedOfLoad?: number,
 ): readonly Verdict[] {
   const verdict = (check: string, found: number | undefined, atMost: number | undefined): Verdict[] =>
     atMost === undefined ? [] : [{ check, found: found ?? null, atMost, ok: found !== undefined && found <= atMost }]
@@ -202,10 +240,22 @@ export function judgeScenario(
     ...verdict('blackout p99, ms', report.blackout_ms?.p99, checks.blackoutP99Ms),
     ...verdict('blackout max, ms', report.blackout_ms?.max, checks.blackoutMaxMs),
     ...verdict('two holders, ms', report.dual_holder_ms?.max, checks.dualHolderMs),
-    ...verdict('answers of a node that was replaced', report.dual_http_answers, checks.dualHolderMs === 0 ? 0 : undefined),
-    ...verdict('failed requests of a run', report.measured === 0 ? undefined : report.failed_requests.max, checks.failedRequests),
+    ...verdict(
+      'answers of a node that was replaced',
+      report.dual_http_answers,
+      checks.dualHolderMs === 0 ? 0 : undefined,
+    ),
+    ...verdict(
+      'failed requests of a run',
+      report.measured === 0 ? undefined : report.failed_requests.max,
+      checks.failedRequests,
+    ),
     // The load goes on through all runs, so only "none" can be asked of it.
-    ...verdict('failed requests of the load', failedOfLoad, failedOfLoad !== undefined && checks.failedRequests === 0 ? 0 : undefined),
+    ...verdict(
+      'failed requests of the load',
+      failedOfLoad,
+      failedOfLoad !== undefined && checks.failedRequests === 0 ? 0 : undefined,
+    ),
     ...verdict('clients not served at the end', unserved, unserved === undefined ? undefined : 0),
   ]
 }
@@ -213,6 +263,9 @@ export function judgeScenario(
 /** One line for each check. */
 export function verdictsInWords(verdicts: readonly Verdict[]): string {
   return verdicts
-    .map(({ check, found, atMost, ok }) => `${ok ? 'ok    ' : 'not ok'}  ${check}: ${found ?? 'not measured'}, at most ${atMost}`)
+    .map(
+      ({ check, found, atMost, ok }) =>
+        `${ok ? 'ok    ' : 'not ok'}  ${check}: ${found ?? 'not measured'}, at most ${atMost}`,
+    )
     .join('\n')
 }

@@ -52,36 +52,51 @@ const settleMs = 1500
 async function configure(lab: Lab): Promise<void> {
   const node = lab.node((await lab.waitHealthy(60_000)).holder)
   const document = seedDocument(lab) as { listeners: object[] }
-  await lab.cluster.apply({
-    ...document,
-    vips: groups.flatMap(({ name, vip, address, address6 }) => [
-      { name: vip, address, prefixLength: 24, group: name },
-      { name: `${vip}6`, address: address6, prefixLength: 64, group: name },
-    ]),
-    listeners: groups.flatMap(({ vip }) => [vip, `${vip}6`]).map((vip) => ({ name: vip, vip, port: ports.listener, protocol: 'http', pool: 'web', via: true })),
-    failover: { groups: groups.map(({ name, node: preferredNode }) => ({ name, preferredNode, preemptDelay: '1s' })) },
-  }, node, 'drill: two groups')
+  await lab.cluster.apply(
+    {
+      ...document,
+      vips: groups.flatMap(({ name, vip, address, address6 }) => [
+        { name: vip, address, prefixLength: 24, group: name },
+        { name: `${vip}6`, address: address6, prefixLength: 64, group: name },
+      ]),
+      listeners: groups
+        .flatMap(({ vip }) => [vip, `${vip}6`])
+        .map((vip) => ({ name: vip, vip, port: ports.listener, protocol: 'http', pool: 'web', via: true })),
+      failover: {
+        groups: groups.map(({ name, node: preferredNode }) => ({ name, preferredNode, preemptDelay: '1s' })),
+      },
+    },
+    node,
+    'drill: two groups',
+  )
 }
 
 /** Every group is on its node, and everything is well. */
 async function athome(lab: Lab): Promise<string> {
   const { leader } = await lab.waitHealthy(60_000)
-  await waitFor('each group on its node', async () => {
-    for (const node of lab.cluster.serving()) {
-      const { vips } = await node.get<ClusterOverview>('/status')
-      const astray = groups.find(({ vip, node: home }) => vips.find(({ name }) => name === vip)?.holder !== home)
-      if (astray !== undefined) return `${node.name} does not see ${astray.vip} on ${astray.node}`
-    }
-    return true
-  }, { timeoutMs: 60_000, everyMs: 50 })
+  await waitFor(
+    'each group on its node',
+    async () => {
+      for (const node of lab.cluster.serving()) {
+        const { vips } = await node.get<ClusterOverview>('/status')
+        const astray = groups.find(({ vip, node: home }) => vips.find(({ name }) => name === vip)?.holder !== home)
+        if (astray !== undefined) return `${node.name} does not see ${astray.vip} on ${astray.node}`
+      }
+      return true
+    },
+    { timeoutMs: 60_000, everyMs: 50 },
+  )
   return leader
 }
 
 function figures(trace: ProbeResult, faultMs: number): Figures {
   const away = blackout(trace, faultMs, httpPeriodMs)
-  if (away === undefined || away.open) throw new Error(away === undefined ? 'nothing was answered before the fault' : 'it was not answered again')
+  if (away === undefined || away.open)
+    throw new Error(away === undefined ? 'nothing was answered before the fault' : 'it was not answered again')
   return {
-    blackout_ms: Math.round(away.blackoutMs), failed_requests: failedRequests(trace.http, trace.startMs), dual_holder_ms: Math.round(Math.max(dualHolder(trace.arp).dualMs, dualHolder(trace.neighbour).dualMs)),
+    blackout_ms: Math.round(away.blackoutMs),
+    failed_requests: failedRequests(trace.http, trace.startMs),
+    dual_holder_ms: Math.round(Math.max(dualHolder(trace.arp).dualMs, dualHolder(trace.neighbour).dualMs)),
   }
 }
 
@@ -91,7 +106,13 @@ async function handOver(node: LabNode, group: Group): Promise<void> {
   if (answer.status >= 300) throw new Error(`hand-over: ${answer.status} ${describe(answer.body)}`)
 }
 
-async function one(lab: Lab, run: number, fault: (typeof kinds)[number], moving: Group, random: () => number): Promise<GroupRun> {
+async function one(
+  lab: Lab,
+  run: number,
+  fault: (typeof kinds)[number],
+  moving: Group,
+  random: () => number,
+): Promise<GroupRun> {
   const leader = await athome(lab)
   const node = lab.node(moving.node)
   const probers = new Map(groups.map((group) => [group, new Prober(lab, { vip: group.address, vip6: group.address6 })]))
@@ -106,7 +127,15 @@ async function one(lab: Lab, run: number, fault: (typeof kinds)[number], moving:
     const found = new Map<Group, Figures>()
     for (const [group, prober] of probers) found.set(group, figures(await prober.stop(), faultMs))
     const other = groups.find((group) => group !== moving)!
-    return { run, fault, group: moving.name, node: node.name, node_led: leader === node.name, moved: found.get(moving)!, other: found.get(other)! }
+    return {
+      run,
+      fault,
+      group: moving.name,
+      node: node.name,
+      node_led: leader === node.name,
+      moved: found.get(moving)!,
+      other: found.get(other)!,
+    }
   } finally {
     for (const prober of probers.values()) prober.abandon()
     if (fault === 'power-off') await faults['power-off'].end?.(node, { lab, system: lab, random })
@@ -125,7 +154,9 @@ export async function vipGroups({ lab, runs, random, log }: VipGroupsOptions): P
       const result = await one(lab, run, fault, group, random)
       results.push(result)
       const { moved, other } = result
-      log(`  run ${run}: ${fault} of ${group.name} on ${group.node}${result.node_led ? ', which led' : ''}: its blackout ${moved.blackout_ms} ms, the other group's ${other.blackout_ms} ms, ${other.failed_requests} requests of it failed; two holders ${moved.dual_holder_ms + other.dual_holder_ms} ms`)
+      log(
+        `  run ${run}: ${fault} of ${group.name} on ${group.node}${result.node_led ? ', which led' : ''}: its blackout ${moved.blackout_ms} ms, the other group's ${other.blackout_ms} ms, ${other.failed_requests} requests of it failed; two holders ${moved.dual_holder_ms + other.dual_holder_ms} ms`,
+      )
     } catch (error) {
       failed += 1
       log(`  run ${run}: not measured: ${(error as Error).message}`)
@@ -143,6 +174,9 @@ export async function vipGroups({ lab, runs, random, log }: VipGroupsOptions): P
     const list = results.filter(({ fault }) => fault === kind)
     return `  ${kind.padEnd(10)} ${list.length} runs; group that moved: ${of(list, 'moved')}; the other one: ${of(list, 'other')}`
   })
-  const text = [`vip-groups: ${results.length} of ${runs} runs measured; two holders ${dual} ms, ${lost} requests of groups that did not move failed: ${pass ? 'passed' : 'FAILED'}`, ...lines].join('\n')
+  const text = [
+    `vip-groups: ${results.length} of ${runs} runs measured; two holders ${dual} ms, ${lost} requests of groups that did not move failed: ${pass ? 'passed' : 'FAILED'}`,
+    ...lines,
+  ].join('\n')
   return { pass, text, report: { runs: results } }
 }

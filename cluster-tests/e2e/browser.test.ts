@@ -11,7 +11,9 @@ import { DevCluster, fetchOnce, until } from './dev-cluster.ts'
 
 function startBackend(text: string): Promise<{ server: Server; port: number }> {
   const server = createServer((_request, response) => response.end(text))
-  return new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve({ server, port: (server.address() as AddressInfo).port })))
+  return new Promise((resolve) =>
+    server.listen(0, '127.0.0.1', () => resolve({ server, port: (server.address() as AddressInfo).port })),
+  )
 }
 
 const run = skipIf(test.serial, whyNoBrowser())
@@ -81,11 +83,15 @@ run('an operator signs in, adds a service, watches it, loses a member, rolls bac
     await page.getByRole('link', { name: 'Overview' }).first().click()
     const poolsPanel = page.getByTestId('pools')
     const shopRow = poolsPanel.locator('tr', { has: page.getByRole('link', { name: 'shop', exact: true }) })
-    await until('the pool shows requests per second', async () => {
-      const text = await shopRow.innerText()
-      const rates = [...text.matchAll(/(\d+(?:\.\d+)?)\s*(?:\/s|requests?\/s)/g)].map((found) => Number(found[1]))
-      return rates.some((rate) => rate > 5)
-    }, 20_000)
+    await until(
+      'the pool shows requests per second',
+      async () => {
+        const text = await shopRow.innerText()
+        const rates = [...text.matchAll(/(\d+(?:\.\d+)?)\s*(?:\/s|requests?\/s)/g)].map((found) => Number(found[1]))
+        return rates.some((rate) => rate > 5)
+      },
+      20_000,
+    )
     await screenshot(page, 'real-overview', { fullPage: true })
 
     // A member dies and turns down, by itself, on the open page; the service goes on without it.
@@ -108,7 +114,12 @@ run('an operator signs in, adds a service, watches it, loses a member, rolls bac
     await page.waitForURL('**/revisions/4')
     polling = false
     await poll
-    await until('the service is gone', async () => fetchOnce(serviceUrl, { timeoutMs: 500 }).then(() => false, () => true))
+    await until('the service is gone', async () =>
+      fetchOnce(serviceUrl, { timeoutMs: 500 }).then(
+        () => false,
+        () => true,
+      ),
+    )
     t.is((await fetchOnce(cluster.vipUrl)).status, 200)
     t.deepEqual(errors, [])
 

@@ -5,16 +5,30 @@ import { chromium, type Browser, type Page } from 'playwright-core'
 
 const executablePath = '/usr/bin/chromium'
 const args: readonly string[] = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
-  '--disable-component-update', '--disable-sync',
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
 ]
 const screenshots: string = join(import.meta.dirname, '..', '..', 'screenshots')
 
 /** Name and path of the main pages of a `DevCluster` that has at least three revisions. */
 const pages: readonly (readonly [name: string, path: string])[] = [
-  ['overview', '/'], ['vips', '/vips'], ['listeners', '/listeners'], ['listener', '/listeners/web'],
-  ['pools', '/pools'], ['pool', '/pools/samples'], ['configuration', '/configuration'], ['revisions', '/revisions'],
-  ['revision', '/revisions/3'], ['nodes', '/nodes'], ['users', '/users'], ['audit', '/audit'],
+  ['overview', '/'],
+  ['vips', '/vips'],
+  ['listeners', '/listeners'],
+  ['listener', '/listeners/web'],
+  ['pools', '/pools'],
+  ['pool', '/pools/samples'],
+  ['configuration', '/configuration'],
+  ['revisions', '/revisions'],
+  ['revision', '/revisions/3'],
+  ['nodes', '/nodes'],
+  ['users', '/users'],
+  ['audit', '/audit'],
 ]
 
 /** The password that the tests give to their users. */

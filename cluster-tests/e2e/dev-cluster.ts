@@ -15,7 +15,16 @@ export interface Answer {
 }
 
 /** One request on a connection of its own; rejects when nothing comes within `timeoutMs`. */
-export function fetchOnce(url: string, options: { method?: string; headers?: Record<string, string>; body?: string; socketPath?: string; timeoutMs?: number } = {}): Promise<Answer> {
+export function fetchOnce(
+  url: string,
+  options: {
+    method?: string
+    headers?: Record<string, string>
+    body?: string
+    socketPath?: string
+    timeoutMs?: number
+  } = {},
+): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const outgoing = httpRequest(url, {
       method: options.method ?? 'GET',
@@ -23,7 +32,10 @@ export function fetchOnce(url: string, options: { method?: string; headers?: Rec
       agent: false,
       ...(options.socketPath === undefined ? {} : { socketPath: options.socketPath }),
     })
-    const timer = setTimeout(() => outgoing.destroy(new Error(`no answer from ${url} in time`)), options.timeoutMs ?? 5000)
+    const timer = setTimeout(
+      () => outgoing.destroy(new Error(`no answer from ${url} in time`)),
+      options.timeoutMs ?? 5000,
+    )
     outgoing.on('response', (incoming) => {
       const parts: Buffer[] = []
       incoming.on('data', (part: Buffer) => parts.push(part))
@@ -42,7 +54,11 @@ export function fetchOnce(url: string, options: { method?: string; headers?: Rec
 }
 
 /** Waits for a condition; the error says what did not happen. */
-export async function until<T>(what: string, attempt: () => Promise<T | undefined | false>, limitMs = 60_000): Promise<T> {
+export async function until<T>(
+  what: string,
+  attempt: () => Promise<T | undefined | false>,
+  limitMs = 60_000,
+): Promise<T> {
   const started = performance.now()
   let last = ''
   for (;;) {
@@ -53,7 +69,8 @@ export async function until<T>(what: string, attempt: () => Promise<T | undefine
     } catch (error) {
       last = (error as Error).message
     }
-    if (performance.now() - started > limitMs) throw new Error(`${what}: not within ${limitMs} ms${last === '' ? '' : ` (last: ${last})`}`)
+    if (performance.now() - started > limitMs)
+      throw new Error(`${what}: not within ${limitMs} ms${last === '' ? '' : ` (last: ${last})`}`)
     await new Promise((resolve) => setTimeout(resolve, 25))
   }
 }
@@ -85,7 +102,16 @@ export class DevCluster {
     this.basePort = options.basePort
     this.child = spawn(
       process.execPath,
-      ['--disable-warning=ExperimentalWarning', join(root, 'node/cli/dev.ts'), '--dir', join(this.directory, 'data'), '--vip', options.vip, '--base-port', String(options.basePort)],
+      [
+        '--disable-warning=ExperimentalWarning',
+        join(root, 'node/cli/dev.ts'),
+        '--dir',
+        join(this.directory, 'data'),
+        '--vip',
+        options.vip,
+        '--base-port',
+        String(options.basePort),
+      ],
       { stdio: ['ignore', 'pipe', 'pipe'], detached: true },
     )
     const keep = (data: Buffer): void => void (this.output += data.toString())
@@ -128,19 +154,31 @@ export class DevCluster {
   }
   /** The data-plane process of a node. */
   childPid(id: string): number {
-    const pids = processesWith(join(this.directory, 'data', id)).filter((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('node/main.ts'))
+    const pids = processesWith(join(this.directory, 'data', id)).filter((pid) =>
+      readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('node/main.ts'),
+    )
     if (pids.length !== 1) throw new Error(`${pids.length} data-plane processes found for ${id}`)
     return pids[0]!
   }
   /** The API over the node's unix socket, as local administrator. */
-  async api<T>(id: string, method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<{ status: number; body: T; headers: Answer['headers'] }> {
+  async api<T>(
+    id: string,
+    method: string,
+    path: string,
+    body?: unknown,
+    headers: Record<string, string> = {},
+  ): Promise<{ status: number; body: T; headers: Answer['headers'] }> {
     const answer = await fetchOnce(`http://localhost/api/v1${path}`, {
       method,
       socketPath: join(this.directory, 'data', id, 'api.sock'),
       headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...headers },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     })
-    return { status: answer.status, headers: answer.headers, body: (answer.body === '' ? undefined : JSON.parse(answer.body)) as T }
+    return {
+      status: answer.status,
+      headers: answer.headers,
+      body: (answer.body === '' ? undefined : JSON.parse(answer.body)) as T,
+    }
   }
 
   /** As Ctrl-C does. */

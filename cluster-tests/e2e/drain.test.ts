@@ -14,14 +14,18 @@ const timeoutMs = 60_000
 
 /** Waits until `holder` has both VIPs and `from` drains three connections of each; without `from`, until nobody drains. */
 function reaches(lab: Lab, holder: string, from?: string): Promise<true> {
-  return waitFor(`${holder} holds, ${from ?? 'nobody'} drains`, async () => {
-    const { vips } = await lab.node(holder).get<ClusterOverview>('/status')
-    const isSo = vips.every((vip) => {
-      const draining = vip.draining?.map(({ node, connections }) => `${node} ${connections}`).join()
-      return vip.holder === holder && draining === (from && `${from} 3`)
-    })
-    return isSo || describe(vips)
-  }, { timeoutMs })
+  return waitFor(
+    `${holder} holds, ${from ?? 'nobody'} drains`,
+    async () => {
+      const { vips } = await lab.node(holder).get<ClusterOverview>('/status')
+      const isSo = vips.every((vip) => {
+        const draining = vip.draining?.map(({ node, connections }) => `${node} ${connections}`).join()
+        return vip.holder === holder && draining === (from && `${from} 3`)
+      })
+      return isSo || describe(vips)
+    },
+    { timeoutMs },
+  )
 }
 
 onLab('connections outlive the move of a group, and a clean stop waits for them', async (t) => {
@@ -38,10 +42,14 @@ onLab('connections outlive the move of a group, and a clean stop waits for them'
 
   const [first, second] = await holderAndOther()
   const old = await openConnections(lab, 3, 0)
-  await waitFor('the move', async () => {
-    const { status, body } = await first.api('POST', '/hand-over', { group: 'all', to: second.name })
-    return status < 300 || describe(body)
-  }, { timeoutMs })
+  await waitFor(
+    'the move',
+    async () => {
+      const { status, body } = await first.api('POST', '/hand-over', { group: 'all', to: second.name })
+      return status < 300 || describe(body)
+    },
+    { timeoutMs },
+  )
   await reaches(lab, second.name, first.name)
   t.deepEqual(await old.broken(), [])
   const { stdout } = await second.host.exec(second.command('status', '--dir', second.directory))

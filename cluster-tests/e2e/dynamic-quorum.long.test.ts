@@ -8,7 +8,10 @@ import { anchorAfterMs } from '../../node/dynamic-quorum.ts'
 import { fetchOnce, until } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
 
-const vips = [{ name: 'a', address: '127.13.24.4' }, { name: 'b', address: '127.13.24.5' }]
+const vips = [
+  { name: 'a', address: '127.13.24.4' },
+  { name: 'b', address: '127.13.24.5' },
+]
 const routes = [{ name: 'hello', respond: { status: 200, body: 'hello' } }]
 const listeners = vips.map(({ name }) => ({ name, vip: name, port: 8080, routes }))
 const preferNode1 = { preferredNode: 'node1', preempt: true, preemptDelay: '1s' }
@@ -18,8 +21,10 @@ async function serves(): Promise<boolean> {
   return responses.every(({ body }) => body === 'hello')
 }
 
-const holds = (id: string) => (status: ClusterOverview): boolean =>
-  status.vips.length > 0 && status.vips.every(({ holder }) => holder === id)
+const holds =
+  (id: string) =>
+  (status: ClusterOverview): boolean =>
+    status.vips.length > 0 && status.vips.every(({ holder }) => holder === id)
 
 async function started(t: ExecutionContext, more: object, ids?: readonly string[]): Promise<LoopbackCluster> {
   t.timeout(300_000)
@@ -41,7 +46,11 @@ async function anchoredAt(cluster: LoopbackCluster, id: string): Promise<void> {
 }
 
 async function servesAlone(cluster: LoopbackCluster, id: string): Promise<void> {
-  await cluster.until(id, 'it holds all VIPs alone', (status) => status.dynamicQuorum?.state === 'alone' && holds(id)(status))
+  await cluster.until(
+    id,
+    'it holds all VIPs alone',
+    (status) => status.dynamicQuorum?.state === 'alone' && holds(id)(status),
+  )
   await until(`${id} serves`, serves)
 }
 
@@ -71,11 +80,21 @@ test.serial('a hand-over and a clean stop carry the anchor role, and the normal 
 })
 
 test.serial('with VIP groups the anchor node takes the groups of the node that fails next', async (t) => {
-  const groups = [{ name: 'a', preferredNode: 'node1', preemptDelay: '1s' }, { name: 'b', preferredNode: 'node2', preemptDelay: '1s' }]
-  const cluster = await started(t, { vips: vips.map((vip) => ({ ...vip, group: vip.name })), failover: { ...preferNode1, groups } })
+  const groups = [
+    { name: 'a', preferredNode: 'node1', preemptDelay: '1s' },
+    { name: 'b', preferredNode: 'node2', preemptDelay: '1s' },
+  ]
+  const cluster = await started(t, {
+    vips: vips.map((vip) => ({ ...vip, group: vip.name })),
+    failover: { ...preferNode1, groups },
+  })
   await cluster.kill('witness')
   await anchoredAt(cluster, 'node1')
-  await cluster.until('node1', 'each node has its group', (status) => status.vips.map(({ holder }) => holder).join() === 'node1,node2')
+  await cluster.until(
+    'node1',
+    'each node has its group',
+    (status) => status.vips.map(({ holder }) => holder).join() === 'node1,node2',
+  )
   await cluster.kill('node2')
   await servesAlone(cluster, 'node1')
   t.true(await serves())

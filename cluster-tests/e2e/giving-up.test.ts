@@ -22,7 +22,9 @@ let lab: Lab
 
 /** Runs `ip` with the lines of a script, in a namespace of the lab. */
 async function ip(host: string, lines: readonly string[]): Promise<void> {
-  const { code, stderr } = await runCommand(['ip', '-n', namespaceOf(name, host), '-batch', '-'], { input: `${lines.join('\n')}\n` })
+  const { code, stderr } = await runCommand(['ip', '-n', namespaceOf(name, host), '-batch', '-'], {
+    input: `${lines.join('\n')}\n`,
+  })
   if (code !== 0) throw new Error(`${host}: ${stderr}`)
 }
 
@@ -31,16 +33,23 @@ async function addClientNetwork(): Promise<void> {
   await ip('bridge', ['link add br1 type bridge stp_state 0 mcast_snooping 0', 'link set br1 up'])
   for (const [i, host] of ['node1', 'node2', 'client'].entries()) {
     await ip('bridge', [
-      `link add c-${host} type veth peer name clients netns ${namespaceOf(name, host)}`, `link set c-${host} master br1 up`,
+      `link add c-${host} type veth peer name clients netns ${namespaceOf(name, host)}`,
+      `link set c-${host} master br1 up`,
     ])
     await ip(host, [`address add 10.78.0.${i + 1}/24 dev clients`, 'link set clients up'])
   }
 }
 
-const plug = (host: string, plugged: boolean): Promise<void> => ip('bridge', [`link set c-${host} ${plugged ? 'up' : 'down'}`])
+const plug = (host: string, plugged: boolean): Promise<void> =>
+  ip('bridge', [`link set c-${host} ${plugged ? 'up' : 'down'}`])
 
 function documentWith(failover: Record<string, unknown> = {}): Record<string, unknown> {
-  return { ...seedDocument(lab), vips: [{ name: 'front', address: vip, prefixLength: 24 }], listeners: [{ name: 'http', vip: 'front', port: 8080, pool: 'web' }], failover }
+  return {
+    ...seedDocument(lab),
+    vips: [{ name: 'front', address: vip, prefixLength: 24 }],
+    listeners: [{ name: 'http', vip: 'front', port: 8080, pool: 'web' }],
+    failover,
+  }
 }
 
 async function status(node = 'node1'): Promise<ClusterOverview> {
@@ -48,10 +57,14 @@ async function status(node = 'node1'): Promise<ClusterOverview> {
 }
 
 const held = (holder: string): Promise<true> =>
-  waitFor(`${holder} holds the VIP`, async () => {
-    const view = (await status()).vips[0]
-    return view?.holder === holder ? true : describe(view)
-  }, { timeoutMs: 30_000 })
+  waitFor(
+    `${holder} holds the VIP`,
+    async () => {
+      const view = (await status()).vips[0]
+      return view?.holder === holder ? true : describe(view)
+    },
+    { timeoutMs: 30_000 },
+  )
 
 /** When the client gets answers to its pings, while `during` is under way: the longest time without one, milliseconds. */
 async function longestSilence(during: () => Promise<unknown>): Promise<number> {
@@ -63,7 +76,10 @@ async function longestSilence(during: () => Promise<unknown>): Promise<number> {
     await waitFor('the VIP answers', () => (answers.length > 20 ? true : 'not yet'), { timeoutMs: 10_000, everyMs: 5 })
     await during()
     const count = answers.length
-    await waitFor('it goes on answering', () => (answers.length > count + 20 ? true : 'not yet'), { timeoutMs: 10_000, everyMs: 5 })
+    await waitFor('it goes on answering', () => (answers.length > count + 20 ? true : 'not yet'), {
+      timeoutMs: 10_000,
+      everyMs: 5,
+    })
   } finally {
     ping.kill('SIGINT')
     await closed
@@ -94,7 +110,10 @@ onLab('the link of the holder goes down: the other one takes over, by a word and
       await held(other)
     })
     t.log(`${Math.round(silentMs)} ms without an answer`)
-    t.regex(logOf(holder), new RegExp(`handing leadership over to ${other}: VIP front cannot be held here \\(interface clients is down\\)`))
+    t.regex(
+      logOf(holder),
+      new RegExp(`handing leadership over to ${other}: VIP front cannot be held here \\(interface clients is down\\)`),
+    )
     t.is((await status(other)).term, term + 1)
     await plug(holder, true)
   }
@@ -106,12 +125,20 @@ onLab('both links are down: leadership stays where it is, and goes to the first 
   const { holder, term } = await lab.waitHealthy()
   const other = holder === 'node1' ? 'node2' : 'node1'
   await plug(other, false)
-  await waitFor('the standby says so', async () => /interface clients is down/.test(describe((await status(holder)).vips)) || 'not yet', { timeoutMs: 10_000 })
+  await waitFor(
+    'the standby says so',
+    async () => /interface clients is down/.test(describe((await status(holder)).vips)) || 'not yet',
+    { timeoutMs: 10_000 },
+  )
   await plug(holder, false)
-  await waitFor('nobody holds it', async () => (await status()).vips[0]?.holder === '' || 'still held', { timeoutMs: 10_000 })
+  await waitFor('nobody holds it', async () => (await status()).vips[0]?.holder === '' || 'still held', {
+    timeoutMs: 10_000,
+  })
   // Several rounds of what the hearts tell each other.
   const { atEpochMs } = await status()
-  await waitFor('two seconds pass', async () => (await status()).atEpochMs > atEpochMs + 2000 || 'not yet', { timeoutMs: 10_000 })
+  await waitFor('two seconds pass', async () => (await status()).atEpochMs > atEpochMs + 2000 || 'not yet', {
+    timeoutMs: 10_000,
+  })
   t.is((await status()).term, term)
   await plug(other, true)
   await held(other)
@@ -125,7 +152,11 @@ onLab('the holder alone does not reach the members: it gives the VIP up, unless 
   const backends = ['backend1', 'backend2', 'backend3']
   const isCut = async (holder: string): Promise<void> => {
     await lab.host(holder).cutFrom(backends)
-    await waitFor('it says so', async () => /out of this node's reach/.test(JSON.stringify((await status(holder)).nodes)) || 'not yet', { timeoutMs: 60_000 })
+    await waitFor(
+      'it says so',
+      async () => /out of this node's reach/.test(JSON.stringify((await status(holder)).nodes)) || 'not yet',
+      { timeoutMs: 60_000 },
+    )
   }
   const { holder, term } = await lab.waitHealthy()
   const other = holder === 'node1' ? 'node2' : 'node1'
@@ -141,35 +172,53 @@ onLab('the holder alone does not reach the members: it gives the VIP up, unless 
   await isCut(other)
   // Longer than the word takes to reach the heart.
   const { atEpochMs } = await status()
-  await waitFor('two seconds pass', async () => (await status()).atEpochMs > atEpochMs + 2000 || 'not yet', { timeoutMs: 10_000 })
+  await waitFor('two seconds pass', async () => (await status()).atEpochMs > atEpochMs + 2000 || 'not yet', {
+    timeoutMs: 10_000,
+  })
   t.is((await status()).term, term + 1)
   await lab.host(other).heal()
   await lab.cluster.apply(documentWith(), lab.node('node1'))
   await lab.waitHealthy()
 })
 
-onLab('bug: nodes that had started before their network never answered for a VIP without an interface of its own', async (t) => {
-  t.timeout(120_000)
-  await lab.waitHealthy()
-  const nodes = ['node1', 'node2'].map((host) => lab.node(host))
-  for (const host of ['node1', 'node2']) await ip(host, ['link set clients down', 'address flush dev clients'])
-  await Promise.all(nodes.map((node) => node.stop()))
-  for (const node of nodes) node.start()
-  await waitFor('they say that there is no network', async () => /no interface of this node has a subnet/.test(JSON.stringify(await status())) || 'not yet', { timeoutMs: 30_000 })
-  for (const [i, host] of ['node1', 'node2'].entries()) await ip(host, ['link set clients up', `address add 10.78.0.${i + 1}/24 dev clients`])
-  await lab.waitHealthy()
-  t.not((await status()).vips[0]!.holder, '')
-})
+onLab(
+  'bug: nodes that had started before their network never answered for a VIP without an interface of its own',
+  async (t) => {
+    t.timeout(120_000)
+    await lab.waitHealthy()
+    const nodes = ['node1', 'node2'].map((host) => lab.node(host))
+    for (const host of ['node1', 'node2']) await ip(host, ['link set clients down', 'address flush dev clients'])
+    await Promise.all(nodes.map((node) => node.stop()))
+    for (const node of nodes) node.start()
+    await waitFor(
+      'they say that there is no network',
+      async () => /no interface of this node has a subnet/.test(JSON.stringify(await status())) || 'not yet',
+      { timeoutMs: 30_000 },
+    )
+    for (const [i, host] of ['node1', 'node2'].entries())
+      await ip(host, ['link set clients up', `address add 10.78.0.${i + 1}/24 dev clients`])
+    await lab.waitHealthy()
+    t.not((await status()).vips[0]!.holder, '')
+  },
+)
 
 onLab('bug: the VIP stayed with a node on which another program had the port of its listener', async (t) => {
   t.timeout(120_000)
   const { holder } = await lab.waitHealthy()
   const other = holder === 'node1' ? 'node2' : 'node1'
-  const stranger = lab.host(holder).spawn([process.execPath, '-e', "require('net').createServer().listen(9000, '0.0.0.0', () => console.log('up'))"])
+  const stranger = lab
+    .host(holder)
+    .spawn([process.execPath, '-e', "require('net').createServer().listen(9000, '0.0.0.0', () => console.log('up'))"])
   try {
     await new Promise((resolve) => stranger.stdout!.once('data', resolve))
     const document = documentWith()
-    await lab.cluster.apply({ ...document, listeners: [...(document['listeners'] as object[]), { name: 'late', vip: 'front', port: 9000, pool: 'web' }] }, lab.node(holder))
+    await lab.cluster.apply(
+      {
+        ...document,
+        listeners: [...(document['listeners'] as object[]), { name: 'late', vip: 'front', port: 9000, pool: 'web' }],
+      },
+      lab.node(holder),
+    )
     await held(other)
     t.regex(logOf(holder), /handing leadership over to node\d: listener late: .* in use by another program/)
   } finally {

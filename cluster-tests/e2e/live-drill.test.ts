@@ -7,23 +7,34 @@ import { DevCluster, until } from './dev-cluster.ts'
 test.serial('every drill but the long one strikes the holder, and is measured by the other node', async (t) => {
   t.timeout(300_000)
   const cluster = new DevCluster({ vip: '127.0.0.95:18085', basePort: 17260 })
-  const view = async (node = 'node1'): Promise<DrillsView> => (await cluster.api<DrillsView>(node, 'GET', '/drills')).body
+  const view = async (node = 'node1'): Promise<DrillsView> =>
+    (await cluster.api<DrillsView>(node, 'GET', '/drills')).body
   try {
     await cluster.ready()
     for (const drill of ['hand-over', 'data-plane-kill', 'service-kill'] satisfies DrillKind[]) {
-      await until(`${drill} can begin`, async () => {
-        for (const node of ['node1', 'node2']) {
-          const { obstacles } = (await view(node)).drills.find((one) => one.drill === drill)!
-          if (obstacles.length > 0) throw new Error(obstacles.join(' '))
-        }
-        return true
-      }, 30_000)
+      await until(
+        `${drill} can begin`,
+        async () => {
+          for (const node of ['node1', 'node2']) {
+            const { obstacles } = (await view(node)).drills.find((one) => one.drill === drill)!
+            if (obstacles.length > 0) throw new Error(obstacles.join(' '))
+          }
+          return true
+        },
+        30_000,
+      )
       const pids = { node1: cluster.childPid('node1'), node2: cluster.childPid('node2') }
       // Two at once, through both nodes: one of them is refused.
-      const asked = await Promise.all((['node1', 'node2'] as const).map((node) => cluster.api<DrillStarted>(node, 'POST', '/drills', { drill })))
+      const asked = await Promise.all(
+        (['node1', 'node2'] as const).map((node) => cluster.api<DrillStarted>(node, 'POST', '/drills', { drill })),
+      )
       t.deepEqual(asked.map(({ status }) => status).toSorted(), [202, 409])
       const { id } = asked.find(({ status }) => status === 202)!.body
-      const report = await until<DrillReport>(`the report of ${drill}`, async () => (await view()).reports.find((one) => one.id === id), 100_000)
+      const report = await until<DrillReport>(
+        `the report of ${drill}`,
+        async () => (await view()).reports.find((one) => one.id === id),
+        100_000,
+      )
       t.is(report.problem, '', drill)
       t.is(report.dualHolderMs, null, 'nothing can be seen of that on loopback')
       t.true(report.blackoutMs !== null && report.blackoutMs < 5000, `${drill}: ${report.blackoutMs} ms`)

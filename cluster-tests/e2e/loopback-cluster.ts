@@ -44,7 +44,9 @@ export class LoopbackCluster {
   async create(): Promise<void> {
     const [first = '', ...others] = this.#ids
     const optionsOf = (id: string) => ({
-      id, directory: join(this.directory, id), apiAddress: this.apiAddress(id),
+      id,
+      directory: join(this.directory, id),
+      apiAddress: this.apiAddress(id),
       address: `${this.#host}:${17_911 + this.#ids.indexOf(id)}`,
     })
     this.password = (await initNode(optionsOf(first))).password

@@ -21,12 +21,20 @@ rootTest('one dead network of two is no fault; a holder that is cut off on that 
   const status = (node: string) => lab.node(node).get<ClusterOverview>('/status')
   /** `eth0 eth1`, dead ones with `!`, as `node` sees its way to `to`. */
   const paths = async (node: string, to: string) =>
-    (await status(node)).nodes.find(({ id }) => id === to)?.paths?.map(({ name: path, up }) => `${up ? '' : '!'}${path}`).toSorted().join(' ') ?? ''
+    (await status(node)).nodes
+      .find(({ id }) => id === to)
+      ?.paths?.map(({ name: path, up }) => `${up ? '' : '!'}${path}`)
+      .toSorted()
+      .join(' ') ?? ''
   const see = (node: string, to: string, wanted: string) =>
-    waitFor(`${node} sees ${wanted} to ${to}`, async () => {
-      const found = await paths(node, to)
-      return found === wanted ? true : found
-    }, { timeoutMs: 30_000, everyMs: 50 })
+    waitFor(
+      `${node} sees ${wanted} to ${to}`,
+      async () => {
+        const found = await paths(node, to)
+        return found === wanted ? true : found
+      },
+      { timeoutMs: 30_000, everyMs: 50 },
+    )
   const all = ['node1', 'node2', 'witness']
   for (const from of ['node1', 'node2']) for (const to of all) if (from !== to) await see(from, to, 'eth0 eth1')
 
@@ -34,11 +42,20 @@ rootTest('one dead network of two is no fault; a holder that is cut off on that 
   await setManagementCable(lab, holder, false)
   await see(holder, other, '!eth1 eth0')
   // And it is still shown as dead when the node has looked at its interfaces more than once, which do not list it.
-  for (const [from, to] of [[holder, other], [other, holder]] as const) {
-    await waitFor(`${from} goes on seeing a dead network`, async () => {
-      const silentMs = (await status(from)).nodes.find(({ id }) => id === to)?.paths?.find(({ name: path }) => path === 'eth1')?.lastHeardAgoMs
-      return silentMs === undefined ? t.fail(`${from} has forgotten it`) : silentMs > 7000 ? true : `${silentMs} ms`
-    }, { timeoutMs: 20_000, everyMs: 200 })
+  for (const [from, to] of [
+    [holder, other],
+    [other, holder],
+  ] as const) {
+    await waitFor(
+      `${from} goes on seeing a dead network`,
+      async () => {
+        const silentMs = (await status(from)).nodes
+          .find(({ id }) => id === to)
+          ?.paths?.find(({ name: path }) => path === 'eth1')?.lastHeardAgoMs
+        return silentMs === undefined ? t.fail(`${from} has forgotten it`) : silentMs > 7000 ? true : `${silentMs} ms`
+      },
+      { timeoutMs: 20_000, everyMs: 200 },
+    )
   }
   await setManagementCable(lab, holder, true)
   await see(holder, other, 'eth0 eth1')
@@ -47,14 +64,29 @@ rootTest('one dead network of two is no fault; a holder that is cut off on that 
   await lab.host(other).cutFrom([holder, 'witness'], 'service')
   await see(other, holder, '!eth0 eth1')
   const { revision, document } = await lab.node(holder).get<ConfigView>('/config')
-  await waitFor('a change is accepted', async () => {
-    const { status: code } = await lab.node(other).api('PUT', '/config?comment=around', { ...document, failover: { timing: 'balanced' } }, { headers: { 'if-match': `"${revision}"` } })
-    return code === 200 || (await status(holder)).revision === revision + 1 ? true : `status ${code}`
-  }, { timeoutMs: 10_000 })
-  await waitFor('the change is in force everywhere', async () => {
-    const views = await Promise.all([holder, other].map(async (node) => (await status(node)).revision))
-    return views.every((found) => found === revision + 1) ? true : views.join()
-  }, { timeoutMs: 10_000 })
+  await waitFor(
+    'a change is accepted',
+    async () => {
+      const { status: code } = await lab
+        .node(other)
+        .api(
+          'PUT',
+          '/config?comment=around',
+          { ...document, failover: { timing: 'balanced' } },
+          { headers: { 'if-match': `"${revision}"` } },
+        )
+      return code === 200 || (await status(holder)).revision === revision + 1 ? true : `status ${code}`
+    },
+    { timeoutMs: 10_000 },
+  )
+  await waitFor(
+    'the change is in force everywhere',
+    async () => {
+      const views = await Promise.all([holder, other].map(async (node) => (await status(node)).revision))
+      return views.every((found) => found === revision + 1) ? true : views.join()
+    },
+    { timeoutMs: 10_000 },
+  )
   t.like(await status(other), { leader: holder, term }, 'nobody was elected')
   // Started anew while that network is dead, it finds the others over the one that works.
   await lab.node(other).stop()
@@ -66,10 +98,20 @@ rootTest('one dead network of two is no fault; a holder that is cut off on that 
   await see(other, holder, 'eth0 eth1')
 
   // The holder is cut off on it from everybody.
-  await lab.host(holder).cutFrom(lab.hosts().map((host) => host.name).filter((host) => host !== holder), 'service')
-  await waitFor(`${other} holds the VIP`, async () => {
-    const held = (await status(other)).vips[0]?.holder
-    return held === other ? true : `${held} does`
-  }, { timeoutMs: 10_000, everyMs: 20 })
+  await lab.host(holder).cutFrom(
+    lab
+      .hosts()
+      .map((host) => host.name)
+      .filter((host) => host !== holder),
+    'service',
+  )
+  await waitFor(
+    `${other} holds the VIP`,
+    async () => {
+      const held = (await status(other)).vips[0]?.holder
+      return held === other ? true : `${held} does`
+    },
+    { timeoutMs: 10_000, everyMs: 20 },
+  )
   await lab.host(holder).heal()
 })

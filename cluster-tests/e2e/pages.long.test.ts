@@ -19,7 +19,11 @@ withBrowser('the pages of a real cluster load without errors in every language a
   const { revision, document } = (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
   const changed = { ...document, pools: document.pools.map((pool) => ({ ...pool, retries: 1 })) }
   t.like((await cluster.api('node1', 'PUT', '/config', changed, { 'if-match': `"${revision}"` })).body, { revision: 3 })
-  for (const [language, scheme] of [['en', 'dark'], ['ko', 'light'], ['ko', 'dark']] as const) {
+  for (const [language, scheme] of [
+    ['en', 'dark'],
+    ['ko', 'light'],
+    ['ko', 'dark'],
+  ] as const) {
     t.deepEqual(await visitPages(browser, cluster.consoleUrl(1), { language, scheme }), [], `${language}, ${scheme}`)
   }
 })

@@ -21,25 +21,56 @@ rootTest('the survivor of a pair goes on alone, and is never one of two holders'
   const lines: string[] = []
   const { report } = await pairDrill({ lab, runs: 3, random: () => 0.5, log: (line) => lines.push(line) })
   const { runs } = report as { runs: readonly { fault: string; dual_holder_ms: number }[] }
-  t.deepEqual(runs.map(({ fault, dual_holder_ms: dual }) => [fault, dual]), [['power-off', 0], ['links', 0], ['cables', 0]], lines.join('\n'))
+  t.deepEqual(
+    runs.map(({ fault, dual_holder_ms: dual }) => [fault, dual]),
+    [
+      ['power-off', 0],
+      ['links', 0],
+      ['cables', 0],
+    ],
+    lines.join('\n'),
+  )
 
   // One is lost for good, and an operator says so to the other one.
   const [left, lost] = lab.cluster.serving()
   await lost!.host.linkDown()
   lost!.kill9Tree()
   const status = () => left!.get<ClusterOverview>('/status')
-  await waitFor('it stands alone', async () => (await status()).pair?.state === 'alone' || 'not yet', { timeoutMs: 15_000 })
+  await waitFor('it stands alone', async () => (await status()).pair?.state === 'alone' || 'not yet', {
+    timeoutMs: 15_000,
+  })
   const { revision, document } = await left!.get<ConfigView>('/config')
   const removedMs = performance.now()
   t.is((await left!.api('DELETE', `/nodes/${lost!.name}`)).status, 204)
-  const put = async () => (await left!.api('PUT', '/config?comment=alone', { ...document, failover: { timing: 'balanced' } }, { headers: { 'if-match': `"${revision}"` } })).status
-  await waitFor('a change is accepted again', async () => {
-    const code = await put()
-    return code === 200 || `status ${code}`
-  }, { timeoutMs: 30_000 })
-  await waitFor('it has the VIPs', async () => (await status()).vips.every(({ holder }) => holder === left!.name) || 'not yet', { timeoutMs: 15_000 })
+  const put = async () =>
+    (
+      await left!.api(
+        'PUT',
+        '/config?comment=alone',
+        { ...document, failover: { timing: 'balanced' } },
+        { headers: { 'if-match': `"${revision}"` } },
+      )
+    ).status
+  await waitFor(
+    'a change is accepted again',
+    async () => {
+      const code = await put()
+      return code === 200 || `status ${code}`
+    },
+    { timeoutMs: 30_000 },
+  )
+  await waitFor(
+    'it has the VIPs',
+    async () => (await status()).vips.every(({ holder }) => holder === left!.name) || 'not yet',
+    { timeoutMs: 15_000 },
+  )
   t.log(`${Math.round(performance.now() - removedMs)} ms after the other one was removed`)
   t.like(await status(), { leader: left!.name, nodes: { length: 1 } })
   const audit = await left!.get<readonly AuditView[]>('/audit')
-  t.true(audit.some(({ action, detail }) => action === 'node.remove' && detail.startsWith(`${lost!.name}, without a majority`)), JSON.stringify(audit))
+  t.true(
+    audit.some(
+      ({ action, detail }) => action === 'node.remove' && detail.startsWith(`${lost!.name}, without a majority`),
+    ),
+    JSON.stringify(audit),
+  )
 })

@@ -23,13 +23,25 @@ const port = 18443
 function visit(ca: string, session?: Buffer): Promise<{ status: string; reused: boolean; session: Buffer }> {
   return new Promise((resolve, reject) => {
     let ticket: Buffer = Buffer.alloc(0)
-    const socket = connect({ host: vip, port, servername: 'www.example.org', ca, ...(session === undefined ? {} : { session }) })
+    const socket = connect({
+      host: vip,
+      port,
+      servername: 'www.example.org',
+      ca,
+      ...(session === undefined ? {} : { session }),
+    })
     socket.setTimeout(3000, () => socket.destroy(new Error('no answer in time')))
     socket.once('error', reject)
     socket.on('session', (data: Buffer) => (ticket = data))
-    socket.once('secureConnect', () => socket.write('GET / HTTP/1.1\r\nHost: www.example.org\r\nConnection: close\r\n\r\n'))
+    socket.once('secureConnect', () =>
+      socket.write('GET / HTTP/1.1\r\nHost: www.example.org\r\nConnection: close\r\n\r\n'),
+    )
     socket.once('data', (data: Buffer) => {
-      resolve({ status: data.toString('latin1').split(' ')[1] ?? '', reused: socket.isSessionReused(), session: ticket })
+      resolve({
+        status: data.toString('latin1').split(' ')[1] ?? '',
+        reused: socket.isSessionReused(),
+        session: ticket,
+      })
       socket.destroy()
     })
   })
@@ -48,30 +60,60 @@ test.serial('after a failover clients resume on the other node; the witness has 
     const put = await cluster.api('node2', 'PUT', '/certificates/web', { certificate: web.pem, key: web.keyPem })
     t.is(put.status, 201, JSON.stringify(put.body))
     const { body } = await cluster.api<Config>('node2', 'GET', '/config')
-    const pools = [{ name: 'p', members: [{ name: 'a', address: '127.14.1.2', port: 9214 }], healthCheck: { type: 'none' } }]
-    const listeners = [{ name: 'secure', vip: body.document.vips[0]!.name, port, protocol: 'https', pool: 'p', tls: { certificates: ['web'] } }]
-    const changed = await cluster.api('node2', 'PUT', '/config', { haechi: 1, vips: body.document.vips, pools, listeners }, { 'if-match': `"${body.revision}"` })
+    const pools = [
+      { name: 'p', members: [{ name: 'a', address: '127.14.1.2', port: 9214 }], healthCheck: { type: 'none' } },
+    ]
+    const listeners = [
+      {
+        name: 'secure',
+        vip: body.document.vips[0]!.name,
+        port,
+        protocol: 'https',
+        pool: 'p',
+        tls: { certificates: ['web'] },
+      },
+    ]
+    const changed = await cluster.api(
+      'node2',
+      'PUT',
+      '/config',
+      { haechi: 1, vips: body.document.vips, pools, listeners },
+      { 'if-match': `"${body.revision}"` },
+    )
     t.is(changed.status, 200, JSON.stringify(changed.body))
     const holder = async (): Promise<string> => {
       for (const id of ['node1', 'node2']) {
-        const found = await cluster.api<Overview>(id, 'GET', '/status').then((answer) => answer.body.vips[0]!.holder, () => '')
+        const found = await cluster.api<Overview>(id, 'GET', '/status').then(
+          (answer) => answer.body.vips[0]!.holder,
+          () => '',
+        )
         if (found !== '') return found
       }
       return ''
     }
-    const audited = async (): Promise<boolean> => (await cluster.api<{ action: string }[]>('node1', 'GET', '/audit')).body.some(({ action }) => action === 'tls.ticket-keys')
+    const audited = async (): Promise<boolean> =>
+      (await cluster.api<{ action: string }[]>('node1', 'GET', '/audit')).body.some(
+        ({ action }) => action === 'tls.ticket-keys',
+      )
     await until('there are ticket keys', audited)
     await until('the listener answers', async () => (await visit(root.pem)).status === '200')
     const before = await until('somebody holds the VIP', async () => (await holder()) || undefined)
     const other = before === 'node1' ? 'node2' : 'node1'
     // Tickets of the time before the cluster had keys are not meant.
-    await until('tickets are of the cluster', async () => (await visit(root.pem, (await visit(root.pem)).session)).reused)
+    await until(
+      'tickets are of the cluster',
+      async () => (await visit(root.pem, (await visit(root.pem)).session)).reused,
+    )
     const sessions: Buffer[] = []
     for (let i = 0; i < clients; i++) sessions.push((await visit(root.pem)).session)
     t.true(sessions.every((session) => session.length > 0))
 
     process.kill(cluster.heartPid(before), 'SIGKILL')
-    await until('the other node answers', async () => (await holder()) === other && (await visit(root.pem)).status === '200', 30_000)
+    await until(
+      'the other node answers',
+      async () => (await holder()) === other && (await visit(root.pem)).status === '200',
+      30_000,
+    )
     const answers = []
     for (const session of sessions) answers.push(await visit(root.pem, session))
     t.true(answers.every(({ status }) => status === '200'))

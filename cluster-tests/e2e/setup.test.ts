@@ -40,12 +40,18 @@ async function freePort(): Promise<number> {
 
 function startServer(text: string): Promise<{ readonly server: Server; readonly port: number }> {
   const server = createServer((_request, response) => response.end(text))
-  return new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve({ server, port: (server.address() as AddressInfo).port })))
+  return new Promise((resolve) =>
+    server.listen(0, '127.0.0.1', () => resolve({ server, port: (server.address() as AddressInfo).port })),
+  )
 }
 
 /** The `haechi` command; resolves to what it printed. */
 async function haechi(words: readonly string[]): Promise<string> {
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', join(root, 'node/cli/main.ts'), ...words], { stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = spawn(
+    process.execPath,
+    ['--disable-warning=ExperimentalWarning', join(root, 'node/cli/main.ts'), ...words],
+    { stdio: ['ignore', 'pipe', 'pipe'] },
+  )
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
   const code = await new Promise((resolve) => child.once('close', resolve))
@@ -55,9 +61,11 @@ async function haechi(words: readonly string[]): Promise<string> {
 
 /** A node or witness, which ends with this process. */
 function run(words: readonly string[]): ChildProcess {
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', join(root, 'node/cli/main.ts'), ...words, '--stop-on-stdin-end'], {
-    stdio: ['pipe', 'ignore', process.env.HAECHI_VERBOSE === undefined ? 'ignore' : 'inherit'], detached: true,
-  })
+  const child = spawn(
+    process.execPath,
+    ['--disable-warning=ExperimentalWarning', join(root, 'node/cli/main.ts'), ...words, '--stop-on-stdin-end'],
+    { stdio: ['pipe', 'ignore', process.env.HAECHI_VERBOSE === undefined ? 'ignore' : 'inherit'], detached: true },
+  )
   return child
 }
 
@@ -76,16 +84,40 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
   /** How long the step took, and how much of that the person. */
   const step = (name: string, from = since): void => {
     const now = { atMs: performance.now(), personMs }
-    if (name !== '') times.push(`${name} ${((now.atMs - from.atMs) / 1000).toFixed(0)} s (${((now.personMs - from.personMs) / 1000).toFixed(0)} s)`)
+    if (name !== '')
+      times.push(
+        `${name} ${((now.atMs - from.atMs) / 1000).toFixed(0)} s (${((now.personMs - from.personMs) / 1000).toFixed(0)} s)`,
+      )
     since = now
   }
   try {
-    const first = JSON.parse(await haechi(['init', '--json', '--dir', join(directory, 'node1'), '--name', 'node1', '--address', `${machines.node1}:${clusterPort}`, '--api', `${machines.node1}:${apiPort}`])) as { password: string }
+    const first = JSON.parse(
+      await haechi([
+        'init',
+        '--json',
+        '--dir',
+        join(directory, 'node1'),
+        '--name',
+        'node1',
+        '--address',
+        `${machines.node1}:${clusterPort}`,
+        '--api',
+        `${machines.node1}:${apiPort}`,
+      ]),
+    ) as { password: string }
     processes.push(run(['start', '--dir', join(directory, 'node1'), '--workers', '1']))
     const consoleUrl = `http://${machines.node1}:${apiPort}`
-    await until('the console is there', async () => (await fetchOnce(`${consoleUrl}/api/v1/health`, { timeoutMs: 500 })).status === 200, 180_000)
+    await until(
+      'the console is there',
+      async () => (await fetchOnce(`${consoleUrl}/api/v1/health`, { timeoutMs: 500 })).status === 200,
+      180_000,
+    )
 
-    const page = await browser.newPage({ locale: 'en-GB', viewport: { width: 1040, height: 680 }, reducedMotion: 'reduce' })
+    const page = await browser.newPage({
+      locale: 'en-GB',
+      viewport: { width: 1040, height: 680 },
+      reducedMotion: 'reduce',
+    })
     page.setDefaultTimeout(60_000)
     const errors: string[] = []
     page.on('console', (message) => message.type() === 'error' && errors.push(message.text()))
@@ -128,7 +160,9 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
       await page.getByTestId('join-token').waitFor()
       const commands = await page.getByTestId('join-token').locator('code').allInnerTexts()
       t.is(commands.length, 2)
-      const [joining, starting] = commands.map((text) => text.trim().replaceAll('/var/lib/haechi', join(directory, name)).split(/\s+/).slice(1))
+      const [joining, starting] = commands.map((text) =>
+        text.trim().replaceAll('/var/lib/haechi', join(directory, name)).split(/\s+/).slice(1),
+      )
       t.like(joining, { 0: 'node', 1: 'join' })
       await read(page.getByRole('dialog').locator('p'))
       await haechi(joining!)
@@ -136,7 +170,14 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
       await page.getByTestId('joining').and(page.locator('[data-joined=true]')).waitFor({ timeout: 180_000 })
       if (role === 'node') {
         // It is used up; all the same no secret belongs into a picture.
-        await page.getByTestId('join-token').locator('code').first().evaluate((code: { textContent: string }) => (code.textContent = code.textContent.replace(/haechi1\.\S+/, 'haechi1.eyJj…')))
+        await page
+          .getByTestId('join-token')
+          .locator('code')
+          .first()
+          .evaluate(
+            (code: { textContent: string }) =>
+              (code.textContent = code.textContent.replace(/haechi1\.\S+/, 'haechi1.eyJj…')),
+          )
         await shot('join')
       }
       await click(page.getByTestId('join-token').getByRole('button', { name: 'Close' }))
@@ -188,7 +229,9 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
     await panel.getByTestId('changes').waitFor()
     await read(panel)
     await shot('review')
-    const before = (await fetchOnce('http://localhost/api/v1/config', { socketPath: join(directory, 'node1', 'api.sock') })).headers.etag
+    const before = (
+      await fetchOnce('http://localhost/api/v1/config', { socketPath: join(directory, 'node1', 'api.sock') })
+    ).headers.etag
     t.is(before, '"1"', 'nothing was applied before the review')
     await click(panel.getByTestId('apply').and(page.locator(':enabled')))
     await page.getByTestId('setup-result').and(page.locator('[data-result=ok]')).waitFor({ timeout: 60_000 })
@@ -205,7 +248,10 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
     step('together', started)
 
     const bodies = new Set<string>()
-    await until('both servers answer at the VIP', async () => bodies.add((await fetchOnce(`http://${vip}:${servicePort}/`)).body).size === 2)
+    await until(
+      'both servers answer at the VIP',
+      async () => bodies.add((await fetchOnce(`http://${vip}:${servicePort}/`)).body).size === 2,
+    )
     t.deepEqual([...bodies].toSorted(), ['from one\n', 'from two\n'])
     await click(page.getByTestId('setup-finish'))
     await page.getByTestId('pools').getByText('2 of 2 up').waitFor()
@@ -214,7 +260,10 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
     // "Try" beside a member of the pool.
     await page.goto(`${consoleUrl}/pools/web`)
     await page.getByTestId('try-web-1').click()
-    await page.getByTestId('tried-web-1').getByText(/^200 in \d+ ms, from node1$/).waitFor()
+    await page
+      .getByTestId('tried-web-1')
+      .getByText(/^200 in \d+ ms, from node1$/)
+      .waitFor()
     t.deepEqual(errors, [])
     t.log(times.join(' · '))
   } finally {
@@ -223,11 +272,14 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
       server.close()
       server.closeAllConnections()
     }
-    const ends = processes.map((child) => new Promise<void>((resolve) => {
-      if (child.exitCode !== null || child.signalCode !== null) return resolve()
-      child.once('exit', () => resolve())
-      child.stdin?.end()
-    }))
+    const ends = processes.map(
+      (child) =>
+        new Promise<void>((resolve) => {
+          if (child.exitCode !== null || child.signalCode !== null) return resolve()
+          child.once('exit', () => resolve())
+          child.stdin?.end()
+        }),
+    )
     await Promise.race([Promise.all(ends), delay(15_000, undefined, { ref: false })])
     for (const pid of processesWith(directory)) {
       try {

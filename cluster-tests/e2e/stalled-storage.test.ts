@@ -36,16 +36,27 @@ onLab('while all storage is stalled the holder serves, changes fail, and every m
 
   for (const node of lab.nodes()) setHardware(lab, node, { isStalled: true })
   const change = holder.api('POST', '/nodes/tokens', { role: 'witness', ttlMinutes: 1 }, { timeoutMs: 30_000 })
-  await waitFor('an alarm for every member', async () => {
-    const { present } = await holder.get<AlarmsView>('/alarms')
-    return present.filter(({ condition }) => condition === 'storage-failing').length === 3 ? true : describe(present)
-  }, { timeoutMs: 30_000, everyMs: 200 })
+  await waitFor(
+    'an alarm for every member',
+    async () => {
+      const { present } = await holder.get<AlarmsView>('/alarms')
+      return present.filter(({ condition }) => condition === 'storage-failing').length === 3 ? true : describe(present)
+    },
+    { timeoutMs: 30_000, everyMs: 200 },
+  )
   t.true([503, 504].includes((await change).status), describe((await change).body))
   const status = await holder.get<ClusterOverview>('/status')
-  t.deepEqual(status.nodes.map(({ storage }) => storage?.state), ['stalled', 'stalled', 'stalled'])
-  t.deepEqual(status.vips.map((vip) => vip.holder), [holder.name, holder.name])
+  t.deepEqual(
+    status.nodes.map(({ storage }) => storage?.state),
+    ['stalled', 'stalled', 'stalled'],
+  )
+  t.deepEqual(
+    status.vips.map((vip) => vip.holder),
+    [holder.name, holder.name],
+  )
   t.like(status.pools.find(({ name }) => name === 'scripted')!.members[0], {
-    health: 'up', lastProbe: 'not checked: the storage of this node is stalled',
+    health: 'up',
+    lastProbe: 'not checked: the storage of this node is stalled',
   })
   t.regex(await holder.get<string>('/metrics'), /^haechi_storage_fault\{node="witness",state="stalled"\} 1$/m)
   t.is((await holder.api('GET', '/logs')).status, 200)
@@ -54,9 +65,13 @@ onLab('while all storage is stalled the holder serves, changes fail, and every m
 
   mendHardware(lab)
   await lab.waitHealthy()
-  await waitFor('working storage', async () => {
-    const { nodes } = await holder.get<ClusterOverview>('/status')
-    return nodes.every(({ storage }) => storage === undefined) ? true : describe(nodes.map(({ storage }) => storage))
-  }, { timeoutMs: 10_000 })
+  await waitFor(
+    'working storage',
+    async () => {
+      const { nodes } = await holder.get<ClusterOverview>('/status')
+      return nodes.every(({ storage }) => storage === undefined) ? true : describe(nodes.map(({ storage }) => storage))
+    },
+    { timeoutMs: 10_000 },
+  )
   t.deepEqual(children(), before, 'no data plane was restarted')
 })

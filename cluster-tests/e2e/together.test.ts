@@ -28,7 +28,12 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
     await cluster.api('node1', 'PUT', '/users/kim', { role: 'operator', password, mustChangePassword: false })
     const admin = await signedIn(browser, cluster.consoleUrl(1), 'admin')
     const kim = await signedIn(browser, cluster.consoleUrl(2), 'kim')
-    const { document: { pools: [pool] }, revision } = await configuration()
+    const {
+      document: {
+        pools: [pool],
+      },
+      revision,
+    } = await configuration()
     const [first, second] = pool!.members.map(({ name }) => name)
     const weight = (page: Page, member: string) => page.getByLabel(`Weight of ${member}`)
 
@@ -56,19 +61,31 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
     await admin.getByTestId('applied').waitFor()
     const merged = await configuration()
     t.is(merged.revision, revision + 2)
-    t.deepEqual(merged.document.pools[0]!.members.slice(0, 2).map((member) => member.weight), [7, 5])
+    t.deepEqual(
+      merged.document.pools[0]!.members.slice(0, 2).map((member) => member.weight),
+      [7, 5],
+    )
 
     // One click, a look at what it means, and the change is taken back.
     await admin.getByTestId('undo').click()
     await admin.getByRole('dialog').getByTestId('changes').waitFor()
     await admin.getByTestId('confirm').click()
     await admin.waitForURL(`**/revisions/${revision + 3}`)
-    t.deepEqual((await configuration()).document.pools[0]!.members.slice(0, 2).map((member) => member.weight), [7, 1])
+    t.deepEqual(
+      (await configuration()).document.pools[0]!.members.slice(0, 2).map((member) => member.weight),
+      [7, 1],
+    )
 
     // A change that waits is applied by whichever node leads, once.
     const { document, revision: newest } = await configuration()
     const change = { ...document, pools: document.pools.map((one) => ({ ...one, retries: 1 })) }
-    const scheduled = await cluster.api('node2', 'POST', `/config/schedules?dueEpochMs=${Date.now() + 1500}&comment=tonight`, change, { 'if-match': `"${newest}"` })
+    const scheduled = await cluster.api(
+      'node2',
+      'POST',
+      `/config/schedules?dueEpochMs=${Date.now() + 1500}&comment=tonight`,
+      change,
+      { 'if-match': `"${newest}"` },
+    )
     t.is(scheduled.status, 201, JSON.stringify(scheduled.body))
     await until('the scheduled change is applied', async () => (await configuration()).revision === newest + 1, 60_000)
     t.like(await configuration(), { comment: 'tonight', author: 'local' })

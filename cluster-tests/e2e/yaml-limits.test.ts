@@ -15,10 +15,11 @@ test('bug: 6 KB of YAML aliases restarted the proxy of the holder and moved the 
   const { body } = await cluster.api<{ revision: number }>('node1', 'GET', '/config')
   const slow = { failover: { timing: 'wan' } }
   t.is((await cluster.api('node1', 'PATCH', '/config', slow, { 'if-match': `"${body.revision}"` })).status, 200)
-  const holderNow = (): Promise<string> => until('a holder', async () => {
-    const status = await cluster.api<Overview>('node1', 'GET', '/status')
-    return status.body.vips[0]?.holder || false
-  })
+  const holderNow = (): Promise<string> =>
+    until('a holder', async () => {
+      const status = await cluster.api<Overview>('node1', 'GET', '/status')
+      return status.body.vips[0]?.holder || false
+    })
   const holder = await holderNow()
   const pid = cluster.childPid(holder)
 

@@ -17,14 +17,19 @@ rootTest('active-active.yaml: three nodes hold the VIP, the router spreads over 
   t.timeout(180_000)
   const name = `t${randomBytes(4).toString('hex')}`
   t.teardown(() => openLab({ name }).destroy())
-  const document = parse(readFileSync(join(import.meta.dirname, '../../docs/examples', 'active-active.yaml'), 'utf8')) as { bgp: { nodes: { drain?: boolean }[] } }
+  const document = parse(
+    readFileSync(join(import.meta.dirname, '../../docs/examples', 'active-active.yaml'), 'utf8'),
+  ) as { bgp: { nodes: { drain?: boolean }[] } }
   const lab = await createLab({ name, kind: 'routed' })
   startRouter(lab)
   await lab.startCluster({ document })
-  const ways = async (): Promise<number> => (await lab.host('router').exec(['ip', 'route', 'show', lab.plan.vip])).stdout.match(/via/g)?.length ?? 0
+  const ways = async (): Promise<number> =>
+    (await lab.host('router').exec(['ip', 'route', 'show', lab.plan.vip])).stdout.match(/via/g)?.length ?? 0
   await waitFor('three ways', async () => (await ways()) === 3, { timeoutMs: 10_000 })
   for (const host of ['outside', 'client']) {
-    const answer = await lab.host(host).exec(['curl', '-s', '-m', '5', '-w', '%{http_code}', `http://${lab.plan.vip}:8080/`])
+    const answer = await lab
+      .host(host)
+      .exec(['curl', '-s', '-m', '5', '-w', '%{http_code}', `http://${lab.plan.vip}:8080/`])
     t.regex(answer.stdout, /^backend\d\n200$/, host)
   }
   const { document: stored } = await lab.node('node2').get<{ document: unknown }>('/config')
@@ -34,10 +39,16 @@ rootTest('active-active.yaml: three nodes hold the VIP, the router spreads over 
   await lab.cluster.apply(document, lab.node('node2'))
   await waitFor('two ways', async () => (await ways()) === 2, { timeoutMs: 10_000 })
   // What node2 has heard of node1 may be a second old.
-  const overview = await waitFor('the overview', async () => {
-    const seen = await lab.node('node2').get<ClusterOverview>('/status')
-    const isDraining = seen.nodes.find(({ id }) => id === 'node1')?.report?.bgp?.draining === true
-    return isDraining && seen.vips[0]?.holders?.length === 2 ? seen : `${isDraining ? '' : 'node1 does not drain; '}${seen.vips[0]?.holders?.join()}`
-  }, { timeoutMs: 10_000 })
+  const overview = await waitFor(
+    'the overview',
+    async () => {
+      const seen = await lab.node('node2').get<ClusterOverview>('/status')
+      const isDraining = seen.nodes.find(({ id }) => id === 'node1')?.report?.bgp?.draining === true
+      return isDraining && seen.vips[0]?.holders?.length === 2
+        ? seen
+        : `${isDraining ? '' : 'node1 does not drain; '}${seen.vips[0]?.holders?.join()}`
+    },
+    { timeoutMs: 10_000 },
+  )
   t.deepEqual(overview.vips[0]!.holders, ['node2', 'node3'])
 })

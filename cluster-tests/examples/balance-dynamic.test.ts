@@ -20,7 +20,9 @@ test('balance-dynamic: slow and failing servers get less for as long as they are
       return true
     },
   })
-  const all = example.document.pools.flatMap((pool) => pool.members.map((member) => `member ${pool.name}/${member.name} is up`))
+  const all = example.document.pools.flatMap((pool) =>
+    pool.members.map((member) => `member ${pool.name}/${member.name} is up`),
+  )
   await until('all are up', () => all.every((text) => example.log().includes(text)))
   // A third each.
   t.is(await share(example, 'web3'), 10 / 30)
@@ -30,6 +32,10 @@ test('balance-dynamic: slow and failing servers get less for as long as they are
   t.true((await share(example, 'web3')) + (await share(example, 'web3')) > 0)
   slow = ''
   failing = 'web1'
-  await until('the failing one gets less, the other one its share again', async () => (await share(example, 'web1')) < 0.2 && (await share(example, 'web3')) > 0.3, 30_000)
+  await until(
+    'the failing one gets less, the other one its share again',
+    async () => (await share(example, 'web1')) < 0.2 && (await share(example, 'web3')) > 0.3,
+    30_000,
+  )
   t.pass()
 })

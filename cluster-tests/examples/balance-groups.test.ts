@@ -12,7 +12,9 @@ test('balance-groups: near before far, the backup last; the first server is fill
     answer: (seen, response) => seen.target === '/hold' && held.push({ seen, response }) > 0,
   })
   t.teardown(release)
-  const all = example.document.pools.flatMap((pool) => pool.members.map((member) => `member ${pool.name}/${member.name} is up`))
+  const all = example.document.pools.flatMap((pool) =>
+    pool.members.map((member) => `member ${pool.name}/${member.name} is up`),
+  )
   await until('all are up', () => all.every((text) => example.log().includes(text)))
   const serving = async (): Promise<string> => {
     const members = new Set<string>()
@@ -27,7 +29,10 @@ test('balance-groups: near before far, the backup last; the first server is fill
     waiting.push(example.request({ listener: 'first', path: '/hold' }))
     await until(`${i} are held`, () => held.length === i)
   }
-  t.deepEqual(held.map(({ seen }) => seen.member), ['near1', 'near1', 'near2', 'near2', 'far1', 'far1'])
+  t.deepEqual(
+    held.map(({ seen }) => seen.member),
+    ['near1', 'near1', 'near2', 'near2', 'far1', 'far1'],
+  )
   release()
   await Promise.all(waiting)
 

@@ -12,7 +12,9 @@ test('balance-hash: a key keeps its server, and a server that fails moves its ow
     answer: (seen, response) => seen.target === '/hot' && held.push({ seen, response }) > 0,
   })
   t.teardown(release)
-  const all = example.document.pools.flatMap((pool) => pool.members.map((member) => `member ${pool.name}/${member.name} is up`))
+  const all = example.document.pools.flatMap((pool) =>
+    pool.members.map((member) => `member ${pool.name}/${member.name} is up`),
+  )
   await until('all are up', () => all.every((text) => example.log().includes(text)))
   const members = async (requests: readonly ExampleRequest[]): Promise<string[]> => {
     const result: string[] = []
@@ -42,11 +44,13 @@ test('balance-hash: a key keeps its server, and a server that fails moves its ow
 
   const gone = before['by-tenant']![0]!
   await example.stopMember('by-source', gone)
-  for (const pool of Object.keys(inputs)) await until(`${pool} knows`, () => example.log().includes(`member ${pool}/${gone} is down`))
+  for (const pool of Object.keys(inputs))
+    await until(`${pool} knows`, () => example.log().includes(`member ${pool}/${gone} is down`))
   for (const [name, input] of Object.entries(inputs)) {
     const now = await members(keys.map(input))
     keys.forEach((key) => {
-      if (before[name]![key] === gone) t.true(now[key] !== gone && now[key] !== '', `${name}: ${key} has another server`)
+      if (before[name]![key] === gone)
+        t.true(now[key] !== gone && now[key] !== '', `${name}: ${key} has another server`)
       else t.is(now[key], before[name]![key], `${name}: ${key} stays`)
     })
   }

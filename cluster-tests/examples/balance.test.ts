@@ -12,13 +12,16 @@ test('balance: turns by weight; busy and slow servers get less', async (t) => {
     answer: (seen, response) => {
       if (seen.target === '/hold') held.push({ seen, response })
       // Slow enough to be told from the others on a busy machine.
-      else if (seen.target === '/slow' && seen.member === 'app3') setTimeout(() => response.end(JSON.stringify(seen)), 100)
+      else if (seen.target === '/slow' && seen.member === 'app3')
+        setTimeout(() => response.end(JSON.stringify(seen)), 100)
       else return false
       return true
     },
   })
   t.teardown(release)
-  const all = example.document.pools.flatMap((pool) => pool.members.map((member) => `member ${pool.name}/${member.name} is up`))
+  const all = example.document.pools.flatMap((pool) =>
+    pool.members.map((member) => `member ${pool.name}/${member.name} is up`),
+  )
   await until('all are up', () => all.every((text) => example.log().includes(text)))
   const counts = async (listener: string, path: string, requests: number): Promise<Record<string, number>> => {
     const result: Record<string, number> = { app1: 0, app2: 0, app3: 0 }

@@ -25,7 +25,9 @@ test.after.always(() => cluster.destroy())
 
 /** Everything that the command says; it must end well. */
 async function run(command: string, args: readonly string[]): Promise<string> {
-  const child = spawn(command, args, { env: { ...process.env, HAECHI_DIR: join(cluster.directory, 'data', 'node1'), PORT: String(port), NO_COLOR: '1' } })
+  const child = spawn(command, args, {
+    env: { ...process.env, HAECHI_DIR: join(cluster.directory, 'data', 'node1'), PORT: String(port), NO_COLOR: '1' },
+  })
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
   const [code] = (await once(child, 'exit')) as [number]
@@ -52,7 +54,13 @@ skipIf(test.serial, whyNoPrograms('openssl'))('certificate-store.sh: put, shown,
   t.regex(await example('certificate-store.sh'), /shows the certificate\.[^]*shows the renewed certificate\./)
   const stored = await cluster.api<unknown>('node2', 'GET', '/certificates/www')
   t.is(stored.status, 200)
-  t.true(JSON.stringify(stored.body).toLowerCase().replaceAll(':', '').includes(await shown()), 'what the listener shows is what the other node has')
+  t.true(
+    JSON.stringify(stored.body)
+      .toLowerCase()
+      .replaceAll(':', '')
+      .includes(await shown()),
+    'what the listener shows is what the other node has',
+  )
 })
 
 skipIf(test.serial, whyNoPrograms('curl'))('sessions.sh: a client is kept, listed and forgotten', async (t) => {
@@ -62,40 +70,80 @@ skipIf(test.serial, whyNoPrograms('curl'))('sessions.sh: a client is kept, liste
   t.regex(output, /\n0 shown; 0 entries in the table\.\n$/)
 })
 
-test.serial('prometheus.yaml, prometheus-rules.yaml: the user may read the metrics, and every alert has its own', async (t) => {
-  t.timeout(120_000)
-  const read = <T>(name: string): T => parse(readFileSync(join(root, 'docs/monitoring', name), 'utf8')) as T
-  const { scrape_configs: jobs, rule_files: files } = read<{ scrape_configs: { metrics_path: string; basic_auth: { username: string } }[]; rule_files: string[] }>('prometheus.yaml')
-  const { metrics_path: path, basic_auth: { username } } = jobs[0]!
-  t.deepEqual(files, ['prometheus-rules.yaml'])
-  const added = await run(process.execPath, [join(root, 'node/cli/main.ts'), 'user', 'add', username, '--keep-password'])
-  const password = / Password: (\S+)/.exec(added)![1]!
-  await fetchOnce(cluster.vipUrl)
-  const authorization = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
-  const pages = async (): Promise<string> => {
-    const answers = await Promise.all(([1, 2] as const).map((node) => fetchOnce(`${cluster.consoleUrl(node)}${path}`, { headers: { authorization } })))
-    return answers.map(({ status, body }) => (status === 200 ? body : '')).join('\n')
-  }
-  const { groups } = read<{ groups: { rules: { alert: string; expr: string }[] }[] }>('prometheus-rules.yaml')
-  const wanted = groups.flatMap(({ rules }) => rules.flatMap(({ alert, expr }) => [...expr.matchAll(/(haechi_[a-z_]+)(?:\{(.*?)\})?/g)].map(([, name = '', label = '']) => ({ alert, name, label }))))
-  t.true(wanted.length >= groups.flatMap(({ rules }) => rules).length)
-  for (const { alert, name, label } of wanted) {
-    // Here are no routers and no circuit breakers; node/observe/monitoring.test.ts knows their names.
-    if (/^haechi_(bgp_|pool_circuit)/.test(name)) continue
-    await until(`${alert}: ${name}{${label}} is there`, async () => (await pages()).split('\n').some((line) => line.startsWith(`${name}${label === '' ? '' : '{'}`) && line.includes(label.replace(/=~"([^|"]*).*/, '="$1'))))
-  }
-  t.is((await fetchOnce(`${cluster.consoleUrl(1)}${path}`)).status, 401)
-})
+test.serial(
+  'prometheus.yaml, prometheus-rules.yaml: the user may read the metrics, and every alert has its own',
+  async (t) => {
+    t.timeout(120_000)
+    const read = <T>(name: string): T => parse(readFileSync(join(root, 'docs/monitoring', name), 'utf8')) as T
+    const { scrape_configs: jobs, rule_files: files } = read<{
+      scrape_configs: { metrics_path: string; basic_auth: { username: string } }[]
+      rule_files: string[]
+    }>('prometheus.yaml')
+    const {
+      metrics_path: path,
+      basic_auth: { username },
+    } = jobs[0]!
+    t.deepEqual(files, ['prometheus-rules.yaml'])
+    const added = await run(process.execPath, [
+      join(root, 'node/cli/main.ts'),
+      'user',
+      'add',
+      username,
+      '--keep-password',
+    ])
+    const password = / Password: (\S+)/.exec(added)![1]!
+    await fetchOnce(cluster.vipUrl)
+    const authorization = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
+    const pages = async (): Promise<string> => {
+      const answers = await Promise.all(
+        ([1, 2] as const).map((node) =>
+          fetchOnce(`${cluster.consoleUrl(node)}${path}`, { headers: { authorization } }),
+        ),
+      )
+      return answers.map(({ status, body }) => (status === 200 ? body : '')).join('\n')
+    }
+    const { groups } = read<{ groups: { rules: { alert: string; expr: string }[] }[] }>('prometheus-rules.yaml')
+    const wanted = groups.flatMap(({ rules }) =>
+      rules.flatMap(({ alert, expr }) =>
+        [...expr.matchAll(/(haechi_[a-z_]+)(?:\{(.*?)\})?/g)].map(([, name = '', label = '']) => ({
+          alert,
+          name,
+          label,
+        })),
+      ),
+    )
+    t.true(wanted.length >= groups.flatMap(({ rules }) => rules).length)
+    for (const { alert, name, label } of wanted) {
+      // Here are no routers and no circuit breakers; node/observe/monitoring.test.ts knows their names.
+      if (/^haechi_(bgp_|pool_circuit)/.test(name)) continue
+      await until(`${alert}: ${name}{${label}} is there`, async () =>
+        (await pages())
+          .split('\n')
+          .some(
+            (line) =>
+              line.startsWith(`${name}${label === '' ? '' : '{'}`) &&
+              line.includes(label.replace(/=~"([^|"]*).*/, '="$1')),
+          ),
+      )
+    }
+    t.is((await fetchOnce(`${cluster.consoleUrl(1)}${path}`)).status, 401)
+  },
+)
 
 test.serial('cluster.yaml: the preferred node takes the VIP', async (t) => {
   t.timeout(120_000)
   const { directory, basePort } = cluster
-  const holder = async (): Promise<string | undefined> => (await cluster.api<ClusterOverview>('node1', 'GET', '/status')).body.vips[0]?.holder
+  const holder = async (): Promise<string | undefined> =>
+    (await cluster.api<ClusterOverview>('node1', 'GET', '/status')).body.vips[0]?.holder
   await until('somebody holds it', async () => ((await holder()) ?? '') !== '')
   const other = (await holder()) === 'node1' ? 'node2' : 'node1'
   const own = {
-    '127.0.0.100': address, 'port: 8080': 'port: 18415', 'port: 7021': `port: ${basePort + 21}`, 'port: 7022': `port: ${basePort + 22}`,
-    'preferredNode: node1': `preferredNode: ${other}`, 'preemptDelay: 1m': 'preemptDelay: 1s',
+    '127.0.0.100': address,
+    'port: 8080': 'port: 18415',
+    'port: 7021': `port: ${basePort + 21}`,
+    'port: 7022': `port: ${basePort + 22}`,
+    'preferredNode: node1': `preferredNode: ${other}`,
+    'preemptDelay: 1m': 'preemptDelay: 1s',
   }
   const file = join(directory, 'cluster.yaml')
   writeFileSync(file, changed(readFileSync(join(root, 'docs/examples/cluster.yaml'), 'utf8'), own))
@@ -108,18 +156,26 @@ test.serial('cluster.yaml: the preferred node takes the VIP', async (t) => {
 test.serial('vip-groups.yaml: each node has its group, takes the other one over, and gives it back', async (t) => {
   t.timeout(180_000)
   const { directory, basePort } = cluster
-  const holders = async (via: string): Promise<string> => (await cluster.api<ClusterOverview>(via, 'GET', '/status')).body.vips.map(({ name, holder }) => `${name}: ${holder}`).join(', ')
+  const holders = async (via: string): Promise<string> =>
+    (await cluster.api<ClusterOverview>(via, 'GET', '/status')).body.vips
+      .map(({ name, holder }) => `${name}: ${holder}`)
+      .join(', ')
   const own = {
-    '127.0.0.101': '127.13.9.2', '127.0.0.102': '127.13.9.3', 'port: 7021': `port: ${basePort + 21}`, 'port: 7022': `port: ${basePort + 22}`,
+    '127.0.0.101': '127.13.9.2',
+    '127.0.0.102': '127.13.9.3',
+    'port: 7021': `port: ${basePort + 21}`,
+    'port: 7022': `port: ${basePort + 22}`,
     'preemptDelay: 1m': 'preemptDelay: 1s',
   }
   const file = join(directory, 'vip-groups.yaml')
   writeFileSync(file, changed(readFileSync(join(root, 'docs/examples/vip-groups.yaml'), 'utf8'), own))
-  const haechi = (...args: string[]): Promise<string> => run(process.execPath, [join(root, 'node/cli/main.ts'), ...args])
+  const haechi = (...args: string[]): Promise<string> =>
+    run(process.execPath, [join(root, 'node/cli/main.ts'), ...args])
   await haechi('config', 'apply', '-f', file, '--yes')
   const home = 'shop: node1, office: node2'
   await until('each node has its group', async () => (await holders('node1')) === home, 30_000)
-  for (const address of ['127.13.9.2', '127.13.9.3']) t.is((await until(`${address} serves`, () => fetchOnce(`http://${address}:8080/`))).status, 200)
+  for (const address of ['127.13.9.2', '127.13.9.3'])
+    t.is((await until(`${address} serves`, () => fetchOnce(`http://${address}:8080/`))).status, 200)
 
   t.regex(await haechi('vip', 'hand-over', '--group', 'office', '--to', 'node1'), /office: node1/)
   t.is(await holders('node1'), 'shop: node1, office: node1')

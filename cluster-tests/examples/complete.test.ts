@@ -6,7 +6,9 @@ import type { SchemaNode } from '../../node/config/complete.ts'
 import { ConfigurationDocument } from '../../node/config/schema.ts'
 
 const directory = join(import.meta.dirname, '../../docs/examples')
-const tests = readdirSync(import.meta.dirname).filter((name) => name.endsWith('.test.ts')).map((name) => readFileSync(join(import.meta.dirname, name), 'utf8'))
+const tests = readdirSync(import.meta.dirname)
+  .filter((name) => name.endsWith('.test.ts'))
+  .map((name) => readFileSync(join(import.meta.dirname, name), 'utf8'))
 const index = readFileSync(join(directory, 'README.md'), 'utf8')
 const files = readdirSync(directory).filter((name) => /\.(?:yaml|sh|cfg|conf)$/.test(name))
 
@@ -31,7 +33,10 @@ test('every field of the document is in an example', (t) => {
     if (node.items !== undefined) collect(node.items)
   }
   collect(ConfigurationDocument as unknown as SchemaNode)
-  const text = files.filter((file) => file.endsWith('.yaml')).map((file) => readFileSync(join(directory, file), 'utf8').replace(/^ *#.*/gm, '')).join('\n')
+  const text = files
+    .filter((file) => file.endsWith('.yaml'))
+    .map((file) => readFileSync(join(directory, file), 'utf8').replace(/^ *#.*/gm, ''))
+    .join('\n')
   const missing = [...names].filter((name) => !new RegExp(`(^|[\\s{])${name}:`).test(text))
   t.deepEqual(missing.toSorted(), details)
 })

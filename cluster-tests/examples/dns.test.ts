@@ -6,9 +6,11 @@ import { startExample, until } from './example.ts'
 
 testWith('dnsmasq')('dns: A and SRV records become members', async (t) => {
   const addresses = ['127.19.5.11', '127.19.5.12']
-  await startDnsmasq(t, { 'app.internal': addresses }, {
-    address: '127.19.5.53', port: 5300, arguments: ['--srv-host=_http._tcp.api.internal,app.internal,9002'],
-  })
+  await startDnsmasq(
+    t,
+    { 'app.internal': addresses },
+    { address: '127.19.5.53', port: 5300, arguments: ['--srv-host=_http._tcp.api.internal,app.internal,9002'] },
+  )
   for (const address of addresses) for (const port of [9001, 9002]) await startWebServer(t, address, port)
   const example = await startExample(t, 'dns', { members: false })
   const members = ['web/app@127.19.5.11', 'api/api@127.19.5.11:9002', 'api/api@127.19.5.12:9002']

@@ -23,7 +23,8 @@ test('dynamic-quorum.yaml: the holder outlives both other voters; once it is los
   const signIn = async (id: string): Promise<number> => {
     const body = JSON.stringify({ name: 'admin', password: cluster.password })
     const headers = { 'content-type': 'application/json' }
-    return (await fetchOnce(`http://${cluster.apiAddress(id)}/api/v1/session`, { method: 'POST', headers, body })).status
+    return (await fetchOnce(`http://${cluster.apiAddress(id)}/api/v1/session`, { method: 'POST', headers, body }))
+      .status
   }
 
   await cluster.kill('witness')
@@ -31,7 +32,10 @@ test('dynamic-quorum.yaml: the holder outlives both other voters; once it is los
     dynamicQuorum?.state === 'anchored' && dynamicQuorum.anchor === 'node1' && vips[0]?.holder === 'node1'
   await cluster.until('node2', 'node1 is the anchor node', isAnchored)
   // The status shows the anchor before it is committed; a later entry commits it.
-  await until('a commit', async () => (await cluster.api('node1', 'POST', '/nodes/tokens', { role: 'node' })).status === 201)
+  await until(
+    'a commit',
+    async () => (await cluster.api('node1', 'POST', '/nodes/tokens', { role: 'node' })).status === 201,
+  )
   const before = await cluster.until('node1', 'it holds the VIP', isAnchored)
 
   await cluster.kill('node2')
@@ -46,8 +50,12 @@ test('dynamic-quorum.yaml: the holder outlives both other voters; once it is los
   await cluster.kill('node1')
   cluster.start('node2')
   cluster.start('witness')
-  await cluster.until('node2', 'it is blocked, with the witness back', ({ dynamicQuorum, nodes }) =>
-    dynamicQuorum?.state === 'blocked' && nodes.some(({ id, reachable }) => id === 'witness' && reachable))
+  await cluster.until(
+    'node2',
+    'it is blocked, with the witness back',
+    ({ dynamicQuorum, nodes }) =>
+      dynamicQuorum?.state === 'blocked' && nodes.some(({ id, reachable }) => id === 'witness' && reachable),
+  )
   await t.throwsAsync(serves(), { code: 'ECONNREFUSED' })
   t.is(await signIn('node2'), 200, 'sign-in works on a node that has restarted and knows no leader')
   const overridden = await cluster.haechi('node2', 'quorum', 'override', 'node1', '--yes')

@@ -3,7 +3,13 @@
  * of each of its members. Each group of examples has loopback addresses of its own, so that tests may run at the same time.
  */
 import { spawn } from 'node:child_process'
-import { createServer, request as httpRequest, type IncomingHttpHeaders, type Server, type ServerResponse } from 'node:http'
+import {
+  createServer,
+  request as httpRequest,
+  type IncomingHttpHeaders,
+  type Server,
+  type ServerResponse,
+} from 'node:http'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -59,7 +65,11 @@ export interface Example {
 /** New text by old text; each old one is there. */
 export type Changes = Readonly<Record<string, string>>
 
-export async function until(what: string, condition: () => boolean | Promise<boolean>, limitMs = 60_000): Promise<void> {
+export async function until(
+  what: string,
+  condition: () => boolean | Promise<boolean>,
+  limitMs = 60_000,
+): Promise<void> {
   const started = performance.now()
   while (!(await condition())) {
     if (performance.now() - started > limitMs) throw new Error(`not within ${limitMs} ms: ${what}`)
@@ -70,7 +80,9 @@ export async function until(what: string, condition: () => boolean | Promise<boo
 /** Waits until every member has passed its first check: until then those that have are all that there is to choose from. */
 export async function allUp(example: Example): Promise<void> {
   const checked = example.document.pools.filter((pool) => pool.healthCheck.type !== 'none')
-  const lines = checked.flatMap((pool) => pool.members.filter(({ state }) => state === 'enabled').map((member) => `member ${pool.name}/${member.name} is up`))
+  const lines = checked.flatMap((pool) =>
+    pool.members.filter(({ state }) => state === 'enabled').map((member) => `member ${pool.name}/${member.name} is up`),
+  )
   await until('all members are up', () => lines.every((line) => example.log().includes(line)))
 }
 
@@ -92,7 +104,8 @@ export function startExample(t: ExecutionContext, name: string, options: Example
 
 function documentOf(name: string, text: string): ConfigurationDocument {
   const parsed = parseYaml(text)
-  if (!parsed.ok) throw new Error(`${name}: ${parsed.problems.map(({ field, message }) => `${field}: ${message}`).join('; ')}`)
+  if (!parsed.ok)
+    throw new Error(`${name}: ${parsed.problems.map(({ field, message }) => `${field}: ${message}`).join('; ')}`)
   return parsed.document
 }
 
@@ -107,7 +120,12 @@ export function changed(text: string, changes: Changes): string {
 }
 
 /** Starts any document, from a file of its own that ends with the test, too. */
-export async function startText(t: ExecutionContext, name: string, original: string, options: ExampleOptions = {}): Promise<Example> {
+export async function startText(
+  t: ExecutionContext,
+  name: string,
+  original: string,
+  options: ExampleOptions = {},
+): Promise<Example> {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-document-'))
   t.teardown(() => rmSync(directory, { recursive: true, force: true }))
   const file = join(directory, `${name}.yaml`)
@@ -124,7 +142,11 @@ export async function startText(t: ExecutionContext, name: string, original: str
       request.on('data', (chunk: Buffer) => chunks.push(chunk))
       request.on('end', () => {
         const what: Seen = {
-          member: memberName, method: request.method ?? '', target: request.url ?? '', headers: request.headers, body: Buffer.concat(chunks).toString(),
+          member: memberName,
+          method: request.method ?? '',
+          target: request.url ?? '',
+          headers: request.headers,
+          body: Buffer.concat(chunks).toString(),
         }
         seen.push(what)
         if (options.answer?.(what, response) === true) return
@@ -160,7 +182,11 @@ export async function startText(t: ExecutionContext, name: string, original: str
   }
 
   let log = ''
-  const child = spawn(process.execPath, [join(root, 'node/cli/main.ts'), 'run', '--config', file, '--workers', '1', ...(options.arguments ?? [])], { stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = spawn(
+    process.execPath,
+    [join(root, 'node/cli/main.ts'), 'run', '--config', file, '--workers', '1', ...(options.arguments ?? [])],
+    { stdio: ['ignore', 'pipe', 'pipe'] },
+  )
   child.stdout.on('data', (data: Buffer) => (log += data.toString()))
   child.stderr.on('data', (data: Buffer) => (log += data.toString()))
   const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()))
@@ -174,13 +200,20 @@ export async function startText(t: ExecutionContext, name: string, original: str
   })
 
   const request = (what: ExampleRequest = {}): Promise<ExampleAnswer> => {
-    const listener = what.listener === undefined ? document.listeners[0]! : document.listeners.find((one) => one.name === what.listener)!
+    const listener =
+      what.listener === undefined
+        ? document.listeners[0]!
+        : document.listeners.find((one) => one.name === what.listener)!
     return new Promise((resolve, reject) => {
       const outgoing = httpRequest(
         {
           host: listener.address ?? document.vips.find(({ name }) => name === listener.vip)!.address,
-          port: listener.port, method: what.method ?? 'GET', path: what.path ?? '/',
-          headers: what.headers ?? {}, agent: false, ...(what.from === undefined ? {} : { localAddress: what.from }),
+          port: listener.port,
+          method: what.method ?? 'GET',
+          path: what.path ?? '/',
+          headers: what.headers ?? {},
+          agent: false,
+          ...(what.from === undefined ? {} : { localAddress: what.from }),
         },
         (incoming) => {
           const chunks: Buffer[] = []
@@ -208,7 +241,9 @@ export async function startText(t: ExecutionContext, name: string, original: str
     const before = log.length
     child.kill('SIGHUP')
     const listeners = documentOf(name, text).listeners.filter((listener) => listener.name !== failingListener)
-    await until('the change is in force', () => listeners.every((listener) => log.includes(`listener ${listener.name}: `, before)))
+    await until('the change is in force', () =>
+      listeners.every((listener) => log.includes(`listener ${listener.name}: `, before)),
+    )
   }
   return { document, pid: child.pid!, log: () => log, seen, request, startMember, stopMember, change }
 }

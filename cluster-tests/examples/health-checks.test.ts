@@ -9,7 +9,8 @@ import test from 'ava'
 import { TestAuthority } from '../../node/proxy/tls/test-certificates.ts'
 import { startExample, until } from './example.ts'
 
-const listening = (server: Server, port: number, address: string): Promise<void> => new Promise((resolve) => server.listen(port, address, resolve))
+const listening = (server: Server, port: number, address: string): Promise<void> =>
+  new Promise((resolve) => server.listen(port, address, resolve))
 
 test('health-checks: http, https, tls, tcp, udp and script', async (t) => {
   t.timeout(180_000)
@@ -19,20 +20,23 @@ test('health-checks: http, https, tls, tcp, udp and script', async (t) => {
   const seen: { path: string; probe: unknown; host: unknown }[] = []
   const good = { status: 200, body: '"target":"/healthz"', delayMs: 0 }
   const health = { web1: good, web2: good }
-  const web = (member: 'web1' | 'web2') => createHttpServer((request, response) => {
-    const { headers, url = '' } = request
-    if (url !== '/healthz') return void response.end(member)
-    seen.push({ path: url, probe: headers['x-probe'], host: headers.host })
-    const { status, body, delayMs } = health[member]
-    response.statusCode = status
-    setTimeout(() => response.end(`{${body}}`), delayMs)
-  })
+  const web = (member: 'web1' | 'web2') =>
+    createHttpServer((request, response) => {
+      const { headers, url = '' } = request
+      if (url !== '/healthz') return void response.end(member)
+      seen.push({ path: url, probe: headers['x-probe'], host: headers.host })
+      const { status, body, delayMs } = health[member]
+      response.statusCode = status
+      setTimeout(() => response.end(`{${body}}`), delayMs)
+    })
   const site = await (await TestAuthority.create('sites')).issue('site', ['secure.example.com'])
   const certificate = { cert: site.chain, key: site.key }
   const [web1, web2, own] = [web('web1'), web('web2'), createServer((socket) => socket.end())]
   const secure = createHttpsServer(certificate, (_request, response) => response.end(JSON.stringify({ state })))
   const directory = createTlsServer(certificate, (socket) => socket.on('error', () => socket.destroy()))
-  const redis = createServer((socket) => socket.on('error', () => socket.destroy()).on('data', () => socket.end(redisAnswer)))
+  const redis = createServer((socket) =>
+    socket.on('error', () => socket.destroy()).on('data', () => socket.end(redisAnswer)),
+  )
   const dns = createSocket('udp4')
   dns.on('message', (_message, from) => dns.send(dnsAnswer, from.port, from.address))
   t.teardown(() => {
@@ -41,15 +45,27 @@ test('health-checks: http, https, tls, tcp, udp and script', async (t) => {
     dns.close()
   })
   await Promise.all([
-    listening(web1, 9001, '127.11.0.11'), listening(web2, 9001, '127.11.0.12'), listening(secure, 9443, '127.11.0.13'),
-    listening(redis, 6379, '127.11.0.14'), listening(own, 9003, '127.11.0.16'), listening(directory, 6360, '127.11.0.17'),
+    listening(web1, 9001, '127.11.0.11'),
+    listening(web2, 9001, '127.11.0.12'),
+    listening(secure, 9443, '127.11.0.13'),
+    listening(redis, 6379, '127.11.0.14'),
+    listening(own, 9003, '127.11.0.16'),
+    listening(directory, 6360, '127.11.0.17'),
     new Promise<void>((resolve) => dns.bind(5353, '127.11.0.15', resolve)),
   ])
-  const example = await startExample(t, 'health-checks', { members: false, arguments: ['--checks', join(import.meta.dirname, '../../docs/examples/checks')] })
+  const example = await startExample(t, 'health-checks', {
+    members: false,
+    arguments: ['--checks', join(import.meta.dirname, '../../docs/examples/checks')],
+  })
   const become = async (state: 'up' | 'down', members: readonly string[], from: number): Promise<void> => {
-    for (const member of members) await until(`${member} is ${state}`, () => example.log().includes(`member ${member} is ${state}`, from), 30_000)
+    for (const member of members)
+      await until(`${member} is ${state}`, () => example.log().includes(`member ${member} is ${state}`, from), 30_000)
   }
-  await become('up', ['web/web1', 'web/web2', 'secure/secure1', 'redis/redis1', 'dns/dns1', 'own/own1', 'directory/ldap1'], 0)
+  await become(
+    'up',
+    ['web/web1', 'web/web2', 'secure/secure1', 'redis/redis1', 'dns/dns1', 'own/own1', 'directory/ldap1'],
+    0,
+  )
   t.deepEqual(seen[0], { path: '/healthz', probe: 'haechi', host: 'www.example.com' })
   t.is((await example.request({ path: '/x' })).status, 200)
 

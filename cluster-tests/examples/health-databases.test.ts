@@ -18,7 +18,10 @@ testWith(...postgresPrograms)('writes reach the primary, reads the replica; step
   t.teardown(() => void queue.close())
   await once(queue, 'listening')
 
-  const example = await startExample(t, 'health-databases', { members: false, changes: { 'interval: 1s': 'interval: 200ms' } })
+  const example = await startExample(t, 'health-databases', {
+    members: false,
+    changes: { 'interval: 1s': 'interval: 200ms' },
+  })
   await untilHealth(example, { 'writes/db1': 'up', 'reads/db2': 'up', 'queue/q1': 'up' })
   t.is(await sql({ address: '127.0.77.1', port: 5000 }, 'SELECT inet_server_addr()'), '127.0.77.11')
   t.is(await sql({ address: '127.0.77.1', port: 5001 }, 'SELECT inet_server_addr()'), '127.0.77.12')

@@ -15,7 +15,11 @@ test('health-maintenance: closed, and out of members', async (t) => {
   await until('web1 is known to be down', () => example.log().includes('member web/web1 is down'))
   const gone = await example.request()
   t.is(gone.status, 503)
-  t.like(gone.headers, { 'content-type': 'text/html; charset=utf-8', 'retry-after': '60', 'x-haechi-error': 'no-member-available' })
+  t.like(gone.headers, {
+    'content-type': 'text/html; charset=utf-8',
+    'retry-after': '60',
+    'x-haechi-error': 'no-member-available',
+  })
   t.regex(gone.text, /잠시 후/)
   await example.startMember('web', 'web1')
   await until('it serves again', async () => (await example.request()).status === 200)

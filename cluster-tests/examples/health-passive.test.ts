@@ -9,7 +9,11 @@ interface Started {
 }
 
 /** `fails`: whether a request gets 500, other than the health checks' ones; `sick`: whether those do. */
-async function start(t: ExecutionContext, fails: (seen: Seen) => boolean, sick = (): boolean => false): Promise<Started> {
+async function start(
+  t: ExecutionContext,
+  fails: (seen: Seen) => boolean,
+  sick = (): boolean => false,
+): Promise<Started> {
   const example = await startExample(t, 'health-passive', {
     answer: (seen, response) => {
       if (seen.target === '/healthz' ? !sick() : !fails(seen)) return false
@@ -40,7 +44,10 @@ test.serial('health-passive: ejection with its cap, and the way back', async (t)
   t.false((await members(6)).includes('500'))
   // More than half may not rest: with three that fail, one of them goes on answering.
   failing.add('web2').add('web3').add('web4')
-  await until('another one is ejected', async () => (await members(8), (example.log().match(/is ejected/g) ?? []).length >= 2))
+  await until(
+    'another one is ejected',
+    async () => (await members(8), (example.log().match(/is ejected/g) ?? []).length >= 2),
+  )
   t.deepEqual([...new Set(await members(8))], ['500'])
   failing.clear()
   await until('web1 is back', () => example.log().includes('member web/web1 is not ejected any more'))
@@ -49,27 +56,42 @@ test.serial('health-passive: ejection with its cap, and the way back', async (t)
 
 test.serial('health-passive: a check that fails everywhere takes nobody out', async (t) => {
   let sick = false
-  const { example, members } = await start(t, () => false, () => sick)
+  const { example, members } = await start(
+    t,
+    () => false,
+    () => sick,
+  )
   sick = true
-  await until('all four are down', () => [1, 2, 3, 4].every((i) => example.log().includes(`member web/web${i} is down`)))
+  await until('all four are down', () =>
+    [1, 2, 3, 4].every((i) => example.log().includes(`member web/web${i} is down`)),
+  )
   t.deepEqual((await members(8)).toSorted(), ['web1', 'web1', 'web2', 'web2', 'web3', 'web3', 'web4', 'web4'])
   // The other pool has no such threshold.
-  await until('that one has nobody left', () => [1, 2, 3, 4].every((i) => example.log().includes(`member unsteady/web${i} is down`)))
+  await until('that one has nobody left', () =>
+    [1, 2, 3, 4].every((i) => example.log().includes(`member unsteady/web${i} is down`)),
+  )
   t.deepEqual(await members(1, 'unsteady'), ['503'])
 })
 
-test.serial('health-passive: one that fails every second request is ejected, and comes back little by little', async (t) => {
-  let unsteady = true
-  let turn = 0
-  const { example, members } = await start(t, ({ member }) => unsteady && member === 'web1' && turn++ % 2 === 0)
-  const share = async (): Promise<number> => (await members(16, 'unsteady')).filter((member) => member === 'web1').length
-  await until('web1 is ejected', async () => (await members(8, 'unsteady'), example.log().includes('member unsteady/web1 is ejected')))
-  t.is(await share(), 0)
-  unsteady = false
-  await until('web1 is back', () => example.log().includes('member unsteady/web1 is not ejected any more'))
-  t.true((await share()) <= 2, 'it has less than the others')
-  await until('it has as much as they', async () => (await share()) === 4)
-})
+test.serial(
+  'health-passive: one that fails every second request is ejected, and comes back little by little',
+  async (t) => {
+    let unsteady = true
+    let turn = 0
+    const { example, members } = await start(t, ({ member }) => unsteady && member === 'web1' && turn++ % 2 === 0)
+    const share = async (): Promise<number> =>
+      (await members(16, 'unsteady')).filter((member) => member === 'web1').length
+    await until(
+      'web1 is ejected',
+      async () => (await members(8, 'unsteady'), example.log().includes('member unsteady/web1 is ejected')),
+    )
+    t.is(await share(), 0)
+    unsteady = false
+    await until('web1 is back', () => example.log().includes('member unsteady/web1 is not ejected any more'))
+    t.true((await share()) <= 2, 'it has less than the others')
+    await until('it has as much as they', async () => (await share()) === 4)
+  },
+)
 
 test.serial('health-passive: the circuit opens, and closes when trials succeed', async (t) => {
   let fails = true
@@ -78,6 +100,9 @@ test.serial('health-passive: the circuit opens, and closes when trials succeed',
   for (let i = 0; i < 5; i++) t.is((await ask()).status, 500)
   t.is((await ask()).headers['x-haechi-error'], 'circuit-open')
   fails = false
-  await until('the circuit is closed', async () => (await ask(), example.log().includes('the circuit of pool fragile is closed')))
+  await until(
+    'the circuit is closed',
+    async () => (await ask(), example.log().includes('the circuit of pool fragile is closed')),
+  )
   t.is((await ask()).status, 200)
 })

@@ -14,7 +14,11 @@ test('http-application: variables, rewrites, body limit, error page, member with
       return true
     },
   })
-  const page = await request({ path: '/shop/', from: '127.12.5.99', headers: { Host: 'www.example.com:8080', 'X-Real-IP': '10.0.0.1' } })
+  const page = await request({
+    path: '/shop/',
+    from: '127.12.5.99',
+    headers: { Host: 'www.example.com:8080', 'X-Real-IP': '10.0.0.1' },
+  })
   t.like(page.seen.headers, { 'x-real-ip': '127.12.5.99', 'x-forwarded-host': 'www.example.com:8080' })
   t.is(page.headers.location, 'http://www.example.com:8080/shop/cart')
   t.deepEqual(page.headers['set-cookie'], ['id=1; Domain=example.com; Path=/shop/; Secure; HttpOnly; SameSite=Lax'])
@@ -31,5 +35,7 @@ test('http-application: variables, rewrites, body limit, error page, member with
 
   await stopMember('shop', 'shop')
   t.like(await request({ path: '/shop/' }), { status: 502, text: '<h1>We will be right back</h1>' })
-  await until('the log has the cause', () => log().includes('member-connect-failed on listener front, member shop/shop: ECONNREFUSED'))
+  await until('the log has the cause', () =>
+    log().includes('member-connect-failed on listener front, member shop/shop: ECONNREFUSED'),
+  )
 })

@@ -15,23 +15,37 @@ rootTest('l4-nat.yaml: an answer under way is finished through the other node', 
   t.timeout(120_000)
   t.teardown(() => openLab({ name }).destroy())
   const lab = await createLab({ name })
-  await lab.startCluster({ document: parse(readFileSync(join(import.meta.dirname, '../../docs/examples', 'l4-nat.yaml'), 'utf8')) as unknown })
+  await lab.startCluster({
+    document: parse(readFileSync(join(import.meta.dirname, '../../docs/examples', 'l4-nat.yaml'), 'utf8')) as unknown,
+  })
   const { holder } = await lab.waitHealthy(60_000)
   const client = lab.host('client')
   const url = `http://${lab.plan.vip}:9000`
-  await waitFor('the listener', async () => {
-    const answer = await client.exec(['curl', '-s', '--max-time', '1', `${url}/`])
-    return answer.stdout === 'backend1\n' ? true : `"${answer.stdout}"`
-  }, { timeoutMs: 30_000, everyMs: 100 })
+  await waitFor(
+    'the listener',
+    async () => {
+      const answer = await client.exec(['curl', '-s', '--max-time', '1', `${url}/`])
+      return answer.stdout === 'backend1\n' ? true : `"${answer.stdout}"`
+    },
+    { timeoutMs: 30_000, everyMs: 100 },
+  )
   const answer = client.exec(['curl', '-sN', '--max-time', '60', `${url}/drip?id=one`], { timeoutMs: 70_000 })
   const member = `http://${lab.host('backend1').address}:8000`
-  await waitFor('the answer under way', async () => ((await client.exec(['curl', '-s', `${member}/drips`])).stdout === 'one\n' ? true : 'not yet'), { timeoutMs: 10_000 })
+  await waitFor(
+    'the answer under way',
+    async () => ((await client.exec(['curl', '-s', `${member}/drips`])).stdout === 'one\n' ? true : 'not yet'),
+    { timeoutMs: 10_000 },
+  )
   await lab.node(holder).linkDown()
   lab.node(holder).kill9Tree()
-  await waitFor('the other node', async () => {
-    const again = await client.exec(['curl', '-s', '--max-time', '1', `${url}/`])
-    return again.stdout === 'backend1\n' ? true : `"${again.stdout}"`
-  }, { timeoutMs: 20_000, everyMs: 100 })
+  await waitFor(
+    'the other node',
+    async () => {
+      const again = await client.exec(['curl', '-s', '--max-time', '1', `${url}/`])
+      return again.stdout === 'backend1\n' ? true : `"${again.stdout}"`
+    },
+    { timeoutMs: 20_000, everyMs: 100 },
+  )
   await client.exec(['curl', '-s', '-X', 'POST', '-d', '', `${member}/release?id=one`])
   const { code, stdout } = await answer
   t.is(code, 0)

@@ -13,7 +13,10 @@ test('l4-port-range: every port reaches its own', async (t) => {
     await new Promise<void>((resolve) => server.listen(port, '127.15.0.31', resolve))
     t.teardown(() => server.close())
   }
-  const example = await startExample(t, 'l4-port-range', { members: false, changes: { 'drainTimeout: 10m': 'drainTimeout: 3s' } })
+  const example = await startExample(t, 'l4-port-range', {
+    members: false,
+    changes: { 'drainTimeout: 10m': 'drainTimeout: 3s' },
+  })
   t.regex(example.log(), /listener media: tcp on 127\.15\.0\.1:7000-7009/)
   const transfer = (port: number): { socket: Socket; text: () => string } => {
     let text = ''
@@ -33,7 +36,14 @@ test('l4-port-range: every port reaches its own', async (t) => {
   await until('it is under way', () => text() === '7003')
   await example.change({ 'address: 127.15.0.1\n': 'address: 127.15.0.2\n' })
   const late = connect(7003, '127.15.0.1')
-  t.is(await new Promise<string | undefined>((resolve) => late.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code)).once('connect', () => resolve('connected'))), 'ECONNREFUSED')
+  t.is(
+    await new Promise<string | undefined>((resolve) =>
+      late
+        .once('error', ({ code }: NodeJS.ErrnoException) => resolve(code))
+        .once('connect', () => resolve('connected')),
+    ),
+    'ECONNREFUSED',
+  )
   socket.write(' goes on')
   await until('it goes on', () => text() === '7003 goes on')
   await new Promise((resolve) => socket.once('close', resolve))

@@ -44,7 +44,9 @@ test('l4-proxy-protocol: the address in the header is the client’s, from trust
   await until('answered', () => trusted.text().includes('200 OK'))
   t.is(example.seen.at(-1)?.headers['x-forwarded-for'], '203.0.113.7')
   const second = opened(t, 8080, '127.15.0.100')
-  second.socket.write(Buffer.concat([Buffer.from('0d0a0d0a000d0a515549540a2111000ccb007108c63364099cbb01bb', 'hex'), Buffer.from(get)]))
+  second.socket.write(
+    Buffer.concat([Buffer.from('0d0a0d0a000d0a515549540a2111000ccb007108c63364099cbb01bb', 'hex'), Buffer.from(get)]),
+  )
   await until('answered', () => second.text().includes('200 OK'))
   t.is(example.seen.at(-1)?.headers['x-forwarded-for'], '203.0.113.8', 'version 2')
   const direct = await example.request({ from: '127.15.0.200' })

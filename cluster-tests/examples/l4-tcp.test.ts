@@ -27,7 +27,10 @@ test('l4-tcp: halves, the standby, silence', async (t) => {
   const primary = await database('primary', '127.15.4.11')
   const standby = await database('standby', '127.15.4.12')
   t.teardown(() => Promise.all([primary.stop(), standby.stop()]))
-  const example = await startExample(t, 'l4-tcp', { members: false, changes: { 'tunnelTimeout: 8h': 'tunnelTimeout: 2s' } })
+  const example = await startExample(t, 'l4-tcp', {
+    members: false,
+    changes: { 'tunnelTimeout: 8h': 'tunnelTimeout: 2s' },
+  })
   await allUp(example)
   const ask = (text: string): Promise<string> =>
     new Promise((resolve) => {

@@ -18,8 +18,13 @@ function resolver(name: string, address: string, ports: Set<number>): Promise<So
 
 test('l4-udp: a client stays with one resolver, until that stops', async (t) => {
   const ports = new Set<number>()
-  const resolvers = new Map<string, Socket>([['dns1', await resolver('dns1', '127.15.0.11', ports)], ['dns2', await resolver('dns2', '127.15.0.12', ports)]])
-  const tcp = ['127.15.0.11', '127.15.0.12'].map((address) => createServer((socket) => socket.pipe(socket)).listen(5353, address))
+  const resolvers = new Map<string, Socket>([
+    ['dns1', await resolver('dns1', '127.15.0.11', ports)],
+    ['dns2', await resolver('dns2', '127.15.0.12', ports)],
+  ])
+  const tcp = ['127.15.0.11', '127.15.0.12'].map((address) =>
+    createServer((socket) => socket.pipe(socket)).listen(5353, address),
+  )
   const client = createSocket('udp4')
   t.teardown(() => {
     client.close()

@@ -14,7 +14,10 @@ test('limits-connections: three and two requests, six connections of a client, t
     waiting.push(example.request({ path: '/hold' }))
     await until(`${i} are held`, () => held.length === i)
   }
-  t.deepEqual(held.map(({ member }) => member), ['app1', 'app1', 'app1', 'app2', 'app2'])
+  t.deepEqual(
+    held.map(({ member }) => member),
+    ['app1', 'app1', 'app1', 'app2', 'app2'],
+  )
   const refused = await example.request()
   t.is(refused.status, 503)
   t.is(refused.headers['x-haechi-error'], 'no-member-available')
@@ -27,7 +30,9 @@ test('limits-connections: three and two requests, six connections of a client, t
   /** One connection that stays, and whether a request on it is answered. */
   const served = (localAddress: string): Promise<boolean> =>
     new Promise((resolve) => {
-      const socket = connect({ host: '127.17.5.1', port: 8080, localAddress }, () => socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n'))
+      const socket = connect({ host: '127.17.5.1', port: 8080, localAddress }, () =>
+        socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n'),
+      )
       sockets.push(socket)
       socket.once('data', () => resolve(true))
       socket.once('error', () => resolve(false))

@@ -16,7 +16,9 @@ test('limits-queue: one at a time, the important ones first; who finds it full o
   // Five come, and four may wait: once one has been refused, the others wait.
   const paths = ['/report', '/other', '/checkout', '/report/urgent', '/another']
   const answers: ExampleAnswer[] = []
-  const all = paths.map(async (path) => answers.push(await example.request({ path, headers: path === '/report/urgent' ? { 'X-Priority': 'high' } : {} })))
+  const all = paths.map(async (path) =>
+    answers.push(await example.request({ path, headers: path === '/report/urgent' ? { 'X-Priority': 'high' } : {} })),
+  )
   await until('one is refused', () => answers.length === 1)
   t.is(answers[0]!.status, 503)
   t.is(answers[0]!.headers['x-haechi-error'], 'queue-full')
@@ -26,8 +28,13 @@ test('limits-queue: one at a time, the important ones first; who finds it full o
   }
   t.is((await first).status, 200)
   await Promise.all(all)
-  t.deepEqual(answers.slice(1).map(({ status }) => status), [200, 200, 200, 200])
-  const order = example.seen.slice(1).map(({ target }) => (target === '/checkout' || target === '/report/urgent' ? 0 : target === '/report' ? 2 : 1))
+  t.deepEqual(
+    answers.slice(1).map(({ status }) => status),
+    [200, 200, 200, 200],
+  )
+  const order = example.seen
+    .slice(1)
+    .map(({ target }) => (target === '/checkout' || target === '/report/urgent' ? 0 : target === '/report' ? 2 : 1))
   t.deepEqual(order, order.toSorted(), 'by class')
 
   const busy = example.request({ path: '/first' })

@@ -21,8 +21,12 @@ test('limits-time: slow heads and bodies, silent servers, idle connections, larg
   await startExample(t, 'limits-time', {
     members: false,
     changes: {
-      'requestHeadTimeout: 10s': 'requestHeadTimeout: 1s', 'clientIdleTimeout: 15s': 'clientIdleTimeout: 1s', 'clientKeepAlive: 45s': 'clientKeepAlive: 1s',
-      'serverIdleTimeout: 30s': 'serverIdleTimeout: 2s', 'serverIdle: 3s': 'serverIdle: 1s', 'tunnel: 4h': 'tunnel: 1s',
+      'requestHeadTimeout: 10s': 'requestHeadTimeout: 1s',
+      'clientIdleTimeout: 15s': 'clientIdleTimeout: 1s',
+      'clientKeepAlive: 45s': 'clientKeepAlive: 1s',
+      'serverIdleTimeout: 30s': 'serverIdleTimeout: 2s',
+      'serverIdle: 3s': 'serverIdle: 1s',
+      'tunnel: 4h': 'tunnel: 1s',
     },
   })
   /** All that comes until Haechi ends the connection. */

@@ -8,7 +8,8 @@ test.serial('limits: lists of addresses, attempts to log in, and keys of an inte
   t.is((await example.request()).status, 200)
   await t.throwsAsync(example.request({ from: '127.17.9.9' }), { code: 'ECONNRESET' })
   t.is((await example.request({ listener: 'administration', from: '127.17.8.8' })).status, 200)
-  for (const from of ['127.17.0.99', '127.17.9.9']) await t.throwsAsync(example.request({ listener: 'administration', from }), { code: 'ECONNRESET' }, from)
+  for (const from of ['127.17.0.99', '127.17.9.9'])
+    await t.throwsAsync(example.request({ listener: 'administration', from }), { code: 'ECONNRESET' }, from)
 
   const attempts: number[] = []
   for (let i = 0; i < 5; i++) attempts.push((await example.request({ path: '/login' })).status)
@@ -19,7 +20,8 @@ test.serial('limits: lists of addresses, attempts to log in, and keys of an inte
   t.true(wait > 0 && wait <= 60, String(wait))
   t.is((await example.request({ path: '/login', from: '127.17.0.99' })).status, 200, 'another client')
 
-  const ask = async (key: string, from: string): Promise<number> => (await example.request({ path: '/api', headers: { 'X-Api-Key': key }, from })).status
+  const ask = async (key: string, from: string): Promise<number> =>
+    (await example.request({ path: '/api', headers: { 'X-Api-Key': key }, from })).status
   for (let i = 0; i < 5; i++) t.is(await ask('alpha', `127.17.0.${50 + i}`), 200)
   t.is(await ask('alpha', '127.17.0.60'), 429, 'the key counts, not the address')
   t.is(await ask('beta', '127.17.0.60'), 200)

@@ -20,5 +20,6 @@ test('persistence-cookie: a browser stays on one server, and moves when that is 
   t.not(moved.seen?.member, first.seen?.member)
   const next = String(moved.headers['set-cookie']).split(';')[0]!
   t.not(next, cookie)
-  for (let i = 0; i < 3; i++) t.is((await example.request({ headers: { cookie: next } })).seen?.member, moved.seen?.member)
+  for (let i = 0; i < 3; i++)
+    t.is((await example.request({ headers: { cookie: next } })).seen?.member, moved.seen?.member)
 })

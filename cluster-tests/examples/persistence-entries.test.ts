@@ -7,7 +7,8 @@ test('persistence-entries: clients stay by application cookie, address and heade
   let sessions = 0
   const example = await startExample(t, 'persistence-entries', {
     answer: (seen, response) => {
-      if (seen.member.startsWith('java') && seen.headers.cookie === undefined) response.setHeader('Set-Cookie', `JSESSIONID=secret${++sessions}; Path=/; HttpOnly`)
+      if (seen.member.startsWith('java') && seen.headers.cookie === undefined)
+        response.setHeader('Set-Cookie', `JSESSIONID=secret${++sessions}; Path=/; HttpOnly`)
       return false
     },
   })
@@ -19,15 +20,26 @@ test('persistence-entries: clients stay by application cookie, address and heade
   }
   t.is(new Set(byCookie.values()).size, 2)
   const byAddress = new Map<string, string>()
-  for (let i = 1; i <= 6; i++) byAddress.set(`127.16.4.${i}`, (await example.request({ listener: 'by-address', from: `127.16.4.${i}` })).seen!.member)
+  for (let i = 1; i <= 6; i++)
+    byAddress.set(
+      `127.16.4.${i}`,
+      (await example.request({ listener: 'by-address', from: `127.16.4.${i}` })).seen!.member,
+    )
   t.is(new Set(byAddress.values()).size, 3)
   const byTenant = new Map<string, string>()
-  for (const tenant of ['blue', 'green', 'red', 'grey']) byTenant.set(tenant, (await example.request({ listener: 'by-tenant', headers: { 'x-tenant': tenant } })).seen!.member)
+  for (const tenant of ['blue', 'green', 'red', 'grey'])
+    byTenant.set(
+      tenant,
+      (await example.request({ listener: 'by-tenant', headers: { 'x-tenant': tenant } })).seen!.member,
+    )
   t.is(new Set(byTenant.values()).size, 2)
   for (let round = 0; round < 3; round++) {
-    for (const [cookie, member] of byCookie) t.is((await example.request({ listener: 'application', headers: { cookie } })).seen?.member, member)
-    for (const [from, member] of byAddress) t.is((await example.request({ listener: 'by-address', from })).seen?.member, member)
-    for (const [tenant, member] of byTenant) t.is((await example.request({ listener: 'by-tenant', headers: { 'X-Tenant': tenant } })).seen?.member, member)
+    for (const [cookie, member] of byCookie)
+      t.is((await example.request({ listener: 'application', headers: { cookie } })).seen?.member, member)
+    for (const [from, member] of byAddress)
+      t.is((await example.request({ listener: 'by-address', from })).seen?.member, member)
+    for (const [tenant, member] of byTenant)
+      t.is((await example.request({ listener: 'by-tenant', headers: { 'X-Tenant': tenant } })).seen?.member, member)
   }
   // The pool keeps an address on its member whatever listener it comes through.
   const { address, port } = example.document.listeners.find(({ name }) => name === 'tcp')!

@@ -5,7 +5,9 @@ import { startExample, until } from './example.ts'
 
 test('routing-canary: shares by weight, and by the client where that is wanted', async (t) => {
   let held: ServerResponse | undefined
-  const { request, change } = await startExample(t, 'routing-canary', { answer: ({ target }, response) => target === '/shop/hold' && (held = response) !== undefined })
+  const { request, change } = await startExample(t, 'routing-canary', {
+    answer: ({ target }, response) => target === '/shop/hold' && (held = response) !== undefined,
+  })
   let canary = 0
   for (let i = 0; i < 40; i++) if ((await request({ path: '/' })).seen?.member === 'canary') canary++
   t.is(canary, 2)

@@ -9,7 +9,9 @@ test('routing-paths: match, forward and off', async (t) => {
     const { seen, status } = await request({ listener, path })
     return seen?.target ?? status
   }
-  for (const listener of ['front', 'clean']) for (const path of ['/admin', '/%61dmin', '//admin/x', '/admin;x', '/admin%2fx']) t.is(await to(listener, path), 403, `${listener} ${path}`)
+  for (const listener of ['front', 'clean'])
+    for (const path of ['/admin', '/%61dmin', '//admin/x', '/admin;x', '/admin%2fx'])
+      t.is(await to(listener, path), 403, `${listener} ${path}`)
   t.is(await to('front', '/shop/../admin'), 400)
   t.is(await to('front', '/shop//%7Euser'), '/shop//%7Euser')
   t.is(await to('clean', '/shop/../admin'), 403)

@@ -24,23 +24,30 @@ test('routing-resilience: another member after 503, an end after the time, copie
   }
   // What cannot be repeated safely is not.
   const posted = []
-  for (let i = 0; i < 4; i++) posted.push((await example.request({ path: '/orders', method: 'POST', body: 'a body' })).status)
+  for (let i = 0; i < 4; i++)
+    posted.push((await example.request({ path: '/orders', method: 'POST', body: 'a body' })).status)
   t.deepEqual(posted.toSorted(), [200, 200, 503, 503])
 
   // A server that only says 503 gets its requests; of those, no more go to the other one than the budget has.
   busy = 'web1'
   const statuses: number[] = []
-  while (!statuses.includes(503) && statuses.length < 400) statuses.push((await example.request({ path: '/orders' })).status)
+  while (!statuses.includes(503) && statuses.length < 400)
+    statuses.push((await example.request({ path: '/orders' })).status)
   t.true(statuses.includes(503))
-  t.true(statuses.filter((status) => status === 200).length >= 25, 'before that, retries hid the failures: 30 are allowed in any case, and some are gone')
+  t.true(
+    statuses.filter((status) => status === 200).length >= 25,
+    'before that, retries hid the failures: 30 are allowed in any case, and some are gone',
+  )
 
   const late = await example.request({ path: '/reports' })
   t.is(late.status, 504)
   t.is(late.headers['x-haechi-error'], 'route-timeout')
 
-  for (let i = 0; i < 6; i++) t.is((await example.request({ path: `/search?n=${i}`, method: 'POST', body: `question ${i}` })).status, 200)
+  for (let i = 0; i < 6; i++)
+    t.is((await example.request({ path: `/search?n=${i}`, method: 'POST', body: `question ${i}` })).status, 200)
   const copies = () => example.seen.filter(({ member }) => member === 'shadow')
   await until('three copies have come', () => copies().length >= 3)
   t.is(copies().length, 3)
-  for (const { target, body, method } of copies()) t.is(`${method} ${target} ${body}`, `POST /search?n=${target.at(-1)!} question ${target.at(-1)!}`)
+  for (const { target, body, method } of copies())
+    t.is(`${method} ${target} ${body}`, `POST /search?n=${target.at(-1)!} question ${target.at(-1)!}`)
 })

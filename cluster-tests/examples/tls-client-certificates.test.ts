@@ -13,10 +13,18 @@ test('tls-client-certificates', async (t) => {
   const eve = await authority.issue('eve', ['eve.example.com'])
   staff.revoke(bob.serial)
   const { certificates, revocations } = await staff.material()
-  const directory = certificateDirectory(t, { 'front.pem': front.chain + front.key, 'staff.ca.pem': certificates + revocations })
+  const directory = certificateDirectory(t, {
+    'front.pem': front.chain + front.key,
+    'staff.ca.pem': certificates + revocations,
+  })
   const { change } = await startExample(t, 'tls-client-certificates', { arguments: ['--certificates', directory] })
   const site = { host: '127.13.1.1', port: 8443, ca: authority.pem, servername: 'front.example.com' }
-  const answer = await secureRequest({ ...site, cert: ann.chain, key: ann.key, headers: { 'X-Client-Cert-Subject': 'CN=root' } })
+  const answer = await secureRequest({
+    ...site,
+    cert: ann.chain,
+    key: ann.key,
+    headers: { 'X-Client-Cert-Subject': 'CN=root' },
+  })
   t.is(answer.status, 200)
   const { headers } = JSON.parse(answer.text) as { headers: Record<string, string> }
   t.is(headers['x-client-cert-verified'], 'SUCCESS')

@@ -25,7 +25,14 @@ function handshake(ca: string, port: number, session?: Buffer): Promise<Handshak
     let ticket: Buffer | undefined
     let ocsp: Buffer | null = null
     let reused = false
-    const socket: TLSSocket = connect({ host: '127.13.4.1', port, ca, servername: 'shop.example.com', requestOCSP: true, ...(session === undefined ? {} : { session }) })
+    const socket: TLSSocket = connect({
+      host: '127.13.4.1',
+      port,
+      ca,
+      servername: 'shop.example.com',
+      requestOCSP: true,
+      ...(session === undefined ? {} : { session }),
+    })
     socket.on('session', (given) => (ticket = given))
     socket.on('OCSPResponse', (response) => (ocsp = response))
     socket.once('secureConnect', () => {
@@ -46,7 +53,10 @@ skipIf(test, whyNoPrograms('openssl'))('tls-handshakes', async (t) => {
   const request = ocspRequest(new X509Certificate(shop.pem), new X509Certificate(authority.pem))
   const ocsp = Buffer.from(respond(request, { issuer: authority, serial: shop.certificate.serialNumber }))
   writeFileSync(join(directory, 'shop.ocsp'), ocsp)
-  const first = await startExample(t, 'tls-handshakes', { arguments: ['--certificates', directory], changes: { 'handshakeTimeout: 5s': 'handshakeTimeout: 1s' } })
+  const first = await startExample(t, 'tls-handshakes', {
+    arguments: ['--certificates', directory],
+    changes: { 'handshakeTimeout: 5s': 'handshakeTimeout: 1s' },
+  })
   const fresh = await handshake(authority.pem, 8443)
   t.false(fresh.reused)
   t.deepEqual(fresh.ocsp, ocsp)
@@ -58,7 +68,12 @@ skipIf(test, whyNoPrograms('openssl'))('tls-handshakes', async (t) => {
   await new Promise((resolve) => silent.once('close', resolve))
 
   process.kill(first.pid, 'SIGKILL')
-  await until('it has gone', () => handshake(authority.pem, 8443).then(() => false, () => true))
+  await until('it has gone', () =>
+    handshake(authority.pem, 8443).then(
+      () => false,
+      () => true,
+    ),
+  )
   await startExample(t, 'tls-handshakes', { arguments: ['--certificates', directory], members: false })
   t.true((await handshake(authority.pem, 8443, fresh.session)).reused, 'after a restart')
 })

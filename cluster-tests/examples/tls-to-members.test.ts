@@ -10,8 +10,17 @@ for (const good of [true, false]) {
     const web = await authority.issue('web', [good ? 'web.internal' : 'other.internal'])
     const proxy = await authority.issue('proxy', ['proxy.internal'])
     const directory = certificateDirectory(t, { 'backend.ca.pem': authority.pem, 'proxy.pem': proxy.chain + proxy.key })
-    const seen = await secureMember(t, '127.13.2.11', 9443, 'from within', { cert: web.chain, key: web.key, ca: authority.pem, requestCert: true, rejectUnauthorized: true })
-    const example = await startExample(t, 'tls-to-members', { members: false, arguments: ['--certificates', directory] })
+    const seen = await secureMember(t, '127.13.2.11', 9443, 'from within', {
+      cert: web.chain,
+      key: web.key,
+      ca: authority.pem,
+      requestCert: true,
+      rejectUnauthorized: true,
+    })
+    const example = await startExample(t, 'tls-to-members', {
+      members: false,
+      arguments: ['--certificates', directory],
+    })
     if (good) {
       const answer = await example.request()
       t.is(answer.status, 200)

@@ -39,7 +39,10 @@ export function secureRequest(options: RequestOptions): Promise<SecureAnswer> {
 }
 
 /** Sends one line and waits for what comes back. */
-export function secureExchange(options: ConnectionOptions, line: string): Promise<{ text: string; names: string; alpn: string }> {
+export function secureExchange(
+  options: ConnectionOptions,
+  line: string,
+): Promise<{ text: string; names: string; alpn: string }> {
   return new Promise((resolve, reject) => {
     const socket = connect(options, () => socket.write(line))
     const names = (): string => socket.getPeerX509Certificate()?.subjectAltName ?? ''
@@ -53,13 +56,22 @@ export function secureExchange(options: ConnectionOptions, line: string): Promis
 }
 
 /** A member with TLS: answers every piece with `HTTP/1.1 200` and this text. @returns what it has seen of each connection */
-export async function secureMember(t: ExecutionContext, host: string, port: number, text: string, options: TlsOptions): Promise<{ serverName: string; client: string }[]> {
+export async function secureMember(
+  t: ExecutionContext,
+  host: string,
+  port: number,
+  text: string,
+  options: TlsOptions,
+): Promise<{ serverName: string; client: string }[]> {
   const seen: { serverName: string; client: string }[] = []
   const sockets = new Set<TLSSocket>()
   const server = createServer(options, (socket) => {
     sockets.add(socket)
     socket.on('error', () => undefined)
-    seen.push({ serverName: (socket as TLSSocket & { servername: string | false }).servername || '', client: socket.getPeerX509Certificate()?.subjectAltName ?? '' })
+    seen.push({
+      serverName: (socket as TLSSocket & { servername: string | false }).servername || '',
+      client: socket.getPeerX509Certificate()?.subjectAltName ?? '',
+    })
     socket.on('data', () => socket.write(`HTTP/1.1 200 OK\r\nContent-Length: ${text.length}\r\n\r\n${text}`))
   })
   // Health checks connect and go.

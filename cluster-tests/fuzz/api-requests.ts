@@ -26,7 +26,12 @@ const slow = /\/(session|session\/password|users\/\{name\}|config\/import)$/
 export function arbitraryRequest(contract: Contract): fc.Arbitrary<ApiRequest> {
   return fc.oneof(
     ...contract.operations.map((operation) => ({
-      weight: operation.method !== 'GET' && slow.test(operation.path) ? 5 : /\/config$|\{name\}$/.test(operation.path) ? 24 : 12,
+      weight:
+        operation.method !== 'GET' && slow.test(operation.path)
+          ? 5
+          : /\/config$|\{name\}$/.test(operation.path)
+            ? 24
+            : 12,
       arbitrary: requestOf(operation, contract),
     })),
   )
@@ -37,11 +42,28 @@ function requestOf(operation: Operation, contract: Contract): fc.Arbitrary<ApiRe
     Object.fromEntries(
       operation.parameters
         .filter((parameter) => parameter.in === place && parameter.name !== 'if-match')
-        .map(({ name, schema }) => [name, often(valueOf(schema, contract).map(asText), fc.oneof(fc.string({ unit: 'binary' }).map(wellFormed), fc.constantFrom('', '0', '-1', '1e99', 'null', '../..', '%00', 'a'.repeat(300))))]),
+        .map(({ name, schema }) => [
+          name,
+          often(
+            valueOf(schema, contract).map(asText),
+            fc.oneof(
+              fc.string({ unit: 'binary' }).map(wellFormed),
+              fc.constantFrom('', '0', '-1', '1e99', 'null', '../..', '%00', 'a'.repeat(300)),
+            ),
+          ),
+        ]),
     )
-  const headers = Object.fromEntries(Object.entries(of('header')).map(([name, value]) => [name, value.map((text) => text.replaceAll(/[^ -~]/g, '?'))]))
+  const headers = Object.fromEntries(
+    Object.entries(of('header')).map(([name, value]) => [name, value.map((text) => text.replaceAll(/[^ -~]/g, '?'))]),
+  )
   const path = Object.fromEntries(
-    Object.entries(of('path')).map(([name, value]) => [name, fc.oneof({ weight: 4, arbitrary: fc.nat(5) }, { weight: 1, arbitrary: value.filter((text) => text !== '' && text !== '.' && text !== '..') })]),
+    Object.entries(of('path')).map(([name, value]) => [
+      name,
+      fc.oneof(
+        { weight: 4, arbitrary: fc.nat(5) },
+        { weight: 1, arbitrary: value.filter((text) => text !== '' && text !== '.' && text !== '..') },
+      ),
+    ]),
   )
   return fc.record({
     operation: fc.constant(operation),
@@ -49,7 +71,13 @@ function requestOf(operation: Operation, contract: Contract): fc.Arbitrary<ApiRe
     path: fc.record(path),
     query: fc.record(of('query'), { requiredKeys: [] }),
     headers: fc.record(headers, { requiredKeys: [] }),
-    ifMatch: fc.oneof({ weight: 8, arbitrary: fc.constant('current') }, { weight: 1, arbitrary: fc.constantFrom('left out', '"0"', '"1"', '*', 'W/"1"', '"1", "2"', '"99999999"', '""', '1') }),
+    ifMatch: fc.oneof(
+      { weight: 8, arbitrary: fc.constant('current') },
+      {
+        weight: 1,
+        arbitrary: fc.constantFrom('left out', '"0"', '"1"', '*', 'W/"1"', '"1", "2"', '"99999999"', '""', '1'),
+      },
+    ),
     ...bodyOf(operation, contract),
   }) as fc.Arbitrary<ApiRequest>
 }
@@ -58,31 +86,82 @@ function requestOf(operation: Operation, contract: Contract): fc.Arbitrary<ApiRe
 async function samplesOf(): Promise<Readonly<Record<string, readonly unknown[]>>> {
   const { pem, keyPem } = await makeCertificate('fuzz', { names: ['www.example.org'] })
   const listener = { address: '127.0.0.1', port: 8080, routes: [{ name: 'all', respond: { status: 204 } }] }
-  const credentials = Object.values(userNames).map((name, index) => ({ name, password: Object.values(passwords)[index] }))
+  const credentials = Object.values(userNames).map((name, index) => ({
+    name,
+    password: Object.values(passwords)[index],
+  }))
   return {
     'POST /api/v1/session': credentials,
-    'POST /api/v1/session/password': Object.values(passwords).map((current) => ({ current, next: 'another password 4' })),
-    'PUT /api/v1/users/{name}': [{ role: 'viewer', password: 'another password 4' }, { role: 'administrator', password: 'another password 5', mustChangePassword: false }, { role: 'operator' }],
-    'PUT /api/v1/certificates/{name}': [{ certificate: pem, key: keyPem }, { kind: 'authority', certificates: pem }, { ocspFetch: false }],
+    'POST /api/v1/session/password': Object.values(passwords).map((current) => ({
+      current,
+      next: 'another password 4',
+    })),
+    'PUT /api/v1/users/{name}': [
+      { role: 'viewer', password: 'another password 4' },
+      { role: 'administrator', password: 'another password 5', mustChangePassword: false },
+      { role: 'operator' },
+    ],
+    'PUT /api/v1/certificates/{name}': [
+      { certificate: pem, key: keyPem },
+      { kind: 'authority', certificates: pem },
+      { ocspFetch: false },
+    ],
     'POST /api/v1/config/rollback': [{ toRevision: 1 }, { toRevision: 2, comment: 'back' }],
     'PUT /api/v1/listeners/{name}': [listener, { ...listener, port: 8081 }],
     'PUT /api/v1/access-lists/{name}': [{ prefixes: ['192.0.2.0/24', '::1'] }],
-    'POST /api/v1/route-test': [{ listener: 'x', host: 'www.example.org', document: { listeners: [{ name: 'x', ...listener }] } }],
-    'POST /api/v1/config/import': [{ text: 'listen web\n  bind :80\n  server a 192.0.2.1:80\n' }, { text: 'http { server { listen 80; return 204; } }' }],
+    'POST /api/v1/route-test': [
+      { listener: 'x', host: 'www.example.org', document: { listeners: [{ name: 'x', ...listener }] } },
+    ],
+    'POST /api/v1/config/import': [
+      { text: 'listen web\n  bind :80\n  server a 192.0.2.1:80\n' },
+      { text: 'http { server { listen 80; return 204; } }' },
+    ],
   }
 }
 const samples = await samplesOf()
 
-function bodyOf({ body, method, path }: Operation, contract: Contract): { readonly contentType: fc.Arbitrary<string>; readonly body: fc.Arbitrary<string | undefined> } {
+function bodyOf(
+  { body, method, path }: Operation,
+  contract: Contract,
+): { readonly contentType: fc.Arbitrary<string>; readonly body: fc.Arbitrary<string | undefined> } {
   const json = fc.constant('application/json')
-  if (body === undefined) return { contentType: json, body: fc.constantFrom(undefined, undefined, undefined, '{}', '{', 'x') }
+  if (body === undefined)
+    return { contentType: json, body: fc.constantFrom(undefined, undefined, undefined, '{}', '{', 'x') }
   const known = samples[`${method} ${path}`]
-  const fitting = fc.oneof(...[known === undefined ? undefined : fc.constantFrom(...known), partOf(body), valueOf(body, contract)].filter((one) => one !== undefined))
-  const value = fc.oneof({ weight: 5, arbitrary: fitting }, { weight: 3, arbitrary: fitting.chain(spoiled) }, { weight: 1, arbitrary: fc.jsonValue({ maxDepth: 3 }) })
+  const fitting = fc.oneof(
+    ...[known === undefined ? undefined : fc.constantFrom(...known), partOf(body), valueOf(body, contract)].filter(
+      (one) => one !== undefined,
+    ),
+  )
+  const value = fc.oneof(
+    { weight: 5, arbitrary: fitting },
+    { weight: 3, arbitrary: fitting.chain(spoiled) },
+    { weight: 1, arbitrary: fc.jsonValue({ maxDepth: 3 }) },
+  )
   const texts = value.map((one) => JSON.stringify(one))
   return {
-    contentType: often(json, fc.constantFrom('application/yaml', 'text/plain', 'application/json; charset=utf-16', 'multipart/form-data', 'x')),
-    body: often(texts, fc.oneof(texts.map((text) => text.slice(0, text.length / 2)), fc.string({ unit: 'binary' }), fc.constantFrom(undefined, '', 'null', '[]', '{"__proto__":{"a":1}}', '{"constructor":{"prototype":{}}}', '['.repeat(5000), '1e999', 'a: &a [*a]'))),
+    contentType: often(
+      json,
+      fc.constantFrom('application/yaml', 'text/plain', 'application/json; charset=utf-16', 'multipart/form-data', 'x'),
+    ),
+    body: often(
+      texts,
+      fc.oneof(
+        texts.map((text) => text.slice(0, text.length / 2)),
+        fc.string({ unit: 'binary' }),
+        fc.constantFrom(
+          undefined,
+          '',
+          'null',
+          '[]',
+          '{"__proto__":{"a":1}}',
+          '{"constructor":{"prototype":{}}}',
+          '['.repeat(5000),
+          '1e999',
+          'a: &a [*a]',
+        ),
+      ),
+    ),
   }
 }
 
@@ -123,7 +202,10 @@ function valueOf(given: Described, contract: Contract, depth = 0): fc.Arbitrary<
       return textOf(schema)
     case 'integer':
     case 'number':
-      return fc.oneof(fc.integer({ min: schema.minimum ?? 0, max: Math.min(schema.maximum ?? 1000, (schema.minimum ?? 0) + 1000) }), fc.constant(schema.maximum ?? 2 ** 31))
+      return fc.oneof(
+        fc.integer({ min: schema.minimum ?? 0, max: Math.min(schema.maximum ?? 1000, (schema.minimum ?? 0) + 1000) }),
+        fc.constant(schema.maximum ?? 2 ** 31),
+      )
     case 'boolean':
       return fc.boolean()
     case 'null':
@@ -131,7 +213,9 @@ function valueOf(given: Described, contract: Contract, depth = 0): fc.Arbitrary<
     case 'array':
       return depth > 5 ? fc.constant([]) : fc.array(valueOf(schema.items ?? {}, contract, depth + 1), { maxLength: 3 })
     case 'object': {
-      const fields = Object.entries(schema.properties ?? {}).map(([key, field]) => [key, valueOf(field, contract, depth + 1)] as const)
+      const fields = Object.entries(schema.properties ?? {}).map(
+        ([key, field]) => [key, valueOf(field, contract, depth + 1)] as const,
+      )
       return fc.record(Object.fromEntries(fields), { requiredKeys: [...(schema.required ?? [])] })
     }
     default:
@@ -139,15 +223,34 @@ function valueOf(given: Described, contract: Contract, depth = 0): fc.Arbitrary<
   }
 }
 
-function textOf({ pattern, format, minLength = 0, maxLength = 40 }: { readonly pattern?: string; readonly format?: string; readonly minLength?: number; readonly maxLength?: number }): fc.Arbitrary<string> {
-  if (format === 'ip-address' || format === 'ip-address-or-name') return fc.constantFrom('192.0.2.7', '10.1.2.3', '::1', '2001:db8::7')
+function textOf({
+  pattern,
+  format,
+  minLength = 0,
+  maxLength = 40,
+}: {
+  readonly pattern?: string
+  readonly format?: string
+  readonly minLength?: number
+  readonly maxLength?: number
+}): fc.Arbitrary<string> {
+  if (format === 'ip-address' || format === 'ip-address-or-name')
+    return fc.constantFrom('192.0.2.7', '10.1.2.3', '::1', '2001:db8::7')
   const any = fc.string({ minLength, maxLength: Math.max(minLength, Math.min(maxLength, 40)) })
-  const names = ['web', 'n2', 'cluster', 'default'].filter((text) => text.length >= minLength && text.length <= maxLength)
+  const names = ['web', 'n2', 'cluster', 'default'].filter(
+    (text) => text.length >= minLength && text.length <= maxLength,
+  )
   if (pattern === undefined) return names.length === 0 ? any : fc.oneof(any, fc.constantFrom(...names))
   try {
     // Made to fit and not drawn again until one fits: for long ones that could take for ever. What does not match any more is refused.
-    return fc.stringMatching(new RegExp(pattern), { size: 'small' }).map((text) =>
-      (text.length < minLength ? text.repeat(Math.ceil(minLength / Math.max(1, text.length))) : text).slice(0, maxLength))
+    return fc
+      .stringMatching(new RegExp(pattern), { size: 'small' })
+      .map((text) =>
+        (text.length < minLength ? text.repeat(Math.ceil(minLength / Math.max(1, text.length))) : text).slice(
+          0,
+          maxLength,
+        ),
+      )
   } catch {
     // A kind of pattern that cannot be turned round.
     return any
@@ -156,7 +259,21 @@ function textOf({ pattern, format, minLength = 0, maxLength = 40 }: { readonly p
 
 /** The value with one thing wrong somewhere in it. */
 function spoiled(value: unknown): fc.Arbitrary<unknown> {
-  const odd = fc.constantFrom<unknown>(null, '', 'x'.repeat(500), -1, 0.5, 1e308, true, [], {}, [[]], { a: {} }, '\u0000', '\ud800')
+  const odd = fc.constantFrom<unknown>(
+    null,
+    '',
+    'x'.repeat(500),
+    -1,
+    0.5,
+    1e308,
+    true,
+    [],
+    {},
+    [[]],
+    { a: {} },
+    '\u0000',
+    '\ud800',
+  )
   return fc.tuple(fc.nat(200), fc.constantFrom('replace', 'remove', 'add', 'repeat'), odd).map(([at, how, instead]) => {
     const copy = structuredClone(value)
     const places: { readonly holder: Record<string, unknown>; readonly key: string }[] = []

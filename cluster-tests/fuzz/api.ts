@@ -43,19 +43,22 @@ export async function fuzzApi(seed: number, count: number, options: ApiFuzzOptio
   const contract = await contractOf()
   const taken = new Map<string, number>(contract.operations.map(({ method, path }) => [`${method} ${path}`, 0]))
   let requests = 0
-  const round = fc.asyncProperty(fc.array(arbitraryRequest(contract), { minLength: 1, maxLength: requestsPerRound, size: 'max' }), async (sequence) => {
-    const world = await World.start(contract)
-    try {
-      for (const request of sequence) {
-        const status = await world.check(request)
-        requests++
-        const key = `${request.operation.method} ${request.operation.path}`
-        if (status < 300) taken.set(key, taken.get(key)! + 1)
+  const round = fc.asyncProperty(
+    fc.array(arbitraryRequest(contract), { minLength: 1, maxLength: requestsPerRound, size: 'max' }),
+    async (sequence) => {
+      const world = await World.start(contract)
+      try {
+        for (const request of sequence) {
+          const status = await world.check(request)
+          requests++
+          const key = `${request.operation.method} ${request.operation.path}`
+          if (status < 300) taken.set(key, taken.get(key)! + 1)
+        }
+      } finally {
+        await world.stop()
       }
-    } finally {
-      await world.stop()
-    }
-  })
+    },
+  )
   // Rounds are a bit less than half full on average.
   const numRuns = Math.ceil(count / (requestsPerRound * 0.4))
   const result = await fc.check(round, { seed, numRuns, ...options })
@@ -64,7 +67,12 @@ export async function fuzzApi(seed: number, count: number, options: ApiFuzzOptio
   if (!result.failed) return { requests, taken: all, neverTaken, fault: undefined }
   const [sequence = []] = result.counterexample ?? []
   const replay = `replay: npm run fuzz -- --target api --seed ${result.seed} --path ${result.counterexamplePath}`
-  const fault = [String((result.errorInstance as Error | null)?.stack ?? result.errorInstance), 'requests:', ...sequence.map((one) => `  ${words(one)}`), replay]
+  const fault = [
+    String((result.errorInstance as Error | null)?.stack ?? result.errorInstance),
+    'requests:',
+    ...sequence.map((one) => `  ${words(one)}`),
+    replay,
+  ]
   return { requests, taken: all, neverTaken, fault: fault.join('\n') }
 }
 
@@ -95,28 +103,51 @@ class World {
   readonly #failures: string[]
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 })
 
-  private constructor(directory: string, node: TestNode, api: Awaited<ReturnType<typeof createApi>>, contract: Contract, failures: string[]) {
+  private constructor(
+    directory: string,
+    node: TestNode,
+    api: Awaited<ReturnType<typeof createApi>>,
+    contract: Contract,
+    failures: string[],
+  ) {
     this.#directory = directory
     this.#node = node
     this.#api = api
     this.#contract = contract
     this.#failures = failures
     const record = new SessionRecord(() => node.state())
-    this.#sessions = new SignedSessions(() => ({ secrets: node.state().secrets, clusterId, user: (name) => node.state().user(name) }), record)
+    this.#sessions = new SignedSessions(
+      () => ({ secrets: node.state().secrets, clusterId, user: (name) => node.state().user(name) }),
+      record,
+    )
   }
 
   static async start(contract: Contract): Promise<World> {
     const directory = mkdtempSync(join(tmpdir(), 'haechi-fuzz-'))
-    writeFileSync(join(directory, 'ca.key'), generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }))
+    writeFileSync(
+      join(directory, 'ca.key'),
+      generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
+    )
     const node = await TestNode.create(directory)
     // Whatever a document has for destinations: nothing leaves this machine.
     node.testAlarms = async () => ({ ok: true, text: '200' })
-    await node.submit({ kind: 'raise-level', actor: system, to: commandLevel, support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })) })
+    await node.submit({
+      kind: 'raise-level',
+      actor: system,
+      to: commandLevel,
+      support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+    })
     const failures: string[] = []
     const limits = { ...apiLimits, requestsPerMinute: 1e9 }
-    const api = await createApi(node, { host: '127.0.0.1', port: 0, socketPath: join(directory, 'api.sock'), consoleDirectory: directory }, (level, message, fields) => {
-      if (level === 'error') failures.push(`${message} ${String((fields?.['error'] as Error | undefined)?.stack ?? '')}`)
-    }, limits)
+    const api = await createApi(
+      node,
+      { host: '127.0.0.1', port: 0, socketPath: join(directory, 'api.sock'), consoleDirectory: directory },
+      (level, message, fields) => {
+        if (level === 'error')
+          failures.push(`${message} ${String((fields?.['error'] as Error | undefined)?.stack ?? '')}`)
+      },
+      limits,
+    )
     return new World(directory, node, api, contract, failures)
   }
 
@@ -129,20 +160,30 @@ class World {
   /** Makes a request and throws when anything about it is wrong. Returns the status. */
   async check(request: ApiRequest): Promise<number> {
     const { operation, as } = request
-    const headers: Record<string, string> = { ...request.headers, ...(request.body === undefined ? {} : { 'content-type': request.contentType, 'content-length': String(Buffer.byteLength(request.body)) }) }
+    const headers: Record<string, string> = {
+      ...request.headers,
+      ...(request.body === undefined
+        ? {}
+        : { 'content-type': request.contentType, 'content-length': String(Buffer.byteLength(request.body)) }),
+    }
     if (as !== 'nobody') headers['authorization'] = `Bearer ${await this.#token(as)}`
     // Certificates have versions of their own, and can go without.
-    const untagged = request.ifMatch === 'left out' || (request.ifMatch === 'current' && operation.path.includes('/certificates/'))
-    if (!untagged) headers['if-match'] = request.ifMatch === 'current' ? `"${this.#node.state().revision}"` : request.ifMatch
+    const untagged =
+      request.ifMatch === 'left out' || (request.ifMatch === 'current' && operation.path.includes('/certificates/'))
+    if (!untagged)
+      headers['if-match'] = request.ifMatch === 'current' ? `"${this.#node.state().revision}"` : request.ifMatch
     const url = this.#url(request)
     const before = this.#fingerprint()
     const answer = await this.#ask(operation.method, url, headers, request.body)
     const after = this.#fingerprint()
     const fail = (what: string): never => {
-      throw new Error(`${what}\n${operation.method} ${url} → ${answer.status} ${JSON.stringify(answer.body).slice(0, 1000)}\n${this.#failures.join('\n')}`)
+      throw new Error(
+        `${what}\n${operation.method} ${url} → ${answer.status} ${JSON.stringify(answer.body).slice(0, 1000)}\n${this.#failures.join('\n')}`,
+      )
     }
     if (answer.status >= 500) fail('the node failed')
-    const mayChange = operation.method !== 'GET' && answer.status < 400 && as !== 'nobody' && request.query['dryRun'] !== 'true'
+    const mayChange =
+      operation.method !== 'GET' && answer.status < 400 && as !== 'nobody' && request.query['dryRun'] !== 'true'
     if (!mayChange && before !== after) fail(`something was changed: ${before} → ${after}`)
     const [path] = url.split('?')
     if (/json\b/.test(answer.contentType)) {
@@ -151,7 +192,8 @@ class World {
     }
     if (answer.status >= 400) this.#checkProblem(answer, fail)
     const result = answer.body as Partial<ApplyResult> | null
-    if (mayChange && typeof result?.changed === 'boolean' && result.revision !== this.#node.state().revision) fail('the answer names another revision than the one in force')
+    if (mayChange && typeof result?.changed === 'boolean' && result.revision !== this.#node.state().revision)
+      fail('the answer names another revision than the one in force')
     return answer.status
   }
 
@@ -159,14 +201,25 @@ class World {
     if (!contentType.startsWith('application/problem+json')) fail('an error without application/problem+json')
     const { code, problems } = body as ApiProblem
     // Whoever has sent something wrong is told which field.
-    if ((code === 'invalid-request' || status === 422) && (problems ?? []).length === 0) fail('the field at fault is not named')
+    if ((code === 'invalid-request' || status === 422) && (problems ?? []).length === 0)
+      fail('the field at fault is not named')
   }
 
   /** What a refused request must leave as it was. The audit log may say that it was refused. */
   #fingerprint(): string {
     const state = this.#node.state()
     const { document, revision, users, certificates, level, membership } = state
-    return JSON.stringify([revision, document, users, certificates.map(({ name, index }) => [name, index]), level, membership, state.sessionCount, this.#node.removed, this.#node.handOvers])
+    return JSON.stringify([
+      revision,
+      document,
+      users,
+      certificates.map(({ name, index }) => [name, index]),
+      level,
+      membership,
+      state.sessionCount,
+      this.#node.removed,
+      this.#node.handOvers,
+    ])
   }
 
   /** Of a user of the role, whatever became of that user meanwhile. */
@@ -174,7 +227,11 @@ class World {
     const name = userNames[role]
     const known = this.#node.state().user(name)
     if (known?.role !== role || known.mustChangePassword) {
-      await this.#node.submit({ kind: 'user-put', actor: system, user: await storedUser(name, role, passwords[role], { generation: (known?.generation ?? 0) + 1 }) })
+      await this.#node.submit({
+        kind: 'user-put',
+        actor: system,
+        user: await storedUser(name, role, passwords[role], { generation: (known?.generation ?? 0) + 1 }),
+      })
     }
     return (await this.#sessions.issue(this.#node.state().user(name)!))!.token
   }
@@ -193,7 +250,10 @@ class World {
   /** What a parameter of the path can name, and now and then something new. */
   #existing(path: string): readonly string[] {
     const state = this.#node.state()
-    const names = (list: readonly { readonly name: string }[] | undefined): string[] => [...(list ?? []).map(({ name }) => name), 'new']
+    const names = (list: readonly { readonly name: string }[] | undefined): string[] => [
+      ...(list ?? []).map(({ name }) => name),
+      'new',
+    ]
     if (path.includes('/revisions/')) return state.revisions(undefined, 10).map(({ revision }) => String(revision))
     if (path.includes('/users/')) return names(state.users)
     if (path.includes('/certificates/')) return names(state.certificates)
@@ -205,26 +265,34 @@ class World {
     return names(state.document.accessLists)
   }
 
-  #ask(method: string, path: string, headers: Readonly<Record<string, string>>, body: string | undefined): Promise<Answer> {
+  #ask(
+    method: string,
+    path: string,
+    headers: Readonly<Record<string, string>>,
+    body: string | undefined,
+  ): Promise<Answer> {
     return new Promise((resolve, reject) => {
       const { hostname, port } = new URL(this.#api.url)
-      const outgoing = httpRequest({ host: hostname, port, method, path, headers, agent: this.#agent, timeout: 60_000 }, (incoming) => {
-        const contentType = incoming.headers['content-type'] ?? ''
-        const status = incoming.statusCode ?? 0
-        if (contentType.startsWith('text/event-stream')) {
-          // It has no end.
-          incoming.destroy()
-          resolve({ status, contentType, body: null })
-          return
-        }
-        const parts: Buffer[] = []
-        incoming.on('data', (part: Buffer) => parts.push(part))
-        incoming.on('error', reject)
-        incoming.on('end', () => {
-          const text = Buffer.concat(parts).toString()
-          resolve({ status, contentType, body: /json\b/.test(contentType) && text !== '' ? JSON.parse(text) : text })
-        })
-      })
+      const outgoing = httpRequest(
+        { host: hostname, port, method, path, headers, agent: this.#agent, timeout: 60_000 },
+        (incoming) => {
+          const contentType = incoming.headers['content-type'] ?? ''
+          const status = incoming.statusCode ?? 0
+          if (contentType.startsWith('text/event-stream')) {
+            // It has no end.
+            incoming.destroy()
+            resolve({ status, contentType, body: null })
+            return
+          }
+          const parts: Buffer[] = []
+          incoming.on('data', (part: Buffer) => parts.push(part))
+          incoming.on('error', reject)
+          incoming.on('end', () => {
+            const text = Buffer.concat(parts).toString()
+            resolve({ status, contentType, body: /json\b/.test(contentType) && text !== '' ? JSON.parse(text) : text })
+          })
+        },
+      )
       outgoing.on('timeout', () => outgoing.destroy(new Error(`${method} ${path} was not answered`)))
       outgoing.on('error', reject)
       outgoing.end(body)
@@ -233,6 +301,7 @@ class World {
 }
 
 function words({ operation, as, path, query, headers, ifMatch, contentType, body }: ApiRequest): string {
-  const short = (text: string): string => (text.length > 2000 ? `${text.slice(0, 2000)}… (${text.length} characters)` : text)
+  const short = (text: string): string =>
+    text.length > 2000 ? `${text.slice(0, 2000)}… (${text.length} characters)` : text
   return `${operation.method} ${operation.path} as ${as} ${JSON.stringify({ path, query, headers, ifMatch })} ${body === undefined ? '' : `${contentType} ${short(JSON.stringify(body))}`}`
 }

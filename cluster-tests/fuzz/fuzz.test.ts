@@ -15,10 +15,13 @@ for (const target of targets) {
   })
 
   test(`${target.name}: a reader that differs in one input of many is noticed, and its replay fails too`, (t) => {
-    const wrong = { ...target, compare: (input: string, cuts: readonly number[]) => {
-      const result = target.compare(input, cuts)
-      return input.length % 50 === 7 ? { ...result, reference: `${result.reference}!` } : result
-    } }
+    const wrong = {
+      ...target,
+      compare: (input: string, cuts: readonly number[]) => {
+        const result = target.compare(input, cuts)
+        return input.length % 50 === 7 ? { ...result, reference: `${result.reference}!` } : result
+      },
+    }
     const { fault = '', inputs } = run(wrong, 1, 0, 10_000)
     t.regex(fault, /replay: npm run fuzz/)
     t.not(run(wrong, 1, inputs - 1, 1).fault, undefined)

@@ -14,13 +14,21 @@ import { run } from './run.ts'
 import { targets } from './targets.ts'
 
 const { values } = parseArgs({
-  options: { target: { type: 'string' }, count: { type: 'string' }, seed: { type: 'string' }, index: { type: 'string' }, path: { type: 'string' } },
+  options: {
+    target: { type: 'string' },
+    count: { type: 'string' },
+    seed: { type: 'string' },
+    index: { type: 'string' },
+    path: { type: 'string' },
+  },
 })
 const seed = values.seed === undefined ? Date.now() % 1_000_000_000 : Number(values.seed)
 const count = Number(values.count ?? 10_000_000)
 const chosen = targets.filter(({ name }) => values.target === undefined || name === values.target)
 if (chosen.length === 0 && values.target !== 'proxy' && values.target !== 'api') {
-  console.error(`there is no target ${values.target}; targets: ${targets.map(({ name }) => name).join(', ')}, proxy, api`)
+  console.error(
+    `there is no target ${values.target}; targets: ${targets.map(({ name }) => name).join(', ')}, proxy, api`,
+  )
   process.exit(2)
 }
 const atOnce = 100_000
@@ -40,22 +48,31 @@ for (const target of chosen) {
     }
   }
   const seconds = (performance.now() - startedMs) / 1000
-  console.log(`${target.name}: ${inputs} inputs in ${seconds.toFixed(0)} s (${(inputs / seconds).toFixed(0)}/s), ${taken} messages taken, no disagreement; seed ${seed}`)
+  console.log(
+    `${target.name}: ${inputs} inputs in ${seconds.toFixed(0)} s (${(inputs / seconds).toFixed(0)}/s), ${taken} messages taken, no disagreement; seed ${seed}`,
+  )
 }
 if (values.target === undefined || values.target === 'proxy') {
   const startedMs = performance.now()
   const { name } = chooseTransport(transportWanted(process.env, console.error))
-  const wanted = values.index === undefined ? Number((values.target === 'proxy' ? values.count : undefined) ?? 100_000) : 1
+  const wanted =
+    values.index === undefined ? Number((values.target === 'proxy' ? values.count : undefined) ?? 100_000) : 1
   const { inputs, taken, fault } = await fuzzProxy(name, seed, Number(values.index ?? 0), wanted)
   if (fault !== undefined) {
     console.error(`proxy on ${name}: a fault after ${inputs} inputs\n${fault}`)
     process.exit(1)
   }
-  console.log(`proxy on ${name}: ${inputs} inputs in ${((performance.now() - startedMs) / 1000).toFixed(0)} s, ${taken} requests answered by the member, no fault; seed ${seed}`)
+  console.log(
+    `proxy on ${name}: ${inputs} inputs in ${((performance.now() - startedMs) / 1000).toFixed(0)} s, ${taken} requests answered by the member, no fault; seed ${seed}`,
+  )
 }
 if (values.target === undefined || values.target === 'api') {
   const startedMs = performance.now()
-  const { requests, taken, neverTaken, fault } = await fuzzApi(seed, Number((values.target === 'api' ? values.count : undefined) ?? 20_000), values.path === undefined ? {} : { path: values.path })
+  const { requests, taken, neverTaken, fault } = await fuzzApi(
+    seed,
+    Number((values.target === 'api' ? values.count : undefined) ?? 20_000),
+    values.path === undefined ? {} : { path: values.path },
+  )
   if (fault !== undefined) {
     console.error(`api: a fault after ${requests} requests\n${fault}`)
     process.exit(1)

@@ -35,7 +35,10 @@ function fieldsOf(lines: readonly string[], limit: number): Field[] | undefined 
   for (const line of lines) {
     const colon = line.indexOf(':')
     if (colon < 0 || !token.test(line.slice(0, colon)) || !value.test(line.slice(colon + 1))) return undefined
-    fields.push({ name: line.slice(0, colon).toLowerCase(), value: line.slice(colon + 1).replace(/^[ \t]+|[ \t]+$/g, '') })
+    fields.push({
+      name: line.slice(0, colon).toLowerCase(),
+      value: line.slice(colon + 1).replace(/^[ \t]+|[ \t]+$/g, ''),
+    })
   }
   return fields.length > limit ? undefined : fields
 }
@@ -44,8 +47,13 @@ function fieldsOf(lines: readonly string[], limit: number): Field[] | undefined 
 function optionsOf(fields: readonly Field[]): string[] | undefined {
   const lists = fields.filter(({ name }) => name === 'connection').map((field) => field.value)
   if (lists.reduce((sum, list) => sum + list.length, 0) > 1024) return undefined
-  const options = lists.flatMap((list) => list.split(',')).map((option) => option.replace(/^[ \t]+|[ \t]+$/g, '').toLowerCase()).filter((option) => option !== '')
-  const allowed = options.every((option) => token.test(option) && !['host', 'content-length', 'transfer-encoding'].includes(option))
+  const options = lists
+    .flatMap((list) => list.split(','))
+    .map((option) => option.replace(/^[ \t]+|[ \t]+$/g, '').toLowerCase())
+    .filter((option) => option !== '')
+  const allowed = options.every(
+    (option) => token.test(option) && !['host', 'content-length', 'transfer-encoding'].includes(option),
+  )
   return allowed ? options : undefined
 }
 
@@ -83,8 +91,18 @@ interface Body {
 }
 
 const forbiddenTrailers = new Set([
-  'content-length', 'transfer-encoding', 'host', 'connection', 'trailer', 'upgrade', 'te', 'keep-alive', 'proxy-connection', 'expect',
-  'x-forwarded-for', 'x-forwarded-proto',
+  'content-length',
+  'transfer-encoding',
+  'host',
+  'connection',
+  'trailer',
+  'upgrade',
+  'te',
+  'keep-alive',
+  'proxy-connection',
+  'expect',
+  'x-forwarded-for',
+  'x-forwarded-proto',
 ])
 
 /** RFC 9112 §7.1. A text that ends early is `unfinished` even where its last line could never become right. */
@@ -142,7 +160,8 @@ export function readRequest(text: string): Reading {
   const fields = fieldsOf(rest, 100)
   if (fields === undefined) return 'bad'
   const hosts = fields.filter(({ name }) => name === 'host').map((field) => field.value)
-  if (hosts.length > 1 || hosts.some((host) => !hostPattern.test(host)) || (hosts.length === 0 && minor === 1)) return 'bad'
+  if (hosts.length > 1 || hosts.some((host) => !hostPattern.test(host)) || (hosts.length === 0 && minor === 1))
+    return 'bad'
   let host = hosts[0] ?? ''
   let target = asked
   if (asked === '*') {
@@ -161,15 +180,24 @@ export function readRequest(text: string): Reading {
   if (fields.some((field) => field.name === 'expect' && field.value.toLowerCase() !== '100-continue')) return 'bad'
   const upgrades = fields.filter(({ name }) => name === 'upgrade')
   // One that would carry HTTP again is as if it were not there.
-  const toHttp = upgrades.some(({ value: names }) => names.split(/[^!#$%&'*+\-.^_`|~0-9A-Za-z]+/).some((name) => /^(h2.*|http|tls)$/i.test(name)))
+  const toHttp = upgrades.some(({ value: names }) =>
+    names.split(/[^!#$%&'*+\-.^_`|~0-9A-Za-z]+/).some((name) => /^(h2.*|http|tls)$/i.test(name)),
+  )
   const upgrade = options.includes('upgrade') && upgrades.length > 0 && !toHttp && minor === 1
   if (upgrade && (framed.chunked || framed.length > 0)) return 'bad'
   const framing = framed.chunked ? 'chunked' : framed.length > 0 ? 'length' : 'none'
   const body = bodyOf(text.slice(head.length), framing, framed.length)
   if (typeof body === 'string') return body
   return {
-    headLength: head.length, start: `${method} ${target} 1.${minor}`, host, fields: fields.length, close: options.includes('close'), upgrade, framing,
-    body: body.text, length: head.length + body.length,
+    headLength: head.length,
+    start: `${method} ${target} 1.${minor}`,
+    host,
+    fields: fields.length,
+    close: options.includes('close'),
+    upgrade,
+    framing,
+    body: body.text,
+    length: head.length + body.length,
   }
 }
 
@@ -195,7 +223,14 @@ export function readResponse(text: string): Reading {
   if (typeof body === 'string') return body
   const upgrade = options.includes('upgrade') && fields.some(({ name }) => name === 'upgrade')
   return {
-    headLength: head.length, start: String(status), host: '', fields: fields.length, close: options.includes('close'), upgrade, framing,
-    body: body.text, length: head.length + body.length,
+    headLength: head.length,
+    start: String(status),
+    host: '',
+    fields: fields.length,
+    close: options.includes('close'),
+    upgrade,
+    framing,
+    body: body.text,
+    length: head.length + body.length,
   }
 }

@@ -11,7 +11,11 @@ export interface Outcome {
 }
 
 /** Input `index` of a seed is the same whatever came before it, so that a failure can be replayed alone. */
-export function one(target: Pick<Target, 'input'>, seed: number, index: number): { readonly input: string; readonly cuts: readonly number[] } {
+export function one(
+  target: Pick<Target, 'input'>,
+  seed: number,
+  index: number,
+): { readonly input: string; readonly cuts: readonly number[] } {
   const chance = new Chance((seed + Math.imul(index, 0x9e3779b1)) >>> 0)
   const input = target.input(chance)
   const cuts: number[] = []
@@ -35,7 +39,11 @@ export function run(target: Target, seed: number, from: number, count: number): 
     }
     if (fault !== undefined) {
       const replay = `npm run fuzz -- --target ${target.name} --seed ${seed} --index ${index}`
-      return { inputs: index - from + 1, taken, fault: `${fault}\ninput: ${JSON.stringify(input)}\nsplit at: ${cuts.join(', ')}\nreplay: ${replay}` }
+      return {
+        inputs: index - from + 1,
+        taken,
+        fault: `${fault}\ninput: ${JSON.stringify(input)}\nsplit at: ${cuts.join(', ')}\nreplay: ${replay}`,
+      }
     }
   }
   return { inputs: count, taken, fault: undefined }

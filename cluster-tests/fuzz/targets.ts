@@ -16,11 +16,19 @@ export interface Target {
    * Both readings of an input, as text, and how much of it was taken. Equal readings agree. `cuts`: where the parser's input is
    * split, ascending.
    */
-  compare(input: string, cuts: readonly number[]): { readonly parser: string; readonly reference: string; readonly taken: number }
+  compare(
+    input: string,
+    cuts: readonly number[],
+  ): { readonly parser: string; readonly reference: string; readonly taken: number }
 }
 
 const head = new Head()
-const framingNames = { [Framing.none]: 'none', [Framing.length]: 'length', [Framing.chunked]: 'chunked', [Framing.close]: 'close' } as const
+const framingNames = {
+  [Framing.none]: 'none',
+  [Framing.length]: 'length',
+  [Framing.chunked]: 'chunked',
+  [Framing.close]: 'close',
+} as const
 
 function show(message: Message): string {
   return JSON.stringify(message)
@@ -51,7 +59,9 @@ function parse(buffer: Buffer, cuts: readonly number[], request: boolean): strin
         if (at === cut && !body.done) break
         const to = body.read(buffer, at, cut)
         if (to < 0) return messages
-        if (body.framing === Framing.chunked) for (let i = 0; i < body.spans.length; i += 2) text += buffer.toString('latin1', body.spans[i], body.spans[i + 1])
+        if (body.framing === Framing.chunked)
+          for (let i = 0; i < body.spans.length; i += 2)
+            text += buffer.toString('latin1', body.spans[i], body.spans[i + 1])
         else text += buffer.toString('latin1', at, to)
         at = to
         if (!body.done) break
@@ -64,7 +74,9 @@ function parse(buffer: Buffer, cuts: readonly number[], request: boolean): strin
       if (length === 0) break
       scanner.reset()
       const end = headStart + length
-      const fault = request ? head.parseRequest(buffer, headStart, end, 100) : head.parseResponse(buffer, headStart, end, 100)
+      const fault = request
+        ? head.parseRequest(buffer, headStart, end, 100)
+        : head.parseResponse(buffer, headStart, end, 100)
       if (fault !== 0) return messages
       at = end
       let framing: number
@@ -79,7 +91,10 @@ function parse(buffer: Buffer, cuts: readonly number[], request: boolean): strin
           ? `${buffer.toString('latin1', head.start, head.methodEnd)} ${buffer.toString('latin1', head.targetStart, head.targetEnd)} 1.${head.minor}`
           : String(head.status),
         host: request ? buffer.toString('latin1', head.hostStart, head.hostEnd) : '',
-        fields: head.count, close: head.close, upgrade: head.upgrade, framing: framingNames[framing as keyof typeof framingNames],
+        fields: head.count,
+        close: head.close,
+        upgrade: head.upgrade,
+        framing: framingNames[framing as keyof typeof framingNames],
       }
       body.begin(framing, head.contentLength)
       inBody = true
@@ -96,7 +111,7 @@ function parse(buffer: Buffer, cuts: readonly number[], request: boolean): strin
 
 function all(text: string, read: (text: string) => Message | 'bad' | 'unfinished', many: boolean): string[] {
   const messages: string[] = []
-  for (let rest = text; rest !== ''; ) {
+  for (let rest = text; rest !== '';) {
     const message = read(rest)
     if (typeof message === 'string') break
     messages.push(show(message))
@@ -131,12 +146,17 @@ export const targets: readonly Target[] = [
         const next = reader.read(buffer, at, cut)
         bad = next < 0
         if (bad) break
-        for (let i = 0; i < reader.spans.length; i += 2) data += buffer.toString('latin1', reader.spans[i], reader.spans[i + 1])
+        for (let i = 0; i < reader.spans.length; i += 2)
+          data += buffer.toString('latin1', reader.spans[i], reader.spans[i + 1])
         at = next
       }
       const expected = readChunked(input)
       const parser = reader.done && !bad ? JSON.stringify({ text: data, length: at }) : 'not taken'
-      return { parser, reference: typeof expected === 'string' ? 'not taken' : JSON.stringify(expected), taken: parser === 'not taken' ? 0 : 1 }
+      return {
+        parser,
+        reference: typeof expected === 'string' ? 'not taken' : JSON.stringify(expected),
+        taken: parser === 'not taken' ? 0 : 1,
+      }
     },
   },
   {
@@ -150,12 +170,19 @@ export const targets: readonly Target[] = [
         if (length < 0) break
         if (length === 0) continue
         const found = readProxyHeader(buffer, 0, length)
-        const addresses = found === undefined ? 'none' : `${sameSpelling(found.source)} ${sameSpelling(found.destination)} ${found.sourcePort} ${found.destinationPort}`
+        const addresses =
+          found === undefined
+            ? 'none'
+            : `${sameSpelling(found.source)} ${sameSpelling(found.destination)} ${found.sourcePort} ${found.destinationPort}`
         parser = JSON.stringify({ header: length, addresses })
         break
       }
       const expected = readProxy(buffer)
-      return { parser, reference: expected === undefined ? 'not taken' : JSON.stringify(expected), taken: parser === 'not taken' ? 0 : 1 }
+      return {
+        parser,
+        reference: expected === undefined ? 'not taken' : JSON.stringify(expected),
+        taken: parser === 'not taken' ? 0 : 1,
+      }
     },
   },
   {
@@ -172,7 +199,11 @@ export const targets: readonly Target[] = [
         break
       }
       const expected = readHello(buffer)
-      return { parser, reference: expected === undefined ? 'not taken' : `name ${expected}`, taken: parser === 'not taken' ? 0 : 1 }
+      return {
+        parser,
+        reference: expected === undefined ? 'not taken' : `name ${expected}`,
+        taken: parser === 'not taken' ? 0 : 1,
+      }
     },
   },
 ]

@@ -14,15 +14,18 @@ export interface ProxyReading {
 export function sameSpelling(address: string): string {
   if (isIPv4(address)) return address
   const dotted = /^(.*:)(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address)
-  const plain = dotted === null
-    ? address
-    : `${dotted[1]}${(Number(dotted[2]) * 256 + Number(dotted[3])).toString(16)}:${(Number(dotted[4]) * 256 + Number(dotted[5])).toString(16)}`
+  const plain =
+    dotted === null
+      ? address
+      : `${dotted[1]}${(Number(dotted[2]) * 256 + Number(dotted[3])).toString(16)}:${(Number(dotted[4]) * 256 + Number(dotted[5])).toString(16)}`
   const [left = '', right] = plain.split('::')
-  const groups = (text: string): number[] => (text === '' ? [] : text.split(':').map((group) => Number.parseInt(group, 16)))
+  const groups = (text: string): number[] =>
+    text === '' ? [] : text.split(':').map((group) => Number.parseInt(group, 16))
   const [a, b] = [groups(left), groups(right ?? '')]
   const all = right === undefined ? a : [...a, ...Array.from({ length: 8 - a.length - b.length }, () => 0), ...b]
   // An IPv4 address in IPv6 clothes is that IPv4 address.
-  if (all.slice(0, 5).every((group) => group === 0) && all[5] === 0xffff) return [all[6]! >> 8, all[6]! & 255, all[7]! >> 8, all[7]! & 255].join('.')
+  if (all.slice(0, 5).every((group) => group === 0) && all[5] === 0xffff)
+    return [all[6]! >> 8, all[6]! & 255, all[7]! >> 8, all[7]! & 255].join('.')
   return all.map((group) => group.toString(16)).join(':')
 }
 
@@ -36,9 +39,13 @@ export function readProxy(bytes: Buffer): ProxyReading | undefined {
     if (line === 'PROXY UNKNOWN' || line.startsWith('PROXY UNKNOWN ')) return { header: end + 2, addresses: 'none' }
     const parts = /^PROXY TCP([46]) ([^ ]+) ([^ ]+) (0|[1-9][0-9]{0,4}) (0|[1-9][0-9]{0,4})$/.exec(line)
     if (parts === null || Number(parts[4]) > 65535 || Number(parts[5]) > 65535) return undefined
-    const isAddress = parts[1] === '4' ? isIPv4 : (address: string): boolean => isIPv6(address) && !address.includes('%')
+    const isAddress =
+      parts[1] === '4' ? isIPv4 : (address: string): boolean => isIPv6(address) && !address.includes('%')
     if (!isAddress(parts[2]!) || !isAddress(parts[3]!)) return undefined
-    return { header: end + 2, addresses: `${sameSpelling(parts[2]!)} ${sameSpelling(parts[3]!)} ${parts[4]} ${parts[5]}` }
+    return {
+      header: end + 2,
+      addresses: `${sameSpelling(parts[2]!)} ${sameSpelling(parts[3]!)} ${parts[4]} ${parts[5]}`,
+    }
   }
   if (!text.startsWith('\r\n\r\n\0\r\nQUIT\n') || bytes.length < 16) return undefined
   const version = bytes[12]!
@@ -50,7 +57,7 @@ export function readProxy(bytes: Buffer): ProxyReading | undefined {
   if (family === 0) return { header: 16 + length, addresses: 'none' }
   const size = family === 0x11 ? 12 : family === 0x21 ? 36 : family === 0x31 ? 216 : undefined
   if (size === undefined || body.length < size) return undefined
-  for (let rest = body.slice(size), at = 16 + size; rest.length > 0; ) {
+  for (let rest = body.slice(size), at = 16 + size; rest.length > 0;) {
     const take = 3 + (rest[1] ?? 0) * 256 + (rest[2] ?? 0)
     if (rest.length < 3 || rest.length < take) return undefined
     if (rest[0] === 3) {
@@ -67,7 +74,9 @@ export function readProxy(bytes: Buffer): ProxyReading | undefined {
   const spell = (from: number): string => {
     const part = body.slice(from, from + half)
     if (half === 4) return part.join('.')
-    return sameSpelling(Array.from({ length: 8 }, (_, i) => (part[2 * i]! * 256 + part[2 * i + 1]!).toString(16)).join(':'))
+    return sameSpelling(
+      Array.from({ length: 8 }, (_, i) => (part[2 * i]! * 256 + part[2 * i + 1]!).toString(16)).join(':'),
+    )
   }
   const port = (at: number): number => body[at]! * 256 + body[at + 1]!
   return { header: 16 + length, addresses: `${spell(0)} ${spell(half)} ${port(2 * half)} ${port(2 * half + 2)}` }
@@ -89,7 +98,7 @@ export function crc32c(bytes: Buffer): number {
 /** The name that a ClientHello asks for (empty: none), or undefined: it is none, not a right one, or not all there. */
 export function readHello(bytes: Buffer): string | undefined {
   let message = Buffer.alloc(0)
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     if (bytes.length - at < 5 || bytes[at] !== 22 || bytes[at + 1] !== 3) return undefined
     const length = bytes.readUInt16BE(at + 3)
     if (length === 0 || length > 16_384 || at + 5 + length > 16_384 || bytes.length < at + 5 + length) return undefined
@@ -120,16 +129,18 @@ function nameOf(hello: Buffer): string | undefined {
   const session = vector(1)
   const ciphers = vector(2)
   const compressions = vector(1)
-  if (broken || session.length > 32 || ciphers.length < 2 || ciphers.length % 2 === 1 || compressions.length === 0) return undefined
+  if (broken || session.length > 32 || ciphers.length < 2 || ciphers.length % 2 === 1 || compressions.length === 0)
+    return undefined
   if (at === hello.length) return ''
   const extensions = vector(2)
   if (broken || at !== hello.length) return undefined
   let name = ''
-  for (let rest = extensions; rest.length > 0; ) {
+  for (let rest = extensions; rest.length > 0;) {
     if (rest.length < 4 || rest.length < 4 + rest.readUInt16BE(2)) return undefined
     const content = rest.subarray(4, 4 + rest.readUInt16BE(2))
     if (rest.readUInt16BE(0) === 0) {
-      if (name !== '' || content.length < 5 || content.readUInt16BE(0) !== content.length - 2 || content[2] !== 0) return undefined
+      if (name !== '' || content.length < 5 || content.readUInt16BE(0) !== content.length - 2 || content[2] !== 0)
+        return undefined
       const text = content.toString('latin1', 5)
       if (content.readUInt16BE(3) !== text.length || !/^[A-Za-z0-9._-]{1,253}$/.test(text)) return undefined
       name = text.toLowerCase()

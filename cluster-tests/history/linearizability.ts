@@ -141,7 +141,11 @@ class Search<State, Op, Result> {
   #configurations: Configuration<State>[]
   #pending: number[] = []
 
-  constructor(model: Model<State, Op, Result>, operations: readonly Operation<Op, Result>[], maxConfigurations: number) {
+  constructor(
+    model: Model<State, Op, Result>,
+    operations: readonly Operation<Op, Result>[],
+    maxConfigurations: number,
+  ) {
     this.#model = model
     this.#operations = operations
     this.#maxConfigurations = maxConfigurations
@@ -185,7 +189,11 @@ class Search<State, Op, Result> {
   #read(configuration: Configuration<State>): Configuration<State> {
     const fitting = this.#pending.filter((index) => {
       const { op, result } = this.#operations[index]!
-      return this.#model.readOnly(op) && !configuration.done.includes(index) && this.#model.step(configuration.state, op, result).ok
+      return (
+        this.#model.readOnly(op) &&
+        !configuration.done.includes(index) &&
+        this.#model.step(configuration.state, op, result).ok
+      )
     })
     if (fitting.length === 0) return configuration
     return { state: configuration.state, done: [...configuration.done, ...fitting].sort((a, b) => a - b) }

@@ -32,7 +32,9 @@ export function casRegister(initial: Revisioned): Model<Revisioned, CasOp, CasRe
     step(state, op, result) {
       if (op.kind === 'read') {
         if (result === undefined) return { ok: true, next: state }
-        return result.kind === 'read' && result.revision === state.revision && result.value === state.value ? { ok: true, next: state } : no
+        return result.kind === 'read' && result.revision === state.revision && result.value === state.value
+          ? { ok: true, next: state }
+          : no
       }
       const matches = op.expect === state.revision
       const next: Revisioned = { revision: op.expect + 1, value: op.value }

@@ -32,7 +32,21 @@ function run(argv: readonly string[], directory: string): Promise<number> {
   // Shared memory of its own: libfaketime leaves files there when it is killed, named by pids that all runs have alike.
   const child = spawn(
     'setpriv',
-    ['--pdeathsig', 'KILL', 'unshare', '--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-ec', 'mount -t tmpfs none /dev/shm; exec "$@"', 'sh', ...argv],
+    [
+      '--pdeathsig',
+      'KILL',
+      'unshare',
+      '--net',
+      '--pid',
+      '--fork',
+      '--kill-child',
+      '--mount-proc',
+      'sh',
+      '-ec',
+      'mount -t tmpfs none /dev/shm; exec "$@"',
+      'sh',
+      ...argv,
+    ],
     { stdio: 'inherit', env: { ...process.env, [directoryVariable]: directory } },
   )
   // The first process of a process table does not hear signals that it has no handler for, and need not: this one ends it.
@@ -49,7 +63,9 @@ function run(argv: readonly string[], directory: string): Promise<number> {
     child.on('error', reject)
     child.on('close', (code, signal) => {
       for (const remove of handlers) remove()
-      resolve(interrupted === undefined && code !== null ? code : 128 + constants.signals[interrupted ?? signal ?? 'SIGKILL'])
+      resolve(
+        interrupted === undefined && code !== null ? code : 128 + constants.signals[interrupted ?? signal ?? 'SIGKILL'],
+      )
     })
   })
 }

@@ -26,33 +26,54 @@ export interface Asked {
 const maxAnswerBytes = 64 * 1024 * 1024
 
 /** One request below `/api/v1`. @throws Error without an answer. Any status is an answer. */
-export function ask(host: HostName, path: string, { method = 'GET', body, file, headers = {}, timeoutMs = 30_000, signal }: Asked = {}): Promise<Answer> {
+export function ask(
+  host: HostName,
+  path: string,
+  { method = 'GET', body, file, headers = {}, timeoutMs = 30_000, signal }: Asked = {},
+): Promise<Answer> {
   const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body))
   return new Promise((resolve, reject) => {
-    const outgoing = request({
-      host: addressOf(host), port: ports.api, path: `/api/v1${path}`, method, agent: false, rejectUnauthorized: false, ...(signal === undefined ? {} : { signal }),
-      headers: {
-        Accept: 'application/json', ...headers,
-        ...(payload === undefined ? {} : { 'Content-Type': 'application/json', 'Content-Length': String(payload.length) }),
-        ...(file === undefined ? {} : { 'Content-Type': 'application/octet-stream', 'Content-Length': String(statSync(file).size) }),
+    const outgoing = request(
+      {
+        host: addressOf(host),
+        port: ports.api,
+        path: `/api/v1${path}`,
+        method,
+        agent: false,
+        rejectUnauthorized: false,
+        ...(signal === undefined ? {} : { signal }),
+        headers: {
+          Accept: 'application/json',
+          ...headers,
+          ...(payload === undefined
+            ? {}
+            : { 'Content-Type': 'application/json', 'Content-Length': String(payload.length) }),
+          ...(file === undefined
+            ? {}
+            : { 'Content-Type': 'application/octet-stream', 'Content-Length': String(statSync(file).size) }),
+        },
       },
-    }, (incoming) => {
-      const parts: Buffer[] = []
-      let size = 0
-      incoming.on('data', (part: Buffer) => {
-        size += part.length
-        if (size > maxAnswerBytes) outgoing.destroy(new Error(`${path}: the answer is too long`))
-        else parts.push(part)
-      })
-      incoming.on('error', reject)
-      incoming.on('end', () => {
-        clearTimeout(timer)
-        const text = Buffer.concat(parts).toString()
-        const json = /json/.test(incoming.headers['content-type'] ?? '') && text !== ''
-        resolve({ status: incoming.statusCode ?? 0, body: json ? JSON.parse(text) : text })
-      })
-    })
-    const timer = setTimeout(() => outgoing.destroy(new Error(`${method} ${path}: no answer in ${timeoutMs} ms`)), timeoutMs)
+      (incoming) => {
+        const parts: Buffer[] = []
+        let size = 0
+        incoming.on('data', (part: Buffer) => {
+          size += part.length
+          if (size > maxAnswerBytes) outgoing.destroy(new Error(`${path}: the answer is too long`))
+          else parts.push(part)
+        })
+        incoming.on('error', reject)
+        incoming.on('end', () => {
+          clearTimeout(timer)
+          const text = Buffer.concat(parts).toString()
+          const json = /json/.test(incoming.headers['content-type'] ?? '') && text !== ''
+          resolve({ status: incoming.statusCode ?? 0, body: json ? JSON.parse(text) : text })
+        })
+      },
+    )
+    const timer = setTimeout(
+      () => outgoing.destroy(new Error(`${method} ${path}: no answer in ${timeoutMs} ms`)),
+      timeoutMs,
+    )
     outgoing.on('error', (error) => {
       clearTimeout(timer)
       reject(error)
@@ -68,7 +89,8 @@ async function session(host: HostName, password: string): Promise<Headers | unde
   const answer = await ask(host, '/session', { method: 'POST', body: { name: 'admin', password }, timeoutMs: 60_000 })
   const { token } = answer.body as { token?: string }
   if (answer.status === 401) return undefined
-  if (answer.status !== 200 || token === undefined) throw new Error(`sign-in at ${host}: ${answer.status} ${JSON.stringify(answer.body)}`)
+  if (answer.status !== 200 || token === undefined)
+    throw new Error(`sign-in at ${host}: ${answer.status} ${JSON.stringify(answer.body)}`)
   return { Authorization: `Bearer ${token}` }
 }
 
@@ -76,8 +98,14 @@ async function session(host: HostName, password: string): Promise<Headers | unde
 export async function signIn(host: HostName, first: string, next: string): Promise<Headers> {
   const headers = await session(host, first)
   if (headers !== undefined) {
-    const changed = await ask(host, '/session/password', { method: 'POST', headers, body: { current: first, next }, timeoutMs: 60_000 })
-    if (changed.status >= 300) throw new Error(`new password at ${host}: ${changed.status} ${JSON.stringify(changed.body)}`)
+    const changed = await ask(host, '/session/password', {
+      method: 'POST',
+      headers,
+      body: { current: first, next },
+      timeoutMs: 60_000,
+    })
+    if (changed.status >= 300)
+      throw new Error(`new password at ${host}: ${changed.status} ${JSON.stringify(changed.body)}`)
   }
   const found = await session(host, next)
   if (found === undefined) throw new Error(`${host} takes neither the first password nor the one after it`)
@@ -87,6 +115,7 @@ export async function signIn(host: HostName, first: string, next: string): Promi
 /** What a node says of the cluster. @throws Error unless it says so. */
 export async function overview(host: HostName, headers: Headers): Promise<ClusterOverview> {
   const answer = await ask(host, '/status', { headers })
-  if (answer.status !== 200) throw new Error(`status of ${host}: ${answer.status} ${JSON.stringify(answer.body).slice(0, 300)}`)
+  if (answer.status !== 200)
+    throw new Error(`status of ${host}: ${answer.status} ${JSON.stringify(answer.body).slice(0, 300)}`)
   return answer.body as ClusterOverview
 }

@@ -5,7 +5,20 @@
 import { randomBytes } from 'node:crypto'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, copyFileSync, existsSync, globSync, mkdirSync, mkdtempSync, openSync, readSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  copyFileSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { extname, join } from 'node:path'
 import { certificateFile, keyFile } from '../../appliance-image/build/keys.ts'
@@ -30,7 +43,10 @@ async function must(what: string, argv: readonly string[]): Promise<void> {
 /** Runs `npm run image` with these arguments, and takes what it has made. */
 async function built(name: BundleName, ...argv: readonly string[]): Promise<void> {
   const output = join(folder, name)
-  const build = spawn(process.execPath, [join(repository, 'appliance-image/main.ts'), ...argv], { stdio: ['ignore', 2, 2], env: { ...process.env, HAECHI_IMAGE_OUTPUT: output } })
+  const build = spawn(process.execPath, [join(repository, 'appliance-image/main.ts'), ...argv], {
+    stdio: ['ignore', 2, 2],
+    env: { ...process.env, HAECHI_IMAGE_OUTPUT: output },
+  })
   const [code] = (await once(build, 'exit')) as [number | null]
   const [file] = globSync(join(output, `*${extname(fileOf(name))}`))
   if (code !== 0 || file === undefined) throw new Error(`${name} could not be built`)
@@ -49,7 +65,10 @@ async function empty(file: string, version: string, certificate: string, key: st
   try {
     // Bundles have to be larger than a page when they are compressed.
     writeFileSync(join(content, slotImageName), randomBytes(64 * 1024))
-    writeFileSync(join(content, 'manifest.raucm'), bundleManifest({ version, revision: 'none', built: new Date(0).toISOString() }))
+    writeFileSync(
+      join(content, 'manifest.raucm'),
+      bundleManifest({ version, revision: 'none', built: new Date(0).toISOString() }),
+    )
     rmSync(file, { force: true })
     await must('bundle', ['rauc', 'bundle', `--cert=${certificate}`, `--key=${key}`, content, file])
   } finally {
@@ -61,7 +80,22 @@ async function foreign(file: string): Promise<void> {
   const keys = mkdtempSync(join(tmpdir(), 'haechi-keys-'))
   try {
     const [key, certificate] = [join(keys, 'key.pem'), join(keys, 'certificate.pem')]
-    await must('key', ['openssl', 'req', '-x509', '-newkey', 'rsa:3072', '-nodes', '-days', '30', '-subj', '/O=Haechi/CN=somebody else', '-keyout', key, '-out', certificate])
+    await must('key', [
+      'openssl',
+      'req',
+      '-x509',
+      '-newkey',
+      'rsa:3072',
+      '-nodes',
+      '-days',
+      '30',
+      '-subj',
+      '/O=Haechi/CN=somebody else',
+      '-keyout',
+      key,
+      '-out',
+      certificate,
+    ])
     await empty(file, releases.next, certificate, key)
   } finally {
     rmSync(keys, { recursive: true, force: true })

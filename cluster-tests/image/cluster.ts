@@ -26,7 +26,10 @@ export class ImageCluster {
   readonly #lab: ImageLab
   readonly #settings: object
   readonly #machines = new Map<MemberName, Machine>()
-  readonly #shared: SharedSecrets = { secret: randomBytes(32).toString('hex'), password: randomBytes(12).toString('base64url') }
+  readonly #shared: SharedSecrets = {
+    secret: randomBytes(32).toString('hex'),
+    password: randomBytes(12).toString('base64url'),
+  }
   #headers: Headers | undefined
 
   /** `settings`: what all seeds say beside the usual. */
@@ -36,9 +39,16 @@ export class ImageCluster {
   }
 
   /** Makes the machines and switches them on, all at once. `more`: what is special about them; as usual, the disk is larger than the image. */
-  async start(names: readonly MemberName[] = memberNames, more: Omit<MachineWish, 'name' | 'settings'> = { diskGiB: 8 }): Promise<void> {
+  async start(
+    names: readonly MemberName[] = memberNames,
+    more: Omit<MachineWish, 'name' | 'settings'> = { diskGiB: 8 },
+  ): Promise<void> {
     for (const name of names) {
-      const machine = await this.#lab.machine({ name, settings: { ...settingsOf(name, this.#shared), ...this.#settings }, ...more })
+      const machine = await this.#lab.machine({
+        name,
+        settings: { ...settingsOf(name, this.#shared), ...this.#settings },
+        ...more,
+      })
       this.#machines.set(name, machine)
       await machine.start()
     }
@@ -57,7 +67,11 @@ export class ImageCluster {
 
   /** Signs in as the administrator, the first time with the password of the seed. */
   async administrator(): Promise<Headers> {
-    this.#headers ??= await waitFor('sign-in with the first password', () => signIn('node1', this.#shared.password, chosenPassword), { timeoutMs: 900_000, everyMs: 2000 })
+    this.#headers ??= await waitFor(
+      'sign-in with the first password',
+      () => signIn('node1', this.#shared.password, chosenPassword),
+      { timeoutMs: 900_000, everyMs: 2000 },
+    )
     return this.#headers
   }
 
@@ -69,25 +83,39 @@ export class ImageCluster {
   /** Puts a document in place of the current one, through a node. @throws Error with the problems it has. */
   async apply(document: object, through: MemberName = 'node1'): Promise<void> {
     const headers = await this.administrator()
-    await waitFor('configuration applied', async () => {
-      const { revision } = (await ask(through, '/config', { headers })).body as { revision: number }
-      const answer = await ask(through, '/config', { method: 'PUT', body: document, headers: { ...headers, 'If-Match': `"${revision}"` } })
-      if (answer.status === 422) throw new Hopeless(JSON.stringify(answer.body))
-      return answer.status === 200 ? true : `${answer.status} ${JSON.stringify(answer.body)}`
-    }, { timeoutMs: 60_000, everyMs: 1000 })
+    await waitFor(
+      'configuration applied',
+      async () => {
+        const { revision } = (await ask(through, '/config', { headers })).body as { revision: number }
+        const answer = await ask(through, '/config', {
+          method: 'PUT',
+          body: document,
+          headers: { ...headers, 'If-Match': `"${revision}"` },
+        })
+        if (answer.status === 422) throw new Hopeless(JSON.stringify(answer.body))
+        return answer.status === 200 ? true : `${answer.status} ${JSON.stringify(answer.body)}`
+      },
+      { timeoutMs: 60_000, everyMs: 1000 },
+    )
   }
 
   /** Waits until a node sees every member vote and reach it, and one holder of the VIP, which it gives. */
   async whole(through: MemberName, timeoutMs: number): Promise<string> {
-    const found = await waitFor(`a whole cluster, as ${through} sees it`, async () => {
-      const view = await this.overview(through)
-      if (!view.quorum) return 'no leader'
-      if (view.dynamicQuorum !== undefined) return 'the normal quorum is not back yet'
-      const missing = [...this.#machines.keys()].filter((name) => !view.nodes.some(({ id, voter, reachable }) => id === name && voter && reachable))
-      if (missing.length > 0) return `missing: ${missing.join(', ')}`
-      const holder = view.vips[0]?.holder
-      return holder === undefined || holder === '' ? 'nobody holds the VIP' : { holder }
-    }, { timeoutMs, everyMs: 4000 })
+    const found = await waitFor(
+      `a whole cluster, as ${through} sees it`,
+      async () => {
+        const view = await this.overview(through)
+        if (!view.quorum) return 'no leader'
+        if (view.dynamicQuorum !== undefined) return 'the normal quorum is not back yet'
+        const missing = [...this.#machines.keys()].filter(
+          (name) => !view.nodes.some(({ id, voter, reachable }) => id === name && voter && reachable),
+        )
+        if (missing.length > 0) return `missing: ${missing.join(', ')}`
+        const holder = view.vips[0]?.holder
+        return holder === undefined || holder === '' ? 'nobody holds the VIP' : { holder }
+      },
+      { timeoutMs, everyMs: 4000 },
+    )
     return found.holder
   }
 }

@@ -72,12 +72,24 @@ export class ImageLab {
   async machine(wish: MachineWish): Promise<Machine> {
     const { name, settings, memoryMiB = usualMemoryMiB, diskGiB, isBlank = false, medium, uefi = false } = wish
     await this.#machines.get(name)?.cutPower()
-    const made = await runCommand(['sh', '-ec', `ip link show ${name} >/dev/null 2>&1 || ip tuntap add ${name} mode tap; ip link set ${name} master br0 up`])
+    const made = await runCommand([
+      'sh',
+      '-ec',
+      `ip link show ${name} >/dev/null 2>&1 || ip tuntap add ${name} mode tap; ip link set ${name} master br0 up`,
+    ])
     if (made.code !== 0) throw new Error(`cable of ${name}: ${made.stderr.trim()}`)
     const seed = settings === undefined ? undefined : await makeSeed(this.directory, name, settings)
     const options: MachineOptions = {
-      name, number: hostNumbers[name], image: isBlank ? undefined : this.#image, uefi, memoryMiB, isRealTime: this.#isRealTime, directory: this.directory,
-      ...(seed === undefined ? {} : { seed }), ...(diskGiB === undefined ? {} : { diskGiB }), ...(medium === undefined ? {} : { medium }),
+      name,
+      number: hostNumbers[name],
+      image: isBlank ? undefined : this.#image,
+      uefi,
+      memoryMiB,
+      isRealTime: this.#isRealTime,
+      directory: this.directory,
+      ...(seed === undefined ? {} : { seed }),
+      ...(diskGiB === undefined ? {} : { diskGiB }),
+      ...(medium === undefined ? {} : { medium }),
     }
     const machine = new Machine(options)
     await machine.wipe()
@@ -99,10 +111,12 @@ export class ImageLab {
   keepLogs(directory: string): string[] {
     rmSync(directory, { recursive: true, force: true })
     mkdirSync(directory, { recursive: true })
-    return this.machines().filter((machine) => existsSync(machine.logFile)).map((machine) => {
-      const kept = join(directory, `${machine.name}.log`)
-      copyFileSync(machine.logFile, kept)
-      return kept
-    })
+    return this.machines()
+      .filter((machine) => existsSync(machine.logFile))
+      .map((machine) => {
+        const kept = join(directory, `${machine.name}.log`)
+        copyFileSync(machine.logFile, kept)
+        return kept
+      })
   }
 }

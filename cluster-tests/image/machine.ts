@@ -38,7 +38,11 @@ export interface MachineOptions {
 }
 
 /** The virtual machine's own command of QEMU's monitor protocol, one at a time on a connection of its own. */
-async function monitor(path: string, execute: string, parameters: Readonly<Record<string, unknown>> = {}): Promise<unknown> {
+async function monitor(
+  path: string,
+  execute: string,
+  parameters: Readonly<Record<string, unknown>> = {},
+): Promise<unknown> {
   const socket = connect(path)
   try {
     await once(socket, 'connect')
@@ -46,7 +50,8 @@ async function monitor(path: string, execute: string, parameters: Readonly<Recor
       const message = JSON.parse(line) as { QMP?: unknown; return?: unknown; error?: { desc: string }; id?: string }
       if (message.QMP !== undefined) socket.write(`${JSON.stringify({ execute: 'qmp_capabilities', id: 'begin' })}\n`)
       else if (message.error !== undefined) throw new Error(`${execute}: ${message.error.desc}`)
-      else if (message.id === 'begin') socket.write(`${JSON.stringify({ execute, arguments: parameters, id: 'command' })}\n`)
+      else if (message.id === 'begin')
+        socket.write(`${JSON.stringify({ execute, arguments: parameters, id: 'command' })}\n`)
       else if (message.id === 'command') return message.return
     }
     throw new Error(`${execute}: the machine has ended`)
@@ -107,19 +112,27 @@ export class Machine {
   async start(): Promise<void> {
     if (this.running) return
     if (!existsSync(this.disk)) await this.wipe()
-    if (this.#options.uefi === true && !existsSync(this.#variables)) copyFileSync('/usr/share/OVMF/OVMF_VARS.fd', this.#variables)
+    if (this.#options.uefi === true && !existsSync(this.#variables))
+      copyFileSync('/usr/share/OVMF/OVMF_VARS.fd', this.#variables)
     for (const socket of [this.#serialSocket, this.#monitorSocket]) rmSync(socket, { force: true })
     this.#errors = ''
     const { argv = [], environment = {} } = this.#options.isRealTime ? {} : slowClock()
-    const child = spawn('qemu-system-x86_64', [...this.#arguments(), ...argv], { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...environment } })
+    const child = spawn('qemu-system-x86_64', [...this.#arguments(), ...argv], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+      env: { ...process.env, ...environment },
+    })
     this.#process = child
     child.on('error', (error) => (this.#errors += error.message))
     child.stderr.on('data', (chunk: Buffer) => (this.#errors += chunk.toString()))
     this.#serial?.close()
-    this.#serial = await waitFor(`${this.name} switched on`, async () => {
-      if (!this.running) return this.#errors.trim() || 'QEMU has ended'
-      return await Serial.open(this.name, this.#serialSocket)
-    }, { timeoutMs: 20_000, everyMs: 20 })
+    this.#serial = await waitFor(
+      `${this.name} switched on`,
+      async () => {
+        if (!this.running) return this.#errors.trim() || 'QEMU has ended'
+        return await Serial.open(this.name, this.#serialSocket)
+      },
+      { timeoutMs: 20_000, everyMs: 20 },
+    )
   }
 
   #arguments(): string[] {
@@ -129,17 +142,48 @@ export class Machine {
       cd: ['-device', 'ide-cd,drive=medium,bus=ide.1,bootindex=1'],
     }
     return [
-      '-name', name, '-nodefaults', '-no-user-config', '-display', 'none',
+      '-name',
+      name,
+      '-nodefaults',
+      '-no-user-config',
+      '-display',
+      'none',
       // UEFI firmware does not switch the old machine's IDE ports on, where the seed is.
-      '-machine', uefi ? 'q35' : 'pc', ...emulatedProcessor, '-m', String(memoryMiB),
-      ...(uefi ? ['-drive', 'if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE.fd', '-drive', `if=pflash,format=raw,file=${this.#variables}`] : []),
-      ...(medium === undefined ? [] : ['-drive', `file=${medium.file},if=none,id=medium,format=raw,readonly=on`, ...mediumDevices[medium.drive]]),
-      '-device', 'VGA', '-device', 'virtio-rng-pci',
-      '-drive', `file=${this.disk},if=none,id=disk,format=qcow2,discard=unmap`, '-device', 'virtio-blk-pci,drive=disk,bootindex=0',
+      '-machine',
+      uefi ? 'q35' : 'pc',
+      ...emulatedProcessor,
+      '-m',
+      String(memoryMiB),
+      ...(uefi
+        ? [
+            '-drive',
+            'if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE.fd',
+            '-drive',
+            `if=pflash,format=raw,file=${this.#variables}`,
+          ]
+        : []),
+      ...(medium === undefined
+        ? []
+        : ['-drive', `file=${medium.file},if=none,id=medium,format=raw,readonly=on`, ...mediumDevices[medium.drive]]),
+      '-device',
+      'VGA',
+      '-device',
+      'virtio-rng-pci',
+      '-drive',
+      `file=${this.disk},if=none,id=disk,format=qcow2,discard=unmap`,
+      '-device',
+      'virtio-blk-pci,drive=disk,bootindex=0',
       ...(seed === undefined ? [] : ['-drive', `file=${seed},if=ide,media=cdrom,format=raw,readonly=on`]),
-      '-netdev', `tap,id=card,ifname=${name},script=no,downscript=no`, '-device', `virtio-net-pci,netdev=card,mac=${this.mac},romfile=`,
-      '-chardev', `socket,id=serial,path=${this.#serialSocket},server=on,wait=off,logfile=${this.logFile},logappend=on`, '-serial', 'chardev:serial',
-      '-qmp', `unix:${this.#monitorSocket},server=on,wait=off`,
+      '-netdev',
+      `tap,id=card,ifname=${name},script=no,downscript=no`,
+      '-device',
+      `virtio-net-pci,netdev=card,mac=${this.mac},romfile=`,
+      '-chardev',
+      `socket,id=serial,path=${this.#serialSocket},server=on,wait=off,logfile=${this.logFile},logappend=on`,
+      '-serial',
+      'chardev:serial',
+      '-qmp',
+      `unix:${this.#monitorSocket},server=on,wait=off`,
     ]
   }
 

@@ -24,7 +24,22 @@ import { brokenUpdate, fallback, refusedUpdates, update } from './cases/update.t
 import { ImageLab } from './lab.ts'
 
 const shortCases: readonly Case[] = [failover]
-const longCases: readonly Case[] = [update, brokenUpdate, fallback, refusedUpdates, menu, byHand, openPortsCase, tls, ioUring, fullData, damagedData, hangs, installer, powerCuts]
+const longCases: readonly Case[] = [
+  update,
+  brokenUpdate,
+  fallback,
+  refusedUpdates,
+  menu,
+  byHand,
+  openPortsCase,
+  tls,
+  ioUring,
+  fullData,
+  damagedData,
+  hangs,
+  installer,
+  powerCuts,
+]
 
 const usage = `Usage: npm run image -- test [options]        ${failover.about}
        npm run image -- test-long [options]   every other case, one after the other (hours)
@@ -50,12 +65,25 @@ async function bundlesOf(one: Case, image: string): Promise<Partial<Record<Bundl
 }
 
 /** Inside the network of its own. Whatever the case leaves running ends with this process. */
-async function runCase(one: Case, options: { readonly image: string; readonly directory: string; readonly seed: number; readonly runs: number | undefined }): Promise<number> {
+async function runCase(
+  one: Case,
+  options: {
+    readonly image: string
+    readonly directory: string
+    readonly seed: number
+    readonly runs: number | undefined
+  },
+): Promise<number> {
   const { image, directory, seed } = options
   const lab = await ImageLab.make({ image, directory, isRealTime: one.isRealTime ?? false, log })
   try {
     log(`${one.name}: ${one.about}`)
-    const result = await one.run({ ...options, lab, bundles: await bundlesOf(one, image), log: (line) => log(`  ${line}`) })
+    const result = await one.run({
+      ...options,
+      lab,
+      bundles: await bundlesOf(one, image),
+      log: (line) => log(`  ${line}`),
+    })
     writeSync(1, `ok       ${one.name}: ${result}\n`)
     return 0
   } catch (error) {
@@ -92,8 +120,14 @@ async function main(): Promise<number> {
     process.stderr.write(usage)
     return values.help ? 0 : 2
   }
-  const chosen = values.case === undefined ? (command === 'test' ? shortCases : longCases) : all.filter(({ name }) => name === values.case)
-  if (chosen.length === 0) throw new Error(`no case ${values.case}; there are ${all.map(({ name }) => name).join(', ')}`)
+  const chosen =
+    values.case === undefined
+      ? command === 'test'
+        ? shortCases
+        : longCases
+      : all.filter(({ name }) => name === values.case)
+  if (chosen.length === 0)
+    throw new Error(`no case ${values.case}; there are ${all.map(({ name }) => name).join(', ')}`)
   const named = values.image ?? newestImage()
   if (named === undefined) throw new Error('there is no image yet; make one with npm run image -- build')
   const image = resolve(named)
@@ -108,7 +142,18 @@ async function main(): Promise<number> {
   for (const one of chosen) {
     await bundlesOf(one, image)
     const more = runs === undefined ? [] : ['--runs', String(runs)]
-    const code = await runAlone([process.execPath, fileURLToPath(import.meta.url), command, '--case', one.name, '--image', image, '--seed', String(seed), ...more])
+    const code = await runAlone([
+      process.execPath,
+      fileURLToPath(import.meta.url),
+      command,
+      '--case',
+      one.name,
+      '--image',
+      image,
+      '--seed',
+      String(seed),
+      ...more,
+    ])
     // Ctrl-C means all of them.
     if (code >= 128) return code
     good = good && code === 0

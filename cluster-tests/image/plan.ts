@@ -14,11 +14,13 @@ export const addressOf = (name: HostName): string => `10.79.0.${hostNumbers[name
 export const servedDocument = {
   haechi: 1,
   vips: [{ name: 'front', address: addressOf('vip'), prefixLength }],
-  pools: [{
-    name: 'web',
-    members: [{ name: 'backend', address: addressOf('backend'), port: ports.backend }],
-    healthCheck: { type: 'http', path: '/health', interval: '2s', timeout: '2s', rise: 1 },
-  }],
+  pools: [
+    {
+      name: 'web',
+      members: [{ name: 'backend', address: addressOf('backend'), port: ports.backend }],
+      healthCheck: { type: 'http', path: '/health', interval: '2s', timeout: '2s', rise: 1 },
+    },
+  ],
   listeners: [{ name: 'http', vip: 'front', port: ports.listener, protocol: 'http', pool: 'web', via: true }],
   // Emulated machines share two processors, and each may be held up for longer than the usual lease.
   failover: { timing: 'wan' },

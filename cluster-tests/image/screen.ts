@@ -30,10 +30,16 @@ export class Screen {
   /** Waits until it shows that, and gives the whole screen. @throws Error with the screen when it does not. */
   async shows(wanted: RegExp, timeoutMs = 60_000): Promise<string> {
     try {
-      return (await waitFor(`the screen showing ${String(wanted)}`, () => {
-        const text = this.text()
-        return wanted.test(text) ? { text } : undefined
-      }, { timeoutMs, everyMs: 250 })).text
+      return (
+        await waitFor(
+          `the screen showing ${String(wanted)}`,
+          () => {
+            const text = this.text()
+            return wanted.test(text) ? { text } : undefined
+          },
+          { timeoutMs, everyMs: 250 },
+        )
+      ).text
     } catch (error) {
       throw new Hopeless(`${(error as Error).message}\n${this.text()}`, { cause: error })
     }

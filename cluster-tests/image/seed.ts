@@ -11,7 +11,17 @@ export async function makeSeed(directory: string, name: string, settings: object
   mkdirSync(files)
   writeFileSync(join(files, 'haechi.yaml'), typeof settings === 'string' ? settings : stringify(settings))
   const image = join(directory, `${name}.iso`)
-  const made = await runCommand(['genisoimage', '-quiet', '-volid', 'HAECHI', '-joliet', '-rock', '-output', image, files])
+  const made = await runCommand([
+    'genisoimage',
+    '-quiet',
+    '-volid',
+    'HAECHI',
+    '-joliet',
+    '-rock',
+    '-output',
+    image,
+    files,
+  ])
   if (made.code !== 0) throw new Error(`seed of ${name}: ${made.stderr.trim()}`)
   return image
 }

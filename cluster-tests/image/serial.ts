@@ -64,12 +64,19 @@ export class Serial {
    *
    * @throws Error with the last lines, when it has not come in time or the machine has ended.
    */
-  async waitFor(wanted: RegExp, options: { readonly timeoutMs: number; readonly from?: number }): Promise<RegExpExecArray> {
+  async waitFor(
+    wanted: RegExp,
+    options: { readonly timeoutMs: number; readonly from?: number },
+  ): Promise<RegExpExecArray> {
     try {
-      return await waitFor(`${this.#name}: ${String(wanted)} on the serial port`, () => {
-        const found = wanted.exec(this.text(options.from))
-        return found ?? (this.#ended ? 'the machine is off' : undefined)
-      }, { timeoutMs: options.timeoutMs, everyMs: 200 })
+      return await waitFor(
+        `${this.#name}: ${String(wanted)} on the serial port`,
+        () => {
+          const found = wanted.exec(this.text(options.from))
+          return found ?? (this.#ended ? 'the machine is off' : undefined)
+        },
+        { timeoutMs: options.timeoutMs, everyMs: 200 },
+      )
     } catch (error) {
       throw new Error(`${(error as Error).message}\n${this.tail()}`, { cause: error })
     }
@@ -77,7 +84,12 @@ export class Serial {
 
   /** The last lines, for messages. */
   tail(lines = 12): string {
-    return this.text().trimEnd().split('\n').slice(-lines).map((line) => `    ${line}`).join('\n')
+    return this.text()
+      .trimEnd()
+      .split('\n')
+      .slice(-lines)
+      .map((line) => `    ${line}`)
+      .join('\n')
   }
 
   /** Types characters as a terminal sends them. */

@@ -27,7 +27,10 @@ export class Shell {
     const position = this.#serial.position
     // The marks are written in two parts, so that the echo of the command has none.
     this.#serial.type(`echo be''gin; ${command}; echo "en""d=$?"\r`)
-    const [, output = '', code] = await this.#serial.waitFor(/^begin\n([^]*?)end=(\d+)$/m, { from: position, timeoutMs })
+    const [, output = '', code] = await this.#serial.waitFor(/^begin\n([^]*?)end=(\d+)$/m, {
+      from: position,
+      timeoutMs,
+    })
     if (code !== '0') throw new Error(`${command}: ended with ${code}: ${output.trim()}`)
     return output
   }

@@ -16,5 +16,8 @@ export function slowClock(): { readonly argv: readonly string[]; readonly enviro
   const library = faketimeLibrary()
   if (library === undefined) throw new Error('libfaketime is missing. Install it: apt-get install libfaketime')
   const date = new Date(performance.timeOrigin + performance.now() / dilation).toISOString().slice(0, 19)
-  return { argv: ['-rtc', `base=${date},clock=vm`], environment: { LD_PRELOAD: library, FAKETIME: `+0 x${1 / dilation}` } }
+  return {
+    argv: ['-rtc', `base=${date},clock=vm`],
+    environment: { LD_PRELOAD: library, FAKETIME: `+0 x${1 / dilation}` },
+  }
 }

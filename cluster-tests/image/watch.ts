@@ -20,7 +20,12 @@ export function tenures(claims: readonly ClaimSample[]): string {
     if (last?.mac !== mac) runs.push({ mac, fromMs: atMs - firstMs, toMs: atMs - firstMs, count: 1 })
     else [last.toMs, last.count] = [atMs - firstMs, last.count + 1]
   }
-  return runs.slice(-60).map(({ mac, fromMs, toMs, count }) => `${mac} ${(fromMs / 1000).toFixed(2)}–${(toMs / 1000).toFixed(2)} s (${count})`).join(', ')
+  return runs
+    .slice(-60)
+    .map(
+      ({ mac, fromMs, toMs, count }) => `${mac} ${(fromMs / 1000).toFixed(2)}–${(toMs / 1000).toFixed(2)} s (${count})`,
+    )
+    .join(', ')
 }
 
 /** When requests failed, one line for each time: what one needs to judge failures. */
@@ -32,7 +37,9 @@ export function silences(requests: readonly HttpSample[]): string[] {
     const from = at
     while (requests[at + 1]?.ok === false) at++
     const [before, after] = [requests[from - 1]?.node ?? '', requests[at + 1]?.node ?? '']
-    lines.push(`${shown(requests[from]!.sentMs)} to ${shown(requests[at]!.doneMs)}: ${at - from + 1} requests failed, before it ${before || 'nobody'} answered, after it ${after || 'nobody'}`)
+    lines.push(
+      `${shown(requests[from]!.sentMs)} to ${shown(requests[at]!.doneMs)}: ${at - from + 1} requests failed, before it ${before || 'nobody'} answered, after it ${after || 'nobody'}`,
+    )
   }
   return lines
 }
@@ -70,7 +77,13 @@ export class Watch {
       timeoutMs: requestTimeoutMs,
       now: monotonicMs,
       done: (sentMs, doneMs, answer) =>
-        void this.#requests.push({ sentMs, doneMs, ok: answer !== undefined, node: answer?.node ?? '', backend: answer?.backend ?? '' }),
+        void this.#requests.push({
+          sentMs,
+          doneMs,
+          ok: answer !== undefined,
+          node: answer?.node ?? '',
+          backend: answer?.backend ?? '',
+        }),
     })
   }
 
@@ -102,28 +115,43 @@ export class Watch {
   /** Waits for an answer to a request sent from now on, and gives the node it came through. `other`: not this one. */
   async answered(timeoutMs: number, other?: string): Promise<string> {
     const sinceMs = monotonicMs()
-    const found = await waitFor(`an answer through ${addressOf('vip')}${other === undefined ? '' : ` from another node than ${other}`}`, () => {
-      const recent = this.#requests.filter((one) => one.sentMs >= sinceMs)
-      return recent.find((one) => one.ok && one.node !== other) ?? `${recent.length} requests, ${recent.filter(({ ok }) => ok).length} answered`
-    }, { timeoutMs, everyMs: 50 })
+    const found = await waitFor(
+      `an answer through ${addressOf('vip')}${other === undefined ? '' : ` from another node than ${other}`}`,
+      () => {
+        const recent = this.#requests.filter((one) => one.sentMs >= sinceMs)
+        return (
+          recent.find((one) => one.ok && one.node !== other) ??
+          `${recent.length} requests, ${recent.filter(({ ok }) => ok).length} answered`
+        )
+      },
+      { timeoutMs, everyMs: 50 },
+    )
     return found.node
   }
 
   /** Waits for a request sent from now on that nobody answers, and gives when it was sent. */
   async silent(timeoutMs: number): Promise<number> {
     const sinceMs = monotonicMs()
-    const found = await waitFor('silence of the VIP', () => this.#requests.find((one) => one.sentMs >= sinceMs && !one.ok) ?? 'it answers', { timeoutMs, everyMs: 50 })
+    const found = await waitFor(
+      'silence of the VIP',
+      () => this.#requests.find((one) => one.sentMs >= sinceMs && !one.ok) ?? 'it answers',
+      { timeoutMs, everyMs: 50 },
+    )
     return found.sentMs
   }
 
   /** Waits until so many requests in a row, sent from now on, were answered. */
   async steady(count: number, timeoutMs: number): Promise<void> {
     const sinceMs = monotonicMs()
-    await waitFor(`${count} answers in a row`, () => {
-      const recent = this.#requests.filter((one) => one.sentMs >= sinceMs).slice(-count)
-      const good = recent.filter(({ ok }) => ok).length
-      return good === count ? true : `${good} of the last ${recent.length} requests were answered`
-    }, { timeoutMs, everyMs: 100 })
+    await waitFor(
+      `${count} answers in a row`,
+      () => {
+        const recent = this.#requests.filter((one) => one.sentMs >= sinceMs).slice(-count)
+        const good = recent.filter(({ ok }) => ok).length
+        return good === count ? true : `${good} of the last ${recent.length} requests were answered`
+      },
+      { timeoutMs, everyMs: 100 },
+    )
   }
 
   /** Ends it. `faultMs`: since when answers may be missing, on the clock of `monotonicMs`. */

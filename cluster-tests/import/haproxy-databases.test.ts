@@ -15,7 +15,9 @@ test('haproxy-databases', async (t) => {
   await tcpMember(t, '127.18.3.42', 5672, 'q2')
   const { log } = await startImported(t, 'haproxy-databases.cfg', { members: false })
   // Until then those that have passed their first check are all that there is to choose from.
-  await until('the databases are up', () => ['primary', 'replica', 'archive'].every((name) => log().includes(`member mysql/${name} is up`)))
+  await until('the databases are up', () =>
+    ['primary', 'replica', 'archive'].every((name) => log().includes(`member mysql/${name} is up`)),
+  )
   const line = /\n/
 
   const mysql = (): Promise<string> => greeting('127.18.3.1', 3306, line)

@@ -8,17 +8,26 @@ import { startImported } from './imported.ts'
 test('haproxy-edge', async (t) => {
   const authority = await TestAuthority.create('sites')
   const site = await authority.issue('site', ['example.com', '*.example.com', '*.apps.example.com'])
-  for (const [address, name] of [['127.18.4.11', 'mail'], ['127.18.4.12', 'apps'], ['127.18.4.13', 'web']] as const) await secureMember(t, address, 9443, name, { cert: site.chain, key: site.key })
+  for (const [address, name] of [
+    ['127.18.4.11', 'mail'],
+    ['127.18.4.12', 'apps'],
+    ['127.18.4.13', 'web'],
+  ] as const)
+    await secureMember(t, address, 9443, name, { cert: site.chain, key: site.key })
   const { request } = await startImported(t, 'haproxy-edge.cfg', { members: ['main', 'beta', 'items', 'json'] })
 
-  const to = async (servername: string): Promise<string> => (await secureExchange({ host: '127.18.4.1', port: 8443, ca: authority.pem, servername }, 'hello')).text.split('\r\n').at(-1)!
+  const to = async (servername: string): Promise<string> =>
+    (await secureExchange({ host: '127.18.4.1', port: 8443, ca: authority.pem, servername }, 'hello')).text
+      .split('\r\n')
+      .at(-1)!
   t.is(await to('mail.example.com'), 'mail')
   t.is(await to('x.apps.example.com'), 'apps')
   t.is(await to('other.example.com'), 'web')
 
   const headers = { Host: 'www.example.org' }
   const listener = 'http-in'
-  const of = async (path: string, more: Record<string, string> = {}): Promise<string> => (await request({ listener, path, headers: { ...headers, ...more } })).seen?.member ?? ''
+  const of = async (path: string, more: Record<string, string> = {}): Promise<string> =>
+    (await request({ listener, path, headers: { ...headers, ...more } })).seen?.member ?? ''
   const main = await request({ listener, path: '/x?y', headers: { ...headers, 'X-Debug': '1' } })
   t.like(main.seen, { member: 'm1', target: '/app/x?y' })
   t.is(main.seen!.headers.host, 'app.internal')
@@ -43,7 +52,11 @@ test('haproxy-edge', async (t) => {
   t.like(await request({ listener, path: '/haproxy-alive', headers: { Host: 'anything' } }), { status: 200 })
   // `allow`: no further http-request rule is asked.
   t.is((await request({ listener, path: '/admin', headers: { Host: 'any' }, from: '127.18.4.100' })).seen?.member, 'm1')
-  t.is((await request({ listener, path: '/admin', headers: { Host: 'any', Cookie: 'beta=yes' }, from: '127.18.4.100' })).seen?.member, 'b1')
+  t.is(
+    (await request({ listener, path: '/admin', headers: { Host: 'any', Cookie: 'beta=yes' }, from: '127.18.4.100' }))
+      .seen?.member,
+    'b1',
+  )
 
   // The third bind has the client's address from a PROXY header.
   const answer = await new Promise<string>((resolve, reject) => {
@@ -52,7 +65,9 @@ test('haproxy-edge', async (t) => {
     socket.on('data', (data) => (text += data.toString()))
     socket.once('error', reject)
     socket.once('close', () => resolve(text))
-    socket.write('PROXY TCP4 192.0.2.9 127.18.4.3 1234 8080\r\nGET / HTTP/1.1\r\nHost: www.example.org\r\nConnection: close\r\n\r\n')
+    socket.write(
+      'PROXY TCP4 192.0.2.9 127.18.4.3 1234 8080\r\nGET / HTTP/1.1\r\nHost: www.example.org\r\nConnection: close\r\n\r\n',
+    )
   })
   t.regex(answer, /"x-forwarded-for":"192\.0\.2\.9"/)
 })

@@ -27,12 +27,28 @@ test('haproxy-tls', async (t) => {
   t.is(second.status, 308)
   t.is(second.headers['strict-transport-security'], undefined)
 
-  const secure = (path: string, servername = 'shop.example.com', localAddress = '127.18.2.50'): ReturnType<typeof secureRequest> =>
-    secureRequest({ host: '127.18.2.1', port: 8443, ca: authority.pem, servername, path, headers: { Host: servername }, localAddress })
+  const secure = (
+    path: string,
+    servername = 'shop.example.com',
+    localAddress = '127.18.2.50',
+  ): ReturnType<typeof secureRequest> =>
+    secureRequest({
+      host: '127.18.2.1',
+      port: 8443,
+      ca: authority.pem,
+      servername,
+      path,
+      headers: { Host: servername },
+      localAddress,
+    })
   const answer = await secure('/hello')
   t.is(answer.status, 200)
   t.is(answer.headers['strict-transport-security'], 'max-age=31536000; includeSubDomains')
-  t.like(JSON.parse(answer.text), { member: 'a1', target: '/hello', headers: { 'x-forwarded-proto': 'https', 'x-forwarded-for': '127.18.2.50' } })
+  t.like(JSON.parse(answer.text), {
+    member: 'a1',
+    target: '/hello',
+    headers: { 'x-forwarded-proto': 'https', 'x-forwarded-for': '127.18.2.50' },
+  })
   const moved = await secure('/p?q', 'example.com')
   t.is(moved.status, 302)
   t.is(moved.headers.location, 'https://www.example.com/p?q')

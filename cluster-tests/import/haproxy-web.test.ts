@@ -9,9 +9,13 @@ test('haproxy-web', async (t) => {
   const { request, stopMember, notes, document } = example
   t.regex(notes, /haproxy-web\.cfg:20: not taken over: errorfile 503 /)
   t.regex(notes, /:74: not needed: listen stats/)
-  t.deepEqual(document.listeners.map(({ name }) => name), ['www'])
+  t.deepEqual(
+    document.listeners.map(({ name }) => name),
+    ['www'],
+  )
   const host = { Host: 'www.example.com' }
-  const of = async (path: string, more: object = {}): Promise<string> => (await request({ path, headers: host, ...more })).seen?.member ?? ''
+  const of = async (path: string, more: object = {}): Promise<string> =>
+    (await request({ path, headers: host, ...more })).seen?.member ?? ''
 
   // The default backend, kept by a cookie.
   await until('members are up', async () => (await request({ headers: host })).status === 200)
@@ -44,14 +48,22 @@ test('haproxy-web', async (t) => {
   t.is((await request({ path: '/admin/users', headers: host })).status, 403)
   t.is((await request({ path: '/administrator', headers: host })).status, 403, 'a prefix of characters')
   t.is((await request({ path: '/admin', headers: host, from: '127.18.1.100' })).status, 200)
-  t.is((await request({ path: '/admin', headers: { ...host, 'User-Agent': 'BadBot/1' }, from: '127.18.1.101' })).status, 429, 'the next rule is asked, too')
+  t.is(
+    (await request({ path: '/admin', headers: { ...host, 'User-Agent': 'BadBot/1' }, from: '127.18.1.101' })).status,
+    429,
+    'the next rule is asked, too',
+  )
   t.regex(await of('/admin/a.css', { from: '127.18.1.100' }), /^s[12]$/)
   t.is((await request({ headers: { ...host, 'User-Agent': 'An Evil Crawler' } })).status, 429)
   t.like(await request({ path: '/ping', headers: host }), { status: 200, text: 'pong' })
   const old = await request({ path: '/old?a=b', headers: host })
   t.is(old.status, 301)
   t.is(old.headers.location, 'https://example.com/new')
-  t.is((await request({ path: '/internal/x', headers: { Host: 'shop.example.com' } })).status, 403, 'a rule of the backend')
+  t.is(
+    (await request({ path: '/internal/x', headers: { Host: 'shop.example.com' } })).status,
+    403,
+    'a rule of the backend',
+  )
   t.not((await request({ path: '/internal/x', headers: host })).status, 403)
 
   // The backup serves only when no other does.

@@ -20,20 +20,35 @@ export async function importFile(argv: readonly string[], input = ''): Promise<I
   let err = ''
   const nobody = (): Promise<never> => Promise.reject(new Error('nobody is there'))
   const terminal: Terminal = {
-    out: (text) => void (out += text), err: (text) => void (err += text), env: {}, interactive: false, colour: false, cwd: import.meta.dirname,
-    readInput: () => Promise.resolve(input), askPassword: nobody, askText: nobody, askConfirm: nobody,
+    out: (text) => void (out += text),
+    err: (text) => void (err += text),
+    env: {},
+    interactive: false,
+    colour: false,
+    cwd: import.meta.dirname,
+    readInput: () => Promise.resolve(input),
+    askPassword: nobody,
+    askText: nobody,
+    askConfirm: nobody,
   }
   return { code: await runCli(['import', ...argv], terminal), out, err }
 }
 
 /** Converts a file of this folder and starts the result. */
-export async function startImported(t: ExecutionContext, file: string, options: ExampleOptions = {}): Promise<Example & { readonly notes: string }> {
+export async function startImported(
+  t: ExecutionContext,
+  file: string,
+  options: ExampleOptions = {},
+): Promise<Example & { readonly notes: string }> {
   const { code, out, err } = await importFile([file])
   t.is(code, 0, err)
   // Neither of several tests at once writes its access log into the tree.
   const directory = mkdtempSync(join(tmpdir(), 'haechi-import-'))
   t.teardown(() => rmSync(directory, { recursive: true, force: true }))
-  const example = await startText(t, file.replace(/\..*$/, ''), out, { ...options, arguments: ['--access-log', join(directory, 'access.log'), ...(options.arguments ?? [])] })
+  const example = await startText(t, file.replace(/\..*$/, ''), out, {
+    ...options,
+    arguments: ['--access-log', join(directory, 'access.log'), ...(options.arguments ?? [])],
+  })
   return { ...example, notes: err }
 }
 

@@ -5,7 +5,9 @@ import { startImported } from './imported.ts'
 test('nginx-gateway', async (t) => {
   const { request, document, notes } = await startImported(t, 'nginx-gateway.conf')
   t.regex(notes, /:51: not taken over: location \/lua/)
-  const names = new Map(document.pools.flatMap((pool) => pool.members.map((member) => [member.name, member.address.split('.').at(-1)!])))
+  const names = new Map(
+    document.pools.flatMap((pool) => pool.members.map((member) => [member.name, member.address.split('.').at(-1)!])),
+  )
   const headers = { Host: 'api.example.com' }
   const at = async (path: string, more: Record<string, string> = {}, method = 'GET'): Promise<string> => {
     const { seen, status } = await request({ path, method, headers: { ...headers, ...more } })

@@ -19,7 +19,10 @@ test('nginx-sites', async (t) => {
   t.is(await at('/images/a.php'), '31 /images/a.php')
   t.is(await at('/shop/index.php'), '31 /shop/index.php')
   t.is(await at('/shop/a.JPEG'), '21 /shop/a.JPEG')
-  t.is(await at('/shop/a.jpegx'), (await at('/shop/a.jpegx')).replace(/^\d+/, (digits) => (/^1[12]$/.test(digits) ? digits : 'wrong')))
+  t.is(
+    await at('/shop/a.jpegx'),
+    (await at('/shop/a.jpegx')).replace(/^\d+/, (digits) => (/^1[12]$/.test(digits) ? digits : 'wrong')),
+  )
   t.is(await at('/.git/config'), '403')
   t.is(await at('/download/x'), '404')
   t.is(await at('/downloadable'), '404', 'a prefix of characters')
@@ -37,7 +40,10 @@ test('nginx-sites', async (t) => {
   t.is(tenant.seen!.headers.cookie, undefined)
   const old = await request({ path: '/a?b', headers: { Host: 'old.example.com' } })
   t.is(old.headers.location, 'http://www.example.com/a?b')
-  t.regex((await request({ path: '/old', headers: { Host: 'm7.example.net' } })).headers.location!, /^http:\/\/m7\.example\.net(:8080)?\/new$/)
+  t.regex(
+    (await request({ path: '/old', headers: { Host: 'm7.example.net' } })).headers.location!,
+    /^http:\/\/m7\.example\.net(:8080)?\/new$/,
+  )
   t.is(await at('/shop/index.php', 'unknown.test'), '31 /shop/index.php')
   t.is(await at('/shop/index.php', 'mx.example.net'), '31 /shop/index.php')
 

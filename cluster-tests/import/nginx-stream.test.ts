@@ -7,7 +7,9 @@ import { secureExchange, secureMember } from '../examples/tls.ts'
 import { greeting, startImported, tcpMember } from './imported.ts'
 
 async function udpMember(t: ExecutionContext, address: string, port: number, name: string): Promise<void> {
-  const socket = createSocket('udp4', (message, from) => socket.send(`${name} ${message.toString()}`, from.port, from.address))
+  const socket = createSocket('udp4', (message, from) =>
+    socket.send(`${name} ${message.toString()}`, from.port, from.address),
+  )
   await new Promise<void>((resolve) => socket.bind(port, address, resolve))
   t.teardown(() => socket.close())
 }
@@ -25,7 +27,12 @@ function ask(t: ExecutionContext, host: string, port: number, text: string): Pro
 test('nginx-stream', async (t) => {
   const authority = await TestAuthority.create('sites')
   const site = await authority.issue('site', ['mail.example.com', '*.apps.example.com', 'www.example.com'])
-  for (const [address, name] of [['127.18.7.31', 'mail'], ['127.18.7.32', 'apps'], ['127.18.7.33', 'rest']] as const) await secureMember(t, address, 9443, name, { cert: site.chain, key: site.key })
+  for (const [address, name] of [
+    ['127.18.7.31', 'mail'],
+    ['127.18.7.32', 'apps'],
+    ['127.18.7.33', 'rest'],
+  ] as const)
+    await secureMember(t, address, 9443, name, { cert: site.chain, key: site.key })
   const primary = await tcpMember(t, '127.18.7.11', 3306, 'primary')
   await tcpMember(t, '127.18.7.12', 3306, 'backup')
   await tcpMember(t, '127.18.7.41', 2525, 'smtp')
@@ -44,10 +51,16 @@ test('nginx-stream', async (t) => {
   for (let i = 0; i < 6; i++) answers.add(await ask(t, '127.18.7.1', 5353, 'query'))
   t.deepEqual([...answers].sort(), ['one query', 'two query'])
 
-  const to = async (servername: string): Promise<string> => (await secureExchange({ host: '127.18.7.1', port: 8443, ca: authority.pem, servername }, 'hello')).text.split('\r\n').at(-1)!
+  const to = async (servername: string): Promise<string> =>
+    (await secureExchange({ host: '127.18.7.1', port: 8443, ca: authority.pem, servername }, 'hello')).text
+      .split('\r\n')
+      .at(-1)!
   t.is(await to('mail.example.com'), 'mail')
   t.is(await to('a.apps.example.com'), 'apps')
   t.is(await to('www.example.com'), 'rest')
 
-  t.regex(await greeting('127.18.7.1', 2525, /PROXY.*\r\n/, '127.18.7.60'), /PROXY TCP4 127\.18\.7\.60 127\.18\.7\.1 \d+ 2525\r\n/)
+  t.regex(
+    await greeting('127.18.7.1', 2525, /PROXY.*\r\n/, '127.18.7.60'),
+    /PROXY TCP4 127\.18\.7\.60 127\.18\.7\.1 \d+ 2525\r\n/,
+  )
 })

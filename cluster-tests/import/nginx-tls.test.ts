@@ -11,8 +11,14 @@ test('nginx-tls', async (t) => {
   const inner = await authority.issue('member', ['member.example.com'])
   const directory = certificateDirectory(t, { 'shop.pem': shop.chain + shop.key, 'blog.pem': blog.chain + blog.key })
   const seen = await secureMember(t, '127.18.6.12', 9443, 'inner', { cert: inner.chain, key: inner.key })
-  const { request, notes, document } = await startImported(t, 'nginx-tls.conf', { arguments: ['--certificates', directory], members: ['app'] })
-  t.regex(notes, /haechi certificate put shop \/etc\/letsencrypt\/live\/shop\/fullchain\.pem --key \/etc\/letsencrypt\/live\/shop\/privkey\.pem\n/)
+  const { request, notes, document } = await startImported(t, 'nginx-tls.conf', {
+    arguments: ['--certificates', directory],
+    members: ['app'],
+  })
+  t.regex(
+    notes,
+    /haechi certificate put shop \/etc\/letsencrypt\/live\/shop\/fullchain\.pem --key \/etc\/letsencrypt\/live\/shop\/privkey\.pem\n/,
+  )
   t.is(document.listeners[1]!.routes.at(-1)!.maxRequestBodyBytes, 10 * 1024 * 1024)
 
   const moved = await request({ path: '/a?b', headers: { Host: 'shop.example.com' } })
@@ -22,8 +28,20 @@ test('nginx-tls', async (t) => {
   const acme = await request({ path: '/.well-known/acme-challenge/x', headers: { Host: 'shop.example.com' } })
   t.is(acme.seen?.headers.host, 'app', 'without a rule the member is asked for the name of the upstream')
 
-  const secure = (path: string, from = '127.18.6.50', servername = 'shop.example.com'): ReturnType<typeof secureRequest> =>
-    secureRequest({ host: '127.18.6.1', port: 8443, ca: authority.pem, servername, path, headers: { Host: servername }, localAddress: from })
+  const secure = (
+    path: string,
+    from = '127.18.6.50',
+    servername = 'shop.example.com',
+  ): ReturnType<typeof secureRequest> =>
+    secureRequest({
+      host: '127.18.6.1',
+      port: 8443,
+      ca: authority.pem,
+      servername,
+      path,
+      headers: { Host: servername },
+      localAddress: from,
+    })
   const answer = await secure('/x')
   t.is(answer.status, 200)
   t.is(answer.names, 'DNS:shop.example.com')

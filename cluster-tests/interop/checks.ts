@@ -26,7 +26,9 @@ export async function probeOnce(port: number, check: object, authority?: string)
 export function untilHealth(haechi: Example, wanted: Readonly<Record<string, 'up' | 'down'>>): Promise<void> {
   const healthOf = (member: string): string | undefined =>
     [...haechi.log().matchAll(new RegExp(`member ${member} is (\\w+)`, 'g'))].at(-1)?.[1]
-  return until(JSON.stringify(wanted), () => Object.entries(wanted).every(([member, health]) => healthOf(member) === health))
+  return until(JSON.stringify(wanted), () =>
+    Object.entries(wanted).every(([member, health]) => healthOf(member) === health),
+  )
 }
 
 /** Files of a self-signed certificate for db.example.com, and its PEM. */
@@ -34,10 +36,27 @@ export function selfSigned(t: ExecutionContext): { certificate: string; key: str
   const directory = scratchDirectory(t)
   const certificate = join(directory, 'certificate.pem')
   const key = join(directory, 'key.pem')
-  execFileSync('openssl', [
-    'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=db.example.com',
-    '-addext', 'subjectAltName=DNS:db.example.com', '-keyout', key, '-out', certificate,
-  ], { stdio: 'ignore' })
+  execFileSync(
+    'openssl',
+    [
+      'req',
+      '-x509',
+      '-newkey',
+      'ec',
+      '-pkeyopt',
+      'ec_paramgen_curve:P-256',
+      '-nodes',
+      '-subj',
+      '/CN=db.example.com',
+      '-addext',
+      'subjectAltName=DNS:db.example.com',
+      '-keyout',
+      key,
+      '-out',
+      certificate,
+    ],
+    { stdio: 'ignore' },
+  )
   chmodSync(key, 0o600)
   return { certificate, key, pem: readFileSync(certificate, 'utf8') }
 }

@@ -27,20 +27,27 @@ testWith('dnsmasq')('a standby and a restarted node keep the members and cookies
     return (await fetchOnce('http://localhost/metrics', { socketPath })).body
   }
   /** By the node's own data plane and health checks. */
-  const hasUp = (node: string, wanted: readonly string[]) => until(`${node} has ${wanted.join()}`, async () => {
-    const up = (await metrics(node)).matchAll(/^haechi_member_health\{pool="dns",member="app@(.*)",state="up"\} 1$/gm)
-    return [...up].map(([, address]) => address).join() === wanted.join()
-  })
+  const hasUp = (node: string, wanted: readonly string[]) =>
+    until(`${node} has ${wanted.join()}`, async () => {
+      const up = (await metrics(node)).matchAll(/^haechi_member_health\{pool="dns",member="app@(.*)",state="up"\} 1$/gm)
+      return [...up].map(([, address]) => address).join() === wanted.join()
+    })
 
   const { document, revision } = (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
   const members = [{ name: 'app', address: 'app.internal', port }]
   const pool = { name: 'dns', members, persistence: { type: 'cookie' } }
-  const applied = await cluster.api('node1', 'PUT', '/config', {
-    ...document,
-    dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }], minTtl: '1s' },
-    pools: [pool],
-    listeners: [{ name: 'front', vip: document.vips[0]!.name, port: 18097, pool: 'dns' }],
-  }, { 'if-match': `"${revision}"` })
+  const applied = await cluster.api(
+    'node1',
+    'PUT',
+    '/config',
+    {
+      ...document,
+      dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }], minTtl: '1s' },
+      pools: [pool],
+      listeners: [{ name: 'front', vip: document.vips[0]!.name, port: 18097, pool: 'dns' }],
+    },
+    { 'if-match': `"${revision}"` },
+  )
   t.is(applied.status, 200, JSON.stringify(applied.body))
   await hasUp('node1', addresses.slice(0, 1))
   t.like((await cluster.api<TriedMemberView>('node2', 'POST', '/try/member', { pool })).body, { ok: true })

@@ -14,22 +14,29 @@ const test = testWith('dnsmasq')
 
 test('lookups: families, aliases, SRV, TTL bounds, the hosts file, TCP fallback and failures', async (t) => {
   const many = Array.from({ length: 300 }, (_, index) => `10.1.${index >> 8}.${index & 0xff}`)
-  const dnsmasq = await startDnsmasq(t, {
-    'app.internal': ['10.0.0.2', '10.0.0.1', 'fd00::1'],
-    'six.internal': ['fd00::6'],
-    'listed.internal': ['10.0.0.9'],
-    'many.internal': many,
-    'odd.internal': ['224.0.0.1', '169.254.1.1', '10.0.0.3'],
-    'blocked.internal': ['0.0.0.0'],
-  }, {
-    ttlSeconds: 30,
-    arguments: [
-      '--cname=alias.internal,app.internal,7',
-      '--srv-host=_a._tcp.internal,six.internal,81,10,3', '--srv-host=_a._tcp.internal,listed.internal,82,5,1',
-      '--srv-host=_b._tcp.internal,six.internal,81', '--srv-host=_b._tcp.internal,refused.example,82',
-      '--srv-host=_c._tcp.internal,six.internal,81', '--srv-host=_none._tcp.internal',
-    ],
-  })
+  const dnsmasq = await startDnsmasq(
+    t,
+    {
+      'app.internal': ['10.0.0.2', '10.0.0.1', 'fd00::1'],
+      'six.internal': ['fd00::6'],
+      'listed.internal': ['10.0.0.9'],
+      'many.internal': many,
+      'odd.internal': ['224.0.0.1', '169.254.1.1', '10.0.0.3'],
+      'blocked.internal': ['0.0.0.0'],
+    },
+    {
+      ttlSeconds: 30,
+      arguments: [
+        '--cname=alias.internal,app.internal,7',
+        '--srv-host=_a._tcp.internal,six.internal,81,10,3',
+        '--srv-host=_a._tcp.internal,listed.internal,82,5,1',
+        '--srv-host=_b._tcp.internal,six.internal,81',
+        '--srv-host=_b._tcp.internal,refused.example,82',
+        '--srv-host=_c._tcp.internal,six.internal,81',
+        '--srv-host=_none._tcp.internal',
+      ],
+    },
+  )
   const hosts = join(scratchDirectory(t), 'hosts')
   writeFileSync(hosts, '10.0.0.8 other Listed.internal # wins over DNS\n')
   const dns = new DnsLookup(hosts)
@@ -58,7 +65,9 @@ test('lookups: families, aliases, SRV, TTL bounds, the hosts file, TCP fallback 
   const large = await found('many.internal')
   t.deepEqual([large.addresses, large.error], [many.toSorted().slice(0, 256), 'only the first 256 addresses are used'])
   t.deepEqual(await found('odd.internal'), {
-    addresses: ['10.0.0.3'], error: '169.254.1.1 is not a usable unicast address', refreshMs: 30_000,
+    addresses: ['10.0.0.3'],
+    error: '169.254.1.1 is not a usable unicast address',
+    refreshMs: 30_000,
   })
   t.like(await found('blocked.internal'), { addresses: undefined, error: '0.0.0.0 is not a usable unicast address' })
   for (const name of ['missing.internal', '_none._tcp.internal']) {
@@ -71,7 +80,8 @@ test('lookups: families, aliases, SRV, TTL bounds, the hosts file, TCP fallback 
   })
   const closed = { address: '127.0.0.1', port: await freePort() }
   t.like(await found('app.internal', { resolvers: [closed] }), {
-    addresses: undefined, error: `DNS server 127.0.0.1:${closed.port} is unreachable (ECONNREFUSED)`,
+    addresses: undefined,
+    error: `DNS server 127.0.0.1:${closed.port} is unreachable (ECONNREFUSED)`,
   })
   t.like(await found('app.internal', { resolvers: [closed, server] }), { error: '' })
   dnsmasq.process.kill('SIGSTOP')
@@ -92,7 +102,9 @@ test('bug: an SRV target with NXDOMAIN or an empty response keeps its last addre
   t.is(endpoints?.length, 3)
   await dnsmasq.setRecords({ 'a.internal': ['10.0.0.1'], 'c.internal': ['fd00::3'] })
   t.deepEqual(await dns.lookup('_db._tcp.internal', settings, endpoints!), {
-    endpoints, error: 'SRV target b.internal failed: the name has no records', refreshMs: 5000,
+    endpoints,
+    error: 'SRV target b.internal failed: the name has no records',
+    refreshMs: 5000,
   })
 })
 
@@ -102,15 +114,22 @@ for (const transport of ['net', 'io_uring']) {
     const dnsmasq = await startDnsmasq(t, { 'app.internal': ['127.19.6.1'] })
     const old = await startWebServer(t, '127.19.6.1', port)
     const next = await startWebServer(t, '127.19.6.2', port)
-    const haechi = await startText(t, 'dns', JSON.stringify({
-      dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }], minTtl: '1s' },
-      pools: [{
-        name: 'web',
-        members: [{ name: 'app', address: 'app.internal', port }],
-        healthCheck: { type: 'http', path: '/health', interval: '200ms', timeout: '30s', fall: 100 },
-      }],
-      listeners: [{ name: 'front', address: '127.0.0.1', port: front, pool: 'web' }],
-    }), { members: false, arguments: ['--transport', transport] })
+    const haechi = await startText(
+      t,
+      'dns',
+      JSON.stringify({
+        dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }], minTtl: '1s' },
+        pools: [
+          {
+            name: 'web',
+            members: [{ name: 'app', address: 'app.internal', port }],
+            healthCheck: { type: 'http', path: '/health', interval: '200ms', timeout: '30s', fall: 100 },
+          },
+        ],
+        listeners: [{ name: 'front', address: '127.0.0.1', port: front, pool: 'web' }],
+      }),
+      { members: false, arguments: ['--transport', transport] },
+    )
     await until('the first member is up', () => haechi.log().includes('member web/app@127.19.6.1 is up'))
 
     const outcomes: string[] = []
@@ -131,8 +150,10 @@ for (const transport of ['net', 'io_uring']) {
     await until('the new server has failed two checks', () => next.checks >= 2)
     next.isHealthy = true
     const [first, second] = [`200 127.19.6.1:${port}`, `200 127.19.6.2:${port}`]
-    await until('only the new server serves', () =>
-      outcomes.length > 30 && outcomes.slice(-30).every((one) => one === second))
+    await until(
+      'only the new server serves',
+      () => outcomes.length > 30 && outcomes.slice(-30).every((one) => one === second),
+    )
     old.held[0]!.end('finished')
     t.like(await slow, { status: 200, text: 'finished' })
 
@@ -153,19 +174,25 @@ for (const transport of ['net', 'io_uring']) {
     const { chain: cert, key } = await authority.issue('app', ['app.internal'])
     const seen = await secureMember(t, '127.19.6.3', port, 'secure', { cert, key })
     const certificates = certificateDirectory(t, { 'backend.ca.pem': authority.pem })
-    const pool = (name: string, healthCheck: object) =>
-      ({ name, members: [{ name, address: `${name}.internal`, port }], tls: { authority: 'backend' }, healthCheck })
-    const haechi = await startText(t, 'dns', JSON.stringify({
-      dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }] },
-      pools: [pool('app', { type: 'https', verify: true }), pool('other', { type: 'none' })],
-      listeners: [
-        { name: 'good', address: '127.0.0.1', port: good, pool: 'app' },
-        { name: 'bad', address: '127.0.0.1', port: bad, pool: 'other' },
-      ],
-    }), {
-      members: false,
-      arguments: ['--transport', transport, '--certificates', certificates],
+    const pool = (name: string, healthCheck: object) => ({
+      name,
+      members: [{ name, address: `${name}.internal`, port }],
+      tls: { authority: 'backend' },
+      healthCheck,
     })
+    const haechi = await startText(
+      t,
+      'dns',
+      JSON.stringify({
+        dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }] },
+        pools: [pool('app', { type: 'https', verify: true }), pool('other', { type: 'none' })],
+        listeners: [
+          { name: 'good', address: '127.0.0.1', port: good, pool: 'app' },
+          { name: 'bad', address: '127.0.0.1', port: bad, pool: 'other' },
+        ],
+      }),
+      { members: false, arguments: ['--transport', transport, '--certificates', certificates] },
+    )
     await until('the check has passed', () => haechi.log().includes('member app/app@127.19.6.3 is up'))
     t.like(await haechi.request({ listener: 'good' }), { status: 200, text: 'secure' })
     t.deepEqual([...new Set(seen.map(({ serverName }) => serverName))], ['app.internal'])

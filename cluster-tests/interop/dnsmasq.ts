@@ -21,17 +21,32 @@ export interface DnsmasqOptions {
 }
 
 export async function startDnsmasq(
-  t: ExecutionContext, records: Records, options: DnsmasqOptions = {},
+  t: ExecutionContext,
+  records: Records,
+  options: DnsmasqOptions = {},
 ): Promise<Dnsmasq> {
   const { address = '127.0.0.1', port = await freePort(), ttlSeconds = 1 } = options
   const file = join(scratchDirectory(t), 'hosts')
   const write = (all: Records): void => {
-    writeFileSync(file, Object.entries(all).flatMap(([name, list]) => list.map((one) => `${one} ${name}\n`)).join(''))
+    writeFileSync(
+      file,
+      Object.entries(all)
+        .flatMap(([name, list]) => list.map((one) => `${one} ${name}\n`))
+        .join(''),
+    )
   }
   write(records)
   const program = startProgram(t, 'dnsmasq', [
-    '--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--bind-interfaces', '--local=/internal/',
-    `--listen-address=${address}`, `--port=${port}`, `--addn-hosts=${file}`, `--local-ttl=${ttlSeconds}`,
+    '--no-daemon',
+    '--conf-file=/dev/null',
+    '--no-resolv',
+    '--no-hosts',
+    '--bind-interfaces',
+    '--local=/internal/',
+    `--listen-address=${address}`,
+    `--port=${port}`,
+    `--addn-hosts=${file}`,
+    `--local-ttl=${ttlSeconds}`,
     ...(options.arguments ?? []),
   ])
   const reads = (): number => program.output().split(`read ${file}`).length - 1

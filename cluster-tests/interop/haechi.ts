@@ -13,7 +13,11 @@ export interface Proxy extends Program {
 }
 
 /** Declares a test for each transport. It is skipped where a needed program or the transport is missing. */
-export function testOnTransports(needed: readonly string[], title: string, run: (t: ExecutionContext, transport: Transport) => Promise<void>): void {
+export function testOnTransports(
+  needed: readonly string[],
+  title: string,
+  run: (t: ExecutionContext, transport: Transport) => Promise<void>,
+): void {
   for (const transport of ['net', 'io_uring'] as const) {
     const { reason } = chooseTransport(transport)
     testWith(...needed, ...(reason === '' ? [] : [reason]))(`${transport}: ${title}`, (t) => run(t, transport))
@@ -26,17 +30,34 @@ interface Settings {
 }
 
 /** Starts Haechi with one HTTP listener and one pool `web` of members at these ports. */
-export async function startHaechi(t: ExecutionContext, transport: Transport, ports: readonly number[], settings: Settings = {}): Promise<Proxy> {
+export async function startHaechi(
+  t: ExecutionContext,
+  transport: Transport,
+  ports: readonly number[],
+  settings: Settings = {},
+): Promise<Proxy> {
   const port = await freePort()
   const file = join(scratchDirectory(t), 'haechi.json')
   const members = ports.map((memberPort, index) => ({ name: `m${index}`, address: '127.0.0.1', port: memberPort }))
-  writeFileSync(file, JSON.stringify({
-    haechi: 1,
-    pools: [{ name: 'web', members, healthCheck: { type: 'none' }, ...settings.pool }],
-    listeners: [{ name: 'front', address: '127.0.0.1', port, pool: 'web', ...settings.listener }],
-  }))
+  writeFileSync(
+    file,
+    JSON.stringify({
+      haechi: 1,
+      pools: [{ name: 'web', members, healthCheck: { type: 'none' }, ...settings.pool }],
+      listeners: [{ name: 'front', address: '127.0.0.1', port, pool: 'web', ...settings.listener }],
+    }),
+  )
   const main = join(import.meta.dirname, '../../node/cli/main.ts')
-  const program = startProgram(t, process.execPath, [main, 'run', '--config', file, '--workers', '1', '--transport', transport])
+  const program = startProgram(t, process.execPath, [
+    main,
+    'run',
+    '--config',
+    file,
+    '--workers',
+    '1',
+    '--transport',
+    transport,
+  ])
   await program.until('Haechi listens', () => program.output().includes('listener front: '))
   t.regex(program.output(), new RegExp(`reaches the kernel by ${transport}`))
   return { ...program, port, url: `http://127.0.0.1:${port}` }
@@ -46,7 +67,9 @@ export async function startHaechi(t: ExecutionContext, transport: Transport, por
 export async function startHaproxy(t: ExecutionContext, memberPort: number): Promise<Proxy> {
   const port = await freePort()
   const file = join(scratchDirectory(t), 'haproxy.cfg')
-  writeFileSync(file, `global
+  writeFileSync(
+    file,
+    `global
   maxconn 100
 listen front
   mode http
@@ -55,7 +78,8 @@ listen front
   timeout server 30s
   bind 127.0.0.1:${port}
   server m0 127.0.0.1:${memberPort}
-`)
+`,
+  )
   const program = startProgram(t, 'haproxy', ['-db', '-f', file])
   await program.until('HAProxy listens', () => accepts(port))
   return { ...program, port, url: `http://127.0.0.1:${port}` }

@@ -78,17 +78,28 @@ function probesOf(frontend: string): Probe[] {
   const sections = file.split(/^(?=frontend|backend)/m)
   const own = sections.find((section) => section.startsWith(`frontend ${frontend}`))!
   const rules = own + sections.filter((section) => section.startsWith('backend')).join('')
-  const paths = [...rules.matchAll(/path(?:_beg|_end)? (?:-i )?(\S+)/g)].map(([, value]) => value!).filter((value) =>
-    /^[/.]/.test(value))
+  const paths = [...rules.matchAll(/path(?:_beg|_end)? (?:-i )?(\S+)/g)]
+    .map(([, value]) => value!)
+    .filter((value) => /^[/.]/.test(value))
     .flatMap((value) => (value.startsWith('/') ? [value, `${value}x.CSS?q=1`, value.toUpperCase()] : [`/a${value}`]))
   const headers = [...own.matchAll(/\{ hdr\w*\(([\w-]+)\) (?:-i )?(\S+)/g)].flatMap(([, name, value]) =>
-    (name === 'host' ? [value, `${value}x`]
-      : [value, `a, ${value}`, `${value}x`, `x${value}`]).map((one) => ({ [name!]: one })))
+    (name === 'host' ? [value, `${value}x`] : [value, `a, ${value}`, `${value}x`, `x${value}`]).map((one) => ({
+      [name!]: one,
+    })),
+  )
   const methods = own.includes('METH_') ? ['GET', 'DELETE'] : ['GET']
-  return [...new Set(['/', ...paths])].flatMap((path) => methods.flatMap((method) =>
-    ['127.0.0.1', '127.0.0.2', '127.0.0.3'].flatMap((localAddress) =>
-      [{}, ...headers].map((more) =>
-        ({ path, method, localAddress, headers: { host: 'static.test', 'x-tags': 'a', ...more } })))))
+  return [...new Set(['/', ...paths])].flatMap((path) =>
+    methods.flatMap((method) =>
+      ['127.0.0.1', '127.0.0.2', '127.0.0.3'].flatMap((localAddress) =>
+        [{}, ...headers].map((more) => ({
+          path,
+          method,
+          localAddress,
+          headers: { host: 'static.test', 'x-tags': 'a', ...more },
+        })),
+      ),
+    ),
+  )
 }
 
 /** A member that responds with its name and what it received. */
@@ -107,44 +118,69 @@ function ask(port: number, probe: Probe): Promise<object> {
   return new Promise((resolve) => {
     request({ host: '127.0.0.1', port, agent: false, ...probe }, async (response) => {
       const body = await text(response)
-      const { statusCode: status, headers: { location } } = response
+      const {
+        statusCode: status,
+        headers: { location },
+      } = response
       if (!body.startsWith('{')) resolve({ status, location, body: status === 200 ? body : '' })
       else resolve({ status, served: response.headers['x-served'], ...JSON.parse(body) })
-    }).on('error', () => resolve({ status: 'closed' })).end()
+    })
+      .on('error', () => resolve({ status: 'closed' }))
+      .end()
   })
 }
 
-testOnTransports(['haproxy'], 'an imported file gives the status, member and headers that HAProxy gives',
+testOnTransports(
+  ['haproxy'],
+  'an imported file gives the status, member and headers that HAProxy gives',
   async (t, transport) => {
-  const directory = scratchDirectory(t)
-  const list = join(directory, 'office.lst')
-  writeFileSync(list, '# The office\n127.0.0.2\n')
-  const frontends = ['access', 'headers', 'layer4']
-  const members: Record<string, number> = {}
-  for (const name of ['web', 'api', 'static']) members[name] = await startMember(t, name)
-  const [theirs, ours] = [{ ...members }, { ...members }]
-  for (const ports of [theirs, ours]) for (const name of frontends) ports[name] = await freePort()
-  const filled = (ports: Record<string, number>): string =>
-    file.replace('LIST', list).replace(/@(\w+)/g, (_, name: string) => `${ports[name]}`)
+    const directory = scratchDirectory(t)
+    const list = join(directory, 'office.lst')
+    writeFileSync(list, '# The office\n127.0.0.2\n')
+    const frontends = ['access', 'headers', 'layer4']
+    const members: Record<string, number> = {}
+    for (const name of ['web', 'api', 'static']) members[name] = await startMember(t, name)
+    const [theirs, ours] = [{ ...members }, { ...members }]
+    for (const ports of [theirs, ours]) for (const name of frontends) ports[name] = await freePort()
+    const filled = (ports: Record<string, number>): string =>
+      file.replace('LIST', list).replace(/@(\w+)/g, (_, name: string) => `${ports[name]}`)
 
-  writeFileSync(join(directory, 'haproxy.cfg'), `global\n  maxconn 100\n${filled(theirs)}`)
-  const haproxy = startProgram(t, 'haproxy', ['-db', '-f', join(directory, 'haproxy.cfg')])
-  const draft = importHaproxy(filled(ours), { read: (path) => [{ path, text: readFileSync(path, 'utf8') }] })
-  t.deepEqual(draft.notes.filter(({ kind }) => kind === 'skipped'), [])
-  writeFileSync(join(directory, 'haechi.json'), JSON.stringify(draft.document()))
-  const main = join(import.meta.dirname, '../../node/cli/main.ts')
-  const haechi = startProgram(t, process.execPath,
-    [main, 'run', '--config', join(directory, 'haechi.json'), '--workers', '1', '--transport', transport])
-  await haproxy.until('HAProxy listens', () => accepts(theirs['layer4']!))
-  await haechi.until('Haechi listens', () => frontends.every((name) => haechi.output().includes(`listener ${name}: `)))
+    writeFileSync(join(directory, 'haproxy.cfg'), `global\n  maxconn 100\n${filled(theirs)}`)
+    const haproxy = startProgram(t, 'haproxy', ['-db', '-f', join(directory, 'haproxy.cfg')])
+    const draft = importHaproxy(filled(ours), { read: (path) => [{ path, text: readFileSync(path, 'utf8') }] })
+    t.deepEqual(
+      draft.notes.filter(({ kind }) => kind === 'skipped'),
+      [],
+    )
+    writeFileSync(join(directory, 'haechi.json'), JSON.stringify(draft.document()))
+    const main = join(import.meta.dirname, '../../node/cli/main.ts')
+    const haechi = startProgram(t, process.execPath, [
+      main,
+      'run',
+      '--config',
+      join(directory, 'haechi.json'),
+      '--workers',
+      '1',
+      '--transport',
+      transport,
+    ])
+    await haproxy.until('HAProxy listens', () => accepts(theirs['layer4']!))
+    await haechi.until('Haechi listens', () =>
+      frontends.every((name) => haechi.output().includes(`listener ${name}: `)),
+    )
 
-  const statuses = new Set<unknown>()
-  for (const name of frontends) {
-    for (const probe of probesOf(name)) {
-      const [expected, actual] = await Promise.all([ask(theirs[name]!, probe), ask(ours[name]!, probe)])
-      t.deepEqual(actual, expected, `${name}: ${JSON.stringify(probe)}`)
-      statuses.add((expected as { status: unknown }).status)
+    const statuses = new Set<unknown>()
+    for (const name of frontends) {
+      for (const probe of probesOf(name)) {
+        const [expected, actual] = await Promise.all([ask(theirs[name]!, probe), ask(ours[name]!, probe)])
+        t.deepEqual(actual, expected, `${name}: ${JSON.stringify(probe)}`)
+        statuses.add((expected as { status: unknown }).status)
+      }
     }
-  }
-  t.is([...statuses].map(String).sort().join(), '200,301,308,403,405,410,closed', 'the requests reach every kind of rule')
-})
+    t.is(
+      [...statuses].map(String).sort().join(),
+      '200,301,308,403,405,410,closed',
+      'the requests reach every kind of rule',
+    )
+  },
+)

@@ -28,7 +28,10 @@ const forwarded = ['host', 'x-real-ip', 'x-forwarded-host', 'x-site', 'x-secret'
 async function startMember(t: ExecutionContext, name: string): Promise<string> {
   const server = createServer((incoming, response) => {
     const seen = JSON.stringify([
-      name, incoming.method, incoming.url, ...forwarded.map((header) => incoming.headers[header]),
+      name,
+      incoming.method,
+      incoming.url,
+      ...forwarded.map((header) => incoming.headers[header]),
     ])
     const headers = { 'x-seen': seen, location: `http://${incoming.headers.host}/login`, 'set-cookie': 'id=1; Path=/' }
     incoming.resume().on('end', () => response.writeHead(200, headers).end())
@@ -40,11 +43,14 @@ async function startMember(t: ExecutionContext, name: string): Promise<string> {
 
 /** Runs both programs on a file of `cluster-tests/import`, each with its own port in place of `PORT`. */
 async function startBoth(
-  t: ExecutionContext, transport: Transport, name: string,
+  t: ExecutionContext,
+  transport: Transport,
+  name: string,
 ): Promise<{ ports: number[]; source: string }> {
   const directory = scratchDirectory(t)
   const source = readFileSync(join(import.meta.dirname, '../import', name), 'utf8')
-    .replaceAll('MEMBER_A', await startMember(t, 'a')).replaceAll('MEMBER_B', await startMember(t, 'b'))
+    .replaceAll('MEMBER_A', await startMember(t, 'a'))
+    .replaceAll('MEMBER_B', await startMember(t, 'b'))
   const ports = [await freePort(), await freePort()]
   const [forNginx, forHaechi] = ports.map((port) => source.replaceAll('PORT', String(port)))
   writeFileSync(join(directory, 'nginx.conf'), forNginx!)
@@ -52,14 +58,27 @@ async function startBoth(
   if (typeof conversion === 'string') throw new Error(conversion)
   t.deepEqual([...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks)], [])
   writeFileSync(join(directory, 'haechi.yaml'), conversion.yaml)
-  const nginx = startProgram(
-    t, 'nginx', ['-p', directory, '-c', 'nginx.conf', '-e', 'stderr', '-g', 'daemon off; pid nginx.pid;'],
-  )
+  const nginx = startProgram(t, 'nginx', [
+    '-p',
+    directory,
+    '-c',
+    'nginx.conf',
+    '-e',
+    'stderr',
+    '-g',
+    'daemon off; pid nginx.pid;',
+  ])
   const main = join(import.meta.dirname, '../../node/cli/main.ts')
-  const haechi = startProgram(
-    t, process.execPath,
-    [main, 'run', '--config', join(directory, 'haechi.yaml'), '--workers', '1', '--transport', transport],
-  )
+  const haechi = startProgram(t, process.execPath, [
+    main,
+    'run',
+    '--config',
+    join(directory, 'haechi.yaml'),
+    '--workers',
+    '1',
+    '--transport',
+    transport,
+  ])
   await nginx.until('nginx listens', () => accepts(ports[0]!))
   await haechi.until('Haechi listens', () => /listener \S+: /.test(haechi.output()))
   return { ports, source }
@@ -68,18 +87,25 @@ async function startBoth(
 /** Paths at and around each location, each combined with the addresses, methods, names and headers of the rules. */
 function probesOf(source: string): Probe[] {
   const all = descendants(readDirectives(source) as Directive[])
-  const argsOf = (pattern: RegExp): string[] =>
-    [...new Set(all.filter(({ name }) => pattern.test(name)).flatMap(({ args }) => args))]
+  const argsOf = (pattern: RegExp): string[] => [
+    ...new Set(all.filter(({ name }) => pattern.test(name)).flatMap(({ args }) => args)),
+  ]
   const heads = all.filter(({ name }) => name === 'location').map(headOf)
-  const fixed = heads.filter(({ modifier, path }) => !modifier.startsWith('~') && path.startsWith('/'))
+  const fixed = heads
+    .filter(({ modifier, path }) => !modifier.startsWith('~') && path.startsWith('/'))
     .map(({ path }) => path)
   // A pattern without its operators is a text that it matches, or nearly does.
-  const samples = heads.filter(({ modifier }) => modifier.startsWith('~'))
+  const samples = heads
+    .filter(({ modifier }) => modifier.startsWith('~'))
     .map(({ path }) => path.replace(/\(\?!|\.\*|\|\w+|[\\^$()]/g, ''))
-  const paths = fixed.flatMap(
-    (path) => [path, `${path}x?q=1`, path.slice(0, -1) || '/', ...samples.map((sample) => `${path}f${sample}`)],
-  )
-  const sources = argsOf(/^(allow|deny)$/).filter((source) => source !== 'all')
+  const paths = fixed.flatMap((path) => [
+    path,
+    `${path}x?q=1`,
+    path.slice(0, -1) || '/',
+    ...samples.map((sample) => `${path}f${sample}`),
+  ])
+  const sources = argsOf(/^(allow|deny)$/)
+    .filter((source) => source !== 'all')
     .map((source) => source.replace(/\.0\/\d+$/, '.9'))
   const headers = [...source.matchAll(/\$http_(x_\w+)/g)].map(([, name]) => name!.replaceAll('_', '-'))
   const variants: Partial<Probe>[] = [
@@ -87,51 +113,62 @@ function probesOf(source: string): Probe[] {
     ...['POST', 'OPTIONS', 'HEAD'].map((method) => ({ method })),
     ...[1024, 1025].map((bodyBytes) => ({ method: 'PUT', bodyBytes })),
     ...[...new Set(headers)].flatMap((name) => ['yes', 'YES', '0'].map((value) => ({ headers: { [name]: value } }))),
-    ...argsOf(/^server_name$/).flatMap(
-      (name) => [name.replace('*', 'any').replace(/^\./, ''), `x${name.replace('*', 'any')}`],
-    ).map((host) => ({ host })),
+    ...argsOf(/^server_name$/)
+      .flatMap((name) => [name.replace('*', 'any').replace(/^\./, ''), `x${name.replace('*', 'any')}`])
+      .map((host) => ({ host })),
   ]
   const host = 'other.test'
   return [
     ...new Set([
       ...paths,
-      ...samples.filter((sample) => sample.startsWith('/'))
-      .flatMap((sample) => [sample, `${sample}x`, sample.slice(0, -1)]),
+      ...samples
+        .filter((sample) => sample.startsWith('/'))
+        .flatMap((sample) => [sample, `${sample}x`, sample.slice(0, -1)]),
     ]),
-  ].map((path): Probe => ({ path, host })).concat(
-    fixed.flatMap((path) => variants.map((variant) => ({ path, host, ...variant }))),
-  )
+  ]
+    .map((path): Probe => ({ path, host }))
+    .concat(fixed.flatMap((path) => variants.map((variant) => ({ path, host, ...variant }))))
 }
 
 function send(
-  port: number, { path, host, method = 'GET', from = '127.0.0.1', headers, bodyBytes = 0 }: Probe,
+  port: number,
+  { path, host, method = 'GET', from = '127.0.0.1', headers, bodyBytes = 0 }: Probe,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { host: '127.0.0.1', port, path, method, localAddress: from, agent: false }
     request({ ...options, headers: { host: `${host}:${port}`, 'x-secret': 'forged', ...headers } }, (response) => {
       const { location, 'x-seen': seen, 'set-cookie': cookie, 'x-added': added } = response.resume().headers
       resolve([response.statusCode, seen, location, cookie, added].join(' ').replaceAll(`:${port}`, ':PORT'))
-    }).on('error', reject).end(Buffer.alloc(bodyBytes))
+    })
+      .on('error', reject)
+      .end(Buffer.alloc(bodyBytes))
   })
 }
 
-testOnTransports(['nginx'], 'an imported http block gives the same status, member and headers', async (t, transport) => {
-  const { ports, source } = await startBoth(t, transport, 'nginx-compared-http.conf')
-  const encoded = ['/admin%2Fx', '/%2Fadmin/', '/%61dmin/', '//admin/', '/x%2f.git', '/hidden%2Fx']
-    .map((path) => ({ path, host: 'other.test' }))
-  const differences: string[] = []
-  const statuses = new Set<string>()
-  for (const probe of [...probesOf(source), ...encoded]) {
-    const [expected, actual] = await Promise.all(ports.map((port) => send(port, probe)))
-    statuses.add(expected!.slice(0, 3))
-    if (actual !== expected) differences.push(`${JSON.stringify(probe)}: nginx ${expected}, Haechi ${actual}`)
-  }
-  t.deepEqual(differences, [])
-  t.deepEqual(
-    [...statuses].sort(), ['200', '204', '301', '302', '401', '403', '404', '410', '413'],
-    'the probes reach every rule',
-  )
-})
+testOnTransports(
+  ['nginx'],
+  'an imported http block gives the same status, member and headers',
+  async (t, transport) => {
+    const { ports, source } = await startBoth(t, transport, 'nginx-compared-http.conf')
+    const encoded = ['/admin%2Fx', '/%2Fadmin/', '/%61dmin/', '//admin/', '/x%2f.git', '/hidden%2Fx'].map((path) => ({
+      path,
+      host: 'other.test',
+    }))
+    const differences: string[] = []
+    const statuses = new Set<string>()
+    for (const probe of [...probesOf(source), ...encoded]) {
+      const [expected, actual] = await Promise.all(ports.map((port) => send(port, probe)))
+      statuses.add(expected!.slice(0, 3))
+      if (actual !== expected) differences.push(`${JSON.stringify(probe)}: nginx ${expected}, Haechi ${actual}`)
+    }
+    t.deepEqual(differences, [])
+    t.deepEqual(
+      [...statuses].sort(),
+      ['200', '204', '301', '302', '401', '403', '404', '410', '413'],
+      'the probes reach every rule',
+    )
+  },
+)
 
 testOnTransports(['nginx', streamModule], 'an imported stream block admits the same clients', async (t, transport) => {
   const { ports, source } = await startBoth(t, transport, 'nginx-compared-stream.conf')
@@ -142,7 +179,8 @@ testOnTransports(['nginx', streamModule], 'an imported stream block admits the s
   }
   const results = new Set<string>()
   for (const from of new Set([
-    '127.0.0.1', ...probesOf(`${source} location / {}`).flatMap((probe) => probe.from ?? []),
+    '127.0.0.1',
+    ...probesOf(`${source} location / {}`).flatMap((probe) => probe.from ?? []),
   ])) {
     const [expected, actual] = await Promise.all(ports.map((port) => memberFor(port, from)))
     t.is(actual, expected, from)

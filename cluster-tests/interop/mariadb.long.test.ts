@@ -7,18 +7,31 @@ import { freePort, scratchDirectory, startProgram, testWith } from './programs.t
 
 const run = promisify(execFile)
 
-testWith('mariadbd', 'mariadb-install-db', 'mariadb', 'openssl')('MariaDB: login, role and TLS', async (t) => {
+testWith(
+  'mariadbd',
+  'mariadb-install-db',
+  'mariadb',
+  'openssl',
+)('MariaDB: login, role and TLS', async (t) => {
   const directory = scratchDirectory(t)
   const port = await freePort()
   const { certificate, key, pem } = selfSigned(t)
   const socket = `--socket=${directory}/socket`
   const common = [
-    '--no-defaults', `--datadir=${directory}/data`, `--user=${userInfo().username}`, '--innodb-log-file-size=4M',
+    '--no-defaults',
+    `--datadir=${directory}/data`,
+    `--user=${userInfo().username}`,
+    '--innodb-log-file-size=4M',
     '--skip-name-resolve',
   ]
   await run('mariadb-install-db', [...common, '--skip-test-db', '--auth-root-authentication-method=normal'])
   const server = startProgram(t, 'mariadbd', [
-    ...common, socket, '--bind-address=127.0.0.1', `--port=${port}`, `--ssl-cert=${certificate}`, `--ssl-key=${key}`,
+    ...common,
+    socket,
+    '--bind-address=127.0.0.1',
+    `--port=${port}`,
+    `--ssl-cert=${certificate}`,
+    `--ssl-key=${key}`,
   ])
   t.teardown(() => server.stop('SIGKILL'))
   await server.until('MariaDB is ready', () => server.output().includes('ready for connections'))

@@ -14,9 +14,13 @@ export interface Nginx extends Program {
 export async function startNginx(t: ExecutionContext, directives: string): Promise<Nginx> {
   const directory = scratchDirectory(t)
   const port = await freePort()
-  const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`)
+  const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${name};`,
+  )
   const file = join(directory, 'nginx.conf')
-  writeFileSync(file, `daemon off;
+  writeFileSync(
+    file,
+    `daemon off;
 pid nginx.pid;
 events {}
 http {
@@ -27,7 +31,8 @@ http {
     ${directives}
   }
 }
-`)
+`,
+  )
   const program = startProgram(t, 'nginx', ['-p', directory, '-c', file, '-e', 'stderr'])
   await program.until('nginx listens', () => accepts(port))
   return { ...program, port, directory }

@@ -39,10 +39,13 @@ for (const transport of ['net', 'io_uring'] as const) {
     const port = await freePort()
     const tls = { certificates: ['web'], clientAuth: { mode: 'required', authority: 'staff' } }
     // The member is never started: a local 502 or 503 proves that the handshake succeeded.
-    write('haechi.json', JSON.stringify({
-      listeners: [{ name: 'front', address: '127.0.0.1', port, protocol: 'https', pool: 'web', tls }],
-      pools: [{ name: 'web', members: [{ name: 'one', address: '127.0.0.1', port: await freePort() }] }],
-    }))
+    write(
+      'haechi.json',
+      JSON.stringify({
+        listeners: [{ name: 'front', address: '127.0.0.1', port, protocol: 'https', pool: 'web', tls }],
+        pools: [{ name: 'web', members: [{ name: 'one', address: '127.0.0.1', port: await freePort() }] }],
+      }),
+    )
     write('web.pem', web.pem + root.pem + web.key)
     write('web.ocsp', good)
     write('staff.ca.pem', root.pem + middle.pem + rootList + middleList)

@@ -18,14 +18,31 @@ for (const transport of ['net', 'io_uring']) {
     const pool = (name: string, role: string): object => ({
       name,
       members: Object.entries({ a, b }).map(([member, { address, port }]) => ({ name: member, address, port })),
-      healthCheck: { type: 'postgresql', user: 'haechi', password: 'check password', role, interval: '200ms', timeout: '30s' },
+      healthCheck: {
+        type: 'postgresql',
+        user: 'haechi',
+        password: 'check password',
+        role,
+        interval: '200ms',
+        timeout: '30s',
+      },
       closeOnDown: true,
     })
-    const haechi = await startText(t, 'postgresql', JSON.stringify({
-      haechi: 1,
-      pools: [pool('writes', 'primary'), pool('reads', 'replica')],
-      listeners: Object.entries({ writes, reads }).map(([name, at]) => ({ name, ...at, protocol: 'tcp', pool: name })),
-    }), { members: false, arguments: ['--transport', transport] })
+    const haechi = await startText(
+      t,
+      'postgresql',
+      JSON.stringify({
+        haechi: 1,
+        pools: [pool('writes', 'primary'), pool('reads', 'replica')],
+        listeners: Object.entries({ writes, reads }).map(([name, at]) => ({
+          name,
+          ...at,
+          protocol: 'tcp',
+          pool: name,
+        })),
+      }),
+      { members: false, arguments: ['--transport', transport] },
+    )
     await untilHealth(haechi, { 'writes/a': 'up', 'writes/b': 'down', 'reads/a': 'down', 'reads/b': 'up' })
     const insert = 'INSERT INTO t VALUES (1) RETURNING inet_server_port()'
     t.is(await sql(writes, insert), String(a.port))
@@ -49,8 +66,11 @@ test('the PostgreSQL check logs in with SCRAM, MD5, a clear password or none, an
   const server = await startPostgres(t, await endpoint())
   const probe = (check: object, authority?: string): Promise<string> =>
     probeOnce(server.port, { type: 'postgresql', user: 'scram', password: 'a b', role: 'primary', ...check }, authority)
-  await sql(server, `CREATE ROLE scram LOGIN PASSWORD 'a b'; CREATE ROLE clear LOGIN PASSWORD 'a b';
-    CREATE ROLE trusted LOGIN; SET password_encryption = md5; CREATE ROLE hashed LOGIN PASSWORD 'a b'`)
+  await sql(
+    server,
+    `CREATE ROLE scram LOGIN PASSWORD 'a b'; CREATE ROLE clear LOGIN PASSWORD 'a b';
+    CREATE ROLE trusted LOGIN; SET password_encryption = md5; CREATE ROLE hashed LOGIN PASSWORD 'a b'`,
+  )
   t.is(await probe({ tls: true }), 'down: the server does not offer TLS')
 
   const { certificate, key, pem } = selfSigned(t)
@@ -59,7 +79,10 @@ test('the PostgreSQL check logs in with SCRAM, MD5, a clear password or none, an
   const rules = join(server.directory, 'pg_hba.conf')
   const own = ['clear all password', 'hashed all md5', 'trusted all trust'].map((rule) => `host all ${rule}\n`)
   writeFileSync(rules, own.join('') + readFileSync(rules, 'utf8'))
-  appendFileSync(join(server.directory, 'postgresql.conf'), `ssl=on\nssl_cert_file='${certificate}'\nssl_key_file='${key}'\n`)
+  appendFileSync(
+    join(server.directory, 'postgresql.conf'),
+    `ssl=on\nssl_cert_file='${certificate}'\nssl_key_file='${key}'\n`,
+  )
   server.process.kill('SIGHUP')
   await server.until('TLS is on', async () => (await sql(server, 'SHOW ssl')) === 'on')
 

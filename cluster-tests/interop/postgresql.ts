@@ -6,7 +6,11 @@ import { promisify } from 'node:util'
 import type { ExecutionContext } from 'ava'
 import { scratchDirectory, startProgram, type Program } from './programs.ts'
 
-const binaries = globSync('/usr/lib/postgresql/*/bin/postgres').sort().at(-1)?.replace(/postgres$/, '') ?? ''
+const binaries =
+  globSync('/usr/lib/postgresql/*/bin/postgres')
+    .sort()
+    .at(-1)
+    ?.replace(/postgres$/, '') ?? ''
 /** For `testWith`. */
 export const postgresPrograms = ['postgres', 'initdb', 'pg_basebackup', 'psql'].map((name) => binaries + name)
 const run = promisify(execFile)
@@ -53,7 +57,12 @@ export async function startPostgres(t: ExecutionContext, endpoint: Endpoint, pri
   } else {
     await run(`${binaries}pg_basebackup`, [...connectTo(primary), '-D', directory, '-R', '-N', '-c', 'fast'], options)
   }
-  const server = startProgram(t, `${binaries}postgres`, [...connectTo(endpoint), '-D', directory, '-F', '-k', ''], options)
+  const server = startProgram(
+    t,
+    `${binaries}postgres`,
+    [...connectTo(endpoint), '-D', directory, '-F', '-k', ''],
+    options,
+  )
   // SIGTERM would wait for open sessions.
   t.teardown(() => server.stop('SIGQUIT'))
   await server.until('PostgreSQL is ready', () => /ready to accept (read-only )?connections/.test(server.output()))

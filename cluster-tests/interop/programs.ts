@@ -40,7 +40,13 @@ export async function freePort(): Promise<number> {
     if (portsGiven.has(candidate)) continue
     portsGiven.add(candidate)
     const server = createServer().listen(candidate)
-    if (await once(server, 'listening').then(() => false, () => true)) continue
+    if (
+      await once(server, 'listening').then(
+        () => false,
+        () => true,
+      )
+    )
+      continue
     const { port } = server.address() as AddressInfo
     await new Promise((resolve) => server.close(resolve))
     return port
@@ -68,7 +74,9 @@ export function startProgram(
   let output = ''
   let ended = false
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
-  const end = once(child, 'exit').catch((error: Error) => (output += error.message)).then(() => (ended = true))
+  const end = once(child, 'exit')
+    .catch((error: Error) => (output += error.message))
+    .then(() => (ended = true))
   const stop = async (signal: NodeJS.Signals = 'SIGTERM'): Promise<void> => {
     if (!ended) child.kill(signal)
     const timer = setTimeout(() => child.kill('SIGKILL'), 10_000)
@@ -77,11 +85,15 @@ export function startProgram(
   }
   t.teardown(() => stop())
   const until: Program['until'] = async (what, condition) => {
-    await waitFor(what, async () => {
-      if (await condition()) return true
-      if (ended) throw new Hopeless(`${what}: ${command} has ended:\n${output}`)
-      return output.slice(-2000)
-    }, { timeoutMs: 60_000, everyMs: 20 })
+    await waitFor(
+      what,
+      async () => {
+        if (await condition()) return true
+        if (ended) throw new Hopeless(`${what}: ${command} has ended:\n${output}`)
+        return output.slice(-2000)
+      },
+      { timeoutMs: 60_000, everyMs: 20 },
+    )
   }
   return { process: child, output: () => output, until, stop }
 }
@@ -90,9 +102,11 @@ export function startProgram(
 export function accepts(port: number, host = '127.0.0.1'): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, host)
-    socket.on('error', () => resolve(false)).on('connect', () => {
-      socket.destroy()
-      resolve(true)
-    })
+    socket
+      .on('error', () => resolve(false))
+      .on('connect', () => {
+        socket.destroy()
+        resolve(true)
+      })
   })
 }

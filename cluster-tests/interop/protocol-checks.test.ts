@@ -10,7 +10,9 @@ testWith('slapd', '/usr/lib/ldap/back_mdb.so')('OpenLDAP: anonymous and simple b
   const user = 'cn=admin,dc=example,dc=com'
   // Long enough for the long form of BER lengths.
   const password = 'p'.repeat(200)
-  writeFileSync(join(directory, 'slapd.conf'), `include /etc/ldap/schema/core.schema
+  writeFileSync(
+    join(directory, 'slapd.conf'),
+    `include /etc/ldap/schema/core.schema
 modulepath /usr/lib/ldap
 moduleload back_mdb
 database mdb
@@ -18,7 +20,8 @@ directory ${directory}
 suffix dc=example,dc=com
 rootdn ${user}
 rootpw ${password}
-`)
+`,
+  )
   const args = ['-d', 'stats', '-f', join(directory, 'slapd.conf'), '-h', `ldap://127.0.0.1:${port}`]
   const server = startProgram(t, 'slapd', args)
   await server.until('slapd listens', () => accepts(port))

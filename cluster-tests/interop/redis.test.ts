@@ -17,8 +17,21 @@ async function redis(port: number, ...command: string[]): Promise<string> {
 async function startRedis(t: ExecutionContext, ...args: string[]): Promise<number> {
   const port = await freePort()
   const server = startProgram(t, 'redis-server', [
-    '--bind', '127.0.0.1', '--port', String(port), '--dir', scratchDirectory(t), '--save', '', '--requirepass', password,
-    '--masterauth', password, '--repl-diskless-sync-delay', '0', ...args,
+    '--bind',
+    '127.0.0.1',
+    '--port',
+    String(port),
+    '--dir',
+    scratchDirectory(t),
+    '--save',
+    '',
+    '--requirepass',
+    password,
+    '--masterauth',
+    password,
+    '--repl-diskless-sync-delay',
+    '0',
+    ...args,
   ])
   t.teardown(() => server.stop('SIGKILL'))
   await server.until('Redis listens', () => accepts(port))
@@ -30,14 +43,19 @@ for (const transport of ['net', 'io_uring']) {
     const a = await startRedis(t)
     const b = await startRedis(t, '--replicaof', '127.0.0.1', String(a))
     const port = await freePort()
-    const haechi = await startText(t, 'redis', `haechi: 1
+    const haechi = await startText(
+      t,
+      'redis',
+      `haechi: 1
 pools:
   - name: writes
     members: [{name: a, address: 127.0.0.1, port: ${a}}, {name: b, address: 127.0.0.1, port: ${b}}]
     healthCheck: {type: redis, password: ${password}, role: primary, interval: 100ms, timeout: 30s}
     closeOnDown: true
 listeners: [{name: writes, address: 127.0.0.1, port: ${port}, protocol: tcp, pool: writes}]
-`, { members: false, arguments: ['--transport', transport] })
+`,
+      { members: false, arguments: ['--transport', transport] },
+    )
     await untilHealth(haechi, { 'writes/a': 'up', 'writes/b': 'down' })
     t.is(await redis(port, 'SET', 'key', 'before'), 'OK')
     await until('the write is replicated', async () => (await redis(b, 'GET', 'key')) === 'before')

@@ -17,19 +17,29 @@ const responses = {
 }
 
 testOnTransports(['haproxy'], 'sloppy responses arrive as they do through HAProxy', async (t, transport) => {
-  const member = createServer((socket) => socket.on('error', () => {}).once('data', (data) => socket.end(responses[String(data).split(' ')[1].slice(1)])))
+  const member = createServer((socket) =>
+    socket.on('error', () => {}).once('data', (data) => socket.end(responses[String(data).split(' ')[1].slice(1)])),
+  )
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => member.close())
   const { port } = member.address()
   const [haechi, haproxy] = [await startHaechi(t, transport, [port]), await startHaproxy(t, port)]
   for (const name of Object.keys(responses)) {
-    const [ours, theirs] = await Promise.all([haechi, haproxy].map(async ({ url }) => {
-      const response = await fetch(`${url}/${name}`)
-      const text = await response.text()
-      return { status: response.status, policy: response.headers.get('x-policy')?.replace(/ +/g, ' '), delivered: text === 'ok' }
-    }))
+    const [ours, theirs] = await Promise.all(
+      [haechi, haproxy].map(async ({ url }) => {
+        const response = await fetch(`${url}/${name}`)
+        const text = await response.text()
+        return {
+          status: response.status,
+          policy: response.headers.get('x-policy')?.replace(/ +/g, ' '),
+          delivered: text === 'ok',
+        }
+      }),
+    )
     t.deepEqual(ours, theirs, name)
     t.is(ours.delivered, name !== 'two-lengths', name)
   }
-  await haechi.until('the log has the cause of the 502', () => haechi.output().includes('invalid or conflicting Content-Length'))
+  await haechi.until('the log has the cause of the 502', () =>
+    haechi.output().includes('invalid or conflicting Content-Length'),
+  )
 })

@@ -52,7 +52,14 @@ for (const transport of ['net', 'io_uring'] as const) {
     await haechi.until('Haechi listens', () => haechi.output().includes('listener six: udp'))
 
     // On no interface's list.
-    const local = await hosts.script('a', client([['127.0.0.50', 8304], ['127.0.0.51', 8304], ['127.0.0.50', 8306]]))
+    const local = await hosts.script(
+      'a',
+      client([
+        ['127.0.0.50', 8304],
+        ['127.0.0.51', 8304],
+        ['127.0.0.50', 8306],
+      ]),
+    )
     t.is(local.trim(), '127.0.0.50 127.0.0.51 127.0.0.50')
 
     // Added after the start and deprecated, as VIPs are: the kernel would not choose them as a source.
@@ -61,7 +68,11 @@ for (const transport of ['net', 'io_uring'] as const) {
       await hosts.in('a', 'ip', 'address', 'add', address, 'dev', 'eth0', 'nodad', 'preferred_lft', '0')
     }
     const unicast = [
-      ['10.77.0.100', 8304], ['10.77.0.1', 8304], ['10.77.0.100', 8306], ['fd77::100', 8306], ['fd77::1', 8306],
+      ['10.77.0.100', 8304],
+      ['10.77.0.1', 8304],
+      ['10.77.0.100', 8306],
+      ['fd77::100', 8306],
+      ['fd77::1', 8306],
       ['fe80::100%eth0', 8306],
     ] as const
     const remote = await hosts.script('client', client([...unicast, ['10.77.0.255', 8304], ['10.77.0.255', 8306]]))

@@ -44,7 +44,8 @@ export function apiRequest(
       let size = 0
       incoming.on('data', (part: Buffer) => {
         size += part.length
-        if (size > maxAnswerBytes) outgoing.destroy(new Error(`${method} ${target}: answer exceeds ${maxAnswerBytes} bytes`))
+        if (size > maxAnswerBytes)
+          outgoing.destroy(new Error(`${method} ${target}: answer exceeds ${maxAnswerBytes} bytes`))
         else parts.push(part)
       })
       incoming.on('error', reject)
@@ -53,13 +54,20 @@ export function apiRequest(
         const text = Buffer.concat(parts).toString('utf8')
         const json = /^application\/([a-z0-9.+-]*\+)?json/.test(incoming.headers['content-type'] ?? '')
         try {
-          resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: json && text !== '' ? JSON.parse(text) : text })
+          resolve({
+            status: incoming.statusCode ?? 0,
+            headers: incoming.headers,
+            body: json && text !== '' ? JSON.parse(text) : text,
+          })
         } catch {
           reject(new Error(`${method} ${target}: answer is not the JSON it says it is`))
         }
       })
     })
-    const timer = setTimeout(() => outgoing.destroy(new Error(`${method} ${target}: no answer in ${timeoutMs} ms`)), timeoutMs)
+    const timer = setTimeout(
+      () => outgoing.destroy(new Error(`${method} ${target}: no answer in ${timeoutMs} ms`)),
+      timeoutMs,
+    )
     outgoing.on('error', (error) => {
       clearTimeout(timer)
       reject(error)

@@ -19,7 +19,8 @@ export function routedDocument(): unknown {
 export function startRouter(lab: Lab): void {
   if (lab.processes.get('router') !== undefined) return
   const router = lab.host('router')
-  const nodes = lab.cluster.serving().map((node, index) => `protocol bgp node_${index + 1} {
+  const nodes = lab.cluster.serving().map(
+    (node, index) => `protocol bgp node_${index + 1} {
   local as ${systems.router};
   neighbor ${node.host.address} as ${systems.nodes};
   password "${password}";
@@ -27,17 +28,22 @@ export function startRouter(lab: Lab): void {
   connect delay time 1; connect retry time 1; error wait time 1, 2;
   bfd on;
   ipv4 { import all; export none; };
-}`)
+}`,
+  )
   const directory = join(lab.directory, 'router')
   mkdirSync(directory, { recursive: true, mode: 0o700 })
-  writeFileSync(join(directory, 'bird.conf'), `log stderr all;
+  writeFileSync(
+    join(directory, 'bird.conf'),
+    `log stderr all;
 router id ${router.address};
 protocol device { scan time 2; }
 protocol kernel { merge paths on; ipv4 { import none; export all; }; }
 protocol bfd { interface "eth0" { min rx interval 50 ms; min tx interval 50 ms; multiplier 3; }; }
 ${nodes.join('\n')}
-`)
+`,
+  )
   router.spawn(['bird', '-f', '-c', join(directory, 'bird.conf'), '-s', join(directory, 'bird.ctl')], {
-    daemon: 'router', env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
+    daemon: 'router',
+    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
   })
 }

@@ -19,7 +19,8 @@ export interface ClusterOptions {
 
 /** What a cluster of the lab is configured with: a VIP of each family with an HTTP listener, three backends. */
 export function seedDocument(lab: Lab): Record<string, unknown> {
-  const members = lab.hosts()
+  const members = lab
+    .hosts()
     .filter((host) => host.plan.kind === 'backend')
     .map((host) => ({ name: host.name, address: host.address, port: ports.backend }))
   return {
@@ -77,7 +78,10 @@ export class LabNode {
   /** Starts `haechi start`; nothing when it runs. Does not wait until it serves. */
   start(): void {
     if (this.heartPid() !== undefined) return
-    this.host.spawn(this.command('start', '--dir', this.directory), { daemon: this.name, env: { ...serviceEnvironment(), ...hardwareEnvironment(this.#lab, this.name) } })
+    this.host.spawn(this.command('start', '--dir', this.directory), {
+      daemon: this.name,
+      env: { ...serviceEnvironment(), ...hardwareEnvironment(this.#lab, this.name) },
+    })
   }
 
   /** Ends it as an operator does (SIGTERM), and waits. */
@@ -173,7 +177,12 @@ export class LabNode {
 /** What a service manager gives a service, instead of what npm or a shell left: above all, the system's own PATH. HAECHI_TRANSPORT counts for labs, too. */
 export function serviceEnvironment(): NodeJS.ProcessEnv {
   const { HAECHI_TRANSPORT: transport } = process.env
-  return { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', LANG: 'C.UTF-8', HOME: '/root', ...(transport === undefined ? {} : { HAECHI_TRANSPORT: transport }) }
+  return {
+    PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+    LANG: 'C.UTF-8',
+    HOME: '/root',
+    ...(transport === undefined ? {} : { HAECHI_TRANSPORT: transport }),
+  }
 }
 
 /** An answer's body in one line. */
@@ -237,10 +246,14 @@ export class Cluster {
    * @throws Error when the cluster does not let it go in time.
    */
   async expel(through: LabNode, node: LabNode, timeoutMs = 30_000): Promise<void> {
-    await waitFor(`removal of ${node.name}`, async () => {
-      const answer = await through.api('DELETE', `/nodes/${node.name}`, undefined, { timeoutMs: 5000 })
-      return answer.status < 300 || answer.status === 404 ? true : `${answer.status} ${describe(answer.body)}`
-    }, { timeoutMs, everyMs: 250 })
+    await waitFor(
+      `removal of ${node.name}`,
+      async () => {
+        const answer = await through.api('DELETE', `/nodes/${node.name}`, undefined, { timeoutMs: 5000 })
+        return answer.status < 300 || answer.status === 404 ? true : `${answer.status} ${describe(answer.body)}`
+      },
+      { timeoutMs, everyMs: 250 },
+    )
     // Its content only: the directory may be a mount point.
     for (const name of readdirSync(node.directory)) rmSync(join(node.directory, name), { recursive: true, force: true })
   }
@@ -249,30 +262,55 @@ export class Cluster {
   async join(through: LabNode, node: LabNode, timeoutMs = 30_000): Promise<void> {
     this.#lab.log(`${node.name}: haechi node join`)
     const role = node.witness ? 'witness' : 'node'
-    const token = await waitFor(`join token for ${node.name}`, async () => {
-      const answer = await through.api('POST', '/nodes/tokens', { role, ttlMinutes: 10 })
-      return answer.status < 300 ? (answer.body as JoinToken) : `${answer.status} ${describe(answer.body)}`
-    }, { timeoutMs: 15_000, everyMs: 200 })
-    await this.#run(node, 'node', 'join', token.token, '--dir', node.directory, '--name', node.name, '--role', role, ...addresses(node))
+    const token = await waitFor(
+      `join token for ${node.name}`,
+      async () => {
+        const answer = await through.api('POST', '/nodes/tokens', { role, ttlMinutes: 10 })
+        return answer.status < 300 ? (answer.body as JoinToken) : `${answer.status} ${describe(answer.body)}`
+      },
+      { timeoutMs: 15_000, everyMs: 200 },
+    )
+    await this.#run(
+      node,
+      'node',
+      'join',
+      token.token,
+      '--dir',
+      node.directory,
+      '--name',
+      node.name,
+      '--role',
+      role,
+      ...addresses(node),
+    )
     node.start()
-    await waitFor(`${node.name} a voter`, async () => {
-      const found = (await through.get<ClusterOverview>('/status')).nodes.find((view) => view.id === node.name)
-      if (node.heartPid() === undefined) return `it ended: ${node.logTail(3)}`
-      return found?.voter === true ? true : `${describe(found ?? 'not a member')}`
-    }, { timeoutMs, everyMs: 100 })
+    await waitFor(
+      `${node.name} a voter`,
+      async () => {
+        const found = (await through.get<ClusterOverview>('/status')).nodes.find((view) => view.id === node.name)
+        if (node.heartPid() === undefined) return `it ended: ${node.logTail(3)}`
+        return found?.voter === true ? true : `${describe(found ?? 'not a member')}`
+      },
+      { timeoutMs, everyMs: 100 },
+    )
   }
 
   async #run(node: LabNode, ...args: string[]): Promise<void> {
     const result = await node.host.exec(node.command(...args), { timeoutMs: 60_000 })
     // What it prints may hold the one-time password: kept out of messages, unless it failed.
-    if (result.code !== 0) throw new Error(`${node.name}: haechi ${args[0]}: ${(result.stderr || result.stdout).trim()}`)
+    if (result.code !== 0)
+      throw new Error(`${node.name}: haechi ${args[0]}: ${(result.stderr || result.stdout).trim()}`)
   }
 
   async #answering(node: LabNode): Promise<void> {
-    await waitFor(`${node.name} answering on its API`, async () => {
-      if (node.heartPid() === undefined) return `it ended: ${node.logTail(3)}`
-      return (await node.get<ClusterOverview>('/status')).quorum ? true : 'no leader'
-    }, { timeoutMs: 30_000, everyMs: 100 })
+    await waitFor(
+      `${node.name} answering on its API`,
+      async () => {
+        if (node.heartPid() === undefined) return `it ended: ${node.logTail(3)}`
+        return (await node.get<ClusterOverview>('/status')).quorum ? true : 'no leader'
+      },
+      { timeoutMs: 30_000, everyMs: 100 },
+    )
   }
 
   /** Puts the first document in place; a cluster that has one keeps it, unless another one is asked for. */
@@ -286,14 +324,18 @@ export class Cluster {
 
   /** Applies a document on top of whatever is current, through `node`. @throws Error with the problems it has. */
   async apply(document: unknown, node: LabNode, comment = ''): Promise<number> {
-    return await waitFor('configuration applied', async () => {
-      const { revision } = await node.get<ConfigView>('/config')
-      const query = comment === '' ? '' : `?comment=${encodeURIComponent(comment)}`
-      const answer = await node.api('PUT', `/config${query}`, document, { headers: { 'If-Match': `"${revision}"` } })
-      if (answer.status === 422) throw new Hopeless(describe(answer.body))
-      if (answer.status !== 200) return `${answer.status} ${describe(answer.body)}`
-      return (answer.body as { revision: number }).revision
-    }, { timeoutMs: 10_000, everyMs: 100 })
+    return await waitFor(
+      'configuration applied',
+      async () => {
+        const { revision } = await node.get<ConfigView>('/config')
+        const query = comment === '' ? '' : `?comment=${encodeURIComponent(comment)}`
+        const answer = await node.api('PUT', `/config${query}`, document, { headers: { 'If-Match': `"${revision}"` } })
+        if (answer.status === 422) throw new Hopeless(describe(answer.body))
+        if (answer.status !== 200) return `${answer.status} ${describe(answer.body)}`
+        return (answer.body as { revision: number }).revision
+      },
+      { timeoutMs: 10_000, everyMs: 100 },
+    )
   }
 
   /**
@@ -303,15 +345,19 @@ export class Cluster {
    */
   async waitHealthy(timeoutMs = 30_000, isLogGrowing = false): Promise<Health> {
     let wantedIndex: number | undefined
-    return await waitFor('a healthy cluster', async () => {
-      for (const node of this.nodes()) if (node.heartPid() === undefined) return `${node.name} does not run`
-      const overviews = await Promise.all(
-        this.serving().map((node) => node.get<ClusterOverview>('/status', { timeoutMs: 3000 })),
-      )
-      const applied = overviews.flatMap(({ nodes }) => nodes.map(({ report }) => report?.appliedIndex ?? 0))
-      if (isLogGrowing) wantedIndex ??= Math.max(...applied)
-      return judge(overviews, this.nodes().length, wantedIndex)
-    }, { timeoutMs, everyMs: 100 })
+    return await waitFor(
+      'a healthy cluster',
+      async () => {
+        for (const node of this.nodes()) if (node.heartPid() === undefined) return `${node.name} does not run`
+        const overviews = await Promise.all(
+          this.serving().map((node) => node.get<ClusterOverview>('/status', { timeoutMs: 3000 })),
+        )
+        const applied = overviews.flatMap(({ nodes }) => nodes.map(({ report }) => report?.appliedIndex ?? 0))
+        if (isLogGrowing) wantedIndex ??= Math.max(...applied)
+        return judge(overviews, this.nodes().length, wantedIndex)
+      },
+      { timeoutMs, everyMs: 100 },
+    )
   }
 }
 
@@ -336,7 +382,8 @@ export function judge(overviews: readonly ClusterOverview[], members: number, wa
     if (view.nodes.length !== members) return `${view.self} sees ${view.nodes.length} members, not ${members}`
     for (const node of view.nodes) {
       if (!node.voter) return `${node.id} is no voter`
-      if (!node.reachable || (view.self === view.leader && (node.lastHeardAgoMs ?? 0) > unheardMs)) return `${view.self} does not hear ${node.id}`
+      if (!node.reachable || (view.self === view.leader && (node.lastHeardAgoMs ?? 0) > unheardMs))
+        return `${view.self} does not hear ${node.id}`
     }
     if (view.leader !== first.leader || view.term !== first.term) return 'the nodes name different leaders'
     if (view.revision !== first.revision) return 'the nodes have different revisions'
@@ -347,11 +394,13 @@ export function judge(overviews: readonly ClusterOverview[], members: number, wa
     own.push(report)
     for (const vip of view.vips) {
       if (vip.holders !== undefined) {
-        if (vip.holders.length < overviews.length) return `${view.self} sees ${vip.name} held by ${vip.holders.join(' and ') || 'nobody'} alone`
+        if (vip.holders.length < overviews.length)
+          return `${view.self} sees ${vip.name} held by ${vip.holders.join(' and ') || 'nobody'} alone`
         continue
       }
       if (vip.holder === '') return `${view.self} sees nobody hold ${vip.name}`
-      if (vip.holder !== first.vips.find(({ group }) => group === vip.group)?.holder) return `the VIPs${vip.group === undefined ? '' : ` of ${vip.group}`} have different holders`
+      if (vip.holder !== first.vips.find(({ group }) => group === vip.group)?.holder)
+        return `the VIPs${vip.group === undefined ? '' : ` of ${vip.group}`} have different holders`
       if (vip.error !== '') return `${vip.name}: ${vip.error}`
     }
     for (const pool of view.pools) {

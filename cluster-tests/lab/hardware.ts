@@ -2,7 +2,17 @@
  * What the hosts of a lab share with the machine, made their own where a drill spoils it: the wall clock, the speed of the disk
  * (`hardware.c`, loaded into each node's processes) and its size (a small file system for each data directory).
  */
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, statfsSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statfsSync,
+  writeSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { LabNode } from './cluster.ts'
@@ -34,7 +44,8 @@ function hasOwnDisk(node: LabNode): boolean {
   return bsize * blocks <= diskBytes
 }
 
-const notItsOwn = (node: LabNode): string => `${node.name} was started without a disk and a clock of its own: use another --name`
+const notItsOwn = (node: LabNode): string =>
+  `${node.name} was started without a disk and a clock of its own: use another --name`
 const ballast = (node: LabNode): string => join(node.directory, 'ballast')
 
 /** Writes until nothing more fits. @throws Error when the data directory has no file system of its own: it would fill the machine's. */
@@ -67,8 +78,13 @@ export async function makeHardware(lab: Lab): Promise<void> {
   if (existsSync(library(lab))) return
   mkdirSync(directory(lab), { recursive: true, mode: 0o700 })
   const source = fileURLToPath(new URL('hardware.c', import.meta.url))
-  const made = await runCommand(['cc', '-shared', '-fPIC', '-O2', '-o', library(lab), source]).catch((error: Error) => ({ code: 1, stderr: error.message }))
-  if (made.code !== 0) throw new Error(`clocks and slow disks need a C compiler (apt-get install gcc libc6-dev): ${made.stderr.trim().slice(0, 300)}`)
+  const made = await runCommand(['cc', '-shared', '-fPIC', '-O2', '-o', library(lab), source]).catch(
+    (error: Error) => ({ code: 1, stderr: error.message }),
+  )
+  if (made.code !== 0)
+    throw new Error(
+      `clocks and slow disks need a C compiler (apt-get install gcc libc6-dev): ${made.stderr.trim().slice(0, 300)}`,
+    )
 }
 
 /** What a node's service finds in its environment on a lab with `makeHardware`; nothing on others. */

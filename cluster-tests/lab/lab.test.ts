@@ -63,7 +63,9 @@ rootTest('a lab is made, found again, cut, healed, removed, and removed again (n
   t.deepEqual(await lab.check(), [])
 
   await lab.startBackends()
-  const answer = await lab.host('client').exec(['curl', '-s', '--max-time', '2', `http://${lab.host('backend2').address}:8000/`])
+  const answer = await lab
+    .host('client')
+    .exec(['curl', '-s', '--max-time', '2', `http://${lab.host('backend2').address}:8000/`])
   t.is(answer.stdout, 'backend2\n')
 
   const daemon = lab.host('client').spawn(['sleep', '600'], { daemon: 'sleeper' })
@@ -73,7 +75,9 @@ rootTest('a lab is made, found again, cut, healed, removed, and removed again (n
 
   await again.destroy()
   t.true(await again.isGone())
-  await waitFor('end of the sleeper', () => (processStat(daemon.pid!) === undefined ? true : 'lives'), { timeoutMs: 2000 })
+  await waitFor('end of the sleeper', () => (processStat(daemon.pid!) === undefined ? true : 'lives'), {
+    timeoutMs: 2000,
+  })
   await again.destroy()
   t.true(await again.isGone(), 'twice in a row')
 })

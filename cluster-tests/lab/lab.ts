@@ -27,7 +27,17 @@ import {
   type CommandResult,
   type LinkLoss,
 } from './network.ts'
-import { labPaths, labPlan, namespaceOf, portOf, ports, type HostPlan, type LabKind, type LabPath, type LabPlan } from './plan.ts'
+import {
+  labPaths,
+  labPlan,
+  namespaceOf,
+  portOf,
+  ports,
+  type HostPlan,
+  type LabKind,
+  type LabPath,
+  type LabPlan,
+} from './plan.ts'
 import { isAlive, ProcessRegistry, signal, type ProcessRecord } from './processes.ts'
 import { waitFor } from './wait.ts'
 
@@ -84,12 +94,7 @@ export class LabHost {
       stdio = ['ignore', log, log]
     }
     try {
-      const child = spawn(file!, args, {
-        cwd: repository,
-        detached: true,
-        stdio,
-        env: options.env ?? process.env,
-      })
+      const child = spawn(file!, args, { cwd: repository, detached: true, stdio, env: options.env ?? process.env })
       const { pid } = child
       if (pid !== undefined) {
         const name = options.daemon ?? `${this.name}.${pid}`
@@ -124,7 +129,9 @@ export class LabHost {
     await this.linkUp()
     const flapping = (this.#flapping = new AbortController())
     await this.linkDown()
-    this.#flaps = this.#flap(nextMs, flapping.signal).catch((error: Error) => this.#lab.log(`cable of ${this.name}: ${error.message}`))
+    this.#flaps = this.#flap(nextMs, flapping.signal).catch((error: Error) =>
+      this.#lab.log(`cable of ${this.name}: ${error.message}`),
+    )
   }
   async #flap(nextMs: () => number, signal: AbortSignal): Promise<void> {
     for (let up = true; !signal.aborted; up = !up) {
@@ -140,13 +147,24 @@ export class LabHost {
    * Loses frames to (`out`) and from (`in`) the others named, each with that probability, until `heal`; replaces an earlier loss.
    * `path`: on one of the two networks only.
    */
-  lose(others: readonly string[], chance: { readonly out: number; readonly in: number }, path?: LabPath): Promise<void> {
-    const losses = labPaths.filter((each) => path === undefined || path === each).flatMap((path) =>
-      others.flatMap((other): LinkLoss[] => [
-        { from: portOf(this.name, path), to: portOf(other, path), probability: chance.out },
-        { from: portOf(other, path), to: portOf(this.name, path), probability: chance.in },
-      ]))
-    return loseBetween(this.#lab.plan, `cut_${this.name}`, losses.filter(({ probability }) => probability > 0))
+  lose(
+    others: readonly string[],
+    chance: { readonly out: number; readonly in: number },
+    path?: LabPath,
+  ): Promise<void> {
+    const losses = labPaths
+      .filter((each) => path === undefined || path === each)
+      .flatMap((path) =>
+        others.flatMap((other): LinkLoss[] => [
+          { from: portOf(this.name, path), to: portOf(other, path), probability: chance.out },
+          { from: portOf(other, path), to: portOf(this.name, path), probability: chance.in },
+        ]),
+      )
+    return loseBetween(
+      this.#lab.plan,
+      `cut_${this.name}`,
+      losses.filter(({ probability }) => probability > 0),
+    )
   }
   heal(): Promise<void> {
     return healLosses(this.#lab.plan, `cut_${this.name}`)
@@ -229,11 +247,15 @@ export class Lab {
     }
     for (const host of this.hosts()) {
       if (host.plan.kind !== 'backend') continue
-      await waitFor(`${host.name} listening`, async () => {
-        if (this.processes.get(host.name) === undefined) return `it ended, see ${this.logFile(host.name)}`
-        const listening = await host.exec(['ss', '-Hltn', `sport = :${ports.backend}`])
-        return listening.stdout.includes(`:${ports.backend}`) ? true : 'not yet'
-      }, { timeoutMs: 15_000, everyMs: 100 })
+      await waitFor(
+        `${host.name} listening`,
+        async () => {
+          if (this.processes.get(host.name) === undefined) return `it ended, see ${this.logFile(host.name)}`
+          const listening = await host.exec(['ss', '-Hltn', `sport = :${ports.backend}`])
+          return listening.stdout.includes(`:${ports.backend}`) ? true : 'not yet'
+        },
+        { timeoutMs: 15_000, everyMs: 100 },
+      )
     }
   }
 
@@ -277,7 +299,10 @@ async function endProcesses(processes: ProcessRegistry): Promise<void> {
     signal(-record.pid, 'SIGKILL')
     signal(record.pid, 'SIGKILL')
   }
-  await waitFor('end of all processes', () => (records.some(isAlive) ? 'some still run' : true), { timeoutMs: 10_000, everyMs: 10 })
+  await waitFor('end of all processes', () => (records.some(isAlive) ? 'some still run' : true), {
+    timeoutMs: 10_000,
+    everyMs: 10,
+  })
 }
 
 /** A lab by its name, without making anything: to look at it or to destroy it. @throws Error when the name is not fit. */
@@ -324,7 +349,10 @@ export async function createLab(options: LabOptions = {}): Promise<Lab> {
     const problems = await lab.check()
     if (problems.length > 0) throw new Error(problems.join('; '))
     await ping(lab)
-    writeFileSync(join(lab.directory, 'lab.json'), `${JSON.stringify({ name: lab.plan.name, kind: lab.plan.kind, bootId: bootId() })}\n`)
+    writeFileSync(
+      join(lab.directory, 'lab.json'),
+      `${JSON.stringify({ name: lab.plan.name, kind: lab.plan.kind, bootId: bootId() })}\n`,
+    )
   } catch (error) {
     await lab.destroy()
     throw error
@@ -335,13 +363,19 @@ export async function createLab(options: LabOptions = {}): Promise<Lab> {
 /** Every host answers the client: the proof that the bridge forwards. */
 async function ping(lab: Lab): Promise<void> {
   const client = lab.host('client')
-  await Promise.all(lab.hosts().map(async (host) => {
-    if (host === client) return
-    await waitFor(`${host.name} answering the client`, async () => {
-      const result = await client.exec(['ping', '-n', '-c', '1', '-W', '1', host.address])
-      return result.code === 0 ? true : result.stdout.trim().split('\n').at(-1)
-    }, { timeoutMs: 5_000 })
-  }))
+  await Promise.all(
+    lab.hosts().map(async (host) => {
+      if (host === client) return
+      await waitFor(
+        `${host.name} answering the client`,
+        async () => {
+          const result = await client.exec(['ping', '-n', '-c', '1', '-W', '1', host.address])
+          return result.code === 0 ? true : result.stdout.trim().split('\n').at(-1)
+        },
+        { timeoutMs: 5_000 },
+      )
+    }),
+  )
 }
 
 function bootId(): string {

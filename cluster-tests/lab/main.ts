@@ -56,14 +56,18 @@ async function status(lab: Lab): Promise<number> {
   for (const problem of problems) out(`  ! ${problem}`)
   for (const host of lab.hosts()) {
     const process = lab.processes.get(host.name)
-    out(`  ${host.name.padEnd(9)} ${host.address.padEnd(12)} ${host.mac}  ${process === undefined ? '-' : `pid ${process.pid}`}`)
+    out(
+      `  ${host.name.padEnd(9)} ${host.address.padEnd(12)} ${host.mac}  ${process === undefined ? '-' : `pid ${process.pid}`}`,
+    )
   }
   for (const node of lab.cluster.serving()) {
     if (node.heartPid() === undefined) continue
     try {
       const view = await node.get<ClusterOverview>('/status', { timeoutMs: 2000 })
       const holders = view.vips.map((vip) => `${vip.name} ${vip.address} held by ${vip.holder || 'nobody'}`).join(', ')
-      out(`  ${node.name} says: revision ${view.revision}, term ${view.term}, leader ${view.leader || 'unknown'}; ${holders}`)
+      out(
+        `  ${node.name} says: revision ${view.revision}, term ${view.term}, leader ${view.leader || 'unknown'}; ${holders}`,
+      )
     } catch (error) {
       out(`  ${node.name} does not answer: ${error instanceof Error ? error.message : String(error)}`)
     }

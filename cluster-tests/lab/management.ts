@@ -19,7 +19,10 @@ export async function connectManagement(lab: Lab): Promise<void> {
   const lines = ['link add br1 type bridge stp_state 0', 'link set br1 up']
   for (const { name } of members(lab)) {
     const port = portOf(name, 'management')
-    lines.push(`link add ${port} type veth peer name eth1 netns ${namespaceOf(lab.plan.name, name)}`, `link set ${port} master br1 up`)
+    lines.push(
+      `link add ${port} type veth peer name eth1 netns ${namespaceOf(lab.plan.name, name)}`,
+      `link set ${port} master br1 up`,
+    )
   }
   await ip(lab, `${lines.join('\n')}\n`)
   for (const { name, address } of members(lab)) {

@@ -5,7 +5,16 @@
 import { spawn } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import { behindScript, bridgeScript, hostScript, namespaceOf, namespaces, sysctls, type HostPlan, type LabPlan } from './plan.ts'
+import {
+  behindScript,
+  bridgeScript,
+  hostScript,
+  namespaceOf,
+  namespaces,
+  sysctls,
+  type HostPlan,
+  type LabPlan,
+} from './plan.ts'
 import { signal } from './processes.ts'
 
 export interface CommandResult {
@@ -51,7 +60,11 @@ export function runCommand(argv: readonly string[], options: CommandOptions = {}
     })
     child.on('close', (code) => {
       clearTimeout(timer)
-      resolve({ code: code ?? 137, stdout: Buffer.concat(out).toString('utf8'), stderr: Buffer.concat(err).toString('utf8') })
+      resolve({
+        code: code ?? 137,
+        stdout: Buffer.concat(out).toString('utf8'),
+        stderr: Buffer.concat(err).toString('utf8'),
+      })
     })
     child.stdin?.on('error', () => {})
     child.stdin?.end(options.input)
@@ -68,7 +81,8 @@ const systemPath = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' }
 
 async function must(what: string, argv: readonly string[], input?: string): Promise<string> {
   const result = await runCommand(argv, { env: systemPath, ...(input === undefined ? {} : { input }) })
-  if (result.code !== 0) throw new Error(`${what}: ${argv.slice(0, 6).join(' ')}: ${(result.stderr || result.stdout).trim()}`)
+  if (result.code !== 0)
+    throw new Error(`${what}: ${argv.slice(0, 6).join(' ')}: ${(result.stderr || result.stdout).trim()}`)
   return result.stdout
 }
 
@@ -85,11 +99,18 @@ export function existingNamespaces(plan: LabPlan): string[] {
 
 /** Makes everything from nothing. On failure the half-made network stays for `removeNetwork`. */
 export async function makeNetwork(plan: LabPlan): Promise<void> {
-  await must('namespaces', ['ip', '-batch', '-'], `${namespaces(plan).map((name) => `netns add ${name}`).join('\n')}\n`)
+  await must(
+    'namespaces',
+    ['ip', '-batch', '-'],
+    `${namespaces(plan)
+      .map((name) => `netns add ${name}`)
+      .join('\n')}\n`,
+  )
   await must('bridge', ['ip', '-n', plan.bridge, '-batch', '-'], bridgeScript(plan))
   for (const host of plan.hosts) {
     const script = behindScript(plan, host)
-    if (script !== '') await must(`cables of ${host.name}`, ['ip', '-n', namespaceOf(plan.name, host.name), '-batch', '-'], script)
+    if (script !== '')
+      await must(`cables of ${host.name}`, ['ip', '-n', namespaceOf(plan.name, host.name), '-batch', '-'], script)
   }
   for (const host of plan.hosts) {
     const namespace = namespaceOf(plan.name, host.name)
@@ -123,7 +144,8 @@ export async function checkNetwork(plan: LabPlan): Promise<string[]> {
   for (const host of plan.hosts) {
     const port = ports.get(host.name)
     if (host.behind === undefined && port?.master !== 'br0') problems.push(`${host.name}: not plugged into the bridge`)
-    else if (host.behind === undefined && !port?.flags?.includes('UP')) problems.push(`${host.name}: bridge port is down`)
+    else if (host.behind === undefined && !port?.flags?.includes('UP'))
+      problems.push(`${host.name}: bridge port is down`)
     problems.push(...checkHost(host, await links(namespaceOf(plan.name, host.name))))
   }
   return problems
@@ -210,17 +232,31 @@ export async function loseBetween(plan: LabPlan, table: string, losses: readonly
 
 /** Undoes `loseBetween`; nothing happens when there was none. */
 export async function healLosses(plan: LabPlan, table: string): Promise<void> {
-  await must(`heal of ${table}`, inside(plan.bridge, ['nft', '-f', '-']), `table bridge ${table}\ndelete table bridge ${table}\n`)
+  await must(
+    `heal of ${table}`,
+    inside(plan.bridge, ['nft', '-f', '-']),
+    `table bridge ${table}\ndelete table bridge ${table}\n`,
+  )
 }
 
 /** A file system of its own for `directory`, in memory, of `bytes` at most: it can be filled without harm to others. */
 export async function mountLimited(directory: string, bytes: number): Promise<void> {
-  await must(`file system at ${directory}`, ['mount', '-t', 'tmpfs', '-o', `size=${bytes},mode=0700`, 'haechi-lab', directory])
+  await must(`file system at ${directory}`, [
+    'mount',
+    '-t',
+    'tmpfs',
+    '-o',
+    `size=${bytes},mode=0700`,
+    'haechi-lab',
+    directory,
+  ])
 }
 
 /** Unmounts everything at or below `directory`. */
 export async function unmountBelow(directory: string): Promise<void> {
-  const mounts = readFileSync('/proc/self/mounts', 'utf8').split('\n').map((line) => line.split(' ')[1] ?? '')
+  const mounts = readFileSync('/proc/self/mounts', 'utf8')
+    .split('\n')
+    .map((line) => line.split(' ')[1] ?? '')
   for (const mount of mounts.filter((path) => path === directory || path.startsWith(`${directory}/`)).toReversed()) {
     await must(`unmount of ${mount}`, ['umount', '-l', mount])
   }

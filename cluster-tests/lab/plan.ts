@@ -58,13 +58,26 @@ const outsideGateway = '10.78.0.1'
 
 /** All hosts of a routed lab. */
 const routedHosts: readonly HostPlan[] = [
-  ...[...hosts.filter(({ kind }) => kind !== 'witness'), host('node3', 'node', 14)].map((one) => ({ ...one, gateway: '10.77.0.41' })),
+  ...[...hosts.filter(({ kind }) => kind !== 'witness'), host('node3', 'node', 14)].map((one) => ({
+    ...one,
+    gateway: '10.77.0.41',
+  })),
   host('router', 'router', 41),
-  { name: 'outside', kind: 'client', address: '10.78.0.31', address6: 'fd78::31', mac: '02:00:00:78:00:31', gateway: outsideGateway, behind: 'router' },
+  {
+    name: 'outside',
+    kind: 'client',
+    address: '10.78.0.31',
+    address6: 'fd78::31',
+    mac: '02:00:00:78:00:31',
+    gateway: outsideGateway,
+    behind: 'router',
+  },
 ]
 
 const hostsOf: Readonly<Record<LabKind, readonly HostPlan[]>> = {
-  pair: hosts, unwitnessed: hosts.filter(({ kind }) => kind !== 'witness'), routed: routedHosts,
+  pair: hosts,
+  unwitnessed: hosts.filter(({ kind }) => kind !== 'witness'),
+  routed: routedHosts,
 }
 
 /** Ports on which the hosts of a lab listen. */
@@ -77,7 +90,12 @@ const namePattern = /^[a-z0-9]([a-z0-9-]{0,22}[a-z0-9])?$/
 export function labPlan(name: string, kind: LabKind = 'pair'): LabPlan | undefined {
   if (!namePattern.test(name)) return undefined
   return {
-    name, kind, bridge: namespaceOf(name, 'bridge'), hosts: hostsOf[kind], vip: kind === 'routed' ? '192.0.2.100' : '10.77.0.100', vip6: 'fd77::100',
+    name,
+    kind,
+    bridge: namespaceOf(name, 'bridge'),
+    hosts: hostsOf[kind],
+    vip: kind === 'routed' ? '192.0.2.100' : '10.77.0.100',
+    vip6: 'fd77::100',
   }
 }
 
@@ -117,12 +135,17 @@ export const portOf = (host: string, path: LabPath): string => (path === 'servic
 
 /** `ip -batch` script for the cables between a router and the hosts behind it, to be run inside the router's namespace. */
 export function behindScript(plan: LabPlan, router: HostPlan): string {
-  return plan.hosts.filter(({ behind }) => behind === router.name).map((host) => [
-    `link add ${host.name} type veth peer name eth0 address ${host.mac} netns ${namespaceOf(plan.name, host.name)}`,
-    `addr replace ${outsideGateway}/24 dev ${host.name}`,
-    `link set ${host.name} up`,
-    '',
-  ].join('\n')).join('')
+  return plan.hosts
+    .filter(({ behind }) => behind === router.name)
+    .map((host) =>
+      [
+        `link add ${host.name} type veth peer name eth0 address ${host.mac} netns ${namespaceOf(plan.name, host.name)}`,
+        `addr replace ${outsideGateway}/24 dev ${host.name}`,
+        `link set ${host.name} up`,
+        '',
+      ].join('\n'),
+    )
+    .join('')
 }
 
 /** `ip -batch` script for one host, to be run inside its namespace after its sysctls. */

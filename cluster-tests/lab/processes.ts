@@ -32,7 +32,8 @@ export function processStat(pid: number): Stat | undefined {
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
   const [state, parent] = fields
   const startTime = fields[19]
-  if (state === undefined || parent === undefined || startTime === undefined || state === 'Z' || state === 'X') return undefined
+  if (state === undefined || parent === undefined || startTime === undefined || state === 'Z' || state === 'X')
+    return undefined
   return { state, parent: Number(parent), startTime }
 }
 

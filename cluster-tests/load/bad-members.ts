@@ -17,10 +17,20 @@ function serve(address: string, behave: (socket: Socket) => void): Promise<void>
 
 await serve('127.0.0.21', (socket) => void socket.on('data', () => undefined))
 await serve('127.0.0.22', (socket) => void socket.once('data', () => socket.end(`${body}half`)))
-await serve('127.0.0.23', (socket) => void socket.once('data', () => socket.end('HTTP/1.1 413 Content Too Large\r\nContent-Length: 2\r\nConnection: close\r\n\r\nno')))
-await serve('127.0.0.24', (socket) => void socket.once('data', () => {
-  socket.write(body)
-  const timer = setInterval(() => socket.write('x'), 1000)
-  socket.on('close', () => clearInterval(timer))
-}))
+await serve(
+  '127.0.0.23',
+  (socket) =>
+    void socket.once('data', () =>
+      socket.end('HTTP/1.1 413 Content Too Large\r\nContent-Length: 2\r\nConnection: close\r\n\r\nno'),
+    ),
+)
+await serve(
+  '127.0.0.24',
+  (socket) =>
+    void socket.once('data', () => {
+      socket.write(body)
+      const timer = setInterval(() => socket.write('x'), 1000)
+      socket.on('close', () => clearInterval(timer))
+    }),
+)
 process.stdout.write('listening\n')

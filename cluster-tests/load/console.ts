@@ -20,11 +20,17 @@ import { finish, say, sleep } from './proxy.ts'
 
 const { values } = parseArgs({
   options: {
-    listeners: { type: 'string', default: '500' }, members: { type: 'string', default: '2000' }, rounds: { type: 'string', default: '10' },
-    seconds: { type: 'string', default: '15' }, json: { type: 'string' }, processor: { type: 'boolean', default: false },
+    listeners: { type: 'string', default: '500' },
+    members: { type: 'string', default: '2000' },
+    rounds: { type: 'string', default: '10' },
+    seconds: { type: 'string', default: '15' },
+    json: { type: 'string' },
+    processor: { type: 'boolean', default: false },
   },
 })
-const [listeners, members, rounds, seconds] = [values.listeners, values.members, values.rounds, values.seconds].map(Number) as [number, number, number, number]
+const [listeners, members, rounds, seconds] = [values.listeners, values.members, values.rounds, values.seconds].map(
+  Number,
+) as [number, number, number, number]
 
 const limits = { firstLoadMs: 1500, pageP95Ms: 300, apiP99Ms: 100, framesPerSecond: 30 } as const
 const firstLoads = 15
@@ -35,7 +41,26 @@ const firstPort = 23_000
 const changeGapMs = 300
 const password = 'a password for the load test'
 
-const pages = ['/', '/topology', '/alarms', '/sessions', '/drills', '/vips', '/vips/main', '/listeners', '/listeners/web-001', '/pools', '/pools/service-001', '/certificates', '/configuration', '/revisions', '/revisions/2', '/nodes', '/users', '/audit']
+const pages = [
+  '/',
+  '/topology',
+  '/alarms',
+  '/sessions',
+  '/drills',
+  '/vips',
+  '/vips/main',
+  '/listeners',
+  '/listeners/web-001',
+  '/pools',
+  '/pools/service-001',
+  '/certificates',
+  '/configuration',
+  '/revisions',
+  '/revisions/2',
+  '/nodes',
+  '/users',
+  '/audit',
+]
 const livePages = ['/', '/topology', '/topology?focus=listener%2Fweb-001', '/listeners', '/pools']
 
 interface Figure {
@@ -56,18 +81,33 @@ function figure(what: string, times: readonly number[], processor: number): Figu
 }
 
 const ms = (value: number): string => value.toFixed(value < 10 ? 1 : 0).padStart(6)
-const line = ({ what, p50, p95, p99, max, processor }: Figure): string => `  ${what.padEnd(44)} p50 ${ms(p50)}  p95 ${ms(p95)}  p99 ${ms(p99)}  max ${ms(max)}  processor ${ms(processor)} ms`
+const line = ({ what, p50, p95, p99, max, processor }: Figure): string =>
+  `  ${what.padEnd(44)} p50 ${ms(p50)}  p95 ${ms(p95)}  p99 ${ms(p99)}  max ${ms(max)}  processor ${ms(processor)} ms`
 
 /** What the main thread of a process has used of the processors, milliseconds. */
-const threadMs = (pid: number): number => Number(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8').split(' ')[0]) / 1e6
+const threadMs = (pid: number): number =>
+  Number(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8').split(' ')[0]) / 1e6
 
 /** `revision`: the newest, which is the large document. */
 async function measureApi(cluster: DevCluster, revision: number): Promise<Figure[]> {
   const pid = cluster.childPid('node1')
   const document = JSON.stringify((await cluster.api<ConfigView>('node1', 'GET', '/config')).body.document)
   const requests: readonly (readonly [method: string, path: string, body?: string])[] = [
-    ['GET', '/status'], ['GET', '/config'], ['GET', '/nodes'], ['GET', '/listeners'], ['GET', '/pools'], ['GET', '/pools/service-001'], ['GET', '/config/revisions?limit=50'], ['GET', `/config/revisions/${revision}`],
-    ['GET', `/config/revisions/${revision}/diff?against=${revision - 1}`], ['GET', '/audit?limit=50'], ['GET', '/alarms'], ['GET', '/certificates'], ['GET', '/history?series=cluster&range=1h'], ['GET', '/sessions?limit=50'], ['GET', '/drills'],
+    ['GET', '/status'],
+    ['GET', '/config'],
+    ['GET', '/nodes'],
+    ['GET', '/listeners'],
+    ['GET', '/pools'],
+    ['GET', '/pools/service-001'],
+    ['GET', '/config/revisions?limit=50'],
+    ['GET', `/config/revisions/${revision}`],
+    ['GET', `/config/revisions/${revision}/diff?against=${revision - 1}`],
+    ['GET', '/audit?limit=50'],
+    ['GET', '/alarms'],
+    ['GET', '/certificates'],
+    ['GET', '/history?series=cluster&range=1h'],
+    ['GET', '/sessions?limit=50'],
+    ['GET', '/drills'],
     ['POST', '/config/validate', document],
   ]
   const background = await idleShare(pid)
@@ -85,7 +125,8 @@ async function measureApi(cluster: DevCluster, revision: number): Promise<Figure
     return figure(what, times, Math.max(0, processor))
   }
   const found: Figure[] = []
-  for (const [method, path, body] of requests) found.push(await measured(`${method} ${path}`, rounds * 15, () => ask(cluster, method, path, body)))
+  for (const [method, path, body] of requests)
+    found.push(await measured(`${method} ${path}`, rounds * 15, () => ask(cluster, method, path, body)))
   // Each a revision of its own.
   const { body: pool } = await cluster.api<Pool>('node1', 'GET', '/pools/service-002')
   let newest = revision
@@ -105,7 +146,10 @@ async function measureApi(cluster: DevCluster, revision: number): Promise<Figure
 function ask(cluster: DevCluster, method: string, path: string, body?: string, ifMatch?: number): Promise<Answer> {
   return fetchOnce(`http://localhost/api/v1${path}`, {
     method,
-    headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...(ifMatch === undefined ? {} : { 'if-match': `"${ifMatch}"` }) },
+    headers: {
+      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+      ...(ifMatch === undefined ? {} : { 'if-match': `"${ifMatch}"` }),
+    },
     socketPath: join(cluster.directory, 'data/node1/api.sock'),
     timeoutMs: 60_000,
     ...(body === undefined ? {} : { body }),
@@ -139,7 +183,10 @@ function visit(page: Page, path: string): Promise<number> {
     const beganMs = performance.now()
     history.pushState(null, '', to)
     do await frame()
-    while (document.querySelector('[aria-busy=true], [data-loading=true]') !== null || document.querySelector('h1') === null)
+    while (
+      document.querySelector('[aria-busy=true], [data-loading=true]') !== null ||
+      document.querySelector('h1') === null
+    )
     await frame()
     return performance.now() - beganMs
   }, path)
@@ -154,7 +201,7 @@ async function measurePages(page: Page, session: CDPSession): Promise<Figure[]> 
       const known = times.get(path)!
       const usedMs = await pageMs(session)
       known.wall.push(await visit(page, path))
-      known.processor += await pageMs(session) - usedMs
+      known.processor += (await pageMs(session)) - usedMs
     }
   }
   return [...times].map(([path, { wall, processor }]) => figure(path, wall, processor / rounds))
@@ -186,8 +233,14 @@ async function measureFrames(browser: Browser, page: Page, session: CDPSession, 
       bySecond[second]!++
     }
   }, seconds * 1000)
-  const processor = (await pageMs(session) - usedMs) / seconds
-  return { path, least: Math.min(...frames), average: frames.reduce((a, b) => a + b, 0) / frames.length, processor, longest: longestTaskMs(await browser.stopTracing()) }
+  const processor = ((await pageMs(session)) - usedMs) / seconds
+  return {
+    path,
+    least: Math.min(...frames),
+    average: frames.reduce((a, b) => a + b, 0) / frames.length,
+    processor,
+    longest: longestTaskMs(await browser.stopTracing()),
+  }
 }
 
 interface TraceEvent {
@@ -201,8 +254,16 @@ interface TraceEvent {
 /** Of the renderers' main threads. */
 function longestTaskMs(trace: Buffer): number {
   const { traceEvents } = JSON.parse(trace.toString()) as { traceEvents: readonly TraceEvent[] }
-  const mains = new Set(traceEvents.filter(({ name, args }) => name === 'thread_name' && args?.name === 'CrRendererMain').map(({ pid, tid }) => `${pid}/${tid}`))
-  return traceEvents.reduce((longest, { name, pid, tid, tdur }) => (name.endsWith('RunTask') && mains.has(`${pid}/${tid}`) ? Math.max(longest, (tdur ?? 0) / 1000) : longest), 0)
+  const mains = new Set(
+    traceEvents
+      .filter(({ name, args }) => name === 'thread_name' && args?.name === 'CrRendererMain')
+      .map(({ pid, tid }) => `${pid}/${tid}`),
+  )
+  return traceEvents.reduce(
+    (longest, { name, pid, tid, tdur }) =>
+      name.endsWith('RunTask') && mains.has(`${pid}/${tid}`) ? Math.max(longest, (tdur ?? 0) / 1000) : longest,
+    0,
+  )
 }
 
 /** From the address until the page can be used, with an empty cache: the form of somebody who is not signed in, the live overview of somebody who is. */
@@ -214,17 +275,28 @@ async function measureFirstLoads(browser: Browser, url: string): Promise<Figure[
   const storageState = await page.context().storageState()
   await page.context().close()
   const figures: Figure[] = []
-  for (const [what, state] of [['the sign-in form', undefined], ['the overview, live', storageState]] as const) {
+  for (const [what, state] of [
+    ['the sign-in form', undefined],
+    ['the overview, live', storageState],
+  ] as const) {
     const times: number[] = []
     let processor = 0
     for (let n = 0; n < firstLoads; n++) {
-      const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1440, height: 900 }, ...(state === undefined ? {} : { storageState: state }) })
+      const context = await browser.newContext({
+        locale: 'en-GB',
+        viewport: { width: 1440, height: 900 },
+        ...(state === undefined ? {} : { storageState: state }),
+      })
       const one = await context.newPage()
       const session = await context.newCDPSession(one)
       await session.send('Performance.enable', { timeDomain: 'threadTicks' })
       const beganMs = performance.now()
       await one.goto(url, { waitUntil: 'commit' })
-      await (state === undefined ? one.locator('input[autocomplete=username]') : one.getByTestId('connection').and(one.locator('[data-phase=live]'))).waitFor()
+      await (
+        state === undefined
+          ? one.locator('input[autocomplete=username]')
+          : one.getByTestId('connection').and(one.locator('[data-phase=live]'))
+      ).waitFor()
       times.push(performance.now() - beganMs)
       processor += (await pageMs(session)) / firstLoads
       await context.close()
@@ -248,14 +320,27 @@ function judge(one: Figure, share: 'p95' | 'p99', limitMs: number): void {
 }
 say('the console is built')
 await build({ configFile: join(import.meta.dirname, '../../webui/vite.config.ts'), logLevel: 'error' })
-const servers = memberPorts.map((port) => createServer((_request, response) => response.end('ok\n')).listen(port, '127.0.0.1'))
+const servers = memberPorts.map((port) =>
+  createServer((_request, response) => response.end('ok\n')).listen(port, '127.0.0.1'),
+)
 const cluster = new DevCluster({ vip: `${vip}:22998`, basePort: 17_400 })
 let browser: Browser | undefined
 let asking = true
 try {
   await cluster.ready(180_000)
   await cluster.api('node1', 'PUT', '/users/load', { role: 'administrator', password, mustChangePassword: false })
-  browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'] })
+  browser = await chromium.launch({
+    executablePath: '/usr/bin/chromium',
+    args: [
+      '--no-sandbox',
+      '--disable-gpu',
+      '--disable-quic',
+      '--no-first-run',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+    ],
+  })
   say('first loads of the console, with an empty cache, until it can be used')
   const first = await measureFirstLoads(browser, `${cluster.consoleUrl(1)}/`)
   for (const one of first) {
@@ -267,11 +352,20 @@ try {
   const beganMs = performance.now()
   const { revision: empty } = (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
   const applied = await ask(cluster, 'PUT', '/config?comment=large', JSON.stringify(document), empty)
-  if (applied.status !== 200) throw new Error(`the document was not taken: ${applied.status} ${applied.body.slice(0, 500)}`)
+  if (applied.status !== 200)
+    throw new Error(`the document was not taken: ${applied.status} ${applied.body.slice(0, 500)}`)
   const { revision } = JSON.parse(applied.body) as ApplyResult
-  const status = async (): Promise<ClusterOverview> => (await cluster.api<ClusterOverview>('node1', 'GET', '/status')).body
-  await until('it is in force on both nodes', async () => (await status()).nodes.every(({ role, report }) => role === 'witness' || report?.revisionInForce === revision), 120_000)
-  say(`${listeners} listeners and ${members} members in force after ${((performance.now() - beganMs) / 1000).toFixed(1)} s`)
+  const status = async (): Promise<ClusterOverview> =>
+    (await cluster.api<ClusterOverview>('node1', 'GET', '/status')).body
+  await until(
+    'it is in force on both nodes',
+    async () =>
+      (await status()).nodes.every(({ role, report }) => role === 'witness' || report?.revisionInForce === revision),
+    120_000,
+  )
+  say(
+    `${listeners} listeners and ${members} members in force after ${((performance.now() - beganMs) / 1000).toFixed(1)} s`,
+  )
 
   const traffic = (async () => {
     for (let n = 0; asking; n++) {
@@ -307,22 +401,38 @@ try {
   for (const path of livePages) {
     const one = await measureFrames(browser, page, session, path)
     frames.push(one)
-    console.log(`  ${path.padEnd(44)} ${one.average.toFixed(0)} frames/s, ${one.least} in the worst second; processor ${one.processor.toFixed(0)} ms a second, ${one.longest.toFixed(0)} ms at a time at most`)
+    console.log(
+      `  ${path.padEnd(44)} ${one.average.toFixed(0)} frames/s, ${one.least} in the worst second; processor ${one.processor.toFixed(0)} ms a second, ${one.longest.toFixed(0)} ms at a time at most`,
+    )
     const most = 1000 / limits.framesPerSecond
     if (values.processor) {
-      if (one.longest > most) faults.push(`${path}: ${one.longest.toFixed(0)} ms of work at a time (wanted ${most.toFixed(0)}, for ${limits.framesPerSecond} frames a second)`)
-    } else if (one.least < limits.framesPerSecond) faults.push(`${path}: ${one.least} frames in a second (wanted ${limits.framesPerSecond})`)
+      if (one.longest > most)
+        faults.push(
+          `${path}: ${one.longest.toFixed(0)} ms of work at a time (wanted ${most.toFixed(0)}, for ${limits.framesPerSecond} frames a second)`,
+        )
+    } else if (one.least < limits.framesPerSecond)
+      faults.push(`${path}: ${one.least} frames in a second (wanted ${limits.framesPerSecond})`)
   }
 
   asking = false
   await traffic
   const after = await status()
-  const gaps = after.nodes.flatMap(({ id, report }) => (report === null ? [] : [`${id} ${(report.heartLoopGapMaxMs ?? 0).toFixed(0)} ms`]))
+  const gaps = after.nodes.flatMap(({ id, report }) =>
+    report === null ? [] : [`${id} ${(report.heartLoopGapMaxMs ?? 0).toFixed(0)} ms`],
+  )
   say(`hearts: term ${before.term} before, ${after.term} after; longest gap of the last minute: ${gaps.join(', ')}`)
   if (after.term !== before.term) faults.push(`${after.term - before.term} elections`)
   if (after.vips[0]?.sinceEpochMs !== before.vips[0]?.sinceEpochMs) faults.push('the VIP changed its holder')
-  say(`load of the machine: ${loadavg().map((load) => load.toFixed(1)).join(', ')}`)
-  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify({ kind: 'haechi-load-console', at: new Date().toISOString(), listeners, members, load: loadavg(), first, api, pages: visited, frames, gaps, faults }, null, 2)}\n`)
+  say(
+    `load of the machine: ${loadavg()
+      .map((load) => load.toFixed(1))
+      .join(', ')}`,
+  )
+  if (values.json !== undefined)
+    writeFileSync(
+      values.json,
+      `${JSON.stringify({ kind: 'haechi-load-console', at: new Date().toISOString(), listeners, members, load: loadavg(), first, api, pages: visited, frames, gaps, faults }, null, 2)}\n`,
+    )
 } finally {
   asking = false
   await browser?.close()

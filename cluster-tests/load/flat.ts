@@ -14,7 +14,13 @@ import { waitFor } from '../lab/wait.ts'
 import { cases, onCore } from '../bench/proxy/loads.ts'
 import { backendConfiguration, backendPort, hosts, ports, systems } from '../bench/proxy/systems.ts'
 
-const { values } = parseArgs({ options: { requests: { type: 'string', default: '10000000' }, connections: { type: 'string', default: '1000000' }, minutes: { type: 'string' } } })
+const { values } = parseArgs({
+  options: {
+    requests: { type: 'string', default: '10000000' },
+    connections: { type: 'string', default: '1000000' },
+    minutes: { type: 'string' },
+  },
+})
 const wanted = { requests: Number(values.requests), connections: Number(values.connections) }
 const untilMs = values.minutes === undefined ? undefined : performance.now() + Number(values.minutes) * 60_000
 const settledMs = values.minutes === undefined ? 0 : performance.now() + Number(values.minutes) * 20_000
@@ -52,7 +58,8 @@ function state(): { memoryMiB: number; descriptors: number } {
   return { memoryMiB: Number(resident?.[1] ?? 0) / 1024, descriptors: readdirSync(`/proc/${proxy.pid}/fd`).length }
 }
 
-for (const port of [backendPort, ports.http, ports.tls]) await waitFor(`port ${port}`, () => answers(port), { timeoutMs: 30_000, everyMs: 50 })
+for (const port of [backendPort, ports.http, ports.tls])
+  await waitFor(`port ${port}`, () => answers(port), { timeoutMs: 30_000, everyMs: 50 })
 const kinds = cases.filter(({ name }) => ['small', 'large', 'tls', 'tcp', 'connect'].includes(name))
 
 let turns = 0
@@ -68,17 +75,37 @@ function disturb(): void {
   }
 }
 if (untilMs !== undefined) {
-  hostile = onCore(1, ['nice', process.execPath, '--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'hostile.ts'), String(ports.http), String(ports.tls), String(ports.tcp)], 'quiet')
+  hostile = onCore(
+    1,
+    [
+      'nice',
+      process.execPath,
+      '--disable-warning=ExperimentalWarning',
+      join(import.meta.dirname, 'hostile.ts'),
+      String(ports.http),
+      String(ports.tls),
+      String(ports.tcp),
+    ],
+    'quiet',
+  )
   setInterval(disturb, 5000)
 }
 let requests = 0
 let connections = 0
 let failed = 0
 let first: ReturnType<typeof state> | undefined
-const goesOn = (): boolean => (untilMs === undefined ? requests < wanted.requests || connections < wanted.connections : performance.now() < untilMs)
+const goesOn = (): boolean =>
+  untilMs === undefined ? requests < wanted.requests || connections < wanted.connections : performance.now() < untilMs
 for (let round = 1; goesOn(); round++) {
   for (const kind of kinds) {
-    if (untilMs !== undefined ? performance.now() >= untilMs : kind.name === 'connect' ? connections >= wanted.connections : requests >= wanted.requests) continue
+    if (
+      untilMs !== undefined
+        ? performance.now() >= untilMs
+        : kind.name === 'connect'
+          ? connections >= wanted.connections
+          : requests >= wanted.requests
+    )
+      continue
     const load = await kind.load(hosts.haechi, turnSeconds)
     requests += load.done
     failed += load.failed
@@ -88,17 +115,25 @@ for (let round = 1; goesOn(); round++) {
   if (hostile !== undefined && hostile.exitCode !== null) throw new Error('the hostile clients have ended')
   // The first round has compiled and allocated everything; with hostile clients it takes longer until the worst has been seen.
   if (first === undefined || performance.now() < settledMs) first = now
-  console.log(`round ${round}: ${(requests / 1e6).toFixed(2)} M requests, ${(connections / 1e6).toFixed(2)} M connections, ${failed} failed, ${now.memoryMiB.toFixed(0)} MiB, ${now.descriptors} descriptors`)
+  console.log(
+    `round ${round}: ${(requests / 1e6).toFixed(2)} M requests, ${(connections / 1e6).toFixed(2)} M connections, ${failed} failed, ${now.memoryMiB.toFixed(0)} MiB, ${now.descriptors} descriptors`,
+  )
 }
 if (hostile !== undefined) {
   hostile.kill('SIGKILL')
   // What they have left behind ends when the proxy's timeouts do.
-  await waitFor('their connections are given back', () => state().descriptors <= first!.descriptors + 16 || `${state().descriptors} descriptors`, { timeoutMs: 90_000, everyMs: 500 }).catch((error: Error) => console.log(error.message))
+  await waitFor(
+    'their connections are given back',
+    () => state().descriptors <= first!.descriptors + 16 || `${state().descriptors} descriptors`,
+    { timeoutMs: 90_000, everyMs: 500 },
+  ).catch((error: Error) => console.log(error.message))
 }
 const last = state()
 const since = untilMs === undefined ? 'after the first round' : 'after a third of the time'
 const gained = last.memoryMiB - first!.memoryMiB
 // Idle connections to members remain, as many as there were after the first round at most.
 const ok = gained <= allowedMiB && last.descriptors <= first!.descriptors + 16
-console.log(`${ok ? 'ok' : 'not ok'}: ${gained.toFixed(1)} MiB more than ${since} (${allowedMiB} allowed), ${last.descriptors} descriptors, ${first!.descriptors} then`)
+console.log(
+  `${ok ? 'ok' : 'not ok'}: ${gained.toFixed(1)} MiB more than ${since} (${allowedMiB} allowed), ${last.descriptors} descriptors, ${first!.descriptors} then`,
+)
 process.exit(ok ? 0 : 1)

@@ -37,14 +37,16 @@ async function open(): Promise<void> {
 }
 
 // A hundred at a time: the accept queue is not what is measured.
-for (let opened = 0; opened < count; opened += 100) await Promise.all(Array.from({ length: Math.min(100, count - opened) }, open))
+for (let opened = 0; opened < count; opened += 100)
+  await Promise.all(Array.from({ length: Math.min(100, count - opened) }, open))
 process.stdout.write(`held ${sockets.size}, failed ${failed}\n`)
 if (mode === 'once') process.exit(failed === 0 ? 0 : 1)
 process.on('SIGUSR2', () => {
   void (async () => {
     let again = 0
     const all = [...sockets]
-    for (let at = 0; at < all.length; at += 100) again += (await Promise.all(all.slice(at, at + 100).map(ask))).filter(Boolean).length
+    for (let at = 0; at < all.length; at += 100)
+      again += (await Promise.all(all.slice(at, at + 100).map(ask))).filter(Boolean).length
     process.stdout.write(`again ${again}, failed ${count - again}\n`)
   })()
 })

@@ -46,7 +46,9 @@ async function act(): Promise<never> {
   for (;;) {
     const socket = connect({ port: pick([http, http, tls, tcp]), host: '127.0.0.1', allowHalfOpen: true })
     socket.on('error', () => undefined)
-    const connected = await new Promise<boolean>((resolve) => socket.once('connect', () => resolve(true)).once('close', () => resolve(false)))
+    const connected = await new Promise<boolean>((resolve) =>
+      socket.once('connect', () => resolve(true)).once('close', () => resolve(false)),
+    )
     // Whatever it waits for may have happened before.
     if (connected) await Promise.race([pick(tricks)(socket), new Promise((resolve) => setTimeout(resolve, 4000))])
     if (Math.random() < 0.5) socket.resetAndDestroy()

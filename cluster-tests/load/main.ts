@@ -8,5 +8,9 @@ if (name === undefined || !names.includes(name)) {
   console.error(`usage: npm run load -- NAME …\nloads: ${names.join(', ')}`)
   process.exit(2)
 }
-const result = spawnSync(process.execPath, ['--disable-warning=ExperimentalWarning', join(import.meta.dirname, `${name}.ts`), ...rest], { stdio: 'inherit' })
+const result = spawnSync(
+  process.execPath,
+  ['--disable-warning=ExperimentalWarning', join(import.meta.dirname, `${name}.ts`), ...rest],
+  { stdio: 'inherit' },
+)
 process.exit(result.status ?? 1)

@@ -35,7 +35,9 @@ export interface Program {
 }
 
 export function program(argv: readonly string[]): Program {
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', ...argv], { stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', ...argv], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   started.add(child)
   let output = ''
   child.stdout.on('data', (data: Buffer) => (output += data.toString()))
@@ -47,7 +49,9 @@ export function program(argv: readonly string[]): Program {
     })
   })
   return {
-    child, ended, output: () => output,
+    child,
+    ended,
+    output: () => output,
     kill: async () => {
       child.kill('SIGKILL')
       await ended
@@ -100,17 +104,19 @@ export function descriptors(pid: number): number {
 
 /** Servers of this process: each answers with its name after `delayMs`. */
 export async function startServers(addresses: readonly string[], port: number): Promise<void> {
-  await Promise.all(addresses.map((address) => {
-    const server = createServer((request, response) => {
-      request.resume()
-      request.on('end', () => response.end(`${address}\n`))
-    })
-    server.keepAliveTimeout = 3600_000
-    return new Promise<void>((resolve, reject) => {
-      server.once('error', reject)
-      server.listen(port, address, resolve)
-    })
-  }))
+  await Promise.all(
+    addresses.map((address) => {
+      const server = createServer((request, response) => {
+        request.resume()
+        request.on('end', () => response.end(`${address}\n`))
+      })
+      server.keepAliveTimeout = 3600_000
+      return new Promise<void>((resolve, reject) => {
+        server.once('error', reject)
+        server.listen(port, address, resolve)
+      })
+    }),
+  )
 }
 
 /** Prints a line with the time. */

@@ -3,7 +3,8 @@ import { connect, type Socket } from 'node:net'
 
 const [port, countText] = process.argv.slice(2)
 const count = Number(countText)
-const upgrade = 'GET /socket HTTP/1.1\r\nHost: load.example\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n'
+const upgrade =
+  'GET /socket HTTP/1.1\r\nHost: load.example\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n'
 const sockets = new Set<Socket>()
 let broken = 0
 
@@ -40,7 +41,8 @@ async function open(): Promise<void> {
   })
 }
 
-for (let opened = 0; opened < count; opened += 100) await Promise.all(Array.from({ length: Math.min(100, count - opened) }, open))
+for (let opened = 0; opened < count; opened += 100)
+  await Promise.all(Array.from({ length: Math.min(100, count - opened) }, open))
 process.stdout.write(`held ${sockets.size}, broken ${broken}\n`)
 process.on('SIGUSR2', () => {
   void (async () => {
@@ -48,7 +50,11 @@ process.on('SIGUSR2', () => {
     let echoed = 0
     const all = [...sockets]
     for (let at = 0; at < all.length; at += 100) {
-      echoed += (await Promise.all(all.slice(at, at + 100).map((socket) => answer(socket, message, (data) => data.equals(message))))).filter(Boolean).length
+      echoed += (
+        await Promise.all(
+          all.slice(at, at + 100).map((socket) => answer(socket, message, (data) => data.equals(message))),
+        )
+      ).filter(Boolean).length
     }
     process.stdout.write(`echoed ${echoed}, broken ${broken}\n`)
   })()

@@ -6,7 +6,9 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { descriptors, finish, program, residentBytes, say, startProxy, until } from './proxy.ts'
 
-const { values } = parseArgs({ options: { sockets: { type: 'string', default: '8000' }, applies: { type: 'string', default: '100' } } })
+const { values } = parseArgs({
+  options: { sockets: { type: 'string', default: '8000' }, applies: { type: 'string', default: '100' } },
+})
 const sockets = Number(values.sockets)
 const applies = Number(values.applies)
 const faults: string[] = []
@@ -36,14 +38,20 @@ const echo = program([join(import.meta.dirname, '../bench/proxy/echo.ts'), '2139
 const proxy = await startProxy(document(0), 1)
 const holder = program([join(import.meta.dirname, 'socket-holder.ts'), '21393', String(sockets)])
 await until('all sockets are open', () => holder.output().includes('held') || holder.child.exitCode !== null, 180_000)
-say(`${holder.output().trim()}; ${descriptors(proxy.pid)} descriptors, ${(residentBytes(proxy.pid) / 1048576).toFixed(0)} MiB`)
+say(
+  `${holder.output().trim()}; ${descriptors(proxy.pid)} descriptors, ${(residentBytes(proxy.pid) / 1048576).toFixed(0)} MiB`,
+)
 if (!holder.output().includes(`held ${sockets}, `)) faults.push(holder.output())
 for (let step = 1; step <= applies; step++) {
   await proxy.apply(document(step))
   if (step % 20 === 0) say(`${step} changes; ${holder.output().trim().split('\n').at(-1)}`)
 }
 holder.child.kill('SIGUSR2')
-await until('each has carried a message', () => holder.output().includes('echoed') || holder.child.exitCode !== null, 120_000)
+await until(
+  'each has carried a message',
+  () => holder.output().includes('echoed') || holder.child.exitCode !== null,
+  120_000,
+)
 const last = holder.output().trim().split('\n').at(-1)!
 say(last)
 if (last !== `echoed ${sockets}, broken 0`) faults.push(last)

@@ -35,12 +35,21 @@ export class Steady {
   readonly #perSecond: number
   readonly #methods: readonly string[]
 
-  constructor(port: number, perSecond: number, options: { readonly connections?: number; readonly timeoutMs?: number; readonly methods?: readonly string[] } = {}) {
+  constructor(
+    port: number,
+    perSecond: number,
+    options: { readonly connections?: number; readonly timeoutMs?: number; readonly methods?: readonly string[] } = {},
+  ) {
     this.#port = port
     this.#perSecond = perSecond
     this.#timeoutMs = options.timeoutMs ?? 10_000
     this.#methods = options.methods ?? ['GET']
-    this.#lines = Array.from({ length: options.connections ?? 100 }, () => ({ socket: undefined, busy: false, sentMs: 0, method: '' }))
+    this.#lines = Array.from({ length: options.connections ?? 100 }, () => ({
+      socket: undefined,
+      busy: false,
+      sentMs: 0,
+      method: '',
+    }))
   }
 
   start(): void {
@@ -78,7 +87,8 @@ export class Steady {
       if (line === undefined) this.skipped += 1
       else this.#send(line, this.#methods[this.#sent % this.#methods.length]!)
     }
-    for (const line of this.#lines) if (line.busy && nowMs - line.sentMs > this.#timeoutMs) this.#fail(line, 'no answer in time')
+    for (const line of this.#lines)
+      if (line.busy && nowMs - line.sentMs > this.#timeoutMs) this.#fail(line, 'no answer in time')
   }
 
   #send(line: Line, method: string): void {
@@ -100,7 +110,9 @@ export class Steady {
       const head = text.indexOf('\r\n\r\n')
       if (head < 0) return
       const length = Number(/content-length: (\d+)/i.exec(text)?.[1] ?? Number.NaN)
-      const chunkedEnd = /transfer-encoding: chunked/i.test(text.slice(0, head)) ? text.endsWith('0\r\n\r\n') : undefined
+      const chunkedEnd = /transfer-encoding: chunked/i.test(text.slice(0, head))
+        ? text.endsWith('0\r\n\r\n')
+        : undefined
       if (chunkedEnd === false || (chunkedEnd === undefined && text.length < head + 4 + length)) return
       const status = text.slice(9, 12)
       const closes = /connection: close/i.test(text.slice(0, head))

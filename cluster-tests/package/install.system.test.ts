@@ -22,7 +22,10 @@ test.serial('the tarball has bundled JavaScript and the console, and no tests, f
   const paths = (await pack()).files.map(({ path }) => path)
   t.true(paths.includes('dist/node/cli/main.js'))
   t.true(paths.includes('dist/webui/dist/index.html'))
-  t.deepEqual(paths.filter((path) => /\.tsx?$|\.test\.|fixture|^cluster-tests|\.node$/.test(path)), [])
+  t.deepEqual(
+    paths.filter((path) => /\.tsx?$|\.test\.|fixture|^cluster-tests|\.node$/.test(path)),
+    [],
+  )
 })
 
 withTools('a global installation from the tarball serves, and has the io_uring addon', async (t) => {
@@ -40,7 +43,12 @@ withTools('a local installation from the tarball serves on a machine without a c
   writeFileSync(join(project, 'package.json'), '{}')
   await npm(project, ['install', (await pack()).path], { PATH: programs })
   t.false(hasAddon(project))
-  await assertServes(t, project, join(project, 'node_modules/.bin/haechi'), /uses node:net, not io_uring: its addon was not built/)
+  await assertServes(
+    t,
+    project,
+    join(project, 'node_modules/.bin/haechi'),
+    /uses node:net, not io_uring: its addon was not built/,
+  )
 })
 
 withTools('a local installation from a git URL serves', async (t) => {

@@ -48,12 +48,14 @@ const boundBackends = new Map<string, string>()
 /** One HTTPS request through the VIP; returns the backend's name. The handshake proves that the sealed key opens. */
 function proxied(servername: string, session: string): Promise<string> {
   const options = { ...vip, servername, ca: authority.pem, agent: false, headers: { 'x-session': session } }
-  return until(`a response through the VIP for ${servername}`, () =>
-    new Promise<string>((resolve, reject) => {
-      httpsGet({ ...options, signal: AbortSignal.timeout(10_000) }, (response) => {
-        text(response).then((body) => (response.statusCode === 200 ? resolve(body) : reject(new Error(body))), reject)
-      }).on('error', reject)
-    }),
+  return until(
+    `a response through the VIP for ${servername}`,
+    () =>
+      new Promise<string>((resolve, reject) => {
+        httpsGet({ ...options, signal: AbortSignal.timeout(10_000) }, (response) => {
+          text(response).then((body) => (response.statusCode === 200 ? resolve(body) : reject(new Error(body))), reject)
+        }).on('error', reject)
+      }),
   )
 }
 
@@ -128,7 +130,10 @@ async function assertStored(t: ExecutionContext, node: Machine): Promise<void> {
 async function assertPasswords(t: ExecutionContext, node: Machine): Promise<void> {
   for (const name of batches) {
     const { status } = await until(`${name} to sign in`, async () => {
-      const response = await request({ url: `http://${node.apiAddress}` }, { method: 'POST', path: '/api/v1/session', body: { name, password } })
+      const response = await request(
+        { url: `http://${node.apiAddress}` },
+        { method: 'POST', path: '/api/v1/session', body: { name, password } },
+      )
       return response.status !== 429 && response.status < 503 && response
     })
     t.is(status, 200, `the password of ${name} on ${node.id}`)
@@ -143,13 +148,21 @@ async function assertSessions(t: ExecutionContext): Promise<void> {
 }
 
 /** Changes the configuration through `writer`, and checks that all `readers` have the same revision. */
-async function assertReplicates(t: ExecutionContext, name: string, writer: Machine, readers: readonly Machine[]): Promise<void> {
+async function assertReplicates(
+  t: ExecutionContext,
+  name: string,
+  writer: Machine,
+  readers: readonly Machine[],
+): Promise<void> {
   await writer.call('PUT', `/access-lists/${name}`, { name, prefixes: ['198.51.100.0/24'] }, true)
   const { revision, hash } = await readConfig(writer)
   for (const reader of readers) {
     const config = await readConfig(reader)
     t.like(config, { revision, hash }, `${name} on ${reader.id}`)
-    t.true(config.document.accessLists?.some((list) => list.name === name), `${name} on ${reader.id}`)
+    t.true(
+      config.document.accessLists?.some((list) => list.name === name),
+      `${name} on ${reader.id}`,
+    )
   }
 }
 
@@ -165,11 +178,24 @@ async function writeBatch(node: Machine, members: readonly object[], count: 1 | 
     failover: { timing: 'wan' },
     vips: [{ name: 'main', address: vip.host, prefixLength: 32, interface: 'lo' }],
     accessLists: names.map((list, index) => ({ name: list, prefixes: [`192.0.2.${index + 1}`, '2001:db8::/32'] })),
-    pools: [{ name: 'app', members, healthCheck: { type: 'none' }, persistence: { type: 'header', header: 'X-Session' } }],
-    listeners: [{ name: 'web', vip: 'main', port: vip.port, protocol: 'https', pool: 'app', deny: names, tls: { certificates: names } }],
+    pools: [
+      { name: 'app', members, healthCheck: { type: 'none' }, persistence: { type: 'header', header: 'X-Session' } },
+    ],
+    listeners: [
+      {
+        name: 'web',
+        vip: 'main',
+        port: vip.port,
+        protocol: 'https',
+        pool: 'app',
+        deny: names,
+        tls: { certificates: names },
+      },
+    ],
   }
   await node.call('PUT', `/config?comment=${name}`, document, true)
-  for (const session of [`${name}-1`, `${name}-2`, `${name}-3`]) boundBackends.set(session, await proxied(`${name}.example`, session))
+  for (const session of [`${name}-1`, `${name}-2`, `${name}-3`])
+    boundBackends.set(session, await proxied(`${name}.example`, session))
   await until('the session entries to be replicated', async () => {
     return (await node.call<SessionEntriesView>('GET', '/sessions')).entries.length === boundBackends.size
   })
@@ -179,11 +205,16 @@ async function writeBatch(node: Machine, members: readonly object[], count: 1 | 
 async function provokeSnapshot(nodes: readonly [Machine, Machine]): Promise<void> {
   for (let round = 0; round < 10; round++) {
     const group = (0x1000 + round).toString(16)
-    const prefixes = Array.from({ length: 22_000 }, (_, index) => `2001:db8:${group}:${(0x1000 + index).toString(16)}:1111:2222:3333:${group}`)
+    const prefixes = Array.from(
+      { length: 22_000 },
+      (_, index) => `2001:db8:${group}:${(0x1000 + index).toString(16)}:1111:2222:3333:${group}`,
+    )
     await nodes[0].call('PUT', '/access-lists/filler', { name: 'filler', prefixes }, true)
   }
   for (const node of nodes) {
-    await until(`a snapshot on ${node.id}`, async () => /^haechi_consensus_snapshot_index [1-9]/m.test(await node.call('GET', '/metrics')))
+    await until(`a snapshot on ${node.id}`, async () =>
+      /^haechi_consensus_snapshot_index [1-9]/m.test(await node.call('GET', '/metrics')),
+    )
   }
 }
 
@@ -258,7 +289,11 @@ function releaseTest(title: string, body: (t: ExecutionContext) => Promise<void>
 if (skipReason === undefined) {
   test.before(`${releaseCommit} writes data directories and a backup`, async (t) => {
     scratch = mkdtempSync(join(tmpdir(), 'haechi-release-'))
-    machines = [new Machine(scratch, 'n1', 'node'), new Machine(scratch, 'n2', 'node'), new Machine(scratch, 'w', 'witness')]
+    machines = [
+      new Machine(scratch, 'n1', 'node'),
+      new Machine(scratch, 'n2', 'node'),
+      new Machine(scratch, 'w', 'witness'),
+    ]
     await withLogs(t, machines, writeWithRelease)
   })
   test.after.always(() => {
@@ -271,7 +306,8 @@ releaseTest(`data directories of ${releaseCommit} open without loss`, (t) =>
   withLogs(t, machines, async () => {
     const [first, second] = machines
     // An empty list would make its comparison pass trivially.
-    for (const [name, list] of Object.entries(written.stored)) if (Array.isArray(list)) t.true(list.length >= batches.length, name)
+    for (const [name, list] of Object.entries(written.stored))
+      if (Array.isArray(list)) t.true(list.length >= batches.length, name)
     await startCluster(currentCheckout)
     for (const node of [first, second]) {
       await assertStored(t, node)
@@ -282,7 +318,11 @@ releaseTest(`data directories of ${releaseCommit} open without loss`, (t) =>
     t.deepEqual(new Map([...history].filter(([point]) => written.history.has(point))), written.history)
     await assertPasswords(t, second)
     for (const token of apiTokens) {
-      t.is((await request({ url: `http://${second.apiAddress}`, token }, { method: 'GET', path: '/api/v1/status' })).status, 200)
+      t.is(
+        (await request({ url: `http://${second.apiAddress}`, token }, { method: 'GET', path: '/api/v1/status' }))
+          .status,
+        200,
+      )
     }
     await assertSessions(t)
     await assertReplicates(t, 'after-opening', second, [first])
@@ -294,7 +334,14 @@ releaseTest(`a backup of ${releaseCommit} restores into a new cluster`, (t) => {
   return withLogs(t, [node], async () => {
     await node.create(currentCheckout)
     await ready(node, 1)
-    await node.cli(currentCheckout, 'restore', join(scratch, 'backup'), '--yes', '--passphrase-file', join(scratch, 'passphrase'))
+    await node.cli(
+      currentCheckout,
+      'restore',
+      join(scratch, 'backup'),
+      '--yes',
+      '--passphrase-file',
+      join(scratch, 'passphrase'),
+    )
     assertKept(t, (await readConfig(node)).document, written.config.document, 'the configuration')
     assertKept(t, await node.call('GET', '/users'), written.stored.users, 'the users')
     await assertPasswords(t, node)
@@ -320,7 +367,9 @@ releaseTest(`a cluster of ${releaseCommit} is upgraded member by member`, (t) =>
       await assertSessions(t)
       for (const node of nodes) t.is((await node.call<UpgradeView>('GET', '/upgrade')).level, written.level)
       await until('equal state hashes', async () => {
-        const hashes = (await first.call<ClusterOverview>('GET', '/status')).nodes.flatMap(({ report }) => report?.stateHash ?? [])
+        const hashes = (await first.call<ClusterOverview>('GET', '/status')).nodes.flatMap(
+          ({ report }) => report?.stateHash ?? [],
+        )
         return hashes.length === 2 && hashes[0] !== '' && hashes[0] === hashes[1]
       })
     }

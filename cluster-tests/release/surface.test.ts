@@ -17,7 +17,11 @@ test('the public surface of every release is still there', async (t) => {
 })
 
 const text: Schema = { type: 'string' }
-const object = (properties: Record<string, Schema>, ...required: string[]): Schema => ({ type: 'object', properties, required })
+const object = (properties: Record<string, Schema>, ...required: string[]): Schema => ({
+  type: 'object',
+  properties,
+  required,
+})
 
 function inputChanges(before: Schema, after: Schema): string[] {
   return breakingChanges({ input: schemaFacts(before, 'input') }, { input: schemaFacts(after, 'input') })
@@ -29,13 +33,28 @@ test('a removed subject is reported without its parts', (t) => {
 })
 
 test('removed fields, removed values and changed types are reported', (t) => {
-  const before = object({ list: { type: 'array', items: object({ tls: object({ name: text }) }) }, mode: { enum: ['a', 'b'] }, port: text })
-  const after = object({ list: { type: 'array', items: object({}) }, mode: { enum: ['a', 'c'] }, port: { type: 'integer' } })
-  t.deepEqual(inputChanges(before, after), ['input: list[].tls was removed', 'input: mode lost the value "b"', 'input: port lost the type string'])
+  const before = object({
+    list: { type: 'array', items: object({ tls: object({ name: text }) }) },
+    mode: { enum: ['a', 'b'] },
+    port: text,
+  })
+  const after = object({
+    list: { type: 'array', items: object({}) },
+    mode: { enum: ['a', 'c'] },
+    port: { type: 'integer' },
+  })
+  t.deepEqual(inputChanges(before, after), [
+    'input: list[].tls was removed',
+    'input: mode lost the value "b"',
+    'input: port lost the type string',
+  ])
 })
 
 test('a newly required input is reported, whether the field is old or new', (t) => {
-  t.deepEqual(inputChanges(object({ a: text }), object({ a: text, b: text }, 'a', 'b')), ['input: a is now required', 'input: b is now required'])
+  t.deepEqual(inputChanges(object({ a: text }), object({ a: text, b: text }, 'a', 'b')), [
+    'input: a is now required',
+    'input: b is now required',
+  ])
 })
 
 test('additions and wider inputs pass', (t) => {
@@ -60,7 +79,11 @@ test('a response may gain a required field, but a required field may not become 
 })
 
 test('a shared schema is compared by its content, and a change to it is reported once', (t) => {
-  const released = { 'route PUT /a request': ['>Pool'], 'route PUT /b request': ['[]>Pool'], 'schema Pool': [':object', 'name:string'] }
+  const released = {
+    'route PUT /a request': ['>Pool'],
+    'route PUT /b request': ['[]>Pool'],
+    'schema Pool': [':object', 'name:string'],
+  }
   t.deepEqual(breakingChanges(released, { ...released, 'route PUT /a request': [':object', 'name:string'] }), [])
   t.deepEqual(breakingChanges(released, { ...released, 'schema Pool': [':object'] }), ['schema Pool: name was removed'])
   const stricter = { ...released, 'schema Pool': [':object', 'name:string', 'name!'] }

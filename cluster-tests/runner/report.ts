@@ -36,7 +36,10 @@ export class Report {
 
   /** Returns the lines that the summary will show, so that the caller can add output that arrives later. */
   fail(name: string, output = ''): string[] {
-    const lines = output.split('\n').filter((line) => line.trim() !== '').slice(-linesOfFailure)
+    const lines = output
+      .split('\n')
+      .filter((line) => line.trim() !== '')
+      .slice(-linesOfFailure)
     this.#failures.push({ name, lines })
     console.log(`not ok   ${name}${output === '' ? '' : `\n${output}`}`)
     return lines
@@ -47,6 +50,8 @@ export class Report {
     for (const { name, lines } of this.#failures) {
       console.log([`  ${name}`, ...lines.map((line) => `    | ${line.trimEnd().slice(0, 300)}`)].join('\n'))
     }
-    console.log(`\n${this.#passed} passed, ${this.failures} failed${this.#skipped > 0 ? `, ${this.#skipped} skipped` : ''}`)
+    console.log(
+      `\n${this.#passed} passed, ${this.failures} failed${this.#skipped > 0 ? `, ${this.#skipped} skipped` : ''}`,
+    )
   }
 }

@@ -55,8 +55,11 @@ export const checks: readonly CommandStep[] = [
   { name: 'dead code', argv: [bin('knip'), '--no-progress'] },
 ]
 
-const script = (name: string, path: string, args: readonly string[], needs = ''): CommandStep =>
-  ({ name, argv: [process.execPath, join(root, path), ...args], needs })
+const script = (name: string, path: string, args: readonly string[], needs = ''): CommandStep => ({
+  name,
+  argv: [process.execPath, join(root, path), ...args],
+  needs,
+})
 const sim = (name: string, ...args: string[]): CommandStep => script(`sim: ${name}`, 'cluster-tests/sim/main.ts', args)
 const image = (name: string, ...args: string[]): CommandStep =>
   script(`image: ${name}`, 'appliance-image/main.ts', args, imageNeeds())
@@ -103,7 +106,11 @@ export function stepsOf(tier: Tier): readonly Step[] {
     image('build', 'build', '--any-packages'),
     image('three machines become a cluster, and the holder loses its power', 'test'),
     { name: 'long tests', files, concurrency: 2 },
-    { name: 'randomized tests with a fresh seed', files: all.filter((file) => tierOf(file) === 'fast' && isRandomized(file)), concurrency: 2 },
+    {
+      name: 'randomized tests with a fresh seed',
+      files: all.filter((file) => tierOf(file) === 'fast' && isRandomized(file)),
+      concurrency: 2,
+    },
     sim('two minutes of fresh seeds', '--minutes', '2'),
     sim('every mutant is caught', '--mutants'),
     script('the data plane under AddressSanitizer and UBSan', 'cluster-tests/sanitized.ts', [], ringNeeds()),

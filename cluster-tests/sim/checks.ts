@@ -122,25 +122,47 @@ export class Checks {
     else if (known !== text) this.#cluster.fail(`${host.id} has another entry ${key}: ${text}, not ${known}`)
     const committed = this.history[entry.index]
     if (committed !== undefined && entry.term > committed.by) {
-      this.#cluster.fail(`${host.id} writes entry ${entry.index} of term ${entry.term} over a committed one of term ${committed.term}`)
+      this.#cluster.fail(
+        `${host.id} writes entry ${entry.index} of term ${entry.term} over a committed one of term ${committed.term}`,
+      )
     }
   }
 
   /** Rule 7: nothing leaves that depends on what is not durable. */
   sent(message: PeerMessage): void {
     const state = this.#disk(message.from).state
-    if (message.type === 'pre-vote' || message.type === 'pre-vote-reply' || message.type === 'claim' || message.type === 'claim-reply') return
+    if (
+      message.type === 'pre-vote' ||
+      message.type === 'pre-vote-reply' ||
+      message.type === 'claim' ||
+      message.type === 'claim-reply'
+    )
+      return
     const { term, vote } = state?.hardState ?? { term: 0, vote: '' }
-    if (message.term > term) this.#cluster.fail(`${message.from} sends a ${message.type} of term ${message.term}, but has ${term} on disk`)
-    if (message.type === 'vote-reply' && message.granted) this.#votes.add(`${message.term} ${message.from} ${message.to}`)
+    if (message.term > term)
+      this.#cluster.fail(`${message.from} sends a ${message.type} of term ${message.term}, but has ${term} on disk`)
+    if (message.type === 'vote-reply' && message.granted)
+      this.#votes.add(`${message.term} ${message.from} ${message.to}`)
     if (message.type === 'vote-reply' && message.granted && message.term === term && vote !== message.to) {
       this.#cluster.fail(`${message.from} grants ${message.to} its vote, but has "${vote}" on disk`)
     }
-    if (message.type === 'snapshot-reply' && message.ok && message.term === term && message.index > (state?.lastIndex ?? 0)) {
-      this.#cluster.fail(`${message.from} acknowledges a snapshot at ${message.index}, but has ${state?.lastIndex} on disk`)
+    if (
+      message.type === 'snapshot-reply' &&
+      message.ok &&
+      message.term === term &&
+      message.index > (state?.lastIndex ?? 0)
+    ) {
+      this.#cluster.fail(
+        `${message.from} acknowledges a snapshot at ${message.index}, but has ${state?.lastIndex} on disk`,
+      )
     }
     // (One of an earlier term is void: a later leader may have replaced what it speaks of in the very same write.)
-    if (message.type === 'append-reply' && message.ok && message.term === term && message.matchIndex > (state?.lastIndex ?? 0)) {
+    if (
+      message.type === 'append-reply' &&
+      message.ok &&
+      message.term === term &&
+      message.matchIndex > (state?.lastIndex ?? 0)
+    ) {
       this.#cluster.fail(`${message.from} acknowledges ${message.matchIndex}, but has ${state?.lastIndex} on disk`)
     }
   }
@@ -158,13 +180,19 @@ export class Checks {
     this.#cluster.counts.elections += 1
     const { core } = host.driver!
     const { anchor = host.id } = core.membership
-    if (anchor !== host.id && !this.#cluster.overridden.has(anchor) && !this.#votes.has(`${term} ${anchor} ${host.id}`)) {
+    if (
+      anchor !== host.id &&
+      !this.#cluster.overridden.has(anchor) &&
+      !this.#votes.has(`${term} ${anchor} ${host.id}`)
+    ) {
       this.#cluster.fail(`${host.id} leads in term ${term} without the vote of the anchor ${anchor}`)
     }
     for (let index = core.firstIndex; index < this.history.length; index += 1) {
       const committed = this.history[index]
       if (committed !== undefined && committed.by < term && core.termAt(index) !== committed.term) {
-        this.#cluster.fail(`${host.id} leads in term ${term} without the committed entry ${index} of term ${committed.term}`)
+        this.#cluster.fail(
+          `${host.id} leads in term ${term} without the committed entry ${index} of term ${committed.term}`,
+        )
       }
     }
     return true
@@ -183,17 +211,23 @@ export class Checks {
     host.leaseUntilMs = untilMs
     for (const other of this.#cluster.hosts.values()) {
       if (other !== host && other.leaseUntilMs > now) {
-        this.#cluster.fail(`${host.id} and ${other.id} both hold the lease; ${other.id} for another ${(other.leaseUntilMs - now).toFixed(3)} ms`)
+        this.#cluster.fail(
+          `${host.id} and ${other.id} both hold the lease; ${other.id} for another ${(other.leaseUntilMs - now).toFixed(3)} ms`,
+        )
       }
     }
     if (alone) {
-      if (host.driver!.core.membership.voters.length !== 2) this.#cluster.fail(`${host.id} stands alone and is none of a pair`)
+      if (host.driver!.core.membership.voters.length !== 2)
+        this.#cluster.fail(`${host.id} stands alone and is none of a pair`)
       return
     }
-    if (term < this.#newestTerm) this.#cluster.fail(`${host.id} holds the lease of term ${term}, but ${this.#newestTerm} has committed`)
-    if (this.#leaders.get(term) !== host.id) this.#cluster.fail(`${host.id} holds the lease of term ${term}, but its vote is not on disk`)
+    if (term < this.#newestTerm)
+      this.#cluster.fail(`${host.id} holds the lease of term ${term}, but ${this.#newestTerm} has committed`)
+    if (this.#leaders.get(term) !== host.id)
+      this.#cluster.fail(`${host.id} holds the lease of term ${term}, but its vote is not on disk`)
     const { core } = host.driver!
-    if (core.termAt(core.commitIndex) !== term) this.#cluster.fail(`${host.id} holds the lease of term ${term} and has committed nothing in it`)
+    if (core.termAt(core.commitIndex) !== term)
+      this.#cluster.fail(`${host.id} holds the lease of term ${term} and has committed nothing in it`)
     if (host.role === 'witness') this.#cluster.fail(`the witness ${host.id} holds the lease`)
   }
 
@@ -208,22 +242,28 @@ export class Checks {
       if (type === 'command') {
         if (this.#texts.has(text)) this.#cluster.fail(`${text} is in the log twice`)
         this.#texts.add(text)
-        if (this.#safe.has(text)) this.#cluster.fail(`${text} is committed, but its client was told that it never would be`)
+        if (this.#safe.has(text))
+          this.#cluster.fail(`${text} is committed, but its client was told that it never would be`)
       }
       this.#newestTerm = Math.max(this.#newestTerm, term)
     } else if (known.term !== term || known.type !== type || known.text !== text) {
-      this.#cluster.fail(`${host.id} applies ${term}.${index} ${type} ${text}, others ${known.term}.${index} ${known.type} ${known.text}`)
+      this.#cluster.fail(
+        `${host.id} applies ${term}.${index} ${type} ${text}, others ${known.term}.${index} ${known.type} ${known.text}`,
+      )
     }
   }
 
   restored(host: Host, meta: SnapshotMeta, values: ReadonlyMap<string, string>): void {
     const committed = this.history[meta.index]
-    if (committed?.term !== meta.term) this.#cluster.fail(`${host.id} restores a snapshot at ${meta.term}.${meta.index}, which was never committed`)
+    if (committed?.term !== meta.term)
+      this.#cluster.fail(`${host.id} restores a snapshot at ${meta.term}.${meta.index}, which was never committed`)
     const expected = this.valuesAt(meta.index)
     for (const [key, value] of expected) {
-      if (values.get(key) !== value) this.#cluster.fail(`${host.id} restores ${key} = ${values.get(key)} at ${meta.index}, not ${value}`)
+      if (values.get(key) !== value)
+        this.#cluster.fail(`${host.id} restores ${key} = ${values.get(key)} at ${meta.index}, not ${value}`)
     }
-    if (values.size !== expected.size) this.#cluster.fail(`${host.id} restores ${values.size} registers at ${meta.index}, not ${expected.size}`)
+    if (values.size !== expected.size)
+      this.#cluster.fail(`${host.id} restores ${values.size} registers at ${meta.index}, not ${expected.size}`)
   }
 
   /** What the registers hold after `index`. */
@@ -244,24 +284,28 @@ export class Checks {
     this.#acknowledged.set(index, text)
     this.#acknowledgedTo = Math.max(this.#acknowledgedTo, index)
     const known = this.history[index]
-    if (known !== undefined && known.text !== text) this.#cluster.fail(`${text} was acknowledged at ${index}, where ${known.text} is`)
+    if (known !== undefined && known.text !== text)
+      this.#cluster.fail(`${text} was acknowledged at ${index}, where ${known.text} is`)
   }
 
   /** A client was told that this is not and will not be in the log. */
   safeToRepeat(text: string): void {
     this.#safe.add(text)
-    if (this.#texts.has(text)) this.#cluster.fail(`${text} is committed, but its client was told that it never would be`)
+    if (this.#texts.has(text))
+      this.#cluster.fail(`${text} is committed, but its client was told that it never would be`)
   }
 
   /** At the end: nothing acknowledged is missing, and everybody has the same. */
   finish(running: readonly Host[]): void {
     for (const [index, text] of this.#acknowledged) {
-      if (this.history[index]?.text !== text) this.#cluster.fail(`${text} was acknowledged at ${index}, where ${this.history[index]?.text} is`)
+      if (this.history[index]?.text !== text)
+        this.#cluster.fail(`${text} was acknowledged at ${index}, where ${this.history[index]?.text} is`)
     }
     for (const { id, registers } of running) {
       const expected = this.valuesAt(registers.applied)
       for (const [key, value] of expected) {
-        if (registers.values.get(key) !== value) this.#cluster.fail(`${id} ends with ${key} = ${registers.values.get(key)}, not ${value}`)
+        if (registers.values.get(key) !== value)
+          this.#cluster.fail(`${id} ends with ${key} = ${registers.values.get(key)}, not ${value}`)
       }
     }
   }

@@ -65,21 +65,29 @@ export class Clients {
     if (driver === undefined) return done(false)
     const value = `v${(this.#values += 1)}${'.'.repeat(bytes)}`
     const text = `${key}=${value}`
-    const record: Recorded = { client, invokeMs: time.now, completeMs: undefined, op: { kind: 'write', key, value }, result: undefined }
+    const record: Recorded = {
+      client,
+      invokeMs: time.now,
+      completeMs: undefined,
+      op: { kind: 'write', key, value },
+      result: undefined,
+    }
     this.#history.push(record)
     const priority = bytes > 0 || this.#cluster.random() < 0.7 ? 'normal' : 'bulk'
-    void driver.propose(encoder.encode(text), priority).then((result) => this.#cluster.guard(() => {
-      if (result.ok) {
-        record.completeMs = time.now
-        record.result = null
-        counts.writes += 1
-        checks.acknowledged(result.index, text)
-      } else if (result.retrySafe) {
-        this.#history.splice(this.#history.indexOf(record), 1)
-        checks.safeToRepeat(text)
-      }
-      done(result.ok)
-    }))
+    void driver.propose(encoder.encode(text), priority).then((result) =>
+      this.#cluster.guard(() => {
+        if (result.ok) {
+          record.completeMs = time.now
+          record.result = null
+          counts.writes += 1
+          checks.acknowledged(result.index, text)
+        } else if (result.retrySafe) {
+          this.#history.splice(this.#history.indexOf(record), 1)
+          checks.safeToRepeat(text)
+        }
+        done(result.ok)
+      }),
+    )
   }
 
   #read(id: NodeId, client: number, key: string, done: (ok: boolean) => void): void {
@@ -88,26 +96,37 @@ export class Clients {
     const driver = this.#cluster.awake(id)
     if (driver === undefined) return done(false)
     const known = checks.acknowledgedTo
-    const record: Recorded = { client, invokeMs: time.now, completeMs: undefined, op: { kind: 'read', key }, result: undefined }
-    void driver.readIndex().then((answer) => this.#cluster.guard(() => {
-      if (!answer.ok) return done(false)
-      if (answer.index < known) this.#cluster.fail(`${id} may read at ${answer.index}, but ${known} was acknowledged before it asked`)
-      const answered = () => {
-        record.completeMs = time.now
-        record.result = host.registers.values.get(key) ?? null
-        this.#history.push(record)
-        counts.reads += 1
-        done(true)
-      }
-      if (host.registers.applied >= answer.index) answered()
-      else host.waiters.push({ index: answer.index, run: answered })
-    }))
+    const record: Recorded = {
+      client,
+      invokeMs: time.now,
+      completeMs: undefined,
+      op: { kind: 'read', key },
+      result: undefined,
+    }
+    void driver.readIndex().then((answer) =>
+      this.#cluster.guard(() => {
+        if (!answer.ok) return done(false)
+        if (answer.index < known)
+          this.#cluster.fail(`${id} may read at ${answer.index}, but ${known} was acknowledged before it asked`)
+        const answered = () => {
+          record.completeMs = time.now
+          record.result = host.registers.values.get(key) ?? null
+          this.#history.push(record)
+          counts.reads += 1
+          done(true)
+        }
+        if (host.registers.applied >= answer.index) answered()
+        else host.waiters.push({ index: answer.index, run: answered })
+      }),
+    )
   }
 
   /** Whether one copy of the registers could have given these answers. */
   check(): void {
     const verdict = checkLinearizable(registers, this.#history as readonly Operation<RegisterOp, RegisterResult>[])
     if (verdict.verdict === 'linearizable') return
-    this.#cluster.fail(`history ${verdict.verdict}: ${JSON.stringify(verdict.operation)}, states ${JSON.stringify(verdict.states)}, under way ${JSON.stringify(verdict.pending)}`)
+    this.#cluster.fail(
+      `history ${verdict.verdict}: ${JSON.stringify(verdict.operation)}, states ${JSON.stringify(verdict.states)}, under way ${JSON.stringify(verdict.pending)}`,
+    )
   }
 }

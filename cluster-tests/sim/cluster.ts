@@ -6,7 +6,13 @@
 import { encodeMembership, find } from '../../consensus/core/membership.ts'
 import type { Raft } from '../../consensus/core/raft.ts'
 import type {
-  Entry, Membership, NodeId, Peer, PeerMessage, SnapshotMeta, TimingProfile,
+  Entry,
+  Membership,
+  NodeId,
+  Peer,
+  PeerMessage,
+  SnapshotMeta,
+  TimingProfile,
 } from '../../consensus/core/types.ts'
 import { Driver } from '../../consensus/driver.ts'
 import { askForRepair } from '../../consensus/repair.ts'
@@ -108,7 +114,23 @@ export class SimulatedCluster {
   readonly checks: Checks
   readonly names: Names
   readonly counts: Counts = {
-    elections: 0, leases: 0, names: 0, committed: 0, installs: 0, transfers: 0, crashes: 0, membershipChanges: 0, writes: 0, reads: 0, replays: 0, timings: 0, alone: 0, anchored: 0, overrides: 0, damaged: 0, repairs: 0,
+    elections: 0,
+    leases: 0,
+    names: 0,
+    committed: 0,
+    installs: 0,
+    transfers: 0,
+    crashes: 0,
+    membershipChanges: 0,
+    writes: 0,
+    reads: 0,
+    replays: 0,
+    timings: 0,
+    alone: 0,
+    anchored: 0,
+    overrides: 0,
+    damaged: 0,
+    repairs: 0,
   }
   /** Probability that a fence cannot be closed on purpose. (It closes by itself when the lease ends.) */
   fenceFails = 0
@@ -150,14 +172,34 @@ export class SimulatedCluster {
   add(id: NodeId, role: Peer['role'], membership: Membership, founder = false): Host {
     const disk = new Disk(this.time, this.random, this.#disk)
     const host: Host = {
-      id, role, disk, membership, demotedAtIndex: undefined, rate: 1, offsetMs: 0, life: undefined, driver: undefined,
-      registers: { applied: 0, values: new Map() }, waiters: [], leaseUntilMs: -Infinity, profile: undefined, silentSinceMs: 0, metMs: undefined, standsAlone: false, damaged: '', gone: false,
+      id,
+      role,
+      disk,
+      membership,
+      demotedAtIndex: undefined,
+      rate: 1,
+      offsetMs: 0,
+      life: undefined,
+      driver: undefined,
+      registers: { applied: 0, values: new Map() },
+      waiters: [],
+      leaseUntilMs: -Infinity,
+      profile: undefined,
+      silentSinceMs: 0,
+      metMs: undefined,
+      standsAlone: false,
+      damaged: '',
+      gone: false,
     }
 
     disk.onWrite = (operations) => this.guard(() => this.checks.written(host, operations))
     this.hosts.set(id, host)
-    void LogStorage.create(disk.prepare() as Store, { clusterId, nodeId: id }, { term: founder ? 1 : 0, vote: '' },
-      founder ? [{ index: 1, term: 1, type: 'membership', data: encodeMembership(membership) }] : [])
+    void LogStorage.create(
+      disk.prepare() as Store,
+      { clusterId, nodeId: id },
+      { term: founder ? 1 : 0, vote: '' },
+      founder ? [{ index: 1, term: 1, type: 'membership', data: encodeMembership(membership) }] : [],
+    )
     return host
   }
 
@@ -185,13 +227,20 @@ export class SimulatedCluster {
     const storage = await LogStorage.open(() => host.disk.open(life), { clusterId, nodeId: host.id })
     const driver: Driver = new Driver({
       identity: {
-        id: host.id, role: host.role, clusterId, membership: host.membership,
+        id: host.id,
+        role: host.role,
+        clusterId,
+        membership: host.membership,
         ...(host.demotedAtIndex === undefined ? {} : { demotedAtIndex: host.demotedAtIndex }),
       },
       storage,
       world: { clock: life, random: this.random, crash: (error) => this.guard(() => this.#ended(host, life, error)) },
       log: (level, message, fields) => {
-        if (this.#trace || level !== 'debug') this.note(host.id, `${level === 'info' ? '' : `${level}: `}${message}${this.#trace && fields !== undefined ? ` ${JSON.stringify(fields)}` : ''}`)
+        if (this.#trace || level !== 'debug')
+          this.note(
+            host.id,
+            `${level === 'info' ? '' : `${level}: `}${message}${this.#trace && fields !== undefined ? ` ${JSON.stringify(fields)}` : ''}`,
+          )
       },
       hooks: {
         // What is under way when the state machine is replaced is the old one's.
@@ -206,16 +255,17 @@ export class SimulatedCluster {
           for await (const chunk of chunks) parts.push(chunk)
           this.guard(() => this.#restore(host, registers, meta, Buffer.concat(parts).toString(), driver))
         },
-        lease: (lease) => this.guard(() => {
-          // One that is lost counts to its end: closing a fence takes time, and only the kernel is sure to do it then.
-          this.names.leased(host, lease, life)
-          this.#drains.leased(host.id, lease, life)
-          if (lease === null || lease.names !== undefined) return
-          this.counts.leases += 1
-          if (lease.alone === true) this.counts.alone += 1
-          if (driver.core.lacksMajority(life.now())) this.counts.anchored += 1
-          this.checks.leased(host, lease.term, life.toTrue(lease.untilMs), lease.alone)
-        }),
+        lease: (lease) =>
+          this.guard(() => {
+            // One that is lost counts to its end: closing a fence takes time, and only the kernel is sure to do it then.
+            this.names.leased(host, lease, life)
+            this.#drains.leased(host.id, lease, life)
+            if (lease === null || lease.names !== undefined) return
+            this.counts.leases += 1
+            if (lease.alone === true) this.counts.alone += 1
+            if (driver.core.lacksMajority(life.now())) this.counts.anchored += 1
+            this.checks.leased(host, lease.term, life.toTrue(lease.untilMs), lease.alone)
+          }),
         closeFence: async () => {
           await this.#reach(life, this.random() * 10)
           if (this.random() < this.fenceFails) throw new Error('the fence is stuck')
@@ -225,10 +275,11 @@ export class SimulatedCluster {
         },
         settled: () => this.names.settled(host, () => this.#reach(life, this.random() * 10)),
         transferRequested: (to) => driver.transfer(to === '' ? undefined : to),
-        changed: ({ role, term }) => this.guard(() => {
-          if (role !== 'leader' || !this.checks.leads(host, term)) return
-          life.soon(() => this.guard(() => this.onLeader?.(host.id)))
-        }),
+        changed: ({ role, term }) =>
+          this.guard(() => {
+            if (role !== 'leader' || !this.checks.leads(host, term)) return
+            life.soon(() => this.guard(() => this.onLeader?.(host.id)))
+          }),
         gossip: () => undefined,
       },
     })
@@ -261,7 +312,10 @@ export class SimulatedCluster {
   async #repair(host: Host, life: Life): Promise<void> {
     const { voters, learners } = host.membership
     const start = await askForRepair({
-      id: host.id, fingerprint: '', members: [...voters, ...learners], clock: life,
+      id: host.id,
+      fingerprint: '',
+      members: [...voters, ...learners],
+      clock: life,
       log: (_level, message) => this.note(host.id, message),
       connect: (parts) => this.wires.attach(host.id, life, parts),
     })
@@ -271,7 +325,12 @@ export class SimulatedCluster {
     this.checks.wiped(host.id)
     host.membership = start.membership
     host.demotedAtIndex = start.index
-    await LogStorage.create(host.disk.prepare() as Store, { clusterId, nodeId: host.id }, { term: start.term, vote: '' }, [])
+    await LogStorage.create(
+      host.disk.prepare() as Store,
+      { clusterId, nodeId: host.id },
+      { term: start.term, vote: '' },
+      [],
+    )
     host.damaged = ''
   }
 
@@ -291,7 +350,8 @@ export class SimulatedCluster {
       return
     }
     if (!(error instanceof StorageError)) this.fail(`${host.id} ended: ${error.stack}`)
-    if (!this.checks.mayBeDamaged(host)) this.fail(`${host.id} calls its log damaged, but nothing damaged it: ${error.message}`)
+    if (!this.checks.mayBeDamaged(host))
+      this.fail(`${host.id} calls its log damaged, but nothing damaged it: ${error.message}`)
     this.counts.damaged += 1
     host.damaged = error.message
   }
@@ -329,23 +389,25 @@ export class SimulatedCluster {
     this.crash(id)
     this.note(id, isNew ? 'is to join again, with a new disk' : 'is to be a member again')
     if (isNew) this.settingUp.add(id)
-    void via.addPeer(peer(id, host.role)).then((result) => this.guard(() => {
-      // Who was set up and given up on meanwhile goes on with what is there.
-      const given = isNew && !this.settingUp.delete(id)
-      if (!result.ok || given) return
-      if (isNew) {
-        this.crash(id)
-        host.disk.wipe()
-        this.checks.wiped(id)
-        host.membership = via.core.membership
-        host.demotedAtIndex = result.index
-        host.damaged = ''
-        host.gone = false
-        this.note(id, `has a new disk, and joined at ${result.index}`)
-        void LogStorage.create(host.disk.prepare() as Store, { clusterId, nodeId: id }, { term: 0, vote: '' }, [])
-      }
-      this.start(id)
-    }))
+    void via.addPeer(peer(id, host.role)).then((result) =>
+      this.guard(() => {
+        // Who was set up and given up on meanwhile goes on with what is there.
+        const given = isNew && !this.settingUp.delete(id)
+        if (!result.ok || given) return
+        if (isNew) {
+          this.crash(id)
+          host.disk.wipe()
+          this.checks.wiped(id)
+          host.membership = via.core.membership
+          host.demotedAtIndex = result.index
+          host.damaged = ''
+          host.gone = false
+          this.note(id, `has a new disk, and joined at ${result.index}`)
+          void LogStorage.create(host.disk.prepare() as Store, { clusterId, nodeId: id }, { term: 0, vote: '' }, [])
+        }
+        this.start(id)
+      }),
+    )
   }
 
   freeze(id: NodeId): void {
@@ -405,9 +467,15 @@ export class SimulatedCluster {
     const silentMs = other === undefined ? 0 : now - (this.host(other.id).silentSinceMs ?? now)
     if (silentMs > 0) host.metMs = undefined
     else if (host.standsAlone) host.metMs ??= now
-    const isLed = driver !== undefined && driver.core.leader !== '' && (driver.core.leader !== host.id || driver.status().alone !== true)
-    const may = driver !== undefined && voters.length === 2 && !isLed
-      && (silentMs >= pairSilenceMs || (host.standsAlone && host.metMs !== undefined && now - host.metMs < pairReunionMs))
+    const isLed =
+      driver !== undefined &&
+      driver.core.leader !== '' &&
+      (driver.core.leader !== host.id || driver.status().alone !== true)
+    const may =
+      driver !== undefined &&
+      voters.length === 2 &&
+      !isLed &&
+      (silentMs >= pairSilenceMs || (host.standsAlone && host.metMs !== undefined && now - host.metMs < pairReunionMs))
     const before = host.standsAlone
     host.standsAlone = may && driver.standAlone(host.life!.now() + pairStepMs * 4)
     if (host.standsAlone && !before) this.note(host.id, 'goes on alone')
@@ -430,10 +498,14 @@ export class SimulatedCluster {
       this.note(id, `is told that the anchor ${quorum.anchor} is off`)
       // A damaged machine is connected while it asks for its repair.
       this.crash(quorum.anchor)
-      this.time.after(50, () => void driver.overrideAnchor(quorum.anchor).then(() => {
-        this.#overriding = false
-        this.start(quorum.anchor)
-      }))
+      this.time.after(
+        50,
+        () =>
+          void driver.overrideAnchor(quorum.anchor).then(() => {
+            this.#overriding = false
+            this.start(quorum.anchor)
+          }),
+      )
       return
     }
   }
@@ -442,7 +514,8 @@ export class SimulatedCluster {
 
   #apply(host: Host, registers: Registers, entries: readonly Entry[], driver: Driver): void {
     for (const entry of entries) {
-      if (entry.index !== registers.applied + 1) this.fail(`${host.id} is given entry ${entry.index} after ${registers.applied}`)
+      if (entry.index !== registers.applied + 1)
+        this.fail(`${host.id} is given entry ${entry.index} after ${registers.applied}`)
       const text = entry.type === 'noop' ? '' : decoder.decode(entry.data)
       this.checks.committed(host, entry.index, entry.term, entry.type, text)
       registers.applied = entry.index
@@ -552,6 +625,8 @@ export class SimulatedCluster {
 
 function describe(message: PeerMessage): string {
   const { type, term, from: _from, to: _to, ...rest } = message
-  const fields = Object.entries(rest).filter(([key]) => key !== 'entries' && key !== 'meta').map(([key, value]) => `${key} ${String(value)}`)
+  const fields = Object.entries(rest)
+    .filter(([key]) => key !== 'entries' && key !== 'meta')
+    .map(([key, value]) => `${key} ${String(value)}`)
   return `${type} t${term} ${fields.join(' ')}`
 }

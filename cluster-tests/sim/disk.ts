@@ -78,7 +78,8 @@ export class Disk {
     for (const [key, row] of this.#durable) this.#visible.set(key, row)
     for (const file of this.#files.values()) file.durable = file.content = this.#torn(file)
     for (const [number, file] of this.#removed) {
-      if (this.#random() < 0.3 && !this.#files.has(number)) this.#files.set(number, { content: file.durable, durable: file.durable })
+      if (this.#random() < 0.3 && !this.#files.has(number))
+        this.#files.set(number, { content: file.durable, durable: file.durable })
     }
     this.#removed.clear()
   }
@@ -87,7 +88,8 @@ export class Disk {
   #torn({ content, durable }: SimulatedFile): Uint8Array {
     if (this.#random() < 0.4) return durable
     const torn = content.slice(0, Math.max(durable.length, Math.floor(this.#random() * (content.length + 1))))
-    if (this.#random() < 0.5) torn.fill(0, durable.length + Math.floor(this.#random() * (torn.length - durable.length + 1)))
+    if (this.#random() < 0.5)
+      torn.fill(0, durable.length + Math.floor(this.#random() * (torn.length - durable.length + 1)))
     torn.set(durable.subarray(0, torn.length))
     return torn
   }
@@ -156,10 +158,13 @@ export class Disk {
         const rows = this.#range(from, to)
         let at = 0
         return {
-          next: (limit) => new Promise((resolve) => life.arrive(0.02, () => {
-            at += limit
-            resolve(rows.slice(at - limit, at))
-          })),
+          next: (limit) =>
+            new Promise((resolve) =>
+              life.arrive(0.02, () => {
+                at += limit
+                resolve(rows.slice(at - limit, at))
+              }),
+            ),
           close: () => Promise.resolve(),
         }
       },
@@ -190,27 +195,42 @@ export class Disk {
     return {
       write: (number, offset, data) => {
         const copy = Uint8Array.from(data)
-        return task(0.05, () => {
-          const file = this.#files.get(number) ?? { content: new Uint8Array(), durable: new Uint8Array() }
-          this.#files.set(number, file)
-          const content = new Uint8Array(Math.max(file.content.length, offset + copy.length))
-          content.set(file.content)
-          content.set(copy, offset)
-          file.content = content
-        }, true)
+        return task(
+          0.05,
+          () => {
+            const file = this.#files.get(number) ?? { content: new Uint8Array(), durable: new Uint8Array() }
+            this.#files.set(number, file)
+            const content = new Uint8Array(Math.max(file.content.length, offset + copy.length))
+            content.set(file.content)
+            content.set(copy, offset)
+            file.content = content
+          },
+          true,
+        )
       },
-      sync: (number) => task(this.#takesMs(), () => {
-        const file = this.#files.get(number)
-        if (file !== undefined) file.durable = file.content
-      }, true),
-      read: (number, offset, bytes) => task(0.02, () => this.#files.get(number)?.content.slice(offset, offset + bytes) ?? new Uint8Array(), false),
+      sync: (number) =>
+        task(
+          this.#takesMs(),
+          () => {
+            const file = this.#files.get(number)
+            if (file !== undefined) file.durable = file.content
+          },
+          true,
+        ),
+      read: (number, offset, bytes) =>
+        task(0.02, () => this.#files.get(number)?.content.slice(offset, offset + bytes) ?? new Uint8Array(), false),
       list: () => task(0.02, () => [...this.#files.keys()], false),
-      remove: (number) => task(0.02, () => {
-        const file = this.#files.get(number)
-        if (file === undefined) return
-        this.#files.delete(number)
-        this.#removed.set(number, file)
-      }, false),
+      remove: (number) =>
+        task(
+          0.02,
+          () => {
+            const file = this.#files.get(number)
+            if (file === undefined) return
+            this.#files.delete(number)
+            this.#removed.set(number, file)
+          },
+          false,
+        ),
     }
   }
 

@@ -67,7 +67,14 @@ export class Drains {
     machine.step({ type: 'configure', vips }, now)
     machine.step({ type: 'guarded', name }, now)
     const desired = machine.step({ type: 'fit', fit: true }, now)
-    const node = { life, machine, desired, entitledUntilMs: -Infinity, plannedMs: -Infinity, drainingSinceMs: undefined }
+    const node = {
+      life,
+      machine,
+      desired,
+      entitledUntilMs: -Infinity,
+      plannedMs: -Infinity,
+      drainingSinceMs: undefined,
+    }
     this.#nodes.set(id, node)
     return node
   }

@@ -31,8 +31,26 @@ const usage = `usage: npm run sim -- --seeds A..B | --seed N [--trace] | --minut
 
 function empty(): Totals {
   return {
-    seeds: 0, simulatedMs: 0, events: 0, elections: 0, leases: 0, names: 0, committed: 0, installs: 0, transfers: 0, crashes: 0, membershipChanges: 0,
-    writes: 0, reads: 0, replays: 0, timings: 0, alone: 0, anchored: 0, overrides: 0, damaged: 0, repairs: 0,
+    seeds: 0,
+    simulatedMs: 0,
+    events: 0,
+    elections: 0,
+    leases: 0,
+    names: 0,
+    committed: 0,
+    installs: 0,
+    transfers: 0,
+    crashes: 0,
+    membershipChanges: 0,
+    writes: 0,
+    reads: 0,
+    replays: 0,
+    timings: 0,
+    alone: 0,
+    anchored: 0,
+    overrides: 0,
+    damaged: 0,
+    repairs: 0,
   }
 }
 
@@ -63,8 +81,13 @@ function work({ from, to, step, untilMs }: Share, report: (message: FromWorker) 
 async function main(): Promise<number> {
   const { values, positionals } = parseArgs({
     options: {
-      seeds: { type: 'string' }, seed: { type: 'string' }, trace: { type: 'boolean' }, minutes: { type: 'string' }, jobs: { type: 'string' },
-      json: { type: 'boolean' }, mutants: { type: 'boolean' },
+      seeds: { type: 'string' },
+      seed: { type: 'string' },
+      trace: { type: 'boolean' },
+      minutes: { type: 'string' },
+      jobs: { type: 'string' },
+      json: { type: 'boolean' },
+      mutants: { type: 'boolean' },
     },
     allowPositionals: true,
   })
@@ -120,8 +143,12 @@ async function main(): Promise<number> {
     })
   })
   if (failure !== undefined) {
-    if (values.json === true) console.log(JSON.stringify({ failed: failure.seed, error: failure.error.split('\n')[0], seeds: totals.seeds }))
-    else console.error(`${failure.error}\n\nseed ${failure.seed} failed. Replay: npm run sim -- --seed ${failure.seed} --trace`)
+    if (values.json === true)
+      console.log(JSON.stringify({ failed: failure.seed, error: failure.error.split('\n')[0], seeds: totals.seeds }))
+    else
+      console.error(
+        `${failure.error}\n\nseed ${failure.seed} failed. Replay: npm run sim -- --seed ${failure.seed} --trace`,
+      )
     return 1
   }
   const seconds = (performance.now() - started) / 1000
@@ -129,7 +156,11 @@ async function main(): Promise<number> {
   else {
     const { seeds, simulatedMs: _ms, ...counts } = totals
     console.log(`${show()}, all green; seeds from ${from}`)
-    console.log(Object.entries(counts).map(([name, count]) => `${name} ${count}`).join(', '))
+    console.log(
+      Object.entries(counts)
+        .map(([name, count]) => `${name} ${count}`)
+        .join(', '),
+    )
     // A run in which nothing happens proves nothing.
     const idle = Object.entries(counts).filter(([, count]) => count === 0)
     if (seeds >= 1000 && idle.length > 0) {
@@ -148,7 +179,9 @@ async function mutants(pattern: string, jobs: number): Promise<number> {
     return 2
   }
   const results = await tryMutants(pattern, jobs, ({ name, seeds, how }) => {
-    console.log(`${seeds === undefined ? 'NOT CAUGHT' : `caught in ${String(seeds).padStart(4)} seeds`}  ${name}${how === '' ? '' : `: ${how.slice(0, 160)}`}`)
+    console.log(
+      `${seeds === undefined ? 'NOT CAUGHT' : `caught in ${String(seeds).padStart(4)} seeds`}  ${name}${how === '' ? '' : `: ${how.slice(0, 160)}`}`,
+    )
   })
   const missed = results.filter(({ seeds }) => seeds === undefined).length
   console.log(`${results.length - missed} of ${results.length} mutants caught within ${seedLimit} seeds each`)
@@ -159,7 +192,9 @@ function one(seed: number, trace: boolean): number {
   try {
     const { transcript, counts, simulatedMs } = runSeed(seed, trace)
     if (trace) console.log(transcript())
-    console.log(`seed ${seed} is green: ${(simulatedMs / 1000).toFixed(1)} simulated seconds, ${JSON.stringify(counts)}`)
+    console.log(
+      `seed ${seed} is green: ${(simulatedMs / 1000).toFixed(1)} simulated seconds, ${JSON.stringify(counts)}`,
+    )
     return 0
   } catch (error) {
     console.log(String((error as Error).stack ?? error))
@@ -171,8 +206,13 @@ function one(seed: number, trace: boolean): number {
 // Not within a promise: those of the simulation could not be settled then.
 setImmediate(() => {
   if (!isMainThread) return work(workerData as Share, (message) => parentPort!.postMessage(message))
-  main().then((code) => { process.exitCode = code }, (error: unknown) => {
-    console.error(error)
-    process.exitCode = 2
-  })
+  main().then(
+    (code) => {
+      process.exitCode = code
+    },
+    (error: unknown) => {
+      console.error(error)
+      process.exitCode = 2
+    },
+  )
 })

@@ -52,15 +52,32 @@ export interface Caught {
 async function tryMutant({ name, also = [], ...first }: Mutant): Promise<Caught> {
   const copy = mkdtempSync(join(tmpdir(), 'haechi-mutant-'))
   try {
-    for (const part of ['consensus', 'cluster-tests/sim', 'cluster-tests/history', 'vip/machine.ts', 'package.json']) cpSync(join(root, part), join(copy, part), { recursive: true })
+    for (const part of ['consensus', 'cluster-tests/sim', 'cluster-tests/history', 'vip/machine.ts', 'package.json'])
+      cpSync(join(root, part), join(copy, part), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
     for (const { file, find, replace } of [first, ...also]) {
       const path = join(copy, file)
-      writeFileSync(path, readFileSync(path, 'utf8').replace(find, () => replace))
+      writeFileSync(
+        path,
+        readFileSync(path, 'utf8').replace(find, () => replace),
+      )
     }
     const output = await new Promise<string>((resolve) => {
       // A mutant that runs in circles is caught as well. By its own work, not by the clock: others may keep the machine busy.
-      const child = spawn('prlimit', [`--cpu=${cpuLimitS}`, process.execPath, join(copy, 'cluster-tests/sim/main.ts'), '--seeds', `1..${seedLimit}`, '--jobs', '1', '--json'], { stdio: ['ignore', 'pipe', 'pipe'] })
+      const child = spawn(
+        'prlimit',
+        [
+          `--cpu=${cpuLimitS}`,
+          process.execPath,
+          join(copy, 'cluster-tests/sim/main.ts'),
+          '--seeds',
+          `1..${seedLimit}`,
+          '--jobs',
+          '1',
+          '--json',
+        ],
+        { stdio: ['ignore', 'pipe', 'pipe'] },
+      )
       let text = ''
       child.stdout.on('data', (data: Buffer) => (text += data.toString()))
       child.stderr.on('data', (data: Buffer) => (text += data.toString()))
@@ -70,7 +87,9 @@ async function tryMutant({ name, also = [], ...first }: Mutant): Promise<Caught>
     const line = output.split('\n').findLast((text) => text.startsWith('{'))
     const { failed, error } = (line === undefined ? {} : JSON.parse(line)) as { failed?: number; error?: string }
     if (failed !== undefined) return { name, seeds: failed, how: error ?? '' }
-    return line === undefined ? { name, seeds: undefined, how: output.slice(0, 300) } : { name, seeds: undefined, how: '' }
+    return line === undefined
+      ? { name, seeds: undefined, how: output.slice(0, 300) }
+      : { name, seeds: undefined, how: '' }
   } finally {
     rmSync(copy, { recursive: true, force: true })
   }

@@ -1,8 +1,8 @@
 # Deliberate breakages, each of which the simulator must notice. `find` occurs once in `file`; `also` has further places.
 - name: a voter votes twice in a term
   file: consensus/core/raft.ts
-  find: "      this.#remembers && this.#vote === '' && this.#leader === '' && this.#leading === undefined"
-  replace: "      this.#leader === '' && this.#leading === undefined"
+  find: "      (this.#remembers &&\n        this.#vote === '' &&\n        this.#leader === '' &&\n"
+  replace: "      (this.#leader === '' &&\n"
 - name: a vote goes to a candidate with an older log
   file: consensus/core/raft.ts
   find: "    return lastTerm > this.#log.lastTerm || (lastTerm === this.#log.lastTerm && lastIndex >= this.#log.lastIndex)"
@@ -29,8 +29,8 @@
   replace: "  if (leaseMs < 0) {"
   also:
     - file: consensus/core/types.ts
-      find: "maxElectionMs: 320, leaseMs: 200 }"
-      replace: "maxElectionMs: 320, leaseMs: 300 }"
+      find: "  leaseMs: 200,\n"
+      replace: "  leaseMs: 300,\n"
 - name: the lease counts from the answer, not from the sending
   file: consensus/core/leadership.ts
   find: "    progress.leaseUntilMs = Math.max(progress.leaseUntilMs, sentMs + leaseMs)"
@@ -93,12 +93,12 @@
   replace: "      const commit = commitIndex"
 - name: an append is acknowledged before it is durable
   file: consensus/core/raft.ts
-  find: "    this.#outbox.sendDurable({\n      type: 'append-reply', from: this.id, to: message.from, term: this.#term, ok: true,"
-  replace: "    this.#outbox.send({\n      type: 'append-reply', from: this.id, to: message.from, term: this.#term, ok: true,"
+  find: "    this.#commitTo(Math.min(message.commit, agreed))\n    this.#outbox.sendDurable({\n"
+  replace: "    this.#commitTo(Math.min(message.commit, agreed))\n    this.#outbox.send({\n"
 - name: the leader counts itself before its entry is durable
   file: consensus/core/leadership.ts
-  find: "      membership.voters, id => id === this.#self ? stableIndex : this.replication.get(id)?.matchIndex ?? 0,"
-  replace: "      membership.voters, id => id === this.#self ? Infinity : this.replication.get(id)?.matchIndex ?? 0,"
+  find: "      id === this.#self ? stableIndex : (this.replication.get(id)?.matchIndex ?? 0),\n"
+  replace: "      id === this.#self ? Infinity : (this.replication.get(id)?.matchIndex ?? 0),\n"
   also:
     - file: consensus/core/raft.ts
       find: "    const index = leading.matchedByMajority(this.membership, this.#stable.index)"
@@ -129,8 +129,8 @@
   replace: "  const needed = Math.ceil(voters.length / 2)\n"
 - name: entries commit with one copy too few
   file: consensus/core/leadership.ts
-  find: "    return reachedByMajority(\n      membership.voters, id => id === this.#self ? stableIndex"
-  replace: "    return reachedByMajority(\n      membership.voters.slice(1), id => id === this.#self ? stableIndex"
+  find: "  matchedByMajority(membership: Membership, stableIndex: number): number {\n    return reachedByMajority(membership.voters, (id) =>\n"
+  replace: "  matchedByMajority(membership: Membership, stableIndex: number): number {\n    return reachedByMajority(membership.voters.slice(1), (id) =>\n"
 - name: a membership change without an entry of the term
   file: consensus/core/raft.ts
   find: "    if (this.#commitIndex < leading.noopIndex) {\n      return refuse('term-not-committed', 'no entry of this term has committed yet')\n    }\n    if (this.membershipIndex"
@@ -145,16 +145,16 @@
   replace: ""
 - name: a snapshot is acknowledged before it is durable
   file: consensus/core/raft.ts
-  find: "    const reply = (index: number) => this.#outbox.sendDurable({\n      type: 'snapshot-reply'"
-  replace: "    const reply = (index: number) => this.#outbox.send({\n      type: 'snapshot-reply'"
+  find: "      this.#outbox.sendDurable({ type: 'snapshot-reply', from: this.id, to: from, term: this.#term, ok: true, index })\n"
+  replace: "      this.#outbox.send({ type: 'snapshot-reply', from: this.id, to: from, term: this.#term, ok: true, index })\n"
 - name: a proposal of an earlier leadership counts as committed
   file: consensus/proposals.ts
   find: "      if (term === item.term) this.#settle(item, { ok: true, index, term })"
   replace: "      if (term !== undefined) this.#settle(item, { ok: true, index, term })"
 - name: a proposal whose fate is unknown is called safe to repeat
   file: consensus/proposals.ts
-  find: "if (result === undefined) this.#settle(item, refusal('lost', false,"
-  replace: "if (result === undefined) this.#settle(item, refusal('lost', true,"
+  find: "        this.#settle(item, refusal('lost', false, `the connection to ${leader} broke; its fate is not known`))\n"
+  replace: "        this.#settle(item, refusal('lost', true, `the connection to ${leader} broke; its fate is not known`))\n"
 - name: a proposal is acknowledged when it is in the log
   file: consensus/proposals.ts
   find: "    item.state = 'in-log'\n"
@@ -201,8 +201,8 @@
   replace: "await reply"
 - name: a name is promised to two claimants
   file: consensus/core/claims.ts
-  find: "promise === undefined ? mayBegin : promise.holder === from && claim.voters === this.#voters"
-  replace: "promise === undefined ? mayBegin : claim.voters === this.#voters"
+  find: "          : promise.holder === from &&\n            claim.voters === this.#voters &&\n            (promise.voters === claim.voters || carried.has(name))\n"
+  replace: "          : claim.voters === this.#voters && (promise.voters === claim.voters || carried.has(name))\n"
 - name: a restarted voter promises names at once
   file: consensus/core/claims.ts
   find: "    this.#settledMs = options.founder ? -Infinity : options.now + longestPromiseMs"

@@ -49,7 +49,9 @@ export class Names {
         if (id === host.id) continue
         for (const [theirs, endMs] of other.untilMs) {
           if (endMs <= now || (theirs !== name && theirs !== everything && name !== everything)) continue
-          this.#cluster.fail(`${host.id} holds ${name} and ${id} holds ${theirs}, for another ${(endMs - now).toFixed(3)} ms`)
+          this.#cluster.fail(
+            `${host.id} holds ${name} and ${id} holds ${theirs}, for another ${(endMs - now).toFixed(3)} ms`,
+          )
         }
       }
     }
@@ -92,9 +94,21 @@ export class Names {
     const ids = [...hosts.keys()]
     const someone = () => ids[Math.floor(this.#random() * ids.length)]!
     const choice = this.#random()
-    if (choice < 0.2) return this.#hold(someone(), this.#random() < 0.7, names.filter(() => this.#random() < 0.5))
+    if (choice < 0.2)
+      return this.#hold(
+        someone(),
+        this.#random() < 0.7,
+        names.filter(() => this.#random() < 0.5),
+      )
     const owners = choice < 0.4 ? undefined : new Map(names.map((name) => [name, someone()]))
-    for (const id of ids) time.after(this.#random() * 60, () => this.#hold(id, owners !== undefined, names.filter((name) => owners?.get(name) === id || owners === undefined)))
+    for (const id of ids)
+      time.after(this.#random() * 60, () =>
+        this.#hold(
+          id,
+          owners !== undefined,
+          names.filter((name) => owners?.get(name) === id || owners === undefined),
+        ),
+      )
   }
 
   #hold(id: NodeId, divided: boolean, held: readonly string[]): void {
@@ -123,15 +137,24 @@ export class Names {
     const meant = new Map(names.map((name) => [name, owners[Math.floor(this.#random() * owners.length)]!]))
     // Again when it has been started: one that begins anew with an empty log may not be awake yet.
     const told = new Map<NodeId, unknown>()
-    this.#cluster.until(() => {
-      for (const id of this.#cluster.hosts.keys()) {
-        const driver = this.#cluster.awake(id)
-        if (driver !== undefined && told.get(id) !== driver) this.#hold(id, true, names.filter((name) => meant.get(name) === id))
-        told.set(id, driver)
-      }
-      isLess = owners.some((id) => !now().includes(id))
-      return isLess || [...meant].every(([name, id]) => isHeld(id, name))
-    }, 3000, 'each name is held where it should be')
+    this.#cluster.until(
+      () => {
+        for (const id of this.#cluster.hosts.keys()) {
+          const driver = this.#cluster.awake(id)
+          if (driver !== undefined && told.get(id) !== driver)
+            this.#hold(
+              id,
+              true,
+              names.filter((name) => meant.get(name) === id),
+            )
+          told.set(id, driver)
+        }
+        isLess = owners.some((id) => !now().includes(id))
+        return isLess || [...meant].every(([name, id]) => isHeld(id, name))
+      },
+      3000,
+      'each name is held where it should be',
+    )
     return !isLess
   }
 }

@@ -76,7 +76,8 @@ export class Wires {
     this.#cut.add(`${from}>${to}`)
     const stream = this.#streams.get(pairOf(from, to))
     // TCP notices after a while.
-    if (stream !== undefined) this.#time.after(this.#random() * 2000, () => this.#isCut(from, to) && this.#break(stream))
+    if (stream !== undefined)
+      this.#time.after(this.#random() * 2000, () => this.#isCut(from, to) && this.#break(stream))
   }
 
   cut(a: NodeId, b: NodeId): void {
@@ -175,7 +176,14 @@ export class Wires {
   // ---- one node's network -------------------------------------------------------------------------------------------
 
   attach(id: NodeId, life: Life, parts: NetworkParts): Network {
-    const port: Port = { id, life, handlers: parts.handlers, mayConnect: parts.mayConnect, peers: new Map(), heard: new Map() }
+    const port: Port = {
+      id,
+      life,
+      handlers: parts.handlers,
+      mayConnect: parts.mayConnect,
+      peers: new Map(),
+      heard: new Map(),
+    }
     this.#ports.set(id, port)
     return {
       port: 1,
@@ -275,10 +283,13 @@ export class Wires {
       const began = await over(async (to) => {
         sink = to.handlers.snapshot(port.id, message, payload.sha256)
         if (sink === undefined) return false
-        return sink.start().then((there) => {
-          from = there
-          return true
-        }, () => false)
+        return sink.start().then(
+          (there) => {
+            from = there
+            return true
+          },
+          () => false,
+        )
       })
       if (!began) return false
       reading = payload.open(from)[Symbol.asyncIterator]()
@@ -288,13 +299,26 @@ export class Wires {
         const chunk = result.value
         next = reading.next()
         next.catch(() => undefined)
-        if (!(await over(() => sink!.write(chunk).then(() => true, () => false)))) return false
+        if (
+          !(await over(() =>
+            sink!.write(chunk).then(
+              () => true,
+              () => false,
+            ),
+          ))
+        )
+          return false
       }
       return await over((to) => {
         // Complete: from here on the receiver decides, whatever becomes of the stream.
         const complete = sink!
         sink = undefined
-        return to.life.over ? Promise.resolve(false) : complete.end().then(() => true, () => false)
+        return to.life.over
+          ? Promise.resolve(false)
+          : complete.end().then(
+              () => true,
+              () => false,
+            )
       })
     } finally {
       stream.broken.delete(abort)

@@ -50,7 +50,8 @@ class Director {
   /** A leader other than `but`, as soon as there is one. */
   leader(ms: number, ...but: readonly NodeId[]): NodeId | undefined {
     const { cluster } = this.#stage
-    const found = () => [...cluster.hosts.values()].find(({ id, driver }) => driver?.core.role === 'leader' && !but.includes(id))?.id
+    const found = () =>
+      [...cluster.hosts.values()].find(({ id, driver }) => driver?.core.role === 'leader' && !but.includes(id))?.id
     this.wait(ms, () => found() !== undefined)
     return found()
   }

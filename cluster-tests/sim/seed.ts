@@ -15,7 +15,14 @@ const drift = 0.05
 const safetyMs = 3000
 
 const shapes = [
-  ['a', 'b', 'w!'], ['a', 'b', 'w!'], ['a', 'b', 'w!'], ['a', 'b', 'c'], ['a', 'b', 'c'], ['a', 'b', 'c', 'd', 'e'], ['a', 'b'], ['a'],
+  ['a', 'b', 'w!'],
+  ['a', 'b', 'w!'],
+  ['a', 'b', 'w!'],
+  ['a', 'b', 'c'],
+  ['a', 'b', 'c'],
+  ['a', 'b', 'c', 'd', 'e'],
+  ['a', 'b'],
+  ['a'],
   ['a', 'b', 'c', 'w!'],
 ] as const
 
@@ -25,7 +32,23 @@ const shapes = [
  * dissertation). In a `shuffle` the membership changes all the time. `disks` are slow, full and rotten.
  * `earlier term`, `rivals`, `promises` and `anchors` follow a plot (`plots.ts`).
  */
-const moods = ['plain', 'rough', 'rough', 'storm', 'storm', 'orphans', 'orphans', 'shuffle', 'shuffle', 'disks', 'disks', 'earlier term', 'rivals', 'promises', 'anchors'] as const
+const moods = [
+  'plain',
+  'rough',
+  'rough',
+  'storm',
+  'storm',
+  'orphans',
+  'orphans',
+  'shuffle',
+  'shuffle',
+  'disks',
+  'disks',
+  'earlier term',
+  'rivals',
+  'promises',
+  'anchors',
+] as const
 
 export interface Outcome {
   readonly counts: Counts
@@ -43,11 +66,39 @@ export function runSeed(seed: number, trace = false): Outcome {
   const mood = pick(moods)
   const isPlot = mood === 'earlier term' || mood === 'rivals' || mood === 'promises' || mood === 'anchors'
   const cluster = new SimulatedCluster({
-    seed, trace, membership: members(...(mood === 'anchors' ? pick(shapes.filter(({ length }) => length > 2)) : mood === 'promises' ? ['a', 'b', pick(['c', 'w!'])] : mood === 'rivals' || (mood === 'shuffle' && random() < 0.5) ? ['a', 'b', 'c', 'w!'] : pick(shapes))),
-    network: mood === 'plain' || isPlot ? { delayMs: [0.1, 1], loss: 0, duplicate: 0, straggle: 0, breaks: 0, lostReplies: 0, wild: false }
-      : mood === 'storm'
-        ? { delayMs: [0.1, 30], loss: pick([0, 0.1, 0.2]), duplicate: 0.3, straggle: pick([0.1, 0.2, 0.3]), breaks: pick([0, 0.01]), lostReplies: 0, wild: random() < 0.5 }
-        : { delayMs: [0.1, pick([1, 5, 30])], loss: pick([0, 0.02, 0.2]), duplicate: 0.1, straggle: pick([0, 0.02]), breaks: pick([0, 0.01]), lostReplies: pick([0, 0.02]), wild: random() < 0.2 },
+    seed,
+    trace,
+    membership: members(
+      ...(mood === 'anchors'
+        ? pick(shapes.filter(({ length }) => length > 2))
+        : mood === 'promises'
+          ? ['a', 'b', pick(['c', 'w!'])]
+          : mood === 'rivals' || (mood === 'shuffle' && random() < 0.5)
+            ? ['a', 'b', 'c', 'w!']
+            : pick(shapes)),
+    ),
+    network:
+      mood === 'plain' || isPlot
+        ? { delayMs: [0.1, 1], loss: 0, duplicate: 0, straggle: 0, breaks: 0, lostReplies: 0, wild: false }
+        : mood === 'storm'
+          ? {
+              delayMs: [0.1, 30],
+              loss: pick([0, 0.1, 0.2]),
+              duplicate: 0.3,
+              straggle: pick([0.1, 0.2, 0.3]),
+              breaks: pick([0, 0.01]),
+              lostReplies: 0,
+              wild: random() < 0.5,
+            }
+          : {
+              delayMs: [0.1, pick([1, 5, 30])],
+              loss: pick([0, 0.02, 0.2]),
+              duplicate: 0.1,
+              straggle: pick([0, 0.02]),
+              breaks: pick([0, 0.01]),
+              lostReplies: pick([0, 0.02]),
+              wild: random() < 0.2,
+            },
     disk: { writeMs: [0.1, isPlot ? 2 : pick([1, 5, 30])], full: false },
   })
   if (!isPlot) cluster.fenceFails = pick([0, 0.15])
@@ -67,7 +118,8 @@ export function runSeed(seed: number, trace = false): Outcome {
   if (randomFrom(seed ^ 0x7a1f5)() < 0.5) cluster.availabilityFirst()
   const clients = new Clients(cluster)
   const everyMs = pick([8, 25, 60])
-  if (mood !== 'promises' && (mood !== 'anchors' || random() < 0.3)) for (let count = pick([1, 3, 5]); count > 0; count -= 1) clients.start(everyMs)
+  if (mood !== 'promises' && (mood !== 'anchors' || random() < 0.3))
+    for (let count = pick([1, 3, 5]); count > 0; count -= 1) clients.start(everyMs)
   const spare = ['s', 't']
   const anyone = () => pick([...hosts.keys()])
   /** The faults end with the safety phase, also those that were planned in it. */
@@ -141,7 +193,9 @@ export function runSeed(seed: number, trace = false): Outcome {
         const next = [...hosts.values()].find(({ id, driver: one }) => id !== leader && one?.core.role === 'leader')?.id
         if (next !== undefined && open < 2) {
           open += 1
-          clients.once(next, 'write', () => { open -= 1 })
+          clients.once(next, 'write', () => {
+            open -= 1
+          })
         }
         clients.once(leader, 'read')
       })
@@ -163,138 +217,194 @@ export function runSeed(seed: number, trace = false): Outcome {
 
   const actions: readonly [weight: number, run: (id: NodeId) => void][] = [
     [4, (id) => cluster.crash(id)],
-    [mood === 'storm' ? 4 : 2, (id) => {
-      cluster.crash(id)
-      cluster.start(id)
-    }],
-    [4, (id) => {
-      cluster.freeze(id)
-      later(between(10, 700), () => cluster.thaw(id))
-    }],
-    [2, (id) => {
-      for (const other of hosts.keys()) wires.cut(id, other)
-      cluster.note(id, 'is cut off')
-    }],
-    [2, (id) => {
-      const other = anyone()
-      wires.cut(id, other)
-      cluster.note(id, `is cut from ${other}`)
-    }],
-    [3, (id) => {
-      const other = anyone()
-      wires.cutOneWay(id, other)
-      cluster.note(id, `does not reach ${other}`)
-    }],
+    [
+      mood === 'storm' ? 4 : 2,
+      (id) => {
+        cluster.crash(id)
+        cluster.start(id)
+      },
+    ],
+    [
+      4,
+      (id) => {
+        cluster.freeze(id)
+        later(between(10, 700), () => cluster.thaw(id))
+      },
+    ],
+    [
+      2,
+      (id) => {
+        for (const other of hosts.keys()) wires.cut(id, other)
+        cluster.note(id, 'is cut off')
+      },
+    ],
+    [
+      2,
+      (id) => {
+        const other = anyone()
+        wires.cut(id, other)
+        cluster.note(id, `is cut from ${other}`)
+      },
+    ],
+    [
+      3,
+      (id) => {
+        const other = anyone()
+        wires.cutOneWay(id, other)
+        cluster.note(id, `does not reach ${other}`)
+      },
+    ],
     [4, () => wires.heal()],
     [4, (id) => cluster.snapshot(id)],
     [mood === 'disks' ? 6 : 2, stumble],
     [mood === 'plain' || mood === 'rough' ? 5 : 1, overtaken],
     [mood === 'orphans' ? 25 : mood === 'shuffle' ? 10 : 2, orphan],
-    [2, (id) => {
-      const { life, driver } = cluster.host(id)
-      if (life !== undefined && driver !== undefined && !life.frozen) driver.core.requestSnapshot(life.now())
-    }],
-    [2, (id) => {
-      cluster.counts.transfers += 1
-      void cluster.awake(id)?.transfer()
-    }],
+    [
+      2,
+      (id) => {
+        const { life, driver } = cluster.host(id)
+        if (life !== undefined && driver !== undefined && !life.frozen) driver.core.requestSnapshot(life.now())
+      },
+    ],
+    [
+      2,
+      (id) => {
+        cluster.counts.transfers += 1
+        void cluster.awake(id)?.transfer()
+      },
+    ],
     [1, (id) => void cluster.awake(id)?.requestTransfer(anyone())],
     [2, (id) => cluster.replay(id)],
-    [1, (id) => {
-      cluster.end(id)
-      later(between(0, 2500), () => {
-        if (!cluster.stopped.has(id)) return
-        cluster.crash(id)
-        cluster.start(id)
-      })
-    }],
-    [mood === 'shuffle' ? 6 : 1, (id) => {
-      const driver = cluster.awake(id)
-      if (driver === undefined) return
-      const { voters, learners } = driver.core.membership
-      const out = [...hosts.keys()].filter((name) => ![...voters, ...learners].some((member) => member.id === name))
-      // (What the old machine said may not be taken for the new one's word: streams and sessions are those of a certificate.)
-      if (out.length > 0) cluster.readmit(pick(out), driver, random() < 0.5 && !wires.faults.wild)
-    }],
-    [2, () => {
-      const preference = { preferred: random() < 0.2 ? '' : anyone(), preempt: random() < 0.5, preemptDelayMs: between(50, 500) }
-      cluster.note(preference.preferred, `is to lead${preference.preempt ? ', and to take over' : ''}`)
-      for (const id of hosts.keys()) cluster.awake(id)?.prefer(preference)
-    }],
-    [6, (id) => {
-      // Mostly everybody hears of it, one after the other; sometimes only some do before the next change.
-      const profile = pick<TimingProfile>(['balanced', 'fast', 'wan'])
-      const all = random() < 0.7
-      for (const one of hosts.keys()) if (all || one === id) later(between(0, 30), () => cluster.setTiming(one, profile))
-    }],
-    [mood === 'disks' ? 8 : 1, (id) => {
-      const { faults } = cluster.host(id).disk
-      const slow = random() < 0.6
-      if (slow) faults.writeMs = [1, pick([50, 400, 900])]
-      else faults.full = true
-      cluster.note(id, slow ? 'has a slow disk' : 'has a full disk')
-      later(between(50, 900), () => {
-        faults.writeMs = fastDisk
-        faults.full = false
-      })
-    }],
-    [mood === 'disks' ? 3 : 0.5, () => {
-      cluster.note('', 'all disks stall')
-      for (const { disk } of hosts.values()) disk.faults.writeMs = [between(300, 600), 900]
-      later(between(20, 300), () => {
-        for (const { disk } of hosts.values()) disk.faults.writeMs = fastDisk
-      })
-    }],
-    [mood === 'disks' ? 3 : 0, (id) => {
-      const host = cluster.host(id)
-      // One rotten disk is the limit: what two of three have lost is lost.
-      if (!mayRot || hosts.size < 3) return
-      const what = host.disk.rot()
-      if (what === undefined) return
-      mayRot = false
-      cluster.checks.rotted(id)
-      cluster.note(id, `a bit rots in ${what}`)
-    }],
-    [mood === 'shuffle' ? 8 : 1, (id) => {
-      const name = spare.find((one) => !hosts.has(one))
-      const driver = cluster.awake(id)
-      if (name === undefined || driver === undefined) return
-      const { membership } = driver.core
-      cluster.note(id, `wants ${name} in`)
-      cluster.add(name, 'node', membership)
-      set(name)
-      void driver.addPeer(peer(name))
-    }],
-    [mood === 'shuffle' ? 8 : 1, (id) => {
-      const gone = anyone()
-      cluster.note(id, `wants ${gone} out`)
-      void cluster.awake(id)?.removePeer(gone)
-    }],
+    [
+      1,
+      (id) => {
+        cluster.end(id)
+        later(between(0, 2500), () => {
+          if (!cluster.stopped.has(id)) return
+          cluster.crash(id)
+          cluster.start(id)
+        })
+      },
+    ],
+    [
+      mood === 'shuffle' ? 6 : 1,
+      (id) => {
+        const driver = cluster.awake(id)
+        if (driver === undefined) return
+        const { voters, learners } = driver.core.membership
+        const out = [...hosts.keys()].filter((name) => ![...voters, ...learners].some((member) => member.id === name))
+        // (What the old machine said may not be taken for the new one's word: streams and sessions are those of a certificate.)
+        if (out.length > 0) cluster.readmit(pick(out), driver, random() < 0.5 && !wires.faults.wild)
+      },
+    ],
+    [
+      2,
+      () => {
+        const preference = {
+          preferred: random() < 0.2 ? '' : anyone(),
+          preempt: random() < 0.5,
+          preemptDelayMs: between(50, 500),
+        }
+        cluster.note(preference.preferred, `is to lead${preference.preempt ? ', and to take over' : ''}`)
+        for (const id of hosts.keys()) cluster.awake(id)?.prefer(preference)
+      },
+    ],
+    [
+      6,
+      (id) => {
+        // Mostly everybody hears of it, one after the other; sometimes only some do before the next change.
+        const profile = pick<TimingProfile>(['balanced', 'fast', 'wan'])
+        const all = random() < 0.7
+        for (const one of hosts.keys())
+          if (all || one === id) later(between(0, 30), () => cluster.setTiming(one, profile))
+      },
+    ],
+    [
+      mood === 'disks' ? 8 : 1,
+      (id) => {
+        const { faults } = cluster.host(id).disk
+        const slow = random() < 0.6
+        if (slow) faults.writeMs = [1, pick([50, 400, 900])]
+        else faults.full = true
+        cluster.note(id, slow ? 'has a slow disk' : 'has a full disk')
+        later(between(50, 900), () => {
+          faults.writeMs = fastDisk
+          faults.full = false
+        })
+      },
+    ],
+    [
+      mood === 'disks' ? 3 : 0.5,
+      () => {
+        cluster.note('', 'all disks stall')
+        for (const { disk } of hosts.values()) disk.faults.writeMs = [between(300, 600), 900]
+        later(between(20, 300), () => {
+          for (const { disk } of hosts.values()) disk.faults.writeMs = fastDisk
+        })
+      },
+    ],
+    [
+      mood === 'disks' ? 3 : 0,
+      (id) => {
+        const host = cluster.host(id)
+        // One rotten disk is the limit: what two of three have lost is lost.
+        if (!mayRot || hosts.size < 3) return
+        const what = host.disk.rot()
+        if (what === undefined) return
+        mayRot = false
+        cluster.checks.rotted(id)
+        cluster.note(id, `a bit rots in ${what}`)
+      },
+    ],
+    [
+      mood === 'shuffle' ? 8 : 1,
+      (id) => {
+        const name = spare.find((one) => !hosts.has(one))
+        const driver = cluster.awake(id)
+        if (name === undefined || driver === undefined) return
+        const { membership } = driver.core
+        cluster.note(id, `wants ${name} in`)
+        cluster.add(name, 'node', membership)
+        set(name)
+        void driver.addPeer(peer(name))
+      },
+    ],
+    [
+      mood === 'shuffle' ? 8 : 1,
+      (id) => {
+        const gone = anyone()
+        cluster.note(id, `wants ${gone} out`)
+        void cluster.awake(id)?.removePeer(gone)
+      },
+    ],
   ]
   const total = actions.reduce((sum, [weight]) => sum + weight, 0)
 
   // (Drawn for itself, too.)
-  if (divides && hosts.size === 1 && !isPlot && randomFrom(seed ^ 0x3d4d5)() < 0.5) unwrittenAdmission({ cluster, clients, random, endMs: safetyMs }, set)
+  if (divides && hosts.size === 1 && !isPlot && randomFrom(seed ^ 0x3d4d5)() < 0.5)
+    unwrittenAdmission({ cluster, clients, random, endMs: safetyMs }, set)
   if (mood === 'earlier term') earlierTerm({ cluster, clients, random, endMs: safetyMs * 2 })
   else if (mood === 'rivals') rivalChanges({ cluster, clients, random, endMs: safetyMs * 2 })
-  else if (mood === 'promises') (random() < 0.5 ? forgottenPromises : lateAnswers)({ cluster, clients, random, endMs: safetyMs * 2 })
+  else if (mood === 'promises')
+    (random() < 0.5 ? forgottenPromises : lateAnswers)({ cluster, clients, random, endMs: safetyMs * 2 })
   else if (mood === 'anchors') anchors({ cluster, clients, random, endMs: safetyMs * 3 })
-  else while (time.now < safetyMs) {
-    cluster.run(between(1, 120))
-    // Most things are interesting when they happen to the leader.
-    const { leader } = cluster
-    const id = leader !== undefined && random() < 0.5 ? leader : anyone()
-    let choice = random() * total
-    for (const [weight, run] of actions) {
-      choice -= weight
-      if (choice >= 0) continue
-      run(id)
-      break
+  else
+    while (time.now < safetyMs) {
+      cluster.run(between(1, 120))
+      // Most things are interesting when they happen to the leader.
+      const { leader } = cluster
+      const id = leader !== undefined && random() < 0.5 ? leader : anyone()
+      let choice = random() * total
+      for (const [weight, run] of actions) {
+        choice -= weight
+        if (choice >= 0) continue
+        run(id)
+        break
+      }
+      // Keep a chance of progress: bring somebody back now and then.
+      const down = [...hosts.values()].filter(({ life }) => life === undefined)
+      if (down.length > 0 && random() < 0.35) cluster.start(pick(down).id)
     }
-    // Keep a chance of progress: bring somebody back now and then.
-    const down = [...hosts.values()].filter(({ life }) => life === undefined)
-    if (down.length > 0 && random() < 0.35) cluster.start(pick(down).id)
-  }
 
   well = true
   cluster.onLeader = undefined
@@ -306,7 +416,15 @@ export function runSeed(seed: number, trace = false): Outcome {
 function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [number, number], divides: boolean): void {
   const { hosts, wires } = cluster
   wires.heal()
-  Object.assign(wires.faults, { loss: 0, straggle: 0, duplicate: 0, delayMs: [0.2, 1], breaks: 0, lostReplies: 0, wild: false })
+  Object.assign(wires.faults, {
+    loss: 0,
+    straggle: 0,
+    duplicate: 0,
+    delayMs: [0.2, 1],
+    breaks: 0,
+    lostReplies: 0,
+    wild: false,
+  })
   cluster.fenceFails = 0
   // What was not set up by now is what it was.
   cluster.settingUp.clear()
@@ -328,60 +446,98 @@ function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [nu
     clients.check()
     return
   }
-  cluster.until(() => {
-    cluster.overrideLostAnchor()
-    return cluster.leader !== undefined
-  }, 3000, 'a leader after healing')
+  cluster.until(
+    () => {
+      cluster.overrideLostAnchor()
+      return cluster.leader !== undefined
+    },
+    3000,
+    'a leader after healing',
+  )
   const members = () => [...hosts.values()].filter(({ id, life }) => life !== undefined && cluster.isMember(id))
   const holder = () => [...hosts.values()].some(({ leaseUntilMs }) => leaseUntilMs > cluster.time.now)
   // A cluster whose only nodes were removed has nobody to hold a lease.
   const mayHold = () => {
     const { leader } = cluster
-    return leader === undefined || cluster.core(leader)!.membership.voters.some(({ id, role }) => role === 'node' && hosts.get(id)?.life !== undefined)
+    return (
+      leader === undefined ||
+      cluster
+        .core(leader)!
+        .membership.voters.some(({ id, role }) => role === 'node' && hosts.get(id)?.life !== undefined)
+    )
   }
   if (divides && mayHold()) {
     let voters: readonly NodeId[] = []
     cluster.names.heal(() => {
       // While nobody leads they are those of before.
       if (cluster.leader === undefined) return voters
-      return (voters = cluster.core(cluster.leader)!.membership.voters.flatMap(({ id, role }) => (role === 'node' && hosts.get(id)?.life !== undefined ? [id] : [])))
+      return (voters = cluster
+        .core(cluster.leader)!
+        .membership.voters.flatMap(({ id, role }) =>
+          role === 'node' && hosts.get(id)?.life !== undefined ? [id] : [],
+        ))
     })
   }
   cluster.until(() => !mayHold() || holder(), 5000, 'somebody holds the lease')
   let wrote = false
   let asked = -Infinity
-  cluster.until(() => {
-    const { leader } = cluster
-    if (!wrote && leader !== undefined && cluster.time.now - asked > 300) {
-      asked = cluster.time.now
-      clients.once(leader, 'write', (ok) => { wrote ||= ok })
-    }
-    return wrote
-  }, 5000, 'a write succeeds')
+  cluster.until(
+    () => {
+      const { leader } = cluster
+      if (!wrote && leader !== undefined && cluster.time.now - asked > 300) {
+        asked = cluster.time.now
+        clients.once(leader, 'write', (ok) => {
+          wrote ||= ok
+        })
+      }
+      return wrote
+    },
+    5000,
+    'a write succeeds',
+  )
   clients.stop()
   const awaited = new Set(members().map(({ id }) => id))
   for (const id of awaited) {
     let tried = -Infinity
-    cluster.until(() => {
-      if (!cluster.isMember(id)) awaited.delete(id)
-      if (awaited.has(id) && cluster.time.now - tried > 500) {
-        tried = cluster.time.now
-        clients.once(id, 'read', (ok) => ok && awaited.delete(id))
-      }
-      return !awaited.has(id)
-    }, 5000, `a read through ${id}`)
+    cluster.until(
+      () => {
+        if (!cluster.isMember(id)) awaited.delete(id)
+        if (awaited.has(id) && cluster.time.now - tried > 500) {
+          tried = cluster.time.now
+          clients.once(id, 'read', (ok) => ok && awaited.delete(id))
+        }
+        return !awaited.has(id)
+      },
+      5000,
+      `a read through ${id}`,
+    )
   }
-  cluster.until(() => {
-    const { leader } = cluster
-    return leader !== undefined && cluster.core(leader)!.membership.learners.every(({ id }) => hosts.get(id)?.life === undefined)
-  }, 5000, 'learners are promoted')
-  cluster.until(() => {
-    const { leader } = cluster
-    if (leader === undefined) return false
-    const { commitIndex, lastIndex } = cluster.core(leader)!
-    return commitIndex === lastIndex && members().every(({ registers }) => registers.applied === lastIndex)
-  }, 5000, 'everybody has applied everything')
-  trial(cluster, clients, members().map(({ id }) => id))
+  cluster.until(
+    () => {
+      const { leader } = cluster
+      return (
+        leader !== undefined &&
+        cluster.core(leader)!.membership.learners.every(({ id }) => hosts.get(id)?.life === undefined)
+      )
+    },
+    5000,
+    'learners are promoted',
+  )
+  cluster.until(
+    () => {
+      const { leader } = cluster
+      if (leader === undefined) return false
+      const { commitIndex, lastIndex } = cluster.core(leader)!
+      return commitIndex === lastIndex && members().every(({ registers }) => registers.applied === lastIndex)
+    },
+    5000,
+    'everybody has applied everything',
+  )
+  trial(
+    cluster,
+    clients,
+    members().map(({ id }) => id),
+  )
   cluster.run(100)
   cluster.checks.finish(members())
   clients.check()
@@ -395,7 +551,8 @@ function newestMembership(cluster: SimulatedCluster): NodeId[] {
     const { id: own, membershipIndex, membership, commitIndex } = driver.core
     // A learner never leads: what only it has, uncommitted, comes to nothing.
     if (membershipIndex > commitIndex && membership.learners.some(({ id }) => id === own)) continue
-    if (membershipIndex > newest.index) newest = { index: membershipIndex, voters: membership.voters.map(({ id }) => id) }
+    if (membershipIndex > newest.index)
+      newest = { index: membershipIndex, voters: membership.voters.map(({ id }) => id) }
   }
   return newest.voters
 }

@@ -20,7 +20,9 @@ export class VirtualTime {
 
   constructor() {
     let settled = false
-    void Promise.resolve().then(() => { settled = true })
+    void Promise.resolve().then(() => {
+      settled = true
+    })
     settlePromises()
     if (!settled) throw new Error('promises cannot be settled from within a promise: run this from a timer or an event')
   }

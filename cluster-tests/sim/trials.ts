@@ -13,16 +13,28 @@ const stalledMs = [8000, 8000] as const
 /** For clusters of three or more whose voters are all running. */
 export function trial(cluster: SimulatedCluster, clients: Clients, members: readonly NodeId[]): void {
   const { random } = cluster
-  const voters = (): readonly NodeId[] => cluster.core(cluster.leader ?? '')?.membership.voters.map(({ id }) => id) ?? []
+  const voters = (): readonly NodeId[] =>
+    cluster.core(cluster.leader ?? '')?.membership.voters.map(({ id }) => id) ?? []
   if (voters().length < 3 || voters().some((id) => !members.includes(id))) return
-  cluster.until(() => members.every((id) => cluster.core(id)?.membership.anchor === undefined), 3000, 'the normal quorum returns')
+  cluster.until(
+    () => members.every((id) => cluster.core(id)?.membership.anchor === undefined),
+    3000,
+    'the normal quorum returns',
+  )
   const { leader } = cluster
   const choice = random()
   if (leader === undefined || choice < 0.2) return
   const others = voters().filter((id) => id !== leader)
-  if (choice < 0.75) return leaderFails(cluster, clients, leader, members.filter((id) => id !== leader))
+  if (choice < 0.75)
+    return leaderFails(
+      cluster,
+      clients,
+      leader,
+      members.filter((id) => id !== leader),
+    )
   // A failed write reopens the log, which may bring damage to light.
-  if (cluster.host(leader).role !== 'node' || members.some((id) => cluster.checks.mayBeDamaged(cluster.host(id)))) return
+  if (cluster.host(leader).role !== 'node' || members.some((id) => cluster.checks.mayBeDamaged(cluster.host(id))))
+    return
   // No preference may move the lease meanwhile.
   for (const id of members) cluster.awake(id)?.prefer({ preferred: '', preempt: false, preemptDelayMs: 0 })
   cluster.run(300)
@@ -47,22 +59,32 @@ function leaderFails(cluster: SimulatedCluster, clients: Clients, leader: NodeId
   }
   let wrote = false
   let asked = -Infinity
-  cluster.until(() => {
-    const next = others.find((id) => cluster.core(id)?.role === 'leader')
-    if (!wrote && next !== undefined && cluster.time.now - asked > 300) {
-      asked = cluster.time.now
-      clients.once(next, 'write', (ok) => { wrote ||= ok })
-    }
-    return wrote
-  }, 4000, `another leader commits (${kind})`)
+  cluster.until(
+    () => {
+      const next = others.find((id) => cluster.core(id)?.role === 'leader')
+      if (!wrote && next !== undefined && cluster.time.now - asked > 300) {
+        asked = cluster.time.now
+        clients.once(next, 'write', (ok) => {
+          wrote ||= ok
+        })
+      }
+      return wrote
+    },
+    4000,
+    `another leader commits (${kind})`,
+  )
 }
 
 /** Runs until `done`, and fails as soon as `holder` does not hold `x`. */
 function keeps(cluster: SimulatedCluster, holder: NodeId, done: () => boolean, what: string): void {
-  cluster.until(() => {
-    if (!cluster.names.holds(holder, 'x')) cluster.fail(`${holder} has lost its lease: ${what}`)
-    return done()
-  }, 5000, what)
+  cluster.until(
+    () => {
+      if (!cluster.names.holds(holder, 'x')) cluster.fail(`${holder} has lost its lease: ${what}`)
+      return done()
+    },
+    5000,
+    what,
+  )
 }
 
 function keepsFor(cluster: SimulatedCluster, holder: NodeId, ms: number, what: string): void {
@@ -99,16 +121,23 @@ function votersFail(cluster: SimulatedCluster, leader: NodeId, others: readonly 
   const standby = left.find((id) => cluster.host(id).role === 'node')
   cluster.note(leader, `trial: the voters fail one by one${isDivided ? ', with a divided lease' : ''}`)
   if (isDivided) {
-    for (const id of [leader, ...others]) cluster.awake(id)?.hold(true, id === leader ? ['x'] : id === standby ? ['y'] : [])
+    for (const id of [leader, ...others])
+      cluster.awake(id)?.hold(true, id === leader ? ['x'] : id === standby ? ['y'] : [])
     keeps(cluster, leader, () => standby === undefined || names.holds(standby, 'y'), 'the lease is divided')
   }
   for (const id of spare) cluster.crash(id)
-  keeps(cluster, leader, () => cluster.core(leader)!.committedMembership.anchor === leader, 'the holder becomes the anchor')
+  keeps(
+    cluster,
+    leader,
+    () => cluster.core(leader)!.committedMembership.anchor === leader,
+    'the holder becomes the anchor',
+  )
   keepsFor(cluster, leader, 700, 'the holder is the anchor')
   let last = leader
   if (standby !== undefined && !isDivided && random() < 0.5) {
     cluster.end(leader)
-    const successor = (): NodeId | undefined => left.find((id) => cluster.core(id)!.committedMembership.anchor === id && names.holds(id, 'x'))
+    const successor = (): NodeId | undefined =>
+      left.find((id) => cluster.core(id)!.committedMembership.anchor === id && names.holds(id, 'x'))
     cluster.until(() => successor() !== undefined, 2000, 'a stop carries the role along')
     last = successor()!
   }

@@ -92,8 +92,14 @@ const kinds: Readonly<Record<FaultKind, Kind>> = {
       target.start()
     },
   },
-  'freeze-heart': frozen((node) => node.signalHeart('SIGSTOP'), (node) => node.signalHeart('SIGCONT')),
-  'freeze-child': frozen((node) => node.signalChild('SIGSTOP'), (node) => node.signalChild('SIGCONT')),
+  'freeze-heart': frozen(
+    (node) => node.signalHeart('SIGSTOP'),
+    (node) => node.signalHeart('SIGCONT'),
+  ),
+  'freeze-child': frozen(
+    (node) => node.signalChild('SIGSTOP'),
+    (node) => node.signalChild('SIGCONT'),
+  ),
   'freeze-node': frozen(
     (node) => {
       if (node.heartPid() !== undefined) node.freezeTree()
@@ -109,11 +115,12 @@ const kinds: Readonly<Record<FaultKind, Kind>> = {
   deaf: losing(({ target, others }) => others.map((other) => drop(other, target))),
   mute: losing(({ target, others }) => others.map((other) => drop(target, other))),
   unplug: { inject: ({ target }) => target.linkDown(), mend: ({ target }) => target.linkUp() },
-  loss: losing(({ target, others: [a, b] }) => [...both(target, a!, 0.1), ...both(target, b!, 0.1), ...both(a!, b!, 0.1)]),
-  'disk-full': {
-    inject: async ({ target }) => fillDisk(target),
-    mend: async ({ target }) => freeDisk(target),
-  },
+  loss: losing(({ target, others: [a, b] }) => [
+    ...both(target, a!, 0.1),
+    ...both(target, b!, 0.1),
+    ...both(a!, b!, 0.1),
+  ]),
+  'disk-full': { inject: async ({ target }) => fillDisk(target), mend: async ({ target }) => freeDisk(target) },
   'hand-over': {
     inject: async ({ target }) => {
       // It may be refused, such as when nobody else is fit: that is an answer too.

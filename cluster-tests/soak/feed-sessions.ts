@@ -54,7 +54,8 @@ async function propose(entries: ReturnType<SessionBatch['take']>): Promise<void>
     const answer = await consensus.propose(data, 'bulk')
     if (answer.ok) return
     // Applied once whatever happens: the command has an id.
-    if (answer.code === 'too-large' || answer.code === 'invalid' || answer.code === 'stopped') throw new Error(answer.detail)
+    if (answer.code === 'too-large' || answer.code === 'invalid' || answer.code === 'stopped')
+      throw new Error(answer.detail)
     await delay(20)
   }
 }

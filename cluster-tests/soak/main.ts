@@ -40,7 +40,10 @@ interface Settings {
   readonly mode: QuietMode
 }
 
-async function soak(lab: Lab, settings: Settings): Promise<{ readonly verdict: 'pass' | 'fail'; readonly violations: readonly string[] }> {
+async function soak(
+  lab: Lab,
+  settings: Settings,
+): Promise<{ readonly verdict: 'pass' | 'fail'; readonly violations: readonly string[] }> {
   const { what, minutes, seed, sessions, mode } = settings
   if (what === 'torture') await limitDisks(lab)
   await lab.startCluster()
@@ -69,8 +72,15 @@ async function main(): Promise<number> {
   const sessions = Number(values.sessions)
   const seed = values.seed === undefined ? randomInt(2 ** 31) : Number(values.seed)
   const { mode } = values
-  const usable = positionals.length === 1 && (what === 'torture' || what === 'quiet' || what === 'rejoin') &&
-    minutes > 0 && minutes <= 24 * 60 && Number.isInteger(seed) && Number.isInteger(sessions) && sessions > 0 && (mode === 'load' || mode === 'loss')
+  const usable =
+    positionals.length === 1 &&
+    (what === 'torture' || what === 'quiet' || what === 'rejoin') &&
+    minutes > 0 &&
+    minutes <= 24 * 60 &&
+    Number.isInteger(seed) &&
+    Number.isInteger(sessions) &&
+    sessions > 0 &&
+    (mode === 'load' || mode === 'loss')
   if (values.help || !usable) {
     process.stderr.write(usage)
     return values.help ? 0 : 2
@@ -79,7 +89,8 @@ async function main(): Promise<number> {
   await openLab({ name: values.name }).destroy()
   const lab = await createLab({ name: values.name, log })
   const end = async (): Promise<void> => {
-    if (values.logs !== undefined && existsSync(join(lab.directory, 'logs'))) cpSync(join(lab.directory, 'logs'), values.logs, { recursive: true })
+    if (values.logs !== undefined && existsSync(join(lab.directory, 'logs')))
+      cpSync(join(lab.directory, 'logs'), values.logs, { recursive: true })
     if (!values.keep) await lab.destroy()
   }
   const interrupted = (): void => void end().finally(() => process.exit(130))
@@ -90,7 +101,15 @@ async function main(): Promise<number> {
     const replay = `npm run soak -- ${what}${what === 'rejoin' ? ` --sessions ${sessions}` : ` --minutes ${minutes} --seed ${seed}`}${what === 'quiet' ? ` --mode ${mode}` : ''}`
     process.stdout.write(`${inWords(report)}\nreplay: ${replay}\n`)
     if (values.json !== undefined) {
-      const whole = { kind: `haechi-soak-${what}`, at: new Date().toISOString(), seed, replay, machine: machine(), versions: versions(), ...report }
+      const whole = {
+        kind: `haechi-soak-${what}`,
+        at: new Date().toISOString(),
+        seed,
+        replay,
+        machine: machine(),
+        versions: versions(),
+        ...report,
+      }
       writeFileSync(values.json, `${JSON.stringify(whole, null, 2)}\n`)
     }
     return report.verdict === 'pass' ? 0 : 1

@@ -30,7 +30,8 @@ test('a fault between two members names two, a witness has no child to be killed
     for (const fault of faults) {
       t.not(fault.target, fault.peer)
       t.true(fault.lengthMs >= 50 && fault.lengthMs <= 6000)
-      if (fault.kind === 'kill-child' || fault.kind === 'freeze-child' || fault.kind === 'hand-over') t.not(fault.target, 'witness')
+      if (fault.kind === 'kill-child' || fault.kind === 'freeze-child' || fault.kind === 'hand-over')
+        t.not(fault.target, 'witness')
       if (fault.kind === 'wipe-and-rejoin') t.is(faults.length, 1)
     }
   }

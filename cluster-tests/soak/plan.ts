@@ -72,8 +72,23 @@ export interface Round {
 
 /** How often each kind comes, relative to the others. */
 const weights: Readonly<Record<FaultKind, number>> = {
-  'kill-heart': 3, 'kill-child': 3, 'kill-node': 3, 'power-off': 2, 'freeze-heart': 3, 'freeze-child': 2, 'freeze-node': 3,
-  stalls: 4, isolate: 3, 'cut-pair': 4, 'one-way': 3, deaf: 2, mute: 2, unplug: 2, loss: 4, 'disk-full': 4, 'hand-over': 3,
+  'kill-heart': 3,
+  'kill-child': 3,
+  'kill-node': 3,
+  'power-off': 2,
+  'freeze-heart': 3,
+  'freeze-child': 2,
+  'freeze-node': 3,
+  stalls: 4,
+  isolate: 3,
+  'cut-pair': 4,
+  'one-way': 3,
+  deaf: 2,
+  mute: 2,
+  unplug: 2,
+  loss: 4,
+  'disk-full': 4,
+  'hand-over': 3,
   'wipe-and-rejoin': 1,
 }
 
@@ -111,7 +126,9 @@ export class Plan {
   #fault(kind: FaultKind): Fault {
     const targets: Target[] = ['holder', 'other', 'witness']
     // The holder twice as often: that is where the service is. Some faults a witness cannot have.
-    const anyone: Target[] = nodesOnly.has(kind) ? ['holder', 'holder', 'other'] : ['holder', 'holder', 'other', 'witness']
+    const anyone: Target[] = nodesOnly.has(kind)
+      ? ['holder', 'holder', 'other']
+      : ['holder', 'holder', 'other', 'witness']
     const target = anyone[this.#below(anyone.length)]!
     const others = targets.filter((one) => one !== target)
     return {

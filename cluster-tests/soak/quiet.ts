@@ -130,10 +130,22 @@ export async function quiet({ lab, minutes, mode, log }: QuietOptions): Promise<
     // More connections than workers, for as long as it lasts; also through the other node, so that the cores stay full of proxied
     // traffic while one data plane stands still.
     const seconds = Math.ceil(minutes * 60)
-    const running = [lab.plan.vip, other.host.address].map((address, at) => lab.host('client').exec(
-      ['wrk', '-t1', '-c64', `-d${seconds}s`, '--timeout', '5s', `http://${address}:${at === 0 ? ports.listener : ownPort}/`],
-      { timeoutMs: (seconds + 30) * 1000 },
-    ))
+    const running = [lab.plan.vip, other.host.address].map((address, at) =>
+      lab
+        .host('client')
+        .exec(
+          [
+            'wrk',
+            '-t1',
+            '-c64',
+            `-d${seconds}s`,
+            '--timeout',
+            '5s',
+            `http://${address}:${at === 0 ? ports.listener : ownPort}/`,
+          ],
+          { timeoutMs: (seconds + 30) * 1000 },
+        ),
+    )
     let turn = 0
     for (;;) {
       await delay(Math.min(stallEveryMs, Math.max(0, endMs - monotonicMs())))
@@ -156,7 +168,8 @@ export async function quiet({ lab, minutes, mode, log }: QuietOptions): Promise<
   } else {
     const members = [holder, other, witness]
     const losses: LinkLoss[] = members.flatMap((from) =>
-      members.filter((to) => to !== from).map((to) => ({ from: from.name, to: to.name, probability: lossShare })))
+      members.filter((to) => to !== from).map((to) => ({ from: from.name, to: to.name, probability: lossShare })),
+    )
     const clients = new Clients(lab, { clients: 20, pauseMs: 100 })
     try {
       await clients.ready()

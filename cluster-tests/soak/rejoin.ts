@@ -45,7 +45,8 @@ const wholeWithinMs = 30_000
 
 async function haechi(node: LabNode, ...args: string[]): Promise<string> {
   const result = await node.host.exec(node.command(...args), { timeoutMs: 60_000 })
-  if (result.code !== 0) throw new Error(`${node.name}: haechi ${args.slice(0, 2).join(' ')}: ${(result.stderr || result.stdout).trim()}`)
+  if (result.code !== 0)
+    throw new Error(`${node.name}: haechi ${args.slice(0, 2).join(' ')}: ${(result.stderr || result.stdout).trim()}`)
   return result.stdout.trim()
 }
 
@@ -59,7 +60,9 @@ async function sessionEntries(node: LabNode): Promise<number> {
 async function fill(lab: Lab, node: LabNode, sessions: number, log: (line: string) => void): Promise<number> {
   await node.stop()
   const program = fileURLToPath(new URL('feed-sessions.ts', import.meta.url))
-  const result = await node.host.exec([process.execPath, program, node.directory, String(sessions)], { timeoutMs: 600_000 })
+  const result = await node.host.exec([process.execPath, program, node.directory, String(sessions)], {
+    timeoutMs: 600_000,
+  })
   if (result.code !== 0) throw new Error(`the table could not be filled: ${result.stderr.trim().slice(-1000)}`)
   const { entries, batches, ms } = JSON.parse(result.stdout) as { entries: number; batches: number; ms: number }
   log(`${entries} sessions in ${batches} batches, ${ms} ms (${Math.round(entries / (ms / 1000))} a second)`)
@@ -74,16 +77,30 @@ async function comeBack(node: LabNode, through: LabNode): Promise<{ commandsMs: 
   for (const name of readdirSync(node.directory)) rmSync(join(node.directory, name), { recursive: true, force: true })
   const token = await haechi(through, '--dir', through.directory, 'node', 'token')
   await haechi(
-    node, '--dir', node.directory, 'node', 'join', token, '--name', node.name,
-    '--address', `${node.host.address}:${ports.consensus}`, '--api', `${node.host.address}:${ports.api}`,
+    node,
+    '--dir',
+    node.directory,
+    'node',
+    'join',
+    token,
+    '--name',
+    node.name,
+    '--address',
+    `${node.host.address}:${ports.consensus}`,
+    '--api',
+    `${node.host.address}:${ports.api}`,
   )
   node.start()
   const commandsMs = Math.round(monotonicMs() - startMs)
-  await waitFor(`${node.name} a voter`, async () => {
-    if (node.heartPid() === undefined) throw new Hopeless(`${node.name} ended: ${node.logTail(3)}`)
-    const found = (await through.get<NodeView[]>('/nodes')).find((view) => view.id === node.name)
-    return found?.voter === true ? true : 'a learner'
-  }, { timeoutMs: 120_000, everyMs: 25 })
+  await waitFor(
+    `${node.name} a voter`,
+    async () => {
+      if (node.heartPid() === undefined) throw new Hopeless(`${node.name} ended: ${node.logTail(3)}`)
+      const found = (await through.get<NodeView[]>('/nodes')).find((view) => view.id === node.name)
+      return found?.voter === true ? true : 'a learner'
+    },
+    { timeoutMs: 120_000, everyMs: 25 },
+  )
   return { commandsMs, voterMs: Math.round(monotonicMs() - startMs) }
 }
 
@@ -109,7 +126,10 @@ export async function rejoin({ lab, sessions, log }: RejoinOptions): Promise<Rej
     watcher.start()
     log(`${other.name} loses its disk`)
     other.kill9Tree()
-    await waitFor(`end of ${other.name}`, () => (other.heartPid() === undefined ? true : 'still running'), { timeoutMs: 5000, everyMs: 5 })
+    await waitFor(`end of ${other.name}`, () => (other.heartPid() === undefined ? true : 'still running'), {
+      timeoutMs: 5000,
+      everyMs: 5,
+    })
     const startMs = monotonicMs()
     times = await comeBack(other, holder)
     late.start()
@@ -134,7 +154,8 @@ export async function rejoin({ lab, sessions, log }: RejoinOptions): Promise<Rej
   }
   if (watcher.elections > 0) violations.push(`${watcher.elections} elections`)
   if (watcher.acquisitions > 0) violations.push(`${watcher.acquisitions} leases lost`)
-  if (equalMs !== null && equalMs > wholeWithinMs) violations.push(`a voter with the same state only after ${equalMs} ms`)
+  if (equalMs !== null && equalMs > wholeWithinMs)
+    violations.push(`a voter with the same state only after ${equalMs} ms`)
   const entries: Record<string, number> = {}
   for (const node of [holder, other]) {
     entries[node.name] = await sessionEntries(node).catch(() => NaN)

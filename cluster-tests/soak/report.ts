@@ -12,7 +12,9 @@ function text(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map((one) => `\n  ${text(one)}`).join('')
   const entries = Object.entries(value)
   const nested = entries.some(([, inner]) => typeof inner === 'object' && inner !== null)
-  return nested ? entries.map(([key, inner]) => `\n  ${key}: ${text(inner)}`).join('') : entries.map(([key, inner]) => `${key} ${text(inner)}`).join(', ')
+  return nested
+    ? entries.map(([key, inner]) => `\n  ${key}: ${text(inner)}`).join('')
+    : entries.map(([key, inner]) => `${key} ${text(inner)}`).join(', ')
 }
 
 /** One line per figure; nested ones indented; `details` are for the JSON only. */

@@ -15,13 +15,17 @@ import type { Members } from './faults.ts'
 export async function calm(lab: Lab, timeoutMs: number): Promise<Members> {
   const witness = lab.nodes().find((node) => node.witness)!
   const serving = lab.cluster.serving()
-  return await waitFor('a calm cluster', async () => {
-    for (const node of lab.nodes()) if (node.heartPid() === undefined) return `${node.name} does not run`
-    const views = await Promise.all(serving.map((node) => node.get<ClusterOverview>('/status', { timeoutMs: 3000 })))
-    const holder = calmHolder(views, lab.nodes().length)
-    if (typeof holder === 'object') return holder.missing
-    return { holder: lab.node(holder), other: serving.find((node) => node.name !== holder)!, witness }
-  }, { timeoutMs, everyMs: 100 })
+  return await waitFor(
+    'a calm cluster',
+    async () => {
+      for (const node of lab.nodes()) if (node.heartPid() === undefined) return `${node.name} does not run`
+      const views = await Promise.all(serving.map((node) => node.get<ClusterOverview>('/status', { timeoutMs: 3000 })))
+      const holder = calmHolder(views, lab.nodes().length)
+      if (typeof holder === 'object') return holder.missing
+      return { holder: lab.node(holder), other: serving.find((node) => node.name !== holder)!, witness }
+    },
+    { timeoutMs, everyMs: 100 },
+  )
 }
 
 /** The holder of all VIPs, by every node's own view, or what is missing. Pure. */
@@ -53,21 +57,29 @@ async function ownReport(node: LabNode): Promise<NodeReport | undefined> {
  * Milliseconds from now until all nodes say the same state hash at the same index, and the witness has the log up to
  * there. @throws Error with what differs when the time is over.
  */
-export async function equalHashes(lab: Lab, timeoutMs: number): Promise<{ readonly afterMs: number; readonly hash: string }> {
+export async function equalHashes(
+  lab: Lab,
+  timeoutMs: number,
+): Promise<{ readonly afterMs: number; readonly hash: string }> {
   const startMs = monotonicMs()
-  return await waitFor('equal state hashes', async () => {
-    const reports = await Promise.all(lab.cluster.serving().map(ownReport))
-    const [first] = reports
-    if (first === undefined) return 'no report'
-    for (const report of reports) {
-      if (report?.appliedIndex !== first.appliedIndex) return `applied ${first.appliedIndex} and ${report?.appliedIndex}`
-      if (report.stateHash !== first.stateHash) return `different hashes at ${first.appliedIndex}`
-    }
-    const leader = (await lab.cluster.serving()[0]!.get<ClusterOverview>('/status')).leader
-    if (leader === '' || lab.node(leader).witness) return 'no node leads'
-    const nodes = await lab.node(leader).get<NodeView[]>('/nodes')
-    const behind = nodes.find((view) => !view.self && (view.matchIndex ?? 0) < first.appliedIndex)
-    if (behind !== undefined) return `${behind.id} has the log up to ${behind.matchIndex} of ${first.appliedIndex}`
-    return { afterMs: Math.round(monotonicMs() - startMs), hash: first.stateHash }
-  }, { timeoutMs, everyMs: 50 })
+  return await waitFor(
+    'equal state hashes',
+    async () => {
+      const reports = await Promise.all(lab.cluster.serving().map(ownReport))
+      const [first] = reports
+      if (first === undefined) return 'no report'
+      for (const report of reports) {
+        if (report?.appliedIndex !== first.appliedIndex)
+          return `applied ${first.appliedIndex} and ${report?.appliedIndex}`
+        if (report.stateHash !== first.stateHash) return `different hashes at ${first.appliedIndex}`
+      }
+      const leader = (await lab.cluster.serving()[0]!.get<ClusterOverview>('/status')).leader
+      if (leader === '' || lab.node(leader).witness) return 'no node leads'
+      const nodes = await lab.node(leader).get<NodeView[]>('/nodes')
+      const behind = nodes.find((view) => !view.self && (view.matchIndex ?? 0) < first.appliedIndex)
+      if (behind !== undefined) return `${behind.id} has the log up to ${behind.matchIndex} of ${first.appliedIndex}`
+      return { afterMs: Math.round(monotonicMs() - startMs), hash: first.stateHash }
+    },
+    { timeoutMs, everyMs: 50 },
+  )
 }

@@ -15,8 +15,14 @@ const PTRACE_INTERRUPT = 0x4207
 const __WALL = 0x40000000
 
 const libc = koffi.load('libc.so.6')
-const ptrace = libc.func('long ptrace(long request, int pid, size_t addr, size_t data)') as (...args: number[]) => number
-const waitpid = libc.func('int waitpid(int pid, _Out_ int *status, int options)') as (pid: number, status: number[], options: number) => number
+const ptrace = libc.func('long ptrace(long request, int pid, size_t addr, size_t data)') as (
+  ...args: number[]
+) => number
+const waitpid = libc.func('int waitpid(int pid, _Out_ int *status, int options)') as (
+  pid: number,
+  status: number[],
+  options: number,
+) => number
 
 const [milliseconds, ...tids] = process.argv.slice(2).map(Number)
 if (milliseconds === undefined || tids.length === 0 || tids.some((tid) => !Number.isInteger(tid) || tid < 2)) {

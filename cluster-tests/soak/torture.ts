@@ -128,10 +128,13 @@ class Torture {
     other.kill9Tree()
     await delay(lastFaultsMs)
     // Now nobody has a quorum: what clients are waiting for is decided only after the end.
-    await this.#lab.lose('fault_0', [holder, other].flatMap((node) => [
-      { from: node.name, to: witness.name, probability: 1 },
-      { from: witness.name, to: node.name, probability: 1 },
-    ]))
+    await this.#lab.lose(
+      'fault_0',
+      [holder, other].flatMap((node) => [
+        { from: node.name, to: witness.name, probability: 1 },
+        { from: witness.name, to: node.name, probability: 1 },
+      ]),
+    )
     await delay(lastFaultsMs / 5)
   }
 
@@ -173,22 +176,38 @@ class Torture {
     await this.#judgeTrace()
     const members = await this.#calm(`round ${round.number}: not calm after a steady second`)
     if (members === undefined) return prober.abandon()
-    const injected = round.faults.map((fault, number) => ({ fault, injected: new Injected(this.#lab, fault, members, number) }))
+    const injected = round.faults.map((fault, number) => ({
+      fault,
+      injected: new Injected(this.#lab, fault, members, number),
+    }))
     const report: RoundReport = {
       round: round.number,
       faults: injected.map(({ fault, injected: { kind, on } }) => ({ kind, on, length_ms: fault.lengthMs })),
-      blackout_ms: null, blackout_open: false, dual_holder_ms: 0, dual_holder_replies: 0, dual_http_answers: 0,
-      http_ok: 0, http_failed: 0, calm_after_ms: null,
+      blackout_ms: null,
+      blackout_open: false,
+      dual_holder_ms: 0,
+      dual_holder_replies: 0,
+      dual_http_answers: 0,
+      http_ok: 0,
+      http_failed: 0,
+      calm_after_ms: null,
     }
     this.#rounds.push(report)
-    this.#options.log(`round ${round.number}: ${report.faults.map(({ kind, on, length_ms }) => `${kind} on ${on} for ${length_ms} ms`).join(' and ')}`)
+    this.#options.log(
+      `round ${round.number}: ${report.faults.map(({ kind, on, length_ms }) => `${kind} on ${on} for ${length_ms} ms`).join(' and ')}`,
+    )
     await delay(round.phaseMs)
     this.#traced = { prober, report, faultMs: monotonicMs() }
-    await Promise.all(injected.map(({ fault, injected: one }, number) => this.#suffer(one, fault, number === 0 ? 0 : round.secondAfterMs)))
+    await Promise.all(
+      injected.map(({ fault, injected: one }, number) =>
+        this.#suffer(one, fault, number === 0 ? 0 : round.secondAfterMs),
+      ),
+    )
     this.#endedByThemselves(injected.map(({ injected: one }) => one))
     for (const node of this.#lab.nodes()) node.start()
     const mendedMs = monotonicMs()
-    if ((await this.#calm(`round ${round.number} is not recovered from`)) !== undefined) report.calm_after_ms = Math.round(monotonicMs() - mendedMs)
+    if ((await this.#calm(`round ${round.number} is not recovered from`)) !== undefined)
+      report.calm_after_ms = Math.round(monotonicMs() - mendedMs)
   }
 
   async #suffer(injected: Injected, fault: Fault, afterMs: number): Promise<void> {
@@ -209,7 +228,8 @@ class Torture {
   #endedByThemselves(injected: readonly Injected[]): void {
     for (const node of this.#lab.nodes()) {
       const killed = injected.some(({ kind, on }) => on === node.name && killing.has(kind))
-      if (!killed && node.heartPid() === undefined) this.#violated(`the heart of ${node.name} ended by itself: ${node.logTail(3)}`)
+      if (!killed && node.heartPid() === undefined)
+        this.#violated(`the heart of ${node.name} ended by itself: ${node.logTail(3)}`)
     }
   }
 
@@ -236,16 +256,23 @@ class Torture {
     report.http_ok = trace.http.filter((sample) => sample.ok).length
     report.http_failed = trace.http.length - report.http_ok
     const claims = changes > 0 ? `, claims ${inWords(trace.arp, faultMs)}` : ''
-    this.#options.log(`  round ${report.round}: blackout ${report.blackout_ms ?? '-'} ms, ${report.http_failed} of ${trace.http.length} requests failed${claims}`)
-    if (dual.dualMs > 0) this.#violated(`round ${report.round}: dual holder for ${dual.dualMs.toFixed(1)} ms (${dual.replies} claims): ${inWords(trace.arp, faultMs)}`)
-    if (report.dual_http_answers > 0) this.#violated(`round ${report.round}: ${report.dual_http_answers} HTTP answers of a replaced holder`)
+    this.#options.log(
+      `  round ${report.round}: blackout ${report.blackout_ms ?? '-'} ms, ${report.http_failed} of ${trace.http.length} requests failed${claims}`,
+    )
+    if (dual.dualMs > 0)
+      this.#violated(
+        `round ${report.round}: dual holder for ${dual.dualMs.toFixed(1)} ms (${dual.replies} claims): ${inWords(trace.arp, faultMs)}`,
+      )
+    if (report.dual_http_answers > 0)
+      this.#violated(`round ${report.round}: ${report.dual_http_answers} HTTP answers of a replaced holder`)
   }
 
   async #judge(first: ConfigView, workload: Workload, watcher: Watcher): Promise<TortureReport> {
     const { log } = this.#options
     await this.#calm('the cluster is not healthy in the end')
     for (const node of this.#lab.cluster.serving()) {
-      if ((await workload.read('last', node)) === undefined) this.#violated(`no linearizable read through ${node.name} in the end`)
+      if ((await workload.read('last', node)) === undefined)
+        this.#violated(`no linearizable read through ${node.name} in the end`)
     }
     const lost: string[] = []
     try {
@@ -258,8 +285,12 @@ class Torture {
         for (const { revision, value, node } of workload.acknowledged) {
           // Revisions older than the oldest kept one were given up by the limit on history, all in the same way.
           if (revision < oldest) continue
-          if (kept.get(revision) !== value) lost.push(`${value}, acknowledged by ${node} as revision ${revision}, is ${kept.get(revision) ?? 'nothing'} on ${replica.node}`)
-          else if (!audited.has(revision)) lost.push(`${value}, revision ${revision}, is not in the audit log of ${replica.node}`)
+          if (kept.get(revision) !== value)
+            lost.push(
+              `${value}, acknowledged by ${node} as revision ${revision}, is ${kept.get(revision) ?? 'nothing'} on ${replica.node}`,
+            )
+          else if (!audited.has(revision))
+            lost.push(`${value}, revision ${revision}, is not in the audit log of ${replica.node}`)
         }
       }
     } catch (error) {
@@ -271,7 +302,9 @@ class Torture {
     const checkMs = Math.round(monotonicMs() - checkStartMs)
     if (verdict.verdict !== 'linearizable') {
       const { operation, states, pending } = verdict
-      this.#violated(`history ${verdict.verdict === 'violation' ? 'not linearizable' : 'undecided'}: ${JSON.stringify(operation)}; possible before: ${JSON.stringify(states)}; pending: ${JSON.stringify(pending.slice(0, 5))}`)
+      this.#violated(
+        `history ${verdict.verdict === 'violation' ? 'not linearizable' : 'undecided'}: ${JSON.stringify(operation)}; possible before: ${JSON.stringify(states)}; pending: ${JSON.stringify(pending.slice(0, 5))}`,
+      )
     }
     log(`history of ${workload.history.length} operations: ${verdict.verdict} (${checkMs} ms)`)
     return this.#report(workload, watcher, { lost, verdict: verdict.verdict, checkMs })
@@ -289,7 +322,8 @@ class Torture {
       const values = measured.filter((round) => nameOf(round) === name).map((round) => round.blackout_ms!)
       byFault[name] = summarise(values) ?? null
     }
-    const sum = (of: (round: RoundReport) => number): number => this.#rounds.reduce((total, round) => total + of(round), 0)
+    const sum = (of: (round: RoundReport) => number): number =>
+      this.#rounds.reduce((total, round) => total + of(round), 0)
     return {
       verdict: this.#violations.length === 0 ? 'pass' : 'fail',
       violations: this.#violations,
@@ -326,7 +360,10 @@ function inWords(arp: readonly ClaimSample[], faultMs: number): string {
       last.count++
     } else runs.push({ mac, from: atMs, to: atMs, count: 1 })
   }
-  const text = runs.map(({ mac, from, to, count }) => `:${mac.slice(-2)} ${Math.round(from - faultMs)}…${Math.round(to - faultMs)} (${count})`)
+  const text = runs.map(
+    ({ mac, from, to, count }) =>
+      `:${mac.slice(-2)} ${Math.round(from - faultMs)}…${Math.round(to - faultMs)} (${count})`,
+  )
   return text.length > 12 ? `${text.slice(0, 12).join(', ')}, …` : text.join(', ')
 }
 

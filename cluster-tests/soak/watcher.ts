@@ -68,8 +68,12 @@ export class Watcher {
 
   hearts(): Record<string, HeartFigures> {
     const mib = (bytes: number): number => Math.round(bytes / 1024 / 102.4) / 10
-    return Object.fromEntries([...this.#hearts].map(([id, { gap, heart, child }]) =>
-      [id, { gap_max_ms: Math.round(gap * 10) / 10, heart_mib: mib(heart), child_mib: mib(child) }]))
+    return Object.fromEntries(
+      [...this.#hearts].map(([id, { gap, heart, child }]) => [
+        id,
+        { gap_max_ms: Math.round(gap * 10) / 10, heart_mib: mib(heart), child_mib: mib(child) },
+      ]),
+    )
   }
 
   async #watch(node: LabNode): Promise<void> {
@@ -89,7 +93,11 @@ export class Watcher {
     const own = view.nodes.find(({ self }) => self)?.report
     const vip = own?.vips[0]
     const held = vip?.state === 'held'
-    const now = { term: view.term, holder: held ? node : (view.vips[0]?.holder ?? ''), since: held ? vip.sinceEpochMs : 0 }
+    const now = {
+      term: view.term,
+      holder: held ? node : (view.vips[0]?.holder ?? ''),
+      since: held ? vip.sinceEpochMs : 0,
+    }
     const text = JSON.stringify(now)
     if (this.#last.get(node) !== text) {
       this.#last.set(node, text)
@@ -99,7 +107,11 @@ export class Watcher {
     const before = this.#hearts.get(node) ?? { gap: 0, heart: 0, child: 0 }
     this.#hearts.set(node, {
       // The longest of a minute counts only once that minute lies within the watch: not the start of the node.
-      gap: Math.max(before.gap, own.heartLoopGapMs, monotonicMs() - this.#startedMs > gapWindowMs ? (own.heartLoopGapMaxMs ?? 0) : 0),
+      gap: Math.max(
+        before.gap,
+        own.heartLoopGapMs,
+        monotonicMs() - this.#startedMs > gapWindowMs ? (own.heartLoopGapMaxMs ?? 0) : 0,
+      ),
       heart: Math.max(before.heart, own.heartResidentBytes),
       child: Math.max(before.child, own.residentBytes),
     })

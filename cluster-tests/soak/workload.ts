@@ -49,7 +49,10 @@ export function registerOf(view: ConfigView): Revisioned {
 
 /** What is known of a change after an answer. Pure. */
 export function fateOf(status: number, body: unknown, expect: number): CasResult | 'unknown' | 'failed' {
-  const { revision, code } = (typeof body === 'object' && body !== null ? body : {}) as { revision?: unknown; code?: unknown }
+  const { revision, code } = (typeof body === 'object' && body !== null ? body : {}) as {
+    revision?: unknown
+    code?: unknown
+  }
   if (status === 200 && typeof revision === 'number') return { kind: 'written', revision }
   // A node may answer from what it has applied. A later revision than the expected one proves a conflict; an earlier
   // one only that the node is behind: then nothing was done, which says nothing of the register.

@@ -7,23 +7,51 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 
 const rules: IFlattenedRuleSet = {
   forbidden: [
-    { name: 'consensus imports neither vip nor node', severity: 'error', from: { path: '^consensus/' }, to: { path: '^(vip|node|webui|cluster-tests)/' } },
-    { name: 'vip imports neither consensus nor node', severity: 'error', from: { path: '^vip/' }, to: { path: '^(consensus|node|webui|cluster-tests)/' } },
+    {
+      name: 'consensus imports neither vip nor node',
+      severity: 'error',
+      from: { path: '^consensus/' },
+      to: { path: '^(vip|node|webui|cluster-tests)/' },
+    },
+    {
+      name: 'vip imports neither consensus nor node',
+      severity: 'error',
+      from: { path: '^vip/' },
+      to: { path: '^(consensus|node|webui|cluster-tests)/' },
+    },
     {
       name: 'node/proxy imports config, health, sessions and observe only',
       severity: 'error',
       from: { path: '^node/proxy/' },
-      to: { path: '^(node|consensus|vip|webui|cluster-tests)/', pathNot: '^node/(proxy|config|health|sessions|observe)/' },
+      to: {
+        path: '^(node|consensus|vip|webui|cluster-tests)/',
+        pathNot: '^node/(proxy|config|health|sessions|observe)/',
+      },
     },
-    { name: 'the console imports from node/api only', severity: 'error', from: { path: '^webui/' }, to: { path: '^(node|consensus|vip|cluster-tests)/', pathNot: '^node/api/' } },
+    {
+      name: 'the console imports from node/api only',
+      severity: 'error',
+      from: { path: '^webui/' },
+      to: { path: '^(node|consensus|vip|cluster-tests)/', pathNot: '^node/api/' },
+    },
     {
       name: 'the console imports types only',
       severity: 'error',
       from: { path: '^webui/' },
       to: { path: '^node/api/', dependencyTypesNot: ['type-only'] },
     },
-    { name: 'the product does not import its tests or labs', severity: 'error', from: { path: '^(consensus|vip|node|webui|appliance-image)/', pathNot: '\\.test\\.tsx?$|/scenarios/' }, to: { path: '^cluster-tests/|/scenarios/|/fixture/|\\.test\\.ts$', pathNot: '^webui/fixture/' } },
-    { name: 'no circles between files', severity: 'error', from: {}, to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } } },
+    {
+      name: 'the product does not import its tests or labs',
+      severity: 'error',
+      from: { path: '^(consensus|vip|node|webui|appliance-image)/', pathNot: '\\.test\\.tsx?$|/scenarios/' },
+      to: { path: '^cluster-tests/|/scenarios/|/fixture/|\\.test\\.ts$', pathNot: '^webui/fixture/' },
+    },
+    {
+      name: 'no circles between files',
+      severity: 'error',
+      from: {},
+      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+    },
   ],
 }
 
@@ -49,7 +77,9 @@ test('the import graph keeps the rules', async (t) => {
   const broken = summary.violations.map((violation) => `${violation.rule.name}: ${violation.from} → ${violation.to}`)
   t.deepEqual(broken, [])
   // A graph that was not read would break no rule either.
-  const edges = modules.flatMap((module) => module.dependencies.map((dependency) => `${module.source} → ${dependency.resolved}`))
+  const edges = modules.flatMap((module) =>
+    module.dependencies.map((dependency) => `${module.source} → ${dependency.resolved}`),
+  )
   t.true(edges.includes('node/heart.ts → consensus/open.ts'))
   t.true(edges.includes('node/main.ts → node/link.ts'))
   t.true(edges.some((edge) => edge.startsWith('webui/') && edge.endsWith('node/api/types.ts')))

@@ -74,15 +74,20 @@ for (const file of files) {
 }
 
 test('there are no folders for things without a home', (t) => {
-  t.deepEqual(globSync('{consensus,vip,node,webui,appliance-image,cluster-tests}/**/{utils,common,helpers}/', { cwd: root }), [])
+  t.deepEqual(
+    globSync('{consensus,vip,node,webui,appliance-image,cluster-tests}/**/{utils,common,helpers}/', { cwd: root }),
+    [],
+  )
 })
 
 test('every source file says in its first lines what it is for', (t) => {
-  const silent = globSync('{consensus,vip,node,appliance-image,cluster-tests}/**/*.{ts,cjs}', { cwd: root }).filter((file) => {
-    if (file.endsWith('.test.ts')) return false
-    const start = readFileSync(root + file, 'utf8').replace(/^#!.*\n/, '')
-    return !start.startsWith('/*') && !start.startsWith('//')
-  })
+  const silent = globSync('{consensus,vip,node,appliance-image,cluster-tests}/**/*.{ts,cjs}', { cwd: root }).filter(
+    (file) => {
+      if (file.endsWith('.test.ts')) return false
+      const start = readFileSync(root + file, 'utf8').replace(/^#!.*\n/, '')
+      return !start.startsWith('/*') && !start.startsWith('//')
+    },
+  )
   t.deepEqual(silent, [])
 })
 
@@ -93,6 +98,8 @@ test('the lockfile names no download address and no machine path', (t) => {
 })
 
 test('the lockfile names no optional package without an entry (else: node cluster-tests/structure/trim-lockfile.ts)', (t) => {
-  const lock = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8')) as { packages: Parameters<typeof danglingOptionals>[0] }
+  const lock = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8')) as {
+    packages: Parameters<typeof danglingOptionals>[0]
+  }
   t.deepEqual(danglingOptionals(lock.packages), [])
 })

@@ -62,7 +62,7 @@ export class Anchor {
     let steady = 0
     for (const { id } of voters) {
       const progress = progressOf(id)
-      const ackedMs = id === this.#self ? now : progress?.ackedSentMs ?? -Infinity
+      const ackedMs = id === this.#self ? now : (progress?.ackedSentMs ?? -Infinity)
       if (ackedMs > recentMs) responding += 1
       if (id === this.#self || (ackedMs > recentMs && now - progress!.answeringSinceMs >= returnMs)) steady += 1
       if (typeof setting === 'object' && now - Math.max(ackedMs, this.#electedMs) >= setting.afterMs) silent += 1

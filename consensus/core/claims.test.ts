@@ -31,7 +31,17 @@ class Bench {
   /** `bornMs`: when this process of it began. */
   start(id: NodeId, bornMs = this.clock(id)): void {
     const { role } = this.membership.voters.find((voter) => voter.id === id)!
-    this.nodes.set(id, new Claims({ self: id, mayHold: role === 'node', now: bornMs, life: 1 + this.nodes.size + Math.round(this.now * 1000), timing: () => this.timing, founder: false }))
+    this.nodes.set(
+      id,
+      new Claims({
+        self: id,
+        mayHold: role === 'node',
+        now: bornMs,
+        life: 1 + this.nodes.size + Math.round(this.now * 1000),
+        timing: () => this.timing,
+        founder: false,
+      }),
+    )
   }
 
   step(): void {
@@ -42,11 +52,13 @@ class Bench {
       node.follow({ term: this.term, leader: this.leader, membership, committed: membership }, now)
       node.closed([...node.closing])
       node.tick(now)
-      for (const message of node.take()) if (!this.lost(message)) this.under.push({ atMs: this.now + this.delay(), message })
+      for (const message of node.take())
+        if (!this.lost(message)) this.under.push({ atMs: this.now + this.delay(), message })
     }
     const due = this.under.filter(({ atMs }) => atMs <= this.now).toSorted((a, b) => a.atMs - b.atMs)
     this.under = this.under.filter(({ atMs }) => atMs > this.now)
-    for (const { message } of due) if (!this.down.has(message.to)) this.nodes.get(message.to)!.step(message, this.clock(message.to))
+    for (const { message } of due)
+      if (!this.down.has(message.to)) this.nodes.get(message.to)!.step(message, this.clock(message.to))
   }
 
   run(ms: number, check?: () => void): void {
@@ -62,7 +74,9 @@ class Bench {
 
   /** By the leases that are in force, the leader's whole one aside. */
   holders(name: string): NodeId[] {
-    return [...this.nodes].filter(([id, node]) => !this.down.has(id) && node.held(-Infinity, this.clock(id))?.has(name) === true).map(([id]) => id)
+    return [...this.nodes]
+      .filter(([id, node]) => !this.down.has(id) && node.held(-Infinity, this.clock(id))?.has(name) === true)
+      .map(([id]) => id)
   }
 }
 
@@ -209,7 +223,10 @@ test('bug: promises of a few became those of a majority when voters were removed
   bench.run(minElectionMs + heartbeatMs)
   t.is(a.held(bench.now + 100, bench.now), undefined, 'a holds everything')
   bench.lost = () => false
-  for (const left of [['a', 'c', 'd', 'e'], ['a', 'c', 'e']]) {
+  for (const left of [
+    ['a', 'c', 'd', 'e'],
+    ['a', 'c', 'e'],
+  ]) {
     bench.membership = members(...left)
     bench.run(500, () => t.deepEqual(bench.holders('y'), []))
   }
@@ -229,7 +246,10 @@ test('bug: promises of a few became those of a majority two memberships later, b
   const endMs = bench.now + leaseMs - heartbeatMs
   bench.hold('e', 'y')
   bench.run(10)
-  for (const left of [['a', 'b', 'd', 'e'], ['b', 'd', 'e']]) {
+  for (const left of [
+    ['a', 'b', 'd', 'e'],
+    ['b', 'd', 'e'],
+  ]) {
     bench.membership = members(...left)
     bench.run(10)
   }
@@ -272,8 +292,26 @@ test('bug: who is no member yet was promised names, of which the only voter knew
   const a = bench.nodes.get('a')!
   bench.hold('a')
   bench.run(50)
-  a.step({ type: 'claim', from: 's', to: 'a', term: 0, life: 5, sequence: 1, voter: 0, lease: '', voters: 'a', names: ['x'], held: 0 }, bench.now)
-  t.deepEqual(a.take().filter(({ to }) => to === 's'), [])
+  a.step(
+    {
+      type: 'claim',
+      from: 's',
+      to: 'a',
+      term: 0,
+      life: 5,
+      sequence: 1,
+      voter: 0,
+      lease: '',
+      voters: 'a',
+      names: ['x'],
+      held: 0,
+    },
+    bench.now,
+  )
+  t.deepEqual(
+    a.take().filter(({ to }) => to === 's'),
+    [],
+  )
   t.is(a.promised().size, 0)
 })
 
@@ -284,10 +322,24 @@ test('bug: names were promised to a member whose admission was not on the disk o
   bench.run(50)
   const alone = bench.membership
   const admitted = { voters: alone.voters, learners: members('s').voters }
-  const claim = { type: 'claim', from: 's', to: 'a', term: bench.term, life: 5, voter: 0, lease: '', voters: 'a', names: ['x'], held: 0 } as const
+  const claim = {
+    type: 'claim',
+    from: 's',
+    to: 'a',
+    term: bench.term,
+    life: 5,
+    voter: 0,
+    lease: '',
+    voters: 'a',
+    names: ['x'],
+    held: 0,
+  } as const
   a.follow({ term: bench.term, leader: 'a', membership: admitted, committed: alone }, bench.now)
   a.step({ ...claim, sequence: 1 }, bench.now)
-  t.deepEqual(a.take().filter(({ to }) => to === 's'), [])
+  t.deepEqual(
+    a.take().filter(({ to }) => to === 's'),
+    [],
+  )
   t.is(a.promised().size, 0)
   a.follow({ term: bench.term, leader: 'a', membership: admitted, committed: admitted }, bench.now)
   a.step({ ...claim, sequence: 2 }, bench.now)
@@ -301,7 +353,18 @@ test('bug: a founder that was started again promised a new member what its earli
   a.hold(true, ['y'], 0)
   a.tick(0)
   t.true(a.held(-Infinity, 0)?.has('y'), 'it does not wait for itself')
-  const claim = { type: 'claim', from: 's', to: 'a', term: 2, life: 5, voter: 0, lease: '', voters: 'a', names: ['x'], held: 0 } as const
+  const claim = {
+    type: 'claim',
+    from: 's',
+    to: 'a',
+    term: 2,
+    life: 5,
+    voter: 0,
+    lease: '',
+    voters: 'a',
+    names: ['x'],
+    held: 0,
+  } as const
   a.step({ ...claim, sequence: 1 }, longestPromiseMs - 1)
   t.like(a.take().at(-1), { refused: ['x'] })
   a.step({ ...claim, sequence: 2 }, longestPromiseMs)
@@ -353,12 +416,14 @@ test('never two holders: clocks that drift, messages that are lost, late and twi
         const rate = rates.get(id)!
         for (const [name, ms] of node.held(-Infinity, bench.clock(id)) ?? []) {
           const other = until.get(name)
-          if (other !== undefined && !other.id.startsWith(id) && other.ms > bench.now) t.fail(`seed ${seed}: ${id} and ${other.id} hold ${name} at ${bench.now}`)
+          if (other !== undefined && !other.id.startsWith(id) && other.ms > bench.now)
+            t.fail(`seed ${seed}: ${id} and ${other.id} hold ${name} at ${bench.now}`)
           until.set(name, { id, ms: ms / rate })
           held += 1
         }
         // Given back: `closed` is said at once here.
-        for (const [name, other] of until) if (other.id === id && node.held(-Infinity, bench.clock(id))?.has(name) !== true) until.delete(name)
+        for (const [name, other] of until)
+          if (other.id === id && node.held(-Infinity, bench.clock(id))?.has(name) !== true) until.delete(name)
       }
     }
     for (let round = 0; round < 40; round += 1) {
@@ -370,8 +435,7 @@ test('never two holders: clocks that drift, messages that are lost, late and twi
         bench.start(id)
         // Its kernel goes on to the end of the lease.
         for (const [name, other] of until) if (other.id === id) until.set(name, { ...other, id: `${id}, before` })
-      }
-      else for (const one of ids) if (random() < 0.8) bench.hold(one, ...['x', 'y'].filter(() => random() < 0.5))
+      } else for (const one of ids) if (random() < 0.8) bench.hold(one, ...['x', 'y'].filter(() => random() < 0.5))
       bench.run(random() * 200, check)
     }
     t.true(held > 0, `seed ${seed}`)

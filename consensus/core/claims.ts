@@ -65,7 +65,12 @@ export class Claims {
   readonly #life: number
   readonly #timing: () => Timing
   readonly #anchorNames: ClaimsOptions['anchorNames']
-  #view: View = { term: -1, leader: '', membership: { voters: [], learners: [] }, committed: { voters: [], learners: [] } }
+  #view: View = {
+    term: -1,
+    leader: '',
+    membership: { voters: [], learners: [] },
+    committed: { voters: [], learners: [] },
+  }
 
   // As a voter.
   /** To whom each name is promised, and until when. */
@@ -73,7 +78,10 @@ export class Claims {
   /** What `promised` says; undefined when that has changed. */
   #holders: ReadonlyMap<string, NodeId> | undefined
   /** The newest claim of each claimant, and the end of the last promise to it. */
-  readonly #claimants = new Map<NodeId, { readonly life: number; readonly sequence: number; readonly untilMs: number }>()
+  readonly #claimants = new Map<
+    NodeId,
+    { readonly life: number; readonly sequence: number; readonly untilMs: number }
+  >()
   #voters = ''
   /** What this process, or the voters before the present ones, promised before is over from then on. */
   #settledMs: number
@@ -127,7 +135,13 @@ export class Claims {
   /** To be told after every input to the core, before anything else is asked here. */
   follow(view: View, now: number): void {
     const before = this.#view
-    if (view.term === before.term && view.leader === before.leader && view.membership === before.membership && view.committed === before.committed) return
+    if (
+      view.term === before.term &&
+      view.leader === before.leader &&
+      view.membership === before.membership &&
+      view.committed === before.committed
+    )
+      return
     this.#view = view
     if (view.term !== before.term) {
       this.#whole = false
@@ -191,7 +205,13 @@ export class Claims {
     }
     for (const name of listed) {
       if (this.#wanted.has(name)) continue
-      this.#wanted.set(name, { since: this.#clock.sequence + 1, wantedMs: now, support: new Map(), majorityMs: -Infinity, untilMs: -Infinity })
+      this.#wanted.set(name, {
+        since: this.#clock.sequence + 1,
+        wantedMs: now,
+        support: new Map(),
+        majorityMs: -Infinity,
+        untilMs: -Infinity,
+      })
       this.#dueMs = now
     }
     if (this.#isSpeaking && this.#dueMs === Infinity) this.#dueMs = now
@@ -267,7 +287,8 @@ export class Claims {
 
   /** To whom names are promised, as this voter knows since the last `tick`. The same object as long as that is the same. */
   promised(): ReadonlyMap<string, NodeId> {
-    this.#holders ??= this.#promises.size === 0 ? nothing : new Map([...this.#promises].map(([name, { holder }]) => [name, holder]))
+    this.#holders ??=
+      this.#promises.size === 0 ? nothing : new Map([...this.#promises].map(([name, { holder }]) => [name, holder]))
     return this.#holders
   }
 
@@ -332,8 +353,15 @@ export class Claims {
     }
     const held = [...this.#wanted].flatMap(([name, { untilMs }]) => (untilMs > now ? [name] : []))
     const claim = {
-      type: 'claim', from: this.#self, term: Math.max(this.#view.term, 0), life: this.#life, sequence: this.#clock.sent(now),
-      lease: asks ? 'whole' : this.#leads && this.#said ? 'divided' : '', voters: this.#committedVoters, names: [...new Set([...held, ...this.#wanted.keys()])], held: held.length,
+      type: 'claim',
+      from: this.#self,
+      term: Math.max(this.#view.term, 0),
+      life: this.#life,
+      sequence: this.#clock.sent(now),
+      lease: asks ? 'whole' : this.#leads && this.#said ? 'divided' : '',
+      voters: this.#committedVoters,
+      names: [...new Set([...held, ...this.#wanted.keys()])],
+      held: held.length,
     } as const
     for (const { id } of this.#view.membership.voters) {
       if (id === this.#self) this.#onReply(this.#judge({ ...claim, to: id, voter: this.#life }, now)!, now)
@@ -395,10 +423,15 @@ export class Claims {
   #judge(claim: Claim, now: number): ClaimReply | undefined {
     const { from, names } = claim
     // Not yet a member, or by an entry that a crash may take with it: a founder would not know after its start that there could be promises to others.
-    if (from !== this.#self && (find(this.#view.membership, from) === undefined || find(this.#view.committed, from) === undefined)) return undefined
+    if (
+      from !== this.#self &&
+      (find(this.#view.membership, from) === undefined || find(this.#view.committed, from) === undefined)
+    )
+      return undefined
     const known = this.#claimants.get(from)
     // Of two processes of one name the one counts that was promised something, until that is over.
-    if (known !== undefined && (known.life === claim.life ? claim.sequence <= known.sequence : now < known.untilMs)) return undefined
+    if (known !== undefined && (known.life === claim.life ? claim.sequence <= known.sequence : now < known.untilMs))
+      return undefined
     this.#hearLeader(claim)
     const wanted = new Set(names)
     for (const [name, { holder, untilMs }] of this.#promises) {
@@ -413,18 +446,40 @@ export class Claims {
     const refused: string[] = []
     for (const name of wanted) {
       const promise = this.#promises.get(name)
-      const isKept = promise === undefined ? mayBegin : promise.holder === from && claim.voters === this.#voters && (promise.voters === claim.voters || carried.has(name))
+      const isKept =
+        promise === undefined
+          ? mayBegin
+          : promise.holder === from &&
+            claim.voters === this.#voters &&
+            (promise.voters === claim.voters || carried.has(name))
       if (isKept && promise === undefined) this.#holders = undefined
       // What was promised before holds as well, be the timing a shorter one by now: the claimant may not have heard of that.
-      if (isKept) this.#promises.set(name, { holder: from, untilMs: Math.max(untilMs, promise?.untilMs ?? -Infinity), voters: this.#voters })
+      if (isKept)
+        this.#promises.set(name, {
+          holder: from,
+          untilMs: Math.max(untilMs, promise?.untilMs ?? -Infinity),
+          voters: this.#voters,
+        })
       else refused.push(name)
     }
     const hasKept = refused.length < wanted.size
-    this.#claimants.set(from, { life: claim.life, sequence: claim.sequence, untilMs: Math.max(hasKept ? untilMs : -Infinity, known?.untilMs ?? -Infinity) })
+    this.#claimants.set(from, {
+      life: claim.life,
+      sequence: claim.sequence,
+      untilMs: Math.max(hasKept ? untilMs : -Infinity, known?.untilMs ?? -Infinity),
+    })
     const { anchor } = this.#view.membership
     return {
-      type: 'claim-reply', from: this.#self, to: from, term: Math.max(this.#view.term, 0), life: claim.life, sequence: claim.sequence,
-      voter: this.#life, leaseMs, clear: this.#dividedTerm !== this.#view.term && this.#isClear(from, now), refused,
+      type: 'claim-reply',
+      from: this.#self,
+      to: from,
+      term: Math.max(this.#view.term, 0),
+      life: claim.life,
+      sequence: claim.sequence,
+      voter: this.#life,
+      leaseMs,
+      clear: this.#dividedTerm !== this.#view.term && this.#isClear(from, now),
+      refused,
       ...(anchor === undefined ? {} : { anchor }),
     }
   }
@@ -460,7 +515,8 @@ export class Claims {
       // It does not know yet what this leader says.
       if (this.#leads && from !== this.#self) this.#dueMs = now
     }
-    if (reply.clear && reply.sequence >= this.#askedSince && reply.term === this.#view.term && !this.#said) this.#clear.add(from)
+    if (reply.clear && reply.sequence >= this.#askedSince && reply.term === this.#view.term && !this.#said)
+      this.#clear.add(from)
     if (reply.sequence < this.#votersSince) return
     const refused = new Set(reply.refused)
     const supportedUntilMs = sentMs + Math.min(reply.leaseMs, this.#timing().leaseMs)
@@ -478,5 +534,8 @@ export class Claims {
 
 /** The same for the same voters. Two machines that had one name one after the other are two. */
 function namesOf(voters: readonly Peer[]): string {
-  return voters.map(({ id, fingerprint = '' }) => `${id}${fingerprint.slice(0, 8)}`).sort().join(' ')
+  return voters
+    .map(({ id, fingerprint = '' }) => `${id}${fingerprint.slice(0, 8)}`)
+    .sort()
+    .join(' ')
 }

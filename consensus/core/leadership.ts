@@ -82,8 +82,8 @@ export class Leadership {
    * When the newest heartbeat was sent that a majority has acknowledged. A leader hears itself at once.
    */
   #quorumSentMs(membership: Membership, now: number): number {
-    return reachedByMajority(
-      membership.voters, id => id === this.#self ? now : this.replication.get(id)?.ackedSentMs ?? -Infinity,
+    return reachedByMajority(membership.voters, (id) =>
+      id === this.#self ? now : (this.replication.get(id)?.ackedSentMs ?? -Infinity),
     )
   }
 
@@ -99,24 +99,24 @@ export class Leadership {
 
   /** The same by the majority alone. */
   majorityLeaseMs(membership: Membership, now: number): number {
-    const untilMs = reachedByMajority(
-      membership.voters, id => id === this.#self ? Infinity : this.replication.get(id)?.leaseUntilMs ?? -Infinity,
+    const untilMs = reachedByMajority(membership.voters, (id) =>
+      id === this.#self ? Infinity : (this.replication.get(id)?.leaseUntilMs ?? -Infinity),
     )
     return untilMs === Infinity ? now + this.pace.wanted.leaseMs : untilMs
   }
 
   /** Until when a majority has promised not to elect another leader: beyond the end of every lease so far. */
   quorumPromisedMs(membership: Membership, now: number): number {
-    const untilMs = reachedByMajority(
-      membership.voters, id => id === this.#self ? Infinity : this.replication.get(id)?.promisedUntilMs ?? -Infinity,
+    const untilMs = reachedByMajority(membership.voters, (id) =>
+      id === this.#self ? Infinity : (this.replication.get(id)?.promisedUntilMs ?? -Infinity),
     )
     return untilMs === Infinity ? now + this.pace.asked(now).minElectionMs : untilMs
   }
 
   /** The newest heartbeat that a majority has acknowledged. */
   #quorumSequence(membership: Membership): number {
-    return reachedByMajority(
-      membership.voters, id => id === this.#self ? Infinity : this.replication.get(id)?.ackedSequence ?? 0,
+    return reachedByMajority(membership.voters, (id) =>
+      id === this.#self ? Infinity : (this.replication.get(id)?.ackedSequence ?? 0),
     )
   }
 
@@ -148,8 +148,8 @@ export class Leadership {
 
   /** The largest index that a majority has, this node up to `stableIndex`. */
   matchedByMajority(membership: Membership, stableIndex: number): number {
-    return reachedByMajority(
-      membership.voters, id => id === this.#self ? stableIndex : this.replication.get(id)?.matchIndex ?? 0,
+    return reachedByMajority(membership.voters, (id) =>
+      id === this.#self ? stableIndex : (this.replication.get(id)?.matchIndex ?? 0),
     )
   }
 
@@ -181,7 +181,13 @@ export class Leadership {
       // Not beyond what the peer is known to have: its log may end in entries that are not the committed ones.
       const commit = Math.min(commitIndex, progress.matchIndex)
       outbox.send({
-        type: 'heartbeat', from: this.#self, to: id, term: this.#term, sequence, commit, profile: asked.profile,
+        type: 'heartbeat',
+        from: this.#self,
+        to: id,
+        term: this.#term,
+        sequence,
+        commit,
+        profile: asked.profile,
       })
     }
   }
@@ -198,7 +204,8 @@ export class Leadership {
   #intervalMs(asked: Timing, now: number): number {
     let intervalMs = this.pace.wanted.heartbeatMs
     for (const progress of this.replication.peers.values()) {
-      if (progress.profile === undefined || progress.profile === asked.profile || !this.responds(progress, now)) continue
+      if (progress.profile === undefined || progress.profile === asked.profile || !this.responds(progress, now))
+        continue
       intervalMs = Math.min(intervalMs, timingOf(progress.profile).heartbeatMs)
     }
     return intervalMs
@@ -208,12 +215,19 @@ export class Leadership {
    * `from` acknowledged the heartbeat with this sequence number, by which it has made the promise of `profile`; its log
    * ended at `lastIndex` then.
    */
-  acknowledged(from: NodeId, sequence: number, lastIndex: number, profile: TimingProfile | undefined, now: number): void {
+  acknowledged(
+    from: NodeId,
+    sequence: number,
+    lastIndex: number,
+    profile: TimingProfile | undefined,
+    now: number,
+  ): void {
     const progress = this.replication.get(from)
     const sentMs = this.#clock.sentAt(sequence)
     if (progress === undefined || sentMs === undefined) return
     // Back after a while: whatever was under way to it, a snapshot included, is gone.
-    if (progress.state === 'snapshot' && now - progress.heardMs > this.pace.asked(now).maxElectionMs) progress.becomeProbe()
+    if (progress.state === 'snapshot' && now - progress.heardMs > this.pace.asked(now).maxElectionMs)
+      progress.becomeProbe()
     progress.heardMs = now
     // It may be one of before a change, or of a node that does not know the profile: what it has promised is what counts.
     const promised = timingOf(profile)
@@ -238,12 +252,10 @@ export class Leadership {
    * To whom leadership would go: `to`, or a voter with role `node` that is not to be avoided: the preferred one if it is
    * hardly behind, else the most up-to-date one.
    */
-  transferTarget(
-    membership: Membership, to: NodeId | undefined, preferred: Preferred, now: number,
-  ): TransferResult {
+  transferTarget(membership: Membership, to: NodeId | undefined, preferred: Preferred, now: number): TransferResult {
     if (this.transfer !== undefined) return { ok: false, detail: `already handing over to ${this.transfer.to}` }
     if (to === this.#self) return { ok: false, detail: `${to} is the leader already` }
-    if (to !== undefined && !membership.voters.some(voter => voter.id === to)) {
+    if (to !== undefined && !membership.voters.some((voter) => voter.id === to)) {
       return { ok: false, detail: `${to} is not a voter` }
     }
     let best: NodeId | undefined

@@ -15,7 +15,9 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   {
     weight: 5,
     arbitrary: fc.record({
-      do: fc.constant('append' as const), count: fc.integer({ min: 1, max: 700 }), newTerm: fc.boolean(),
+      do: fc.constant('append' as const),
+      count: fc.integer({ min: 1, max: 700 }),
+      newTerm: fc.boolean(),
       bytes: fc.integer({ min: 0, max: 90 }),
     }),
   },
@@ -23,44 +25,47 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('reset' as const), ahead: fc.integer({ min: 0, max: 50 }) }) },
 )
 
-test('the log agrees with a plain array', t => {
-  fc.assert(fc.property(fc.array(step, { maxLength: 30 }), steps => {
-    const log = new Log(0, 0)
-    let base = { index: 0, term: 0 }
-    let entries: { term: number; bytes: number }[] = []
-    let term = 1
-    for (const now of steps) {
-      const last = base.index + entries.length
-      if (now.do === 'append') {
-        if (now.newTerm) term += 1
-        for (let i = 0; i < now.count; i += 1) {
-          log.append(term, now.bytes + (i % 7))
-          entries.push({ term, bytes: now.bytes + (i % 7) })
+test('the log agrees with a plain array', (t) => {
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
+      const log = new Log(0, 0)
+      let base = { index: 0, term: 0 }
+      let entries: { term: number; bytes: number }[] = []
+      let term = 1
+      for (const now of steps) {
+        const last = base.index + entries.length
+        if (now.do === 'append') {
+          if (now.newTerm) term += 1
+          for (let i = 0; i < now.count; i += 1) {
+            log.append(term, now.bytes + (i % 7))
+            entries.push({ term, bytes: now.bytes + (i % 7) })
+          }
+        } else if (now.do === 'truncate' && entries.length > 0) {
+          const keep = Math.floor(now.share * entries.length)
+          log.truncateFrom(base.index + keep + 1)
+          entries = entries.slice(0, keep)
+        } else if (now.do === 'compact' && entries.length > 0) {
+          const gone = Math.ceil(now.share * entries.length)
+          log.compact(base.index + gone)
+          base = { index: base.index + gone, term: gone > 0 ? entries[gone - 1]!.term : base.term }
+          entries = entries.slice(gone)
+        } else if (now.do === 'reset') {
+          term += 1
+          base = { index: last + now.ahead, term }
+          log.reset(base.index, base.term)
+          entries = []
         }
-      } else if (now.do === 'truncate' && entries.length > 0) {
-        const keep = Math.floor(now.share * entries.length)
-        log.truncateFrom(base.index + keep + 1)
-        entries = entries.slice(0, keep)
-      } else if (now.do === 'compact' && entries.length > 0) {
-        const gone = Math.ceil(now.share * entries.length)
-        log.compact(base.index + gone)
-        base = { index: base.index + gone, term: gone > 0 ? entries[gone - 1]!.term : base.term }
-        entries = entries.slice(gone)
-      } else if (now.do === 'reset') {
-        term += 1
-        base = { index: last + now.ahead, term }
-        log.reset(base.index, base.term)
-        entries = []
+        check(log, base, entries)
       }
-      check(log, base, entries)
-    }
-  }), { numRuns: 150 })
+    }),
+    { numRuns: 150 },
+  )
   t.pass()
 })
 
 function check(log: Log, base: { index: number; term: number }, entries: { term: number; bytes: number }[]): void {
   const last = base.index + entries.length
-  const termOf = (index: number) => index === base.index ? base.term : entries[index - base.index - 1]?.term
+  const termOf = (index: number) => (index === base.index ? base.term : entries[index - base.index - 1]?.term)
   equal(log.lastIndex, last)
   equal(log.baseIndex, base.index)
   equal(log.lastTerm, entries.at(-1)?.term ?? base.term)
@@ -71,7 +76,10 @@ function check(log: Log, base: { index: number; term: number }, entries: { term:
       continue
     }
     equal(log.termAt(index), termOf(index))
-    equal(log.bytesBetween(index, last), entries.slice(index - base.index).reduce((sum, entry) => sum + entry.bytes, 0))
+    equal(
+      log.bytesBetween(index, last),
+      entries.slice(index - base.index).reduce((sum, entry) => sum + entry.bytes, 0),
+    )
     // The batch is what fits, and at least one entry.
     let end = Math.min(last, index + 1)
     let bytes = entries[index - base.index]?.bytes ?? 0
@@ -92,19 +100,19 @@ function equal(actual: unknown, expected: unknown): void {
   if (actual !== expected) throw new Error(`${String(actual)} instead of ${String(expected)}`)
 }
 
-test('what a majority has reached', t => {
-  const voters = ['a', 'b', 'c', 'd', 'e'].map(id => ({ id, role: 'node' as const, address: '', apiAddress: '' }))
+test('what a majority has reached', (t) => {
+  const voters = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id, role: 'node' as const, address: '', apiAddress: '' }))
   const values: Record<string, number> = { a: 9, b: 2, c: 7, d: 7, e: 1 }
-  const reached = (count: number) => reachedByMajority(voters.slice(0, count), id => values[id]!)
+  const reached = (count: number) => reachedByMajority(voters.slice(0, count), (id) => values[id]!)
   t.deepEqual([1, 2, 3, 4, 5].map(reached), [9, 2, 7, 7, 7])
   t.is(reached(0), -Infinity)
   t.deepEqual([1, 2, 3, 4, 5].map(majority), [1, 2, 2, 3, 3])
 })
 
-test('an election is won, lost or open', t => {
-  const voters = ['a', 'b', 'c', 'd'].map(id => ({ id, role: 'node' as const, address: '', apiAddress: '' }))
+test('an election is won, lost or open', (t) => {
+  const voters = ['a', 'b', 'c', 'd'].map((id) => ({ id, role: 'node' as const, address: '', apiAddress: '' }))
   const of = (granted: string, refused: string) =>
-    tally(voters, new Map([...granted + refused].map(id => [id, granted.includes(id)] as const)))
+    tally(voters, new Map([...(granted + refused)].map((id) => [id, granted.includes(id)] as const)))
   t.is(of('ab', ''), 'open')
   t.is(of('abc', ''), 'won')
   t.is(of('a', 'b'), 'open')
@@ -112,7 +120,7 @@ test('an election is won, lost or open', t => {
   t.is(of('abxyz', ''), 'open', 'strangers do not count')
 })
 
-test('writes complete in order; one completion may stand for several', t => {
+test('writes complete in order; one completion may stand for several', (t) => {
   const stable = new Stable(0)
   const termAt = () => 1
   stable.writing(2, 1)

@@ -29,7 +29,8 @@ export type MembershipChange =
 
 /** The membership after one change, or why it is not allowed. */
 export function changed(
-  membership: Membership, change: MembershipChange,
+  membership: Membership,
+  change: MembershipChange,
 ): { readonly ok: true; readonly membership: Membership } | { readonly ok: false; readonly detail: string } {
   const { voters, learners } = membership
   const refuse = (detail: string) => ({ ok: false, detail }) as const
@@ -42,18 +43,24 @@ export function changed(
       if (voters.length + learners.length >= maxPeers) return refuse(`there are already ${maxPeers} members`)
       return allow(voters, [...learners, change.peer])
     case 'promote': {
-      const learner = learners.find(peer => peer.id === change.id)
+      const learner = learners.find((peer) => peer.id === change.id)
       if (learner === undefined) return refuse(`${change.id} is not a learner`)
-      return allow([...voters, learner], learners.filter(peer => peer.id !== change.id))
+      return allow(
+        [...voters, learner],
+        learners.filter((peer) => peer.id !== change.id),
+      )
     }
     case 'remove':
       if (find(membership, change.id) === undefined) return refuse(`${change.id} is not a member`)
       if (voters.length === 1 && isVoter(membership, change.id)) return refuse(`${change.id} is the last voter`)
-      return allow(voters.filter(peer => peer.id !== change.id), learners.filter(peer => peer.id !== change.id))
+      return allow(
+        voters.filter((peer) => peer.id !== change.id),
+        learners.filter((peer) => peer.id !== change.id),
+      )
     case 'update': {
       if (!isPeer(change.peer)) return refuse('not a valid peer')
       if (find(membership, change.peer.id) === undefined) return refuse(`${change.peer.id} is not a member`)
-      const replace = (peer: Peer) => peer.id === change.peer.id ? change.peer : peer
+      const replace = (peer: Peer) => (peer.id === change.peer.id ? change.peer : peer)
       return allow(voters.map(replace), learners.map(replace))
     }
     case 'demote': {
@@ -62,9 +69,9 @@ export function changed(
       const known = find(membership, peer.id)
       if (known === undefined) return refuse(`${peer.id} is not a member`)
       if (known.role !== peer.role) return refuse(`${peer.id} is a ${known.role}, not a ${peer.role}`)
-      const remaining = voters.filter(voter => voter.id !== peer.id)
+      const remaining = voters.filter((voter) => voter.id !== peer.id)
       if (remaining.length === 0) return refuse(`${peer.id} is the last voter`)
-      return allow(remaining, [...learners.filter(learner => learner.id !== peer.id), peer])
+      return allow(remaining, [...learners.filter((learner) => learner.id !== peer.id), peer])
     }
   }
 }
@@ -83,7 +90,7 @@ export function isSingleChange(before: Membership, after: Membership): boolean {
 }
 
 export function isVoter(membership: Membership, id: NodeId): boolean {
-  return membership.voters.some(peer => peer.id === id)
+  return membership.voters.some((peer) => peer.id === id)
 }
 
 /** Two voters that are nodes, and no learner: one of them may go on alone. */
@@ -93,7 +100,7 @@ export function isPair({ voters, learners }: Membership): boolean {
 
 /** The voter or learner with this id. */
 export function find(membership: Membership, id: NodeId): Peer | undefined {
-  return membership.voters.find(peer => peer.id === id) ?? membership.learners.find(peer => peer.id === id)
+  return membership.voters.find((peer) => peer.id === id) ?? membership.learners.find((peer) => peer.id === id)
 }
 
 /** The data of a membership entry: JSON, UTF-8. */
@@ -119,16 +126,21 @@ export function isMembership(value: unknown): value is Membership {
   if (!Array.isArray(voters) || !Array.isArray(learners)) return false
   if (voters.length === 0 || voters.length + learners.length > maxPeers) return false
   if (!voters.every(isPeer) || !learners.every(isPeer)) return false
-  if ([leaving, anchor].some(id => id !== undefined && !voters.some(peer => peer.id === id))) return false
-  return new Set([...voters, ...learners].map(peer => peer.id)).size === voters.length + learners.length
+  if ([leaving, anchor].some((id) => id !== undefined && !voters.some((peer) => peer.id === id))) return false
+  return new Set([...voters, ...learners].map((peer) => peer.id)).size === voters.length + learners.length
 }
 
 function isPeer(value: unknown): value is Peer {
   if (typeof value !== 'object' || value === null) return false
   const { id, role, address, apiAddress, fingerprint } = value as Partial<Peer>
-  return typeof id === 'string' && idPattern.test(id) && (role === 'node' || role === 'witness')
-    && typeof address === 'string' && typeof apiAddress === 'string'
-    && (fingerprint === undefined || (typeof fingerprint === 'string' && fingerprintPattern.test(fingerprint)))
+  return (
+    typeof id === 'string' &&
+    idPattern.test(id) &&
+    (role === 'node' || role === 'witness') &&
+    typeof address === 'string' &&
+    typeof apiAddress === 'string' &&
+    (fingerprint === undefined || (typeof fingerprint === 'string' && fingerprintPattern.test(fingerprint)))
+  )
 }
 
 interface Stage {

@@ -46,7 +46,8 @@ export interface Preference {
 }
 
 export type ProposeRefusal =
-  | 'not-leader' | 'transferring'
+  | 'not-leader'
+  | 'transferring'
   /** The anchor leads without a majority: the configuration is frozen. */
   | 'no-majority'
   /** Too much is waiting to be committed. */

@@ -71,9 +71,18 @@ export class Outbox {
   take(committed: Ready['committed'], role: Role, term: number, leader: string): Ready | undefined {
     const before = this.#reported
     const unchanged = before.role === role && before.term === term && before.leader === leader
-    if (unchanged && committed === undefined && this.#hardState === undefined && this.#append.length === 0
-      && this.#install === undefined && this.#immediate.length === 0 && this.#afterPersist.length === 0
-      && this.#reads === undefined && this.transferWanted === undefined && !this.#lostMemory) {
+    if (
+      unchanged &&
+      committed === undefined &&
+      this.#hardState === undefined &&
+      this.#append.length === 0 &&
+      this.#install === undefined &&
+      this.#immediate.length === 0 &&
+      this.#afterPersist.length === 0 &&
+      this.#reads === undefined &&
+      this.transferWanted === undefined &&
+      !this.#lostMemory
+    ) {
       return undefined
     }
     const held = this.#hardState !== undefined && this.#immediate.length > 0

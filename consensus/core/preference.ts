@@ -59,7 +59,10 @@ export class Preferred {
   avoid(id: NodeId, now: number): void {
     const before = this.#failures.get(id)
     const isRepeated = before !== undefined && now - before.atMs < 2 * this.#pauseMs
-    this.#failures.set(id, { atMs: now, pauseMs: isRepeated ? Math.min(2 * before.pauseMs, this.#pauseMs) : this.#timeoutMs })
+    this.#failures.set(id, {
+      atMs: now,
+      pauseMs: isRepeated ? Math.min(2 * before.pauseMs, this.#pauseMs) : this.#timeoutMs,
+    })
   }
 
   avoids(id: NodeId, now: number): boolean {

@@ -43,5 +43,7 @@ export function tally(voters: readonly Peer[], answers: ReadonlyMap<NodeId, bool
 
 /** Whether the voters that `agree` can elect a leader: a majority that includes the anchor, if there is one. */
 export function isQuorum({ voters, anchor }: Membership, agrees: (id: NodeId) => boolean): boolean {
-  return (anchor === undefined || agrees(anchor)) && voters.filter(({ id }) => agrees(id)).length >= majority(voters.length)
+  return (
+    (anchor === undefined || agrees(anchor)) && voters.filter(({ id }) => agrees(id)).length >= majority(voters.length)
+  )
 }

@@ -14,11 +14,25 @@ import type { TransferResult } from './leadership.ts'
 import { checkTiming } from './lease.ts'
 import { Log } from './log.ts'
 import {
-  anchoredAt, changed, decodeMembership, encodeMembership, find, isPair, isSingleChange, isVoter, MembershipHistory,
+  anchoredAt,
+  changed,
+  decodeMembership,
+  encodeMembership,
+  find,
+  isPair,
+  isSingleChange,
+  isVoter,
+  MembershipHistory,
 } from './membership.ts'
 import type { MembershipChange } from './membership.ts'
 import type {
-  CoreProposeResult, Preference, ProgressStatus, ProposeRefusal, RaftOptions, ReadAcceptance, ReadRefusal,
+  CoreProposeResult,
+  Preference,
+  ProgressStatus,
+  ProposeRefusal,
+  RaftOptions,
+  ReadAcceptance,
+  ReadRefusal,
 } from './options.ts'
 import { Outbox } from './outbox.ts'
 import { Preferred } from './preference.ts'
@@ -29,14 +43,30 @@ import { Stable } from './stable.ts'
 import { couldWin, probeEveryMs, type Probe } from './succession.ts'
 import { longestPromiseMs, timingOf, unhurried } from './timing.ts'
 import type {
-  Entry, EntryType, Membership, Message, NodeId, NodeRole, Ready, Role, SnapshotMeta, Timing,
+  Entry,
+  EntryType,
+  Membership,
+  Message,
+  NodeId,
+  NodeRole,
+  Ready,
+  Role,
+  SnapshotMeta,
+  Timing,
 } from './types.ts'
 import { isValidMessage } from './validate.ts'
 
 export type { TransferResult } from './leadership.ts'
 export type { MembershipChange } from './membership.ts'
 export type {
-  CoreProposeResult, Preference, ProgressStatus, ProposeRefusal, RaftOptions, ReadAcceptance, ReadRefusal, StoredEntry,
+  CoreProposeResult,
+  Preference,
+  ProgressStatus,
+  ProposeRefusal,
+  RaftOptions,
+  ReadAcceptance,
+  ReadRefusal,
+  StoredEntry,
 } from './options.ts'
 
 /** Proposals beyond this are refused until earlier ones commit. */
@@ -54,7 +84,12 @@ const noBytes = new Uint8Array(0)
 
 /** What only a candidate or a leader says. */
 const wantsSupport: ReadonlySet<Message['type']> = new Set([
-  'pre-vote', 'vote', 'heartbeat', 'append', 'snapshot', 'timeout-now',
+  'pre-vote',
+  'vote',
+  'heartbeat',
+  'append',
+  'snapshot',
+  'timeout-now',
 ])
 
 export class Raft {
@@ -399,8 +434,12 @@ export class Raft {
     for (const { id } of this.membership.voters) {
       if (id === this.id) continue
       this.#outbox.send({
-        type: 'pre-vote', from: this.id, to: id, term: this.#term + 1,
-        lastIndex: this.#log.lastIndex, lastTerm: this.#log.lastTerm,
+        type: 'pre-vote',
+        from: this.id,
+        to: id,
+        term: this.#term + 1,
+        lastIndex: this.#log.lastIndex,
+        lastTerm: this.#log.lastTerm,
       })
     }
     this.#election.dueMs = this.#now + this.#election.pause()
@@ -425,8 +464,13 @@ export class Raft {
       if (this.#election.answers.has(id)) continue
       // Not before this node's own vote is durable: it counts for the majority that the answers complete (rule 7).
       this.#outbox.sendDurable({
-        type: 'vote', from: this.id, to: id, term: this.#term,
-        lastIndex: this.#log.lastIndex, lastTerm: this.#log.lastTerm, transfer: this.#election.isTransfer,
+        type: 'vote',
+        from: this.id,
+        to: id,
+        term: this.#term,
+        lastIndex: this.#log.lastIndex,
+        lastTerm: this.#log.lastTerm,
+        transfer: this.#election.isTransfer,
       })
     }
   }
@@ -438,8 +482,13 @@ export class Raft {
     const replication = new Replication(this.id, this.#log, this.timing)
     replication.follow(this.membership, this.membershipIndex, this.#now)
     const leading = new Leadership({
-      self: this.id, timing: this.#election.timing, term: this.#term, replication, now: this.#now,
-      noopIndex: this.#log.lastIndex + 1, votesDurable: this.#election.answers.size > 1,
+      self: this.id,
+      timing: this.#election.timing,
+      term: this.#term,
+      replication,
+      now: this.#now,
+      noopIndex: this.#log.lastIndex + 1,
+      votesDurable: this.#election.answers.size > 1,
     })
     this.#leading = leading
     if (this.#ownTiming !== undefined) leading.setTiming(this.#ownTiming, this.#now)
@@ -469,16 +518,26 @@ export class Raft {
       return this.#onOldTerm(message)
     }
     switch (message.type) {
-      case 'vote': return this.#onVote(message)
-      case 'vote-reply': return this.#onVoteReply(message)
-      case 'heartbeat': return this.#onHeartbeat(message)
-      case 'heartbeat-ack': return this.#onHeartbeatAck(message)
-      case 'append': return this.#onAppend(message)
-      case 'append-reply': return this.#onAppendReply(message)
-      case 'snapshot': return void this.#acceptLeader(message.from)
-      case 'snapshot-reply': return this.#onSnapshotReply(message)
-      case 'timeout-now': return this.#onTimeoutNow(message)
-      case 'snapshot-request': return this.#onSnapshotRequest(message)
+      case 'vote':
+        return this.#onVote(message)
+      case 'vote-reply':
+        return this.#onVoteReply(message)
+      case 'heartbeat':
+        return this.#onHeartbeat(message)
+      case 'heartbeat-ack':
+        return this.#onHeartbeatAck(message)
+      case 'append':
+        return this.#onAppend(message)
+      case 'append-reply':
+        return this.#onAppendReply(message)
+      case 'snapshot':
+        return void this.#acceptLeader(message.from)
+      case 'snapshot-reply':
+        return this.#onSnapshotReply(message)
+      case 'timeout-now':
+        return this.#onTimeoutNow(message)
+      case 'snapshot-request':
+        return this.#onSnapshotRequest(message)
     }
   }
 
@@ -515,7 +574,8 @@ export class Raft {
   #couldBeReelected(leading: Leadership, from: NodeId): boolean {
     leading.replication.get(from)!.heardMs = this.#now
     const recentMs = this.#now - unhurried(this.timing).maxElectionMs
-    const isHeard = (id: NodeId): boolean => id === this.id || (leading.replication.get(id)?.heardMs ?? -Infinity) > recentMs
+    const isHeard = (id: NodeId): boolean =>
+      id === this.id || (leading.replication.get(id)?.heardMs ?? -Infinity) > recentMs
     return this.#now >= this.#election.stalledUntilMs && isQuorum(this.membership, isHeard)
   }
 
@@ -526,13 +586,23 @@ export class Raft {
       this.#outbox.sendDurable({ type: 'vote-reply', from: this.id, to: from, term: this.#term, granted: false })
     } else if (message.type === 'heartbeat') {
       this.#outbox.sendDurable({
-        type: 'heartbeat-ack', from: this.id, to: from, term: this.#term,
-        sequence: message.sequence, lastIndex: this.#log.lastIndex,
+        type: 'heartbeat-ack',
+        from: this.id,
+        to: from,
+        term: this.#term,
+        sequence: message.sequence,
+        lastIndex: this.#log.lastIndex,
       })
     } else if (message.type === 'append' || message.type === 'snapshot') {
       this.#outbox.sendDurable({
-        type: 'append-reply', from: this.id, to: from, term: this.#term, ok: false,
-        matchIndex: 0, hintIndex: 0, hintTerm: 0,
+        type: 'append-reply',
+        from: this.id,
+        to: from,
+        term: this.#term,
+        ok: false,
+        matchIndex: 0,
+        hintIndex: 0,
+        hintTerm: 0,
       })
     }
   }
@@ -541,8 +611,9 @@ export class Raft {
   #sticks(): boolean {
     if (this.#now < this.#election.stickyUntilMs) return true
     const leading = this.#leading
-    return leading !== undefined && !leading.leaseGivenUp
-      && this.#now < leading.quorumPromisedMs(this.membership, this.#now)
+    return (
+      leading !== undefined && !leading.leaseGivenUp && this.#now < leading.quorumPromisedMs(this.membership, this.#now)
+    )
   }
 
   #isUpToDate(lastIndex: number, lastTerm: number): boolean {
@@ -550,11 +621,20 @@ export class Raft {
   }
 
   #onPreVote(message: Message & { type: 'pre-vote' }): void {
-    const granted = this.#remembers && message.term > this.#term && this.#role !== 'leader' && !this.#sticks()
-      && this.#now >= this.#election.graceUntilMs && this.#isUpToDate(message.lastIndex, message.lastTerm)
+    const granted =
+      this.#remembers &&
+      message.term > this.#term &&
+      this.#role !== 'leader' &&
+      !this.#sticks() &&
+      this.#now >= this.#election.graceUntilMs &&
+      this.#isUpToDate(message.lastIndex, message.lastTerm)
     // A refusal carries this node's own term: a candidate that is behind catches up and can then be granted.
     this.#outbox.send({
-      type: 'pre-vote-reply', from: this.id, to: message.from, term: granted ? message.term : this.#term, granted,
+      type: 'pre-vote-reply',
+      from: this.id,
+      to: message.from,
+      term: granted ? message.term : this.#term,
+      granted,
     })
   }
 
@@ -570,10 +650,14 @@ export class Raft {
   }
 
   #onVote(message: Message & { type: 'vote' }): void {
-    const granted = this.#vote === message.from || (
-      this.#remembers && this.#vote === '' && this.#leader === '' && this.#leading === undefined
-      && (message.transfer || !this.#sticks()) && this.#isUpToDate(message.lastIndex, message.lastTerm)
-    )
+    const granted =
+      this.#vote === message.from ||
+      (this.#remembers &&
+        this.#vote === '' &&
+        this.#leader === '' &&
+        this.#leading === undefined &&
+        (message.transfer || !this.#sticks()) &&
+        this.#isUpToDate(message.lastIndex, message.lastTerm))
     if (granted) {
       if (this.#role !== 'follower') this.#becomeFollower(this.#term, '')
       if (this.#vote === '') {
@@ -616,8 +700,13 @@ export class Raft {
     if (message.commit > this.#log.lastIndex && this.#remembers) return this.#loseMemory()
     this.#commitTo(Math.min(message.commit, this.#log.lastIndex))
     this.#outbox.send({
-      type: 'heartbeat-ack', from: this.id, to: message.from, term: this.#term,
-      sequence: message.sequence, lastIndex: this.#log.lastIndex, profile: this.#election.timing.profile,
+      type: 'heartbeat-ack',
+      from: this.id,
+      to: message.from,
+      term: this.#term,
+      sequence: message.sequence,
+      lastIndex: this.#log.lastIndex,
+      profile: this.#election.timing.profile,
     })
   }
 
@@ -650,7 +739,8 @@ export class Raft {
 
   /** Appends to the log if this node leads. Membership entries go alone, see `changeMembership`. */
   propose(
-    entries: readonly { readonly type: 'command' | 'membership'; readonly data: Uint8Array }[], now: number,
+    entries: readonly { readonly type: 'command' | 'membership'; readonly data: Uint8Array }[],
+    now: number,
   ): CoreProposeResult {
     this.#advance(now)
     const leading = this.#leading
@@ -659,12 +749,20 @@ export class Raft {
       return { ok: false, code: 'transferring', detail: `handing over to ${leading.transfer.to}` }
     }
     if (leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) {
-      return { ok: false, code: 'no-majority', detail: 'the configuration is frozen until a majority of the voters is back' }
+      return {
+        ok: false,
+        code: 'no-majority',
+        detail: 'the configuration is frozen until a majority of the voters is back',
+      }
     }
     if (entries[0]?.type !== 'membership' && this.#isOverloaded(entries.length)) {
-      return { ok: false, code: 'overloaded', detail: `${this.#log.lastIndex - this.#doneIndex} entries are waiting to be committed` }
+      return {
+        ok: false,
+        code: 'overloaded',
+        detail: `${this.#log.lastIndex - this.#doneIndex} entries are waiting to be committed`,
+      }
     }
-    const membershipEntry = entries.find(entry => entry.type === 'membership')
+    const membershipEntry = entries.find((entry) => entry.type === 'membership')
     if (membershipEntry !== undefined) {
       const refusal = this.#refuseMembership(entries.length, membershipEntry.data, leading)
       if (refusal !== undefined) return refusal
@@ -681,12 +779,16 @@ export class Raft {
 
   #isOverloaded(count: number): boolean {
     const { lastIndex } = this.#log
-    return lastIndex - this.#doneIndex + count > maxUncommittedEntries
-      || this.#log.bytesBetween(this.#doneIndex, lastIndex) > maxUncommittedBytes
+    return (
+      lastIndex - this.#doneIndex + count > maxUncommittedEntries ||
+      this.#log.bytesBetween(this.#doneIndex, lastIndex) > maxUncommittedBytes
+    )
   }
 
   #refuseMembership(
-    count: number, data: Uint8Array, leading: Leadership,
+    count: number,
+    data: Uint8Array,
+    leading: Leadership,
   ): (CoreProposeResult & { ok: false }) | undefined {
     const refuse = (code: ProposeRefusal, detail: string) => ({ ok: false, code, detail }) as const
     if (count !== 1) return refuse('invalid-membership', 'a membership entry goes alone')
@@ -707,7 +809,8 @@ export class Raft {
       return refuse('membership-pending', 'this node still holds a lease as the anchor')
     }
     // With other members there could be a majority without this node, which may still be answering alone.
-    if (this.helpsNobody(this.#now)) return refuse('membership-pending', 'this node has gone on alone until a moment ago')
+    if (this.helpsNobody(this.#now))
+      return refuse('membership-pending', 'this node has gone on alone until a moment ago')
     return undefined
   }
 
@@ -738,7 +841,10 @@ export class Raft {
 
   /** The removal commits without `id`, which may never hear of it, or forget it in a crash, and go on alone. This entry does not. */
   #giveNotice(id: NodeId, now: number): CoreProposeResult {
-    const result = this.propose([{ type: 'membership', data: encodeMembership({ ...this.membership, leaving: id }) }], now)
+    const result = this.propose(
+      [{ type: 'membership', data: encodeMembership({ ...this.membership, leaving: id }) }],
+      now,
+    )
     if (!result.ok) return result
     this.#leading!.leavingUntilMs = this.#now + noticeMs
     return { ok: false, code: 'membership-pending', detail: `the removal of ${id} is being announced` }
@@ -778,9 +884,15 @@ export class Raft {
       if (prevIndex <= this.#commitIndex) this.#violations += 1
       const hintIndex = log.lastAtMost(Math.min(prevIndex, log.lastIndex), prevTerm)
       this.#outbox.send({
-        type: 'append-reply', from: this.id, to: message.from, term: this.#term, ok: false,
+        type: 'append-reply',
+        from: this.id,
+        to: message.from,
+        term: this.#term,
+        ok: false,
         // On a refusal: which message was refused, so that the leader can tell a stale refusal.
-        matchIndex: prevIndex, hintIndex, hintTerm: log.termAt(hintIndex) ?? 0,
+        matchIndex: prevIndex,
+        hintIndex,
+        hintTerm: log.termAt(hintIndex) ?? 0,
       })
       return
     }
@@ -802,9 +914,15 @@ export class Raft {
     const agreed = prevIndex + entries.length
     this.#commitTo(Math.min(message.commit, agreed))
     this.#outbox.sendDurable({
-      type: 'append-reply', from: this.id, to: message.from, term: this.#term, ok: true,
+      type: 'append-reply',
+      from: this.id,
+      to: message.from,
+      term: this.#term,
+      ok: true,
       // What is committed is in every later leader's log, so it agrees as well.
-      matchIndex: Math.max(agreed, Math.min(this.#commitIndex, this.#stable.index)), hintIndex: 0, hintTerm: 0,
+      matchIndex: Math.max(agreed, Math.min(this.#commitIndex, this.#stable.index)),
+      hintIndex: 0,
+      hintTerm: 0,
     })
   }
 
@@ -858,7 +976,7 @@ export class Raft {
   persisted(lastIndex: number, term: number, now: number): void {
     this.#advance(now)
     this.diskRecovered()
-    if (this.#stable.completed(lastIndex, term, index => this.#log.termAt(index))) {
+    if (this.#stable.completed(lastIndex, term, (index) => this.#log.termAt(index))) {
       this.#maybeCommit()
       this.#considerHandover()
     }
@@ -891,9 +1009,8 @@ export class Raft {
   snapshotReceived(meta: SnapshotMeta, from: NodeId, now: number): 'install' | 'keep' | 'ignore' {
     this.#advance(now)
     if (this.#leading !== undefined || this.#installing !== undefined || this.#lostMemory) return 'ignore'
-    const reply = (index: number) => this.#outbox.sendDurable({
-      type: 'snapshot-reply', from: this.id, to: from, term: this.#term, ok: true, index,
-    })
+    const reply = (index: number) =>
+      this.#outbox.sendDurable({ type: 'snapshot-reply', from: this.id, to: from, term: this.#term, ok: true, index })
     if (this.#log.termAt(meta.index) === meta.term) {
       // A tail behind it may have been acknowledged: it must not be thrown away.
       this.#commitTo(meta.index)
@@ -1002,8 +1119,11 @@ export class Raft {
   standAlone(untilMs: number, now: number): boolean {
     this.#advance(now)
     // Without this node's knowing the other one could have made a learner a voter, or have removed who is leaving: then it has a majority.
-    const isNeeded = (membership: Membership) => isPair(membership) && isVoter(membership, this.id) && membership.leaving !== this.id
-      && (membership.anchor ?? this.id) === this.id
+    const isNeeded = (membership: Membership) =>
+      isPair(membership) &&
+      isVoter(membership, this.id) &&
+      membership.leaving !== this.id &&
+      (membership.anchor ?? this.id) === this.id
     // One that has not committed is perhaps not in force: the others may have a leader by the one before, which has (rule 8).
     const certain = this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
     if (!isNeeded(this.membership) || !isNeeded(certain) || this.#lostMemory || !this.#remembers) return false
@@ -1087,12 +1207,14 @@ export class Raft {
 
   /** Whether `to` and enough other voters to elect it have stored the probe. */
   couldWin(to: NodeId, probe: Probe): boolean {
-    const storedBy = (id: NodeId): number => (id === this.id ? this.#stable.index : this.progress(id)?.matchIndex ?? 0)
+    const storedBy = (id: NodeId): number =>
+      id === this.id ? this.#stable.index : (this.progress(id)?.matchIndex ?? 0)
     return this.#leading !== undefined && couldWin(to, probe, this.membership, storedBy)
   }
 
   #probeForStalledDisk(leading: Leadership): void {
-    if (this.#now >= this.#election.stalledUntilMs || this.#now < (leading.probe?.sentMs ?? -Infinity) + probeEveryMs) return
+    if (this.#now >= this.#election.stalledUntilMs || this.#now < (leading.probe?.sentMs ?? -Infinity) + probeEveryMs)
+      return
     leading.diskProbe = this.probe(this.#now)
   }
 
@@ -1109,8 +1231,12 @@ export class Raft {
   }
 
   #hasCaughtUp(leading: Leadership, progress: Progress): boolean {
-    return progress.state === 'replicate' && leading.responds(progress, this.#now)
-      && this.#log.lastIndex - progress.matchIndex <= caughtUpEntries && progress.matchIndex >= this.membershipIndex
+    return (
+      progress.state === 'replicate' &&
+      leading.responds(progress, this.#now) &&
+      this.#log.lastIndex - progress.matchIndex <= caughtUpEntries &&
+      progress.matchIndex >= this.membershipIndex
+    )
   }
 
   /** A witness that leads looks for a node to lead instead. It holds no VIP, so there is no fence to close. */
@@ -1133,7 +1259,8 @@ export class Raft {
     if (leading === undefined || leading.transfer !== undefined || this.#commitIndex < leading.noopIndex) return
     const progress = leading.replication.get(this.#preferred.id)
     if (progress === undefined || !this.#hasCaughtUp(leading, progress)) return
-    if (this.#preferred.takesOver(this.membership, progress, this.#now)) this.#outbox.transferWanted = this.#preferred.id
+    if (this.#preferred.takesOver(this.membership, progress, this.#now))
+      this.#outbox.transferWanted = this.#preferred.id
   }
 
   /** Promotes one learner that has caught up (rule 8: one change at a time, after an entry of this term). */
@@ -1174,7 +1301,8 @@ export class Raft {
    */
   anchorNames(supportedMs: number, now: number): number {
     const leading = this.#leading
-    if (leading === undefined || !leading.isAnchor || !leading.anchor.isLow(supportedMs, this.timing, now)) return -Infinity
+    if (leading === undefined || !leading.isAnchor || !leading.anchor.isLow(supportedMs, this.timing, now))
+      return -Infinity
     // What voters promised before they knew of the anchor may not have reached it.
     if (now < leading.anchor.sinceMs + longestPromiseMs) return -Infinity
     leading.anchor.namesBoundUntilMs = this.#bind(leading, now)
@@ -1189,7 +1317,8 @@ export class Raft {
 
   #renewAsAnchor(leading: Leadership): void {
     const { anchor } = leading
-    if (!leading.isAnchor || !anchor.isLow(leading.majorityLeaseMs(this.membership, this.#now), this.timing, this.#now)) return
+    if (!leading.isAnchor || !anchor.isLow(leading.majorityLeaseMs(this.membership, this.#now), this.timing, this.#now))
+      return
     anchor.leaseUntilMs = Math.max(anchor.leaseUntilMs, this.#now + this.timing.leaseMs)
     this.#bind(leading, this.#now)
   }
@@ -1207,7 +1336,10 @@ export class Raft {
     if (this.#commitIndex < leading.noopIndex || this.membershipIndex > this.#commitIndex) return
     if (membership.anchor === this.id) leading.anchor.sinceMs = Math.min(leading.anchor.sinceMs, this.#now)
     const progressOf = (id: NodeId): Progress | undefined => leading.replication.get(id)
-    const wanted = leading.anchor.wanted({ membership, setting: this.#dynamicQuorum, timing: this.timing, progressOf }, this.#now)
+    const wanted = leading.anchor.wanted(
+      { membership, setting: this.#dynamicQuorum, timing: this.timing, progressOf },
+      this.#now,
+    )
     if (wanted === membership.anchor) return
     this.propose([{ type: 'membership', data: encodeMembership(anchoredAt(membership, wanted)) }], this.#now)
   }

@@ -26,7 +26,11 @@ export class Replication {
   readonly #self: NodeId
   readonly #log: Log
   /** Every `Progress` has this very object. */
-  readonly #retry: { -readonly [Key in keyof RetryTiming]: RetryTiming[Key] } = { probeMs: 0, replicateMs: 0, snapshotMs: 0 }
+  readonly #retry: { -readonly [Key in keyof RetryTiming]: RetryTiming[Key] } = {
+    probeMs: 0,
+    replicateMs: 0,
+    snapshotMs: 0,
+  }
   #leavingMs = 0
   readonly #peers = new Map<NodeId, Progress>()
 
@@ -61,7 +65,10 @@ export class Replication {
       // A peer that comes back after its removal may have an empty disk: nothing about it is known, and what its earlier life
       // still has to say does not count.
       if (known === undefined || known.leavingIndex !== undefined) {
-        this.#peers.set(peer.id, new Progress(this.#log.lastIndex + 1, this.#retry, now, known === undefined ? 0 : index))
+        this.#peers.set(
+          peer.id,
+          new Progress(this.#log.lastIndex + 1, this.#retry, now, known === undefined ? 0 : index),
+        )
       }
     }
     for (const [id, progress] of this.#peers) {
@@ -80,8 +87,11 @@ export class Replication {
   isWithinReach(progress: Progress): boolean {
     const { matchIndex } = progress
     const { baseIndex, lastIndex } = this.#log
-    return matchIndex >= baseIndex && lastIndex - matchIndex <= maxInflight * maxMessageEntries
-      && this.#log.bytesBetween(matchIndex, lastIndex) <= maxInflightBytes
+    return (
+      matchIndex >= baseIndex &&
+      lastIndex - matchIndex <= maxInflight * maxMessageEntries &&
+      this.#log.bytesBetween(matchIndex, lastIndex) <= maxInflightBytes
+    )
   }
 
   /** Gives up on what was lost, forgets peers that have left. */
@@ -120,8 +130,15 @@ export class Replication {
         return
       }
       outbox.send({
-        type: 'append', from: this.#self, to: id, term: leader.term,
-        prevIndex, prevTerm, count: end - prevIndex, entries: noEntries, commit: leader.commit,
+        type: 'append',
+        from: this.#self,
+        to: id,
+        term: leader.term,
+        prevIndex,
+        prevTerm,
+        count: end - prevIndex,
+        entries: noEntries,
+        commit: leader.commit,
       })
       progress.sentCommit = leader.commit
       progress.sent(end, this.#log.bytesBetween(prevIndex, end), now)

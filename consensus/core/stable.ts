@@ -41,8 +41,8 @@ export class Stable {
    * The write that ends with this entry is durable, and with it all earlier ones. Returns whether the index advanced.
    */
   completed(lastIndex: number, term: number, termAt: (index: number) => number | undefined): boolean {
-    const at = this.#writes.findIndex(write => write.lastIndex === lastIndex && write.term === term)
-    const counts = at < 0 ? this.#writes.every(write => !write.superseded) : !this.#writes[at]!.superseded
+    const at = this.#writes.findIndex((write) => write.lastIndex === lastIndex && write.term === term)
+    const counts = at < 0 ? this.#writes.every((write) => !write.superseded) : !this.#writes[at]!.superseded
     if (at >= 0) this.#writes.splice(0, at + 1)
     if (!counts || lastIndex <= this.#index || termAt(lastIndex) !== term) return false
     this.#index = lastIndex

@@ -51,7 +51,8 @@ export class Pace {
   change(timing: Timing, now: number): void {
     // Shorter leases at once, shorter promises when the last longer lease is over. Longer promises at once, and longer
     // leases from those who have given one.
-    if (timing.leaseMs < this.#wanted.leaseMs) this.#shorterAtMs = Math.max(this.#shorterAtMs, now + this.#wanted.leaseMs)
+    if (timing.leaseMs < this.#wanted.leaseMs)
+      this.#shorterAtMs = Math.max(this.#shorterAtMs, now + this.#wanted.leaseMs)
     this.#wanted = timing
     if (timing.minElectionMs > this.#asked.minElectionMs) this.#asked = timing
   }

@@ -75,11 +75,21 @@ export type Message =
   | (Envelope & { readonly type: 'pre-vote'; readonly lastIndex: number; readonly lastTerm: number })
   | (Envelope & { readonly type: 'pre-vote-reply'; readonly granted: boolean })
   /** `transfer`: the old leader closed its fence and asked for this election, so stickiness does not apply (rule 4). */
-  | (Envelope & { readonly type: 'vote'; readonly lastIndex: number; readonly lastTerm: number; readonly transfer: boolean })
+  | (Envelope & {
+      readonly type: 'vote'
+      readonly lastIndex: number
+      readonly lastTerm: number
+      readonly transfer: boolean
+    })
   /** `hasPromised`: names to others than the candidate, see `claims.ts`. Absent: no. */
   | (Envelope & { readonly type: 'vote-reply'; readonly granted: boolean; readonly hasPromised?: boolean })
   /** `profile`: the timing by which the receiver shall go, and for whose `minElectionMs` it shall not elect another leader. */
-  | (Envelope & { readonly type: 'heartbeat'; readonly sequence: number; readonly commit: number; readonly profile?: TimingProfile })
+  | (Envelope & {
+      readonly type: 'heartbeat'
+      readonly sequence: number
+      readonly commit: number
+      readonly profile?: TimingProfile
+    })
   /** `profile`: the one that the sender went by when it answered, which is what it has promised. Absent in both: `balanced`. */
   | (Envelope & {
       readonly type: 'heartbeat-ack'
@@ -155,7 +165,15 @@ export type PeerMessage = Message | ClaimMessage
 
 /** Message types that are small and idempotent and travel as authenticated datagrams; the others use the log stream. */
 export const datagramTypes: ReadonlySet<PeerMessage['type']> = new Set([
-  'pre-vote', 'pre-vote-reply', 'vote', 'vote-reply', 'heartbeat', 'heartbeat-ack', 'timeout-now', 'claim', 'claim-reply',
+  'pre-vote',
+  'pre-vote-reply',
+  'vote',
+  'vote-reply',
+  'heartbeat',
+  'heartbeat-ack',
+  'timeout-now',
+  'claim',
+  'claim-reply',
 ])
 
 /** `fast` is for one network whose round trips take about a millisecond, `wan` for round trips of tens of them. */
@@ -172,7 +190,13 @@ export interface Timing {
 }
 
 /** The `balanced` profile. */
-export const balancedTiming: Timing = { profile: 'balanced', heartbeatMs: 40, minElectionMs: 240, maxElectionMs: 320, leaseMs: 200 }
+export const balancedTiming: Timing = {
+  profile: 'balanced',
+  heartbeatMs: 40,
+  minElectionMs: 240,
+  maxElectionMs: 320,
+  leaseMs: 200,
+}
 
 /**
  * The answer to a `read`. `ok`: whoever has applied up to `index` may answer with what was true when it was asked.

@@ -24,8 +24,12 @@ export function isValidMessage(message: Message, self: NodeId): boolean {
     case 'pre-vote':
       return message.term > 0 && isCount(message.lastIndex) && isCount(message.lastTerm)
     case 'vote':
-      return message.term > 0 && isCount(message.lastIndex) && isCount(message.lastTerm)
-        && typeof message.transfer === 'boolean'
+      return (
+        message.term > 0 &&
+        isCount(message.lastIndex) &&
+        isCount(message.lastTerm) &&
+        typeof message.transfer === 'boolean'
+      )
     case 'pre-vote-reply':
     case 'vote-reply':
       return typeof message.granted === 'boolean'
@@ -34,17 +38,37 @@ export function isValidMessage(message: Message, self: NodeId): boolean {
     case 'heartbeat-ack':
       return isCount(message.sequence) && isCount(message.lastIndex) && isName(message.profile)
     case 'append':
-      return message.term > 0 && isCount(message.prevIndex) && isCount(message.prevTerm) && isCount(message.commit)
-        && message.prevTerm <= message.term && Array.isArray(message.entries)
-        && message.count === message.entries.length
-        && message.count <= maxEntries && areEntries(message.entries, message.prevIndex, message.prevTerm, message.term)
+      return (
+        message.term > 0 &&
+        isCount(message.prevIndex) &&
+        isCount(message.prevTerm) &&
+        isCount(message.commit) &&
+        message.prevTerm <= message.term &&
+        Array.isArray(message.entries) &&
+        message.count === message.entries.length &&
+        message.count <= maxEntries &&
+        areEntries(message.entries, message.prevIndex, message.prevTerm, message.term)
+      )
     case 'append-reply':
-      return typeof message.ok === 'boolean' && isCount(message.matchIndex) && isCount(message.hintIndex)
-        && isCount(message.hintTerm)
+      return (
+        typeof message.ok === 'boolean' &&
+        isCount(message.matchIndex) &&
+        isCount(message.hintIndex) &&
+        isCount(message.hintTerm)
+      )
     case 'snapshot': {
       const { meta } = message
-      return typeof meta === 'object' && meta !== null && message.term > 0 && isCount(meta.index) && meta.index > 0
-        && isCount(meta.term) && meta.term <= message.term && isCount(meta.bytes) && isMembership(meta.membership)
+      return (
+        typeof meta === 'object' &&
+        meta !== null &&
+        message.term > 0 &&
+        isCount(meta.index) &&
+        meta.index > 0 &&
+        isCount(meta.term) &&
+        meta.term <= message.term &&
+        isCount(meta.bytes) &&
+        isMembership(meta.membership)
+      )
     }
     case 'snapshot-reply':
       return typeof message.ok === 'boolean' && isCount(message.index)
@@ -62,9 +86,19 @@ export function isValidClaim(message: ClaimMessage, self: NodeId): boolean {
   if (typeof from !== 'string' || from === '' || from === self || to !== self) return false
   if (![term, life, sequence, voter].every(isCount)) return false
   if (message.type === 'claim') {
-    return (message.lease === '' || message.lease === 'whole' || message.lease === 'divided') && typeof message.voters === 'string' && areNames(message.names) && (message.held === undefined || isCount(message.held))
+    return (
+      (message.lease === '' || message.lease === 'whole' || message.lease === 'divided') &&
+      typeof message.voters === 'string' &&
+      areNames(message.names) &&
+      (message.held === undefined || isCount(message.held))
+    )
   }
-  return typeof message.clear === 'boolean' && isCount(message.leaseMs) && areNames(message.refused) && isName(message.anchor)
+  return (
+    typeof message.clear === 'boolean' &&
+    isCount(message.leaseMs) &&
+    areNames(message.refused) &&
+    isName(message.anchor)
+  )
 }
 
 function areNames(names: unknown): boolean {

@@ -21,7 +21,7 @@ function run(leader: Solo, ms: number, alive: readonly string[], store = true): 
 
 function leaderOf(...names: readonly string[]): Solo {
   const leader = new Solo('a', members(...names))
-  const others = names.slice(1).map(name => name.replace('!', ''))
+  const others = names.slice(1).map((name) => name.replace('!', ''))
   leader.lead(...others)
   leader.raft.setDynamicQuorum({ afterMs })
   run(leader, 1000, others)
@@ -34,7 +34,7 @@ function anchor(): Solo {
   return leader
 }
 
-test('after 10 s without the witness the holder survives the loss of the standby, with a frozen configuration', t => {
+test('after 10 s without the witness the holder survives the loss of the standby, with a frozen configuration', (t) => {
   const leader = leaderOf('a', 'b', 'w!')
   run(leader, afterMs - 200, ['b'])
   t.is(leader.raft.membership.anchor, undefined)
@@ -44,10 +44,13 @@ test('after 10 s without the witness the holder survives the loss of the standby
     run(leader, timing.heartbeatMs, [])
     t.truthy(leader.raft.lease(leader.now))
   }
-  t.like(leader.raft.propose([{ type: 'command', data: new Uint8Array(1) }], leader.now), { ok: false, code: 'no-majority' })
+  t.like(leader.raft.propose([{ type: 'command', data: new Uint8Array(1) }], leader.now), {
+    ok: false,
+    code: 'no-majority',
+  })
 })
 
-test('an anchor entry that has not committed gives no right', t => {
+test('an anchor entry that has not committed gives no right', (t) => {
   const leader = leaderOf('a', 'b', 'w!')
   run(leader, afterMs + 200, ['b'], false)
   t.is(leader.raft.membership.anchor, 'a')
@@ -56,7 +59,7 @@ test('an anchor entry that has not committed gives no right', t => {
   t.not(leader.raft.role, 'leader')
 })
 
-test('five voters get an anchor only when two are silent', t => {
+test('five voters get an anchor only when two are silent', (t) => {
   const leader = leaderOf('a', 'b', 'c', 'd', 'e')
   run(leader, afterMs * 2, ['b', 'c', 'd'])
   t.is(leader.raft.membership.anchor, undefined, 'the majority survives the loss of any other one, the holder included')
@@ -64,7 +67,7 @@ test('five voters get an anchor only when two are silent', t => {
   t.is(leader.raft.committedMembership.anchor, 'a')
 })
 
-test('the normal quorum returns within a second of the voter, and when the setting is turned off', t => {
+test('the normal quorum returns within a second of the voter, and when the setting is turned off', (t) => {
   const back = anchor()
   run(back, 1000, ['b', 'w'])
   t.is(back.raft.committedMembership.anchor, undefined)
@@ -74,7 +77,7 @@ test('the normal quorum returns within a second of the voter, and when the setti
   t.is(off.raft.committedMembership.anchor, undefined)
 })
 
-test('no anchor is made before the setting is known', t => {
+test('no anchor is made before the setting is known', (t) => {
   const leader = leaderOf('a', 'b', 'w!')
   leader.raft.setDynamicQuorum('unknown')
   run(leader, afterMs * 2, ['b'])
@@ -89,33 +92,33 @@ function campaign(b: Solo): string {
   return b.raft.role
 }
 
-test('a majority without the anchor elects nobody until an operator overrides it', t => {
+test('a majority without the anchor elects nobody until an operator overrides it', (t) => {
   const b = new Solo('b', anchoredAt(members('a', 'b', 'w!'), 'a'))
   t.is(campaign(b), 'pre-candidate')
   b.raft.overrideAnchor('a', b.now)
   t.is(campaign(b), 'candidate')
 })
 
-test('an override ends as soon as the anchor is heard', t => {
+test('an override ends as soon as the anchor is heard', (t) => {
   const b = new Solo('b', anchoredAt(members('a', 'b', 'w!'), 'a'))
   b.raft.overrideAnchor('a', b.now)
   b.hear('a', { type: 'pre-vote-reply', term: 0, granted: false })
   t.is(campaign(b), 'pre-candidate')
 })
 
-test('one of a pair does not go on alone while the other one is the anchor', t => {
+test('one of a pair does not go on alone while the other one is the anchor', (t) => {
   const b = new Solo('b', anchoredAt(members('a', 'b'), 'a'))
   b.pass(2000)
   t.false(b.raft.standAlone(b.now + 200, b.now))
 })
 
-test('a membership change keeps the anchor, unless it takes its vote', t => {
+test('a membership change keeps the anchor, unless it takes its vote', (t) => {
   const membership = anchoredAt(members('a', 'b', 'w!'), 'a')
   t.like(changed(membership, { type: 'remove', id: 'w' }), { membership: { anchor: 'a' } })
   t.like(changed(membership, { type: 'remove', id: 'a' }), { ok: true, membership: { anchor: undefined } })
 })
 
-test('a voter that returns with a later term deposes the anchor only when an election can succeed', t => {
+test('a voter that returns with a later term deposes the anchor only when an election can succeed', (t) => {
   const leader = leaderOf('a', 'b', 'c', 'd', 'e')
   run(leader, afterMs + 200, ['b', 'c'])
   run(leader, 1000, [])

@@ -7,16 +7,19 @@ import { only, Solo } from './solo.ts'
 const abc = members('a', 'b', 'c')
 const longAgo = timing.minElectionMs
 
-test('three nodes elect one leader, which gets the lease', t => {
+test('three nodes elect one leader, which gets the lease', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
   cluster.run(2000)
   t.is(cluster.leader, leader)
   t.is(cluster.raft(leader).term, 1, 'nobody disturbs it')
-  t.deepEqual([...cluster.hosts.values()].map(host => host.raft?.leader), [leader, leader, leader])
+  t.deepEqual(
+    [...cluster.hosts.values()].map((host) => host.raft?.leader),
+    [leader, leader, leader],
+  )
 })
 
-test('a pre-vote changes nothing on either side', t => {
+test('a pre-vote changes nothing on either side', (t) => {
   const voter = new Solo('a', abc)
   voter.pass(longAgo)
   voter.hear('b', { type: 'pre-vote', term: 7, lastIndex: 0, lastTerm: 0 })
@@ -32,10 +35,10 @@ test('a pre-vote changes nothing on either side', t => {
   t.is(candidate.take().hardState, undefined)
 })
 
-test('a node that was cut off comes back without disturbing the leader', t => {
+test('a node that was cut off comes back without disturbing the leader', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const other = ['a', 'b', 'c'].find(id => id !== leader)!
+  const other = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.isolate(other)
   cluster.run(5000)
   t.is(cluster.raft(other).role, 'pre-candidate')
@@ -45,7 +48,7 @@ test('a node that was cut off comes back without disturbing the leader', t => {
   t.is(cluster.raft(leader).term, 1)
 })
 
-test('a voter that heard from a leader within the minimum election timeout refuses vote and pre-vote (rule 3)', t => {
+test('a voter that heard from a leader within the minimum election timeout refuses vote and pre-vote (rule 3)', (t) => {
   const voter = new Solo('a', abc)
   voter.pass(longAgo)
   voter.hear('b', { type: 'heartbeat', term: 3, sequence: 1, commit: 0 })
@@ -54,7 +57,10 @@ test('a voter that heard from a leader within the minimum election timeout refus
   voter.hear('c', { type: 'pre-vote', term: 4, lastIndex: 9, lastTerm: 3 })
   t.like(voter.flush()[0], { type: 'pre-vote-reply', granted: false })
   voter.hear('c', { type: 'vote', term: 4, lastIndex: 9, lastTerm: 3, transfer: false })
-  t.deepEqual(only(voter.flush(), 'vote-reply').filter(reply => reply.granted), [])
+  t.deepEqual(
+    only(voter.flush(), 'vote-reply').filter((reply) => reply.granted),
+    [],
+  )
   t.is(voter.raft.term, 3, 'not even the term is taken over')
 
   voter.pass(1)
@@ -62,7 +68,7 @@ test('a voter that heard from a leader within the minimum election timeout refus
   t.like(voter.flush()[0], { type: 'vote-reply', granted: true, term: 4 })
 })
 
-test('after a start a voter waits one minimum election timeout before it votes at all (rule 3)', t => {
+test('after a start a voter waits one minimum election timeout before it votes at all (rule 3)', (t) => {
   const voter = new Solo('a', abc)
   voter.pass(timing.minElectionMs - 1)
   voter.hear('b', { type: 'pre-vote', term: 1, lastIndex: 0, lastTerm: 0 })
@@ -74,7 +80,7 @@ test('after a start a voter waits one minimum election timeout before it votes a
   t.like(voter.flush()[0], { type: 'vote-reply', granted: true })
 })
 
-test('bug of others: the vote is answered before it is durable', t => {
+test('bug of others: the vote is answered before it is durable', (t) => {
   const voter = new Solo('a', abc)
   voter.pass(longAgo)
   voter.hear('b', { type: 'vote', term: 1, lastIndex: 0, lastTerm: 0, transfer: false })
@@ -84,7 +90,7 @@ test('bug of others: the vote is answered before it is durable', t => {
   t.like(held[0], { type: 'vote-reply', granted: true })
 })
 
-test('a candidate asks for votes only when its own vote is durable', t => {
+test('a candidate asks for votes only when its own vote is durable', (t) => {
   const candidate = new Solo('a', abc)
   candidate.pass(timing.maxElectionMs)
   candidate.flush()
@@ -92,10 +98,13 @@ test('a candidate asks for votes only when its own vote is durable', t => {
   const { hardState, sent, held } = candidate.take()
   t.deepEqual(hardState, { term: 1, vote: 'a' })
   t.deepEqual(sent, [])
-  t.deepEqual(only(held, 'vote').map(vote => vote.to), ['b', 'c'])
+  t.deepEqual(
+    only(held, 'vote').map((vote) => vote.to),
+    ['b', 'c'],
+  )
 })
 
-test('a restarted voter remembers its vote', t => {
+test('a restarted voter remembers its vote', (t) => {
   const voter = new Solo('a', abc, { hardState: { term: 5, vote: 'b' } })
   voter.pass(longAgo)
   voter.hear('c', { type: 'vote', term: 5, lastIndex: 0, lastTerm: 0, transfer: false })
@@ -104,7 +113,7 @@ test('a restarted voter remembers its vote', t => {
   t.like(voter.flush()[0], { type: 'vote-reply', granted: true })
 })
 
-test('bug of others: stepping down within the term forgets the vote', t => {
+test('bug of others: stepping down within the term forgets the vote', (t) => {
   const candidate = new Solo('a', abc)
   candidate.lead('b')
   t.is(candidate.raft.vote, 'a')
@@ -113,7 +122,10 @@ test('bug of others: stepping down within the term forgets the vote', t => {
   candidate.flush()
   t.is(candidate.raft.vote, 'a')
   candidate.hear('c', { type: 'vote', term: 1, lastIndex: 9, lastTerm: 0, transfer: false })
-  t.deepEqual(only(candidate.flush(), 'vote-reply').map(reply => reply.granted), [false])
+  t.deepEqual(
+    only(candidate.flush(), 'vote-reply').map((reply) => reply.granted),
+    [false],
+  )
 
   const losing = new Solo('a', abc)
   losing.pass(timing.maxElectionMs)
@@ -124,8 +136,13 @@ test('bug of others: stepping down within the term forgets the vote', t => {
   t.is(losing.raft.vote, 'a')
 })
 
-test('a shorter or older log gets no vote', t => {
-  for (const [lastIndex, lastTerm, granted] of [[3, 2, true], [2, 2, false], [9, 1, false], [1, 3, true]] as const) {
+test('a shorter or older log gets no vote', (t) => {
+  for (const [lastIndex, lastTerm, granted] of [
+    [3, 2, true],
+    [2, 2, false],
+    [9, 1, false],
+    [1, 3, true],
+  ] as const) {
     const voter = new Solo('a', abc, { terms: [1, 2, 2] })
     voter.pass(longAgo)
     voter.hear('b', { type: 'vote', term: 9, lastIndex, lastTerm, transfer: false })
@@ -133,7 +150,7 @@ test('a shorter or older log gets no vote', t => {
   }
 })
 
-test('a single voter elects itself at once and commits by itself', t => {
+test('a single voter elects itself at once and commits by itself', (t) => {
   const alone = new Solo('a', members('a'))
   t.is(alone.raft.nextDeadline(), alone.now)
   alone.pass(0)
@@ -148,7 +165,7 @@ test('a single voter elects itself at once and commits by itself', t => {
   t.is(alone.raft.lease(alone.now)?.untilMs, alone.now + timing.leaseMs)
 })
 
-test('found by simulation: a voter left alone waits for the lease of the leader that removed itself', t => {
+test('found by simulation: a voter left alone waits for the lease of the leader that removed itself', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b') })
   const leader = cluster.settle()
   const other = leader === 'a' ? 'b' : 'a'
@@ -166,7 +183,7 @@ test('found by simulation: a voter left alone waits for the lease of the leader 
   t.is(cluster.raft(leader).role, 'follower')
 })
 
-test('found by simulation: a leader that crashed on its own removal can still be the only electable one', t => {
+test('found by simulation: a leader that crashed on its own removal can still be the only electable one', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b') })
   const leader = cluster.settle()
   const other = leader === 'a' ? 'b' : 'a'
@@ -181,11 +198,14 @@ test('found by simulation: a leader that crashed on its own removal can still be
   cluster.heal()
   const alone = () => cluster.leader === other && cluster.raft(other).membership.voters.length === 1
   cluster.until(alone, 5000, 'the other one leads alone')
-  t.deepEqual(cluster.raft(leader).membership.voters.map(voter => voter.id), [other])
+  t.deepEqual(
+    cluster.raft(leader).membership.voters.map((voter) => voter.id),
+    [other],
+  )
   t.is(cluster.settle(), other)
 })
 
-test('found by simulation: a lone voter is silent about a term until its vote is durable', t => {
+test('found by simulation: a lone voter is silent about a term until its vote is durable', (t) => {
   const alone = new Solo('a', { voters: members('a').voters, learners: members('x').voters })
   alone.pass(0)
   alone.take()
@@ -197,7 +217,7 @@ test('found by simulation: a lone voter is silent about a term until its vote is
   t.true(only(alone.take().sent, 'append').length > 0)
 })
 
-test('bug of others: pre-votes deadlock with two of three up and the longer log in the older term', t => {
+test('bug of others: pre-votes deadlock with two of three up and the longer log in the older term', (t) => {
   const cluster = new Cluster({ membership: abc, stopped: true })
   cluster.host('a').disk.hardState = { term: 5, vote: '' }
   cluster.host('a').disk.entries = [{ index: 1, term: 5, type: 'noop', data: new Uint8Array() }]
@@ -208,10 +228,10 @@ test('bug of others: pre-votes deadlock with two of three up and the longer log 
   t.true(cluster.raft('a').term > 9)
 })
 
-test('a candidate of the past is told the term and gets on', t => {
+test('a candidate of the past is told the term and gets on', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const other = ['a', 'b', 'c'].find(id => id !== leader)!
+  const other = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.crash(other)
   cluster.host(other).disk.hardState = { term: 40, vote: other }
   cluster.start(other)
@@ -223,7 +243,7 @@ test('a candidate of the past is told the term and gets on', t => {
   t.deepEqual(cluster.commands(other), ['x'])
 })
 
-test('a refused pre-vote is repeated soon, not after a whole timeout', t => {
+test('a refused pre-vote is repeated soon, not after a whole timeout', (t) => {
   const candidate = new Solo('a', abc)
   candidate.pass(timing.maxElectionMs)
   candidate.flush()
@@ -233,35 +253,38 @@ test('a refused pre-vote is repeated soon, not after a whole timeout', t => {
   t.true(only(candidate.flush(), 'pre-vote').length >= 2)
 })
 
-test('a vote request that is lost is repeated within the campaign', t => {
+test('a vote request that is lost is repeated within the campaign', (t) => {
   const candidate = new Solo('a', abc)
   candidate.pass(timing.maxElectionMs)
   candidate.hear('b', { type: 'pre-vote-reply', term: 1, granted: true })
   candidate.flush()
   candidate.hear('b', { type: 'vote-reply', term: 1, granted: false })
   candidate.pass(timing.heartbeatMs)
-  t.deepEqual(only(candidate.flush(), 'vote').map(vote => [vote.to, vote.term]), [['c', 1]])
+  t.deepEqual(
+    only(candidate.flush(), 'vote').map((vote) => [vote.to, vote.term]),
+    [['c', 1]],
+  )
 })
 
-test('a split vote is resolved', t => {
+test('a split vote is resolved', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
   cluster.crash(leader)
-  const [one, two] = ['a', 'b', 'c'].filter(id => id !== leader)
+  const [one, two] = ['a', 'b', 'c'].filter((id) => id !== leader)
   cluster.cut(one!, two!)
   cluster.run(600)
   cluster.heal()
   t.true([one, two].includes(cluster.settle(1500)))
 })
 
-test('found by simulation: a disk slower than the retry does not let candidates outbid each other for ever', t => {
+test('found by simulation: a disk slower than the retry does not let candidates outbid each other for ever', (t) => {
   const cluster = new Cluster({ membership: abc, diskMs: [80, 120] })
   cluster.settle(5000)
   cluster.crash(cluster.leader!)
   t.notThrows(() => cluster.settle(8000))
 })
 
-test('a voter leaves the candidate that it voted for time to win', t => {
+test('a voter leaves the candidate that it voted for time to win', (t) => {
   const voter = new Solo('a', abc)
   voter.pass(longAgo)
   voter.hear('b', { type: 'vote', term: 1, lastIndex: 0, lastTerm: 0, transfer: false })
@@ -273,7 +296,7 @@ test('a voter leaves the candidate that it voted for time to win', t => {
   t.like(only(voter.flush(), 'pre-vote-reply')[0], { granted: true })
 })
 
-test('election timeouts are spread over the whole range', t => {
+test('election timeouts are spread over the whole range', (t) => {
   const dueAfter = (random: number) => {
     const node = new Solo('a', abc, { random: () => random })
     return node.raft.nextDeadline() - node.now
@@ -283,7 +306,7 @@ test('election timeouts are spread over the whole range', t => {
   t.true(dueAfter(0.999) < timing.maxElectionMs)
 })
 
-test('a leader ignores pre-votes, and votes while a quorum answers it', t => {
+test('a leader ignores pre-votes, and votes while a quorum answers it', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.beat('b', 1)
@@ -293,7 +316,7 @@ test('a leader ignores pre-votes, and votes while a quorum answers it', t => {
   t.is(leader.raft.term, 1)
 })
 
-test('answers of strangers do not depose a leader', t => {
+test('answers of strangers do not depose a leader', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.hear('x', { type: 'heartbeat-ack', term: 9, sequence: 1, lastIndex: 0 })
@@ -304,7 +327,7 @@ test('answers of strangers do not depose a leader', t => {
   t.is(leader.raft.term, 9)
 })
 
-test('with two nodes and a witness, the node wins when the leader dies', t => {
+test('with two nodes and a witness, the node wins when the leader dies', (t) => {
   for (let seed = 1; seed <= 10; seed += 1) {
     const cluster = new Cluster({ membership: members('a', 'b', 'w!'), seed })
     const leader = cluster.settle()
@@ -313,15 +336,26 @@ test('with two nodes and a witness, the node wins when the leader dies', t => {
     const crashedMs = cluster.now
     const next = cluster.settle()
     t.is(next, leader === 'a' ? 'b' : 'a')
-    t.false(cluster.trace.some(line => line.includes('w: candidate')), 'the witness need not campaign')
+    t.false(
+      cluster.trace.some((line) => line.includes('w: candidate')),
+      'the witness need not campaign',
+    )
     t.true(cluster.now - crashedMs < timing.maxElectionMs + 2 * timing.heartbeatMs)
   }
 })
 
-test('malformed messages are dropped and counted', t => {
+test('malformed messages are dropped and counted', (t) => {
   const node = new Solo('a', abc)
   const append = {
-    type: 'append', from: 'b', to: 'a', term: 1, prevIndex: 0, prevTerm: 0, count: 1, entries: [], commit: 0,
+    type: 'append',
+    from: 'b',
+    to: 'a',
+    term: 1,
+    prevIndex: 0,
+    prevTerm: 0,
+    count: 1,
+    entries: [],
+    commit: 0,
   }
   const meta = { index: 1, term: 1, bytes: 1 }
   const bad = [

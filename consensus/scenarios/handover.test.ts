@@ -18,7 +18,7 @@ function leaderOf(...names: readonly string[]): Solo {
   return leader
 }
 
-test('a planned transfer takes a few round trips, not a timeout', t => {
+test('a planned transfer takes a few round trips, not a timeout', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b', 'w!') })
   const first = cluster.settle()
   cluster.run(200)
@@ -28,22 +28,25 @@ test('a planned transfer takes a few round trips, not a timeout', t => {
   t.true(cluster.now - startedMs < timing.heartbeatMs, `${cluster.now - startedMs} ms`)
 })
 
-test('from the transfer on there is no lease in this term (rule 4)', t => {
+test('from the transfer on there is no lease in this term (rule 4)', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   t.not(leader.raft.lease(leader.now), undefined)
   t.deepEqual(leader.raft.transfer('b', leader.now), { ok: true, to: 'b' })
   t.is(leader.raft.lease(leader.now), undefined)
-  t.deepEqual(only(leader.flush(), 'timeout-now').map(message => message.to), ['b'])
+  t.deepEqual(
+    only(leader.flush(), 'timeout-now').map((message) => message.to),
+    ['b'],
+  )
   leader.beat('b', 1)
   leader.beat('c', 1)
   t.is(leader.raft.lease(leader.now), undefined)
-  t.like(
-    leader.raft.propose([{ type: 'command', data: new Uint8Array(1) }], leader.now),
-    { ok: false, code: 'transferring' },
-  )
+  t.like(leader.raft.propose([{ type: 'command', data: new Uint8Array(1) }], leader.now), {
+    ok: false,
+    code: 'transferring',
+  })
 })
 
-test('the target is asked only when it has everything, and again if the request is lost', t => {
+test('the target is asked only when it has everything, and again if the request is lost', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.propose([{ type: 'command', data: new Uint8Array(1) }], leader.now)
   leader.raft.transfer('b', leader.now)
@@ -54,7 +57,7 @@ test('the target is asked only when it has everything, and again if the request 
   t.is(only(leader.flush(), 'timeout-now').length, 1)
 })
 
-test('a transfer that does not happen ends in stepping down', t => {
+test('a transfer that does not happen ends in stepping down', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.transfer('b', leader.now)
   for (let passed = 0; passed < timing.minElectionMs; passed += timing.heartbeatMs) {
@@ -65,25 +68,28 @@ test('a transfer that does not happen ends in stepping down', t => {
   t.true(leader.raft.nextDeadline() - leader.now > timing.maxElectionMs, 'and lets the others go first')
 })
 
-test('bug: the fence was closed for a target that could not have the whole log in time', t => {
+test('bug: the fence was closed for a target that could not have the whole log in time', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.beat('c', 1)
-  const propose = (count: number) => leader.raft.propose(
-    Array.from({ length: count }, () => ({ type: 'command' as const, data: new Uint8Array(10) })), leader.now,
-  )
+  const propose = (count: number) =>
+    leader.raft.propose(
+      Array.from({ length: count }, () => ({ type: 'command' as const, data: new Uint8Array(10) })),
+      leader.now,
+    )
   for (let count = 0; count < 5000; count += 1000) {
     t.true(propose(1000).ok)
     leader.flush()
   }
   t.deepEqual(leader.raft.transferTarget('b', leader.now), { ok: false, detail: 'b lacks too much of the log yet' })
-  t.deepEqual(
-    leader.raft.transferTarget(undefined, leader.now), { ok: false, detail: 'every other node lacks too much of the log yet' },
-  )
+  t.deepEqual(leader.raft.transferTarget(undefined, leader.now), {
+    ok: false,
+    detail: 'every other node lacks too much of the log yet',
+  })
   leader.acknowledge('b')
   t.deepEqual(leader.raft.transferTarget(undefined, leader.now), { ok: true, to: 'b' })
 })
 
-test('a target that does not answer, does not vote or is itself is refused before anything happens', t => {
+test('a target that does not answer, does not vote or is itself is refused before anything happens', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   t.like(leader.raft.transferTarget('c', leader.now), { ok: false, detail: 'c does not answer' })
   t.like(leader.raft.transferTarget('x', leader.now), { ok: false, detail: 'x is not a voter' })
@@ -94,7 +100,7 @@ test('a target that does not answer, does not vote or is itself is refused befor
   t.is(leader.raft.role, 'follower')
 })
 
-test('a lone leader whose hand-over has no target begins a new term at once', t => {
+test('a lone leader whose hand-over has no target begins a new term at once', (t) => {
   const cluster = new Cluster({ membership: members('a') })
   cluster.settle()
   const term = cluster.raft('a').term
@@ -107,7 +113,7 @@ test('a lone leader whose hand-over has no target begins a new term at once', t 
   t.true(cluster.raft('a').term > term)
 })
 
-test('a transfer vote is not held up by stickiness', t => {
+test('a transfer vote is not held up by stickiness', (t) => {
   const voter = new Solo('a', abc)
   voter.hear('b', { type: 'heartbeat', term: 1, sequence: 1, commit: 0 })
   voter.flush()
@@ -115,7 +121,7 @@ test('a transfer vote is not held up by stickiness', t => {
   t.like(only(voter.flush(), 'vote-reply')[0], { granted: true, term: 2 })
 })
 
-test('bug of others: a stale request to campaign breaks a later leader\'s lease', t => {
+test("bug of others: a stale request to campaign breaks a later leader's lease", (t) => {
   const voter = new Solo('a', abc)
   voter.hear('b', { type: 'heartbeat', term: 1, sequence: 1, commit: 0 })
   voter.hear('c', { type: 'heartbeat', term: 2, sequence: 1, commit: 0 })
@@ -127,10 +133,10 @@ test('bug of others: a stale request to campaign breaks a later leader\'s lease'
   t.is(voter.raft.term, 2)
   voter.hear('c', { type: 'timeout-now', term: 2 })
   t.is(voter.raft.role, 'candidate')
-  t.true(only(voter.flush(), 'vote').every(vote => vote.transfer && vote.term === 3))
+  t.true(only(voter.flush(), 'vote').every((vote) => vote.transfer && vote.term === 3))
 })
 
-test('a campaign on request asks without privilege when it has to be repeated', t => {
+test('a campaign on request asks without privilege when it has to be repeated', (t) => {
   const target = new Solo('a', abc)
   target.hear('b', { type: 'heartbeat', term: 1, sequence: 1, commit: 0 })
   target.hear('b', { type: 'timeout-now', term: 1 })
@@ -138,22 +144,22 @@ test('a campaign on request asks without privilege when it has to be repeated', 
   target.pass(timing.maxElectionMs)
   t.is(target.raft.role, 'pre-candidate')
   target.hear('c', { type: 'pre-vote-reply', term: 3, granted: true })
-  const votes = only(target.flush(), 'vote').filter(vote => vote.term === 3)
-  t.true(votes.length > 0 && votes.every(vote => !vote.transfer))
+  const votes = only(target.flush(), 'vote').filter((vote) => vote.term === 3)
+  t.true(votes.length > 0 && votes.every((vote) => !vote.transfer))
 })
 
-test('a request to campaign that arrives late and twice does no harm', t => {
+test('a request to campaign that arrives late and twice does no harm', (t) => {
   const cluster = new Cluster({ membership: abc })
   const first = cluster.settle()
   cluster.run(200)
-  cluster.intercept = message => message.type === 'timeout-now' ? 700 : undefined
+  cluster.intercept = (message) => (message.type === 'timeout-now' ? 700 : undefined)
   cluster.transfer(first)
   cluster.run(3000)
   cluster.settle()
   t.pass('two leases at once would have failed the harness')
 })
 
-test('a witness that leads hands over as soon as a node has caught up', t => {
+test('a witness that leads hands over as soon as a node has caught up', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b', 'w!') })
   const leader = cluster.settle()
   const other = leader === 'a' ? 'b' : 'a'
@@ -172,7 +178,7 @@ test('a witness that leads hands over as soon as a node has caught up', t => {
   t.deepEqual(cluster.commands(other), ['x0', 'x1', 'x2', 'x3', 'x4'])
 })
 
-test('found by simulation: a witness passed over the only node for seconds after one failed hand-over, and nobody served', t => {
+test('found by simulation: a witness passed over the only node for seconds after one failed hand-over, and nobody served', (t) => {
   const witness = new Solo('w', members('w!', 'b', 'c!'))
   /** Milliseconds from the election until `b` is asked to take over; then that comes to nothing. */
   const untilAsked = (): number => {
@@ -193,7 +199,10 @@ test('found by simulation: a witness passed over the only node for seconds after
   }
   const waits = [1, 2, 3, 4, 5, 6, 7, 8].map(untilAsked)
   t.true(waits[1]! <= timing.maxElectionMs, `${waits.join(', ')} ms`)
-  t.true(waits[7]! > 4 * timing.maxElectionMs, `a node that never takes over ends every leadership so soon: ${waits.join(', ')} ms`)
+  t.true(
+    waits[7]! > 4 * timing.maxElectionMs,
+    `a node that never takes over ends every leadership so soon: ${waits.join(', ')} ms`,
+  )
 })
 
 /** A leader with a lease whose disk has just been reported as stalled; its probe is on the wire. */
@@ -208,7 +217,7 @@ function stalledLeader(...names: readonly string[]): Solo {
   return leader
 }
 
-test('a holder whose disk stalls keeps its lease (rule 9)', t => {
+test('a holder whose disk stalls keeps its lease (rule 9)', (t) => {
   const leader = stalledLeader('a', 'b', 'w!')
   for (let beat = 0; beat < 100; beat += 1) {
     leader.pass(timing.heartbeatMs)
@@ -218,7 +227,7 @@ test('a holder whose disk stalls keeps its lease (rule 9)', t => {
   t.is(leader.raft.lastIndex, 2, 'one probe waits, however long the stall lasts')
 })
 
-test('a holder whose disk stalls hands over once a majority without it has stored the probe', t => {
+test('a holder whose disk stalls hands over once a majority without it has stored the probe', (t) => {
   const leader = stalledLeader('a', 'b', 'w!')
   leader.acknowledge('b')
   t.is(leader.raft.ready()?.transferWanted, undefined, 'b alone could not be elected')
@@ -226,7 +235,7 @@ test('a holder whose disk stalls hands over once a majority without it has store
   t.is(leader.raft.ready()?.transferWanted, 'b')
 })
 
-test('a backlog behind a stalled disk refuses commands, but no probe', t => {
+test('a backlog behind a stalled disk refuses commands, but no probe', (t) => {
   const leader = stalledLeader('a', 'b', 'w!')
   const batch = Array.from({ length: 64 }, () => ({ type: 'command' as const, data: new Uint8Array(1024 * 1024) }))
   while (leader.raft.propose(batch, leader.now).ok) for (const id of ['b', 'w']) leader.acknowledge(id)
@@ -234,7 +243,7 @@ test('a backlog behind a stalled disk refuses commands, but no probe', t => {
   t.truthy(leader.raft.probe(leader.now))
 })
 
-test('a probe that was stored too slowly for an election leads to no hand-over', t => {
+test('a probe that was stored too slowly for an election leads to no hand-over', (t) => {
   const leader = stalledLeader('a', 'b', 'w!')
   leader.pass(timing.minElectionMs / 2 + 1)
   leader.acknowledge('b')
@@ -242,7 +251,7 @@ test('a probe that was stored too slowly for an election leads to no hand-over',
   t.is(leader.raft.ready()?.transferWanted, undefined)
 })
 
-test('a leader without a lease steps down when its disk stalls, and does not campaign until it has recovered', t => {
+test('a leader without a lease steps down when its disk stalls, and does not campaign until it has recovered', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.raft.diskStalled(leader.now)
@@ -256,7 +265,7 @@ test('a leader without a lease steps down when its disk stalls, and does not cam
   t.is(leader.raft.role, 'pre-candidate')
 })
 
-test('the cluster goes on when the leader\'s disk stalls', t => {
+test("the cluster goes on when the leader's disk stalls", (t) => {
   const cluster = new Cluster({ membership: abc })
   const first = cluster.settle()
   cluster.run(200)

@@ -23,7 +23,7 @@ export function peer(id: NodeId, role: Peer['role'] = 'node'): Peer {
 
 /** `members('a', 'b', 'w!')`: an exclamation mark makes a witness. */
 export function members(...names: readonly string[]): Membership {
-  const voter = (name: string) => name.endsWith('!') ? peer(name.slice(0, -1), 'witness') : peer(name)
+  const voter = (name: string) => (name.endsWith('!') ? peer(name.slice(0, -1), 'witness') : peer(name))
   return { voters: names.map(voter), learners: [] }
 }
 
@@ -126,7 +126,15 @@ export class Cluster {
   intercept: ((message: Message) => 'drop' | number | undefined) | undefined
   /** Counts lease intervals, elections won and so on, so that a test can see that something happened at all. */
   readonly counts = {
-    elections: 0, leases: 0, committed: 0, installs: 0, transfers: 0, crashes: 0, reads: 0, repairs: 0, preemptions: 0,
+    elections: 0,
+    leases: 0,
+    committed: 0,
+    installs: 0,
+    transfers: 0,
+    crashes: 0,
+    reads: 0,
+    repairs: 0,
+    preemptions: 0,
   }
   readonly #membership: Membership
   readonly #cut = new Set<string>()
@@ -150,11 +158,27 @@ export class Cluster {
   /** A machine with an empty disk. */
   add(id: NodeId): Host {
     const host: Host = {
-      id, disk: { hardState: { term: 0, vote: '' }, snapshot: undefined, entries: [] },
-      rate: 1, offsetMs: 0, diskFactor: 1, raft: undefined, paused: undefined, memory: [], writes: [], life: 0,
+      id,
+      disk: { hardState: { term: 0, vote: '' }, snapshot: undefined, entries: [] },
+      rate: 1,
+      offsetMs: 0,
+      diskFactor: 1,
+      raft: undefined,
+      paused: undefined,
+      memory: [],
+      writes: [],
+      life: 0,
       wakeAtMs: Infinity,
-      appliedIndex: 0, appliedMembership: this.#membership, leaseUntilMs: -Infinity, lapsedTerm: 0, commitAtElection: 0,
-      initialMembership: this.#membership, repair: undefined, demotedAtIndex: 0, mayHaveLostMemory: false, lostLife: 0,
+      appliedIndex: 0,
+      appliedMembership: this.#membership,
+      leaseUntilMs: -Infinity,
+      lapsedTerm: 0,
+      commitAtElection: 0,
+      initialMembership: this.#membership,
+      repair: undefined,
+      demotedAtIndex: 0,
+      mayHaveLostMemory: false,
+      lostLife: 0,
       reads: new Map(),
     }
     this.hosts.set(id, host)
@@ -184,8 +208,15 @@ export class Cluster {
     host.appliedIndex = disk.snapshot?.index ?? 0
     host.appliedMembership = disk.snapshot?.membership ?? host.initialMembership
     host.raft = new Raft({
-      id, timing: this.timing, promisedMs: this.timing.minElectionMs, random: this.random, now: this.#local(host), hardState: disk.hardState,
-      membership: host.initialMembership, snapshot: disk.snapshot, demotedAtIndex: host.demotedAtIndex,
+      id,
+      timing: this.timing,
+      promisedMs: this.timing.minElectionMs,
+      random: this.random,
+      now: this.#local(host),
+      hardState: disk.hardState,
+      membership: host.initialMembership,
+      snapshot: disk.snapshot,
+      demotedAtIndex: host.demotedAtIndex,
       entries: disk.entries.map(({ index, term, type, data }) => ({ index, term, type, bytes: data.length, data })),
     })
     if (this.preference !== undefined) host.raft.prefer(this.preference, this.#local(host))
@@ -252,9 +283,13 @@ export class Cluster {
     }
     const leader = this.leader === undefined ? undefined : this.raft(this.leader)
     const peer = leader && find(leader.membership, id)
-    if (leader !== undefined && committed === undefined && peer !== undefined
-      && leader.termAt(repair.index) !== repair.term
-      && this.change(leader.id, { type: 'demote', peer }) === undefined) {
+    if (
+      leader !== undefined &&
+      committed === undefined &&
+      peer !== undefined &&
+      leader.termAt(repair.index) !== repair.term &&
+      this.change(leader.id, { type: 'demote', peer }) === undefined
+    ) {
       host.repair = { index: leader.membershipIndex, term: leader.term }
     } else if (committed !== undefined) host.repair = { index: 0, term: -1 }
     this.at(20, () => this.#repair(host))
@@ -292,8 +327,8 @@ export class Cluster {
 
   #storeSnapshot(host: Host, meta: SnapshotMeta, through: number): void {
     host.disk.snapshot = meta
-    host.disk.entries = host.disk.entries.filter(entry => entry.index > through)
-    host.memory = host.memory.filter(entry => entry.index > through)
+    host.disk.entries = host.disk.entries.filter((entry) => entry.index > through)
+    host.memory = host.memory.filter((entry) => entry.index > through)
     host.raft!.compacted(meta, through)
     this.note(host.id, `compacts to ${through}, snapshot at ${meta.index}`)
   }
@@ -524,7 +559,7 @@ export class Cluster {
     if (first !== undefined) {
       const { entries } = disk
       while (entries.length > 0 && entries[entries.length - 1]!.index >= first.index) entries.pop()
-      const end = entries.length > 0 ? entries[entries.length - 1]!.index : disk.snapshot?.index ?? 0
+      const end = entries.length > 0 ? entries[entries.length - 1]!.index : (disk.snapshot?.index ?? 0)
       if (first.index > end + 1) this.fail(`${host.id} writes entry ${first.index} after ${end}: a hole`)
       for (const entry of ready.append) {
         const { snapshot } = disk
@@ -586,8 +621,9 @@ export class Cluster {
     const wire = () => this.#cut.has(`${sent.from}>${sent.to}`)
     const lost = verdict === 'drop' || this.random() < this.network.loss
     const [low, high] = this.network.delayMs
-    const delay = () => (typeof verdict === 'number' ? verdict : low + this.random() * (high - low))
-      + (this.random() < this.network.straggle ? this.random() * 1000 : 0)
+    const delay = () =>
+      (typeof verdict === 'number' ? verdict : low + this.random() * (high - low)) +
+      (this.random() < this.network.straggle ? this.random() * 1000 : 0)
     const copies = this.random() < this.network.duplicate ? 2 : 1
     const { life } = host
     const targetLife = this.hosts.get(sent.to)?.life ?? 0
@@ -670,8 +706,10 @@ export class Cluster {
     const last = host.memory[host.memory.length - 1]
     if (last?.index !== raft.lastIndex) return
     const entry = host.memory.findLast(({ type }) => type === 'membership')
-    const expected = entry === undefined
-      ? JSON.stringify(host.disk.snapshot?.membership ?? host.initialMembership) : decoder.decode(entry.data)
+    const expected =
+      entry === undefined
+        ? JSON.stringify(host.disk.snapshot?.membership ?? host.initialMembership)
+        : decoder.decode(entry.data)
     const index = entry?.index ?? 0
     if (index >= raft.snapshotIndex && JSON.stringify(raft.membership) !== expected) {
       this.fail(`${host.id} goes by ${JSON.stringify(raft.membership)}, its log says ${expected}`)
@@ -768,7 +806,7 @@ export class Cluster {
   /** Commands handed to the state machine of `id`, snapshot included. */
   commands(id: NodeId): string[] {
     const applied = this.history.slice(1, this.host(id).appliedIndex + 1)
-    return applied.filter(entry => entry?.type === 'command').map(entry => entry!.text)
+    return applied.filter((entry) => entry?.type === 'command').map((entry) => entry!.text)
   }
 
   /** Runs until there is a leader with a lease (a witness does not count) and returns it. */
@@ -791,10 +829,13 @@ export class Cluster {
       if (leader === undefined) return false
       const raft = this.raft(leader)
       const { voters, learners } = raft.membership
-      return raft.commitIndex === raft.lastIndex && [...voters, ...learners].every(({ id }) => {
-        const host = this.hosts.get(id)
-        return host === undefined || host.raft === undefined || host.appliedIndex === raft.commitIndex
-      })
+      return (
+        raft.commitIndex === raft.lastIndex &&
+        [...voters, ...learners].every(({ id }) => {
+          const host = this.hosts.get(id)
+          return host === undefined || host.raft === undefined || host.appliedIndex === raft.commitIndex
+        })
+      )
     }
     this.until(done, withinMs, 'everybody has applied the same')
   }

@@ -17,7 +17,7 @@ function leaderOf(...names: readonly string[]): Solo {
   return leader
 }
 
-test('the lease counts from the sending of the heartbeat, not from its acknowledgement (rule 2)', t => {
+test('the lease counts from the sending of the heartbeat, not from its acknowledgement (rule 2)', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   const sentMs = leader.now
   leader.pass(30)
@@ -25,7 +25,7 @@ test('the lease counts from the sending of the heartbeat, not from its acknowled
   t.deepEqual(leader.raft.lease(leader.now), { term: 1, untilMs: sentMs + timing.leaseMs })
 })
 
-test('the lease needs a majority', t => {
+test('the lease needs a majority', (t) => {
   const leader = leaderOf('a', 'b', 'c', 'd', 'e')
   leader.beat('b', 1)
   t.is(leader.raft.lease(leader.now), undefined)
@@ -33,7 +33,7 @@ test('the lease needs a majority', t => {
   t.is(leader.raft.lease(leader.now)?.untilMs, leader.now + timing.leaseMs)
 })
 
-test('no lease before the no-op of the term has committed', t => {
+test('no lease before the no-op of the term has committed', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.beat('b', 1)
@@ -43,7 +43,7 @@ test('no lease before the no-op of the term has committed', t => {
   t.not(leader.raft.lease(leader.now), undefined)
 })
 
-test('a late acknowledgement extends nothing', t => {
+test('a late acknowledgement extends nothing', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.beat('b', 1)
   const first = leader.raft.lease(leader.now)!
@@ -57,14 +57,14 @@ test('a late acknowledgement extends nothing', t => {
   t.is(leader.raft.lease(leader.now)?.untilMs, first.untilMs + timing.heartbeatMs * 2, 'nor does it shorten')
 })
 
-test('acknowledgements of heartbeats that were never sent do not count', t => {
+test('acknowledgements of heartbeats that were never sent do not count', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.beat('b', 99)
   leader.beat('c', 0)
   t.is(leader.raft.lease(leader.now), undefined)
 })
 
-test('a stale lease after a pause is none (rule 6)', t => {
+test('a stale lease after a pause is none (rule 6)', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.beat('b', 1)
   const until = leader.raft.lease(leader.now)!.untilMs
@@ -77,7 +77,7 @@ test('a stale lease after a pause is none (rule 6)', t => {
   t.is(leader.raft.role, 'follower', 'and it does not lead either')
 })
 
-test('a frozen leader that wakes up does not hold a lease beside its successor', t => {
+test('a frozen leader that wakes up does not hold a lease beside its successor', (t) => {
   const cluster = new Cluster({ membership: abc })
   const first = cluster.settle()
   cluster.run(500)
@@ -90,7 +90,7 @@ test('a frozen leader that wakes up does not hold a lease beside its successor',
   t.is(cluster.raft(first).role, 'follower')
 })
 
-test('never two unexpired leases: the fastest clock against the slowest', t => {
+test('never two unexpired leases: the fastest clock against the slowest', (t) => {
   for (let seed = 1; seed <= 20; seed += 1) {
     const cluster = new Cluster({ membership: abc, seed, stopped: true })
     // Every host may turn out to be the leader; make the others fast and it slow afterwards.
@@ -108,7 +108,7 @@ test('never two unexpired leases: the fastest clock against the slowest', t => {
   }
 })
 
-test('a leader that steps down does not help to elect another while its lease may be in force', t => {
+test('a leader that steps down does not help to elect another while its lease may be in force', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.pass(timing.heartbeatMs)
   leader.flush()
@@ -116,13 +116,19 @@ test('a leader that steps down does not help to elect another while its lease ma
   leader.hear('c', { type: 'append-reply', term: 5, ok: false, matchIndex: 0, hintIndex: 0, hintTerm: 0 })
   t.is(leader.raft.role, 'follower')
   leader.hear('c', { type: 'vote', term: 5, lastIndex: 99, lastTerm: 4, transfer: false })
-  t.deepEqual(only(leader.flush(), 'vote-reply').map(reply => reply.granted), [false])
+  t.deepEqual(
+    only(leader.flush(), 'vote-reply').map((reply) => reply.granted),
+    [false],
+  )
   leader.pass(timing.minElectionMs)
   leader.hear('c', { type: 'vote', term: 5, lastIndex: 99, lastTerm: 4, transfer: false })
-  t.deepEqual(only(leader.flush(), 'vote-reply').map(reply => reply.granted), [true])
+  t.deepEqual(
+    only(leader.flush(), 'vote-reply').map((reply) => reply.granted),
+    [true],
+  )
 })
 
-test('a leader without answers steps down within an election timeout (rule 10)', t => {
+test('a leader without answers steps down within an election timeout (rule 10)', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.beat('b', 1)
   leader.pass(timing.maxElectionMs - 1)
@@ -131,18 +137,18 @@ test('a leader without answers steps down within an election timeout (rule 10)',
   t.is(leader.raft.role, 'follower')
 })
 
-test('bug of others: a leader that can talk but not hear keeps the majority from electing', t => {
+test('bug of others: a leader that can talk but not hear keeps the majority from electing', (t) => {
   const cluster = new Cluster({ membership: abc })
   const deaf = cluster.settle()
   cluster.run(200)
-  const others = ['a', 'b', 'c'].filter(id => id !== deaf)
+  const others = ['a', 'b', 'c'].filter((id) => id !== deaf)
   for (const other of others) cluster.cutOneWay(other, deaf)
   cluster.settleWithout(deaf, timing.maxElectionMs * 3)
   cluster.run(2000)
   t.true(others.includes(cluster.leader!), 'and its requests do not disturb the new leader')
 })
 
-test('a witness never has the lease', t => {
+test('a witness never has the lease', (t) => {
   const leader = new Solo('w', members('w!', 'b', 'c'))
   leader.lead('b')
   leader.acknowledge('b')
@@ -150,7 +156,7 @@ test('a witness never has the lease', t => {
   t.is(leader.raft.lease(leader.now), undefined)
 })
 
-test('a timing that could not keep the promise is refused', t => {
+test('a timing that could not keep the promise is refused', (t) => {
   t.notThrows(() => checkTiming(timing))
   t.throws(() => checkTiming({ ...timing, leaseMs: timing.minElectionMs * 0.95 }), { message: /drift/ })
   t.throws(() => checkTiming({ ...timing, heartbeatMs: timing.leaseMs }), { message: /heartbeat/ })

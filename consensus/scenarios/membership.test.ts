@@ -5,9 +5,9 @@ import { Cluster, members, peer } from './harness.ts'
 import { only, Solo } from './solo.ts'
 
 const abc = members('a', 'b', 'c')
-const ids = (solo: Solo) => solo.raft.membership.voters.map(voter => voter.id)
+const ids = (solo: Solo) => solo.raft.membership.voters.map((voter) => voter.id)
 
-test('a new machine joins as learner and is promoted once it has caught up', t => {
+test('a new machine joins as learner and is promoted once it has caught up', (t) => {
   const cluster = new Cluster({ membership: members('a') })
   cluster.settle()
   for (let i = 0; i < 20; i += 1) cluster.propose('a', `x${i}`)
@@ -22,7 +22,7 @@ test('a new machine joins as learner and is promoted once it has caught up', t =
   t.is(cluster.commands('b').length, 20)
 })
 
-test('several learners are promoted one after the other', t => {
+test('several learners are promoted one after the other', (t) => {
   const cluster = new Cluster({ membership: members('a') })
   cluster.settle()
   for (const id of ['b', 'c', 'd']) {
@@ -31,11 +31,11 @@ test('several learners are promoted one after the other', t => {
     cluster.add(id)
     cluster.start(id)
   }
-  cluster.until(() => ['b', 'c', 'd'].every(id => cluster.isVoterEverywhere(id)), 5000, 'all are promoted')
+  cluster.until(() => ['b', 'c', 'd'].every((id) => cluster.isVoterEverywhere(id)), 5000, 'all are promoted')
   t.is(cluster.raft('a').membership.learners.length, 0)
 })
 
-test('a learner does not count: not for commit, not for the lease, and it does not campaign', t => {
+test('a learner does not count: not for commit, not for the lease, and it does not campaign', (t) => {
   const membership = { voters: abc.voters, learners: [peer('x')] }
   const leader = new Solo('a', membership)
   leader.lead('b')
@@ -52,32 +52,32 @@ test('a learner does not count: not for commit, not for the lease, and it does n
   t.deepEqual(learner.flush(), [])
 })
 
-test('bug of others: a change of membership without an entry of the term (rule 8)', t => {
+test('bug of others: a change of membership without an entry of the term (rule 8)', (t) => {
   const leader = new Solo('a', abc, { terms: [1] })
   leader.lead('b')
-  t.like(
-    leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now),
-    { ok: false, code: 'term-not-committed' },
-  )
+  t.like(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now), {
+    ok: false,
+    code: 'term-not-committed',
+  })
   leader.acknowledge('b')
   t.like(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now), { ok: true })
 })
 
-test('one change at a time (rule 8)', t => {
+test('one change at a time (rule 8)', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.acknowledge('b')
   t.true(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now).ok)
-  t.like(
-    leader.raft.changeMembership({ type: 'add-learner', peer: peer('d') }, leader.now),
-    { ok: false, code: 'membership-pending' },
-  )
+  t.like(leader.raft.changeMembership({ type: 'add-learner', peer: peer('d') }, leader.now), {
+    ok: false,
+    code: 'membership-pending',
+  })
   leader.flush()
   leader.acknowledge('b')
   t.true(leader.raft.changeMembership({ type: 'add-learner', peer: peer('d') }, leader.now).ok)
 })
 
-test('what is no single change is refused', t => {
+test('what is no single change is refused', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.acknowledge('b')
@@ -85,19 +85,17 @@ test('what is no single change is refused', t => {
     leader.raft.propose([{ type: 'membership', data }, ...more], leader.now)
   t.like(propose(encodeMembership(members('a', 'd', 'e'))), { code: 'invalid-membership' })
   t.like(propose(new Uint8Array([1, 2])), { code: 'invalid-membership' })
-  t.like(
-    propose(encodeMembership(members('a', 'b')), [{ type: 'command', data: new Uint8Array(1) }]),
-    { code: 'invalid-membership' },
-  )
+  t.like(propose(encodeMembership(members('a', 'b')), [{ type: 'command', data: new Uint8Array(1) }]), {
+    code: 'invalid-membership',
+  })
   t.like(leader.raft.changeMembership({ type: 'remove', id: 'nobody' }, leader.now), { code: 'invalid-membership' })
-  t.like(
-    leader.raft.changeMembership({ type: 'add-learner', peer: peer('b') }, leader.now),
-    { code: 'invalid-membership' },
-  )
+  t.like(leader.raft.changeMembership({ type: 'add-learner', peer: peer('b') }, leader.now), {
+    code: 'invalid-membership',
+  })
   t.is(leader.raft.lastIndex, 1)
 })
 
-test('a membership counts when appended, and no longer when truncated', t => {
+test('a membership counts when appended, and no longer when truncated', (t) => {
   const follower = new Solo('a', abc)
   const entry = { index: 1, term: 1, type: 'membership', data: encodeMembership(members('a', 'b')) } as const
   follower.hear('b', { type: 'append', term: 1, prevIndex: 0, prevTerm: 0, count: 1, entries: [entry], commit: 0 })
@@ -108,17 +106,17 @@ test('a membership counts when appended, and no longer when truncated', t => {
   t.deepEqual(ids(follower), ['a', 'b', 'c'])
 })
 
-test('a snapshot brings its membership', t => {
+test('a snapshot brings its membership', (t) => {
   const follower = new Solo('a', abc)
   const meta = { index: 5, term: 2, membership: members('a', 'b', 'c', 'd'), bytes: 1 }
   follower.raft.snapshotReceived(meta, 'b', follower.now)
   t.deepEqual(ids(follower), ['a', 'b', 'c', 'd'])
 })
 
-test('a removed peer learns of it, then is forgotten', t => {
+test('a removed peer learns of it, then is forgotten', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const removed = ['a', 'b', 'c'].find(id => id !== leader)!
+  const removed = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.run(100)
   t.is(cluster.change(leader, { type: 'remove', id: removed }), undefined)
   const { membershipIndex } = cluster.raft(leader)
@@ -130,10 +128,10 @@ test('a removed peer learns of it, then is forgotten', t => {
   t.is(cluster.leader, leader)
 })
 
-test('a removed peer that never heard of it does not disturb', t => {
+test('a removed peer that never heard of it does not disturb', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const removed = ['a', 'b', 'c'].find(id => id !== leader)!
+  const removed = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.isolate(removed)
   cluster.run(100)
   t.is(cluster.change(leader, { type: 'remove', id: removed }), undefined)
@@ -145,7 +143,7 @@ test('a removed peer that never heard of it does not disturb', t => {
   t.is(cluster.raft(leader).term, 1)
 })
 
-test('a leader that removed itself leads until that is committed, without counting itself', t => {
+test('a leader that removed itself leads until that is committed, without counting itself', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.acknowledge('b')
@@ -161,7 +159,7 @@ test('a leader that removed itself leads until that is committed, without counti
   t.is(only(leader.flush(), 'pre-vote').length, 0)
 })
 
-test('changes of the membership are pure and checked', t => {
+test('changes of the membership are pure and checked', (t) => {
   t.like(changed(members('a'), { type: 'remove', id: 'a' }), { ok: false })
   t.like(changed(abc, { type: 'promote', id: 'b' }), { ok: false })
   t.like(changed(abc, { type: 'add-learner', peer: { ...peer('d'), id: 'No Name' } }), { ok: false })
@@ -178,7 +176,7 @@ test('changes of the membership are pure and checked', t => {
   t.deepEqual(decodeMembership(encodeMembership(abc)), abc)
 })
 
-test('a cluster grows from one to three and shrinks again, under load', t => {
+test('a cluster grows from one to three and shrinks again, under load', (t) => {
   const cluster = new Cluster({ membership: members('a') })
   cluster.settle()
   let count = 0
@@ -199,5 +197,5 @@ test('a cluster grows from one to three and shrinks again, under load', t => {
   cluster.settleWithout(leader, 3000)
   for (let i = 0; i < 50; i += 1) load()
   cluster.converge()
-  t.is(cluster.history.filter(entry => entry?.type === 'command').length, count)
+  t.is(cluster.history.filter((entry) => entry?.type === 'command').length, count)
 })

@@ -12,7 +12,7 @@ import { Cluster, members, peer } from './harness.ts'
 import { commands, only, Solo } from './solo.ts'
 
 const abc = members('a', 'b', 'c')
-const others = (id: string) => ['a', 'b', 'c'].filter(other => other !== id)
+const others = (id: string) => ['a', 'b', 'c'].filter((other) => other !== id)
 
 const append = (term: number, prevIndex: number, prevTerm: number, entries: readonly Entry[], commit = 0) =>
   ({ type: 'append', term, prevIndex, prevTerm, count: entries.length, entries, commit }) as const
@@ -25,7 +25,7 @@ function propose(solo: Solo, count: number, bytes = 1): void {
 
 // ---- term and vote --------------------------------------------------------------------------------------------------
 
-test('bug of others: the vote is persisted apart from the term', t => {
+test('bug of others: the vote is persisted apart from the term', (t) => {
   // Every way into a new term, and what is written with it. A term without its vote would be a second vote after a crash.
   const written: (HardState | undefined)[] = []
   const voter = new Solo('a', abc)
@@ -39,10 +39,14 @@ test('bug of others: the vote is persisted apart from the term', t => {
   written.push(candidate.raft.ready()?.hardState)
   candidate.hear('c', { type: 'heartbeat', term: 4, sequence: 1, commit: 0 })
   written.push(candidate.raft.ready()?.hardState)
-  t.deepEqual(written, [{ term: 3, vote: 'b' }, { term: 1, vote: 'a' }, { term: 4, vote: '' }])
+  t.deepEqual(written, [
+    { term: 3, vote: 'b' },
+    { term: 1, vote: 'a' },
+    { term: 4, vote: '' },
+  ])
 })
 
-test('bug of others: a candidate that finds the leader of its own term forgets its vote', t => {
+test('bug of others: a candidate that finds the leader of its own term forgets its vote', (t) => {
   const candidate = new Solo('a', abc)
   candidate.pass(timing.maxElectionMs)
   candidate.hear('b', { type: 'pre-vote-reply', term: 1, granted: true })
@@ -53,10 +57,13 @@ test('bug of others: a candidate that finds the leader of its own term forgets i
   candidate.flush()
   candidate.pass(timing.maxElectionMs)
   candidate.hear('b', { type: 'vote', term: 1, lastIndex: 9, lastTerm: 1, transfer: false })
-  t.deepEqual(only(candidate.flush(), 'vote-reply').map(({ granted }) => granted), [false])
+  t.deepEqual(
+    only(candidate.flush(), 'vote-reply').map(({ granted }) => granted),
+    [false],
+  )
 })
 
-test('bug of others: pre-votes deadlock with two of three up, the one in a later term', t => {
+test('bug of others: pre-votes deadlock with two of three up, the one in a later term', (t) => {
   // b was cut off while it was a candidate; a has the longer log, b the later term. c is down.
   const cluster = new Cluster({ membership: abc, stopped: true })
   const { a, b } = { a: cluster.host('a'), b: cluster.host('b') }
@@ -72,12 +79,12 @@ test('bug of others: pre-votes deadlock with two of three up, the one in a later
 
 // ---- who keeps whom from leading ------------------------------------------------------------------------------------
 
-test('bug of others: a leader without quorum whose heartbeats keep a connected majority from electing', t => {
+test('bug of others: a leader without quorum whose heartbeats keep a connected majority from electing', (t) => {
   // Five nodes: the leader still reaches two in one direction only. Those two would be sticky for ever.
   const cluster = new Cluster({ membership: members('a', 'b', 'c', 'd', 'e') })
   const old = cluster.settle()
   cluster.run(200)
-  const [p, q, ...rest] = ['a', 'b', 'c', 'd', 'e'].filter(id => id !== old)
+  const [p, q, ...rest] = ['a', 'b', 'c', 'd', 'e'].filter((id) => id !== old)
   for (const id of rest) cluster.cut(old, id)
   for (const id of [p!, q!]) cluster.cutOneWay(id, old)
   cluster.settleWithout(old, timing.maxElectionMs * 4)
@@ -87,7 +94,7 @@ test('bug of others: a leader without quorum whose heartbeats keep a connected m
   t.is(cluster.counts.elections, 2, 'and it disturbs nobody afterwards')
 })
 
-test('bug of others: a bridge between two halves makes the leadership swing for ever', t => {
+test('bug of others: a bridge between two halves makes the leadership swing for ever', (t) => {
   // The leader and one other do not reach each other, the third reaches both: nothing may change.
   const cluster = new Cluster({ membership: abc })
   const old = cluster.settle()
@@ -101,7 +108,7 @@ test('bug of others: a bridge between two halves makes the leadership swing for 
   t.is(cluster.raft(old).term, 1)
 })
 
-test('bug of others: a learner disrupts elections', t => {
+test('bug of others: a learner disrupts elections', (t) => {
   const membership = { voters: abc.voters, learners: [peer('x')] }
   const cluster = new Cluster({ membership })
   cluster.settle()
@@ -122,7 +129,7 @@ test('bug of others: a learner disrupts elections', t => {
   t.is(candidate.raft.role, 'candidate')
 })
 
-test('bug of others: a removed node disrupts elections with its ever higher term', t => {
+test('bug of others: a removed node disrupts elections with its ever higher term', (t) => {
   const leader = new Solo('a', members('a', 'b'))
   leader.lead('b')
   leader.acknowledge('b')
@@ -134,7 +141,7 @@ test('bug of others: a removed node disrupts elections with its ever higher term
   t.like(leader.raft, { role: 'leader', term: 1 })
 })
 
-test('bug of others: a removed node cannot be got rid of, as its followers are never sent the commit of its removal', t => {
+test('bug of others: a removed node cannot be got rid of, as its followers are never sent the commit of its removal', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
   cluster.run(100)
@@ -148,7 +155,7 @@ test('bug of others: a removed node cannot be got rid of, as its followers are n
 
 // ---- changes of the membership --------------------------------------------------------------------------------------
 
-test('bug of others: a change without liveness: a machine that is added and never comes costs the quorum', t => {
+test('bug of others: a change without liveness: a machine that is added and never comes costs the quorum', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b') })
   const leader = cluster.settle()
   t.is(cluster.change(leader, { type: 'add-learner', peer: peer('x') }), undefined)
@@ -159,7 +166,7 @@ test('bug of others: a change without liveness: a machine that is added and neve
   t.is(cluster.change(leader, { type: 'remove', id: 'x' }), undefined, 'and it can be taken back')
 })
 
-test('bug of others: a change without liveness: the new voter is needed for the very entry that makes it one', t => {
+test('bug of others: a change without liveness: the new voter is needed for the very entry that makes it one', (t) => {
   // From two voters to three with one of the old ones down: the learner is caught up before it counts, so it can answer.
   const cluster = new Cluster({ membership: members('a', 'b') })
   const leader = cluster.settle()
@@ -174,18 +181,24 @@ test('bug of others: a change without liveness: the new voter is needed for the 
   cluster.converge()
 })
 
-test('bug of others: two changes that were never committed meet (the 2015 correction)', t => {
+test('bug of others: two changes that were never committed meet (the 2015 correction)', (t) => {
   // a proposes to remove d and is cut off; b leads and proposes to remove c. Their majorities would not intersect.
   const leader = new Solo('b', members('a', 'b', 'c', 'd'), { terms: [1] })
   leader.lead('c', 'd')
-  t.like(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now), { ok: false, code: 'term-not-committed' })
+  t.like(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now), {
+    ok: false,
+    code: 'term-not-committed',
+  })
   leader.acknowledge('c')
-  t.like(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now), { ok: false, code: 'term-not-committed' })
+  t.like(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now), {
+    ok: false,
+    code: 'term-not-committed',
+  })
   leader.acknowledge('d')
   t.true(leader.raft.changeMembership({ type: 'remove', id: 'c' }, leader.now).ok, 'now c and d refuse a its vote')
 })
 
-test('bug of others: the membership of a truncated change is kept', t => {
+test('bug of others: the membership of a truncated change is kept', (t) => {
   const cluster = new Cluster({ membership: abc })
   const old = cluster.settle()
   cluster.run(100)
@@ -201,7 +214,7 @@ test('bug of others: the membership of a truncated change is kept', t => {
 
 // ---- snapshots ------------------------------------------------------------------------------------------------------
 
-test('bug of others: append after truncation by a snapshot: the leader has compacted what it wanted to send', t => {
+test('bug of others: append after truncation by a snapshot: the leader has compacted what it wanted to send', (t) => {
   const leader = new Solo('a', members('a', 'b'), { terms: [1, 1, 1, 1] })
   leader.lead('b')
   leader.acknowledge('b')
@@ -219,10 +232,13 @@ test('bug of others: append after truncation by a snapshot: the leader has compa
   again.flush()
   again.hear('b', { type: 'append-reply', term: 3, ok: false, matchIndex: 6, hintIndex: 2, hintTerm: 1 })
   again.hear('b', { type: 'append-reply', term: 3, ok: false, matchIndex: 5, hintIndex: 2, hintTerm: 1 })
-  t.deepEqual(only(again.flush(), 'snapshot').map(({ meta }) => meta.index), [5])
+  t.deepEqual(
+    only(again.flush(), 'snapshot').map(({ meta }) => meta.index),
+    [5],
+  )
 })
 
-test('bug of others: append after truncation by a snapshot: the follower takes a hole for its log', t => {
+test('bug of others: append after truncation by a snapshot: the follower takes a hole for its log', (t) => {
   const snapshot = { index: 5, term: 2, membership: abc, bytes: 1 }
   const follower = new Solo('a', abc, { snapshot, hardState: { term: 2, vote: '' } })
   follower.hear('b', append(2, 7, 2, commands(8, 2)))
@@ -232,7 +248,7 @@ test('bug of others: append after truncation by a snapshot: the follower takes a
   t.is(follower.raft.lastIndex, 7)
 })
 
-test('bug of others: the install of a snapshot races with applying the log', t => {
+test('bug of others: the install of a snapshot races with applying the log', (t) => {
   const follower = new Solo('a', abc, { terms: [1] })
   follower.hear('b', append(2, 1, 1, commands(2, 2, 2), 3))
   // Entry 1 is durable and handed on; 2 and 3 are on their way to the disk when the snapshot arrives.
@@ -252,7 +268,7 @@ test('bug of others: the install of a snapshot races with applying the log', t =
 
 // ---- flow control ---------------------------------------------------------------------------------------------------
 
-test('bug of others: bytes of lost messages are never given back', t => {
+test('bug of others: bytes of lost messages are never given back', (t) => {
   const leader = new Solo('a', members('a', 'b'))
   leader.lead('b')
   leader.acknowledge('b')
@@ -266,7 +282,12 @@ test('bug of others: bytes of lost messages are never given back', t => {
       leader.pass(timing.heartbeatMs)
       // Just the leader's own log: the heartbeat's number is the next one.
       const [beat] = only(leader.flush(), 'heartbeat')
-      leader.hear('b', { type: 'heartbeat-ack', term: 1, sequence: beat!.sequence, lastIndex: leader.raft.progress('b')!.matchIndex })
+      leader.hear('b', {
+        type: 'heartbeat-ack',
+        term: 1,
+        sequence: beat!.sequence,
+        lastIndex: leader.raft.progress('b')!.matchIndex,
+      })
     }
     t.is(leader.raft.progress('b')?.state, 'probe')
     t.is(leader.raft.progress('b')?.inflight, 0)
@@ -278,7 +299,7 @@ test('bug of others: bytes of lost messages are never given back', t => {
 
 // ---- durability -----------------------------------------------------------------------------------------------------
 
-test('bug of others: acknowledging before durable on one node', t => {
+test('bug of others: acknowledging before durable on one node', (t) => {
   const alone = new Solo('a', members('a'))
   alone.raft.tick(alone.now)
   t.is(alone.raft.role, 'leader')
@@ -292,14 +313,14 @@ test('bug of others: acknowledging before durable on one node', t => {
   t.is(alone.raft.commitIndex, 3)
 })
 
-test('bug of others: a disk stall with heartbeats going on leaves the cluster without progress', t => {
+test('bug of others: a disk stall with heartbeats going on leaves the cluster without progress', (t) => {
   const cluster = new Cluster({ membership: abc })
   const first = cluster.settle()
   cluster.run(200)
   // From here on the leader's disk completes nothing, while everything else of it is well.
   cluster.host(first).diskFactor = 1e9
   let beats = 0
-  cluster.intercept = message => {
+  cluster.intercept = (message) => {
     if (message.type === 'heartbeat' && message.from === first) beats += 1
     return undefined
   }
@@ -312,7 +333,7 @@ test('bug of others: a disk stall with heartbeats going on leaves the cluster wi
   t.true(cluster.commands(cluster.leader!).includes('goes on'))
 })
 
-test('bug of others: an answer about a term that is being written leaves before it is durable', t => {
+test('bug of others: an answer about a term that is being written leaves before it is durable', (t) => {
   const follower = new Solo('a', abc)
   follower.hear('b', { type: 'heartbeat', term: 5, sequence: 1, commit: 0 })
   const { sent, held, hardState } = follower.take()
@@ -321,9 +342,14 @@ test('bug of others: an answer about a term that is being written leaves before 
   t.is(only(held, 'heartbeat-ack').length, 1)
 })
 
-test('bug of others: a membership entry that a follower cannot read stops it', t => {
+test('bug of others: a membership entry that a follower cannot read stops it', (t) => {
   const follower = new Solo('a', abc)
-  const entry = (text: string): Entry => ({ index: 1, term: 1, type: 'membership', data: new TextEncoder().encode(text) })
+  const entry = (text: string): Entry => ({
+    index: 1,
+    term: 1,
+    type: 'membership',
+    data: new TextEncoder().encode(text),
+  })
   follower.hear('b', append(1, 0, 0, [entry('{"voters":')]))
   t.is(follower.raft.invalidMessages, 1)
   t.is(follower.raft.lastIndex, 0)

@@ -22,7 +22,11 @@ test('not before the lease is over that its acknowledgement supports', (t) => {
   for (const end = solo.now + timing.minElectionMs; solo.now < end; solo.pass(10)) t.false(ask(solo))
   solo.pass(timing.maxElectionMs)
   t.true(ask(solo))
-  t.deepEqual(solo.raft.alone(solo.now), { term: 2, untilMs: solo.now + 200, alone: true }, 'in a term of its own: the fence may have been closed in that of before')
+  t.deepEqual(
+    solo.raft.alone(solo.now),
+    { term: 2, untilMs: solo.now + 200, alone: true },
+    'in a term of its own: the fence may have been closed in that of before',
+  )
 })
 
 test('who stands alone neither votes nor acknowledges, also not after it has let go, until its time is over', (t) => {
@@ -74,8 +78,12 @@ test('bug: who stood alone and led again removed itself, and the other one neede
   t.true(solo.now < untilMs)
   const leave = () => solo.raft.changeMembership({ type: 'remove', id: 'a' }, solo.now)
   t.like(leave(), { ok: false, code: 'membership-pending' })
-  t.like(solo.raft.changeMembership({ type: 'add-learner', peer: members('c').voters[0]! }, solo.now), { ok: false, code: 'membership-pending' })
-  for (; solo.now < untilMs; solo.pass(10)) for (const { sequence } of only(solo.flush(), 'heartbeat')) solo.beat('b', sequence)
+  t.like(solo.raft.changeMembership({ type: 'add-learner', peer: members('c').voters[0]! }, solo.now), {
+    ok: false,
+    code: 'membership-pending',
+  })
+  for (; solo.now < untilMs; solo.pass(10))
+    for (const { sequence } of only(solo.flush(), 'heartbeat')) solo.beat('b', sequence)
   t.is(solo.raft.membership.leaving, undefined)
   leave()
   solo.flush()
@@ -98,7 +106,15 @@ test('bug: one of a pair was removed without hearing of it, and went on alone be
 
   for (const id of ['a', 'b']) {
     const solo = new Solo(id, members('a', 'b'))
-    solo.hear(id === 'a' ? 'b' : 'a', { type: 'append', term: notice!.term, prevIndex: 0, prevTerm: 0, count: 1, entries: [{ ...notice!, index: 1 }], commit: 1 })
+    solo.hear(id === 'a' ? 'b' : 'a', {
+      type: 'append',
+      term: notice!.term,
+      prevIndex: 0,
+      prevTerm: 0,
+      count: 1,
+      entries: [{ ...notice!, index: 1 }],
+      commit: 1,
+    })
     solo.flush()
     solo.pass(2000)
     t.is(ask(solo), id === 'a', `${id}, when b is leaving`)

@@ -10,7 +10,7 @@ const preempts = (preemptDelayMs: number) => ({ preferred: 'b', preempt: true, p
 
 /** Leads; everybody has its no-op and has answered. */
 function leaderOf(...names: readonly string[]): Solo {
-  const ids = names.map(name => name.replace('!', ''))
+  const ids = names.map((name) => name.replace('!', ''))
   const leader = new Solo(ids[0]!, members(...names))
   leader.lead(...ids.slice(1))
   for (const id of ids.slice(1)) {
@@ -26,11 +26,12 @@ function beat(leader: Solo, sequence: number, ...ids: readonly string[]): Ready[
   leader.pass(timing.heartbeatMs)
   for (const id of ids) leader.beat(id, sequence)
   let wanted: Ready['transferWanted']
-  for (let ready = leader.raft.ready(); ready !== undefined; ready = leader.raft.ready()) wanted ??= ready.transferWanted
+  for (let ready = leader.raft.ready(); ready !== undefined; ready = leader.raft.ready())
+    wanted ??= ready.transferWanted
   return wanted
 }
 
-test('the preferred node wins the election', t => {
+test('the preferred node wins the election', (t) => {
   const wins = { a: 0, b: 0, c: 0 }
   for (let seed = 1; seed <= 60; seed += 1) {
     const cluster = new Cluster({ membership: members('a', 'b', 'c'), seed, stopped: true })
@@ -41,7 +42,7 @@ test('the preferred node wins the election', t => {
   t.true(wins.b >= 57, JSON.stringify(wins))
 })
 
-test('nobody waits long for a preferred node that is down, and not at all when it was the leader', t => {
+test('nobody waits long for a preferred node that is down, and not at all when it was the leader', (t) => {
   const follower = new Solo('a', members('a', 'b', 'c'))
   follower.raft.prefer(prefersB, follower.now)
   follower.hear('c', { type: 'heartbeat', term: 1, sequence: 1, commit: 0 })
@@ -51,7 +52,7 @@ test('nobody waits long for a preferred node that is down, and not at all when i
   t.is(follower.raft.nextDeadline() - follower.now, (timing.minElectionMs + timing.maxElectionMs) / 2)
 })
 
-test('a preferred node that does not vote, or is a witness, is waited for by nobody', t => {
+test('a preferred node that does not vote, or is a witness, is waited for by nobody', (t) => {
   for (const membership of [members('a', 'c', 'd'), members('a', 'b!', 'c')]) {
     const follower = new Solo('a', membership)
     follower.raft.prefer(prefersB, follower.now)
@@ -60,7 +61,7 @@ test('a preferred node that does not vote, or is a witness, is waited for by nob
   }
 })
 
-test('a hand-over without a target goes to the preferred node, unless it is far behind', t => {
+test('a hand-over without a target goes to the preferred node, unless it is far behind', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(prefersB, leader.now)
   leader.raft.propose([{ type: 'command', data: new Uint8Array(1) }], leader.now)
@@ -76,18 +77,18 @@ test('a hand-over without a target goes to the preferred node, unless it is far 
   t.deepEqual(leader.raft.transferTarget(undefined, leader.now), { ok: true, to: 'c' })
 })
 
-test('with preemption the leader asks its driver to hand over, once the preferred node has answered for long enough', t => {
+test('with preemption the leader asks its driver to hand over, once the preferred node has answered for long enough', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(preempts(200), leader.now)
   const lease = leader.raft.lease(leader.now)
-  const wanted = [2, 3, 4, 5, 6].map(sequence => beat(leader, sequence, 'b', 'c'))
+  const wanted = [2, 3, 4, 5, 6].map((sequence) => beat(leader, sequence, 'b', 'c'))
   t.deepEqual(wanted, [undefined, undefined, undefined, undefined, 'b'])
   t.not(lease, undefined)
   t.not(leader.raft.lease(leader.now), undefined, 'nothing is given up: the fence has to be closed first (rule 4)')
   t.false(leader.raft.transferring)
 })
 
-test('an interruption begins the delay anew', t => {
+test('an interruption begins the delay anew', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(preempts(400), leader.now)
   for (let sequence = 2; sequence <= 4; sequence += 1) t.is(beat(leader, sequence, 'b', 'c'), undefined)
@@ -101,7 +102,7 @@ test('an interruption begins the delay anew', t => {
   t.is(beats, 1 + 400 / timing.heartbeatMs)
 })
 
-test('who is not asked to take over: one that is behind, a learner, a witness, the leader itself', t => {
+test('who is not asked to take over: one that is behind, a learner, a witness, the leader itself', (t) => {
   const behind = leaderOf('a', 'b', 'c')
   behind.raft.prefer(preempts(0), behind.now)
   for (let i = 0; i < 300; i += 1) behind.raft.propose([{ type: 'command', data: new Uint8Array(1) }], behind.now)
@@ -118,18 +119,19 @@ test('who is not asked to take over: one that is behind, a learner, a witness, t
   t.is(beat(witness, 2, 'b', 'c'), undefined)
 })
 
-test('a hand-over that came to nothing is asked for again, but not soon', t => {
+test('a hand-over that came to nothing is asked for again, but not soon', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(preempts(0), leader.now)
   const asked: number[] = []
-  for (let sequence = 2; asked.length < 3; sequence += 1) if (beat(leader, sequence, 'b', 'c') === 'b') asked.push(leader.now)
+  for (let sequence = 2; asked.length < 3; sequence += 1)
+    if (beat(leader, sequence, 'b', 'c') === 'b') asked.push(leader.now)
   for (const [at, ms] of asked.slice(1).entries()) {
     t.true(ms - asked[at]! >= timing.maxElectionMs * 20)
     t.true(ms - asked[at]! <= timing.maxElectionMs * 20 + timing.heartbeatMs)
   }
 })
 
-test('the preferred node comes back and takes over by a planned hand-over', t => {
+test('the preferred node comes back and takes over by a planned hand-over', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b', 'w!'), stopped: true })
   cluster.preference = preempts(500)
   for (const id of ['a', 'b', 'w']) cluster.start(id)
@@ -146,7 +148,7 @@ test('the preferred node comes back and takes over by a planned hand-over', t =>
   t.is(cluster.leader, 'b')
 })
 
-test('without preemption the leader stays', t => {
+test('without preemption the leader stays', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b', 'w!'), stopped: true })
   cluster.preference = prefersB
   cluster.start('a')
@@ -157,7 +159,7 @@ test('without preemption the leader stays', t => {
   t.is(cluster.leader, 'a')
 })
 
-test('a witness that leads waits a moment for the preferred node, and no longer', t => {
+test('a witness that leads waits a moment for the preferred node, and no longer', (t) => {
   const witness = new Solo('w', members('w!', 'a', 'b'))
   witness.raft.prefer(prefersB, witness.now)
   witness.lead('a')
@@ -168,9 +170,16 @@ test('a witness that leads waits a moment for the preferred node, and no longer'
   witness.acknowledge('b')
   witness.beat('b', 1)
   witness.acknowledge('b')
-  t.deepEqual(only(witness.flush(), 'timeout-now').map(({ to }) => to), [])
+  t.deepEqual(
+    only(witness.flush(), 'timeout-now').map(({ to }) => to),
+    [],
+  )
   witness.pass(timing.heartbeatMs)
-  t.deepEqual(only(witness.flush(), 'timeout-now').map(({ to }) => to), ['b'], 'b is ready by the next heartbeat')
+  t.deepEqual(
+    only(witness.flush(), 'timeout-now').map(({ to }) => to),
+    ['b'],
+    'b is ready by the next heartbeat',
+  )
 
   const impatient = new Solo('w', members('w!', 'a', 'b'))
   impatient.raft.prefer(prefersB, impatient.now)
@@ -179,10 +188,13 @@ test('a witness that leads waits a moment for the preferred node, and no longer'
   impatient.beat('a', 1)
   impatient.flush()
   impatient.pass(timing.heartbeatMs)
-  t.deepEqual(only(impatient.flush(), 'timeout-now').map(({ to }) => to), ['a'])
+  t.deepEqual(
+    only(impatient.flush(), 'timeout-now').map(({ to }) => to),
+    ['a'],
+  )
 })
 
-test('who failed to take over is not asked again soon, in a later term either', t => {
+test('who failed to take over is not asked again soon, in a later term either', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(preempts(0), leader.now)
   t.true(leader.raft.transfer('b', leader.now).ok)
@@ -195,10 +207,13 @@ test('who failed to take over is not asked again soon, in a later term either', 
   let sequence = 2
   while (beat(leader, sequence, 'b', 'c') === undefined) sequence += 1
   const afterMs = leader.now - failedMs
-  t.true(afterMs >= timing.maxElectionMs * 20 - timing.heartbeatMs && afterMs <= timing.maxElectionMs * 20 + timing.heartbeatMs)
+  t.true(
+    afterMs >= timing.maxElectionMs * 20 - timing.heartbeatMs &&
+      afterMs <= timing.maxElectionMs * 20 + timing.heartbeatMs,
+  )
 })
 
-test('another preferred node is asked at once', t => {
+test('another preferred node is asked at once', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(preempts(0), leader.now)
   t.is(beat(leader, 2, 'b', 'c'), 'b')
@@ -209,7 +224,7 @@ test('another preferred node is asked at once', t => {
   t.is(beat(leader, 5, 'b', 'c'), 'c')
 })
 
-test('a wish that was not taken before leadership was lost is forgotten', t => {
+test('a wish that was not taken before leadership was lost is forgotten', (t) => {
   const leader = leaderOf('a', 'b', 'c')
   leader.raft.prefer(preempts(0), leader.now)
   leader.pass(timing.heartbeatMs)

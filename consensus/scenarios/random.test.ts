@@ -10,8 +10,18 @@ const count = Number(process.env['SEEDS'] ?? 400)
 const first = Number(only ?? process.env['FIRST_SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 1e6))
 const seeds = only === undefined ? count : 1
 
-test('invariants hold in randomised runs', t => {
-  const totals = { elections: 0, leases: 0, committed: 0, installs: 0, transfers: 0, crashes: 0, reads: 0, repairs: 0, preemptions: 0 }
+test('invariants hold in randomised runs', (t) => {
+  const totals = {
+    elections: 0,
+    leases: 0,
+    committed: 0,
+    installs: 0,
+    transfers: 0,
+    crashes: 0,
+    reads: 0,
+    repairs: 0,
+    preemptions: 0,
+  }
   for (let seed = first; seed < first + seeds; seed += 1) {
     try {
       const { cluster } = simulate(seed)

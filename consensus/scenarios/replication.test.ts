@@ -27,7 +27,7 @@ function followerOf(term: number, terms: readonly number[]): Solo {
 const append = (term: number, prevIndex: number, prevTerm: number, entries: readonly Entry[], commit = 0) =>
   ({ type: 'append', term, prevIndex, prevTerm, count: entries.length, entries, commit }) as const
 
-test('commands are applied everywhere in the same order', t => {
+test('commands are applied everywhere in the same order', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
   for (let i = 0; i < 100; i += 1) cluster.propose(leader, `x${i}`)
@@ -36,16 +36,19 @@ test('commands are applied everywhere in the same order', t => {
   for (const id of ['a', 'b', 'c']) t.deepEqual(cluster.commands(id), expected)
 })
 
-test('what is proposed between two Readies shares a message', t => {
+test('what is proposed between two Readies shares a message', (t) => {
   const leader = new Solo('a', members('a', 'b'))
   leader.lead('b')
   leader.acknowledge('b')
   leader.flush()
   for (let i = 0; i < 50; i += 1) propose(leader, 1)
-  t.deepEqual(only(leader.flush(), 'append').map(message => message.count), [50])
+  t.deepEqual(
+    only(leader.flush(), 'append').map((message) => message.count),
+    [50],
+  )
 })
 
-test('messages are bounded by entries and by bytes, and pipelined up to a window', t => {
+test('messages are bounded by entries and by bytes, and pipelined up to a window', (t) => {
   const leader = new Solo('a', members('a', 'b'))
   leader.lead('b')
   leader.acknowledge('b')
@@ -53,7 +56,7 @@ test('messages are bounded by entries and by bytes, and pipelined up to a window
   propose(leader, maxMessageEntries * (maxInflight + 4))
   const sent = only(leader.flush(), 'append')
   t.is(sent.length, maxInflight)
-  t.true(sent.every(message => message.count === maxMessageEntries))
+  t.true(sent.every((message) => message.count === maxMessageEntries))
   leader.acknowledge('b', sent[1]!.prevIndex + sent[1]!.count)
   t.is(only(leader.flush(), 'append').length, 2, 'two were answered, two follow')
 
@@ -64,10 +67,13 @@ test('messages are bounded by entries and by bytes, and pipelined up to a window
   propose(wide, 4, maxMessageBytes / 2)
   propose(wide, 1, maxMessageBytes * 2)
   propose(wide, 1, 1)
-  t.deepEqual(only(wide.flush(), 'append').map(message => message.count), [2, 2, 1, 1])
+  t.deepEqual(
+    only(wide.flush(), 'append').map((message) => message.count),
+    [2, 2, 1, 1],
+  )
 })
 
-test('the leader counts itself only when its own write is durable', t => {
+test('the leader counts itself only when its own write is durable', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.acknowledge('b')
@@ -83,7 +89,7 @@ test('the leader counts itself only when its own write is durable', t => {
   t.deepEqual(leader.take().committed, [2])
 })
 
-test('bug of others: an entry of an earlier term is committed by counting (figure 8)', t => {
+test('bug of others: an entry of an earlier term is committed by counting (figure 8)', (t) => {
   const leader = new Solo('a', abc, { terms: [1, 2], hardState: { term: 3, vote: '' } })
   leader.lead('b')
   t.is(leader.raft.term, 4)
@@ -94,7 +100,7 @@ test('bug of others: an entry of an earlier term is committed by counting (figur
   t.is(leader.raft.commitIndex, 3)
 })
 
-test('a follower acknowledges entries only when they are durable', t => {
+test('a follower acknowledges entries only when they are durable', (t) => {
   const follower = followerOf(1, [])
   follower.hear('b', append(1, 0, 0, commands(1, 1, 1)))
   const { sent, held } = follower.take()
@@ -102,21 +108,27 @@ test('a follower acknowledges entries only when they are durable', t => {
   t.like(only(held, 'append-reply')[0], { ok: true, matchIndex: 2 })
 })
 
-test('a conflicting suffix is replaced, and what agrees is not written again', t => {
+test('a conflicting suffix is replaced, and what agrees is not written again', (t) => {
   const follower = followerOf(3, [1, 1, 2, 2])
   follower.hear('b', append(3, 1, 1, commands(2, 1, 3, 3)))
-  t.deepEqual(follower.take().append.map(entry => [entry.index, entry.term]), [[3, 3], [4, 3]])
+  t.deepEqual(
+    follower.take().append.map((entry) => [entry.index, entry.term]),
+    [
+      [3, 3],
+      [4, 3],
+    ],
+  )
   t.is(follower.raft.lastIndex, 4)
 })
 
-test('an old, shorter append does not cut the log', t => {
+test('an old, shorter append does not cut the log', (t) => {
   const follower = followerOf(1, [1, 1, 1])
   follower.hear('b', append(1, 0, 0, commands(1, 1)))
   t.is(follower.raft.lastIndex, 3)
   t.like(only(follower.flush(), 'append-reply')[0], { ok: true, matchIndex: 1 })
 })
 
-test('bug of others: a completed write counts although its entries were truncated meanwhile', t => {
+test('bug of others: a completed write counts although its entries were truncated meanwhile', (t) => {
   const follower = followerOf(2, [1])
   follower.hear('b', append(2, 1, 1, commands(2, 2, 2)))
   follower.take() // writing 2 and 3 of term 2
@@ -130,7 +142,7 @@ test('bug of others: a completed write counts although its entries were truncate
   t.deepEqual(follower.take().committed, [2])
 })
 
-test('nor if the same entries are written a second time after a truncation', t => {
+test('nor if the same entries are written a second time after a truncation', (t) => {
   const follower = followerOf(2, [1])
   follower.hear('b', append(2, 1, 1, commands(2, 2, 2)))
   follower.take()
@@ -146,32 +158,40 @@ test('nor if the same entries are written a second time after a truncation', t =
   t.is(follower.raft.stableIndex, 4)
 })
 
-test('the commit index of an append reaches only as far as the message proves', t => {
+test('the commit index of an append reaches only as far as the message proves', (t) => {
   const follower = followerOf(3, [1, 2, 2, 2])
   follower.hear('b', append(3, 1, 1, [], 4))
-  t.is(follower.raft.commitIndex, 1, 'entries 2 to 4 are not known to be the leader\'s')
+  t.is(follower.raft.commitIndex, 1, "entries 2 to 4 are not known to be the leader's")
 })
 
-test('a heartbeat carries no commit index beyond what the follower is known to have', t => {
+test('a heartbeat carries no commit index beyond what the follower is known to have', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   leader.acknowledge('b')
   t.is(leader.raft.commitIndex, 1)
   leader.flush()
   leader.pass(timing.heartbeatMs)
-  const commits = only(leader.flush(), 'heartbeat').slice(-2).map(({ to, commit }) => [to, commit])
-  t.deepEqual(commits, [['b', 1], ['c', 0]])
+  const commits = only(leader.flush(), 'heartbeat')
+    .slice(-2)
+    .map(({ to, commit }) => [to, commit])
+  t.deepEqual(commits, [
+    ['b', 1],
+    ['c', 0],
+  ])
 })
 
-test('the commit index follows at once, not with the next heartbeat', t => {
+test('the commit index follows at once, not with the next heartbeat', (t) => {
   const leader = new Solo('a', members('a', 'b'))
   leader.lead('b')
   leader.acknowledge('b')
-  t.deepEqual(only(leader.flush(), 'append').map(({ count, commit }) => [count, commit]), [[0, 1]])
+  t.deepEqual(
+    only(leader.flush(), 'append').map(({ count, commit }) => [count, commit]),
+    [[0, 1]],
+  )
   t.deepEqual(only(leader.flush(), 'append'), [])
 })
 
-test('a diverged log is found in few steps: hints skip whole terms', t => {
+test('a diverged log is found in few steps: hints skip whole terms', (t) => {
   const leader = new Solo('a', members('a', 'b'), { terms: [1, 1, 1, ...Array.from({ length: 500 }, () => 8)] })
   leader.lead('b')
   const many = (term: number, length: number) => Array.from({ length }, () => term)
@@ -193,7 +213,7 @@ test('a diverged log is found in few steps: hints skip whole terms', t => {
   t.is(follower.raft.termAt(100), 8)
 })
 
-test('stale refusals do not send a replicating peer back', t => {
+test('stale refusals do not send a replicating peer back', (t) => {
   const leader = new Solo('a', members('a', 'b'), { terms: [1, 1, 1] })
   leader.lead('b')
   leader.acknowledge('b')
@@ -202,12 +222,12 @@ test('stale refusals do not send a replicating peer back', t => {
   t.like(leader.raft.progress('b'), { state: 'replicate', matchIndex: 4, nextIndex: 5 })
 })
 
-test('bug of others: lost messages fill the window for ever', t => {
+test('bug of others: lost messages fill the window for ever', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const other = ['a', 'b', 'c'].find(id => id !== leader)!
+  const other = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.converge()
-  cluster.intercept = message => message.type === 'append' && message.to === other ? 'drop' : undefined
+  cluster.intercept = (message) => (message.type === 'append' && message.to === other ? 'drop' : undefined)
   for (let i = 0; i < 400; i += 1) {
     cluster.propose(leader, `x${i}`)
     cluster.run(1)
@@ -218,7 +238,7 @@ test('bug of others: lost messages fill the window for ever', t => {
   t.is(cluster.commands(other).length, 400)
 })
 
-test('bug of others: a follower stays in probe because the one probe was lost', t => {
+test('bug of others: a follower stays in probe because the one probe was lost', (t) => {
   const leader = new Solo('a', members('a', 'b'))
   leader.lead('b')
   t.is(leader.raft.progress('b')?.state, 'probe')
@@ -231,7 +251,7 @@ test('bug of others: a follower stays in probe because the one probe was lost', 
   t.true(probes >= 8, `${probes} probes`)
 })
 
-test('a peer that refuses what it has acknowledged is not asked again with every refusal', t => {
+test('a peer that refuses what it has acknowledged is not asked again with every refusal', (t) => {
   const leader = new Solo('a', members('a', 'b'))
   leader.lead('b')
   leader.acknowledge('b')
@@ -253,24 +273,24 @@ test('a peer that refuses what it has acknowledged is not asked again with every
   t.true(probes >= 2 && probes <= 4, `${probes} probes in 200 ms`)
 })
 
-test('lost acknowledgements alone do not stop a peer', t => {
+test('lost acknowledgements alone do not stop a peer', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b') })
   const leader = cluster.settle()
   let dropped = 0
-  cluster.intercept = message => message.type === 'append-reply' && (dropped += 1) % 2 === 1 ? 'drop' : undefined
+  cluster.intercept = (message) => (message.type === 'append-reply' && (dropped += 1) % 2 === 1 ? 'drop' : undefined)
   for (let i = 0; i < 20; i += 1) {
     cluster.propose(leader, `x${i}`)
     cluster.run(10)
   }
   cluster.converge(5000)
   t.is(cluster.leader, leader)
-  t.is(cluster.history.filter(entry => entry?.type === 'command').length, 20)
+  t.is(cluster.history.filter((entry) => entry?.type === 'command').length, 20)
 })
 
-test('a peer that is far behind gets a snapshot, then the log', t => {
+test('a peer that is far behind gets a snapshot, then the log', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const late = ['a', 'b', 'c'].find(id => id !== leader)!
+  const late = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.crash(late)
   for (let i = 0; i < 50; i += 1) cluster.propose(leader, `x${i}`)
   cluster.run(100)
@@ -283,10 +303,10 @@ test('a peer that is far behind gets a snapshot, then the log', t => {
   t.is(cluster.commands(late).at(-1), 'last')
 })
 
-test('a kept tail spares a slightly late peer the snapshot', t => {
+test('a kept tail spares a slightly late peer the snapshot', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const late = ['a', 'b', 'c'].find(id => id !== leader)!
+  const late = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.converge()
   cluster.crash(late)
   for (let i = 0; i < 10; i += 1) cluster.propose(leader, `x${i}`)
@@ -298,24 +318,25 @@ test('a kept tail spares a slightly late peer the snapshot', t => {
   t.is(cluster.counts.installs, 0)
 })
 
-test('a snapshot that gets lost is sent again', t => {
+test('a snapshot that gets lost is sent again', (t) => {
   const cluster = new Cluster({ membership: abc })
   const leader = cluster.settle()
-  const late = ['a', 'b', 'c'].find(id => id !== leader)!
+  const late = ['a', 'b', 'c'].find((id) => id !== leader)!
   cluster.crash(late)
   for (let i = 0; i < 50; i += 1) cluster.propose(leader, `x${i}`)
   cluster.run(100)
   cluster.compact(leader)
   let lost = 0
-  cluster.intercept = message => message.type === 'snapshot' && (lost += 1) <= 3 ? 'drop' : undefined
+  cluster.intercept = (message) => (message.type === 'snapshot' && (lost += 1) <= 3 ? 'drop' : undefined)
   cluster.start(late)
   cluster.converge()
   t.is(lost, 4)
 })
 
-test('a snapshot whose end nobody reports does not strand the peer', t => {
+test('a snapshot whose end nobody reports does not strand the peer', (t) => {
   const leader = new Solo('a', members('a', 'b'), {
-    snapshot: { index: 10, term: 1, membership: members('a', 'b'), bytes: 1 }, hardState: { term: 1, vote: '' },
+    snapshot: { index: 10, term: 1, membership: members('a', 'b'), bytes: 1 },
+    hardState: { term: 1, vote: '' },
   })
   leader.lead('b')
   leader.hear('b', { type: 'append-reply', term: 2, ok: false, matchIndex: 10, hintIndex: 0, hintTerm: 0 })
@@ -334,7 +355,7 @@ test('a snapshot whose end nobody reports does not strand the peer', t => {
   t.is(again, 1)
 })
 
-test('bug of others: an append that overlaps the installed snapshot', t => {
+test('bug of others: an append that overlaps the installed snapshot', (t) => {
   const follower = followerOf(2, [1, 1, 1])
   const meta = { index: 10, term: 2, membership: abc, bytes: 1 }
   t.is(follower.raft.snapshotReceived(meta, 'b', follower.now), 'install')
@@ -347,7 +368,10 @@ test('bug of others: an append that overlaps the installed snapshot', t => {
   t.is(follower.raft.lastIndex, 10)
   follower.persist()
   follower.hear('b', append(2, 8, 2, commands(9, 2, 2, 2, 2)))
-  t.deepEqual(follower.take().append.map(entry => entry.index), [11, 12])
+  t.deepEqual(
+    follower.take().append.map((entry) => entry.index),
+    [11, 12],
+  )
   // One that lies wholly before it is answered with what is known to agree.
   follower.persist()
   follower.hear('b', append(2, 3, 1, commands(4, 2)))
@@ -355,14 +379,14 @@ test('bug of others: an append that overlaps the installed snapshot', t => {
   t.is(follower.raft.lastIndex, 12)
 })
 
-test('a snapshot that the log covers does not throw its tail away', t => {
+test('a snapshot that the log covers does not throw its tail away', (t) => {
   const follower = followerOf(2, [1, 1, 2, 2, 2])
   t.is(follower.raft.snapshotReceived({ index: 3, term: 2, membership: abc, bytes: 1 }, 'b', follower.now), 'ignore')
   t.is(follower.raft.lastIndex, 5)
   t.deepEqual(follower.take().committed, [1, 2, 3])
 })
 
-test('a witness whose log is long asks for a snapshot and keeps it', t => {
+test('a witness whose log is long asks for a snapshot and keeps it', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b', 'w!') })
   const leader = cluster.settle()
   for (let i = 0; i < 30; i += 1) cluster.propose(leader, `x${i}`)
@@ -377,7 +401,7 @@ test('a witness whose log is long asks for a snapshot and keeps it', t => {
   t.is(cluster.counts.installs, 0)
 })
 
-test('an append that contradicts what is committed is refused and counted', t => {
+test('an append that contradicts what is committed is refused and counted', (t) => {
   const follower = followerOf(2, [1, 1])
   follower.hear('b', append(2, 2, 1, [], 2))
   follower.flush()
@@ -386,7 +410,7 @@ test('an append that contradicts what is committed is refused and counted', t =>
   t.is(follower.raft.termAt(2), 1)
 })
 
-test('proposals beyond the bound are refused', t => {
+test('proposals beyond the bound are refused', (t) => {
   const leader = new Solo('a', abc)
   leader.lead('b')
   let refused: string | undefined
@@ -401,15 +425,15 @@ test('proposals beyond the bound are refused', t => {
   t.true(leader.raft.propose([{ type: 'command', data: new Uint8Array(1) }], leader.now).ok)
 })
 
-test('a follower refuses proposals', t => {
+test('a follower refuses proposals', (t) => {
   const follower = followerOf(1, [])
-  t.like(
-    follower.raft.propose([{ type: 'command', data: new Uint8Array(1) }], follower.now),
-    { ok: false, code: 'not-leader' },
-  )
+  t.like(follower.raft.propose([{ type: 'command', data: new Uint8Array(1) }], follower.now), {
+    ok: false,
+    code: 'not-leader',
+  })
 })
 
-test('a restarted node knows its log and its membership again', t => {
+test('a restarted node knows its log and its membership again', (t) => {
   const data = encodeMembership(members('a', 'b'))
   const solo = new Solo('a', abc, {
     hardState: { term: 3, vote: 'a' },
@@ -422,18 +446,28 @@ test('a restarted node knows its log and its membership again', t => {
   t.is(solo.raft.lastIndex, 3)
   t.is(solo.raft.termAt(2), 1)
   t.is(solo.raft.commitIndex, 0)
-  t.deepEqual(solo.raft.membership.voters.map(voter => voter.id), ['a', 'b'])
+  t.deepEqual(
+    solo.raft.membership.voters.map((voter) => voter.id),
+    ['a', 'b'],
+  )
   t.throws(() => new Solo('a', abc, { terms: [2], hardState: { term: 1, vote: '' } }), { message: /term/ })
 })
 
-test('messages of one kind at a time can be lost without harm', t => {
+test('messages of one kind at a time can be lost without harm', (t) => {
   const types: readonly Message['type'][] = [
-    'append', 'append-reply', 'heartbeat', 'heartbeat-ack', 'pre-vote', 'pre-vote-reply', 'vote', 'vote-reply',
+    'append',
+    'append-reply',
+    'heartbeat',
+    'heartbeat-ack',
+    'pre-vote',
+    'pre-vote-reply',
+    'vote',
+    'vote-reply',
   ]
   for (const type of types) {
     const cluster = new Cluster({ membership: abc })
     let count = 0
-    cluster.intercept = message => message.type === type && (count += 1) % 3 !== 0 ? 'drop' : undefined
+    cluster.intercept = (message) => (message.type === type && (count += 1) % 3 !== 0 ? 'drop' : undefined)
     const leader = cluster.settle(10_000)
     cluster.propose(leader, 'x')
     cluster.converge(10_000)

@@ -34,8 +34,16 @@ export class Solo {
     this.now = rest.now ?? 1000
     const entries: StoredEntry[] = terms.map((term, at) => ({ index: at + 1, term, type: 'command', bytes: 1 }))
     this.raft = new Raft({
-      id, timing: balancedTiming, promisedMs: balancedTiming.minElectionMs, random: () => 0.5, now: this.now,
-      hardState: { term: terms[terms.length - 1] ?? 0, vote: '' }, membership, snapshot: undefined, entries, ...rest,
+      id,
+      timing: balancedTiming,
+      promisedMs: balancedTiming.minElectionMs,
+      random: () => 0.5,
+      now: this.now,
+      hardState: { term: terms[terms.length - 1] ?? 0, vote: '' },
+      membership,
+      snapshot: undefined,
+      entries,
+      ...rest,
     })
   }
 

@@ -20,7 +20,7 @@ function leaderOfThree(): Solo {
 
 const heartbeats = (leader: Solo) => only(leader.flush(), 'heartbeat').filter(({ to }) => to === 'b')
 
-test('every profile keeps the promise of the lease', t => {
+test('every profile keeps the promise of the lease', (t) => {
   for (const profile of profiles) {
     t.notThrows(() => checkTiming(timings[profile]), profile)
     t.is(timings[profile].profile, profile)
@@ -28,8 +28,8 @@ test('every profile keeps the promise of the lease', t => {
 })
 
 for (const from of profiles) {
-  for (const to of profiles.filter(profile => profile !== from)) {
-    test(`from ${from} to ${to}: nobody is elected, and the lease has no gap`, t => {
+  for (const to of profiles.filter((profile) => profile !== from)) {
+    test(`from ${from} to ${to}: nobody is elected, and the lease has no gap`, (t) => {
       const cluster = new Cluster({ membership: members('a', 'b', 'w!'), timing: timings[from] })
       const leader = cluster.settle()
       cluster.run(1500)
@@ -37,7 +37,7 @@ for (const from of profiles) {
       const { counts } = cluster
       const before = { ...counts }
       // The one who leads is told last; what the others know does not matter.
-      for (const id of ['a', 'b'].toSorted(id => (id === leader ? 1 : -1))) {
+      for (const id of ['a', 'b'].toSorted((id) => (id === leader ? 1 : -1))) {
         const { raft, offsetMs, rate } = cluster.host(id)
         raft!.setTiming(timings[to], offsetMs + cluster.now * rate)
         cluster.tickNow(id)
@@ -56,7 +56,7 @@ for (const from of profiles) {
   }
 }
 
-test('shorter promises are asked for only when no longer lease is in force', t => {
+test('shorter promises are asked for only when no longer lease is in force', (t) => {
   const leader = leaderOfThree()
   leader.beat('b', 1)
   const lease = leader.raft.lease(leader.now)!
@@ -68,14 +68,18 @@ test('shorter promises are asked for only when no longer lease is in force', t =
   for (let sequence = 2; leader.now < toldMs + balanced.leaseMs - fast.heartbeatMs; sequence += 1) {
     leader.beat('b', sequence)
     leader.pass(fast.heartbeatMs)
-    t.deepEqual(heartbeats(leader).map(({ profile }) => profile), ['balanced'], 'more often, and no less than before')
+    t.deepEqual(
+      heartbeats(leader).map(({ profile }) => profile),
+      ['balanced'],
+      'more often, and no less than before',
+    )
     t.true(leader.raft.lease(leader.now)!.untilMs <= Math.max(lease.untilMs, leader.now + fast.leaseMs))
   }
   leader.pass(fast.heartbeatMs)
   t.is(heartbeats(leader).at(-1)?.profile, 'fast')
 })
 
-test('a longer lease rests on longer promises alone', t => {
+test('a longer lease rests on longer promises alone', (t) => {
   const leader = leaderOfThree()
   leader.beat('b', 1)
   leader.raft.setTiming(wan, leader.now)
@@ -91,7 +95,7 @@ test('a longer lease rests on longer promises alone', t => {
   t.is(leader.raft.lease(leader.now)?.untilMs, sentMs + wan.leaseMs)
 })
 
-test('heartbeats stay frequent until everybody who answers has heard of a longer profile', t => {
+test('heartbeats stay frequent until everybody who answers has heard of a longer profile', (t) => {
   const leader = leaderOfThree()
   leader.beat('b', 1)
   leader.raft.setTiming(wan, leader.now)
@@ -99,14 +103,20 @@ test('heartbeats stay frequent until everybody who answers has heard of a longer
   heartbeats(leader)
   leader.pass(balanced.heartbeatMs)
   t.is(heartbeats(leader).length, 1)
-  leader.hear('b', { type: 'heartbeat-ack', term: leader.raft.term, lastIndex: leader.raft.lastIndex, sequence: 3, profile: 'wan' })
+  leader.hear('b', {
+    type: 'heartbeat-ack',
+    term: leader.raft.term,
+    lastIndex: leader.raft.lastIndex,
+    sequence: 3,
+    profile: 'wan',
+  })
   leader.pass(balanced.heartbeatMs)
   t.is(heartbeats(leader).length, 1, 'that was due already')
   leader.pass(wan.heartbeatMs - 1)
   t.is(heartbeats(leader).length, 0)
 })
 
-test('a voter keeps its longest promise, whatever it hears later', t => {
+test('a voter keeps its longest promise, whatever it hears later', (t) => {
   const voter = new Solo('b', members('a', 'b', 'c'))
   voter.pass(balanced.minElectionMs)
   const heard = (profile: TimingProfile, sequence: number) => {

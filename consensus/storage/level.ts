@@ -11,7 +11,11 @@ type Db = ClassicLevel<Uint8Array, Uint8Array>
 
 // Small, because a heart is: the log is written once and mostly read back from memory. Two write buffers can be in use.
 const options = {
-  keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 2 * 1024 * 1024, cacheSize: 1024 * 1024, compression: false,
+  keyEncoding: 'view',
+  valueEncoding: 'view',
+  writeBufferSize: 2 * 1024 * 1024,
+  cacheSize: 1024 * 1024,
+  compression: false,
 } as const
 
 /** In the folder of LevelDB, which leaves alone what it has not made itself. */
@@ -26,7 +30,8 @@ class FolderFiles implements Files {
     if (offset === 0) await mkdir(this.#folder, { recursive: true, mode: 0o700 })
     const handle = await open(this.#path(file), constants.O_WRONLY | constants.O_CREAT, 0o600)
     try {
-      for (let done = 0; done < data.length; ) done += (await handle.write(data, done, data.length - done, offset + done)).bytesWritten
+      for (let done = 0; done < data.length;)
+        done += (await handle.write(data, done, data.length - done, offset + done)).bytesWritten
     } finally {
       await handle.close()
     }
@@ -114,7 +119,8 @@ class LevelStore implements Store {
 /** LevelDB's own checks: what they find is damage like any other. */
 function named(error: unknown): never {
   for (let at = error; at instanceof Error; at = at.cause) {
-    if ((at as { code?: string }).code === 'LEVEL_CORRUPTION') throw new StorageError(`the log's database is damaged: ${at.message}`)
+    if ((at as { code?: string }).code === 'LEVEL_CORRUPTION')
+      throw new StorageError(`the log's database is damaged: ${at.message}`)
   }
   throw error
 }
@@ -159,9 +165,13 @@ async function openStore(directory: string): Promise<Store> {
     chmodSync(directory, 0o700)
   } catch (error) {
     const cause = (error as { cause?: { code?: string; message?: string } }).cause
-    if (cause?.code === 'LEVEL_LOCKED') throw new StorageError(`the log in ${directory} is in use by another process`, 'unusable')
+    if (cause?.code === 'LEVEL_LOCKED')
+      throw new StorageError(`the log in ${directory} is in use by another process`, 'unusable')
     const kind = cause?.code === 'LEVEL_CORRUPTION' ? 'damaged' : 'unusable'
-    throw new StorageError(`the log in ${directory} cannot be opened: ${cause?.message ?? (error as Error).message}`, kind)
+    throw new StorageError(
+      `the log in ${directory} cannot be opened: ${cause?.message ?? (error as Error).message}`,
+      kind,
+    )
   }
   return new LevelStore(db, directory)
 }
@@ -172,7 +182,12 @@ export function openLog(directory: string, owner: OwnerRecord): Promise<LogStora
 }
 
 /** Makes a new log in `directory`, which must not exist yet, starting with `entries` (index 1, 2, …). */
-export async function createLog(directory: string, owner: OwnerRecord, hardState: HardState, entries: readonly Entry[]): Promise<void> {
+export async function createLog(
+  directory: string,
+  owner: OwnerRecord,
+  hardState: HardState,
+  entries: readonly Entry[],
+): Promise<void> {
   mkdirSync(directory, { recursive: true, mode: 0o700 })
   const db: Db = new ClassicLevel<Uint8Array, Uint8Array>(directory, { ...options, errorIfExists: true })
   await db.open()

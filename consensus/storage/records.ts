@@ -116,7 +116,8 @@ export function decodeRun(key: Uint8Array, value: Uint8Array): Entry[] {
   const index = indexOfKey(key)
   const view = open(key, value, checksumBytes, `log entry ${index}`)
   const entries = unpackEntries(view, index, checksumBytes)
-  if (entries === undefined || entries.length === 0) throw new StorageError(`log entry ${index} is not understood`, 'unusable')
+  if (entries === undefined || entries.length === 0)
+    throw new StorageError(`log entry ${index} is not understood`, 'unusable')
   return entries
 }
 
@@ -137,8 +138,10 @@ export function encodeState(state: StateRecord): Buffer {
 
 export function decodeState(value: Uint8Array): StateRecord {
   const view = open(stateKey, value, stateHeadBytes, 'the record of term and vote')
-  if (view[4] !== formatVersion) throw new StorageError(`the log has format ${view[4]}, this version of Haechi knows ${formatVersion}`, 'unusable')
-  if (view.length !== stateHeadBytes + view[53]!) throw new StorageError('the record of term and vote has a wrong length')
+  if (view[4] !== formatVersion)
+    throw new StorageError(`the log has format ${view[4]}, this version of Haechi knows ${formatVersion}`, 'unusable')
+  if (view.length !== stateHeadBytes + view[53]!)
+    throw new StorageError('the record of term and vote has a wrong length')
   return {
     sequence: readNumber(view, 5),
     hardState: { term: readNumber(view, 13), vote: view.toString('utf8', stateHeadBytes) },
@@ -189,8 +192,16 @@ export function encodeSnapshot(record: SnapshotRecord): Buffer {
 export function decodeSnapshot(value: Uint8Array): SnapshotRecord {
   const record = openJson(snapshotKey, value, 'the snapshot record') as Partial<SnapshotRecord>
   const { file, chunks, sha256, meta } = record
-  if (!isCount(file) || !isCount(chunks) || typeof sha256 !== 'string' || typeof meta !== 'object'
-    || !isCount(meta.index) || !isCount(meta.term) || !isCount(meta.bytes) || !isMembership(meta.membership)) {
+  if (
+    !isCount(file) ||
+    !isCount(chunks) ||
+    typeof sha256 !== 'string' ||
+    typeof meta !== 'object' ||
+    !isCount(meta.index) ||
+    !isCount(meta.term) ||
+    !isCount(meta.bytes) ||
+    !isMembership(meta.membership)
+  ) {
     throw new StorageError('the snapshot record is not understood', 'unusable')
   }
   return record as SnapshotRecord
@@ -206,7 +217,9 @@ export function decodeDraft(value: Uint8Array): DraftRecord | undefined {
     const { file, identity } = openJson(draftKey, value, 'the draft record') as Partial<DraftRecord>
     if (!isCount(file) || typeof identity?.sha256 !== 'string') return undefined
     const { index, term, bytes, sha256 } = identity
-    return isCount(index) && isCount(term) && isCount(bytes) ? { file, identity: { index, term, bytes, sha256 } } : undefined
+    return isCount(index) && isCount(term) && isCount(bytes)
+      ? { file, identity: { index, term, bytes, sha256 } }
+      : undefined
   } catch {
     return undefined
   }
@@ -218,8 +231,12 @@ export function encodeOwner(owner: OwnerRecord): Buffer {
 
 export function decodeOwner(value: Uint8Array): OwnerRecord {
   const owner = openJson(ownerKey, value, 'the owner record') as Partial<OwnerRecord>
-  if (typeof owner.clusterId !== 'string' || typeof owner.nodeId !== 'string'
-    || (owner.generation !== undefined && !isCount(owner.generation))) throw new StorageError('the owner record is not understood', 'unusable')
+  if (
+    typeof owner.clusterId !== 'string' ||
+    typeof owner.nodeId !== 'string' ||
+    (owner.generation !== undefined && !isCount(owner.generation))
+  )
+    throw new StorageError('the owner record is not understood', 'unusable')
   return owner as OwnerRecord
 }
 

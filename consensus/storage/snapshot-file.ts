@@ -69,7 +69,8 @@ export class Draft implements SnapshotDraft {
     if (this.#restBytes < maxChunkBytes) return
     const all = Buffer.concat(this.#rest)
     let at = 0
-    for (; at + maxChunkBytes <= all.length; at += maxChunkBytes) await this.#chunk(all.subarray(at, at + maxChunkBytes))
+    for (; at + maxChunkBytes <= all.length; at += maxChunkBytes)
+      await this.#chunk(all.subarray(at, at + maxChunkBytes))
     this.#rest = at < all.length ? [all.subarray(at)] : []
     this.#restBytes = all.length - at
   }
@@ -108,7 +109,11 @@ export class Draft implements SnapshotDraft {
 }
 
 /** The chunks of a snapshot from number `from` on, each verified, and the whole when it is read from the start. */
-export async function* readChunks(files: () => Files, record: SnapshotRecord, from: number): AsyncGenerator<Uint8Array> {
+export async function* readChunks(
+  files: () => Files,
+  record: SnapshotRecord,
+  from: number,
+): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256')
   let bytes = 0
   for (let number = from; number < record.chunks; number += 1) {

@@ -8,16 +8,32 @@ import { ClassicLevel } from 'classic-level'
 import fc from 'fast-check'
 import { encodeMembership } from '../core/membership.ts'
 import type { Entry, Membership } from '../core/types.ts'
-import { chunkOffset, decodeRun, draftKey, encodeRun, entryKey, maxChunkBytes, snapshotKey, stateKey } from './records.ts'
+import {
+  chunkOffset,
+  decodeRun,
+  draftKey,
+  encodeRun,
+  entryKey,
+  maxChunkBytes,
+  snapshotKey,
+  stateKey,
+} from './records.ts'
 import { createLog, openLog } from './level.ts'
 import { StorageError, type LogStorage } from './storage.ts'
 
 const owner = { clusterId: 'c', nodeId: 'n' }
 const peer = (id: string) => ({ id, role: 'node', address: '127.0.0.1:1', apiAddress: '127.0.0.1:2' }) as const
 const membershipOf = (...ids: string[]): Membership => ({ voters: ids.map(peer), learners: [] })
-const entry = (index: number, term = 1, data = `data ${index}`): Entry => ({ index, term, type: 'command', data: Buffer.from(data) })
-const entries = (from: number, to: number, term = 1) => Array.from({ length: to - from + 1 }, (_, at) => entry(from + at, term))
-const plain = (list: readonly Entry[]) => list.map(({ index, term, type, data }) => `${index} ${term} ${type} ${Buffer.from(data).toString()}`)
+const entry = (index: number, term = 1, data = `data ${index}`): Entry => ({
+  index,
+  term,
+  type: 'command',
+  data: Buffer.from(data),
+})
+const entries = (from: number, to: number, term = 1) =>
+  Array.from({ length: to - from + 1 }, (_, at) => entry(from + at, term))
+const plain = (list: readonly Entry[]) =>
+  list.map(({ index, term, type, data }) => `${index} ${term} ${type} ${Buffer.from(data).toString()}`)
 
 async function place(t: ExecutionContext): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'haechi-storage-'))
@@ -34,7 +50,10 @@ async function fresh(t: ExecutionContext): Promise<{ path: string; storage: LogS
 }
 
 /** Changes the stored records behind the back of the storage. */
-async function tamper(path: string, change: (db: ClassicLevel<Uint8Array, Uint8Array>) => Promise<void>): Promise<void> {
+async function tamper(
+  path: string,
+  change: (db: ClassicLevel<Uint8Array, Uint8Array>) => Promise<void>,
+): Promise<void> {
   const db = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' })
   await db.open()
   await change(db)
@@ -50,7 +69,10 @@ async function flip(db: ClassicLevel<Uint8Array, Uint8Array>, key: Uint8Array, a
 test('what was written is there after a restart', async (t) => {
   const { path, storage } = await fresh(t)
   await storage.write({ hardState: { term: 3, vote: 'n' }, append: entries(1, 300, 3), commitIndex: 290 })
-  await storage.write({ append: [{ index: 301, term: 3, type: 'membership', data: encodeMembership(membershipOf('n', 'm')) }], commitIndex: 301 })
+  await storage.write({
+    append: [{ index: 301, term: 3, type: 'membership', data: encodeMembership(membershipOf('n', 'm')) }],
+    commitIndex: 301,
+  })
   await storage.write({ append: [{ index: 302, term: 3, type: 'noop', data: new Uint8Array(0) }], commitIndex: 301 })
   await storage.close()
   const again = await openLog(path, owner)
@@ -81,7 +103,10 @@ test('a read is bounded by bytes but gives at least one entry', async (t) => {
 test('an append over the end replaces it, the tail included, in the same write', async (t) => {
   const { path, storage } = await fresh(t)
   await storage.write({ hardState: { term: 1, vote: '' }, append: entries(1, 10), commitIndex: 3 })
-  await storage.write({ append: [{ index: 11, term: 1, type: 'membership', data: encodeMembership(membershipOf('x')) }], commitIndex: 3 })
+  await storage.write({
+    append: [{ index: 11, term: 1, type: 'membership', data: encodeMembership(membershipOf('x')) }],
+    commitIndex: 3,
+  })
   await storage.write({ hardState: { term: 2, vote: 'm' }, append: [entry(5, 2), entry(6, 2)], commitIndex: 3 })
   t.is(storage.lastIndex, 6)
   t.deepEqual(storage.membershipAt(6), { voters: [], learners: [] })
@@ -96,7 +121,10 @@ test('a write with a gap is a bug and changes nothing', async (t) => {
   const { storage } = await fresh(t)
   await storage.write({ append: entries(1, 3), commitIndex: 0 })
   await t.throwsAsync(storage.write({ append: [entry(5)], commitIndex: 0 }), { instanceOf: StorageError })
-  await t.throwsAsync(storage.write({ hardState: { term: 9, vote: '' }, append: [entry(4), entry(6)], commitIndex: 0 }), { instanceOf: StorageError })
+  await t.throwsAsync(
+    storage.write({ hardState: { term: 9, vote: '' }, append: [entry(4), entry(6)], commitIndex: 0 }),
+    { instanceOf: StorageError },
+  )
   t.is(storage.lastIndex, 3)
   t.is(storage.hardState.term, 0)
 })
@@ -110,35 +138,75 @@ async function flipPayload(path: string, file: number, at: number): Promise<void
   await writeFile(payload(path, file), data)
 }
 
-const damages: readonly [string, RegExp, (db: ClassicLevel<Uint8Array, Uint8Array>, path: string) => Promise<void>][] = [
-  ['a flipped bit in an entry', /log entry 5 is damaged/, (db) => flip(db, entryKey(5), -1)],
-  ['a flipped bit in an entry\'s term', /log entry 5 is damaged/, (db) => flip(db, entryKey(5), 11)],
-  ['an entry in another one\'s place', /log entry 5 is damaged/, async (db) => db.put(entryKey(5), (await db.get(entryKey(6)))!)],
-  ['a missing entry', /log entry 5 is missing/, (db) => db.del(entryKey(5))],
-  ['a missing end', /ends at 9, but 10 was recorded/, (db) => db.del(entryKey(10))],
-  ['an entry beyond the end', /11 lies beyond the recorded end 10/, (db) => db.put(entryKey(11), encodeRun([entry(11)], entryKey(11)))],
-  ['a flipped bit in term and vote', /term and vote is damaged/, (db) => flip(db, stateKey, 20)],
-  ['a changed vote', /term and vote is damaged/, (db) => flip(db, stateKey, -1)],
-  ['no record of term and vote', /term and vote is missing/, (db) => db.del(stateKey)],
-  ['a flipped bit in the snapshot', /snapshot chunk 1 is damaged/, (_db, path) => flipPayload(path, 1, chunkOffset(1) + 100)],
-  ['a flipped bit in the length of a chunk', /snapshot chunk 0 is damaged/, (_db, path) => flipPayload(path, 1, 7)],
-  ['a snapshot that was cut off', /snapshot chunk 1 is damaged/, (_db, path) => truncate(payload(path, 1), chunkOffset(1) + 5000)],
-  ['a missing part of the snapshot', /snapshot chunk 1 is missing/, (_db, path) => truncate(payload(path, 1), chunkOffset(1))],
-  ['no payload of the snapshot', /snapshot chunk 0 is missing/, (_db, path) => rm(payload(path, 1))],
-  ['a flipped bit in the snapshot record', /snapshot record is damaged/, (db) => flip(db, snapshotKey, 30)],
-  ['a term below the log\'s', /the log has term 1, but the recorded term is 0/, async (db) => {
-    const { encodeState } = await import('./records.ts')
-    await db.put(stateKey, encodeState({ sequence: 9, hardState: { term: 0, vote: '' }, baseIndex: 0, baseTerm: 0, lastIndex: 10, commitIndex: 0 }))
-  }],
-]
+const damages: readonly [string, RegExp, (db: ClassicLevel<Uint8Array, Uint8Array>, path: string) => Promise<void>][] =
+  [
+    ['a flipped bit in an entry', /log entry 5 is damaged/, (db) => flip(db, entryKey(5), -1)],
+    ["a flipped bit in an entry's term", /log entry 5 is damaged/, (db) => flip(db, entryKey(5), 11)],
+    [
+      "an entry in another one's place",
+      /log entry 5 is damaged/,
+      async (db) => db.put(entryKey(5), (await db.get(entryKey(6)))!),
+    ],
+    ['a missing entry', /log entry 5 is missing/, (db) => db.del(entryKey(5))],
+    ['a missing end', /ends at 9, but 10 was recorded/, (db) => db.del(entryKey(10))],
+    [
+      'an entry beyond the end',
+      /11 lies beyond the recorded end 10/,
+      (db) => db.put(entryKey(11), encodeRun([entry(11)], entryKey(11))),
+    ],
+    ['a flipped bit in term and vote', /term and vote is damaged/, (db) => flip(db, stateKey, 20)],
+    ['a changed vote', /term and vote is damaged/, (db) => flip(db, stateKey, -1)],
+    ['no record of term and vote', /term and vote is missing/, (db) => db.del(stateKey)],
+    [
+      'a flipped bit in the snapshot',
+      /snapshot chunk 1 is damaged/,
+      (_db, path) => flipPayload(path, 1, chunkOffset(1) + 100),
+    ],
+    ['a flipped bit in the length of a chunk', /snapshot chunk 0 is damaged/, (_db, path) => flipPayload(path, 1, 7)],
+    [
+      'a snapshot that was cut off',
+      /snapshot chunk 1 is damaged/,
+      (_db, path) => truncate(payload(path, 1), chunkOffset(1) + 5000),
+    ],
+    [
+      'a missing part of the snapshot',
+      /snapshot chunk 1 is missing/,
+      (_db, path) => truncate(payload(path, 1), chunkOffset(1)),
+    ],
+    ['no payload of the snapshot', /snapshot chunk 0 is missing/, (_db, path) => rm(payload(path, 1))],
+    ['a flipped bit in the snapshot record', /snapshot record is damaged/, (db) => flip(db, snapshotKey, 30)],
+    [
+      "a term below the log's",
+      /the log has term 1, but the recorded term is 0/,
+      async (db) => {
+        const { encodeState } = await import('./records.ts')
+        await db.put(
+          stateKey,
+          encodeState({
+            sequence: 9,
+            hardState: { term: 0, vote: '' },
+            baseIndex: 0,
+            baseTerm: 0,
+            lastIndex: 10,
+            commitIndex: 0,
+          }),
+        )
+      },
+    ],
+  ]
 for (const [what, error, change] of damages) {
   test(`refused: ${what}`, async (t) => {
     const { path, storage } = await fresh(t)
-    for (const each of entries(1, 10)) await storage.write({ hardState: { term: 1, vote: 'n' }, append: [each], commitIndex: 10 })
+    for (const each of entries(1, 10))
+      await storage.write({ hardState: { term: 1, vote: 'n' }, append: [each], commitIndex: 10 })
     const draft = storage.beginSnapshot()
     await draft.write(Buffer.alloc(600_000, 1))
     await draft.finish()
-    await storage.adoptSnapshot(draft, { index: 4, term: 1, membership: membershipOf('n'), bytes: 600_000 }, { replaceLog: false })
+    await storage.adoptSnapshot(
+      draft,
+      { index: 4, term: 1, membership: membershipOf('n'), bytes: 600_000 },
+      { replaceLog: false },
+    )
     await storage.close()
     await tamper(path, (db) => change(db, path))
     await t.throwsAsync(openLog(path, owner), { instanceOf: StorageError, message: error })
@@ -151,7 +219,10 @@ test('refused: a log of another node, and one that is in use', async (t) => {
   const { path, storage } = await fresh(t)
   await t.throwsAsync(openLog(path, owner), { instanceOf: StorageError, message: /in use by another process/ })
   await storage.close()
-  await t.throwsAsync(openLog(path, { ...owner, nodeId: 'other' }), { instanceOf: StorageError, message: /belongs to n of cluster c/ })
+  await t.throwsAsync(openLog(path, { ...owner, nodeId: 'other' }), {
+    instanceOf: StorageError,
+    message: /belongs to n of cluster c/,
+  })
   await t.throwsAsync(openLog(`${path}-not`, owner), { instanceOf: StorageError, message: /there is no log/ })
 })
 
@@ -173,7 +244,9 @@ test('a snapshot is current only once adopted, then the log can be compacted beh
   await draft.finish()
   t.is(storage.snapshot, undefined)
   await t.throwsAsync(storage.compact(50), { instanceOf: StorageError })
-  await t.throwsAsync(storage.adoptSnapshot(draft, { ...meta, bytes: 1 }, { replaceLog: false }), { instanceOf: StorageError })
+  await t.throwsAsync(storage.adoptSnapshot(draft, { ...meta, bytes: 1 }, { replaceLog: false }), {
+    instanceOf: StorageError,
+  })
   await storage.adoptSnapshot(draft, meta, { replaceLog: false })
   t.deepEqual(storage.snapshot, meta)
   await storage.compact(50)
@@ -188,7 +261,10 @@ test('a snapshot is current only once adopted, then the log can be compacted beh
   t.is(again.firstIndex, 51)
   t.is(again.takeLoaded().length, 50)
   t.true((await content(again)).equals(payload))
-  t.is(again.bytesSinceSnapshot, entries(81, 100).reduce((sum, { data }) => sum + data.length, 0))
+  t.is(
+    again.bytesSinceSnapshot,
+    entries(81, 100).reduce((sum, { data }) => sum + data.length, 0),
+  )
 })
 
 test('an installed snapshot replaces the log in one step', async (t) => {
@@ -206,7 +282,10 @@ test('an installed snapshot replaces the log in one step', async (t) => {
   const again = await openLog(path, owner)
   t.teardown(() => again.close())
   t.deepEqual(again.hardState, { term: 5, vote: '' })
-  t.deepEqual(again.takeLoaded().map(({ index, term }) => ({ index, term })), [{ index: 101, term: 5 }])
+  t.deepEqual(
+    again.takeLoaded().map(({ index, term }) => ({ index, term })),
+    [{ index: 101, term: 5 }],
+  )
   t.deepEqual(again.membershipAt(101), membershipOf('m', 'n'))
   t.is((await content(again)).toString(), 'all of it')
 })
@@ -218,7 +297,11 @@ test('a snapshot that is being read outlives its successor; drafts that were not
     const draft = storage.beginSnapshot()
     await draft.write(Buffer.alloc(600_000, fill))
     await draft.finish()
-    await storage.adoptSnapshot(draft, { index, term: 1, membership: membershipOf('n'), bytes: 600_000 }, { replaceLog: false })
+    await storage.adoptSnapshot(
+      draft,
+      { index, term: 1, membership: membershipOf('n'), bytes: 600_000 },
+      { replaceLog: false },
+    )
   }
   await take(5, 1)
   const reading = storage.readSnapshot()!
@@ -242,9 +325,16 @@ test('a snapshot that is being read outlives its successor; drafts that were not
   t.is((await readdir(join(path, 'snapshots'))).length, 1, 'only the current snapshot is left')
 })
 
-const identityOf = (data: Uint8Array, index = 50) => ({ index, term: 1, bytes: data.length, sha256: createHash('sha256').update(data).digest('hex') })
+const identityOf = (data: Uint8Array, index = 50) => ({
+  index,
+  term: 1,
+  bytes: data.length,
+  sha256: createHash('sha256').update(data).digest('hex'),
+})
 const pieces = (data: Uint8Array, from = 0) =>
-  Array.from({ length: Math.ceil(data.length / maxChunkBytes) - from }, (_, at) => data.subarray((from + at) * maxChunkBytes, (from + at + 1) * maxChunkBytes))
+  Array.from({ length: Math.ceil(data.length / maxChunkBytes) - from }, (_, at) =>
+    data.subarray((from + at) * maxChunkBytes, (from + at + 1) * maxChunkBytes),
+  )
 const large = Buffer.from(Array.from({ length: 1_200_000 }, (_, at) => (at * 7) % 253))
 
 test('a snapshot that was half received is gone on with after a restart, from the first chunk that is missing or damaged', async (t) => {
@@ -276,7 +366,11 @@ test('a snapshot that was half received is gone on with after a restart, from th
   for (const piece of pieces(large, 1)) await rest.write(piece)
   await rest.finish()
   t.is(rest.sha256, identity.sha256)
-  await again.adoptSnapshot(rest, { index: 50, term: 1, membership: membershipOf('n'), bytes: large.length }, { replaceLog: true, hardState: { term: 1, vote: '' } })
+  await again.adoptSnapshot(
+    rest,
+    { index: 50, term: 1, membership: membershipOf('n'), bytes: large.length },
+    { replaceLog: true, hardState: { term: 1, vote: '' } },
+  )
   t.is(again.draft, undefined)
   await again.close()
   again = await reopen()
@@ -322,7 +416,10 @@ test('a log in the format of another version is refused as it is, not taken for 
   value.writeUInt32BE(crc32(value.subarray(4), crc32(stateKey)))
   await db.put(stateKey, value)
   await db.close()
-  const error = await t.throwsAsync(openLog(path, owner), { instanceOf: StorageError, message: /has format 1, this version of Haechi knows 2/ })
+  const error = await t.throwsAsync(openLog(path, owner), {
+    instanceOf: StorageError,
+    message: /has format 1, this version of Haechi knows 2/,
+  })
   t.is((error as StorageError).kind, 'unusable')
 })
 
@@ -337,7 +434,10 @@ test('a record names its index, so that a swapped one is noticed', (t) => {
 test('entries that were written together: cut, compacted, replaced and read like single ones', async (t) => {
   const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 1e6))
   t.log(`replay: SEED=${seed} ava consensus/storage/storage.test.ts`)
-  const random = fc.sample(fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })), { seed, numRuns: 1 })[0]!
+  const random = fc.sample(fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })), {
+    seed,
+    numRuns: 1,
+  })[0]!
   const number = (low: number, high: number) => low + Math.floor((random.next().value as number) * (high - low + 1))
   const { path, storage: first } = await fresh(t)
   let storage = first
@@ -354,7 +454,9 @@ test('entries that were written together: cut, compacted, replaced and read like
       const from = choice <= 2 ? number(base + 1, end() + 1) : end() + 1
       const count = number(1, number(0, 1) === 0 ? 4 : 300)
       // Some are so large that they need rows of their own.
-      const append = Array.from({ length: count }, (_, at) => entry(from + at, term, 'x'.repeat(number(0, 20) === 0 && count < 5 ? 200_000 : number(0, 30))))
+      const append = Array.from({ length: count }, (_, at) =>
+        entry(from + at, term, 'x'.repeat(number(0, 20) === 0 && count < 5 ? 200_000 : number(0, 30))),
+      )
       await storage.write({ hardState: { term, vote: '' }, append, commitIndex: base })
       model = [...model.slice(0, from - base - 1), ...append]
     } else if (choice <= 8 && model.length > 2) {
@@ -384,6 +486,10 @@ test('entries that were written together: cut, compacted, replaced and read like
     t.is(storage.lastIndex, end())
     const from = number(base + 1, Math.max(end(), base + 1))
     const to = number(from, from + 400)
-    t.deepEqual(plain(await storage.read(from, to, Infinity)), plain(model.slice(from - base - 1, to - base)), `step ${step}`)
+    t.deepEqual(
+      plain(await storage.read(from, to, Infinity)),
+      plain(model.slice(from - base - 1, to - base)),
+      `step ${step}`,
+    )
   }
 })

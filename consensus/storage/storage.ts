@@ -9,8 +9,23 @@ import { decodeMembership, emptyMembership } from '../core/membership.ts'
 import type { Entry, EntryType, HardState, Membership, SnapshotMeta } from '../core/types.ts'
 import type { DraftRecord, OwnerRecord, SnapshotIdentity, SnapshotRecord, StateRecord } from './records.ts'
 import {
-  decodeDraft, decodeOwner, decodeRun, decodeSnapshot, decodeState, draftKey, encodeDraft, encodeOwner, encodeRun,
-  encodeSnapshot, encodeState, entryKey, indexOfKey, ownerKey, snapshotKey, stateKey, StorageError,
+  decodeDraft,
+  decodeOwner,
+  decodeRun,
+  decodeSnapshot,
+  decodeState,
+  draftKey,
+  encodeDraft,
+  encodeOwner,
+  encodeRun,
+  encodeSnapshot,
+  encodeState,
+  entryKey,
+  indexOfKey,
+  ownerKey,
+  snapshotKey,
+  stateKey,
+  StorageError,
 } from './records.ts'
 import { Draft, readChunks, type SnapshotDraft } from './snapshot-file.ts'
 import type { OpenStore, Operation, Store } from './store.ts'
@@ -82,7 +97,12 @@ export class LogStorage {
   }
 
   /** Fills an empty store with a new log that starts with `entries` (index 1, 2, …). */
-  static async create(store: Store, owner: OwnerRecord, hardState: HardState, entries: readonly Entry[]): Promise<void> {
+  static async create(
+    store: Store,
+    owner: OwnerRecord,
+    hardState: HardState,
+    entries: readonly Entry[],
+  ): Promise<void> {
     const operations: Operation[] = [{ type: 'put', key: ownerKey, value: encodeOwner(owner) }]
     for (const entry of entries) operations.push(putRun([entry]))
     const state = { sequence: 1, hardState, baseIndex: 0, baseTerm: 0, lastIndex: entries.length, commitIndex: 0 }
@@ -137,7 +157,10 @@ export class LogStorage {
 
   /** The membership as of `index`, which must be within the log or the snapshot's. */
   membershipAt(index: number): Membership {
-    let found = this.#snapshot !== undefined && this.#snapshot.meta.index <= index ? this.#snapshot.meta.membership : emptyMembership
+    let found =
+      this.#snapshot !== undefined && this.#snapshot.meta.index <= index
+        ? this.#snapshot.meta.membership
+        : emptyMembership
     const from = this.#snapshot !== undefined && this.#snapshot.meta.index <= index ? this.#snapshot.meta.index : 0
     for (const stage of this.#memberships) if (stage.index <= index && stage.index > from) found = stage.membership
     return found
@@ -203,13 +226,19 @@ export class LogStorage {
   recover(entries: readonly Entry[], hardState: HardState, generation: number): Promise<void> {
     return this.#exclusive(async () => {
       const { lastIndex } = this.#state
-      const operations: Operation[] = [{ type: 'put', key: ownerKey, value: encodeOwner({ ...this.#owner, generation }) }]
+      const operations: Operation[] = [
+        { type: 'put', key: ownerKey, value: encodeOwner({ ...this.#owner, generation }) },
+      ]
       entries.forEach((entry, at) => {
-        if (entry.index !== lastIndex + 1 + at) throw new Error(`storage: entry ${entry.index} does not follow on ${lastIndex + at}`)
+        if (entry.index !== lastIndex + 1 + at)
+          throw new Error(`storage: entry ${entry.index} does not follow on ${lastIndex + at}`)
         operations.push(putRun([entry]))
       })
       const state: StateRecord = {
-        ...this.#state, sequence: this.#state.sequence + 1, hardState, lastIndex: lastIndex + entries.length,
+        ...this.#state,
+        sequence: this.#state.sequence + 1,
+        hardState,
+        lastIndex: lastIndex + entries.length,
       }
       operations.push({ type: 'put', key: stateKey, value: encodeState(state) })
       await this.#commit(operations)
@@ -312,7 +341,9 @@ export class LogStorage {
 
   #newDraft(file: number): Draft {
     return new Draft({
-      file, files: () => this.#store.files, logBytesAtStart: this.#logBytes,
+      file,
+      files: () => this.#store.files,
+      logBytesAtStart: this.#logBytes,
       forget: () => (this.#draft?.file === file ? this.dropDraft() : this.#remove(file)),
     })
   }
@@ -322,11 +353,18 @@ export class LogStorage {
    * log (an installed snapshot); otherwise the log stays as it is.
    */
   async adoptSnapshot(
-    draft: SnapshotDraft, meta: SnapshotMeta, how: { readonly replaceLog: boolean; readonly hardState?: HardState | undefined },
+    draft: SnapshotDraft,
+    meta: SnapshotMeta,
+    how: { readonly replaceLog: boolean; readonly hardState?: HardState | undefined },
   ): Promise<void> {
     if (!(draft instanceof Draft) || draft.sha256 === '') throw new Error('storage: the snapshot draft is not finished')
-    if (draft.bytes !== meta.bytes) throw new StorageError(`the snapshot has ${draft.bytes} bytes where ${meta.bytes} were announced`)
-    const { chunks, sha256, options: { file, logBytesAtStart } } = draft
+    if (draft.bytes !== meta.bytes)
+      throw new StorageError(`the snapshot has ${draft.bytes} bytes where ${meta.bytes} were announced`)
+    const {
+      chunks,
+      sha256,
+      options: { file, logBytesAtStart },
+    } = draft
     const record: SnapshotRecord = { file, chunks, sha256, meta }
     const before = this.#snapshot?.file
     const received = this.#draft?.file === file
@@ -335,14 +373,21 @@ export class LogStorage {
       let state: StateRecord = { ...this.#state, sequence: this.#state.sequence + 1 }
       if (how.replaceLog) {
         // What ends behind the snapshot must be gone in the same moment; the rest may go later.
-        for (const gone of this.#runs.slice(this.#runAt(meta.index + 1))) operations.push({ type: 'del', key: entryKey(gone) })
+        for (const gone of this.#runs.slice(this.#runAt(meta.index + 1)))
+          operations.push({ type: 'del', key: entryKey(gone) })
         state = {
-          ...state, hardState: how.hardState ?? state.hardState,
-          baseIndex: meta.index, baseTerm: meta.term, lastIndex: meta.index, commitIndex: Math.max(meta.index, 0),
+          ...state,
+          hardState: how.hardState ?? state.hardState,
+          baseIndex: meta.index,
+          baseTerm: meta.term,
+          lastIndex: meta.index,
+          commitIndex: Math.max(meta.index, 0),
         }
       } else {
-        if (meta.index <= (this.#snapshot?.meta.index ?? 0)) throw new StorageError(`there is a newer snapshot than ${meta.index} already`)
-        if (meta.index > state.lastIndex) throw new StorageError(`a snapshot at ${meta.index} beyond the log's end ${state.lastIndex}`)
+        if (meta.index <= (this.#snapshot?.meta.index ?? 0))
+          throw new StorageError(`there is a newer snapshot than ${meta.index} already`)
+        if (meta.index > state.lastIndex)
+          throw new StorageError(`a snapshot at ${meta.index} beyond the log's end ${state.lastIndex}`)
         state = { ...state, commitIndex: Math.max(state.commitIndex, meta.index) }
       }
       operations.push({ type: 'put', key: stateKey, value: encodeState(state) })
@@ -370,7 +415,8 @@ export class LogStorage {
       const { baseIndex, lastIndex } = this.#state
       if (through <= baseIndex) return
       const covered = this.#snapshot?.meta.index ?? 0
-      if (through > covered || through > lastIndex) throw new StorageError(`compaction to ${through} with a snapshot at ${covered}`)
+      if (through > covered || through > lastIndex)
+        throw new StorageError(`compaction to ${through} with a snapshot at ${covered}`)
       const at = this.#runAt(through)
       const begin = this.#runs[at]
       const base = begin === undefined || begin > through ? undefined : (await this.#readRun(begin))[through - begin]
@@ -395,7 +441,8 @@ export class LogStorage {
     this.#readers.set(file, (this.#readers.get(file) ?? 0) + 1)
     let open = true
     return {
-      meta, sha256,
+      meta,
+      sha256,
       open: (from) => readChunks(() => this.#store.files, record, from),
       close: () => {
         if (!open) return
@@ -464,13 +511,17 @@ export class LogStorage {
     if (ownerValue === undefined) throw new StorageError('the log has no owner record')
     const owner = decodeOwner(ownerValue)
     if (owner.clusterId !== this.#owner.clusterId || owner.nodeId !== this.#owner.nodeId) {
-      throw new StorageError(`the log belongs to ${owner.nodeId} of cluster ${owner.clusterId}, not to ${this.#owner.nodeId} of ${this.#owner.clusterId}`, 'unusable')
+      throw new StorageError(
+        `the log belongs to ${owner.nodeId} of cluster ${owner.clusterId}, not to ${this.#owner.nodeId} of ${this.#owner.clusterId}`,
+        'unusable',
+      )
     }
     this.#generation = owner.generation ?? 0
     const { baseIndex, baseTerm, lastIndex, hardState } = this.#state
     await this.#loadSnapshot()
     const covered = this.#snapshot?.meta.index ?? 0
-    if (baseIndex > covered) throw new StorageError(`the log starts after ${baseIndex}, but the snapshot covers only ${covered}`)
+    if (baseIndex > covered)
+      throw new StorageError(`the log starts after ${baseIndex}, but the snapshot covers only ${covered}`)
     if (lastIndex < covered) throw new StorageError(`the log ends at ${lastIndex}, before its snapshot at ${covered}`)
     this.#loaded = []
     this.#memberships = []
@@ -484,8 +535,10 @@ export class LogStorage {
       for (const entry of decodeRun(key, value)) {
         if (entry.index <= baseIndex) continue
         if (entry.index !== due) throw new StorageError(`log entry ${due} is missing`)
-        if (entry.index > lastIndex) throw new StorageError(`log entry ${entry.index} lies beyond the recorded end ${lastIndex}`)
-        if (entry.term < term) throw new StorageError(`log entry ${entry.index} has term ${entry.term} after term ${term}`)
+        if (entry.index > lastIndex)
+          throw new StorageError(`log entry ${entry.index} lies beyond the recorded end ${lastIndex}`)
+        if (entry.term < term)
+          throw new StorageError(`log entry ${entry.index} has term ${entry.term} after term ${term}`)
         term = entry.term
         due += 1
         bytes += entry.data.length
@@ -514,8 +567,10 @@ export class LogStorage {
       if (lastIndex === baseIndex) leftover.push(indexOfKey(before[0]))
       else take(...before)
     }
-    if (due !== lastIndex + 1) throw new StorageError(`the log ends at ${due - 1}, but ${lastIndex} was recorded as its end`)
-    if (term > hardState.term) throw new StorageError(`the log has term ${term}, but the recorded term is ${hardState.term}`)
+    if (due !== lastIndex + 1)
+      throw new StorageError(`the log ends at ${due - 1}, but ${lastIndex} was recorded as its end`)
+    if (term > hardState.term)
+      throw new StorageError(`the log has term ${term}, but the recorded term is ${hardState.term}`)
     this.#logBytes = bytes
     this.#logBytesAtSnapshot = bytes - bytesAfterSnapshot
     if (leftover.length > 0) await this.#clear(entryKey(leftover[0]!), entryKey(leftover.at(-1)!))
@@ -542,7 +597,8 @@ export class LogStorage {
 
   #rememberMembership(entry: Entry): void {
     const membership = decodeMembership(entry.data)
-    if (membership === undefined) throw new StorageError(`membership entry ${entry.index} is not understood`, 'unusable')
+    if (membership === undefined)
+      throw new StorageError(`membership entry ${entry.index} is not understood`, 'unusable')
     this.#memberships.push({ index: entry.index, membership })
   }
 
@@ -556,7 +612,8 @@ export class LogStorage {
    */
   async #remove(file: number): Promise<void> {
     await this.#exclusive(async () => {
-      if (file !== this.#snapshot?.file && file !== this.#draft?.file && !this.#readers.has(file)) await this.#unlink(file)
+      if (file !== this.#snapshot?.file && file !== this.#draft?.file && !this.#readers.has(file))
+        await this.#unlink(file)
     }).catch(() => undefined)
   }
 
@@ -601,7 +658,11 @@ function runsOf(entries: readonly Entry[]): Entry[][] {
   return runs
 }
 
-async function* eachRow(store: Store, from: Uint8Array, to: Uint8Array): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
+async function* eachRow(
+  store: Store,
+  from: Uint8Array,
+  to: Uint8Array,
+): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
   const rows = store.rows({ from, to })
   try {
     for (let some = await rows.next(256); some.length > 0; some = await rows.next(256)) yield* some

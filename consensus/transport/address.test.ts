@@ -9,7 +9,22 @@ test('host:port in its forms', (t) => {
 })
 
 test('everything else is refused', (t) => {
-  for (const text of ['', ':1', 'a', 'a:', 'a:65536', 'a:-1', 'a:1x', 'fd00::1:7400', '[fd00::1]', 'a b:1', 'a/b:1', '-a:1', 'a:1:2', 'a:1\n']) {
+  for (const text of [
+    '',
+    ':1',
+    'a',
+    'a:',
+    'a:65536',
+    'a:-1',
+    'a:1x',
+    'fd00::1:7400',
+    '[fd00::1]',
+    'a b:1',
+    'a/b:1',
+    '-a:1',
+    'a:1:2',
+    'a:1\n',
+  ]) {
     t.is(parseHostPort(text), undefined, JSON.stringify(text))
   }
 })

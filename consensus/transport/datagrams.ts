@@ -14,11 +14,18 @@ export class DatagramSocket {
   readonly #ipv6: boolean
   #open = false
 
-  private constructor(ipv6: boolean, receive: (datagram: Buffer, from: RemoteInfo) => void, log: (message: string) => void) {
+  private constructor(
+    ipv6: boolean,
+    receive: (datagram: Buffer, from: RemoteInfo) => void,
+    log: (message: string) => void,
+  ) {
     this.#ipv6 = ipv6
     // Addresses are resolved before they get here; without this every send would take a detour over the resolver.
-    const lookup = (host: string, _options: unknown, callback: (error: null, address: string, family: number) => void) =>
-      callback(null, host, ipv6 ? 6 : 4)
+    const lookup = (
+      host: string,
+      _options: unknown,
+      callback: (error: null, address: string, family: number) => void,
+    ) => callback(null, host, ipv6 ? 6 : 4)
     this.#socket = createSocket({ type: ipv6 ? 'udp6' : 'udp4', lookup: lookup as never })
     this.#socket.on('message', receive)
     this.#socket.on('error', (error) => log(`datagram socket: ${error.message}`))
@@ -26,7 +33,9 @@ export class DatagramSocket {
 
   /** Rejects when the address is in use. */
   static async bind(
-    { host, port }: HostPort, receive: (datagram: Buffer, from: RemoteInfo) => void, log: (message: string) => void,
+    { host, port }: HostPort,
+    receive: (datagram: Buffer, from: RemoteInfo) => void,
+    log: (message: string) => void,
   ): Promise<DatagramSocket> {
     const datagrams = new DatagramSocket(isIPv6(host), receive, log)
     await new Promise<void>((resolve, reject) => {
@@ -61,5 +70,7 @@ export class DatagramSocket {
 }
 
 function lookUp(host: string, family: 0 | 4): Promise<string | undefined> {
-  return new Promise((resolve) => lookupHost(host, { family }, (error, address) => resolve(error === null ? address : undefined)))
+  return new Promise((resolve) =>
+    lookupHost(host, { family }, (error, address) => resolve(error === null ? address : undefined)),
+  )
 }

@@ -4,13 +4,17 @@ import { HandshakeBudget, ofAllAddresses, ofOneAddress } from './handshake-budge
 /** How many are admitted of ten tries in each millisecond, for ten seconds. */
 function flood(budget: HandshakeBudget, addressOf: (attempt: number) => string): number {
   let admitted = 0
-  for (let attempt = 0; attempt <= 100_000; attempt++) if (budget.admit(addressOf(attempt), Math.floor(attempt / 10))) admitted++
+  for (let attempt = 0; attempt <= 100_000; attempt++)
+    if (budget.admit(addressOf(attempt), Math.floor(attempt / 10))) admitted++
   return admitted
 }
 
 test('one address gets its burst and its rate, and leaves room for another one', (t) => {
   const budget = new HandshakeBudget()
-  t.is(flood(budget, () => '192.0.2.1'), ofOneAddress.burst + 10_000 / ofOneAddress.everyMs)
+  t.is(
+    flood(budget, () => '192.0.2.1'),
+    ofOneAddress.burst + 10_000 / ofOneAddress.everyMs,
+  )
   t.true(budget.admit('192.0.2.2', 10_000))
 })
 

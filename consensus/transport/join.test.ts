@@ -6,7 +6,9 @@ import type { ConsensusHooks } from '../consensus.ts'
 import { JoinServer } from './join.ts'
 
 const body = JSON.stringify({
-  secret: 'wrong', csr: 'none', peer: { id: 'n', role: 'witness', address: '127.0.0.1:7000', apiAddress: '' },
+  secret: 'wrong',
+  csr: 'none',
+  peer: { id: 'n', role: 'witness', address: '127.0.0.1:7000', apiAddress: '' },
 })
 
 async function serve(t: ExecutionContext, join: ConsensusHooks['join']): Promise<number> {
@@ -36,7 +38,9 @@ test('bug: a few requests that never end kept everybody else from joining', asyn
   for (let slow = 0; slow < 8; slow += 1) {
     const socket = connect(port, '127.0.0.1').on('error', () => undefined)
     t.teardown(() => socket.destroy())
-    await new Promise<void>((resolve) => socket.write(`POST /join HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n{`, () => resolve()))
+    await new Promise<void>((resolve) =>
+      socket.write(`POST /join HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n{`, () => resolve()),
+    )
   }
   t.is(await ask(port), 403)
 })

@@ -34,17 +34,24 @@ export class JoinServer {
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
-    if (request.url !== '/join' || request.method !== 'POST') return answer(response, 404, { error: 'there is nothing here' })
-    if (this.#join === undefined) return answer(response, 503, { error: 'this is a witness, or a node under repair; ask another node' })
+    if (request.url !== '/join' || request.method !== 'POST')
+      return answer(response, 404, { error: 'there is nothing here' })
+    if (this.#join === undefined)
+      return answer(response, 503, { error: 'this is a witness, or a node under repair; ask another node' })
     void this.#serve(request, response, this.#join)
   }
 
-  async #serve(request: IncomingMessage, response: ServerResponse, join: NonNullable<ConsensusHooks['join']>): Promise<void> {
+  async #serve(
+    request: IncomingMessage,
+    response: ServerResponse,
+    join: NonNullable<ConsensusHooks['join']>,
+  ): Promise<void> {
     const body = await readBody(request, maxRequestBytes)
     const parsed = body === undefined ? undefined : parseJoinRequest(body)
     if (parsed === undefined) return answer(response, 400, { error: 'the join request is malformed' })
     // Counted only now: who sends its request slowly, or never, holds up nobody. (How many may do so, the listener limits.)
-    if (this.#pending >= maxPending) return answer(response, 503, { error: 'too many machines are joining at once; try again' })
+    if (this.#pending >= maxPending)
+      return answer(response, 503, { error: 'too many machines are joining at once; try again' })
     this.#pending += 1
     const fields = { peer: parsed.peer.id, role: parsed.peer.role, from: request.socket.remoteAddress }
     try {
@@ -72,17 +79,29 @@ export async function requestJoin(address: string, caFingerprint: string, reques
     // Verified from scratch with the pinned CA as the only one; any member may answer, so its name does not matter.
     const outgoing = httpsRequest(
       {
-        host: target.host, port: target.port, path: '/join', method: 'POST', ca, rejectUnauthorized: true, minVersion: 'TLSv1.3',
-        checkServerIdentity: () => undefined, agent: false, timeout: answerTimeoutMs, headers: { 'content-type': 'application/json' },
+        host: target.host,
+        port: target.port,
+        path: '/join',
+        method: 'POST',
+        ca,
+        rejectUnauthorized: true,
+        minVersion: 'TLSv1.3',
+        checkServerIdentity: () => undefined,
+        agent: false,
+        timeout: answerTimeoutMs,
+        headers: { 'content-type': 'application/json' },
       },
       (incoming) => {
         void readBody(incoming, maxResponseBytes).then((body) => {
           const value = body === undefined ? undefined : parseJson(body)
           if (value === undefined) return fail('the answer is malformed')
           if (incoming.statusCode === 200) {
-            return isJoinResponse(value) ? resolve({ ok: true, response: value }) : fail('the answer is malformed', true)
+            return isJoinResponse(value)
+              ? resolve({ ok: true, response: value })
+              : fail('the answer is malformed', true)
           }
-          const text = typeof value['error'] === 'string' ? value['error'].slice(0, 500) : `status ${incoming.statusCode}`
+          const text =
+            typeof value['error'] === 'string' ? value['error'].slice(0, 500) : `status ${incoming.statusCode}`
           return fail(text, incoming.statusCode === 403)
         })
       },
@@ -94,7 +113,11 @@ export async function requestJoin(address: string, caFingerprint: string, reques
 }
 
 /** The CA certificate (PEM) in the presented chain that has the fingerprint. Nothing is sent before it was found. */
-function fetchAuthority(host: string, port: number, fingerprint: string): Promise<string | { error: string; final: boolean }> {
+function fetchAuthority(
+  host: string,
+  port: number,
+  fingerprint: string,
+): Promise<string | { error: string; final: boolean }> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, rejectUnauthorized: false, minVersion: 'TLSv1.3' })
     const done = (result: string | { error: string; final: boolean }) => {
@@ -107,7 +130,8 @@ function fetchAuthority(host: string, port: number, fingerprint: string): Promis
       const seen = new Set<string>()
       let at: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)
       while (at?.raw !== undefined && !seen.has(at.fingerprint256)) {
-        if (createHash('sha256').update(at.raw).digest('hex') === fingerprint) return done(new X509Certificate(at.raw).toString())
+        if (createHash('sha256').update(at.raw).digest('hex') === fingerprint)
+          return done(new X509Certificate(at.raw).toString())
         seen.add(at.fingerprint256)
         at = at.issuerCertificate
       }
@@ -119,7 +143,11 @@ function fetchAuthority(host: string, port: number, fingerprint: string): Promis
 function answer(response: ServerResponse, status: number, body: object): void {
   if (response.headersSent || response.destroyed) return
   const text = JSON.stringify(body)
-  response.writeHead(status, { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text), connection: 'close' })
+  response.writeHead(status, {
+    'content-type': 'application/json',
+    'content-length': Buffer.byteLength(text),
+    connection: 'close',
+  })
   response.end(text)
 }
 
@@ -142,7 +170,9 @@ async function readBody(stream: IncomingMessage, maxBytes: number): Promise<stri
 function parseJson(text: string): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : undefined
+    return typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? (value as Record<string, unknown>)
+      : undefined
   } catch {
     return undefined
   }
@@ -152,12 +182,18 @@ function parseJoinRequest(body: string): JoinRequest | undefined {
   const value = parseJson(body)
   if (value === undefined) return undefined
   const { secret, peer, csr, commandLevel } = value as Partial<JoinRequest>
-  if (typeof secret !== 'string' || secret.length > 256 || typeof csr !== 'string' || csr.length > 16_384) return undefined
+  if (typeof secret !== 'string' || secret.length > 256 || typeof csr !== 'string' || csr.length > 16_384)
+    return undefined
   if (!isMembership({ voters: [peer], learners: [] })) return undefined
   const { id, role, address, apiAddress } = peer!
   if (!isReachable(address) || (role === 'node' ? !isReachable(apiAddress) : apiAddress !== '')) return undefined
   if (commandLevel !== undefined && (!Number.isSafeInteger(commandLevel) || commandLevel < 1)) return undefined
-  return { secret, csr, peer: { id, role, address, apiAddress }, ...(commandLevel === undefined ? {} : { commandLevel }) }
+  return {
+    secret,
+    csr,
+    peer: { id, role, address, apiAddress },
+    ...(commandLevel === undefined ? {} : { commandLevel }),
+  }
 }
 
 function isReachable(address: string): boolean {
@@ -166,9 +202,15 @@ function isReachable(address: string): boolean {
 }
 
 function isJoinResponse(value: object): value is JoinResponse {
-  const { clusterId, caCertificate, certificate, caKey, membership, generation, joinedAtIndex } = value as Partial<JoinResponse>
-  return typeof clusterId === 'string' && typeof caCertificate === 'string' && typeof certificate === 'string'
-    && typeof caKey === 'string' && isMembership(membership)
-    && (generation === undefined || (Number.isSafeInteger(generation) && generation >= 0))
-    && (joinedAtIndex === undefined || (Number.isSafeInteger(joinedAtIndex) && joinedAtIndex > 0))
+  const { clusterId, caCertificate, certificate, caKey, membership, generation, joinedAtIndex } =
+    value as Partial<JoinResponse>
+  return (
+    typeof clusterId === 'string' &&
+    typeof caCertificate === 'string' &&
+    typeof certificate === 'string' &&
+    typeof caKey === 'string' &&
+    isMembership(membership) &&
+    (generation === undefined || (Number.isSafeInteger(generation) && generation >= 0)) &&
+    (joinedAtIndex === undefined || (Number.isSafeInteger(joinedAtIndex) && joinedAtIndex > 0))
+  )
 }

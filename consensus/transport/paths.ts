@@ -76,9 +76,15 @@ export function isUp(way: Way, now: number): boolean {
 
 /** Of the ways that have ever worked: a network that two machines only seem to share is none. */
 export function statusOf(ways: readonly Way[], now: number): PathStatus[] {
-  return ways.filter(({ heardMs }) => heardMs > -Infinity).map((way) => ({
-    name: way.name, address: way.to.host, up: isUp(way, now), lastHeardAgoMs: Math.max(now - way.heardMs, 0), roundTripMs: way.roundTripMs,
-  }))
+  return ways
+    .filter(({ heardMs }) => heardMs > -Infinity)
+    .map((way) => ({
+      name: way.name,
+      address: way.to.host,
+      up: isUp(way, now),
+      lastHeardAgoMs: Math.max(now - way.heardMs, 0),
+      roundTripMs: way.roundTripMs,
+    }))
 }
 
 interface PathsOptions {
@@ -117,7 +123,10 @@ export class Paths {
   get mainName(): string {
     const { host } = this.#options.main
     if (!mayHaveOthers(host)) return 'main'
-    return Object.entries(networkInterfaces()).find(([, infos]) => infos?.some(({ address }) => address === host))?.[0] ?? 'main'
+    return (
+      Object.entries(networkInterfaces()).find(([, infos]) => infos?.some(({ address }) => address === host))?.[0] ??
+      'main'
+    )
   }
 
   /** Follows the machine's interfaces. `repeats`: the peers are told in any case, for what they heard last may have come late, over an older stream. */
@@ -128,11 +137,16 @@ export class Paths {
     this.#looking = true
     const told = this.addresses.join()
     const listed = otherNetworks(main.host)
-    this.#networks = [...listed, ...await withoutLink(this.#networks.filter(({ name }) => !listed.some((network) => network.name === name)))]
+    this.#networks = [
+      ...listed,
+      ...(await withoutLink(this.#networks.filter(({ name }) => !listed.some((network) => network.name === name)))),
+    ]
     if (this.#closed) return
     const others = peers()
     const found = this.#networks.filter((network) => others.some((address) => isOn(network, address)))
-    const gone = this.#interfaces.filter((known) => !found.some(({ address, name }) => address === known.address && name === known.name))
+    const gone = this.#interfaces.filter(
+      (known) => !found.some(({ address, name }) => address === known.address && name === known.name),
+    )
     for (const one of gone) shut(one)
     const opened: Interface[] = []
     for (const one of found) {
@@ -171,8 +185,17 @@ export class Paths {
   }
 
   async #open({ name, address, subnet }: Network): Promise<Interface> {
-    const { main: { port }, receive, connection, log } = this.#options
-    const datagrams: DatagramSocket = await DatagramSocket.bind({ host: address, port }, (data, from) => receive(data, { host: from.address, port: from.port }, datagrams), log)
+    const {
+      main: { port },
+      receive,
+      connection,
+      log,
+    } = this.#options
+    const datagrams: DatagramSocket = await DatagramSocket.bind(
+      { host: address, port },
+      (data, from) => receive(data, { host: from.address, port: from.port }, datagrams),
+      log,
+    )
     const server = createServer(connection)
     server.maxConnections = maxConnections
     try {
@@ -211,19 +234,27 @@ function isOn({ address: own, subnet }: Network, address: string): boolean {
  * wants IFF_RUNNING), and is to be shown as dead until it is back.
  */
 async function withoutLink(networks: readonly Network[]): Promise<Network[]> {
-  const has = await Promise.all(networks.map(({ address }) => new Promise<boolean>((resolve) => {
-    const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4')
-    socket.once('error', () => socket.close(() => resolve(false)))
-    socket.bind({ address, port: 0, exclusive: true }, () => socket.close(() => resolve(true)))
-  })))
+  const has = await Promise.all(
+    networks.map(
+      ({ address }) =>
+        new Promise<boolean>((resolve) => {
+          const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4')
+          socket.once('error', () => socket.close(() => resolve(false)))
+          socket.bind({ address, port: 0, exclusive: true }, () => socket.close(() => resolve(true)))
+        }),
+    ),
+  )
   return networks.filter((_, i) => has[i])
 }
 
 /** The networks besides that of `main`: the first address of each interface, an IPv4 one if it has any. The others may be VIPs. */
 function otherNetworks(main: string): Network[] {
   return Object.entries(networkInterfaces()).flatMap(([name, infos = []]): Network[] => {
-    if (infos.some(({ address, internal, mac }) => internal || address === main || mac.startsWith(virtualMac))) return []
-    const usable = infos.filter(({ address, cidr }) => cidr !== null && !address.startsWith('fe80:') && !/\/(32|128)$/.test(cidr))
+    if (infos.some(({ address, internal, mac }) => internal || address === main || mac.startsWith(virtualMac)))
+      return []
+    const usable = infos.filter(
+      ({ address, cidr }) => cidr !== null && !address.startsWith('fe80:') && !/\/(32|128)$/.test(cidr),
+    )
     const info = usable.find(({ family }) => family === 'IPv4') ?? usable[0]
     const prefix = info?.cidr?.split('/')[1]
     if (info === undefined || prefix === undefined) return []

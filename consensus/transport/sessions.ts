@@ -7,7 +7,17 @@
 import { Buffer } from 'node:buffer'
 import { createHmac, createSecretKey, randomBytes, timingSafeEqual, type KeyObject } from 'node:crypto'
 import type { ClaimMessage, NodeId, PeerMessage } from '../core/types.ts'
-import { claimNumber, datagramBodyBytes, decodeClaim, encodeClaim, readDatagramBody, readProbe, writeDatagramBody, writeProbe, type Probe } from './wire.ts'
+import {
+  claimNumber,
+  datagramBodyBytes,
+  decodeClaim,
+  encodeClaim,
+  readDatagramBody,
+  readProbe,
+  writeDatagramBody,
+  writeProbe,
+  type Probe,
+} from './wire.ts'
 
 const headBytes = 16
 const macBytes = 16
@@ -89,7 +99,12 @@ interface ReceivingSession {
 }
 
 export type Opened =
-  | { readonly ok: true; readonly from: NodeId; readonly message: PeerMessage | Probe; readonly firstOfSession: boolean }
+  | {
+      readonly ok: true
+      readonly from: NodeId
+      readonly message: PeerMessage | Probe
+      readonly firstOfSession: boolean
+    }
   | { readonly ok: false; readonly reason: 'malformed' | 'unknown-session' | 'forged' | 'replayed' }
 
 /** The receiving sides of all sessions of this node. */
@@ -106,7 +121,11 @@ export class ReceivingSessions {
   add(peer: NodeId, id: Uint8Array, key: Uint8Array): void {
     const number = Buffer.from(id).readBigUInt64BE(0)
     this.#sessions.set(number, {
-      peer, secret: createSecretKey(key), window: new ReplayWindow(), used: (this.#uses += 1), heard: false,
+      peer,
+      secret: createSecretKey(key),
+      window: new ReplayWindow(),
+      used: (this.#uses += 1),
+      heard: false,
     })
     const own = [...this.#sessions].filter(([, session]) => session.peer === peer)
     if (own.length <= maxSessionsPerPeer) return
@@ -121,14 +140,17 @@ export class ReceivingSessions {
 
   open(datagram: Buffer): Opened {
     const isClaim = datagram[headBytes] === claimNumber
-    if (isClaim ? datagram.length < datagramBytes : datagram.length !== datagramBytes) return { ok: false, reason: 'malformed' }
+    if (isClaim ? datagram.length < datagramBytes : datagram.length !== datagramBytes)
+      return { ok: false, reason: 'malformed' }
     const session = this.#sessions.get(datagram.readBigUInt64BE(0))
     if (session === undefined) return { ok: false, reason: 'unknown-session' }
     const end = datagram.length - macBytes
     const mac = createHmac('sha256', session.secret).update(datagram.subarray(0, end)).digest().subarray(0, macBytes)
     if (!timingSafeEqual(mac, datagram.subarray(end))) return { ok: false, reason: 'forged' }
     if (!session.window.accept(datagram.readBigUInt64BE(8))) return { ok: false, reason: 'replayed' }
-    const message = isClaim ? decodeClaim(datagram.subarray(headBytes, end), session.peer, this.#self) : (readProbe(datagram, headBytes) ?? readDatagramBody(datagram, headBytes, session.peer, this.#self))
+    const message = isClaim
+      ? decodeClaim(datagram.subarray(headBytes, end), session.peer, this.#self)
+      : (readProbe(datagram, headBytes) ?? readDatagramBody(datagram, headBytes, session.peer, this.#self))
     if (message === undefined) return { ok: false, reason: 'malformed' }
     const firstOfSession = !session.heard
     session.heard = true

@@ -60,7 +60,13 @@ export class OutgoingSnapshots {
       for await (const data of payload.open(chunk)) {
         if (!(await reached(outgoing, () => outgoing.credits > 0))) return false
         outgoing.credits -= 1
-        stream.send({ kind: 'snapshot-chunk', stream: number, number: chunk, checksum: chunkChecksum(chunk, data), data })
+        stream.send({
+          kind: 'snapshot-chunk',
+          stream: number,
+          number: chunk,
+          checksum: chunkChecksum(chunk, data),
+          data,
+        })
         chunk += 1
       }
       stream.send({ kind: 'snapshot-end', stream: number })

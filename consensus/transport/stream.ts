@@ -10,7 +10,8 @@ import type { Frame, ReceivedFrame } from './wire.ts'
 import { decodeFrame, encodeFrame } from './wire.ts'
 
 /** Why a stream to what the cluster was before (or became by) `haechi recover` is given up. */
-export const otherGeneration = 'it is of another generation of this cluster: one of the two has been recovered with haechi recover'
+export const otherGeneration =
+  'it is of another generation of this cluster: one of the two has been recovered with haechi recover'
 
 /** A stream on which nothing arrived for this many checks in a row is dead. */
 const silentChecks = 3
@@ -72,7 +73,12 @@ export class Stream {
     socket.on('error', (error) => this.#end(error.message))
     socket.on('close', (code, reason) => this.#end(reason.length > 0 ? reason.toString() : `closed (${code})`))
     this.send({
-      kind: 'hello', id: options.self, clusterId: options.clusterId, session: options.session, key: options.key, versions: options.versions,
+      kind: 'hello',
+      id: options.self,
+      clusterId: options.clusterId,
+      session: options.session,
+      key: options.key,
+      versions: options.versions,
     })
   }
 
@@ -141,7 +147,8 @@ export class Stream {
       const { self, peer, clusterId, versions } = this.#options
       if (this.#agreed !== undefined) return this.terminate('a second hello')
       if (isOtherGeneration(frame.clusterId, clusterId)) return this.terminate(otherGeneration)
-      if (frame.clusterId !== clusterId || frame.id !== peer || frame.id === self) return this.terminate('it is not who it should be')
+      if (frame.clusterId !== clusterId || frame.id !== peer || frame.id === self)
+        return this.terminate('it is not who it should be')
       const protocol = commonProtocol(versions.protocol, frame.versions.protocol)
       if (protocol === undefined) {
         const why = noCommonProtocol(versions, peer, frame.versions)

@@ -44,7 +44,11 @@ class Node {
     return { id: this.id, role: 'node', address: `127.0.0.1:${this.transport.port}`, apiAddress: '' }
   }
 
-  async open(t: ExecutionContext, authority: CertificateAuthority, over: { port?: number; clusterId?: string } = {}): Promise<this> {
+  async open(
+    t: ExecutionContext,
+    authority: CertificateAuthority,
+    over: { port?: number; clusterId?: string } = {},
+  ): Promise<this> {
     const { csrPem, keyPem } = await createRequest(this.id)
     const peer: Peer = { id: this.id, role: 'node', address: '127.0.0.1:1', apiAddress: '' }
     const handlers: NetworkHandlers = {
@@ -62,8 +66,15 @@ class Node {
     const certificate = await issue(authority, csrPem, peer)
     this.fingerprint = certificateFingerprint(certificate)
     this.transport = await Transport.open({
-      self: this.id, clusterId: over.clusterId ?? clusterId, listen: { host: '127.0.0.1', port: over.port ?? 0 }, key: keyPem, ca: authority.certificatePem,
-      certificate, mayConnect: (id) => this.members.has(id), join: undefined, handlers,
+      self: this.id,
+      clusterId: over.clusterId ?? clusterId,
+      listen: { host: '127.0.0.1', port: over.port ?? 0 },
+      key: keyPem,
+      ca: authority.certificatePem,
+      certificate,
+      mayConnect: (id) => this.members.has(id),
+      join: undefined,
+      handlers,
       log: (level, message) => void (level === 'warn' && this.warnings.push(message)),
     })
     t.teardown(() => this.transport.close(true))
@@ -86,12 +97,29 @@ async function pair(t: ExecutionContext): Promise<[Node, Node, CertificateAuthor
   return [a, b, authority]
 }
 
-const heartbeat = (from: NodeId, to: NodeId, sequence: number): Message => ({ type: 'heartbeat', from, to, term: 1, sequence, commit: 0 })
+const heartbeat = (from: NodeId, to: NodeId, sequence: number): Message => ({
+  type: 'heartbeat',
+  from,
+  to,
+  term: 1,
+  sequence,
+  commit: 0,
+})
 
 test.serial('messages of every kind arrive, in the name of the certificate', async (t) => {
   const [a, b] = await pair(t)
   const data = Buffer.alloc(3_000_000, 9)
-  const append: Message = { type: 'append', from: 'mallory', to: 'b', term: 1, prevIndex: 0, prevTerm: 0, count: 1, commit: 0, entries: [{ index: 1, term: 1, type: 'command', data }] }
+  const append: Message = {
+    type: 'append',
+    from: 'mallory',
+    to: 'b',
+    term: 1,
+    prevIndex: 0,
+    prevTerm: 0,
+    count: 1,
+    commit: 0,
+    entries: [{ index: 1, term: 1, type: 'command', data }],
+  }
   t.true(a.transport.send(append))
   await until('it is there', () => b.messages.some(({ type }) => type === 'append'))
   const received = b.messages.find(({ type }) => type === 'append') as Extract<Message, { type: 'append' }>
@@ -110,7 +138,8 @@ test.serial('heartbeats become datagrams once they are known to arrive', async (
   let sequence = 0
   const datagrams = () => {
     const counts = new Map<number, number>()
-    for (const message of b.messages) if (message.type === 'heartbeat') counts.set(message.sequence, (counts.get(message.sequence) ?? 0) + 1)
+    for (const message of b.messages)
+      if (message.type === 'heartbeat') counts.set(message.sequence, (counts.get(message.sequence) ?? 0) + 1)
     return counts
   }
   // At first over both ways, so twice; then only once.
@@ -130,7 +159,10 @@ test.serial('where UDP is blocked heartbeats go over the stream', async (t) => {
   const [a, b] = await pair(t)
   for (let sequence = 1; sequence <= 50; sequence += 1) a.transport.send(heartbeat('a', 'b', sequence))
   await until('all are there', () => b.messages.length === 50)
-  t.deepEqual(b.messages.map((message) => (message as { sequence: number }).sequence), Array.from({ length: 50 }, (_, at) => at + 1))
+  t.deepEqual(
+    b.messages.map((message) => (message as { sequence: number }).sequence),
+    Array.from({ length: 50 }, (_, at) => at + 1),
+  )
 })
 
 test.serial('a stream that breaks comes back, and what was asked on it is answered with "unknown"', async (t) => {
@@ -153,57 +185,67 @@ test.serial('a stream that breaks comes back, and what was asked on it is answer
   })
 })
 
-test.serial('bug: what was asked on a stream that died unnoticed, while another took its place, was never answered', async (t) => {
-  const authority = await createAuthority(clusterId)
-  const [a, b] = [await new Node('a').open(t, authority), await new Node('b').open(t, authority)]
-  for (const node of [a, b]) node.members = new Set(['a', 'b'])
-  // Between them: a way that swallows what b sends, and that a has hung up, on every connection made so far.
-  const ways: { swallows: boolean }[] = []
-  const sockets = new Set<Socket>()
-  const between = createServer((near) => {
-    const way = { swallows: false }
-    ways.push(way)
-    const far = connect(b.transport.port, '127.0.0.1')
-    for (const socket of [near, far]) sockets.add(socket.on('error', () => undefined))
-    near.on('data', (data) => far.write(data)).on('close', () => way.swallows || far.destroy())
-    far.on('data', (data) => way.swallows || near.write(data)).on('close', () => near.destroy())
-  })
-  await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve))
-  t.teardown(() => {
-    between.close()
-    for (const socket of sockets) socket.destroy()
-  })
-  a.transport.setPeers([{ ...b.peer, address: `127.0.0.1:${(between.address() as AddressInfo).port}` }])
-  await until('they are connected', () => connected(a, b))
-  for (const way of ways) way.swallows = true
-  let answered = false
-  const asked = b.transport.request('a', { type: 'read-index' })
-  t.not(asked, 'not-sent')
-  void (asked as Promise<unknown>).then((reply) => {
-    t.is(reply, undefined, 'it is not known what became of it')
-    answered = true
-  })
-  await until('a has made another stream', () => ways.length > 1 && connected(a, b))
-  await until('it is answered', () => answered)
-  t.true(connected(a, b))
-  t.deepEqual(await b.transport.request('a', { type: 'read-index' }), { from: 'b', type: 'read-index' })
-})
+test.serial(
+  'bug: what was asked on a stream that died unnoticed, while another took its place, was never answered',
+  async (t) => {
+    const authority = await createAuthority(clusterId)
+    const [a, b] = [await new Node('a').open(t, authority), await new Node('b').open(t, authority)]
+    for (const node of [a, b]) node.members = new Set(['a', 'b'])
+    // Between them: a way that swallows what b sends, and that a has hung up, on every connection made so far.
+    const ways: { swallows: boolean }[] = []
+    const sockets = new Set<Socket>()
+    const between = createServer((near) => {
+      const way = { swallows: false }
+      ways.push(way)
+      const far = connect(b.transport.port, '127.0.0.1')
+      for (const socket of [near, far]) sockets.add(socket.on('error', () => undefined))
+      near.on('data', (data) => far.write(data)).on('close', () => way.swallows || far.destroy())
+      far.on('data', (data) => way.swallows || near.write(data)).on('close', () => near.destroy())
+    })
+    await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve))
+    t.teardown(() => {
+      between.close()
+      for (const socket of sockets) socket.destroy()
+    })
+    a.transport.setPeers([{ ...b.peer, address: `127.0.0.1:${(between.address() as AddressInfo).port}` }])
+    await until('they are connected', () => connected(a, b))
+    for (const way of ways) way.swallows = true
+    let answered = false
+    const asked = b.transport.request('a', { type: 'read-index' })
+    t.not(asked, 'not-sent')
+    void (asked as Promise<unknown>).then((reply) => {
+      t.is(reply, undefined, 'it is not known what became of it')
+      answered = true
+    })
+    await until('a has made another stream', () => ways.length > 1 && connected(a, b))
+    await until('it is answered', () => answered)
+    t.true(connected(a, b))
+    t.deepEqual(await b.transport.request('a', { type: 'read-index' }), { from: 'b', type: 'read-index' })
+  },
+)
 
 test.serial('bug: a stranger could keep the thread of the heartbeats busy with handshakes', async (t) => {
   const [a, b] = await pair(t)
-  const shakesHands = (localAddress: string) => new Promise<boolean>((resolve) => {
-    const socket = connectTls({ socket: connect({ host: '127.0.0.1', port: a.transport.port, localAddress }), rejectUnauthorized: false }, () => {
-      resolve(true)
-      socket.destroy()
+  const shakesHands = (localAddress: string) =>
+    new Promise<boolean>((resolve) => {
+      const socket = connectTls(
+        { socket: connect({ host: '127.0.0.1', port: a.transport.port, localAddress }), rejectUnauthorized: false },
+        () => {
+          resolve(true)
+          socket.destroy()
+        },
+      )
+      socket.on('error', () => resolve(false))
     })
-    socket.on('error', () => resolve(false))
-  })
   const refusedOf = async (address: string): Promise<number> => {
     let refused = 0
-    for (let round = 0; round < 10; round++) refused += (await Promise.all(Array.from({ length: 20 }, () => shakesHands(address)))).filter((done) => !done).length
+    for (let round = 0; round < 10; round++)
+      refused += (await Promise.all(Array.from({ length: 20 }, () => shakesHands(address)))).filter(
+        (done) => !done,
+      ).length
     return refused
   }
-  t.true(await refusedOf('127.0.0.77') > 0)
+  t.true((await refusedOf('127.0.0.77')) > 0)
   t.regex(a.warnings.join(), /too many connections/)
   t.true(await shakesHands('127.0.0.78'), 'another stranger, who may want to join')
   t.is(await refusedOf('127.0.0.1'), 0, 'the address of a member')
@@ -213,11 +255,12 @@ test.serial('bug: a stranger could keep the thread of the heartbeats busy with h
 test.serial('strangers, impostors and removed members get no stream', async (t) => {
   const [a, b, authority] = await pair(t)
   const url = `wss://127.0.0.1:${a.transport.port}/log`
-  const dial = (options: object, path = url) => new Promise<string>((resolve) => {
-    const ws = new WebSocket(path, { rejectUnauthorized: false, ...options })
-    ws.on('open', () => resolve('open'))
-    ws.on('error', (error) => resolve(error.message))
-  })
+  const dial = (options: object, path = url) =>
+    new Promise<string>((resolve) => {
+      const ws = new WebSocket(path, { rejectUnauthorized: false, ...options })
+      ws.on('open', () => resolve('open'))
+      ws.on('error', (error) => resolve(error.message))
+    })
   const certified = async (id: string, by: CertificateAuthority) => {
     const { csrPem, keyPem } = await createRequest(id)
     return { key: keyPem, cert: await issue(by, csrPem, { id, role: 'node', address: 'x:1', apiAddress: '' }) }
@@ -226,7 +269,11 @@ test.serial('strangers, impostors and removed members get no stream', async (t) 
   t.regex(await dial(await certified('b', await createAuthority(clusterId))), /403/, 'another CA')
   t.regex(await dial(await certified('c', authority)), /403/, 'not a member')
   t.regex(await dial(await certified('a', authority)), /403/, 'itself')
-  t.regex(await dial(await certified('b', authority), `wss://127.0.0.1:${a.transport.port}/other`), /403/, 'another path')
+  t.regex(
+    await dial(await certified('b', authority), `wss://127.0.0.1:${a.transport.port}/other`),
+    /403/,
+    'another path',
+  )
   t.is(await dial(await certified('b', authority)), 'open')
 
   // A server that is not who it should be: c answers at b's address.
@@ -245,43 +292,55 @@ test.serial('strangers, impostors and removed members get no stream', async (t) 
   t.false(a.transport.send(heartbeat('a', 'b', 1)))
 })
 
-test.serial('a certified bearer of a member\'s name is refused, dialled or dialling, when the record names another certificate', async (t) => {
-  const authority = await createAuthority(clusterId)
-  const [a, b, old] = [await new Node('a').open(t, authority), await new Node('b').open(t, authority), await new Node('b').open(t, authority)]
-  a.members = new Set(['a', 'b'])
-  b.members = new Set(['a', 'b'])
-  old.members = new Set(['a', 'b'])
-  // a dials the address of the old one, and the old one dials a.
-  a.transport.setPeers([{ ...old.peer, fingerprint: b.fingerprint }])
-  await until('a says so', () => a.warnings.length > 0)
-  old.transport.setPeers([{ ...a.peer, fingerprint: a.fingerprint }])
-  await until('the old one learns of it', () => old.events.includes('disowned by a'))
-  await until('it goes on trying', () => old.events.filter((event) => event === 'disowned by a').length > 3)
-  t.deepEqual(a.warnings, ['the certificate of b is not that of the member b: refused; was the node removed and joined again, and is its old data directory in use?'])
-  t.false(a.transport.connected('b') || old.transport.connected('a'))
-  // The right one.
-  a.transport.setPeers([{ ...b.peer, fingerprint: b.fingerprint }])
-  b.transport.setPeers([{ ...a.peer, fingerprint: a.fingerprint }])
-  await until('they are connected', () => connected(a, b))
-  t.false(old.transport.connected('a'))
-  // It is removed and joins again with the certificate of the third: its streams end at once, datagrams too.
-  let sequence = 0
-  await until('datagrams arrive', () => {
-    b.transport.send(heartbeat('b', 'a', (sequence += 1)))
-    return a.messages.length > 0
-  })
-  a.transport.setPeers([{ ...b.peer, fingerprint: old.fingerprint }])
-  t.false(a.transport.connected('b'))
-  await sleep(50)
-  const heard = a.messages.length
-  for (let more = 1; more <= 20; more += 1) b.transport.send(heartbeat('b', 'a', sequence + more))
-  await until('the old one is taken', () => connected(a, old))
-  t.is(a.messages.length, heard)
-})
+test.serial(
+  "a certified bearer of a member's name is refused, dialled or dialling, when the record names another certificate",
+  async (t) => {
+    const authority = await createAuthority(clusterId)
+    const [a, b, old] = [
+      await new Node('a').open(t, authority),
+      await new Node('b').open(t, authority),
+      await new Node('b').open(t, authority),
+    ]
+    a.members = new Set(['a', 'b'])
+    b.members = new Set(['a', 'b'])
+    old.members = new Set(['a', 'b'])
+    // a dials the address of the old one, and the old one dials a.
+    a.transport.setPeers([{ ...old.peer, fingerprint: b.fingerprint }])
+    await until('a says so', () => a.warnings.length > 0)
+    old.transport.setPeers([{ ...a.peer, fingerprint: a.fingerprint }])
+    await until('the old one learns of it', () => old.events.includes('disowned by a'))
+    await until('it goes on trying', () => old.events.filter((event) => event === 'disowned by a').length > 3)
+    t.deepEqual(a.warnings, [
+      'the certificate of b is not that of the member b: refused; was the node removed and joined again, and is its old data directory in use?',
+    ])
+    t.false(a.transport.connected('b') || old.transport.connected('a'))
+    // The right one.
+    a.transport.setPeers([{ ...b.peer, fingerprint: b.fingerprint }])
+    b.transport.setPeers([{ ...a.peer, fingerprint: a.fingerprint }])
+    await until('they are connected', () => connected(a, b))
+    t.false(old.transport.connected('a'))
+    // It is removed and joins again with the certificate of the third: its streams end at once, datagrams too.
+    let sequence = 0
+    await until('datagrams arrive', () => {
+      b.transport.send(heartbeat('b', 'a', (sequence += 1)))
+      return a.messages.length > 0
+    })
+    a.transport.setPeers([{ ...b.peer, fingerprint: old.fingerprint }])
+    t.false(a.transport.connected('b'))
+    await sleep(50)
+    const heard = a.messages.length
+    for (let more = 1; more <= 20; more += 1) b.transport.send(heartbeat('b', 'a', sequence + more))
+    await until('the old one is taken', () => connected(a, old))
+    t.is(a.messages.length, heard)
+  },
+)
 
 test.serial('what the cluster was before a recovery is refused, and that is said', async (t) => {
   const authority = await createAuthority(clusterId)
-  const [a, b] = [await new Node('a').open(t, authority), await new Node('b').open(t, authority, { clusterId: `${clusterId}/1` })]
+  const [a, b] = [
+    await new Node('a').open(t, authority),
+    await new Node('b').open(t, authority, { clusterId: `${clusterId}/1` }),
+  ]
   meet(a, b)
   await until('both say so', () => a.warnings.length > 0 && b.warnings.length > 0)
   t.regex(a.warnings[0]!, /another generation of this cluster/)
@@ -290,7 +349,10 @@ test.serial('what the cluster was before a recovery is refused, and that is said
 
 test.serial('a node of another cluster with the same CA is refused', async (t) => {
   const authority = await createAuthority(clusterId)
-  const [a, b] = [await new Node('a').open(t, authority), await new Node('b').open(t, authority, { clusterId: '11111111-89ab-cdef-0123-456789abcdef' })]
+  const [a, b] = [
+    await new Node('a').open(t, authority),
+    await new Node('b').open(t, authority, { clusterId: '11111111-89ab-cdef-0123-456789abcdef' }),
+  ]
   meet(a, b)
   await sleep(500)
   t.false(a.transport.connected('b'))
@@ -298,9 +360,19 @@ test.serial('a node of another cluster with the same CA is refused', async (t) =
 })
 
 const membership = { voters: [{ id: 'a', role: 'node', address: 'a:1', apiAddress: 'a:2' }], learners: [] } as const
-const snapshotMessage = (bytes: number): SnapshotMessage => ({ type: 'snapshot', from: 'a', to: 'b', term: 1, meta: { index: 9, term: 1, membership, bytes } })
+const snapshotMessage = (bytes: number): SnapshotMessage => ({
+  type: 'snapshot',
+  from: 'a',
+  to: 'b',
+  term: 1,
+  meta: { index: 9, term: 1, membership, bytes },
+})
 
-function payloadOf(count: number, size = 200_000, produced: (chunk: number) => void = () => undefined): SnapshotPayload {
+function payloadOf(
+  count: number,
+  size = 200_000,
+  produced: (chunk: number) => void = () => undefined,
+): SnapshotPayload {
   return {
     sha256: 'that of the whole',
     open: async function* (from) {
@@ -333,7 +405,10 @@ test.serial('a snapshot is streamed with bounded memory, and other messages pass
     abort: () => void ended.push('abort'),
   })
   let produced = 0
-  const sent = a.transport.sendSnapshot(snapshotMessage(8_000_000), payloadOf(40, 200_000, () => (produced += 1)))
+  const sent = a.transport.sendSnapshot(
+    snapshotMessage(8_000_000),
+    payloadOf(40, 200_000, () => (produced += 1)),
+  )
   await until('it is held up', () => written === 3)
   a.transport.send({ type: 'snapshot-request', from: 'a', to: 'b', term: 1 })
   await until('another message passes', () => b.messages.length === 1)
@@ -349,8 +424,13 @@ test.serial('a snapshot that is refused, cannot be stored, or breaks off is not 
   const [a, b] = await pair(t)
   t.false(await a.transport.sendSnapshot(snapshotMessage(1), payloadOf(1)), 'refused')
   const ended: string[] = []
-  const sink = (over: Partial<SnapshotSink>) => () =>
-    ({ start: async () => 0, write: async () => undefined, end: async () => undefined, abort: () => void ended.push('abort'), ...over })
+  const sink = (over: Partial<SnapshotSink>) => () => ({
+    start: async () => 0,
+    write: async () => undefined,
+    end: async () => undefined,
+    abort: () => void ended.push('abort'),
+    ...over,
+  })
   b.sink = sink({ start: () => Promise.reject(new Error('disk full')) })
   t.false(await a.transport.sendSnapshot(snapshotMessage(1), payloadOf(10)), 'not begun')
   t.deepEqual(ended, ['abort'])
@@ -375,14 +455,29 @@ test.serial('a snapshot starts at the chunk that the receiver asks for', async (
   let announced = ''
   b.sink = (_message, sha256) => {
     announced = sha256
-    return { start: async () => 7, write: async (data) => void got.push(data[0]!), end: async () => undefined, abort: () => undefined }
+    return {
+      start: async () => 7,
+      write: async (data) => void got.push(data[0]!),
+      end: async () => undefined,
+      abort: () => undefined,
+    }
   }
   const produced: number[] = []
-  t.true(await a.transport.sendSnapshot(snapshotMessage(1), payloadOf(10, 1000, (chunk) => produced.push(chunk))))
+  t.true(
+    await a.transport.sendSnapshot(
+      snapshotMessage(1),
+      payloadOf(10, 1000, (chunk) => produced.push(chunk)),
+    ),
+  )
   t.deepEqual(got, [7, 8, 9])
   t.deepEqual(produced, [7, 8, 9])
   t.is(announced, 'that of the whole')
-  b.sink = () => ({ start: async () => 10, write: async (data) => void got.push(data[0]!), end: async () => void got.push(-1), abort: () => undefined })
+  b.sink = () => ({
+    start: async () => 10,
+    write: async (data) => void got.push(data[0]!),
+    end: async () => void got.push(-1),
+    abort: () => undefined,
+  })
   t.true(await a.transport.sendSnapshot(snapshotMessage(1), payloadOf(10)), 'all of it is there already')
   t.deepEqual(got, [7, 8, 9, -1])
 })
@@ -399,7 +494,10 @@ function receiver() {
   } as Stream
   let aborted = 0
   const incoming = new IncomingSnapshot(stream, 1, {
-    start: async () => 2, write: async (data) => void stored.push(data[0]!), end: async () => void stored.push(-1), abort: () => (aborted += 1),
+    start: async () => 2,
+    write: async (data) => void stored.push(data[0]!),
+    end: async () => void stored.push(-1),
+    abort: () => (aborted += 1),
   })
   return { incoming, answers, stored, aborted: () => aborted }
 }
@@ -436,7 +534,8 @@ test('chunks that nobody asked for yet, or more than may be under way, are refus
   t.true(early.answers.includes('no'))
   const flood = receiver()
   await until('it is ready', () => flood.answers.length === 1)
-  for (let number = 2; number < 8; number += 1) flood.incoming.chunk(number, chunkChecksum(number, chunk(number)), chunk(number))
+  for (let number = 2; number < 8; number += 1)
+    flood.incoming.chunk(number, chunkChecksum(number, chunk(number)), chunk(number))
   await new Promise((resolve) => setImmediate(resolve))
   t.true(flood.stored.length <= 4)
   t.is(flood.answers.at(-1), 'no')

@@ -24,7 +24,15 @@ import { ReceivingSessions, SendingSession } from './sessions.ts'
 import { IncomingSnapshot, OutgoingSnapshots, type SnapshotPayload } from './snapshots.ts'
 import { defaultVersions, type Versions } from '../versions.ts'
 import { otherGeneration, Stream, type StreamHandlers } from './stream.ts'
-import { encodeFrame, maxFrameBytes, maxGossipBytes, notSupported, type ReceivedFrame, type Request, type SnapshotMessage } from './wire.ts'
+import {
+  encodeFrame,
+  maxFrameBytes,
+  maxGossipBytes,
+  notSupported,
+  type ReceivedFrame,
+  type Request,
+  type SnapshotMessage,
+} from './wire.ts'
 
 /** Above this, appends to a peer are dropped: the core repeats what is not acknowledged. */
 const maxBufferedBytes = 8 * 1024 * 1024
@@ -292,7 +300,11 @@ export class Transport implements Network {
     for (const link of this.#links.values()) this.#drop(link)
     const closed = new Promise((resolve) => this.#server.close(resolve))
     this.#upgrades.close()
-    if (!abruptly) await Promise.race([Promise.all(streams.map((stream) => stream.ended)), sleep(flushMs, undefined, { ref: false })])
+    if (!abruptly)
+      await Promise.race([
+        Promise.all(streams.map((stream) => stream.ended)),
+        sleep(flushMs, undefined, { ref: false }),
+      ])
     for (const stream of streams) stream.terminate('closed')
     this.#datagrams.close()
     this.#paths.close()
@@ -307,12 +319,29 @@ export class Transport implements Network {
     const join = new JoinServer(this.#options.join, (message, fields) => log('info', message, fields))
     // Joiners have no certificate, so one is asked for but not demanded by TLS; the upgrade demands it. The CA goes with
     // the chain, because a joiner pins it.
-    this.#server = createServer({
-      cert: `${certificate}${ca}`, key, ca, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3',
-      handshakeTimeout: 5000, headersTimeout: 5000, requestTimeout: 20_000, connectionsCheckingInterval: 2000, maxHeaderSize: 8192,
-    }, (request, response) => join.handle(request, response))
+    this.#server = createServer(
+      {
+        cert: `${certificate}${ca}`,
+        key,
+        ca,
+        requestCert: true,
+        rejectUnauthorized: false,
+        minVersion: 'TLSv1.3',
+        handshakeTimeout: 5000,
+        headersTimeout: 5000,
+        requestTimeout: 20_000,
+        connectionsCheckingInterval: 2000,
+        maxHeaderSize: 8192,
+      },
+      (request, response) => join.handle(request, response),
+    )
     this.#server.maxConnections = maxConnections
-    this.#upgrades = new WebSocketServer({ noServer: true, maxPayload: maxFrameBytes, perMessageDeflate: false, clientTracking: false })
+    this.#upgrades = new WebSocketServer({
+      noServer: true,
+      maxPayload: maxFrameBytes,
+      perMessageDeflate: false,
+      clientTracking: false,
+    })
     this.#server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket as TLSSocket, head))
     this.#server.on('connection', (socket: Socket) => {
       if (!this.#admits(socket)) return void socket.destroy()
@@ -337,7 +366,11 @@ export class Transport implements Network {
       })
       const { address, port } = this.#server.address() as AddressInfo
       try {
-        this.#datagrams = await DatagramSocket.bind({ host: address, port }, (data, from) => this.#datagram(data, { host: from.address, port: from.port }, this.#datagrams), (text) => log('debug', text))
+        this.#datagrams = await DatagramSocket.bind(
+          { host: address, port },
+          (data, from) => this.#datagram(data, { host: from.address, port: from.port }, this.#datagrams),
+          (text) => log('debug', text),
+        )
         break
       } catch (error) {
         await new Promise((resolve) => this.#server.close(resolve))
@@ -371,7 +404,11 @@ export class Transport implements Network {
     if (this.#handshakes.admit(remoteAddress, now)) return true
     if (now - this.#floodLoggedMs >= refusalLogEveryMs) {
       this.#floodLoggedMs = now
-      this.#options.log('warn', 'too many connections to the port of the cluster from machines that are no members: some are closed unread', { from: remoteAddress })
+      this.#options.log(
+        'warn',
+        'too many connections to the port of the cluster from machines that are no members: some are closed unread',
+        { from: remoteAddress },
+      )
     }
     return false
   }
@@ -380,11 +417,18 @@ export class Transport implements Network {
     socket.on('error', () => socket.destroy())
     const id = socket.authorized ? commonName(socket) : undefined
     const mayConnect = this.#closed || id === undefined ? undefined : this.#options.mayConnect(id)
-    const refusal = id === undefined ? 'no certificate of this cluster'
-      : id === this.#options.self ? 'the name of this node itself'
-      : request.url !== streamPath ? 'no such path'
-      : mayConnect === undefined ? 'this node is starting or stopping'
-      : mayConnect ? undefined : notAMember
+    const refusal =
+      id === undefined
+        ? 'no certificate of this cluster'
+        : id === this.#options.self
+          ? 'the name of this node itself'
+          : request.url !== streamPath
+            ? 'no such path'
+            : mayConnect === undefined
+              ? 'this node is starting or stopping'
+              : mayConnect
+                ? undefined
+                : notAMember
     if (refusal !== undefined || id === undefined) {
       this.#options.log('debug', `a stream was refused: ${refusal}`, { peer: id, from: socket.remoteAddress })
       socket.end(forbidden(refusal === notAMember ? notAMember : ''))
@@ -399,7 +443,9 @@ export class Transport implements Network {
       return
     }
     this.#strangers.delete(remoteOf(socket))
-    this.#upgrades.handleUpgrade(request as never, socket, head, (ws) => this.#adopt(ws, socket, this.#link(id), false, fingerprint))
+    this.#upgrades.handleUpgrade(request as never, socket, head, (ws) =>
+      this.#adopt(ws, socket, this.#link(id), false, fingerprint),
+    )
   }
 
   /** Ends the streams of whoever had the name before, or pretends to have it. Its datagrams end with them. */
@@ -425,9 +471,31 @@ export class Transport implements Network {
     let link = this.#links.get(id)
     if (link === undefined) {
       link = {
-        id, address: undefined, datagramAddress: undefined, otherAddresses: this.#options.known?.of(id), ways: [], streams: [], active: undefined, sending: undefined, offered: new Map(),
-        datagramsArrive: false, datagramsSent: 0, datagramsHeard: 0, lastHeardMs: -1, dialing: false, backoffMs: firstBackoffMs, failures: 0, fingerprint: undefined, refusalLoggedMs: -Infinity,
-        retry: undefined, nextRequest: 1, requests: new Map(), served: 0, versions: undefined, incoming: undefined, outgoing: new OutgoingSnapshots(),
+        id,
+        address: undefined,
+        datagramAddress: undefined,
+        otherAddresses: this.#options.known?.of(id),
+        ways: [],
+        streams: [],
+        active: undefined,
+        sending: undefined,
+        offered: new Map(),
+        datagramsArrive: false,
+        datagramsSent: 0,
+        datagramsHeard: 0,
+        lastHeardMs: -1,
+        dialing: false,
+        backoffMs: firstBackoffMs,
+        failures: 0,
+        fingerprint: undefined,
+        refusalLoggedMs: -Infinity,
+        retry: undefined,
+        nextRequest: 1,
+        requests: new Map(),
+        served: 0,
+        versions: undefined,
+        incoming: undefined,
+        outgoing: new OutgoingSnapshots(),
       }
       this.#links.set(id, link)
       if (link.otherAddresses !== undefined) void this.#paths.look()
@@ -484,9 +552,7 @@ export class Transport implements Network {
     const { datagramAddress: to, otherAddresses, ways } = link
     if (to === undefined || otherAddresses === undefined) return
     const main = ways.find((way) => way.datagrams === this.#datagrams && way.to.host === to.host)
-    link.ways = [
-      main ?? newWay(this.#paths.mainName, to, this.#datagrams), ...this.#paths.waysTo(otherAddresses, ways),
-    ]
+    link.ways = [main ?? newWay(this.#paths.mainName, to, this.#datagrams), ...this.#paths.waysTo(otherAddresses, ways)]
   }
 
   #connect(link: PeerLink, address: HostPort): Promise<void> {
@@ -494,8 +560,14 @@ export class Transport implements Network {
     let fingerprint = ''
     return new Promise((resolve, reject) => {
       const ws = new WebSocket(`wss://${formatHostPort(address)}${streamPath}`, {
-        cert: certificate, key, ca, rejectUnauthorized: true, minVersion: 'TLSv1.3', handshakeTimeout: dialTimeoutMs,
-        maxPayload: maxFrameBytes, perMessageDeflate: false,
+        cert: certificate,
+        key,
+        ca,
+        rejectUnauthorized: true,
+        minVersion: 'TLSv1.3',
+        handshakeTimeout: dialTimeoutMs,
+        maxPayload: maxFrameBytes,
+        perMessageDeflate: false,
         // Not under which name it is reached counts, but whose certificate it has.
         checkServerIdentity: (_host: string, presented: PeerCertificate) => {
           if (presented.subject?.CN !== link.id) return new Error(`the certificate is not that of ${link.id}`)
@@ -515,7 +587,11 @@ export class Transport implements Network {
         if (why === notAMember) this.#handlers.expelled?.(link.id)
         // Not the first times: a peer may be starting, or about to learn of a new member.
         if (why === notAMember && link.backoffMs >= maxBackoffMs) {
-          this.#warn(link, `${link.id} refuses this node, which is no member of its cluster: was it removed, or has the cluster been recovered without it?`, {})
+          this.#warn(
+            link,
+            `${link.id} refuses this node, which is no member of its cluster: was it removed, or has the cluster been recovered without it?`,
+            {},
+          )
         }
         reject(new Error(`refused (status ${response.statusCode})`))
       })
@@ -534,8 +610,18 @@ export class Transport implements Network {
   #adopt(ws: WebSocket, raw: Socket, link: PeerLink, dialled: boolean, fingerprint: string): void {
     const session = new SendingSession()
     const stream = new Stream(
-      ws, raw,
-      { self: this.#options.self, peer: link.id, fingerprint, clusterId: this.#options.clusterId, versions: this.#versions, dialled, session: session.id, key: session.key },
+      ws,
+      raw,
+      {
+        self: this.#options.self,
+        peer: link.id,
+        fingerprint,
+        clusterId: this.#options.clusterId,
+        versions: this.#versions,
+        dialled,
+        session: session.id,
+        key: session.key,
+      },
       this.#streamHandlers,
     )
     link.streams.push(stream)
@@ -660,7 +746,8 @@ export class Transport implements Network {
         link.incoming?.abort()
         link.incoming = undefined
         const message = { ...frame.message, from: link.id }
-        const sink = message.to === this.#options.self ? this.#handlers.snapshot(link.id, message, frame.sha256) : undefined
+        const sink =
+          message.to === this.#options.self ? this.#handlers.snapshot(link.id, message, frame.sha256) : undefined
         if (sink === undefined) stream.send({ kind: 'snapshot-credit', stream: frame.stream, ok: false })
         else link.incoming = new IncomingSnapshot(stream, frame.stream, sink)
         break
@@ -682,7 +769,11 @@ export class Transport implements Network {
         break
       case 'unknown-request':
         this.#unknownFrames += 1
-        stream.send({ kind: 'reply', id: frame.id, reply: notSupported(this.#options.self, this.#versions, frame.type) })
+        stream.send({
+          kind: 'reply',
+          id: frame.id,
+          reply: notSupported(this.#options.self, this.#versions, frame.type),
+        })
         break
       case 'unknown':
         this.#unknownFrames += 1
@@ -733,7 +824,8 @@ export class Transport implements Network {
     if (opened.firstOfSession) link.active?.send({ kind: 'alive', datagrams: true })
     const { message } = opened
     if (message.type === 'probe') {
-      if (link.sending !== undefined) by.send(link.sending.sealProbe({ type: 'probe-reply', sentMs: message.sentMs }), from)
+      if (link.sending !== undefined)
+        by.send(link.sending.sealProbe({ type: 'probe-reply', sentMs: message.sentMs }), from)
       return
     }
     if (message.type === 'probe-reply') {
@@ -757,7 +849,8 @@ export class Transport implements Network {
       if (active === undefined || !ways.some((way) => isUp(way, now))) continue
       // Its wire is dead, and another one is not: do not wait until TCP or silence tells.
       const used = ways.find((way) => way.to.host === active.remoteAddress)
-      if (used !== undefined && used.heardMs > -Infinity && !isUp(used, now)) active.terminate('its network is down, another one is not')
+      if (used !== undefined && used.heardMs > -Infinity && !isUp(used, now))
+        active.terminate('its network is down, another one is not')
     }
   }
 
@@ -798,4 +891,3 @@ function commonName(socket: TLSSocket): string | undefined {
   const name = socket.getPeerCertificate().subject?.CN
   return typeof name === 'string' ? name : undefined
 }
-

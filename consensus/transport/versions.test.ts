@@ -32,13 +32,27 @@ interface Node {
   readonly warnings: string[]
 }
 
-async function open(t: ExecutionContext, authority: CertificateAuthority, id: NodeId, versions: Versions, port = 0): Promise<Node> {
+async function open(
+  t: ExecutionContext,
+  authority: CertificateAuthority,
+  id: NodeId,
+  versions: Versions,
+  port = 0,
+): Promise<Node> {
   const { csrPem, keyPem } = await createRequest(id)
   const certificate = await issue(authority, csrPem, { id, role: 'node', address: '127.0.0.1:1', apiAddress: '' })
   const [gossip, requests, disconnected, warnings]: string[][] = [[], [], [], []]
   const transport = await Transport.open({
-    self: id, clusterId, listen: { host: '127.0.0.1', port }, key: keyPem, ca: authority.certificatePem, certificate, versions, join: undefined,
-    mayConnect: () => true, log: (level, message) => void (level === 'warn' && warnings!.push(message)),
+    self: id,
+    clusterId,
+    listen: { host: '127.0.0.1', port },
+    key: keyPem,
+    ca: authority.certificatePem,
+    certificate,
+    versions,
+    join: undefined,
+    mayConnect: () => true,
+    log: (level, message) => void (level === 'warn' && warnings!.push(message)),
     handlers: {
       message: () => undefined,
       gossip: (from, data) => void gossip!.push(`${from}: ${Buffer.from(data).toString()}`),
@@ -46,12 +60,23 @@ async function open(t: ExecutionContext, authority: CertificateAuthority, id: No
         requests!.push(request.type)
         return { ok: true, index: 1 }
       },
-      snapshot: () => undefined, connected: () => undefined, disconnected: (peer) => void disconnected!.push(peer),
+      snapshot: () => undefined,
+      connected: () => undefined,
+      disconnected: (peer) => void disconnected!.push(peer),
     },
   })
   t.teardown(() => transport.close(true))
   const peer: Peer = { id, role: 'node', address: `127.0.0.1:${transport.port}`, apiAddress: '' }
-  return { transport, peer, certificate, key: keyPem, gossip: gossip!, requests: requests!, disconnected: disconnected!, warnings: warnings! }
+  return {
+    transport,
+    peer,
+    certificate,
+    key: keyPem,
+    gossip: gossip!,
+    requests: requests!,
+    disconnected: disconnected!,
+    warnings: warnings!,
+  }
 }
 
 function meet(...nodes: Node[]): void {
@@ -72,18 +97,28 @@ test.serial('an older and a newer one use what both speak, and each knows what t
   t.is(b.transport.protocol('c'), 2)
 })
 
-test.serial('a request that only the newer one knows is answered "not supported", and the stream goes on', async (t) => {
-  const authority = await createAuthority(clusterId)
-  const [a, b] = [await open(t, authority, 'a', older), await open(t, authority, 'b', newer)]
-  meet(a, b)
-  await until('they are connected', () => a.transport.connected('b') && b.transport.connected('a'))
-  t.deepEqual(await b.transport.request('a', { type: 'later', what: 1 } as never), {
-    ok: false, code: 'not-supported', retrySafe: true, detail: 'a runs version 0.1.0, which does not know the request "later": upgrade a',
-  })
-  t.deepEqual(a.requests, [], 'nothing was done')
-  t.deepEqual(await b.transport.request('a', { type: 'read-index', later: 'field' } as never), { ok: true, index: 1 }, 'a field more does not matter')
-  t.deepEqual([a.transport.unknownFrames, a.disconnected, b.disconnected], [1, [], []])
-})
+test.serial(
+  'a request that only the newer one knows is answered "not supported", and the stream goes on',
+  async (t) => {
+    const authority = await createAuthority(clusterId)
+    const [a, b] = [await open(t, authority, 'a', older), await open(t, authority, 'b', newer)]
+    meet(a, b)
+    await until('they are connected', () => a.transport.connected('b') && b.transport.connected('a'))
+    t.deepEqual(await b.transport.request('a', { type: 'later', what: 1 } as never), {
+      ok: false,
+      code: 'not-supported',
+      retrySafe: true,
+      detail: 'a runs version 0.1.0, which does not know the request "later": upgrade a',
+    })
+    t.deepEqual(a.requests, [], 'nothing was done')
+    t.deepEqual(
+      await b.transport.request('a', { type: 'read-index', later: 'field' } as never),
+      { ok: true, index: 1 },
+      'a field more does not matter',
+    )
+    t.deepEqual([a.transport.unknownFrames, a.disconnected, b.disconnected], [1, [], []])
+  },
+)
 
 test.serial('frames of a kind that is not known are counted and do not end the stream', async (t) => {
   const authority = await createAuthority(clusterId)
@@ -94,7 +129,16 @@ test.serial('frames of a kind that is not known are counted and do not end the s
   t.teardown(() => ws.terminate())
   await new Promise((resolve, reject) => ws.once('open', resolve).once('error', reject))
   const packr = new Packr({ useRecords: false })
-  ws.send(encodeFrame({ kind: 'hello', id: 'b', clusterId, session: Buffer.alloc(8, 1), key: Buffer.alloc(32, 2), versions: newer }))
+  ws.send(
+    encodeFrame({
+      kind: 'hello',
+      id: 'b',
+      clusterId,
+      session: Buffer.alloc(8, 1),
+      key: Buffer.alloc(32, 2),
+      versions: newer,
+    }),
+  )
   ws.send(packr.pack([57, 'what is this?']))
   ws.send(packr.pack([57]))
   ws.send(encodeFrame({ kind: 'gossip', data: Buffer.from('after it') }))
@@ -110,8 +154,14 @@ test.serial('without a common protocol there is no stream; both say why; after t
   const [a, b] = [await open(t, authority, 'a', older), await open(t, authority, 'b', far)]
   meet(a, b)
   await until('both say so', () => a.warnings.length > 0 && b.warnings.length > 0)
-  t.regex(a.warnings[0]!, /^b \(version 0\.3\.0\) speaks protocol 2 to 3, this node \(version 0\.1\.0\) 1: no stream .*; upgrade this node to a version that speaks protocol 2,/)
-  t.regex(b.warnings[0]!, /^a \(version 0\.1\.0\) speaks protocol 1, this node \(version 0\.3\.0\) 2 to 3: no stream .*; upgrade a to a version that speaks protocol 2,/)
+  t.regex(
+    a.warnings[0]!,
+    /^b \(version 0\.3\.0\) speaks protocol 2 to 3, this node \(version 0\.1\.0\) 1: no stream .*; upgrade this node to a version that speaks protocol 2,/,
+  )
+  t.regex(
+    b.warnings[0]!,
+    /^a \(version 0\.1\.0\) speaks protocol 1, this node \(version 0\.3\.0\) 2 to 3: no stream .*; upgrade a to a version that speaks protocol 2,/,
+  )
   t.false(a.transport.connected('b') || b.transport.connected('a'))
   t.deepEqual([a.transport.announced('b'), a.transport.protocol('b')], [far, undefined])
   const { port } = a.transport

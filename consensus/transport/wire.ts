@@ -36,7 +36,14 @@ export type SnapshotMessage = Extract<Message, { type: 'snapshot' }>
 
 export type Frame =
   /** First frame in both directions; `session` and `key` are for the datagrams that the sender will send. */
-  | { readonly kind: 'hello'; readonly id: NodeId; readonly clusterId: string; readonly session: Uint8Array; readonly key: Uint8Array; readonly versions: Versions }
+  | {
+      readonly kind: 'hello'
+      readonly id: NodeId
+      readonly clusterId: string
+      readonly session: Uint8Array
+      readonly key: Uint8Array
+      readonly versions: Versions
+    }
   /** The session of the hello is known now and may be used. */
   | { readonly kind: 'hello-ack' }
   | { readonly kind: 'message'; readonly message: PeerMessage }
@@ -46,11 +53,22 @@ export type Frame =
   /** Every half second. `datagrams`: some have arrived since the last one. */
   | { readonly kind: 'alive'; readonly datagrams: boolean }
   /** `sha256` (hex): of the whole payload. It tells which snapshot this is. */
-  | { readonly kind: 'snapshot-begin'; readonly stream: number; readonly message: SnapshotMessage; readonly sha256: string }
+  | {
+      readonly kind: 'snapshot-begin'
+      readonly stream: number
+      readonly message: SnapshotMessage
+      readonly sha256: string
+    }
   /** The receiver has the chunks before `from` already. */
   | { readonly kind: 'snapshot-ready'; readonly stream: number; readonly from: number }
   /** `checksum`: see `chunkChecksum`. */
-  | { readonly kind: 'snapshot-chunk'; readonly stream: number; readonly number: number; readonly checksum: number; readonly data: Uint8Array }
+  | {
+      readonly kind: 'snapshot-chunk'
+      readonly stream: number
+      readonly number: number
+      readonly checksum: number
+      readonly data: Uint8Array
+    }
   | { readonly kind: 'snapshot-end'; readonly stream: number }
   /** The receiver has stored one chunk (`ok`), or does not want the rest. */
   | { readonly kind: 'snapshot-credit'; readonly stream: number; readonly ok: boolean }
@@ -74,7 +92,12 @@ export interface NotSupported {
 
 export function notSupported(self: NodeId, { product }: Versions, type: string): NotSupported {
   const version = product === '' ? 'an older version' : `version ${product}`
-  return { ok: false, code: 'not-supported', retrySafe: true, detail: `${self} runs ${version}, which does not know the request ${JSON.stringify(type)}: upgrade ${self}` }
+  return {
+    ok: false,
+    code: 'not-supported',
+    retrySafe: true,
+    detail: `${self} runs ${version}, which does not know the request ${JSON.stringify(type)}: upgrade ${self}`,
+  }
 }
 
 const noEntries: readonly never[] = []
@@ -85,8 +108,19 @@ const maxTypeLength = 64
 /** Addresses in one `paths`. */
 const maxPaths = 64
 const kinds = [
-  'hello', 'hello-ack', 'message', 'request', 'reply', 'gossip', 'alive',
-  'snapshot-begin', 'snapshot-ready', 'snapshot-chunk', 'snapshot-end', 'snapshot-credit', 'paths',
+  'hello',
+  'hello-ack',
+  'message',
+  'request',
+  'reply',
+  'gossip',
+  'alive',
+  'snapshot-begin',
+  'snapshot-ready',
+  'snapshot-chunk',
+  'snapshot-end',
+  'snapshot-credit',
+  'paths',
 ] as const
 
 export function encodeFrame(frame: Frame): Buffer {
@@ -94,25 +128,46 @@ export function encodeFrame(frame: Frame): Buffer {
   switch (frame.kind) {
     case 'hello': {
       const { protocol, commandLevel, product } = frame.versions
-      return packr.pack([kind, protocol.max, frame.id, frame.clusterId, frame.session, frame.key, protocol.min, commandLevel, product])
+      return packr.pack([
+        kind,
+        protocol.max,
+        frame.id,
+        frame.clusterId,
+        frame.session,
+        frame.key,
+        protocol.min,
+        commandLevel,
+        product,
+      ])
     }
-    case 'hello-ack': return packr.pack([kind])
+    case 'hello-ack':
+      return packr.pack([kind])
     case 'message': {
       const { message } = frame
       if (message.type !== 'append' || message.entries.length === 0) return packr.pack([kind, message])
       // One piece of bytes for all entries: this is most of what a leader sends.
       return packr.pack([kind, { ...message, entries: noEntries }, packEntries(message.entries)])
     }
-    case 'request': return packr.pack([kind, frame.id, frame.request])
-    case 'reply': return packr.pack([kind, frame.id, frame.reply])
-    case 'gossip': return packr.pack([kind, frame.data])
-    case 'alive': return packr.pack([kind, frame.datagrams])
-    case 'snapshot-begin': return packr.pack([kind, frame.stream, frame.message, frame.sha256])
-    case 'snapshot-ready': return packr.pack([kind, frame.stream, frame.from])
-    case 'snapshot-chunk': return packr.pack([kind, frame.stream, frame.number, frame.checksum, frame.data])
-    case 'snapshot-end': return packr.pack([kind, frame.stream])
-    case 'snapshot-credit': return packr.pack([kind, frame.stream, frame.ok])
-    case 'paths': return packr.pack([kind, frame.addresses])
+    case 'request':
+      return packr.pack([kind, frame.id, frame.request])
+    case 'reply':
+      return packr.pack([kind, frame.id, frame.reply])
+    case 'gossip':
+      return packr.pack([kind, frame.data])
+    case 'alive':
+      return packr.pack([kind, frame.datagrams])
+    case 'snapshot-begin':
+      return packr.pack([kind, frame.stream, frame.message, frame.sha256])
+    case 'snapshot-ready':
+      return packr.pack([kind, frame.stream, frame.from])
+    case 'snapshot-chunk':
+      return packr.pack([kind, frame.stream, frame.number, frame.checksum, frame.data])
+    case 'snapshot-end':
+      return packr.pack([kind, frame.stream])
+    case 'snapshot-credit':
+      return packr.pack([kind, frame.stream, frame.ok])
+    case 'paths':
+      return packr.pack([kind, frame.addresses])
   }
 }
 
@@ -128,14 +183,32 @@ export function decodeFrame(data: Uint8Array): ReceivedFrame | undefined {
   const [number, a, b, c, d, e, f, g, h] = value as unknown[]
   const kind = typeof number === 'number' ? kinds[number] : undefined
   const bytes = (field: unknown): field is Uint8Array => field instanceof Uint8Array
-  const count = (field: unknown): field is number => typeof field === 'number' && Number.isSafeInteger(field) && field >= 0
+  const count = (field: unknown): field is number =>
+    typeof field === 'number' && Number.isSafeInteger(field) && field >= 0
   const record = (field: unknown): field is object => typeof field === 'object' && field !== null
   switch (kind) {
     case 'hello':
-      if (!count(a) || typeof b !== 'string' || typeof c !== 'string' || !bytes(d) || d.length !== 8 || !bytes(e) || e.length !== 32) return undefined
+      if (
+        !count(a) ||
+        typeof b !== 'string' ||
+        typeof c !== 'string' ||
+        !bytes(d) ||
+        d.length !== 8 ||
+        !bytes(e) ||
+        e.length !== 32
+      )
+        return undefined
       if (!count(f) || f > a || !count(g) || typeof h !== 'string' || h.length > maxProductLength) return undefined
-      return { kind, id: b, clusterId: c, session: d, key: e, versions: { protocol: { min: f, max: a }, commandLevel: g, product: h } }
-    case 'hello-ack': return { kind }
+      return {
+        kind,
+        id: b,
+        clusterId: c,
+        session: d,
+        key: e,
+        versions: { protocol: { min: f, max: a }, commandLevel: g, product: h },
+      }
+    case 'hello-ack':
+      return { kind }
     case 'message': {
       if (!record(a)) return undefined
       const message = a as PeerMessage
@@ -149,46 +222,79 @@ export function decodeFrame(data: Uint8Array): ReceivedFrame | undefined {
       const type = unknownType(b)
       return type === undefined ? undefined : { kind: 'unknown-request', id: a, type }
     }
-    case 'reply': return count(a) ? { kind, id: a, reply: b } : undefined
-    case 'gossip': return bytes(a) ? { kind, data: a } : undefined
-    case 'alive': return typeof a === 'boolean' ? { kind, datagrams: a } : undefined
+    case 'reply':
+      return count(a) ? { kind, id: a, reply: b } : undefined
+    case 'gossip':
+      return bytes(a) ? { kind, data: a } : undefined
+    case 'alive':
+      return typeof a === 'boolean' ? { kind, datagrams: a } : undefined
     case 'snapshot-begin':
       if (!count(a) || !record(b) || (b as Message).type !== 'snapshot' || typeof c !== 'string') return undefined
       return { kind, stream: a, message: b as SnapshotMessage, sha256: c }
-    case 'snapshot-ready': return count(a) && count(b) ? { kind, stream: a, from: b } : undefined
+    case 'snapshot-ready':
+      return count(a) && count(b) ? { kind, stream: a, from: b } : undefined
     case 'snapshot-chunk':
-      return count(a) && count(b) && count(c) && bytes(d) ? { kind, stream: a, number: b, checksum: c, data: d } : undefined
-    case 'snapshot-end': return count(a) ? { kind, stream: a } : undefined
-    case 'snapshot-credit': return count(a) && typeof b === 'boolean' ? { kind, stream: a, ok: b } : undefined
+      return count(a) && count(b) && count(c) && bytes(d)
+        ? { kind, stream: a, number: b, checksum: c, data: d }
+        : undefined
+    case 'snapshot-end':
+      return count(a) ? { kind, stream: a } : undefined
+    case 'snapshot-credit':
+      return count(a) && typeof b === 'boolean' ? { kind, stream: a, ok: b } : undefined
     case 'paths':
-      return Array.isArray(a) && a.length <= maxPaths && a.every((address) => typeof address === 'string' && isIP(address) !== 0) ? { kind, addresses: a } : undefined
-    case undefined: return count(number) ? { kind: 'unknown', number } : undefined
+      return Array.isArray(a) &&
+        a.length <= maxPaths &&
+        a.every((address) => typeof address === 'string' && isIP(address) !== 0)
+        ? { kind, addresses: a }
+        : undefined
+    case undefined:
+      return count(number) ? { kind: 'unknown', number } : undefined
   }
 }
 
 const requestTypes: { readonly [Type in Request['type']]: true } = {
-  propose: true, 'add-peer': true, 'remove-peer': true, transfer: true, 'read-index': true, repair: true, members: true, anchor: true,
+  propose: true,
+  'add-peer': true,
+  'remove-peer': true,
+  transfer: true,
+  'read-index': true,
+  repair: true,
+  members: true,
+  anchor: true,
 }
 
 /** The type of a request that this version does not know; undefined when it is a known one or no request at all. */
 function unknownType(value: unknown): string | undefined {
   const { type } = (typeof value === 'object' && value !== null ? value : {}) as { type?: unknown }
-  return typeof type === 'string' && type.length <= maxTypeLength && !Object.hasOwn(requestTypes, type) ? type : undefined
+  return typeof type === 'string' && type.length <= maxTypeLength && !Object.hasOwn(requestTypes, type)
+    ? type
+    : undefined
 }
 
 function isRequest(value: unknown): value is Request {
   if (typeof value !== 'object' || value === null) return false
   const request = value as Partial<Record<string, unknown>>
   switch (request['type']) {
-    case 'propose': return request['data'] instanceof Uint8Array && (request['priority'] === 'normal' || request['priority'] === 'bulk')
-    case 'add-peer': return typeof request['peer'] === 'object' && request['peer'] !== null
-    case 'remove-peer': return typeof request['id'] === 'string'
-    case 'transfer': return typeof request['to'] === 'string' && (request['what'] === undefined || typeof request['what'] === 'string')
-    case 'read-index': return true
-    case 'repair': return typeof request['fingerprint'] === 'string'
-    case 'members': return true
-    case 'anchor': return request['override'] === undefined || typeof request['override'] === 'string'
-    default: return false
+    case 'propose':
+      return (
+        request['data'] instanceof Uint8Array && (request['priority'] === 'normal' || request['priority'] === 'bulk')
+      )
+    case 'add-peer':
+      return typeof request['peer'] === 'object' && request['peer'] !== null
+    case 'remove-peer':
+      return typeof request['id'] === 'string'
+    case 'transfer':
+      return typeof request['to'] === 'string' && (request['what'] === undefined || typeof request['what'] === 'string')
+    case 'read-index':
+      return true
+    case 'repair':
+      return typeof request['fingerprint'] === 'string'
+    case 'members':
+      return true
+    case 'anchor':
+      return request['override'] === undefined || typeof request['override'] === 'string'
+    default:
+      return false
   }
 }
 
@@ -212,7 +318,15 @@ export function decodeClaim(body: Buffer, from: NodeId, to: NodeId): ClaimMessag
   }
 }
 
-const datagramMessageTypes = ['pre-vote', 'pre-vote-reply', 'vote', 'vote-reply', 'heartbeat', 'heartbeat-ack', 'timeout-now'] as const
+const datagramMessageTypes = [
+  'pre-vote',
+  'pre-vote-reply',
+  'vote',
+  'vote-reply',
+  'heartbeat',
+  'heartbeat-ack',
+  'timeout-now',
+] as const
 const profiles = Object.keys(timings) as TimingProfile[]
 export const datagramBodyBytes = 2 + 3 * 8
 
@@ -264,22 +378,29 @@ export function readDatagramBody(data: Buffer, offset: number, from: NodeId, to:
   const a = data.readDoubleBE(offset + 10)
   const b = data.readDoubleBE(offset + 18)
   switch (type) {
-    case 'pre-vote': return { type, from, to, term, lastIndex: a, lastTerm: b }
-    case 'vote': return { type, from, to, term, lastIndex: a, lastTerm: b, transfer: flag }
-    case 'pre-vote-reply': return { type, from, to, term, granted: flag }
-    case 'vote-reply': return { type, from, to, term, granted: flag, ...(a === 1 ? { hasPromised: true } : {}) }
-    case 'heartbeat': return { type, from, to, term, sequence: a, commit: b, profile: profileAt(data[offset + 1]!) }
-    case 'heartbeat-ack': return { type, from, to, term, sequence: a, lastIndex: b, profile: profileAt(data[offset + 1]!) }
-    case 'timeout-now': return { type, from, to, term }
-    case undefined: return undefined
+    case 'pre-vote':
+      return { type, from, to, term, lastIndex: a, lastTerm: b }
+    case 'vote':
+      return { type, from, to, term, lastIndex: a, lastTerm: b, transfer: flag }
+    case 'pre-vote-reply':
+      return { type, from, to, term, granted: flag }
+    case 'vote-reply':
+      return { type, from, to, term, granted: flag, ...(a === 1 ? { hasPromised: true } : {}) }
+    case 'heartbeat':
+      return { type, from, to, term, sequence: a, commit: b, profile: profileAt(data[offset + 1]!) }
+    case 'heartbeat-ack':
+      return { type, from, to, term, sequence: a, lastIndex: b, profile: profileAt(data[offset + 1]!) }
+    case 'timeout-now':
+      return { type, from, to, term }
+    case undefined:
+      return undefined
   }
 }
 
 /** Whether a way works, and how long it takes: the answer brings back when the probe was sent. */
 export type Probe =
   /** `sentMs`: by the clock of who sent the probe. */
-  | { readonly type: 'probe'; readonly sentMs: number }
-  | { readonly type: 'probe-reply'; readonly sentMs: number }
+  { readonly type: 'probe'; readonly sentMs: number } | { readonly type: 'probe-reply'; readonly sentMs: number }
 
 /** Beyond the messages: who does not know it drops it, and gets none, since it tells no `paths`. */
 const probeType = 0x40

@@ -27,7 +27,10 @@ class Cluster {
   readonly #membership = ClusterState.empty().membership
 
   constructor(port: number, names: readonly string[]) {
-    const result = validateDocument({ haechi: 1, alarms: { webhooks: [{ name: 'chat', url: `http://127.0.0.1:${port}/` }] } })
+    const result = validateDocument({
+      haechi: 1,
+      alarms: { webhooks: [{ name: 'chat', url: `http://127.0.0.1:${port}/` }] },
+    })
     if (!result.ok) throw new Error(JSON.stringify(result.problems))
     this.document = result.document
     this.alive = [...names]
@@ -36,24 +39,48 @@ class Cluster {
 
   start(nodeId: string): void {
     this.nodes[nodeId] = new Alarms({
-      nodeId, log: () => undefined, sealer: undefined, clocks: () => new Map(), told: () => this.#gossip(), timeoutMs: 500, rule: async () => () => true,
-      nowMs: () => this.nowMs, nowEpochMs: () => epoch + this.nowMs, overview: () => this.#overview(nodeId),
+      nodeId,
+      log: () => undefined,
+      sealer: undefined,
+      clocks: () => new Map(),
+      told: () => this.#gossip(),
+      timeoutMs: 500,
+      rule: async () => () => true,
+      nowMs: () => this.nowMs,
+      nowEpochMs: () => epoch + this.nowMs,
+      overview: () => this.#overview(nodeId),
       state: () => ({
-        document: this.document, certificates: [], membership: this.#membership, clusterId: 'c', auditTotal: this.audit.length,
-        audit: (before, limit) => this.audit.filter(({ index }) => before === undefined || index < before).toReversed().slice(0, limit),
+        document: this.document,
+        certificates: [],
+        membership: this.#membership,
+        clusterId: 'c',
+        auditTotal: this.audit.length,
+        audit: (before, limit) =>
+          this.audit
+            .filter(({ index }) => before === undefined || index < before)
+            .toReversed()
+            .slice(0, limit),
       }),
     })
   }
 
   #overview(self: string): ClusterOverview {
-    return overviewOf({ self, leader: this.quorum ? this.leader : '', quorum: this.quorum, pools: [poolOf('web', memberOf('a', this.isDown ? 'down' : 'up'), memberOf('b'))] })
+    return overviewOf({
+      self,
+      leader: this.quorum ? this.leader : '',
+      quorum: this.quorum,
+      pools: [poolOf('web', memberOf('a', this.isDown ? 'down' : 'up'), memberOf('b'))],
+    })
   }
 
   #gossip(): void {
     const shared = this.nodes[this.leader]?.shared
     if (shared === undefined || !this.alive.includes(this.leader)) return
     // As it travels between real nodes.
-    const report = new ReportReader().read(this.leader, new ReportWriter().write(reportOf(this.leader, { alarms: shared })))
+    const report = new ReportReader().read(
+      this.leader,
+      new ReportWriter().write(reportOf(this.leader, { alarms: shared })),
+    )
     for (const name of this.alive) if (name !== this.leader) this.nodes[name]!.heard(this.leader, report!.alarms!)
   }
 
@@ -68,14 +95,22 @@ class Cluster {
   }
 }
 
-async function setUp(t: ExecutionContext, names: readonly string[] = ['n1', 'n2'], answer?: (request: number) => number) {
+async function setUp(
+  t: ExecutionContext,
+  names: readonly string[] = ['n1', 'n2'],
+  answer?: (request: number) => number,
+) {
   const hook = await httpReceiver(answer)
   t.teardown(() => hook.close())
   const cluster = new Cluster(hook.port, names)
-  const told = (): string[] => hook.got.flatMap(({ body }) => {
-    const { node, alarms } = JSON.parse(body) as { node: string; alarms: { status: string; condition: string; object: string }[] }
-    return alarms.map(({ status, condition, object }) => `${node} ${status} ${condition} ${object}`)
-  })
+  const told = (): string[] =>
+    hook.got.flatMap(({ body }) => {
+      const { node, alarms } = JSON.parse(body) as {
+        node: string
+        alarms: { status: string; condition: string; object: string }[]
+      }
+      return alarms.map(({ status, condition, object }) => `${node} ${status} ${condition} ${object}`)
+    })
   /** Until the receiver has heard that much. */
   const hears = async (expected: readonly string[]): Promise<void> => {
     for (let round = 0; round < 200 && told().length < expected.length; round++) await cluster.pass(2)
@@ -129,7 +164,11 @@ test('a destination that does not answer is a problem of its own, and hears how 
   for (let round = 0; round < 200 && hook.got.length < 4; round++) await cluster.pass(2)
   cluster.document = structuredClone(cluster.document)
   await cluster.pass(4)
-  t.like(cluster.nodes['n1']!.troubles[0], { condition: 'destination-failing', object: 'chat', detail: 'HTTP 500 Internal Server Error' })
+  t.like(cluster.nodes['n1']!.troubles[0], {
+    condition: 'destination-failing',
+    object: 'chat',
+    detail: 'HTTP 500 Internal Server Error',
+  })
   t.like(cluster.nodes['n1']!.view().destinations[0], { name: 'chat', last: { ok: false } })
   cluster.isDown = false
   await cluster.pass(90)
@@ -144,8 +183,21 @@ test('a destination that does not answer is a problem of its own, and hears how 
 
 test('nobody is told while an alarm is silenced; afterwards they are, if it is still so', async (t) => {
   const { cluster, hears, told } = await setUp(t, ['n1'])
-  const detail = entryDetail('words', { id: 's', condition: 'member-down', object: '', untilEpochMs: epoch + 300_000, comment: '' })
-  cluster.audit.push({ index: 1, atEpochMs: epoch, actor: { name: 'olga', from: '', node: 'n1' }, action: silenced, detail, revision: null })
+  const detail = entryDetail('words', {
+    id: 's',
+    condition: 'member-down',
+    object: '',
+    untilEpochMs: epoch + 300_000,
+    comment: '',
+  })
+  cluster.audit.push({
+    index: 1,
+    atEpochMs: epoch,
+    actor: { name: 'olga', from: '', node: 'n1' },
+    action: silenced,
+    detail,
+    revision: null,
+  })
   cluster.isDown = true
   await cluster.pass(200)
   t.deepEqual(told(), [])

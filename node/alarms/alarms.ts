@@ -21,7 +21,10 @@ export interface AlarmsOptions {
   readonly nodeId: string
   readonly log: Log
   readonly sealer: Sealer | undefined
-  readonly state: () => Pick<ClusterState, 'document' | 'certificates' | 'membership' | 'clusterId' | 'auditTotal' | 'audit'>
+  readonly state: () => Pick<
+    ClusterState,
+    'document' | 'certificates' | 'membership' | 'clusterId' | 'auditTotal' | 'audit'
+  >
   readonly overview: () => ClusterOverview
   /** By how many milliseconds the wall clock of each other node is ahead. */
   readonly clocks: () => ReadonlyMap<string, number>
@@ -73,7 +76,10 @@ export class Alarms {
     this.#tracker.look(findingsOf(overview, this.#options.clocks()), nowMs, this.#nowEpochMs())
     this.#leader = overview.leader
     // Who stands alone has no majority, and nobody else is there to tell anybody.
-    this.#leadsSinceMs = overview.leader === this.#options.nodeId || overview.pair?.state === 'alone' ? (this.#leadsSinceMs ?? nowMs) : undefined
+    this.#leadsSinceMs =
+      overview.leader === this.#options.nodeId || overview.pair?.state === 'alone'
+        ? (this.#leadsSinceMs ?? nowMs)
+        : undefined
     this.#configure()
     for (const destination of this.#destinations.values()) this.#tell(destination)
   }
@@ -86,8 +92,13 @@ export class Alarms {
     const text = JSON.stringify(document.alarms)
     if (text === this.#settingsText) return
     this.#settingsText = text
-    const plans = destinationPlans(document.alarms, (secret, kind) => (kind === 'url' ? openUrl(secret, this.#options.sealer) : openPassword(secret, this.#options.sealer, 'alarm-secret')))
-    for (const name of this.#destinations.keys()) if (!plans.some((plan) => plan.name === name)) this.#destinations.delete(name)
+    const plans = destinationPlans(document.alarms, (secret, kind) =>
+      kind === 'url'
+        ? openUrl(secret, this.#options.sealer)
+        : openPassword(secret, this.#options.sealer, 'alarm-secret'),
+    )
+    for (const name of this.#destinations.keys())
+      if (!plans.some((plan) => plan.name === name)) this.#destinations.delete(name)
     for (const plan of plans) {
       const known = this.#destinations.get(plan.name)
       if (known === undefined) this.#destinations.set(plan.name, new Destination(plan))
@@ -113,8 +124,13 @@ export class Alarms {
       {
         present,
         recent,
-        wanted: (alarm) => atLeast(alarm.severity, plan.minimumSeverity) && !(alarm.condition === 'destination-failing' && alarm.object === plan.name) && !isSilenced(alarm, silences),
-        mine: (key, over) => this.#isOwn(key) || (speaks && !key.startsWith('no-quorum/') && (!over || knows || recent.some((alarm) => keyOf(alarm) === key))),
+        wanted: (alarm) =>
+          atLeast(alarm.severity, plan.minimumSeverity) &&
+          !(alarm.condition === 'destination-failing' && alarm.object === plan.name) &&
+          !isSilenced(alarm, silences),
+        mine: (key, over) =>
+          this.#isOwn(key) ||
+          (speaks && !key.startsWith('no-quorum/') && (!over || knows || recent.some((alarm) => keyOf(alarm) === key))),
       },
       this.#nowMs,
       (to, notices) => this.#deliver(to, notices),
@@ -123,7 +139,11 @@ export class Alarms {
   }
 
   #said({ plan, last, problem }: Destination): void {
-    if (last?.ok === false) this.#options.log('warn', `alarms: ${plan.name} was not told: ${last.text}`, { destination: plan.name, failing: problem !== '' })
+    if (last?.ok === false)
+      this.#options.log('warn', `alarms: ${plan.name} was not told: ${last.text}`, {
+        destination: plan.name,
+        failing: problem !== '',
+      })
     this.#options.told()
   }
 
@@ -132,12 +152,23 @@ export class Alarms {
     const { state, nodeId, rule = responderRule, timeoutMs = deliverWithinMs } = this.#options
     try {
       const { document, membership, certificates, clusterId } = state()
-      const places = [...membership.voters, ...membership.learners].flatMap(({ address, apiAddress }) => [address, apiAddress])
-      const own = [...document.vips.map(({ address }) => address), ...places.flatMap((place) => parseHostPort(place)?.host ?? [])]
+      const places = [...membership.voters, ...membership.learners].flatMap(({ address, apiAddress }) => [
+        address,
+        apiAddress,
+      ])
+      const own = [
+        ...document.vips.map(({ address }) => address),
+        ...places.flatMap((place) => parseHostPort(place)?.host ?? []),
+      ]
       const stored = certificates.find(({ name }) => name === authority)
-      if (authority !== undefined && stored?.kind !== 'authority') return { ok: false, text: `there is no authority ${authority} in the certificate store` }
+      if (authority !== undefined && stored?.kind !== 'authority')
+        return { ok: false, text: `there is no authority ${authority} in the certificate store` }
       const authorities = stored?.kind === 'authority' ? stored.certificates : undefined
-      return await deliver(notices, { clusterId, nodeId, nowEpochMs: this.#nowEpochMs() }, { allowed: await rule(own), authorities, timeoutMs })
+      return await deliver(
+        notices,
+        { clusterId, nodeId, nowEpochMs: this.#nowEpochMs() },
+        { allowed: await rule(own), authorities, timeoutMs },
+      )
     } catch (error) {
       return failed(error)
     }
@@ -149,7 +180,11 @@ export class Alarms {
   get shared(): NodeAlarms | undefined {
     if (this.#leadsSinceMs === undefined) return undefined
     const raised = this.#tracker.present.map((alarm) => ({ key: keyOf(alarm), sinceEpochMs: alarm.sinceEpochMs }))
-    const told = [...this.#destinations].map(([destination, { told, last }]) => ({ destination, alarms: [...told].map(([key, stage]) => ({ key, stage })), last: last ?? null }))
+    const told = [...this.#destinations].map(([destination, { told, last }]) => ({
+      destination,
+      alarms: [...told].map(([key, stage]) => ({ key, stage })),
+      last: last ?? null,
+    }))
     return { raised, told }
   }
 
@@ -170,14 +205,25 @@ export class Alarms {
       if (known === undefined) continue
       const own = [...known.told].filter(([key]) => this.#isOwn(key))
       if (last !== null) known.last = last
-      known.adopt(new Map([...alarms.filter(({ key }) => isCondition(key.split('/')[0]) && !this.#isOwn(key)).map(({ key, stage }) => [key, stage] as const), ...own]))
+      known.adopt(
+        new Map([
+          ...alarms
+            .filter(({ key }) => isCondition(key.split('/')[0]) && !this.#isOwn(key))
+            .map(({ key, stage }) => [key, stage] as const),
+          ...own,
+        ]),
+      )
     }
   }
 
   /** Destinations that do not answer, for this node's report. */
   get troubles(): readonly NodeTrouble[] {
     if (this.#leadsSinceMs === undefined) return []
-    return [...this.#destinations].flatMap(([object, { problem }]) => (problem === '' ? [] : [{ condition: 'destination-failing', object, severity: 'warning', detail: problem } as const]))
+    return [...this.#destinations].flatMap(([object, { problem }]) =>
+      problem === ''
+        ? []
+        : [{ condition: 'destination-failing', object, severity: 'warning', detail: problem } as const],
+    )
   }
 
   // — people —
@@ -192,15 +238,29 @@ export class Alarms {
       const { condition, object, severity, detail, sinceEpochMs, clearedEpochMs } = alarm
       const { title, next } = catalogue[condition]
       return {
-        condition, object, severity, detail, title: title(object, detail), next, sinceEpochMs, clearedEpochMs,
-        acknowledged: this.#record.acknowledgementOf(alarm), silenced: clearedEpochMs === null && isSilenced(alarm, silences),
+        condition,
+        object,
+        severity,
+        detail,
+        title: title(object, detail),
+        next,
+        sinceEpochMs,
+        clearedEpochMs,
+        acknowledged: this.#record.acknowledgementOf(alarm),
+        silenced: clearedEpochMs === null && isSilenced(alarm, silences),
       }
     }
     return {
       present: this.#tracker.present.map(viewOf),
       recent: this.#tracker.recent.map(viewOf),
       silences,
-      destinations: [...this.#destinations.values()].map(({ plan, last }) => ({ name: plan.name, kind: plan.kind, to: plan.to, minimumSeverity: plan.minimumSeverity, last: last ?? null })),
+      destinations: [...this.#destinations.values()].map(({ plan, last }) => ({
+        name: plan.name,
+        kind: plan.kind,
+        to: plan.to,
+        minimumSeverity: plan.minimumSeverity,
+        last: last ?? null,
+      })),
       node: nodeId,
       teller: this.#leadsSinceMs === undefined ? this.#leader : nodeId,
     }
@@ -212,10 +272,20 @@ export class Alarms {
     const destination = this.#destinations.get(name)
     if (destination === undefined) return undefined
     const { plan } = destination
-    const answer = await this.#deliver(plan, [{
-      status: 'raised', key: `test/${name}`, condition: 'test', object: name, severity: 'info', title: `This is a test, sent by ${by}: alarms reach ${name}`,
-      next: 'Nothing has to be done', sinceEpochMs: this.#nowEpochMs(), clearedEpochMs: null, stage: '',
-    }])
+    const answer = await this.#deliver(plan, [
+      {
+        status: 'raised',
+        key: `test/${name}`,
+        condition: 'test',
+        object: name,
+        severity: 'info',
+        title: `This is a test, sent by ${by}: alarms reach ${name}`,
+        next: 'Nothing has to be done',
+        sinceEpochMs: this.#nowEpochMs(),
+        clearedEpochMs: null,
+        stage: '',
+      },
+    ])
     if (answer.ok && destination.plan === plan) destination.use(plan)
     return answer
   }

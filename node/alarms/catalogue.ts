@@ -8,9 +8,26 @@ export const severities = ['info', 'warning', 'critical'] as const
 export type Severity = (typeof severities)[number]
 
 export const conditions = [
-  'no-quorum', 'witness-gone', 'node-gone', 'node-lagging', 'node-degraded', 'workers-missing', 'fence-missing', 'disk-full', 'clock-off',
-  'vip-unheld', 'foreign-claim', 'pool-empty', 'member-down', 'certificate-expiring', 'certificate-expired', 'destination-failing', 'schedule-refused',
-  'release-given-up', 'discovery-failing', 'storage-failing',
+  'no-quorum',
+  'witness-gone',
+  'node-gone',
+  'node-lagging',
+  'node-degraded',
+  'workers-missing',
+  'fence-missing',
+  'disk-full',
+  'clock-off',
+  'vip-unheld',
+  'foreign-claim',
+  'pool-empty',
+  'member-down',
+  'certificate-expiring',
+  'certificate-expired',
+  'destination-failing',
+  'schedule-refused',
+  'release-given-up',
+  'discovery-failing',
+  'storage-failing',
 ] as const
 export type Condition = (typeof conditions)[number]
 
@@ -30,108 +47,131 @@ const because = (detail: string): string => (detail === '' ? '' : `: ${detail}`)
 /** By condition. A condition that was watched with delays already (health checks, leases) needs short ones here. */
 export const catalogue: Readonly<Record<Condition, Entry>> = {
   'no-quorum': {
-    raiseMs: 15_000, clearMs: 30_000,
+    raiseMs: 15_000,
+    clearMs: 30_000,
     title: (object, detail) => `Node ${object} has no quorum${because(detail)}`,
     next: 'Changes are refused, and VIPs may be held by nobody. Bring back enough nodes for a majority, or check the network between them.',
   },
   'witness-gone': {
-    raiseMs: 30_000, clearMs: 60_000,
+    raiseMs: 30_000,
+    clearMs: 60_000,
     title: (object) => `Witness ${object} is unreachable`,
     next: 'The next node that fails takes the quorum with it. Check its power, its network and the haechi service.',
   },
   'node-gone': {
-    raiseMs: 10_000, clearMs: 60_000,
+    raiseMs: 10_000,
+    clearMs: 60_000,
     title: (object) => `Node ${object} is unreachable`,
     next: 'Another node serves. Check its power, its network and the haechi service.',
   },
   'node-lagging': {
-    raiseMs: 60_000, clearMs: 60_000,
+    raiseMs: 60_000,
+    clearMs: 60_000,
     title: (object, detail) => `Node ${object} lags behind the cluster${because(detail)}`,
     next: 'If it takes over now it serves an older configuration. Check its disk and its network, and look at its log.',
   },
   'node-degraded': {
-    raiseMs: 30_000, clearMs: 60_000,
+    raiseMs: 30_000,
+    clearMs: 60_000,
     title: (object, detail) => `Node ${object} is degraded${because(detail)}`,
     next: 'It keeps what worked before. Remove the cause; the node recovers by itself.',
   },
   'workers-missing': {
-    raiseMs: 5000, clearMs: 60_000,
+    raiseMs: 5000,
+    clearMs: 60_000,
     title: (object, detail) => `Proxy workers are missing on node ${object}${because(detail)}`,
     next: 'The node serves with less than it has. Look at its log for the reason, then restart it.',
   },
   'fence-missing': {
-    raiseMs: 10_000, clearMs: 60_000,
+    raiseMs: 10_000,
+    clearMs: 60_000,
     title: (object, detail) => `Node ${object} has no fence and cannot hold VIPs${because(detail)}`,
     next: 'It cannot take over. Give the haechi service its capabilities and a kernel with nf_tables, and keep other programs away from its table.',
   },
   'disk-full': {
-    raiseMs: 30_000, clearMs: 300_000,
+    raiseMs: 30_000,
+    clearMs: 300_000,
     title: (object, detail) => `The disk of node ${object} is nearly full${because(detail)}`,
     next: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
   },
   'storage-failing': {
-    raiseMs: 3000, clearMs: 60_000,
+    raiseMs: 3000,
+    clearMs: 60_000,
     title: (object, detail) => `Node ${object} cannot write to its storage${because(detail)}`,
     next: 'Traffic goes on, but changes and session replication may be frozen. Check its disk and the free space.',
   },
   'clock-off': {
-    raiseMs: 60_000, clearMs: 120_000,
-    title: (object, detail) => `The clock of ${object.includes(' ') ? 'one of the nodes ' : 'node '}${object} is off${because(detail)}`,
+    raiseMs: 60_000,
+    clearMs: 120_000,
+    title: (object, detail) =>
+      `The clock of ${object.includes(' ') ? 'one of the nodes ' : 'node '}${object} is off${because(detail)}`,
     next: 'Certificates and sessions are judged by it, and logs cannot be compared. Check time synchronisation (NTP) on the nodes.',
   },
   'vip-unheld': {
-    raiseMs: 10_000, clearMs: 30_000,
+    raiseMs: 10_000,
+    clearMs: 30_000,
     title: (object, detail) => `VIP ${object} is held by nobody${because(detail)}`,
     next: 'Clients cannot reach it. Check that a node is fit and that its interface is up.',
   },
   'foreign-claim': {
-    raiseMs: 0, clearMs: 300_000,
+    raiseMs: 0,
+    clearMs: 300_000,
     title: (object, detail) => `Another machine claims the address of VIP ${object}${because(detail)}`,
     next: 'Clients may reach that machine instead. Find it by its MAC address and take the address away from it.',
   },
   'pool-empty': {
-    raiseMs: 3000, clearMs: 30_000,
+    raiseMs: 3000,
+    clearMs: 30_000,
     title: (object, detail) => `Pool ${object} has no member that is up${because(detail)}`,
     next: 'Its requests are answered with 503. Check the servers and the health check.',
   },
   'member-down': {
-    raiseMs: 10_000, clearMs: 60_000,
+    raiseMs: 10_000,
+    clearMs: 60_000,
     title: (object, detail) => `Member ${object} is down${because(detail)}`,
     next: 'The other members take its traffic. Check the server.',
   },
   'discovery-failing': {
-    raiseMs: 15_000, clearMs: 60_000,
+    raiseMs: 15_000,
+    clearMs: 60_000,
     title: (object, detail) => `The DNS name of member ${object} does not resolve${because(detail)}`,
     next: 'The last known addresses stay in use. Check the DNS records, and that the leader reaches the resolvers.',
   },
   'certificate-expiring': {
-    raiseMs: 0, clearMs: 0,
+    raiseMs: 0,
+    clearMs: 0,
     title: (object, detail) => `Certificate ${object} expires soon${because(detail)}`,
     next: 'Put the renewed one in its place; no connection is cut.',
   },
   'certificate-expired': {
-    raiseMs: 0, clearMs: 0,
+    raiseMs: 0,
+    clearMs: 0,
     title: (object, detail) => `Certificate ${object} has expired${because(detail)}`,
     next: 'Clients refuse it. Put a new one in its place.',
   },
   'destination-failing': {
-    raiseMs: 0, clearMs: 0,
+    raiseMs: 0,
+    clearMs: 0,
     title: (object, detail) => `Alarms do not reach the destination ${object}${because(detail)}`,
     next: 'What it should have been told is in this list. Check its address and the network, then send it a test.',
   },
   'schedule-refused': {
-    raiseMs: 0, clearMs: 0,
+    raiseMs: 0,
+    clearMs: 0,
     title: (object, detail) => `The scheduled change ${object} was not applied${because(detail)}`,
     next: 'Put it back into the draft (console: Revisions), compare it with what others have changed and apply it. Then take it away there, or with haechi schedule cancel.',
   },
   'release-given-up': {
-    raiseMs: 0, clearMs: 0,
+    raiseMs: 0,
+    clearMs: 0,
     title: (object, detail) => `Node ${object} runs its older release again${because(detail)}`,
     next: 'It serves. Look at its log for the reason, and update it anew. Until then this alarm stays; acknowledge it to be left alone.',
   },
 }
 
-export const atLeast = (severity: Severity, minimum: Severity): boolean => severities.indexOf(severity) >= severities.indexOf(minimum)
+export const atLeast = (severity: Severity, minimum: Severity): boolean =>
+  severities.indexOf(severity) >= severities.indexOf(minimum)
 
 /** Of what another version says. */
-export const isCondition = (text: unknown): text is Condition => typeof text === 'string' && Object.hasOwn(catalogue, text)
+export const isCondition = (text: unknown): text is Condition =>
+  typeof text === 'string' && Object.hasOwn(catalogue, text)

@@ -30,7 +30,11 @@ export interface Answer {
 export type Deliver = (notices: readonly Notice[], sender: Sender, way: Way) => Promise<Answer>
 
 /** One line of bounded length without control characters: it comes from elsewhere. */
-export const inShort = (text: string): string => text.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim().slice(0, 300)
+export const inShort = (text: string): string =>
+  text
+    .replaceAll(/[\p{Cc}\s]+/gu, ' ')
+    .trim()
+    .slice(0, 300)
 
 export function failed(error: unknown): Answer {
   const { message, code } = error as NodeJS.ErrnoException
@@ -38,7 +42,13 @@ export function failed(error: unknown): Answer {
 }
 
 /** Runs `talk` on a connection that is closed afterwards, and after the time that there is. Rejects with the reason. */
-export async function onConnection<T>(host: string, port: number, secure: boolean, way: Way, talk: (socket: Socket) => Promise<T>): Promise<T> {
+export async function onConnection<T>(
+  host: string,
+  port: number,
+  secure: boolean,
+  way: Way,
+  talk: (socket: Socket) => Promise<T>,
+): Promise<T> {
   checkHost(host, way.allowed)
   const socket = connectTcp({ host, port, lookup: ruledLookup(way.allowed) })
   const opened: Socket[] = [socket]
@@ -65,7 +75,12 @@ export async function onConnection<T>(host: string, port: number, secure: boolea
 /** TLS on an open connection; the certificate must be good for `host`. */
 async function secured(socket: Socket, host: string, { authorities }: Way): Promise<Socket> {
   const isName = !/^[\d.]+$|:/.test(host)
-  const inside = connectTls({ socket, host, ...(isName ? { servername: host } : {}), ...(authorities === undefined ? {} : { ca: authorities }) })
+  const inside = connectTls({
+    socket,
+    host,
+    ...(isName ? { servername: host } : {}),
+    ...(authorities === undefined ? {} : { ca: authorities }),
+  })
   await happens(inside, 'secureConnect')
   return inside
 }

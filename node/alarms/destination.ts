@@ -19,7 +19,10 @@ export interface DestinationPlan {
 }
 
 /** `open`: a sealed secret, or address of a webhook, in clear; undefined: this cluster has not sealed it. */
-export function destinationPlans(settings: AlarmSettings | undefined, open: (secret: string, kind: 'secret' | 'url') => string | undefined): readonly DestinationPlan[] {
+export function destinationPlans(
+  settings: AlarmSettings | undefined,
+  open: (secret: string, kind: 'secret' | 'url') => string | undefined,
+): readonly DestinationPlan[] {
   if (settings === undefined) return []
   /** A message without the signature or sign-in that was asked for is not sent. */
   const opened = (secret: string | undefined, make: (secret: string | undefined) => Deliver): Deliver => {
@@ -29,13 +32,38 @@ export function destinationPlans(settings: AlarmSettings | undefined, open: (sec
   }
   const hook = (url: string, secret: string | undefined): Deliver => {
     const clear = open(url, 'url')
-    return clear === undefined ? async () => ({ ok: false, text: 'its address was sealed by another cluster: set it again' }) : webhook(clear, secret)
+    return clear === undefined
+      ? async () => ({ ok: false, text: 'its address was sealed by another cluster: set it again' })
+      : webhook(clear, secret)
   }
-  const common = ({ name, minimumSeverity, authority }: AlarmSettings['syslog'][number] | AlarmSettings['mail'][number] | AlarmSettings['webhooks'][number]) => ({ name, minimumSeverity, authority })
+  const common = ({
+    name,
+    minimumSeverity,
+    authority,
+  }: AlarmSettings['syslog'][number] | AlarmSettings['mail'][number] | AlarmSettings['webhooks'][number]) => ({
+    name,
+    minimumSeverity,
+    authority,
+  })
   return [
-    ...settings.webhooks.map((one): DestinationPlan => ({ ...common(one), kind: 'webhook', to: URL.parse(one.url)?.host ?? one.url, deliver: opened(one.secret, (secret) => hook(one.url, secret)) })),
-    ...settings.mail.map((one): DestinationPlan => ({ ...common(one), kind: 'mail', to: one.to.join(', '), deliver: opened(one.password, (password) => mail(one, password)) })),
-    ...settings.syslog.map((one): DestinationPlan => ({ ...common(one), kind: 'syslog', to: `${one.host}:${one.port} (${one.transport})`, deliver: syslog(one) })),
+    ...settings.webhooks.map((one): DestinationPlan => ({
+      ...common(one),
+      kind: 'webhook',
+      to: URL.parse(one.url)?.host ?? one.url,
+      deliver: opened(one.secret, (secret) => hook(one.url, secret)),
+    })),
+    ...settings.mail.map((one): DestinationPlan => ({
+      ...common(one),
+      kind: 'mail',
+      to: one.to.join(', '),
+      deliver: opened(one.password, (password) => mail(one, password)),
+    })),
+    ...settings.syslog.map((one): DestinationPlan => ({
+      ...common(one),
+      kind: 'syslog',
+      to: `${one.host}:${one.port} (${one.transport})`,
+      deliver: syslog(one),
+    })),
   ]
 }
 
@@ -79,7 +107,12 @@ export class Destination {
   }
 
   /** Tells it what it does not know yet; returns at once. `after` is called when something has come of it. Monotonic milliseconds. */
-  look(situation: Situation, now: () => number, send: (plan: DestinationPlan, notices: readonly Notice[]) => Promise<Answer>, after: () => void): void {
+  look(
+    situation: Situation,
+    now: () => number,
+    send: (plan: DestinationPlan, notices: readonly Notice[]) => Promise<Answer>,
+    after: () => void,
+  ): void {
     if (this.#busy) return
     const notices = noticesOf(this.#told, situation)
     // What failed has become pointless: whether it works now is not known, and no problem.
@@ -91,7 +124,9 @@ export class Destination {
       this.last = { ...answer, atEpochMs: Date.now() }
       if (answer.ok) this.#told = toldWith(this.#told, notices)
       this.#failures = answer.ok ? 0 : this.#failures + 1
-      this.#againMs = answer.ok ? -Infinity : now() + Math.min(maxRetryMs, retryMs * 2 ** Math.min(10, this.#failures - 1))
+      this.#againMs = answer.ok
+        ? -Infinity
+        : now() + Math.min(maxRetryMs, retryMs * 2 ** Math.min(10, this.#failures - 1))
       after()
     })
   }

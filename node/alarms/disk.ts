@@ -25,12 +25,14 @@ export class DiskWatch {
     if (this.#isLooking || performance.now() - this.#lookedMs < lookEveryMs) return
     this.#lookedMs = performance.now()
     this.#isLooking = true
-    void statfs(this.#directory).then(
-      ({ bavail, blocks, bsize }) => {
-        this.#space = { free: bavail * bsize, all: blocks * bsize }
-      },
-      () => undefined,
-    ).then(() => (this.#isLooking = false))
+    void statfs(this.#directory)
+      .then(
+        ({ bavail, blocks, bsize }) => {
+          this.#space = { free: bavail * bsize, all: blocks * bsize }
+        },
+        () => undefined,
+      )
+      .then(() => (this.#isLooking = false))
   }
 
   troubles(node: string): readonly NodeTrouble[] {
@@ -40,6 +42,9 @@ export class DiskWatch {
 
 /** Bytes. */
 export function diskTroubles(object: string, free: number, all: number): readonly NodeTrouble[] {
-  const severity = free < criticalBytes ? 'critical' : free < warningBytes && free < all * warningShare ? 'warning' : undefined
-  return severity === undefined ? [] : [{ condition: 'disk-full', object, severity, detail: `${Math.floor(free / mebibyte)} MiB are free` }]
+  const severity =
+    free < criticalBytes ? 'critical' : free < warningBytes && free < all * warningShare ? 'warning' : undefined
+  return severity === undefined
+    ? []
+    : [{ condition: 'disk-full', object, severity, detail: `${Math.floor(free / mebibyte)} MiB are free` }]
 }

@@ -7,7 +7,9 @@ import { findingsOf, isFenceMissing, isForeignClaim, maxFindings } from './findi
 import { memberOf, nodeOf, overviewOf, poolOf, reportOf } from './test-overview.ts'
 
 const found = (more: Partial<ClusterOverview>, clocks: Readonly<Record<string, number>> = {}): string[] =>
-  findingsOf(overviewOf(more), new Map(Object.entries(clocks))).map(({ severity, condition, object, stage }) => [severity, condition, object, stage].join(' ').trimEnd())
+  findingsOf(overviewOf(more), new Map(Object.entries(clocks))).map(({ severity, condition, object, stage }) =>
+    [severity, condition, object, stage].join(' ').trimEnd(),
+  )
 const vip = overviewOf().vips[0]!
 
 test('a healthy cluster has no alarm', (t) => t.deepEqual(found({}, { n2: 150 }), []))
@@ -16,27 +18,100 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
   ['no quorum', { quorum: false, leader: '' }, ['critical no-quorum n1']],
   ['one of a pair alone', { pair: { state: 'alone', obstacle: '' } }, ['critical no-quorum n1']],
   ['an anchor node with a majority', { dynamicQuorum: { state: 'anchored', anchor: 'n1' } }, []],
-  ['an anchor node alone', { quorum: false, dynamicQuorum: { state: 'alone', anchor: 'n1' } }, ['critical no-quorum n1 alone']],
-  ['a lost anchor node', { quorum: false, leader: '', dynamicQuorum: { state: 'blocked', anchor: 'n2' } }, ['critical no-quorum n1 blocked']],
-  ['the witness is gone', { nodes: [nodeOf('n1'), nodeOf('w', { role: 'witness', reachable: false, report: null })] }, ['warning witness-gone w']],
-  ['a node is gone', { nodes: [nodeOf('n1'), nodeOf('n2', { reachable: false, report: null })] }, ['critical node-gone n2']],
-  ['a node has an old revision', { nodes: [nodeOf('n1'), nodeOf('n2', { report: reportOf('n2', { revisionInForce: 6 }) })] }, ['warning node-lagging n2']],
-  ['a witness has an old log', { nodes: [nodeOf('n1', { matchIndex: 50_000 }), nodeOf('w', { role: 'witness', matchIndex: 3, report: null })] }, ['warning node-lagging w']],
-  ['an older version is degraded', { nodes: [nodeOf('n2', { report: { ...reportOf('n2', { degraded: 'API: port taken' }), troubles: undefined! } })] }, ['warning node-degraded n2 warning']],
-  ['a full disk', { nodes: [nodeOf('n2', { report: reportOf('n2', { troubles: diskTroubles('n2', 100 * 2 ** 20, 2 ** 40) }) })] }, ['critical disk-full n2 critical']],
-  ['no fence', { nodes: [nodeOf('n2', { report: reportOf('n2', { vips: [{ name: 'front', address: '', state: 'failed', sinceEpochMs: 0, leaseRemainingMs: 0, error: withoutNftables('EPROTONOSUPPORT') }] }) })] }, ['critical fence-missing n2']],
+  [
+    'an anchor node alone',
+    { quorum: false, dynamicQuorum: { state: 'alone', anchor: 'n1' } },
+    ['critical no-quorum n1 alone'],
+  ],
+  [
+    'a lost anchor node',
+    { quorum: false, leader: '', dynamicQuorum: { state: 'blocked', anchor: 'n2' } },
+    ['critical no-quorum n1 blocked'],
+  ],
+  [
+    'the witness is gone',
+    { nodes: [nodeOf('n1'), nodeOf('w', { role: 'witness', reachable: false, report: null })] },
+    ['warning witness-gone w'],
+  ],
+  [
+    'a node is gone',
+    { nodes: [nodeOf('n1'), nodeOf('n2', { reachable: false, report: null })] },
+    ['critical node-gone n2'],
+  ],
+  [
+    'a node has an old revision',
+    { nodes: [nodeOf('n1'), nodeOf('n2', { report: reportOf('n2', { revisionInForce: 6 }) })] },
+    ['warning node-lagging n2'],
+  ],
+  [
+    'a witness has an old log',
+    { nodes: [nodeOf('n1', { matchIndex: 50_000 }), nodeOf('w', { role: 'witness', matchIndex: 3, report: null })] },
+    ['warning node-lagging w'],
+  ],
+  [
+    'an older version is degraded',
+    { nodes: [nodeOf('n2', { report: { ...reportOf('n2', { degraded: 'API: port taken' }), troubles: undefined! } })] },
+    ['warning node-degraded n2 warning'],
+  ],
+  [
+    'a full disk',
+    { nodes: [nodeOf('n2', { report: reportOf('n2', { troubles: diskTroubles('n2', 100 * 2 ** 20, 2 ** 40) }) })] },
+    ['critical disk-full n2 critical'],
+  ],
+  [
+    'no fence',
+    {
+      nodes: [
+        nodeOf('n2', {
+          report: reportOf('n2', {
+            vips: [
+              {
+                name: 'front',
+                address: '',
+                state: 'failed',
+                sinceEpochMs: 0,
+                leaseRemainingMs: 0,
+                error: withoutNftables('EPROTONOSUPPORT'),
+              },
+            ],
+          }),
+        }),
+      ],
+    },
+    ['critical fence-missing n2'],
+  ],
   ['a VIP without a holder', { vips: [{ ...vip, holder: '' }] }, ['critical vip-unheld front']],
-  ['a VIP that another machine claims', { vips: [{ ...vip, error: 'n1: 02:00:00:00:00:09 claims this address, too, and is no node of the cluster' }] }, ['critical foreign-claim front']],
-  ['a member down', { pools: [poolOf('web', memberOf('a', 'down', 'refused'), memberOf('b'))] }, ['warning member-down web/a']],
-  ['all members down: one alarm', { pools: [poolOf('web', memberOf('a', 'down'), memberOf('b', 'down'), memberOf('c', 'disabled'))] }, ['critical pool-empty web']],
+  [
+    'a VIP that another machine claims',
+    { vips: [{ ...vip, error: 'n1: 02:00:00:00:00:09 claims this address, too, and is no node of the cluster' }] },
+    ['critical foreign-claim front'],
+  ],
+  [
+    'a member down',
+    { pools: [poolOf('web', memberOf('a', 'down', 'refused'), memberOf('b'))] },
+    ['warning member-down web/a'],
+  ],
+  [
+    'all members down: one alarm',
+    { pools: [poolOf('web', memberOf('a', 'down'), memberOf('b', 'down'), memberOf('c', 'disabled'))] },
+    ['critical pool-empty web'],
+  ],
 ]
 for (const [what, more, expected] of cases) test(what, (t) => t.deepEqual(found(more), expected))
 
 test('certificates: a stage for a month, a week and a day', (t) => {
   const day = 86_400_000
-  const one = (days: number, state: 'soon' | 'urgent' | 'expired') => found({ expiring: [{ name: 'site', kind: 'key-pair', state, notAfterEpochMs: 1_790_000_000_000 + days * day, what: 'CN=a' }] })
+  const one = (days: number, state: 'soon' | 'urgent' | 'expired') =>
+    found({
+      expiring: [
+        { name: 'site', kind: 'key-pair', state, notAfterEpochMs: 1_790_000_000_000 + days * day, what: 'CN=a' },
+      ],
+    })
   t.deepEqual([one(29, 'soon'), one(6, 'urgent'), one(0.5, 'urgent'), one(-1, 'expired')].flat(), [
-    'info certificate-expiring site 30', 'warning certificate-expiring site 7', 'critical certificate-expiring site 1', 'critical certificate-expired site',
+    'info certificate-expiring site 30',
+    'warning certificate-expiring site 7',
+    'critical certificate-expiring site 1',
+    'critical certificate-expired site',
   ])
 })
 

@@ -60,8 +60,13 @@ export function findingsOf(overview: ClusterOverview, clocks: ReadonlyMap<string
     else if (leftMs > dayMs) add('warning', 'certificate-expiring', name, until, '7')
     else add('critical', 'certificate-expiring', name, until, '1')
   }
-  const order = (finding: Finding): string => `${['critical', 'warning', 'info'].indexOf(finding.severity)}${finding.condition}/${finding.object}`
-  return [...found.values()].map((finding) => [order(finding), finding] as const).toSorted(([a], [b]) => (a < b ? -1 : 1)).slice(0, maxFindings).map(([, finding]) => finding)
+  const order = (finding: Finding): string =>
+    `${['critical', 'warning', 'info'].indexOf(finding.severity)}${finding.condition}/${finding.object}`
+  return [...found.values()]
+    .map((finding) => [order(finding), finding] as const)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .slice(0, maxFindings)
+    .map(([, finding]) => finding)
 }
 
 function anchorDetail({ state, anchor }: DynamicQuorumView): string {
@@ -72,10 +77,12 @@ function anchorDetail({ state, anchor }: DynamicQuorumView): string {
 /** Whether an alarm may go on although it is not among `findings`: behind a worse one, or because there are too many. */
 export function hides(findings: readonly Finding[]): (alarm: Pick<Finding, 'condition' | 'object'>) => boolean {
   if (findings.length >= maxFindings) return () => true
-  const of = (wanted: Condition): string[] => findings.flatMap(({ condition, object }) => (condition === wanted ? [object] : []))
+  const of = (wanted: Condition): string[] =>
+    findings.flatMap(({ condition, object }) => (condition === wanted ? [object] : []))
   const [empty, gone] = [of('pool-empty'), of('node-gone')]
   return ({ condition, object }) =>
-    (condition === 'member-down' && empty.some((pool) => object.startsWith(`${pool}/`))) || (condition !== 'node-gone' && gone.some((node) => object === node || object.startsWith(`${node}/`)))
+    (condition === 'member-down' && empty.some((pool) => object.startsWith(`${pool}/`))) ||
+    (condition !== 'node-gone' && gone.some((node) => object === node || object.startsWith(`${node}/`)))
 }
 
 const storageDetails = { stalled: 'writes do not complete', failing: 'the disk is full or reports errors' } as const
@@ -96,9 +103,12 @@ function lookAtNode(node: NodeView, { self, leader, nodes, revision }: ClusterOv
   if (leader === self && behind > lagEntries) add('warning', 'node-lagging', id, `${behind} entries of the log`)
   if (role === 'witness') return
   if (report === null) return add('warning', 'node-lagging', id, 'its data plane does not report')
-  if (report.revisionInForce < revision) add('warning', 'node-lagging', id, `revision ${report.revisionInForce} of ${revision} is in force`)
-  for (const { condition, object, severity, detail } of troublesOf(report)) add(severity, condition, object, detail, severity)
-  if (report.appliance !== undefined && report.appliance.failure !== '') add('warning', 'release-given-up', id, report.appliance.failure)
+  if (report.revisionInForce < revision)
+    add('warning', 'node-lagging', id, `revision ${report.revisionInForce} of ${revision} is in force`)
+  for (const { condition, object, severity, detail } of troublesOf(report))
+    add(severity, condition, object, detail, severity)
+  if (report.appliance !== undefined && report.appliance.failure !== '')
+    add('warning', 'release-given-up', id, report.appliance.failure)
   const unfenced = report.vips.find(({ error }) => isFenceMissing(error))
   if (unfenced !== undefined) add('critical', 'fence-missing', id, unfenced.error)
 }
@@ -107,7 +117,10 @@ function lookAtNode(node: NodeView, { self, leader, nodes, revision }: ClusterOv
 function troublesOf({ id, troubles, degraded }: NodeReport): readonly NodeTrouble[] {
   // A newer version may know conditions that this one does not: what it says must not end this node.
   const known = Array.isArray(troubles) ? troubles.filter((trouble) => isCondition(trouble?.condition)) : undefined
-  return known ?? (degraded === '' ? [] : [{ condition: 'node-degraded', object: id, severity: 'warning', detail: degraded }])
+  return (
+    known ??
+    (degraded === '' ? [] : [{ condition: 'node-degraded', object: id, severity: 'warning', detail: degraded }])
+  )
 }
 
 /** Of two clocks nobody can tell which one is off; of more, those that are far from the middle one. */
@@ -116,7 +129,16 @@ function lookAtClocks(self: string, clocks: ReadonlyMap<string, number>, add: Ad
   const seconds = (ms: number): string => `${(Math.abs(ms) / 1000).toFixed(1)} s`
   if (all.length === 2) {
     const apart = all[1]![1] - all[0]![1]
-    if (apart > clockMs) add('warning', 'clock-off', all.map(([id]) => id).toSorted().join(' '), `they differ by ${seconds(apart)}`)
+    if (apart > clockMs)
+      add(
+        'warning',
+        'clock-off',
+        all
+          .map(([id]) => id)
+          .toSorted()
+          .join(' '),
+        `they differ by ${seconds(apart)}`,
+      )
     return
   }
   const middle = all[Math.floor(all.length / 2)]![1]
@@ -127,6 +149,7 @@ function lookAtClocks(self: string, clocks: ReadonlyMap<string, number>, add: Ad
 }
 
 /** In the words of `vip/rivals.ts`, which has no others for it. */
-export const isForeignClaim = (error: string): boolean => /another machine, [0-9a-f:]+, has this address|claims this address, too/.test(error)
+export const isForeignClaim = (error: string): boolean =>
+  /another machine, [0-9a-f:]+, has this address|claims this address, too/.test(error)
 /** In those of `vip/fence/fence.ts` and `vip/manager.ts`. */
 export const isFenceMissing = (error: string): boolean => /\bfence\b|\bnftables\b|nf_tables|CAP_NET_ADMIN/.test(error)

@@ -14,7 +14,9 @@ type Settings = Pick<AlarmMail, 'host' | 'port' | 'security' | 'user' | 'from' |
 function subjectOf(notices: readonly Notice[]): string {
   const first = notices[0]!
   const more = notices.length > 1 ? ` (and ${notices.length - 1} more)` : ''
-  return inShort(`[${first.status === 'raised' ? first.severity : 'over'}] ${first.title}${more}`).slice(0, 150).toWellFormed()
+  return inShort(`[${first.status === 'raised' ? first.severity : 'over'}] ${first.title}${more}`)
+    .slice(0, 150)
+    .toWellFormed()
 }
 
 function textOf(notices: readonly Notice[], { clusterId, nodeId }: Sender): string {
@@ -23,7 +25,9 @@ function textOf(notices: readonly Notice[], { clusterId, nodeId }: Sender): stri
     const { status, severity, next, sinceEpochMs, clearedEpochMs } = notice
     const since = sinceEpochMs === null ? '' : `Since ${instant(sinceEpochMs)} UTC`
     const until = clearedEpochMs === null ? '' : `${since === '' ? 'Until' : ' until'} ${instant(clearedEpochMs)} UTC`
-    return [`${status === 'raised' ? severity.toUpperCase() : 'OVER'}: ${notice.title}.`, next, since + until].filter((line) => line !== '').join('\n')
+    return [`${status === 'raised' ? severity.toUpperCase() : 'OVER'}: ${notice.title}.`, next, since + until]
+      .filter((line) => line !== '')
+      .join('\n')
   })
   return `${paragraphs.join('\n\n')}\n\n-- \nHaechi, node ${nodeId} of cluster ${clusterId}\n`
 }
@@ -33,7 +37,14 @@ export function mail(settings: Settings, password: string | undefined): Deliver 
   return async (notices, sender, way) => {
     try {
       const limits = { ...way, timeoutMs: patience * way.timeoutMs }
-      return { ok: true, text: inShort(await onConnection(host, port, security === 'tls', limits, (socket) => send(socket, settings, password, notices, sender, limits))) }
+      return {
+        ok: true,
+        text: inShort(
+          await onConnection(host, port, security === 'tls', limits, (socket) =>
+            send(socket, settings, password, notices, sender, limits),
+          ),
+        ),
+      }
     } catch (error) {
       return failed(inWords(error as MailError))
     }
@@ -46,19 +57,34 @@ let mailer: Promise<typeof import('nodemailer')> | undefined
 export const loadMailer = (): Promise<typeof import('nodemailer')> => (mailer ??= import('nodemailer'))
 
 /** What the server said in the end, and whom it refused: one colleague who has left must not keep the others from being told. */
-async function send(socket: Socket, { host, port, security, user, from, to }: Settings, password: string | undefined, notices: readonly Notice[], sender: Sender, way: Way): Promise<string> {
+async function send(
+  socket: Socket,
+  { host, port, security, user, from, to }: Settings,
+  password: string | undefined,
+  notices: readonly Notice[],
+  sender: Sender,
+  way: Way,
+): Promise<string> {
   const { createTransport } = await loadMailer()
   // By its address: the name of a node is no host name, and many servers want one that they could look up.
   const { localAddress = '127.0.0.1' } = socket
   const transport = createTransport({
-    host, port, name: `[${isIPv6(localAddress) ? 'IPv6:' : ''}${localAddress}]`,
+    host,
+    port,
+    name: `[${isIPv6(localAddress) ? 'IPv6:' : ''}${localAddress}]`,
     getSocket: (_options, done) => done(null, { connection: socket, ...(security === 'tls' ? { secured: true } : {}) }),
-    secure: security === 'tls', requireTLS: security === 'starttls', ignoreTLS: security === 'none',
+    secure: security === 'tls',
+    requireTLS: security === 'starttls',
+    ignoreTLS: security === 'none',
     ...(way.authorities === undefined ? {} : { tls: { ca: way.authorities } }),
     // A server that offers no sign-in must not get the message without one.
     ...(user === undefined || password === undefined ? {} : { auth: { user, pass: password }, forceAuth: true }),
-    connectionTimeout: way.timeoutMs, greetingTimeout: way.timeoutMs, socketTimeout: way.timeoutMs, maxResponseSize: maxAnswerBytes,
-    disableFileAccess: true, disableUrlAccess: true,
+    connectionTimeout: way.timeoutMs,
+    greetingTimeout: way.timeoutMs,
+    socketTimeout: way.timeoutMs,
+    maxResponseSize: maxAnswerBytes,
+    disableFileAccess: true,
+    disableUrlAccess: true,
   })
   const { response, rejectedErrors = [] } = await transport.sendMail({
     from: { name: 'Haechi', address: from },
@@ -83,13 +109,15 @@ interface MailError extends Error {
   readonly rejectedErrors?: readonly MailError[] | undefined
 }
 
-const refusalOf = ({ recipient, response, message }: MailError): string => `${recipient} is refused: ${response ?? message}`
+const refusalOf = ({ recipient, response, message }: MailError): string =>
+  `${recipient} is refused: ${response ?? message}`
 
 /** In our words where we know what it means, so that it says what to do next. */
 function inWords(error: MailError): Error {
   const { code, command = '', response, rejectedErrors = [] } = error
   if (rejectedErrors.length > 0) return new Error(rejectedErrors.map(refusalOf).join('; '))
-  if (code === 'ETLS' && response !== undefined) return new Error(`the mail server does not offer STARTTLS: nothing was sent (${response})`)
+  if (code === 'ETLS' && response !== undefined)
+    return new Error(`the mail server does not offer STARTTLS: nothing was sent (${response})`)
   if (response === undefined || response === '') return error
   return new Error(`the mail server answers ${code === 'EAUTH' ? 'the sign-in' : command} with ${response}`)
 }

@@ -41,7 +41,9 @@ export interface Situation {
 export function noticesOf(told: Told, { present, recent, wanted, mine }: Situation): Notice[] {
   const keys = new Set(present.map(keyOf))
   const over = [...told.keys()].filter((key) => !keys.has(key) && mine(key, true)).map((key) => clearedOf(key, recent))
-  const raised = present.filter((alarm) => told.get(keyOf(alarm)) !== alarm.stage && wanted(alarm) && mine(keyOf(alarm), false)).map(raisedOf)
+  const raised = present
+    .filter((alarm) => told.get(keyOf(alarm)) !== alarm.stage && wanted(alarm) && mine(keyOf(alarm), false))
+    .map(raisedOf)
   return [...raised, ...over].slice(0, maxNotices)
 }
 
@@ -58,7 +60,18 @@ export function toldWith(told: Told, notices: readonly Notice[]): Told {
 function raisedOf(alarm: Alarm): Notice {
   const { condition, object, severity, detail, sinceEpochMs, stage } = alarm
   const { title, next } = catalogue[condition]
-  return { status: 'raised', key: keyOf(alarm), condition, object, severity, title: title(object, detail), next, sinceEpochMs, clearedEpochMs: null, stage }
+  return {
+    status: 'raised',
+    key: keyOf(alarm),
+    condition,
+    object,
+    severity,
+    title: title(object, detail),
+    next,
+    sinceEpochMs,
+    clearedEpochMs: null,
+    stage,
+  }
 }
 
 function clearedOf(key: string, recent: readonly Alarm[]): Notice {
@@ -67,8 +80,16 @@ function clearedOf(key: string, recent: readonly Alarm[]): Notice {
   const condition = key.slice(0, slash) as Condition
   const object = key.slice(slash + 1)
   return {
-    status: 'cleared', key, condition, object, severity: known?.severity ?? 'warning', title: catalogue[condition].title(object, ''), next: '',
-    sinceEpochMs: known?.sinceEpochMs ?? null, clearedEpochMs: known?.clearedEpochMs ?? null, stage: '',
+    status: 'cleared',
+    key,
+    condition,
+    object,
+    severity: known?.severity ?? 'warning',
+    title: catalogue[condition].title(object, ''),
+    next: '',
+    sinceEpochMs: known?.sinceEpochMs ?? null,
+    clearedEpochMs: known?.clearedEpochMs ?? null,
+    stage: '',
   }
 }
 

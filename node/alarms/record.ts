@@ -42,7 +42,8 @@ export class AlarmRecord {
 
   #take({ action, atEpochMs, actor: { name: by } }: AuditEntry, content: Record<string, unknown>): void {
     const said = content as unknown as Silence
-    if (action === acknowledged) remember(this.#acknowledgements, keyOf(said), { by, atEpochMs, comment: said.comment }, maxAcknowledgements)
+    if (action === acknowledged)
+      remember(this.#acknowledgements, keyOf(said), { by, atEpochMs, comment: said.comment }, maxAcknowledgements)
     else if (action === silenced) remember(this.#silences, said.id, { ...said, by, atEpochMs }, maxSilences)
     else if (action === unsilenced) this.#silences.delete(said.id)
   }
@@ -55,12 +56,17 @@ export class AlarmRecord {
 
   /** Those in force, the one that ends first first. */
   silences(nowEpochMs: number): readonly Silence[] {
-    return [...this.#silences.values()].filter(({ untilEpochMs }) => untilEpochMs > nowEpochMs).toSorted((a, b) => a.untilEpochMs - b.untilEpochMs)
+    return [...this.#silences.values()]
+      .filter(({ untilEpochMs }) => untilEpochMs > nowEpochMs)
+      .toSorted((a, b) => a.untilEpochMs - b.untilEpochMs)
   }
 }
 
 /** `silences`: those in force. */
-export const isSilenced = ({ condition, object }: Pick<Alarm, 'condition' | 'object'>, silences: readonly Silence[]): boolean =>
+export const isSilenced = (
+  { condition, object }: Pick<Alarm, 'condition' | 'object'>,
+  silences: readonly Silence[],
+): boolean =>
   silences.some((silence) => silence.condition === condition && (silence.object === '' || silence.object === object))
 
 function remember<T>(map: Map<string, T>, key: string, value: T, most: number): void {

@@ -17,22 +17,37 @@ export function syslogMessage(notice: Notice, facility: number, { nodeId, cluste
   const { status, severity, condition, next } = notice
   const priority = facility * 8 + level[status === 'cleared' ? 'cleared' : severity]
   const head = `<${priority}>1 ${new Date(nowEpochMs).toISOString()} ${nodeId} haechi - ${condition} -`
-  return `${head} \uFEFF${inOneLine(notice)}${next === '' ? '' : `. ${next}`} [${severity}, cluster ${clusterId}]`.replaceAll(/[\r\n]+/g, ' ')
+  return `${head} \uFEFF${inOneLine(notice)}${next === '' ? '' : `. ${next}`} [${severity}, cluster ${clusterId}]`.replaceAll(
+    /[\r\n]+/g,
+    ' ',
+  )
 }
 
-export function syslog({ host, port, transport, facility }: Pick<AlarmSyslog, 'host' | 'port' | 'transport' | 'facility'>): Deliver {
+export function syslog({
+  host,
+  port,
+  transport,
+  facility,
+}: Pick<AlarmSyslog, 'host' | 'port' | 'transport' | 'facility'>): Deliver {
   return async (notices, sender, way) => {
     const messages = notices.map((notice) => Buffer.from(syslogMessage(notice, facility, sender)))
     try {
       if (transport === 'udp') return await datagrams(messages, host, port, way)
       const framed = Buffer.concat(messages.flatMap((message) => [Buffer.from(`${message.length} `), message]))
-      await onConnection(host, port, transport === 'tls', way, (socket) => new Promise<void>((resolve, reject) => {
-        socket.on('error', reject)
-        socket.resume()
-        // The other side has all of it when it has closed its side, too. Some never do: what was sent is on its way then.
-        socket.once('close', () => resolve())
-        socket.end(framed, () => setTimeout(resolve, refusalMs))
-      }))
+      await onConnection(
+        host,
+        port,
+        transport === 'tls',
+        way,
+        (socket) =>
+          new Promise<void>((resolve, reject) => {
+            socket.on('error', reject)
+            socket.resume()
+            // The other side has all of it when it has closed its side, too. Some never do: what was sent is on its way then.
+            socket.once('close', () => resolve())
+            socket.end(framed, () => setTimeout(resolve, refusalMs))
+          }),
+      )
       return { ok: true, text: `sent to ${host}:${port} by ${transport}` }
     } catch (error) {
       return failed(error)
@@ -40,7 +55,12 @@ export function syslog({ host, port, transport, facility }: Pick<AlarmSyslog, 'h
   }
 }
 
-async function datagrams(messages: readonly Buffer[], host: string, port: number, { allowed, timeoutMs }: Way): Promise<Answer> {
+async function datagrams(
+  messages: readonly Buffer[],
+  host: string,
+  port: number,
+  { allowed, timeoutMs }: Way,
+): Promise<Answer> {
   checkHost(host, allowed)
   const address = isIP(host) ? host : await resolved(host, allowed, timeoutMs)
   const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4')
@@ -62,7 +82,10 @@ async function datagrams(messages: readonly Buffer[], host: string, port: number
 
 function resolved(host: string, allowed: Way['allowed'], timeoutMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`${host} was not resolved within ${timeoutMs / 1000} s`)), timeoutMs)
+    const timer = setTimeout(
+      () => reject(new Error(`${host} was not resolved within ${timeoutMs / 1000} s`)),
+      timeoutMs,
+    )
     ruledLookup(allowed)(host, {}, (error, address) => {
       clearTimeout(timer)
       if (error === null) resolve(String(address))

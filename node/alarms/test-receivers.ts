@@ -27,23 +27,32 @@ async function listening<T>(server: Server, got: T[]): Promise<Receiver<T>> {
   return {
     port: portOf(server),
     got,
-    close: () => new Promise((resolve) => {
-      server.close(() => resolve())
-      for (const socket of open) socket.destroy()
-    }),
+    close: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve())
+        for (const socket of open) socket.destroy()
+      }),
   }
 }
 
 /** `answer`: status by the number of the request; 0: never any. */
-export function httpReceiver(answer: (request: number) => number = () => 204): Promise<Receiver<{ headers: IncomingHttpHeaders; body: string }>> {
+export function httpReceiver(
+  answer: (request: number) => number = () => 204,
+): Promise<Receiver<{ headers: IncomingHttpHeaders; body: string }>> {
   const got: { headers: IncomingHttpHeaders; body: string }[] = []
   const server = createHttp((request, response) => {
     let body = ''
-    request.setEncoding('utf8').on('data', (text: string) => (body += text)).on('end', () => {
-      got.push({ headers: request.headers, body })
-      const status = answer(got.length)
-      if (status !== 0) response.writeHead(status, status === 302 ? { location: '/other' } : {}).end(status === 400 ? 'no such\r\nchannel' : '')
-    })
+    request
+      .setEncoding('utf8')
+      .on('data', (text: string) => (body += text))
+      .on('end', () => {
+        got.push({ headers: request.headers, body })
+        const status = answer(got.length)
+        if (status !== 0)
+          response
+            .writeHead(status, status === 302 ? { location: '/other' } : {})
+            .end(status === 400 ? 'no such\r\nchannel' : '')
+      })
   })
   return listening(server, got)
 }
@@ -53,7 +62,11 @@ export async function udpReceiver(): Promise<Receiver<string>> {
   const socket = createSocket('udp4', (message) => got.push(message.toString()))
   await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve))
   let closed: Promise<void> | undefined
-  return { port: socket.address().port, got, close: () => (closed ??= new Promise((resolve) => socket.close(() => resolve()))) }
+  return {
+    port: socket.address().port,
+    got,
+    close: () => (closed ??= new Promise((resolve) => socket.close(() => resolve()))),
+  }
 }
 
 /** Octet-counted messages; with `keys` over TLS. */
@@ -84,7 +97,9 @@ interface MailOptions {
 }
 
 /** As much of a mail server as a client needs; with `keys` it offers STARTTLS, and nothing else before that. */
-export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): Promise<Receiver<{ to: string[]; text: string; secure: boolean }>> {
+export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): Promise<
+  Receiver<{ to: string[]; text: string; secure: boolean }>
+> {
   const got: { to: string[]; text: string; secure: boolean }[] = []
   const talk = (socket: Socket, secure: boolean): void => {
     let [text, data, signedIn] = ['', false, login === undefined]
@@ -93,7 +108,11 @@ export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): P
     socket.on('error', () => undefined)
     const hear = (chunk: Buffer): void => {
       text += chunk.toString()
-      for (let end = text.indexOf(data ? '\r\n.\r\n' : '\r\n'); end >= 0; end = text.indexOf(data ? '\r\n.\r\n' : '\r\n')) {
+      for (
+        let end = text.indexOf(data ? '\r\n.\r\n' : '\r\n');
+        end >= 0;
+        end = text.indexOf(data ? '\r\n.\r\n' : '\r\n')
+      ) {
         const line = text.slice(0, end)
         text = text.slice(end + (data ? 5 : 2))
         if (data) {
@@ -130,5 +149,8 @@ export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): P
     socket.on('data', hear)
     if (!secure) say('220 mail.test ESMTP')
   }
-  return listening(createServer((socket) => talk(socket, false)), got)
+  return listening(
+    createServer((socket) => talk(socket, false)),
+    got,
+  )
 }

@@ -8,7 +8,8 @@ const epoch = 1_790_000_000_000
 
 /** Looks every second; `isDown` by second. */
 function watch(tracker: AlarmTracker, from: number, to: number, isDown: (second: number) => boolean): void {
-  for (let second = from; second < to; second++) tracker.look(isDown(second) ? [down] : [], second * 1000, epoch + second * 1000)
+  for (let second = from; second < to; second++)
+    tracker.look(isDown(second) ? [down] : [], second * 1000, epoch + second * 1000)
 }
 
 test('a moment is no alarm; what lasts is one, since when it began, until when it was last so', (t) => {
@@ -36,8 +37,14 @@ test('a member that comes and goes for minutes is one alarm', (t) => {
 test('a node that has just started takes the age of an alarm from the others', (t) => {
   const tracker = new AlarmTracker()
   watch(tracker, 0, 1, () => true)
-  tracker.adopt([{ key: 'member-down/web/a', sinceEpochMs: epoch - 500_000 }, { key: 'pool-empty/other', sinceEpochMs: 1 }])
-  t.deepEqual(tracker.present.map(({ sinceEpochMs }) => sinceEpochMs), [epoch - 500_000])
+  tracker.adopt([
+    { key: 'member-down/web/a', sinceEpochMs: epoch - 500_000 },
+    { key: 'pool-empty/other', sinceEpochMs: 1 },
+  ])
+  t.deepEqual(
+    tracker.present.map(({ sinceEpochMs }) => sinceEpochMs),
+    [epoch - 500_000],
+  )
 })
 
 test('bug: "over" was told of a member when its whole pool went down, and of all that a node had when it died', (t) => {
@@ -45,7 +52,10 @@ test('bug: "over" was told of a member when its whole pool went down, and of all
   watch(tracker, 0, 60, () => true)
   const empty: Finding = { condition: 'pool-empty', object: 'web', severity: 'critical', detail: '', stage: '' }
   for (let second = 60; second < 400; second++) tracker.look([empty], second * 1000, epoch + second * 1000)
-  t.deepEqual([tracker.present.map(({ condition }) => condition), tracker.recent.length], [['pool-empty', 'member-down'], 0])
+  t.deepEqual(
+    [tracker.present.map(({ condition }) => condition), tracker.recent.length],
+    [['pool-empty', 'member-down'], 0],
+  )
   watch(tracker, 400, 900, () => false)
   t.is(tracker.recent.length, 2)
 })
@@ -55,7 +65,11 @@ test('bug: a disk between nearly full and full was told anew at each turn: an al
   const stages = new Set<string>()
   for (let second = 0; second < 600; second++) {
     const severity = second % 20 < 10 ? 'warning' : 'critical'
-    tracker.look([{ condition: 'disk-full', object: 'n1', severity, detail: '', stage: severity }], second * 1000, epoch + second * 1000)
+    tracker.look(
+      [{ condition: 'disk-full', object: 'n1', severity, detail: '', stage: severity }],
+      second * 1000,
+      epoch + second * 1000,
+    )
     if (second > 300) stages.add(tracker.present[0]!.stage)
   }
   t.deepEqual([...stages], ['critical'])

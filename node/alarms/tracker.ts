@@ -26,7 +26,8 @@ const rank = { critical: 0, warning: 1, info: 2 } as const
 const maxRecent = 200
 
 /** By which an alarm is known on all nodes. */
-export const keyOf = ({ condition, object }: { readonly condition: Condition; readonly object: string }): string => `${condition}/${object}`
+export const keyOf = ({ condition, object }: { readonly condition: Condition; readonly object: string }): string =>
+  `${condition}/${object}`
 
 export class AlarmTracker {
   readonly #watched = new Map<string, Watched>()
@@ -39,7 +40,13 @@ export class AlarmTracker {
       const key = keyOf(finding)
       found.add(key)
       const known = this.#watched.get(key)
-      const watched = known ?? { alarm: { ...finding, sinceEpochMs: nowEpochMs, clearedEpochMs: null }, firstMs: nowMs, lastMs: nowMs, lastEpochMs: nowEpochMs, raised: false }
+      const watched = known ?? {
+        alarm: { ...finding, sinceEpochMs: nowEpochMs, clearedEpochMs: null },
+        firstMs: nowMs,
+        lastMs: nowMs,
+        lastEpochMs: nowEpochMs,
+        raised: false,
+      }
       // It stays as bad as it was at its worst: what goes to and fro between two stages is told once.
       const { severity, stage } = rank[finding.severity] > rank[watched.alarm.severity] ? watched.alarm : finding
       watched.alarm = { ...watched.alarm, ...finding, severity, stage }
@@ -70,8 +77,13 @@ export class AlarmTracker {
 
   /** The worst first, then the newest. */
   get present(): readonly Alarm[] {
-    return [...this.#watched.values()].filter(({ raised }) => raised).map(({ alarm }) => alarm)
-      .toSorted((a, b) => rank[a.severity] - rank[b.severity] || b.sinceEpochMs - a.sinceEpochMs || (keyOf(a) < keyOf(b) ? -1 : 1))
+    return [...this.#watched.values()]
+      .filter(({ raised }) => raised)
+      .map(({ alarm }) => alarm)
+      .toSorted(
+        (a, b) =>
+          rank[a.severity] - rank[b.severity] || b.sinceEpochMs - a.sinceEpochMs || (keyOf(a) < keyOf(b) ? -1 : 1),
+      )
   }
 
   /** Those that are over, the newest first. */

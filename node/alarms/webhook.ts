@@ -17,7 +17,12 @@ export function bodyOf(notices: readonly Notice[], { clusterId, nodeId, nowEpoch
     cluster: clusterId,
     node: nodeId,
     at: instant(nowEpochMs),
-    text: notices.map((notice) => `[${notice.status === 'raised' ? notice.severity : 'over'}] ${notice.title}${notice.next === '' ? '' : `. ${notice.next}`}`).join('\n'),
+    text: notices
+      .map(
+        (notice) =>
+          `[${notice.status === 'raised' ? notice.severity : 'over'}] ${notice.title}${notice.next === '' ? '' : `. ${notice.next}`}`,
+      )
+      .join('\n'),
     alarms: notices.map((notice) => ({
       status: notice.status,
       // The same for as long as it lasts, whichever node tells it: receivers can tell a repetition by it.
@@ -60,7 +65,10 @@ export function webhook(url: string, secret: string | undefined): Deliver {
         })
         /** Once the status has been said. */
         let done: (() => void) | undefined
-        const timer = setTimeout(() => (done === undefined ? outgoing.destroy(new Error(`no answer within ${timeoutMs / 1000} s`)) : done()), timeoutMs)
+        const timer = setTimeout(
+          () => (done === undefined ? outgoing.destroy(new Error(`no answer within ${timeoutMs / 1000} s`)) : done()),
+          timeoutMs,
+        )
         const end = (answer: Answer): void => {
           clearTimeout(timer)
           resolve(answer)
@@ -70,7 +78,11 @@ export function webhook(url: string, secret: string | undefined): Deliver {
         outgoing.on('response', (incoming) => {
           const { statusCode = 0, statusMessage = '' } = incoming
           let said = ''
-          done = () => end({ ok: statusCode >= 200 && statusCode < 300, text: inShort(`HTTP ${statusCode} ${statusMessage} ${said}`) })
+          done = () =>
+            end({
+              ok: statusCode >= 200 && statusCode < 300,
+              text: inShort(`HTTP ${statusCode} ${statusMessage} ${said}`),
+            })
           incoming.setEncoding('utf8')
           incoming.on('data', (text: string) => {
             said += text.slice(0, maxAnswer - said.length)

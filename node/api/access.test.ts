@@ -25,9 +25,15 @@ const roles = ['viewer', 'operator', 'administrator'] as const
 const system = { name: 'system', from: '', node: 'n1' }
 
 async function table({ api }: World): Promise<Row[]> {
-  const { paths } = (await call(api, 'GET', '//api/docs/json')).body as { paths: Record<string, Record<string, Operation>> }
+  const { paths } = (await call(api, 'GET', '//api/docs/json')).body as {
+    paths: Record<string, Record<string, Operation>>
+  }
   return Object.entries(paths).flatMap(([path, operations]) =>
-    Object.entries(operations).map(([method, operation]) => ({ ...operation, method: method.toUpperCase(), path: `/${path.replace('{revision}', '1').replaceAll(/\{\w+\}/g, 'nosuch')}` })),
+    Object.entries(operations).map(([method, operation]) => ({
+      ...operation,
+      method: method.toUpperCase(),
+      path: `/${path.replace('{revision}', '1').replaceAll(/\{\w+\}/g, 'nosuch')}`,
+    })),
   )
 }
 
@@ -41,14 +47,31 @@ class Credentials {
 
   async session(name: string, ageMs = 0): Promise<{ cookie: string; csrf: string; token: string }> {
     const state = this.#world.node.state()
-    const sessions = new SignedSessions(() => ({ secrets: state.secrets, clusterId: state.clusterId, user: (user) => state.user(user) }), new SessionRecord(() => state), () => Date.now() - ageMs)
+    const sessions = new SignedSessions(
+      () => ({ secrets: state.secrets, clusterId: state.clusterId, user: (user) => state.user(user) }),
+      new SessionRecord(() => state),
+      () => Date.now() - ageMs,
+    )
     const issued = (await sessions.issue(state.user(name)!))!
     return { token: issued.token, cookie: `haechi_session=${issued.token}`, csrf: sessions.csrfToken(issued.session) }
   }
 
-  async apiToken(role: UserRole, scope: { readonly readOnly?: boolean; readonly topics?: readonly string[] } = {}): Promise<string> {
+  async apiToken(
+    role: UserRole,
+    scope: { readonly readOnly?: boolean; readonly topics?: readonly string[] } = {},
+  ): Promise<string> {
     const { id, token, secretHash } = makeApiToken()
-    const content = { id, secretHash, owner: userNames.administrator, name: id, role, readOnly: false, topics: [], expiresEpochMs: 0, ...scope }
+    const content = {
+      id,
+      secretHash,
+      owner: userNames.administrator,
+      name: id,
+      role,
+      readOnly: false,
+      topics: [],
+      expiresEpochMs: 0,
+      ...scope,
+    }
     const result = await this.#world.node.submit({ kind: 'api-token-create', level: 2, actor: system, token: content })
     if (!result.ok || result.outcome.code !== 'ok') throw new Error(JSON.stringify(result))
     return token
@@ -59,10 +82,21 @@ test('every route × every role and credential is let in or refused as the route
   const world = t.context
   const { api, node } = world
   const rows = await table(world)
-  t.deepEqual(rows.filter((row) => row['x-haechi-access'] === undefined).map(({ method, path }) => `${method} ${path}`), [], 'routes that do not say who may use them')
+  t.deepEqual(
+    rows.filter((row) => row['x-haechi-access'] === undefined).map(({ method, path }) => `${method} ${path}`),
+    [],
+    'routes that do not say who may use them',
+  )
   t.is(rows.length, (await listRoutes(node)).length, 'no route is hidden from the document')
-  await node.submit({ kind: 'raise-level', actor: system, to: commandLevel, support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })) })
-  const newcomer: StoredUser = await storedUser('newcomer', 'administrator', 'first password of newcomer', { mustChangePassword: true })
+  await node.submit({
+    kind: 'raise-level',
+    actor: system,
+    to: commandLevel,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+  })
+  const newcomer: StoredUser = await storedUser('newcomer', 'administrator', 'first password of newcomer', {
+    mustChangePassword: true,
+  })
   await node.submit({ kind: 'user-put', actor: system, user: newcomer })
   const credentials = new Credentials(world)
   const reader = await credentials.apiToken('administrator', { readOnly: true })
@@ -74,16 +108,21 @@ test('every route × every role and credential is let in or refused as the route
   for (const { method, path, tags, ...row } of rows) {
     const access = row['x-haechi-access']!
     const isSafe = method === 'GET'
-    const ask = (headers: Record<string, string>) => call(api, method, path, { ...(isSafe ? {} : { body: {} }), headers })
+    const ask = (headers: Record<string, string>) =>
+      call(api, method, path, { ...(isSafe ? {} : { body: {} }), headers })
     const letIn = async (who: string, headers: Record<string, string>) => {
       const answer = await ask(headers)
       // A refusal to do it twice, or without a body, comes after the door.
-      const atTheDoor = [401, 403].includes(answer.status) && (answer.body as { code?: string }).code !== 'wrong-credentials'
+      const atTheDoor =
+        [401, 403].includes(answer.status) && (answer.body as { code?: string }).code !== 'wrong-credentials'
       t.false(atTheDoor || answer.status === 500, `${method} ${path} for ${who}: ${answer.status} ${answer.text}`)
     }
     const refused = async (who: string, headers: Record<string, string>, status: number, code: string) => {
       const answer = await ask(headers)
-      t.true(answer.status === status && (answer.body as { code?: string }).code === code, `${method} ${path} for ${who}: expected ${code}, got ${answer.status} ${answer.text}`)
+      t.true(
+        answer.status === status && (answer.body as { code?: string }).code === code,
+        `${method} ${path} for ${who}: expected ${code}, got ${answer.status} ${answer.text}`,
+      )
     }
 
     if (access === 'public') {
@@ -103,13 +142,28 @@ test('every route × every role and credential is let in or refused as the route
     const expired = await credentials.session(userNames.administrator, sessionMs + 60_000)
     await refused('an expired session', { cookie: expired.cookie, 'x-csrf-token': expired.csrf }, 401, 'not-signed-in')
     await refused('an expired bearer', { authorization: `Bearer ${expired.token}` }, 401, 'not-signed-in')
-    await refused('a token that is none', { authorization: `Bearer haechi_${'0'.repeat(12)}_${'A'.repeat(43)}` }, 401, 'not-signed-in')
+    await refused(
+      'a token that is none',
+      { authorization: `Bearer haechi_${'0'.repeat(12)}_${'A'.repeat(43)}` },
+      401,
+      'not-signed-in',
+    )
     const administrator = await credentials.session(userNames.administrator)
     if (!isSafe) {
       const other = await credentials.session(userNames.administrator)
       await refused('a cookie alone', { cookie: administrator.cookie }, 403, 'csrf-token')
-      await refused('the CSRF token of another session', { cookie: administrator.cookie, 'x-csrf-token': other.csrf }, 403, 'csrf-token')
-      await refused('another site', { cookie: administrator.cookie, 'x-csrf-token': administrator.csrf, origin: 'https://evil.example' }, 403, 'wrong-origin')
+      await refused(
+        'the CSRF token of another session',
+        { cookie: administrator.cookie, 'x-csrf-token': other.csrf },
+        403,
+        'csrf-token',
+      )
+      await refused(
+        'another site',
+        { cookie: administrator.cookie, 'x-csrf-token': administrator.csrf, origin: 'https://evil.example' },
+        403,
+        'wrong-origin',
+      )
     }
     for (const role of roles) {
       const { cookie, csrf } = await credentials.session(userNames[role])
@@ -118,7 +172,13 @@ test('every route × every role and credential is let in or refused as the route
       else await letIn(role, headers)
     }
     const first = await credentials.session(newcomer.name)
-    if (access !== 'session') await refused('who has to change the password', { cookie: first.cookie, 'x-csrf-token': first.csrf }, 403, 'password-change-required')
+    if (access !== 'session')
+      await refused(
+        'who has to change the password',
+        { cookie: first.cookie, 'x-csrf-token': first.csrf },
+        403,
+        'password-change-required',
+      )
 
     const isPersonal = tags?.[0] === 'session'
     const reads = isSafe || row['x-haechi-changes'] === false

@@ -8,7 +8,15 @@ import { submit } from './change.ts'
 import { actorOf } from './guard.ts'
 import { problem } from './problems.ts'
 import type { RouteOptions } from './routes.ts'
-import { AcknowledgeBody, AlarmSilence, AlarmsView, AlarmTestBody, AlarmTestResult, SilenceBody, SilenceParameter } from './schemas.ts'
+import {
+  AcknowledgeBody,
+  AlarmSilence,
+  AlarmsView,
+  AlarmTestBody,
+  AlarmTestResult,
+  SilenceBody,
+  SilenceParameter,
+} from './schemas.ts'
 
 /** Tests at once: each waits for somebody else. */
 const maxTests = 4
@@ -20,7 +28,11 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
     '/alarms',
     {
       config: { access: 'viewer' },
-      schema: { tags: ['alarms'], summary: 'Present and recent alarms, silences, and how telling the destinations goes', response: { 200: AlarmsView } },
+      schema: {
+        tags: ['alarms'],
+        summary: 'Present and recent alarms, silences, and how telling the destinations goes',
+        response: { 200: AlarmsView },
+      },
     },
     () => context.alarms(),
   )
@@ -43,7 +55,11 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
         return problem(reply, 'not-found', `There is no alarm ${condition} of ${object} (any more).`)
       }
       const detail = entryDetail(withComment(`${condition} ${object}`, comment), { condition, object, comment })
-      const outcome = await submit(context, { kind: 'audit', actor: actorOf(request, context), action: acknowledged, detail }, reply)
+      const outcome = await submit(
+        context,
+        { kind: 'audit', actor: actorOf(request, context), action: acknowledged, detail },
+        reply,
+      )
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )
@@ -62,15 +78,21 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
     },
     async (request, reply) => {
       const { condition, object = '', minutes, comment = '' } = request.body
-      if (context.alarms().silences.length >= maxSilences) return problem(reply, 'invalid-request', `There are ${maxSilences} silences already; end some of them first.`)
+      if (context.alarms().silences.length >= maxSilences)
+        return problem(reply, 'invalid-request', `There are ${maxSilences} silences already; end some of them first.`)
       const untilEpochMs = Date.now() + minutes * 60_000
       const id = randomUUID()
-      const words = withComment(`${condition} ${object === '' ? 'of everything' : object} until ${new Date(untilEpochMs).toISOString()}`, comment)
+      const words = withComment(
+        `${condition} ${object === '' ? 'of everything' : object} until ${new Date(untilEpochMs).toISOString()}`,
+        comment,
+      )
       const actor = actorOf(request, context)
       const detail = entryDetail(words, { id, condition, object, untilEpochMs, comment })
       if ((await submit(context, { kind: 'audit', actor, action: silenced, detail }, reply)) === undefined) return reply
       const made = context.alarms().silences.find((silence) => silence.id === id)
-      return reply.code(201).send(made ?? { id, condition, object, untilEpochMs, by: actor.name, atEpochMs: Date.now(), comment })
+      return reply
+        .code(201)
+        .send(made ?? { id, condition, object, untilEpochMs, by: actor.name, atEpochMs: Date.now(), comment })
     },
   )
 
@@ -78,14 +100,23 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
     '/alarms/silences/:id',
     {
       config: { access: 'operator' },
-      schema: { tags: ['alarms'], summary: 'End a silence', params: SilenceParameter, response: { 204: { type: 'null' } } },
+      schema: {
+        tags: ['alarms'],
+        summary: 'End a silence',
+        params: SilenceParameter,
+        response: { 204: { type: 'null' } },
+      },
     },
     async (request, reply) => {
       const { id } = request.params
       const found = context.alarms().silences.find((silence) => silence.id === id)
       if (found === undefined) return problem(reply, 'not-found', `There is no silence ${id} (any more).`)
       const detail = entryDetail(`${found.condition} ${found.object === '' ? 'of everything' : found.object}`, { id })
-      const outcome = await submit(context, { kind: 'audit', actor: actorOf(request, context), action: unsilenced, detail }, reply)
+      const outcome = await submit(
+        context,
+        { kind: 'audit', actor: actorOf(request, context), action: unsilenced, detail },
+        reply,
+      )
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )
@@ -97,20 +128,29 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
       schema: {
         tags: ['alarms'],
         summary: 'Send a test message to a destination',
-        description: 'From the node that is asked, by the configuration in force. The answer is what the destination said.',
+        description:
+          'From the node that is asked, by the configuration in force. The answer is what the destination said.',
         body: AlarmTestBody,
         response: { 200: AlarmTestResult },
       },
     },
     async (request, reply) => {
       const { destination } = request.body
-      if (tests >= maxTests) return problem(reply, 'too-many-requests', 'Other tests are under way.', { retryAfterMs: 5000 })
+      if (tests >= maxTests)
+        return problem(reply, 'too-many-requests', 'Other tests are under way.', { retryAfterMs: 5000 })
       const actor = actorOf(request, context)
       tests++
       try {
         const result = await context.testAlarms(destination, actor.name)
-        if (result === undefined) return problem(reply, 'not-found', `The configuration in force has no destination ${destination} for alarms.`)
-        log('info', 'alarms.test', { user: actor.name, from: actor.from, destination, ok: result.ok, answer: result.text })
+        if (result === undefined)
+          return problem(reply, 'not-found', `The configuration in force has no destination ${destination} for alarms.`)
+        log('info', 'alarms.test', {
+          user: actor.name,
+          from: actor.from,
+          destination,
+          ok: result.ok,
+          answer: result.text,
+        })
         return { ok: result.ok, answer: result.text, node: context.selfId }
       } finally {
         tests--

@@ -51,7 +51,13 @@ export class ApiTokens {
   owner({ id, secretHash, role }: StoredApiToken): StoredUser | undefined {
     const state = this.#context.state()
     const token = state.apiToken(id)
-    if (token === undefined || token.secretHash !== secretHash || token.role !== role || (token.expiresEpochMs !== 0 && token.expiresEpochMs <= Date.now())) return undefined
+    if (
+      token === undefined ||
+      token.secretHash !== secretHash ||
+      token.role !== role ||
+      (token.expiresEpochMs !== 0 && token.expiresEpochMs <= Date.now())
+    )
+      return undefined
     return state.user(token.owner)
   }
 
@@ -70,7 +76,9 @@ export class ApiTokens {
     if (!due) return
     const actor = { name: 'system', from: '', node: this.#context.selfId }
     // Not awaited, and no harm when it fails: it is for people who look for tokens that nobody needs any more.
-    this.#context.submit({ kind: 'api-token-used', level: apiTokenLevel, actor, token: id }).catch((error: unknown) => this.#log('debug', 'the use of an API token could not be recorded', { error }))
+    this.#context
+      .submit({ kind: 'api-token-used', level: apiTokenLevel, actor, token: id })
+      .catch((error: unknown) => this.#log('debug', 'the use of an API token could not be recorded', { error }))
   }
 }
 

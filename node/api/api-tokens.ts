@@ -19,7 +19,14 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
     const { id, owner, name, role, readOnly, topics, createdBy, createdEpochMs, expiresEpochMs } = token
     const used = apiTokens.lastUsedEpochMs(token)
     return {
-      id, owner, name, role, readOnly, topics, createdBy, createdEpochMs,
+      id,
+      owner,
+      name,
+      role,
+      readOnly,
+      topics,
+      createdBy,
+      createdEpochMs,
       expiresEpochMs: expiresEpochMs === 0 ? null : expiresEpochMs,
       lastUsedEpochMs: used === 0 ? null : used,
     }
@@ -29,7 +36,11 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
     '/tokens',
     {
       config: { access: 'viewer' },
-      schema: { tags: ['users'], summary: 'Your API tokens; for administrators those of everybody', response: { 200: ApiTokensView } },
+      schema: {
+        tags: ['users'],
+        summary: 'Your API tokens; for administrators those of everybody',
+        response: { 200: ApiTokensView },
+      },
     },
     (request): ApiTokensViewType => {
       const { name, role } = identityOfRequest(request)
@@ -46,7 +57,8 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
       schema: {
         tags: ['users'],
         summary: 'Make an API token',
-        description: 'The answer is the only place where it is shown. Send it as `Authorization: Bearer`. Administrators make them for others, too.',
+        description:
+          'The answer is the only place where it is shown. Send it as `Authorization: Bearer`. Administrators make them for others, too.',
         body: ApiTokenBody,
         response: { 201: ApiTokenMade },
       },
@@ -54,26 +66,72 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
     async (request, reply) => {
       const identity = identityOfRequest(request)
       const { name, user = identity.name, readOnly = false, topics = [], days = defaultDays } = request.body
-      const wrong = (field: string, message: string, detail: string) => problem(reply, 'invalid-request', detail, { problems: [{ field, message }] })
+      const wrong = (field: string, message: string, detail: string) =>
+        problem(reply, 'invalid-request', detail, { problems: [{ field, message }] })
       const isAdministrator = identity.role === 'administrator'
-      if (user !== identity.name && !isAdministrator) return problem(reply, 'forbidden', 'Only administrators make tokens for others.')
+      if (user !== identity.name && !isAdministrator)
+        return problem(reply, 'forbidden', 'Only administrators make tokens for others.')
       const owner = context.state().user(user)
-      if (owner === undefined) return wrong('/user', 'is not a user', user === 'local' ? 'Whose token is it to be? Name a user.' : `There is no user ${user}.`)
+      if (owner === undefined)
+        return wrong(
+          '/user',
+          'is not a user',
+          user === 'local' ? 'Whose token is it to be? Name a user.' : `There is no user ${user}.`,
+        )
       // The two make the name in the audit log.
-      if (user.length + name.length > 127) return wrong('/name', 'is too long for this user', `With the name of ${user} it may have ${127 - user.length} characters.`)
+      if (user.length + name.length > 127)
+        return wrong(
+          '/name',
+          'is too long for this user',
+          `With the name of ${user} it may have ${127 - user.length} characters.`,
+        )
       const role = request.body.role ?? owner.role
-      if (roleRanks[role] > roleRanks[owner.role]) return wrong('/role', `is above that of ${user}`, `${user} has the role ${owner.role}: a token cannot have more.`)
-      if (days === null && !isAdministrator) return wrong('/days', 'must be a number', 'Only administrators make tokens that do not expire.')
+      if (roleRanks[role] > roleRanks[owner.role])
+        return wrong(
+          '/role',
+          `is above that of ${user}`,
+          `${user} has the role ${owner.role}: a token cannot have more.`,
+        )
+      if (days === null && !isAdministrator)
+        return wrong('/days', 'must be a number', 'Only administrators make tokens that do not expire.')
       const known = topicsOf(app)
       const unknown = topics.findIndex((topic) => !known.includes(topic))
-      if (unknown >= 0) return wrong(`/topics/${unknown}`, 'is not a topic', `There is no topic ${topics[unknown]}. There are: ${known.join(', ')}.`)
-      if (context.state().apiTokens.some((token) => token.owner === user && token.name === name)) return wrong('/name', 'is taken', `${user} has a token ${name} already. Choose another name, or revoke that one first.`)
+      if (unknown >= 0)
+        return wrong(
+          `/topics/${unknown}`,
+          'is not a topic',
+          `There is no topic ${topics[unknown]}. There are: ${known.join(', ')}.`,
+        )
+      if (context.state().apiTokens.some((token) => token.owner === user && token.name === name))
+        return wrong(
+          '/name',
+          'is taken',
+          `${user} has a token ${name} already. Choose another name, or revoke that one first.`,
+        )
       const { id, token, secretHash } = makeApiToken()
       const expiresEpochMs = days === null ? 0 : Date.now() + days * dayMs
-      const content = { id, secretHash, owner: user, name, role, readOnly, topics: [...new Set(topics)], expiresEpochMs }
+      const content = {
+        id,
+        secretHash,
+        owner: user,
+        name,
+        role,
+        readOnly,
+        topics: [...new Set(topics)],
+        expiresEpochMs,
+      }
       const actor = actorOf(request, context)
-      if ((await submit(context, { kind: 'api-token-create', level: apiTokenLevel, actor, token: content }, reply)) === undefined) return reply
-      const made = context.state().apiToken(id) ?? { ...content, createdBy: actor.name, createdEpochMs: Date.now(), usedEpochMs: 0 }
+      if (
+        (await submit(context, { kind: 'api-token-create', level: apiTokenLevel, actor, token: content }, reply)) ===
+        undefined
+      )
+        return reply
+      const made = context.state().apiToken(id) ?? {
+        ...content,
+        createdBy: actor.name,
+        createdEpochMs: Date.now(),
+        usedEpochMs: 0,
+      }
       return reply.code(201).send({ ...view(made), token })
     },
   )
@@ -82,14 +140,24 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
     '/tokens/:id',
     {
       config: { access: 'viewer' },
-      schema: { tags: ['users'], summary: 'Revoke an API token, on all nodes at once', params: ApiTokenParameter, response: { 204: { type: 'null' } } },
+      schema: {
+        tags: ['users'],
+        summary: 'Revoke an API token, on all nodes at once',
+        params: ApiTokenParameter,
+        response: { 204: { type: 'null' } },
+      },
     },
     async (request, reply) => {
       const { name, role } = identityOfRequest(request)
       const token = context.state().apiToken(request.params.id)
       // Whose it is, is nobody else's business.
-      if (token === undefined || (role !== 'administrator' && token.owner !== name)) return problem(reply, 'not-found', `You have no token ${request.params.id}.`)
-      const outcome = await submit(context, { kind: 'api-token-revoke', level: apiTokenLevel, actor: actorOf(request, context), token: token.id }, reply)
+      if (token === undefined || (role !== 'administrator' && token.owner !== name))
+        return problem(reply, 'not-found', `You have no token ${request.params.id}.`)
+      const outcome = await submit(
+        context,
+        { kind: 'api-token-revoke', level: apiTokenLevel, actor: actorOf(request, context), token: token.id },
+        reply,
+      )
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )

@@ -61,7 +61,11 @@ export function auditRoutes(app: FastifyInstance, { context }: RouteOptions): vo
 }
 
 /** In pieces, as fast as they are read. */
-async function* lines(state: Parameters<typeof searchAudit>[0], filter: AuditFilter, format: 'csv' | 'jsonl'): AsyncGenerator<string> {
+async function* lines(
+  state: Parameters<typeof searchAudit>[0],
+  filter: AuditFilter,
+  format: 'csv' | 'jsonl',
+): AsyncGenerator<string> {
   if (format === 'csv') yield csvHead
   const line = format === 'csv' ? csvLine : (entry: AuditEntry) => `${JSON.stringify(entry)}\n`
   for (const piece of searchAudit(state, filter)) {

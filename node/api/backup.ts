@@ -30,7 +30,8 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
   let busy = false
 
   async function alone(reply: FastifyReply, work: () => Promise<FastifyReply>): Promise<FastifyReply> {
-    if (busy) return problem(reply, 'overloaded', 'Another backup is being made or read on this node.', { retryAfterMs: 2000 })
+    if (busy)
+      return problem(reply, 'overloaded', 'Another backup is being made or read on this node.', { retryAfterMs: 2000 })
     busy = true
     try {
       return await work()
@@ -59,14 +60,28 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
         const state = context.state()
         const sealer = sealerOf(context.directory)
         const { current } = state
-        if (sealer === undefined || current === undefined) return problem(reply, 'not-ready', 'This node has not caught up with the cluster yet, or has no key of it.', { retryAfterMs: 1000 })
+        if (sealer === undefined || current === undefined)
+          return problem(reply, 'not-ready', 'This node has not caught up with the cluster yet, or has no key of it.', {
+            retryAfterMs: 1000,
+          })
         const atEpochMs = Date.now()
         const { bytes, unreadable } = await contentOf(state, sealer)
         const { revision } = current
-        const file = await sealBackup(bytes, request.body.passphrase, { madeBy: context.version, level: state.level, clusterId: state.clusterId, revision, atEpochMs })
+        const file = await sealBackup(bytes, request.body.passphrase, {
+          madeBy: context.version,
+          level: state.level,
+          clusterId: state.clusterId,
+          revision,
+          atEpochMs,
+        })
         const detail = `revision ${revision}, ${state.certificates.length} certificates, ${state.users.length} users`
         // Recorded before it is handed out. Without a quorum it is made all the same: that is when one wants it most.
-        const recorded = await context.submit({ kind: 'audit', actor: actorOf(request, context), action: 'backup.make', detail })
+        const recorded = await context.submit({
+          kind: 'audit',
+          actor: actorOf(request, context),
+          action: 'backup.make',
+          detail,
+        })
         const { name, from } = actorOf(request, context)
         log('info', 'backup.make', { user: name, from, detail, recorded: recorded.ok })
         if (unreadable.length > 0) void reply.header('x-haechi-left-out', unreadable.join(', ').slice(0, 1000))
@@ -128,11 +143,19 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     },
   })
   if (unfit.length > 0) return invalid(reply, unfit)
-  const provider = !users || content.provider === null ? null : state.provider === undefined ? 'added' : state.provider.settings === content.provider.settings ? 'same' : 'kept'
+  const provider =
+    !users || content.provider === null
+      ? null
+      : state.provider === undefined
+        ? 'added'
+        : state.provider.settings === content.provider.settings
+          ? 'same'
+          : 'kept'
   const view = { ...viewOf(header, document, state.document, plan), provider } as const
   const newUsers = plan.users.filter(({ action }) => action === 'added')
   const newProvider = provider === 'added' ? content.provider : null
-  if (dryRun || (view.changes.length + brought.length + newUsers.length === 0 && newProvider === null)) return reply.send({ ...view, revision: expected, applied: false } satisfies RestoreViewType)
+  if (dryRun || (view.changes.length + brought.length + newUsers.length === 0 && newProvider === null))
+    return reply.send({ ...view, revision: expected, applied: false } satisfies RestoreViewType)
   const outcome = await submit(
     context,
     {
@@ -151,7 +174,9 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     reply,
   )
   if (outcome === undefined) return reply
-  return reply.header('etag', `"${outcome.revision}"`).send({ ...view, revision: outcome.revision, applied: true } satisfies RestoreViewType)
+  return reply
+    .header('etag', `"${outcome.revision}"`)
+    .send({ ...view, revision: outcome.revision, applied: true } satisfies RestoreViewType)
 }
 
 /** Undefined when the request has been answered: every reason to refuse a file has its own words. */
@@ -162,15 +187,25 @@ async function readBackup(
   level: number,
   reply: FastifyReply,
 ): Promise<{ readonly header: BackupHeader; readonly content: BackupContent } | undefined> {
-  const refuse = (field: string, message: string, code: 'invalid-backup' | 'wrong-passphrase' = 'invalid-backup'): undefined => {
+  const refuse = (
+    field: string,
+    message: string,
+    code: 'invalid-backup' | 'wrong-passphrase' = 'invalid-backup',
+  ): undefined => {
     problem(reply, code, `Nothing was changed: ${message}.`, { problems: [{ field, message }] })
     return undefined
   }
   const opened = await openBackup(Buffer.from(text, 'base64'), passphrase)
-  if (!opened.ok) return opened.code === 'wrong-passphrase' ? refuse('/passphrase', opened.detail, 'wrong-passphrase') : refuse('/backup', opened.detail)
+  if (!opened.ok)
+    return opened.code === 'wrong-passphrase'
+      ? refuse('/passphrase', opened.detail, 'wrong-passphrase')
+      : refuse('/backup', opened.detail)
   const { header } = opened
   if (header.level > level) {
-    return refuse('/backup', `it was made by Haechi ${header.madeBy} and needs command level ${header.level}, this cluster is at ${level}: upgrade it first, up to haechi upgrade finish`)
+    return refuse(
+      '/backup',
+      `it was made by Haechi ${header.madeBy} and needs command level ${header.level}, this cluster is at ${level}: upgrade it first, up to haechi upgrade finish`,
+    )
   }
   try {
     return { header, content: await readContent(opened.content, sealer) }
@@ -180,13 +215,21 @@ async function readBackup(
   }
 }
 
-function viewOf(header: BackupHeader, document: ConfigurationDocument, before: ConfigurationDocument, plan: RestorePlan): Omit<RestoreViewType, 'provider' | 'revision' | 'applied'> {
+function viewOf(
+  header: BackupHeader,
+  document: ConfigurationDocument,
+  before: ConfigurationDocument,
+  plan: RestorePlan,
+): Omit<RestoreViewType, 'provider' | 'revision' | 'applied'> {
   const { madeBy, clusterId, revision, atEpochMs } = header
   return {
     backup: { madeBy, clusterId, revision, atEpochMs },
     changes: diffDocuments(before, document),
     certificates: plan.certificates.map(({ certificate, action }) => ({
-      name: certificate.name, kind: certificate.kind, action, notAfterEpochMs: describe({ ...certificate, index: 0, atEpochMs: 0 }).notAfterEpochMs,
+      name: certificate.name,
+      kind: certificate.kind,
+      action,
+      notAfterEpochMs: describe({ ...certificate, index: 0, atEpochMs: 0 }).notAfterEpochMs,
     })),
     users: plan.users.map(({ user, action }) => ({ name: user.name, role: user.role, action })),
   }

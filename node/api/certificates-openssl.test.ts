@@ -114,8 +114,9 @@ withOpenssl('bug: an authority that lacks a current list for one of its CAs is s
   const middle = openssl.authority('Middle', { issuer: root })
   const both = root.pem + middle.pem
   const rootList = openssl.revocationList(root)
-  const missing = (name: string): string[] =>
-    [`Certificates under CN=${name} are refused until its revocation list is added to the other lists.`]
+  const missing = (name: string): string[] => [
+    `Certificates under CN=${name} are refused until its revocation list is added to the other lists.`,
+  ]
   t.deepEqual(await warningsOf(t, both, openssl.revocationList(middle)), missing('Root'))
   t.deepEqual(await warningsOf(t, both, rootList), missing('Middle'))
   const between = (from: string, to: string): string =>
@@ -133,8 +134,9 @@ withOpenssl('bug: uploading a "revoked" OCSP response removes the stapled good o
   const openssl = new Openssl(t)
   const issuer = openssl.authority('Issuer')
   const web = openssl.leaf('web.test', { issuer })
-  const status = (of: 'good' | 'revoked') =>
-    ({ ocspResponse: openssl.ocspResponse(issuer, web, of).toString('base64') })
+  const status = (of: 'good' | 'revoked') => ({
+    ocspResponse: openssl.ocspResponse(issuer, web, of).toString('base64'),
+  })
   const first = await put(t.context, { certificate: web.pem + issuer.pem, key: web.key, ...status('good') })
   t.not((first.body as CertificateResult).certificate.ocsp, null)
   const { certificate, warnings } = (await put(t.context, status('revoked'))).body as CertificateResult

@@ -24,8 +24,20 @@ import { actorOf, identityOfRequest } from './guard.ts'
 import { problem } from './problems.ts'
 import { settingsOf } from './provider-claims.ts'
 import type { RouteOptions } from './routes.ts'
-import { CertificateBody, CertificateDetail, CertificateQuery, CertificateResult, CertificateView, NameParameter } from './schemas.ts'
-import type { CertificateDetail as CertificateDetailType, CertificateResult as CertificateResultType, CertificateVersion, CertificateView as CertificateViewType } from './types.ts'
+import {
+  CertificateBody,
+  CertificateDetail,
+  CertificateQuery,
+  CertificateResult,
+  CertificateView,
+  NameParameter,
+} from './schemas.ts'
+import type {
+  CertificateDetail as CertificateDetailType,
+  CertificateResult as CertificateResultType,
+  CertificateVersion,
+  CertificateView as CertificateViewType,
+} from './types.ts'
 
 type Body = Static<typeof CertificateBody>
 interface Change {
@@ -110,7 +122,15 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
           'With its key, and at once on every node. The two change places: doing it again undoes it. So If-Match is required, except for a dry run: sent twice, it is done once.',
         params: NameParameter,
         querystring: CertificateQuery,
-        headers: { type: 'object', properties: { 'if-match': { type: 'string', description: 'The ETag of the certificate that you have read, such as "12".' } } },
+        headers: {
+          type: 'object',
+          properties: {
+            'if-match': {
+              type: 'string',
+              description: 'The ETag of the certificate that you have read, such as "12".',
+            },
+          },
+        },
         response: { 200: CertificateResult },
       },
     },
@@ -124,7 +144,8 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
       schema: {
         tags,
         summary: 'Remove a certificate',
-        description: 'With its key, and with the version that it has replaced. Refused while the configuration or the identity provider names it.',
+        description:
+          'With its key, and with the version that it has replaced. Refused while the configuration or the identity provider names it.',
         params: NameParameter,
         headers: versionHeaders,
         response: { 204: { type: 'null' } },
@@ -138,13 +159,22 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
       if (known === undefined) return missing(reply, name)
       const fields = usersOf(context.state()).get(name) ?? []
       if (fields.length > 0) {
-        return problem(reply, 'in-use', `The certificate ${name} is still in use: ${fields[0]} refers to it. Nothing was changed.`, {
-          problems: fields.slice(0, 100).map((field) => ({ field, message: `refers to ${name}` })),
-        })
+        return problem(
+          reply,
+          'in-use',
+          `The certificate ${name} is still in use: ${fields[0]} refers to it. Nothing was changed.`,
+          { problems: fields.slice(0, 100).map((field) => ({ field, message: `refers to ${name}` })) },
+        )
       }
       const outcome = await submit(
         context,
-        { kind: 'certificate-remove', level: certificateLevel, actor: actorOf(request, context), name, ...expected.expect },
+        {
+          kind: 'certificate-remove',
+          level: certificateLevel,
+          actor: actorOf(request, context),
+          name,
+          ...expected.expect,
+        },
         reply,
       )
       return outcome === undefined ? reply : reply.code(204).send()
@@ -185,16 +215,30 @@ async function put(
     reply,
   )
   if (outcome === undefined) return reply
-  return answer(reply.code(known === undefined ? 201 : 200), context.state().certificate(name) ?? { ...content, index: outcome.index, atEpochMs: Date.now() }, said, context)
+  return answer(
+    reply.code(known === undefined ? 201 : 200),
+    context.state().certificate(name) ?? { ...content, index: outcome.index, atEpochMs: Date.now() },
+    said,
+    context,
+  )
 }
 
-async function rollBack(request: FastifyRequest<Change>, reply: FastifyReply, { context }: RouteOptions): Promise<FastifyReply> {
+async function rollBack(
+  request: FastifyRequest<Change>,
+  reply: FastifyReply,
+  { context }: RouteOptions,
+): Promise<FastifyReply> {
   const { name } = request.params
   if (!mayReplace(request, reply, name, context)) return reply
   const state = context.state()
   const known = state.certificate(name)
   const isDry = request.query.dryRun === true
-  if (request.headers['if-match'] === undefined && !isDry) return problem(reply, 'precondition-required', `Send If-Match with the ETag of GET /api/v1/certificates/${name}: a roll back that is sent twice would undo itself.`)
+  if (request.headers['if-match'] === undefined && !isDry)
+    return problem(
+      reply,
+      'precondition-required',
+      `Send If-Match with the ETag of GET /api/v1/certificates/${name}: a roll back that is sent twice would undo itself.`,
+    )
   if (!expectation(request, reply, known).ok) return reply
   if (known === undefined) return missing(reply, name)
   const before = state.replacedCertificate(name)
@@ -203,11 +247,23 @@ async function rollBack(request: FastifyRequest<Change>, reply: FastifyReply, { 
   if (isDry) return planned(reply, known, before, said, context)
   const outcome = await submit(
     context,
-    { kind: 'certificate-rollback', level: replacedLevel, actor: actorOf(request, context), name, expect: known.index, summary: summaryOf(before) },
+    {
+      kind: 'certificate-rollback',
+      level: replacedLevel,
+      actor: actorOf(request, context),
+      name,
+      expect: known.index,
+      summary: summaryOf(before),
+    },
     reply,
   )
   if (outcome === undefined) return reply
-  return answer(reply, context.state().certificate(name) ?? { ...before, index: outcome.index, atEpochMs: Date.now() }, said, context)
+  return answer(
+    reply,
+    context.state().certificate(name) ?? { ...before, index: outcome.index, atEpochMs: Date.now() },
+    said,
+    context,
+  )
 }
 
 type Said = Omit<CertificateResultType, 'certificate'>
@@ -218,16 +274,30 @@ function answer(reply: FastifyReply, stored: StoredCertificate, said: Said, cont
 }
 
 /** Answers a dry run. The version is that of the one in place: with it as If-Match, what was looked at is what is replaced. */
-function planned(reply: FastifyReply, known: StoredCertificate | undefined, content: CertificateContent, said: Said, context: NodeContext): FastifyReply {
+function planned(
+  reply: FastifyReply,
+  known: StoredCertificate | undefined,
+  content: CertificateContent,
+  said: Said,
+  context: NodeContext,
+): FastifyReply {
   return answer(reply, { ...content, index: known?.index ?? 0, atEpochMs: Date.now() }, said, context)
 }
 
 /** What it does to those who use the certificate when `next` takes the place of `known`. */
-function effectsOf(known: StoredCertificate | undefined, next: CertificateContent, state: ClusterState): Omit<Said, 'warnings'> {
+function effectsOf(
+  known: StoredCertificate | undefined,
+  next: CertificateContent,
+  state: ClusterState,
+): Omit<Said, 'warnings'> {
   if (known === undefined) return { lostHosts: [], endsEarlier: false, isFinal: false }
   const endsEarlier = describe({ ...next, index: 0, atEpochMs: 0 }).notAfterEpochMs < describe(known).notAfterEpochMs
   const namesOf = (name: string): ReadonlySet<string> => hostsOf(state.certificate(name))
-  return { lostHosts: lostHosts(state.document, known.name, hostsOf(known), hostsOf(next), namesOf), endsEarlier, isFinal: state.level < replacedLevel && !isSameCertificate(known, next) }
+  return {
+    lostHosts: lostHosts(state.document, known.name, hostsOf(known), hostsOf(next), namesOf),
+    endsEarlier,
+    isFinal: state.level < replacedLevel && !isSameCertificate(known, next),
+  }
 }
 
 function hostsOf(content: CertificateContent | undefined): ReadonlySet<string> {
@@ -249,16 +319,30 @@ function currentWarnings(stored: StoredCertificate): string[] {
 
 type Content =
   /** `ofStored`: certificate or key were taken from the stored one. */
-  | { readonly ok: true; readonly content: CertificateContent; readonly warnings: readonly string[]; readonly ofStored: boolean }
+  | {
+      readonly ok: true
+      readonly content: CertificateContent
+      readonly warnings: readonly string[]
+      readonly ofStored: boolean
+    }
   | { readonly ok: false; readonly faults: readonly Fault[] }
 
 /** What is to be stored: what the body brings, checked, and what it leaves out taken from the stored one. */
-async function contentOf(name: string, body: Body, known: StoredCertificate | undefined, sealer: Sealer): Promise<Content> {
+async function contentOf(
+  name: string,
+  body: Body,
+  known: StoredCertificate | undefined,
+  sealer: Sealer,
+): Promise<Content> {
   const { kind = 'key-pair' } = body
-  const fields = kind === 'authority' ? (['certificates', 'revocations'] as const) : (['certificate', 'key', 'passphrase', 'pkcs12', 'ocspResponse', 'ocspFetch'] as const)
+  const fields =
+    kind === 'authority'
+      ? (['certificates', 'revocations'] as const)
+      : (['certificate', 'key', 'passphrase', 'pkcs12', 'ocspResponse', 'ocspFetch'] as const)
   const odd = Object.keys(body).find((field) => field !== 'kind' && !fields.some((one) => one === field))
   if (odd !== undefined) return fault(`/${odd}`, `is not a field of the kind ${kind}`)
-  if (known !== undefined && known.kind !== kind) return fault('/kind', `must be ${known.kind} as before: remove ${name} first to change its kind`)
+  if (known !== undefined && known.kind !== kind)
+    return fault('/kind', `must be ${known.kind} as before: remove ${name} first to change its kind`)
   if (kind === 'authority') {
     if (body.certificates === undefined) return fault('/certificates', 'is required')
     const { certificates, revocations = '' } = body
@@ -277,21 +361,43 @@ async function contentOf(name: string, body: Body, known: StoredCertificate | un
   const sealedKey = key === undefined ? before!.sealedKey : sealer.seal({ keyPair: name }, Buffer.from(key))
   const warnings = ocsp.warning === undefined ? pair.warnings : [...pair.warnings, ocsp.warning]
   const ocspFetch = body.ocspFetch ?? before?.ocspFetch ?? true
-  return { ok: true, content: { kind: 'key-pair', name, chain, sealedKey, ocspResponse: ocsp.response, ocspFetch }, warnings, ofStored: body.pkcs12 === undefined && (body.certificate === undefined || (body.key === undefined && !body.certificate.includes('PRIVATE KEY-----'))) }
+  return {
+    ok: true,
+    content: { kind: 'key-pair', name, chain, sealedKey, ocspResponse: ocsp.response, ocspFetch },
+    warnings,
+    ofStored:
+      body.pkcs12 === undefined &&
+      (body.certificate === undefined || (body.key === undefined && !body.certificate.includes('PRIVATE KEY-----'))),
+  }
 }
 
 type Pair =
   /** Without `key`: the stored one stays. */
-  | { readonly ok: true; readonly value: { readonly kind: 'key-pair'; readonly chain: string; readonly key?: string } | { readonly kind: 'authority' }; readonly warnings: readonly string[] }
+  | {
+      readonly ok: true
+      readonly value:
+        | { readonly kind: 'key-pair'; readonly chain: string; readonly key?: string }
+        | { readonly kind: 'authority' }
+      readonly warnings: readonly string[]
+    }
   | Extract<ReadResult, { ok: false }>
 
-async function readPair(body: Body, before: Extract<StoredCertificate, { kind: 'key-pair' }> | undefined, sealer: Sealer): Promise<Pair> {
+async function readPair(
+  body: Body,
+  before: Extract<StoredCertificate, { kind: 'key-pair' }> | undefined,
+  sealer: Sealer,
+): Promise<Pair> {
   const { certificate, key, passphrase, pkcs12, ocspResponse, ocspFetch } = body
   if (before !== undefined && certificate === undefined && key === undefined && pkcs12 === undefined) {
-    if (ocspResponse === undefined && ocspFetch === undefined) return fault('', 'says nothing: send certificate, key, pkcs12, ocspResponse or ocspFetch')
+    if (ocspResponse === undefined && ocspFetch === undefined)
+      return fault('', 'says nothing: send certificate, key, pkcs12, ocspResponse or ocspFetch')
     return { ok: true, value: { kind: 'key-pair', chain: before.chain }, warnings: [] }
   }
-  const given = { ...(certificate === undefined ? {} : { certificate }), ...(key === undefined ? {} : { key }), ...(pkcs12 === undefined ? {} : { pkcs12 }) }
+  const given = {
+    ...(certificate === undefined ? {} : { certificate }),
+    ...(key === undefined ? {} : { key }),
+    ...(pkcs12 === undefined ? {} : { pkcs12 }),
+  }
   const stored: { certificate?: string; key?: string } = {}
   if (before !== undefined && pkcs12 === undefined) {
     if (certificate === undefined) stored.certificate = before.chain
@@ -301,7 +407,13 @@ async function readPair(body: Body, before: Extract<StoredCertificate, { kind: '
       if (opened !== undefined) stored.key = Buffer.from(opened).toString()
     }
   }
-  const input: ReadInput = { kind: 'key-pair', ...stored, ...given, ...(passphrase === undefined ? {} : { passphrase }), nowEpochMs: Date.now() }
+  const input: ReadInput = {
+    kind: 'key-pair',
+    ...stored,
+    ...given,
+    ...(passphrase === undefined ? {} : { passphrase }),
+    nowEpochMs: Date.now(),
+  }
   return importCertificate(input)
 }
 
@@ -310,8 +422,13 @@ type Ocsp =
   | { readonly ok: false; readonly faults: readonly Fault[] }
 
 /** The response to staple: a new one must be about this certificate; the stored one stays with the certificate that it is about. */
-function ocspOf({ ocspResponse }: Body, chain: string, before: Extract<StoredCertificate, { kind: 'key-pair' }> | undefined): Ocsp {
-  if (ocspResponse === undefined) return { ok: true, response: before?.chain === chain ? before.ocspResponse : new Uint8Array() }
+function ocspOf(
+  { ocspResponse }: Body,
+  chain: string,
+  before: Extract<StoredCertificate, { kind: 'key-pair' }> | undefined,
+): Ocsp {
+  if (ocspResponse === undefined)
+    return { ok: true, response: before?.chain === chain ? before.ocspResponse : new Uint8Array() }
   if (!/^[A-Za-z0-9+/\s]*={0,2}\s*$/.test(ocspResponse)) return fault('/ocspResponse', 'is not base64')
   const response = new Uint8Array(Buffer.from(ocspResponse, 'base64'))
   if (response.length === 0) return { ok: true, response }
@@ -330,7 +447,12 @@ function fault(field: string, message: string): { readonly ok: false; readonly f
 
 function faulty(reply: FastifyReply, faults: readonly Fault[]): FastifyReply {
   const [first] = faults
-  return problem(reply, 'invalid-certificate', `Nothing was changed: ${first?.field || 'the body'} ${first?.message ?? ''}.`, { problems: [...faults] })
+  return problem(
+    reply,
+    'invalid-certificate',
+    `Nothing was changed: ${first?.field || 'the body'} ${first?.message ?? ''}.`,
+    { problems: [...faults] },
+  )
 }
 
 function missing(reply: FastifyReply, name: string): FastifyReply {
@@ -340,8 +462,14 @@ function missing(reply: FastifyReply, name: string): FastifyReply {
 const versionHeaders = {
   type: 'object',
   properties: {
-    'if-match': { type: 'string', description: 'The ETag of the certificate that you have read, such as "12". Optional.' },
-    'if-none-match': { type: 'string', description: '`*`: only if there is no certificate of this name yet. Optional.' },
+    'if-match': {
+      type: 'string',
+      description: 'The ETag of the certificate that you have read, such as "12". Optional.',
+    },
+    'if-none-match': {
+      type: 'string',
+      description: '`*`: only if there is no certificate of this name yet. Optional.',
+    },
   },
 }
 
@@ -365,23 +493,36 @@ function expectation(
   if (match === undefined) return { ok: true, expect: {} }
   const version = /^\s*"(0|[1-9]\d{0,14})"\s*$/.exec(match)?.[1]
   if (version === undefined) {
-    problem(reply, 'invalid-if-match', 'If-Match must be the one entity tag of the certificate that you have read; weak tags, lists and * are not taken.')
+    problem(
+      reply,
+      'invalid-if-match',
+      'If-Match must be the one entity tag of the certificate that you have read; weak tags, lists and * are not taken.',
+    )
     return { ok: false }
   }
   if (Number(version) === current) return { ok: true, expect: { expect: current } }
-  problem(reply, 'certificate-changed', `Nothing was changed: you have read version ${version}, and ${known === undefined ? 'there is no such certificate' : `the current one is ${current}`}.`)
+  problem(
+    reply,
+    'certificate-changed',
+    `Nothing was changed: you have read version ${version}, and ${known === undefined ? 'there is no such certificate' : `the current one is ${current}`}.`,
+  )
   return { ok: false }
 }
 
 /** For the audit log. */
 function summaryOf(content: CertificateContent): string {
   const { certificates, notAfterEpochMs } = describe({ ...content, index: 0, atEpochMs: 0 })
-  const subjects = certificates.slice(0, content.kind === 'key-pair' ? 1 : 5).map(({ subject, fingerprint }) => `${subject}, SHA-256 ${fingerprint}`)
+  const subjects = certificates
+    .slice(0, content.kind === 'key-pair' ? 1 : 5)
+    .map(({ subject, fingerprint }) => `${subject}, SHA-256 ${fingerprint}`)
   return [...subjects, `until ${new Date(notAfterEpochMs).toISOString().slice(0, 10)}`].join('\n')
 }
 
 /** Which fields name each certificate: of the document, and `/provider/authority` of the identity provider's settings. */
-function usersOf({ document, provider }: Pick<ClusterState, 'document' | 'provider'>): ReadonlyMap<string, readonly string[]> {
+function usersOf({
+  document,
+  provider,
+}: Pick<ClusterState, 'document' | 'provider'>): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>()
   const add = (name: string, field: string): void => void users.set(name, [...(users.get(name) ?? []), field])
   for (const { field, name } of certificateNamesOf(document)) add(name, field)
@@ -395,16 +536,28 @@ const administratorsOwn = /^\/(provider|alarms)\//
 
 /** Whether who asks may change what the certificate is; false when the request has been answered. */
 function mayReplace(request: FastifyRequest, reply: FastifyReply, name: string, context: NodeContext): boolean {
-  const field = usersOf(context.state()).get(name)?.find((one) => administratorsOwn.test(one))
+  const field = usersOf(context.state())
+    .get(name)
+    ?.find((one) => administratorsOwn.test(one))
   const { role, token } = identityOfRequest(request)
   if (field === undefined || (role === 'administrator' && token === undefined)) return true
-  problem(reply, 'forbidden', `Nothing was changed: ${field} trusts the authority ${name}, so only an administrator who has signed in replaces it.`)
+  problem(
+    reply,
+    'forbidden',
+    `Nothing was changed: ${field} trusts the authority ${name}, so only an administrator who has signed in replaces it.`,
+  )
   return false
 }
 
 function versionOf(stored: StoredCertificate): CertificateVersion {
   const { certificates, ...validity } = describe(stored)
-  return { version: stored.index, updatedEpochMs: stored.atEpochMs, state: expiryOf(validity, Date.now()), notAfterEpochMs: validity.notAfterEpochMs, certificates }
+  return {
+    version: stored.index,
+    updatedEpochMs: stored.atEpochMs,
+    state: expiryOf(validity, Date.now()),
+    notAfterEpochMs: validity.notAfterEpochMs,
+    certificates,
+  }
 }
 
 function viewOf(stored: StoredCertificate, users: ReadonlyMap<string, readonly string[]>): CertificateViewType {
@@ -416,17 +569,34 @@ function viewOf(stored: StoredCertificate, users: ReadonlyMap<string, readonly s
     revocationLists,
     revocationsNextUpdateEpochMs: revocationsNextUpdateEpochMs ?? null,
     ocspFetch: stored.kind === 'key-pair' && stored.ocspFetch,
-    ocsp: ocsp === undefined ? null : { thisUpdateEpochMs: ocsp.thisUpdateEpochMs, nextUpdateEpochMs: ocsp.nextUpdateEpochMs ?? null },
+    ocsp:
+      ocsp === undefined
+        ? null
+        : { thisUpdateEpochMs: ocsp.thisUpdateEpochMs, nextUpdateEpochMs: ocsp.nextUpdateEpochMs ?? null },
     usedBy: users.get(stored.name) ?? [],
   }
 }
 
 /** What a document names and the store does not have, or has as something else. */
-export function unknownCertificates(document: ConfigurationDocument, state: Pick<ClusterState, 'certificate'>): Problem[] {
+export function unknownCertificates(
+  document: ConfigurationDocument,
+  state: Pick<ClusterState, 'certificate'>,
+): Problem[] {
   return certificateNamesOf(document).flatMap(({ field, name, kind }): Problem[] => {
     const stored = state.certificate(name)
-    if (stored === undefined) return [{ field, message: `there is no certificate named ${name}: add it first (haechi certificate put ${name})` }]
+    if (stored === undefined)
+      return [
+        { field, message: `there is no certificate named ${name}: add it first (haechi certificate put ${name})` },
+      ]
     if (stored.kind === kind) return []
-    return [{ field, message: kind === 'key-pair' ? `${name} is an authority; expected a certificate with its key` : `${name} is a certificate with its key; expected an authority` }]
+    return [
+      {
+        field,
+        message:
+          kind === 'key-pair'
+            ? `${name} is an authority; expected a certificate with its key`
+            : `${name} is a certificate with its key; expected an authority`,
+      },
+    ]
   })
 }

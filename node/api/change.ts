@@ -81,10 +81,14 @@ export async function submit(
   const { commandId, takeTurn } = reply.request
   const retryAfterMs = takeTurn?.() ?? 0
   if (retryAfterMs > 0) {
-    problem(reply, 'too-many-requests', 'So many changes of your own access in so short a time fill the audit log.', { retryAfterMs })
+    problem(reply, 'too-many-requests', 'So many changes of your own access in so short a time fill the audit log.', {
+      retryAfterMs,
+    })
     return undefined
   }
-  const result = await (commandId === null ? context.submit(submission) : once(context, commandId, () => context.submit(submission, commandId)))
+  const result = await (commandId === null
+    ? context.submit(submission)
+    : once(context, commandId, () => context.submit(submission, commandId)))
   if (!result.ok) {
     refused(reply, result.refusal)
     return undefined
@@ -107,7 +111,11 @@ export async function submit(
       problem(reply, 'last-administrator', outcome.detail)
       return undefined
     case 'invalid':
-      problem(reply, submission.kind.startsWith('certificate-') ? 'invalid-certificate' : 'invalid-document', outcome.detail)
+      problem(
+        reply,
+        submission.kind.startsWith('certificate-') ? 'invalid-certificate' : 'invalid-document',
+        outcome.detail,
+      )
       return undefined
     case 'certificate-changed':
     case 'provider-changed':

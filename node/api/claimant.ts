@@ -8,7 +8,10 @@ const askForMs = 700
 const askEveryMs = 150
 
 /** `device`: the interface to ask on. `mac`: of who says that the address is his, or empty. Not `asked`: it could not be. */
-export async function claimant(address: string, device: string): Promise<{ readonly asked: boolean; readonly mac: string }> {
+export async function claimant(
+  address: string,
+  device: string,
+): Promise<{ readonly asked: boolean; readonly mac: string }> {
   const own = networkInterfaces()[device]?.[0]
   if (own === undefined || !mayWatchClaims()) return { asked: false, mac: '' }
   const probe = new ClaimProbe({ vip: address, interface: device, mac: own.mac, maxSamples: 100, periodMs: askEveryMs })

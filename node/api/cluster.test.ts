@@ -83,7 +83,9 @@ test('bug: names of any length were remembered from Basic credentials', async (t
   const name = 'x'.repeat(8000)
   // More than are free for an address: nothing is counted, for nothing is remembered.
   for (let index = 0; index < 15; index++) {
-    const answer = await call(t.context.api, 'GET', '/metrics', { headers: { authorization: `Basic ${Buffer.from(`${name}${index}:guess`).toString('base64')}` } })
+    const answer = await call(t.context.api, 'GET', '/metrics', {
+      headers: { authorization: `Basic ${Buffer.from(`${name}${index}:guess`).toString('base64')}` },
+    })
     problemOf(t, answer, 401, 'wrong-credentials')
   }
 })

@@ -11,14 +11,7 @@ import { refused, submit } from './change.ts'
 import { actorOf } from './guard.ts'
 import { problem } from './problems.ts'
 import type { RouteOptions } from './routes.ts'
-import {
-  ClusterOverview,
-  Health,
-  JoinToken,
-  NodeParameter,
-  NodeView,
-  TokenBody,
-} from './schemas.ts'
+import { ClusterOverview, Health, JoinToken, NodeParameter, NodeView, TokenBody } from './schemas.ts'
 import type { JoinToken as JoinTokenType } from './types.ts'
 
 export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void {
@@ -117,7 +110,8 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
       schema: {
         tags: ['cluster'],
         summary: 'Remove a node from the cluster',
-        description: 'A node that stands alone (`failover.pair`) takes this as the word that the other one is lost for good: it goes on as the only voter, starts anew, and its configuration can be changed again.',
+        description:
+          'A node that stands alone (`failover.pair`) takes this as the word that the other one is lost for good: it goes on as the only voter, starts anew, and its configuration can be changed again.',
         params: NodeParameter,
         response: { 204: { type: 'null' } },
       },
@@ -138,13 +132,21 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
         const actor = actorOf(request, context)
         log('warn', 'node.remove', { user: actor.name, from: actor.from, detail: id })
         const result = await context.goOnAlone(actor, `${id}, without a majority: changes that only ${id} had are lost`)
-        return result.ok ? reply.code(204).send() : problem(reply, 'membership-refused', `${id} was not removed: ${result.detail}.`)
+        return result.ok
+          ? reply.code(204).send()
+          : problem(reply, 'membership-refused', `${id} was not removed: ${result.detail}.`)
       }
       // Nothing could undo it: without a majority nobody leads, and members cannot be changed.
       const others = nodes.filter((candidate) => candidate.voter && candidate.id !== id)
-      const silent = others.filter((candidate) => !candidate.self && !candidate.reachable).map((candidate) => candidate.id)
+      const silent = others
+        .filter((candidate) => !candidate.self && !candidate.reachable)
+        .map((candidate) => candidate.id)
       if (node.voter && silent.length > 0 && silent.length >= others.length / 2) {
-        return problem(reply, 'membership-refused', `${id} was not removed: without it there would be no majority, since ${silent.join(' and ')} cannot be reached. Bring that back, or remove it first.`)
+        return problem(
+          reply,
+          'membership-refused',
+          `${id} was not removed: without it there would be no majority, since ${silent.join(' and ')} cannot be reached. Bring that back, or remove it first.`,
+        )
       }
       if ((await record('node.remove', id, request, reply)) === undefined) return reply
       const result = await context.removeNode(id)
@@ -175,7 +177,9 @@ export function metricsRoute(app: FastifyInstance, { context }: RouteOptions): v
       schema: {
         tags: ['metrics'],
         summary: 'Metrics of this node for Prometheus',
-        response: { 200: { description: 'Prometheus text', content: { 'text/plain': { schema: { type: 'string' } } } } },
+        response: {
+          200: { description: 'Prometheus text', content: { 'text/plain': { schema: { type: 'string' } } } },
+        },
       },
     },
     (_request, reply) => reply.type(metricsContentType).serializer(String).send(context.metrics()),

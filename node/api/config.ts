@@ -154,7 +154,8 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       bodyLimit: maxDocumentBytes,
       schema: {
         tags: ['configuration'],
-        summary: 'Check a document (JSON or YAML); show what it would change, and what that does to the traffic of this moment',
+        summary:
+          'Check a document (JSON or YAML); show what it would change, and what that does to the traffic of this moment',
         querystring: ValidateQuery,
         consumes: bodyTypes,
         body: documentInput,
@@ -172,9 +173,17 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
         const sealed = withSealedPasswords(read.document, known, context.directory)
         const { document, revision } = state()
         const effects = effectsOf(document, read.document, context.overview(false))
-        const plan = request.query.plan === true ? { plan: planOf(document, sealed, `revision ${revision}`, 'new') } : {}
+        const plan =
+          request.query.plan === true ? { plan: planOf(document, sealed, `revision ${revision}`, 'new') } : {}
         const canonical = request.query.document === true ? { document: read.document } : {}
-        return { valid: true, problems: [], changes: diffDocuments(document, sealed), ...(effects.length === 0 ? {} : { effects }), ...plan, ...canonical }
+        return {
+          valid: true,
+          problems: [],
+          changes: diffDocuments(document, sealed),
+          ...(effects.length === 0 ? {} : { effects }),
+          ...plan,
+          ...canonical,
+        }
       })
     },
   )
@@ -192,7 +201,13 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
     },
     async (request, reply): Promise<RevisionSummaryType[]> => {
       const { before, limit = 50 } = request.query
-      const page = pageOf(state().revisions(before, limit + 1), limit, ({ revision }) => ['before', revision], request, reply)
+      const page = pageOf(
+        state().revisions(before, limit + 1),
+        limit,
+        ({ revision }) => ['before', revision],
+        request,
+        reply,
+      )
       return Promise.all(page.map((revision) => summaries.of(revision, state())))
     },
   )
@@ -238,7 +253,12 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       if (from !== 0 && known === undefined) return noRevision(reply, from)
       return diffs.of(`${from} ${to} ${newer.hash}`, () => {
         const [before, after] = [known?.document ?? emptyDocument, newer.document]
-        return { from, to, changes: diffDocuments(before, after), unified: unifiedDiff(before, after, `revision ${from}`, `revision ${to}`) }
+        return {
+          from,
+          to,
+          changes: diffDocuments(before, after),
+          unified: unifiedDiff(before, after, `revision ${from}`, `revision ${to}`),
+        }
       })
     },
   )
@@ -301,9 +321,18 @@ export const changeHeaders = {
 export const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
 
 /** What is wrong with a valid document in this cluster: certificates that it does not have, fields that it cannot take (yet). */
-export function unfitHere(document: ConfigurationDocument, context: NodeContext, store: Parameters<typeof unknownCertificates>[1] = context.state()): Problem[] {
+export function unfitHere(
+  document: ConfigurationDocument,
+  context: NodeContext,
+  store: Parameters<typeof unknownCertificates>[1] = context.state(),
+): Problem[] {
   const membership = context.heart()?.consensus.membership ?? context.state().membership
-  return [...unknownCertificates(document, store), ...unreadableUrls(document), ...newerThanCluster(document, context), ...pairProblems(document, membership)]
+  return [
+    ...unknownCertificates(document, store),
+    ...unreadableUrls(document),
+    ...newerThanCluster(document, context),
+    ...pairProblems(document, membership),
+  ]
 }
 
 /** Why a newly written document is refused. A stored one (rollback, restore) needs `unfitHere` only. */
@@ -314,7 +343,9 @@ export function submissionProblems(document: ConfigurationDocument, context: Nod
 
 /** Not a rule of the document: versions of Node may read URLs differently, and what one node takes all have to. */
 function unreadableUrls({ alarms }: ConfigurationDocument): Problem[] {
-  return (alarms?.webhooks ?? []).flatMap(({ url }, i) => (URL.canParse(url) ? [] : [{ field: `/alarms/webhooks/${i}/url`, message: `${url} is no URL that can be called` }]))
+  return (alarms?.webhooks ?? []).flatMap(({ url }, i) =>
+    URL.canParse(url) ? [] : [{ field: `/alarms/webhooks/${i}/url`, message: `${url} is no URL that can be called` }],
+  )
 }
 
 /** Whom nodes tell of alarms: for administrators alone. */
@@ -334,7 +365,11 @@ export async function applyDocument(
   // Whom a node calls and with which secrets. As it was sent, sealed: if what is in clear were compared, a guess that changes nothing would be a right one.
   // Rolling back stays open to operators: an administrator has wanted what was there once.
   if (identityOfRequest(request).role !== 'administrator' && changesAlarms(context.state().document, document)) {
-    return problem(reply, 'forbidden', 'Nothing was changed: the destinations of alarms (`alarms`) are for administrators. Send that part as GET /api/v1/config has it, with its secrets sealed.')
+    return problem(
+      reply,
+      'forbidden',
+      'Nothing was changed: the destinations of alarms (`alarms`) are for administrators. Send that part as GET /api/v1/config has it, with its secrets sealed.',
+    )
   }
   const { comment = '', dryRun = false } = request.query as Static<typeof ChangeQuery>
   // As in POST /config/validate: a dry run leaves no trace, and must not tell who is no administrator whether a guess is right.
@@ -451,8 +486,17 @@ class Summaries {
     const known = this.#made.get(key)
     if (known !== undefined) return known
     const { hash, author, from, atEpochMs, comment, rolledBackTo } = revision
-    const changes = state.summary(revision.revision) ?? await inTurn(() => compared(revision, state))
-    const summary = { revision: revision.revision, hash, author, from, atEpochMs, comment, rolledBackTo, summary: [...changes] }
+    const changes = state.summary(revision.revision) ?? (await inTurn(() => compared(revision, state)))
+    const summary = {
+      revision: revision.revision,
+      hash,
+      author,
+      from,
+      atEpochMs,
+      comment,
+      rolledBackTo,
+      summary: [...changes],
+    }
     this.#made.set(key, summary)
     if (this.#made.size > maxSummaries) this.#made.delete(this.#made.keys().next().value!)
     return summary

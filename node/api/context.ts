@@ -20,7 +20,11 @@ export type SubmitResult =
 export type ReadBarrier =
   | { readonly ok: true }
   /** `no-quorum`: no majority confirmed the leader. `not-ready`: it did, but this node is too far behind. */
-  | { readonly ok: false; readonly code: 'no-quorum' | 'not-ready' | 'overloaded' | 'stopping'; readonly detail: string }
+  | {
+      readonly ok: false
+      readonly code: 'no-quorum' | 'not-ready' | 'overloaded' | 'stopping'
+      readonly detail: string
+    }
 
 /** A command without the fields that `submit` adds. */
 export type Submission = Command extends infer C ? (C extends Command ? Omit<C, 'id' | 'atEpochMs'> : never) : never
@@ -46,7 +50,10 @@ export interface NodeContext {
   handOver(to: NodeId, group?: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   removeNode(id: NodeId): Promise<ProposeResult>
   /** For one of a pair that stands alone: the other one is lost for good. No majority can agree to it, so `detail` gets into the audit log by itself. */
-  goOnAlone(actor: Actor, detail: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  goOnAlone(
+    actor: Actor,
+    detail: string,
+  ): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   /** Elects a leader without the anchor node, which an operator has confirmed to be off. */
   overrideAnchor(anchor: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   /** SHA-256 fingerprint of the cluster CA, hex, and the consensus addresses: what a join token pins. */

@@ -12,7 +12,8 @@ const detail = 'The storage of this node is stalled. Try again later, or ask ano
 export function addDiskGate(app: FastifyInstance, directory: string, consoleDirectory: string): void {
   app.addHook('preHandler', async (request, reply) => {
     const { url } = request.routeOptions
-    const readsData = url !== undefined &&
+    const readsData =
+      url !== undefined &&
       (dataRoutes.test(url) || (url.includes('/logs') && (request.query as { source?: string }).source === 'access'))
     // The console's files are usually in the page cache, and the console is wanted most during an incident.
     const readsConsole = url === undefined ? !request.url.startsWith('/api') : url.endsWith('*')

@@ -54,7 +54,10 @@ let last: Promise<unknown> = Promise.resolve()
  * Validates a body as a whole document. Problems of YAML name line and column. Rejects (429) when too many are waiting.
  * @param check how what is no text is validated
  */
-export async function readDocument(body: unknown, check: (value: unknown) => ValidationResult = validateDocument): Promise<ValidationResult> {
+export async function readDocument(
+  body: unknown,
+  check: (value: unknown) => ValidationResult = validateDocument,
+): Promise<ValidationResult> {
   if (body instanceof YamlText) return readText(body)
   if (body === null || body === undefined)
     return { ok: false, problems: [{ field: '', message: 'the body is empty; expected a configuration document' }] }
@@ -62,7 +65,11 @@ export async function readDocument(body: unknown, check: (value: unknown) => Val
 }
 
 /** Validates a body as a part that is laid over `base`. As `readDocument` else. */
-export async function readPart(body: unknown, base: ConfigurationDocument, prune: readonly string[]): Promise<ValidationResult> {
+export async function readPart(
+  body: unknown,
+  base: ConfigurationDocument,
+  prune: readonly string[],
+): Promise<ValidationResult> {
   if (body instanceof YamlText) return readText(body, { base, prune })
   return inTurn(() => validatePart(base, body ?? null, prune))
 }
@@ -95,7 +102,10 @@ async function readText({ decoded }: YamlText, part?: DocumentWork['part']): Pro
  */
 export async function readApart<T>(script: URL, data: unknown, unread: (message: string) => T): Promise<T> {
   if (reading >= maxReading) {
-    throw Object.assign(new Error('Too many large documents are being read at once.'), { statusCode: 429, retryAfterMs: 2000 })
+    throw Object.assign(new Error('Too many large documents are being read at once.'), {
+      statusCode: 429,
+      retryAfterMs: 2000,
+    })
   }
   reading++
   const result = last.then(() => inThread(script, data, unread))

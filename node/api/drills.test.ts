@@ -9,9 +9,31 @@ import { call, problemOf, test } from './test-api.ts'
 import type { AuditView, DrillReport, DrillsView } from './types.ts'
 
 const report = (id: string, blackoutMs: number): DrillReport => ({
-  kind: 'haechi-drill', id, drill: 'data-plane-kill', clusterId: 'c', atEpochMs: 1_790_000_000_000, by: '<anna>', version: '1', vip: 'front', listener: 'web', holder: 'n1',
-  observer: 'n2', problem: '', blackoutMs, dualHolderMs: 0, asked: 800, unanswered: 3, failed: 0, underWay: 4, sessions: { before: 10, kept: 10 },
-  timeline: [{ atMs: 0, what: 'struck', node: 'n1' }, { atMs: 2, what: 'silent', node: 'n1' }, { atMs: 30, what: 'taken-over', node: 'n2' }, { atMs: 34, what: 'served', node: 'n2' }],
+  kind: 'haechi-drill',
+  id,
+  drill: 'data-plane-kill',
+  clusterId: 'c',
+  atEpochMs: 1_790_000_000_000,
+  by: '<anna>',
+  version: '1',
+  vip: 'front',
+  listener: 'web',
+  holder: 'n1',
+  observer: 'n2',
+  problem: '',
+  blackoutMs,
+  dualHolderMs: 0,
+  asked: 800,
+  unanswered: 3,
+  failed: 0,
+  underWay: 4,
+  sessions: { before: 10, kept: 10 },
+  timeline: [
+    { atMs: 0, what: 'struck', node: 'n1' },
+    { atMs: 2, what: 'silent', node: 'n1' },
+    { atMs: 30, what: 'taken-over', node: 'n2' },
+    { atMs: 34, what: 'served', node: 'n2' },
+  ],
 })
 
 test('a drill that must not begin does not, and the answer says why', async (t) => {
@@ -36,14 +58,25 @@ test('a report is signed, has a page that compares it with the one before, and i
     await node.submit({ kind: 'audit', actor: { name: 'system', from: '', node: 'n2' }, action: ended, detail })
   }
   const token = await t.context.token('viewer')
-  t.deepEqual(((await call(api, 'GET', '/drills', { token })).body as DrillsView).reports, [report('second', 34), report('first', 51)])
+  t.deepEqual(((await call(api, 'GET', '/drills', { token })).body as DrillsView).reports, [
+    report('second', 34),
+    report('first', 51),
+  ])
   const answer = await call(api, 'GET', '/drills/second', { token })
   t.true(verifyReport(answer.text).ok)
   const page = await call(api, 'GET', '/drills/second/page', { token })
   t.regex(page.headers.get('content-type') ?? '', /^text\/html/)
-  t.true(page.text.includes('34 ms') && page.text.includes('51 ms') && page.text.includes('&lt;anna&gt;') && !page.text.includes('<anna>'))
+  t.true(
+    page.text.includes('34 ms') &&
+      page.text.includes('51 ms') &&
+      page.text.includes('&lt;anna&gt;') &&
+      !page.text.includes('<anna>'),
+  )
   t.true(page.text.includes('one holder at every instant'))
   problemOf(t, await call(api, 'GET', '/drills/third', { token }), 404, 'not-found')
   const audit = (await call(api, 'GET', '/audit', { token })).body as AuditView[]
-  t.deepEqual(audit.filter(({ action }) => action === ended).map(({ detail }) => detail), ['data-plane-kill: some words', 'data-plane-kill: some words'])
+  t.deepEqual(
+    audit.filter(({ action }) => action === ended).map(({ detail }) => detail),
+    ['data-plane-kill: some words', 'data-plane-kill: some words'],
+  )
 })

@@ -26,7 +26,11 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
     '/drills',
     {
       config: { access: 'viewer' },
-      schema: { tags: ['drills'], summary: 'Drills that can be run now, the one that runs, and the reports', response: { 200: DrillsView } },
+      schema: {
+        tags: ['drills'],
+        summary: 'Drills that can be run now, the one that runs, and the reports',
+        response: { 200: DrillsView },
+      },
     },
     (): DrillsViewType => {
       const [now, overview] = [running(), context.overview(false)]
@@ -35,9 +39,18 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
           const planned = planDrill(overview, drill, now !== undefined)
           return { drill, ...drills[drill], obstacles: planned.ok ? [] : planned.obstacles }
         }),
-        running: now === undefined ? null : {
-          id: now.id, drill: now.drill, by: now.by, holder: now.holder, observer: now.observer, startedEpochMs: now.startedEpochMs, struckEpochMs: now.struckEpochMs,
-        },
+        running:
+          now === undefined
+            ? null
+            : {
+                id: now.id,
+                drill: now.drill,
+                by: now.by,
+                holder: now.holder,
+                observer: now.observer,
+                startedEpochMs: now.startedEpochMs,
+                struckEpochMs: now.struckEpochMs,
+              },
         reports: known.reports.map(({ report }) => report),
       }
     },
@@ -50,7 +63,8 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
       schema: {
         tags: ['drills'],
         summary: 'Run a drill on the cluster in service',
-        description: 'Clients notice it: GET /drills says how. It begins within 15 s or not at all, and its report follows within three minutes.',
+        description:
+          'Clients notice it: GET /drills says how. It begins within 15 s or not at all, and its report follows within three minutes.',
         body: DrillBody,
         response: { 202: DrillStarted },
       },
@@ -92,12 +106,19 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
     '/drills/:id/page',
     {
       config: { access: 'viewer' },
-      schema: { tags: ['drills'], summary: 'The report of a drill as a page', params: DrillParameter, response: { 200: { description: 'A page', content: { 'text/html': { schema: { type: 'string' } } } } } },
+      schema: {
+        tags: ['drills'],
+        summary: 'The report of a drill as a page',
+        params: DrillParameter,
+        response: { 200: { description: 'A page', content: { 'text/html': { schema: { type: 'string' } } } } },
+      },
     },
     (request, reply) => {
       const found = stored(request.params.id, reply)
       if (found === undefined) return reply
-      const before = known.reports.slice(known.reports.indexOf(found) + 1).find(({ report }) => report.drill === found.report.drill && report.problem === '')
+      const before = known.reports
+        .slice(known.reports.indexOf(found) + 1)
+        .find(({ report }) => report.drill === found.report.drill && report.problem === '')
       return reply.type('text/html; charset=utf-8').serializer(String).send(drillPage(found.report, before?.report))
     },
   )

@@ -20,11 +20,16 @@ class Listener {
   async open(t: ExecutionContext<World>, query = '', headers: Record<string, string> = {}): Promise<Response> {
     t.teardown(() => this.#abort.abort())
     const authorization = `Bearer ${await t.context.token('viewer')}`
-    const response = await fetch(`${t.context.api.url}/api/v1/events${query}`, { headers: { authorization, ...headers }, signal: this.#abort.signal })
-    void this.#read(response).catch(() => undefined).finally(() => {
-      this.ended = true
-      this.#woken()
+    const response = await fetch(`${t.context.api.url}/api/v1/events${query}`, {
+      headers: { authorization, ...headers },
+      signal: this.#abort.signal,
     })
+    void this.#read(response)
+      .catch(() => undefined)
+      .finally(() => {
+        this.ended = true
+        this.#woken()
+      })
     return response
   }
 
@@ -44,7 +49,11 @@ class Listener {
   }
 
   has(type: EventType, data: Readonly<Record<string, unknown>> = {}): boolean {
-    return this.events.some((event) => event.type === type && Object.entries(data).every(([key, value]) => JSON.stringify(event.data[key]) === JSON.stringify(value)))
+    return this.events.some(
+      (event) =>
+        event.type === type &&
+        Object.entries(data).every(([key, value]) => JSON.stringify(event.data[key]) === JSON.stringify(value)),
+    )
   }
 
   async #read(response: Response): Promise<void> {
@@ -53,9 +62,15 @@ class Listener {
       const blocks = (text + part).split('\n\n')
       text = blocks.pop()!
       for (const block of blocks) {
-        const fields = Object.fromEntries(block.split('\n').map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 2)]))
+        const fields = Object.fromEntries(
+          block.split('\n').map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 2)]),
+        )
         if (fields['event'] === undefined) continue
-        this.events.push({ type: fields['event'] as EventType, id: fields['id'] ?? '', data: JSON.parse(fields['data']!) as Heard['data'] })
+        this.events.push({
+          type: fields['event'] as EventType,
+          id: fields['id'] ?? '',
+          data: JSON.parse(fields['data']!) as Heard['data'],
+        })
       }
       this.#woken()
     }
@@ -73,22 +88,37 @@ test('events: first how everything is, then what changes', async (t) => {
   t.is(response.headers.get('content-type'), 'text/event-stream; charset=utf-8')
   t.is(response.headers.get('x-content-type-options'), 'nosniff')
   await listener.until(() => listener.has('ready'))
-  t.deepEqual(listener.events.map(({ type, id }) => `${type} ${id}`), ['revision 2', 'node ', 'node ', 'node ', 'vip ', 'member ', 'ready '])
+  t.deepEqual(
+    listener.events.map(({ type, id }) => `${type} ${id}`),
+    ['revision 2', 'node ', 'node ', 'node ', 'vip ', 'member ', 'ready '],
+  )
   t.true(listener.has('vip', { name: 'main', holders: ['n1'] }))
   t.true(listener.has('member', { pool: 'web', name: 'a', health: 'up' }))
   await putConfig(t.context, document, '"2"')
   t.context.node.changed()
   await listener.until(() => listener.has('vip', { name: 'main', gone: true }))
-  t.like(listener.events.find(({ id }) => id === '3'), { type: 'revision', data: { revision: 3, author: 'olga' } })
+  t.like(
+    listener.events.find(({ id }) => id === '3'),
+    { type: 'revision', data: { revision: 3, author: 'olga' } },
+  )
 })
 
 test('events: whoever comes back with Last-Event-ID is told what was missed, and only what was asked for', async (t) => {
-  for (const retries of [1, 2, 3]) await putConfig(t.context, { ...document, pools: [{ ...document.pools[0]!, retries }] }, `"${retries}"`)
+  for (const retries of [1, 2, 3])
+    await putConfig(t.context, { ...document, pools: [{ ...document.pools[0]!, retries }] }, `"${retries}"`)
   const listener = new Listener()
   await listener.open(t, '?types=revision', { 'last-event-id': '2' })
   await listener.until(() => listener.has('ready'))
-  t.deepEqual(listener.events.map(({ type, id }) => `${type} ${id}`), ['revision 3', 'revision 4', 'ready '])
-  problemOf(t, await call(t.context.api, 'GET', '/events?types=weather', { token: await t.context.token('viewer') }), 400, 'invalid-request')
+  t.deepEqual(
+    listener.events.map(({ type, id }) => `${type} ${id}`),
+    ['revision 3', 'revision 4', 'ready '],
+  )
+  problemOf(
+    t,
+    await call(t.context.api, 'GET', '/events?types=weather', { token: await t.context.token('viewer') }),
+    400,
+    'invalid-request',
+  )
 })
 
 test('events: a client has a few streams, and one that is closed makes room', async (t) => {

@@ -139,7 +139,10 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
         description:
           'First how everything is, then `ready`, then what changes. With Last-Event-ID (browsers send it by themselves) all revisions since that one. The stream ends after an hour, or when the session does: come back.',
         querystring: EventsQuery,
-        headers: { type: 'object', properties: { 'last-event-id': { type: 'string', description: 'The newest revision that you know.' } } },
+        headers: {
+          type: 'object',
+          properties: { 'last-event-id': { type: 'string', description: 'The newest revision that you know.' } },
+        },
         response: { 200: { description: 'Events', content: { 'text/event-stream': { schema: { type: 'string' } } } } },
       },
     },
@@ -147,12 +150,22 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
       const client = `${identityOfRequest(request).name} ${clientAddress(request)}`
       const own = [...streams].filter((stream) => stream.client === client).length
       if (streams.size >= limits.maxStreams || own >= limits.maxStreamsOfClient) {
-        return problem(reply, 'too-many-requests', `There are ${own >= limits.maxStreamsOfClient ? `${own} streams of yours` : `${streams.size} streams of events`} open already. One can tell everything.`, { retryAfterMs: 10_000 })
+        return problem(
+          reply,
+          'too-many-requests',
+          `There are ${own >= limits.maxStreamsOfClient ? `${own} streams of yours` : `${streams.size} streams of events`} open already. One can tell everything.`,
+          { retryAfterMs: 10_000 },
+        )
       }
       const { raw } = reply.hijack()
       // They were set for the answer that Fastify would have made.
-      for (const [name, value] of Object.entries(reply.getHeaders())) if (value !== undefined) raw.setHeader(name, value)
-      raw.writeHead(200, { 'content-type': 'text/event-stream; charset=utf-8', 'cache-control': 'no-store', 'x-accel-buffering': 'no' })
+      for (const [name, value] of Object.entries(reply.getHeaders()))
+        if (value !== undefined) raw.setHeader(name, value)
+      raw.writeHead(200, {
+        'content-type': 'text/event-stream; charset=utf-8',
+        'cache-control': 'no-store',
+        'x-accel-buffering': 'no',
+      })
       const { revision } = context.state()
       const stream: Stream = {
         raw,
@@ -194,14 +207,26 @@ function revisionOf({ revision, author, comment, atEpochMs, rolledBackTo }: Revi
 /** Everything that has a state of its own. What moves all the time, such as counters, is not in it. */
 function thingsOf(overview: ClusterOverview, alarms: AlarmsView): Things {
   const things = new Map<string, { type: EventType; data: string }>()
-  const add = <T extends EventType>(type: T, name: string, data: EventData[T]): void => void things.set(`${type} ${name}`, { type, data: JSON.stringify(data) })
+  const add = <T extends EventType>(type: T, name: string, data: EventData[T]): void =>
+    void things.set(`${type} ${name}`, { type, data: JSON.stringify(data) })
   for (const { id, role, reachable, leader } of overview.nodes) add('node', id, { id, role, reachable, leader })
-  for (const { name, address, holder, holders, error } of overview.vips) add('vip', name, { name, address, holders: holders ?? (holder === '' ? [] : [holder]), error })
+  for (const { name, address, holder, holders, error } of overview.vips)
+    add('vip', name, { name, address, holders: holders ?? (holder === '' ? [] : [holder]), error })
   for (const pool of overview.pools) {
-    for (const { name, health, healthSinceEpochMs } of pool.members) add('member', `${pool.name}/${name}`, { pool: pool.name, name, health, sinceEpochMs: healthSinceEpochMs })
+    for (const { name, health, healthSinceEpochMs } of pool.members)
+      add('member', `${pool.name}/${name}`, { pool: pool.name, name, health, sinceEpochMs: healthSinceEpochMs })
   }
   for (const { condition, object, severity, title, next, sinceEpochMs, acknowledged, silenced } of alarms.present) {
-    add('alarm', `${condition} ${object}`, { condition, object, severity, title, next, sinceEpochMs, acknowledged: acknowledged !== null, silenced })
+    add('alarm', `${condition} ${object}`, {
+      condition,
+      object,
+      severity,
+      title,
+      next,
+      sinceEpochMs,
+      acknowledged: acknowledged !== null,
+      silenced,
+    })
   }
   return things
 }

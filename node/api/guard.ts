@@ -110,7 +110,9 @@ export function addGuard(app: FastifyInstance, options: GuardOptions): void {
     }
     if (access === 'member') {
       request.member = askingMember(request, options) ?? null
-      return request.member === null ? problem(reply, 'not-a-member', 'Only members of the cluster ask this, with their own certificates.') : undefined
+      return request.member === null
+        ? problem(reply, 'not-a-member', 'Only members of the cluster ask this, with their own certificates.')
+        : undefined
     }
     const identity = options.local ? local : await identify(request, options)
     request.identity = identity
@@ -129,7 +131,8 @@ export function addGuard(app: FastifyInstance, options: GuardOptions): void {
       )
     }
     // By topic: making tokens, which a session is enough for, must not hold up a new password.
-    if (!options.local && isForOneself(access, request)) request.takeTurn = () => pace.take(`${identity.name} ${topicOf(request)}`, options.now())
+    if (!options.local && isForOneself(access, request))
+      request.takeTurn = () => pace.take(`${identity.name} ${topicOf(request)}`, options.now())
     return mayUse(identity, access, request, reply, options.sessions)
   })
 }
@@ -175,7 +178,11 @@ function mayUse(
   }
   const needed = access === 'metrics' ? 'viewer' : access
   if (roleRanks[identity.role] < roleRanks[needed]) {
-    return problem(reply, 'forbidden', `This needs the role ${needed}; ${actorName(identity)} has the role ${identity.role}.`)
+    return problem(
+      reply,
+      'forbidden',
+      `This needs the role ${needed}; ${actorName(identity)} has the role ${identity.role}.`,
+    )
   }
   return undefined
 }
@@ -191,14 +198,19 @@ export function untouchable(request: FastifyRequest, user: Pick<StoredUser, 'nam
   const { name, token } = identityOfRequest(request)
   if (token === undefined) return undefined
   if (name === user.name) return 'An API token cannot change how its user signs in: sign in yourself.'
-  if (token.topics.length > 0 && user.role === 'administrator') return `The token ${token.name} is for ${token.topics.join(', ')} only: it cannot add, change or remove administrators. Sign in yourself.`
+  if (token.topics.length > 0 && user.role === 'administrator')
+    return `The token ${token.name} is for ${token.topics.join(', ')} only: it cannot add, change or remove administrators. Sign in yourself.`
   return undefined
 }
 
 /**
  * Why the one who asks may not make this of a user (`known`: as it is); undefined: may. Whoever knows a password can sign in, and then no topics hold him.
  */
-export function beyondTopics(request: FastifyRequest, known: StoredUser | undefined, next: { readonly role?: UserRole | undefined; readonly password?: string | undefined }): string | undefined {
+export function beyondTopics(
+  request: FastifyRequest,
+  known: StoredUser | undefined,
+  next: { readonly role?: UserRole | undefined; readonly password?: string | undefined },
+): string | undefined {
   const { token } = identityOfRequest(request)
   const raises = next.role !== undefined && next.role !== 'viewer' && next.role !== known?.role
   if (token === undefined || token.topics.length === 0 || (next.password === undefined && !raises)) return undefined
@@ -216,9 +228,11 @@ function beyondToken({ name, readOnly, topics }: StoredApiToken, request: Fastif
   const reads = safeMethods.has(request.method) || config.changes === false
   const topic = topicOf(request)
   if (config.byToken === false || (personal.has(topic) && !reads)) return 'An API token cannot do this: sign in.'
-  if (config.byToken === 'unconfined' && topics.length > 0) return `The token ${name} is for ${topics.join(', ')} only, and this leads to everything else. Sign in yourself, or use a token without topics.`
+  if (config.byToken === 'unconfined' && topics.length > 0)
+    return `The token ${name} is for ${topics.join(', ')} only, and this leads to everything else. Sign in yourself, or use a token without topics.`
   if (readOnly && !reads) return `The token ${name} may only read.`
-  if (topics.length > 0 && !topics.includes(topic) && !personal.has(topic)) return `The token ${name} is for ${topics.join(', ')} only, and this is ${topic}.`
+  if (topics.length > 0 && !topics.includes(topic) && !personal.has(topic))
+    return `The token ${name} is for ${topics.join(', ')} only, and this is ${topic}.`
   return undefined
 }
 
@@ -247,7 +261,16 @@ async function identify(request: FastifyRequest, { sessions, apiTokens }: GuardO
   if (bearer !== undefined && isApiToken(bearer)) {
     const known = apiTokens.verify(bearer)
     // A password that has to be changed is the user's affair: programs go on.
-    return known === undefined ? null : { name: known.owner.name, role: known.token.role, mustChangePassword: false, via: 'token', session: undefined, token: known.token }
+    return known === undefined
+      ? null
+      : {
+          name: known.owner.name,
+          role: known.token.role,
+          mustChangePassword: false,
+          via: 'token',
+          session: undefined,
+          token: known.token,
+        }
   }
   const token = bearer ?? request.cookies[sessionCookie]
   if (token === undefined) return null
@@ -278,7 +301,10 @@ export function actorName({ name, token }: Identity): string {
 }
 
 /** Whether who was let in before still would be: for connections that stay open. */
-export function isStillWelcome({ session, token }: Identity, { sessions, apiTokens }: Pick<GuardOptions, 'sessions' | 'apiTokens'>): boolean {
+export function isStillWelcome(
+  { session, token }: Identity,
+  { sessions, apiTokens }: Pick<GuardOptions, 'sessions' | 'apiTokens'>,
+): boolean {
   if (token !== undefined) return apiTokens.owner(token) !== undefined
   return session === undefined || sessions.current(session)?.mustChangePassword === false
 }
@@ -346,10 +372,19 @@ class BasicCredentials {
       }
     }
     if (!right || user === undefined) {
-      signInAudit.failed(user?.name, clientAddress(request), user === undefined ? undefined : 'wrong password, for the metrics')
+      signInAudit.failed(
+        user?.name,
+        clientAddress(request),
+        user === undefined ? undefined : 'wrong password, for the metrics',
+      )
       return wrongCredentials(reply)
     }
-    if (context.state().secondFactor(name) !== undefined) return problem(reply, 'second-factor-required', 'A password alone does not do for this user: use an API token for the topic metrics.')
+    if (context.state().secondFactor(name) !== undefined)
+      return problem(
+        reply,
+        'second-factor-required',
+        'A password alone does not do for this user: use an API token for the topic metrics.',
+      )
     const identity = identityOf(user, 'basic', undefined)
     request.identity = identity
     return mayUse(identity, 'metrics', request, reply, sessions)

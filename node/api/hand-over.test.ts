@@ -2,9 +2,18 @@ import { call, problemOf, test, type World } from './test-api.ts'
 import type { AuditView } from './types.ts'
 
 const send = async (world: World, body?: object, key?: string) =>
-  call(world.api, 'POST', '/hand-over', { token: await world.token('operator'), ...(body === undefined ? {} : { body }), headers: key === undefined ? {} : { 'idempotency-key': key } })
+  call(world.api, 'POST', '/hand-over', {
+    token: await world.token('operator'),
+    ...(body === undefined ? {} : { body }),
+    headers: key === undefined ? {} : { 'idempotency-key': key },
+  })
 const recorded = async (world: World) =>
-  ((await call(world.api, 'GET', '/audit?action=cluster.hand-over', { token: await world.token('viewer') })).body as AuditView[]).map(({ detail }) => detail).toReversed()
+  (
+    (await call(world.api, 'GET', '/audit?action=cluster.hand-over', { token: await world.token('viewer') }))
+      .body as AuditView[]
+  )
+    .map(({ detail }) => detail)
+    .toReversed()
 
 test('the VIPs go to a node, or to the best other one', async (t) => {
   const { api, node } = t.context
@@ -13,7 +22,11 @@ test('the VIPs go to a node, or to the best other one', async (t) => {
   const empty = { token: await t.context.token('operator'), headers: { 'content-type': 'application/json' } }
   t.is((await call(api, 'POST', '/hand-over', empty)).status, 200, 'an empty JSON body is no body')
   t.deepEqual(node.handOvers, ['n2', '', ''])
-  t.deepEqual(await recorded(t.context), ['from n1 to n2', 'from n2 to the best other node', 'from n1 to the best other node'])
+  t.deepEqual(await recorded(t.context), [
+    'from n1 to n2',
+    'from n2 to the best other node',
+    'from n1 to the best other node',
+  ])
   problemOf(t, await send(t.context, { to: 'w' }), 400, 'invalid-request')
   problemOf(t, await send(t.context, { to: 'nosuch' }), 400, 'invalid-request')
   problemOf(t, await send(t.context, { group: 'nosuch' }), 400, 'invalid-request')
@@ -52,13 +65,14 @@ test('Idempotency-Key: a hand-over is not made again when its end could not be r
   t.deepEqual(node.handOvers, [''])
   const state = node.state()
   let looks = 0
-  node.state = () => new Proxy(state, {
-    get: (target, key) => {
-      if (key === 'fates' && looks++ === 0) return () => []
-      const value: unknown = Reflect.get(target, key, target)
-      return typeof value === 'function' ? (value.bind(target) as unknown) : value
-    },
-  })
+  node.state = () =>
+    new Proxy(state, {
+      get: (target, key) => {
+        if (key === 'fates' && looks++ === 0) return () => []
+        const value: unknown = Reflect.get(target, key, target)
+        return typeof value === 'function' ? (value.bind(target) as unknown) : value
+      },
+    })
   await handOver('n1')
   t.is((await send(t.context, {}, 'once')).status, 200)
   t.true(looks > 1)
@@ -87,7 +101,10 @@ test('Idempotency-Key: sent twice at once it is one hand-over, and a refused one
     return handOver(to)
   }
   const both = await Promise.all([send(t.context, {}, 'a'), send(t.context, {}, 'a')])
-  t.deepEqual(both.map(({ status }) => status), [200, 200])
+  t.deepEqual(
+    both.map(({ status }) => status),
+    [200, 200],
+  )
   t.deepEqual(node.handOvers, [''])
   node.handOverDetail = 'n1 is not fit to serve'
   problemOf(t, await send(t.context, {}, 'b'), 409, 'hand-over-refused')

@@ -25,12 +25,17 @@ interface Move {
   readonly group: string | undefined
   readonly actor: Actor
 }
-type Result = { readonly ok: true; readonly isRepeated: boolean } | { readonly ok: false; readonly detail: string } | Extract<SubmitResult, { ok: false }>
+type Result =
+  | { readonly ok: true; readonly isRepeated: boolean }
+  | { readonly ok: false; readonly detail: string }
+  | Extract<SubmitResult, { ok: false }>
 
 export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
   /** Who has what is to move, as far as this node knows; empty: nobody. VIPs without a group are with the leader. */
   const holderOf = (group: string | undefined): string =>
-    group === undefined ? (context.heart()?.consensus.leader ?? '') : (context.overview(false).vips.find((vip) => vip.group === group)?.holder ?? '')
+    group === undefined
+      ? (context.heart()?.consensus.leader ?? '')
+      : (context.overview(false).vips.find((vip) => vip.group === group)?.holder ?? '')
 
   /** Recorded before it is done: afterwards the leader may be gone, and an audit log with gaps is none. */
   function begin({ to, group, actor }: Move, id?: string): Promise<SubmitResult> {
@@ -43,12 +48,16 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
   /** Whether the same request came before, or to another node at the same time, and has come about. Else this one is to do it. */
   async function isDone({ to, group }: Move, id: string, { code }: Outcome): Promise<boolean> {
     const index = context.state().fates(`begun.${id}`)[0]?.[1].index ?? 0
-    const entry = context.state().audit(index + 1, 1).find((one) => one.index === index)
+    const entry = context
+      .state()
+      .audit(index + 1, 1)
+      .find((one) => one.index === index)
     // Of two nodes that propose it at once both see it applied.
     if (code === 'ok' && entry?.actor.node === context.selfId) return false
     const from = /\bfrom (\S+) to /.exec(entry?.detail ?? '')?.[1]
-    const isThere = (holder: string): boolean => (to === '' ? from !== undefined && holder !== '' && holder !== from : holder === to)
-    for (const deadline = performance.now() + underWayMs; performance.now() < deadline; ) {
+    const isThere = (holder: string): boolean =>
+      to === '' ? from !== undefined && holder !== '' && holder !== from : holder === to
+    for (const deadline = performance.now() + underWayMs; performance.now() < deadline;) {
       if (isThere(holderOf(group)) || context.state().fates(id).length > 0) return true
       await new Promise((resolve) => setTimeout(resolve, pollMs))
     }
@@ -68,7 +77,16 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       if (!result.ok) return result
     }
     // Nobody waits for it: until it is there, the first entry says enough.
-    if (id !== null) void context.submit({ kind: 'audit', actor: what.actor, action: 'cluster.hand-over', detail: `${what.group === undefined ? '' : `group ${what.group} `}done` }, id)
+    if (id !== null)
+      void context.submit(
+        {
+          kind: 'audit',
+          actor: what.actor,
+          action: 'cluster.hand-over',
+          detail: `${what.group === undefined ? '' : `group ${what.group} `}done`,
+        },
+        id,
+      )
     return { ok: true, isRepeated }
   }
 
@@ -79,7 +97,8 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       schema: {
         tags: ['cluster'],
         summary: 'Planned switchover: another node takes the VIPs',
-        description: 'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it.',
+        description:
+          'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it.',
         headers: { type: 'object', properties: idempotencyKeyHeader },
         body: HandOverBody,
         response: { 200: Type.Object({ ok: Type.Literal(true) }) },
@@ -89,18 +108,27 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       const { to = '', group } = request.body ?? {}
       const target = context.overview(false).nodes.find((node) => node.id === to)
       if (to !== '' && target === undefined) {
-        return problem(reply, 'invalid-request', `There is no node named ${to}.`, { problems: [{ field: '/to', message: 'is not a node' }] })
+        return problem(reply, 'invalid-request', `There is no node named ${to}.`, {
+          problems: [{ field: '/to', message: 'is not a node' }],
+        })
       }
       if (target?.role === 'witness') {
-        return problem(reply, 'invalid-request', `${to} is a witness and never holds a VIP.`, { problems: [{ field: '/to', message: 'is a witness' }] })
+        return problem(reply, 'invalid-request', `${to} is a witness and never holds a VIP.`, {
+          problems: [{ field: '/to', message: 'is a witness' }],
+        })
       }
       if (group !== undefined && !context.state().document.vips.some((vip) => vip.group === group)) {
-        return problem(reply, 'invalid-request', `No VIP is in a group ${group}.`, { problems: [{ field: '/group', message: 'is not a group of VIPs' }] })
+        return problem(reply, 'invalid-request', `No VIP is in a group ${group}.`, {
+          problems: [{ field: '/group', message: 'is not a group of VIPs' }],
+        })
       }
       const { commandId } = request
       const what = { to, group, actor: actorOf(request, context) }
-      const result = await (commandId === null ? move(what, null) : once(context, commandId, () => move(what, commandId)))
-      if (result.ok) return (result.isRepeated ? reply.header('idempotency-replayed', 'true') : reply).send({ ok: true })
+      const result = await (commandId === null
+        ? move(what, null)
+        : once(context, commandId, () => move(what, commandId)))
+      if (result.ok)
+        return (result.isRepeated ? reply.header('idempotency-replayed', 'true') : reply).send({ ok: true })
       if ('refusal' in result) return refused(reply, result.refusal)
       return problem(reply, 'hand-over-refused', `Nothing was handed over: ${result.detail}.`)
     },

@@ -5,7 +5,8 @@ test('the history names its node, its beginning and its steps', async (t) => {
   const { node } = t.context
   const now = Date.now()
   await node.history.open(now)
-  for (let second = 30; second >= 0; second--) node.history.add(now - second * 1000, new Map([['cluster', [second, 0, 0, 0, 1]]]))
+  for (let second = 30; second >= 0; second--)
+    node.history.add(now - second * 1000, new Map([['cluster', [second, 0, 0, 0, 1]]]))
   const token = await t.context.token('viewer')
   const answer = await call(t.context.api, 'GET', '/history?series=cluster&range=20s', { token })
   t.is(answer.status, 200, answer.text)
@@ -43,7 +44,12 @@ test('what is wrong is named', async (t) => {
     ['series=cluster&until=1766000000', 'until'],
     ['series=cluster&step=1', 'step'],
   ] as const) {
-    const problem = problemOf(t, await call(t.context.api, 'GET', `/history?${query}`, { token }), 400, 'invalid-request')
+    const problem = problemOf(
+      t,
+      await call(t.context.api, 'GET', `/history?${query}`, { token }),
+      400,
+      'invalid-request',
+    )
     t.is(problem.problems?.[0]?.field, `/querystring/${field}`, query)
   }
   problemOf(t, await call(t.context.api, 'GET', '/history?series=cluster'), 401, 'not-signed-in')

@@ -31,15 +31,30 @@ export function historyRoutes(app: FastifyInstance, { context }: RouteOptions): 
     async (request, reply) => {
       const { series, range = '1h', until } = request.query
       const refuse = (field: string, message: string) =>
-        problem(reply, 'invalid-request', `The parameter ${field} ${message}.`, { problems: [{ field: `/querystring/${field}`, message }] })
+        problem(reply, 'invalid-request', `The parameter ${field} ${message}.`, {
+          problems: [{ field: `/querystring/${field}`, message }],
+        })
       const rangeMs = rangeOf(range)
-      if (rangeMs === undefined || rangeMs < minRangeMs || rangeMs > minutesKeptMs) return refuse('range', 'must be 10 seconds to 30 days, such as 5m, 24h or 7d')
-      if (!/^(cluster|node|(listener|pool)\/[a-z0-9-]+)$/.test(series)) return refuse('series', 'must be cluster, node, listener/NAME or pool/NAME')
-      if (!context.history.has(series) && !isConfigured(series)) return problem(reply, 'not-found', `There is no ${series.replace('/', ' ')}, and no history of one on ${context.selfId}.`, { problems: [{ field: '/querystring/series', message: 'is not known' }] })
-      if (reads >= maxReads) return problem(reply, 'too-many-requests', 'Too many others are reading the history.', { retryAfterMs: 1000 })
+      if (rangeMs === undefined || rangeMs < minRangeMs || rangeMs > minutesKeptMs)
+        return refuse('range', 'must be 10 seconds to 30 days, such as 5m, 24h or 7d')
+      if (!/^(cluster|node|(listener|pool)\/[a-z0-9-]+)$/.test(series))
+        return refuse('series', 'must be cluster, node, listener/NAME or pool/NAME')
+      if (!context.history.has(series) && !isConfigured(series))
+        return problem(
+          reply,
+          'not-found',
+          `There is no ${series.replace('/', ' ')}, and no history of one on ${context.selfId}.`,
+          { problems: [{ field: '/querystring/series', message: 'is not known' }] },
+        )
+      if (reads >= maxReads)
+        return problem(reply, 'too-many-requests', 'Too many others are reading the history.', { retryAfterMs: 1000 })
       reads++
       try {
-        const view: View = { series, node: context.selfId, ...(await context.history.read(series, rangeMs, until, Date.now())) }
+        const view: View = {
+          series,
+          node: context.selfId,
+          ...(await context.history.read(series, rangeMs, until, Date.now())),
+        }
         // Thousands of values: the serializer that the schema makes would try each as a number and as null.
         return reply.type('application/json; charset=utf-8').serializer(JSON.stringify).send(view)
       } finally {

@@ -47,24 +47,35 @@ export function addIdempotency(app: FastifyInstance, context: NodeContext): void
     if (again === undefined) {
       if (safeMethods.has(request.method) || changes === false) return undefined
       // Whoever sends one relies on it.
-      return problem(reply, 'invalid-request', 'Nothing was done: this route takes no Idempotency-Key. Send the request without one, and look at what became of it before you repeat it.', {
-        problems: [{ field: '/headers/idempotency-key', message: 'is not taken here' }],
-      })
+      return problem(
+        reply,
+        'invalid-request',
+        'Nothing was done: this route takes no Idempotency-Key. Send the request without one, and look at what became of it before you repeat it.',
+        { problems: [{ field: '/headers/idempotency-key', message: 'is not taken here' }] },
+      )
     }
     const key = /^\s*(?:"([!#-~]{1,200})"|([!#-~]{1,200}))\s*$/.exec(String(header))
     if (key === null) {
       const message = 'must be 1 to 200 visible ASCII characters without quotation marks, such as a UUID'
-      return problem(reply, 'invalid-request', `Idempotency-Key ${message}.`, { problems: [{ field: '/headers/idempotency-key', message }] })
+      return problem(reply, 'invalid-request', `Idempotency-Key ${message}.`, {
+        problems: [{ field: '/headers/idempotency-key', message }],
+      })
     }
     // The name cannot end early: names have no control characters.
     const sender = `key.${digest(`${identityOfRequest(request).name}\n${key[1] ?? key[2]}`)}.`
     const id = `${sender}${digest(contentOf(request))}`
-    const made = context.state().fates(sender).filter(([, { code }]) => code === 'ok')
+    const made = context
+      .state()
+      .fates(sender)
+      .filter(([, { code }]) => code === 'ok')
     if (made.some(([known]) => known === id)) return answerAgain(id, request, reply, context)
     if (made.length > 0) {
-      return problem(reply, 'idempotency-key-reused', 'Nothing was changed: this Idempotency-Key was used for another request, which has been done. Choose a new key for each change.', {
-        problems: [{ field: '/headers/idempotency-key', message: 'was used for another request' }],
-      })
+      return problem(
+        reply,
+        'idempotency-key-reused',
+        'Nothing was changed: this Idempotency-Key was used for another request, which has been done. Choose a new key for each change.',
+        { problems: [{ field: '/headers/idempotency-key', message: 'was used for another request' }] },
+      )
     }
     request.commandId = id
     return undefined
@@ -72,12 +83,22 @@ export function addIdempotency(app: FastifyInstance, context: NodeContext): void
 }
 
 /** The answer to a request whose command `id` was applied before. */
-export function answerAgain(id: string, request: FastifyRequest, reply: FastifyReply, context: NodeContext): FastifyReply {
+export function answerAgain(
+  id: string,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  context: NodeContext,
+): FastifyReply {
   const fate = context.state().fates(id)[0]?.[1]
   const again = request.routeOptions.config.answerAgain
   if (fate === undefined || again === undefined) throw new Error(`nothing is known of the command ${id}`)
   const [entry] = context.state().audit(fate.index + 1, 1)
-  if (entry === undefined) return problem(reply, 'not-found', 'This was done before, and its answer is not kept any more. See GET /api/v1/config.')
+  if (entry === undefined)
+    return problem(
+      reply,
+      'not-found',
+      'This was done before, and its answer is not kept any more. See GET /api/v1/config.',
+    )
   void reply.header('idempotency-replayed', 'true')
   return again(entry.index === fate.index ? entry : undefined, request, reply)
 }

@@ -6,11 +6,17 @@ import { garbledPlace } from '../cli/import/text.ts'
 import { lowerThisThread } from '../proxy/thread-priority.ts'
 
 lowerThisThread()
-const { text, format, keepalived, node } =
-  workerData as { text: string; format: Format; keepalived?: string; node?: string }
+const { text, format, keepalived, node } = workerData as {
+  text: string
+  format: Format
+  keepalived?: string
+  node?: string
+}
 const second = keepalived === undefined ? undefined : { name: 'keepalived.conf', text: keepalived, files: noFiles }
-const made = whyGarbled(text, 'line ') ?? whyGarbled(keepalived ?? '', 'keepalived.conf:')
-  ?? convert(text, format, noFiles, { keepalived: second, node })
+const made =
+  whyGarbled(text, 'line ') ??
+  whyGarbled(keepalived ?? '', 'keepalived.conf:') ??
+  convert(text, format, noFiles, { keepalived: second, node })
 // Nobody asks for the document itself, and to take it over would hold up the main thread.
 parentPort?.postMessage(typeof made === 'string' ? made : { ...made, document: undefined })
 

@@ -25,9 +25,8 @@ export function importRoutes(app: FastifyInstance): void {
     },
     async (request, reply): Promise<View | FastifyReply> => {
       const { text, format = formatOf(text), keepalived, node } = request.body
-      const refuse = (message: string, field = '/text'): FastifyReply => problem(
-        reply, 'invalid-request', `The text ${message}.`, { problems: [{ field, message }] },
-      )
+      const refuse = (message: string, field = '/text'): FastifyReply =>
+        problem(reply, 'invalid-request', `The text ${message}.`, { problems: [{ field, message }] })
       if (format === undefined) {
         return refuse('is neither a haproxy.cfg nor an nginx.conf nor a keepalived.conf, as far as can be seen')
       }
@@ -35,15 +34,17 @@ export function importRoutes(app: FastifyInstance): void {
         return refuse('must be a keepalived.conf that accompanies a haproxy.cfg or nginx.conf', '/keepalived')
       }
       const made = await readApart<Conversion | string>(
-        new URL('./import-worker.ts', import.meta.url), { text, format, keepalived, node }, (message) => message,
+        new URL('./import-worker.ts', import.meta.url),
+        { text, format, keepalived, node },
+        (message) => message,
       )
       if (typeof made === 'string') {
         return refuse(`cannot be read: ${made}`, made.startsWith('keepalived.conf:') ? '/keepalived' : '/text')
       }
       const { notes } = made
       const problems = problemsOf(made)
-      const certificates = made.certificates.map(
-        ({ keyFile, ...need }) => (keyFile === undefined ? need : { ...need, keyFile }),
+      const certificates = made.certificates.map(({ keyFile, ...need }) =>
+        keyFile === undefined ? need : { ...need, keyFile },
       )
       return {
         format,

@@ -31,16 +31,23 @@ test('a machine with the secret gets a token, the same one when it asks again; n
   const made = t.context.node.commands.filter(({ kind }) => kind === 'token-create')
   t.like(made[0], { role: 'witness', actor: { name: 'join-secret', from: '127.0.0.1' } })
   t.is(new Set(made.map((command) => (command as { secretHash: string }).secretHash)).size, 1)
-  if (decoded.ok) t.false((JSON.stringify(t.context.node.commands) + t.context.log.join()).includes(decoded.content.secret))
+  if (decoded.ok)
+    t.false((JSON.stringify(t.context.node.commands) + t.context.log.join()).includes(decoded.content.secret))
 })
 
 test('another secret, a changed request and a flood of requests get nothing', async (t) => {
   await withSecret(t.context)
   problemOf(t, await ask(t.context, makeSecretRequest(joinKey('another'), 'node2', 'node')), 403, 'wrong-secret')
-  problemOf(t, await ask(t.context, { ...makeSecretRequest(key, 'node2', 'witness'), role: 'node' }), 403, 'wrong-secret')
+  problemOf(
+    t,
+    await ask(t.context, { ...makeSecretRequest(key, 'node2', 'witness'), role: 'node' }),
+    403,
+    'wrong-secret',
+  )
   problemOf(t, await ask(t.context, { name: 'node2' }), 400, 'invalid-request')
   const answers = []
-  for (let index = 0; index < 12; index++) answers.push(await ask(t.context, makeSecretRequest(joinKey('another'), 'node2', 'node')))
+  for (let index = 0; index < 12; index++)
+    answers.push(await ask(t.context, makeSecretRequest(joinKey('another'), 'node2', 'node')))
   problemOf(t, answers.at(-1)!, 429, 'too-many-requests')
   t.is(t.context.node.commands.filter(({ kind }) => kind === 'token-create').length, 0)
 })
@@ -71,7 +78,8 @@ test('it ends by itself after a day', async (t) => {
   // The same log, read a day later.
   const reader = t.context.node.state()
   const audit = reader.audit.bind(reader)
-  reader.audit = (before, limit) => audit(before, limit).map((entry) => ({ ...entry, atEpochMs: entry.atEpochMs - 24 * 3600_000 - 1 }))
+  reader.audit = (before, limit) =>
+    audit(before, limit).map((entry) => ({ ...entry, atEpochMs: entry.atEpochMs - 24 * 3600_000 - 1 }))
   problemOf(t, await ask(t.context, makeSecretRequest(key, 'node2', 'node')), 409, 'joining-closed')
 })
 
@@ -84,7 +92,12 @@ test('an administrator makes a secret that can be typed; it works beside that of
     t.is(answer.status, 201, answer.text)
     return answer.body as JoinSecretMade
   }
-  problemOf(t, await call(api, 'POST', '/nodes/secret', { token: await t.context.token('operator'), body: {} }), 403, 'forbidden')
+  problemOf(
+    t,
+    await call(api, 'POST', '/nodes/secret', { token: await t.context.token('operator'), body: {} }),
+    403,
+    'forbidden',
+  )
   const first = await invite()
   t.regex(first.secret, /^([a-km-np-z2-9]{5}-){5}[a-km-np-z2-9]$/)
   t.regex(first.address, /:\d+$/)

@@ -8,7 +8,17 @@ import type { FastifyInstance, FastifyReply } from 'fastify'
 import type { Static } from 'typebox'
 import { encodeJoinToken } from '../../consensus/token.ts'
 import {
-  forgetInvitation, forgetJoinKey, hasSecret, joinSecretBegins, joinSecretInvites, keepInvitation, keptInvitation, keptJoinKey, makeTypedSecret, sealToken, tokenSecretFor,
+  forgetInvitation,
+  forgetJoinKey,
+  hasSecret,
+  joinSecretBegins,
+  joinSecretInvites,
+  keepInvitation,
+  keptInvitation,
+  keptJoinKey,
+  makeTypedSecret,
+  sealToken,
+  tokenSecretFor,
 } from '../join-secret.ts'
 import { contentOf, entryDetail } from '../state/audit-content.ts'
 import { AuditFollower, type AuditReader } from '../state/audit-follower.ts'
@@ -43,7 +53,8 @@ class SecretRecord {
     for (const entry of this.#log.take(state)) {
       const { action, atEpochMs } = entry
       if (action === joinSecretBegins) this.seedEpochMs = atEpochMs + secretMs
-      else if (action === joinSecretInvites) this.invitationsEpochMs = Math.max(this.invitationsEpochMs, Number(contentOf(entry)?.['untilEpochMs'] ?? 0))
+      else if (action === joinSecretInvites)
+        this.invitationsEpochMs = Math.max(this.invitationsEpochMs, Number(contentOf(entry)?.['untilEpochMs'] ?? 0))
       else if (action === secretEnds) {
         this.seedEpochMs = this.invitationsEpochMs = 0
         this.endedEpochMs = atEpochMs
@@ -78,7 +89,8 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
       schema: {
         tags: ['cluster'],
         summary: 'Make a secret by which machines may join',
-        description: 'Short enough to be typed at the screen of an appliance, together with the address of this node. Another one made here takes its place. That of the seed stays.',
+        description:
+          'Short enough to be typed at the screen of an appliance, together with the address of this node. Another one made here takes its place. That of the seed stays.',
         body: SecretBody,
         response: { 201: JoinSecretMade },
       },
@@ -88,8 +100,11 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
       const madeEpochMs = Date.now()
       const times = { madeEpochMs, untilEpochMs: madeEpochMs + request.body.minutes * 60_000 }
       const secret = makeTypedSecret()
-      const detail = entryDetail(`machines with this secret may join for ${request.body.minutes} min`, { untilEpochMs: times.untilEpochMs })
-      if ((await submit(context, { kind: 'audit', actor, action: joinSecretInvites, detail }, reply)) === undefined) return reply
+      const detail = entryDetail(`machines with this secret may join for ${request.body.minutes} min`, {
+        untilEpochMs: times.untilEpochMs,
+      })
+      if ((await submit(context, { kind: 'audit', actor, action: joinSecretInvites, detail }, reply)) === undefined)
+        return reply
       await keepInvitation(context.directory, secret, clusterId(), times)
       log('info', joinSecretInvites, { user: actor.name, from: actor.from })
       const made: JoinSecretMadeType = { secret, address: ownAddress(), untilEpochMs: times.untilEpochMs }
@@ -101,7 +116,11 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
     '/nodes/secret',
     {
       config: { access: 'viewer' },
-      schema: { tags: ['cluster'], summary: 'Whether machines may join by a secret', response: { 200: JoinSecretView } },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Whether machines may join by a secret',
+        response: { 200: JoinSecretView },
+      },
     },
     () => ({ open: untilEpochMs() > 0, untilEpochMs: untilEpochMs() }),
   )
@@ -121,7 +140,14 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
       if (untilEpochMs() === 0) return reply.code(204).send()
       const actor = actorOf(request, context)
       log('info', secretEnds, { user: actor.name, from: actor.from })
-      if ((await submit(context, { kind: 'audit', actor, action: secretEnds, detail: 'no machine joins by a secret any more' }, reply)) === undefined) return reply
+      if (
+        (await submit(
+          context,
+          { kind: 'audit', actor, action: secretEnds, detail: 'no machine joins by a secret any more' },
+          reply,
+        )) === undefined
+      )
+        return reply
       return reply.code(204).send()
     },
   )
@@ -133,7 +159,8 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
       schema: {
         tags: ['cluster'],
         summary: 'A token for a machine that has the secret',
-        description: 'The answer can only be read with the secret. For `haechi.yaml` of the appliance; people use POST /nodes/tokens.',
+        description:
+          'The answer can only be read with the secret. For `haechi.yaml` of the appliance; people use POST /nodes/tokens.',
         body: SecretJoinBody,
         response: { 200: SealedToken },
       },
@@ -141,17 +168,24 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
     async (request, reply) => {
       const from = clientAddress(request)
       const waitMs = perAddress.take(placeOf(from), now()) || together.take('', now())
-      if (waitMs > 0) return problem(reply, 'too-many-requests', 'Too many machines ask to join.', { retryAfterMs: waitMs })
+      if (waitMs > 0)
+        return problem(reply, 'too-many-requests', 'Too many machines ask to join.', { retryAfterMs: waitMs })
       const keys = keysInForce()
       if (keys.length === 0) {
         const isStarting = record.seedEpochMs === undefined && keptJoinKey(context.directory, clusterId()) !== undefined
-        return isStarting ? problem(reply, 'not-ready', 'The node is starting. Ask again in a moment.', { retryAfterMs: 1000 }) : closed(reply)
+        return isStarting
+          ? problem(reply, 'not-ready', 'The node is starting. Ask again in a moment.', { retryAfterMs: 1000 })
+          : closed(reply)
       }
       const { body } = request
       const key = keys.find((one) => hasSecret(one, body))
       if (key === undefined) {
         log('warn', 'a machine with another secret asked to join', { name: body.name, role: body.role, from })
-        return problem(reply, 'wrong-secret', 'The secret of this machine is not that of the cluster. Compare them, letter by letter; seeds must have the same.')
+        return problem(
+          reply,
+          'wrong-secret',
+          'The secret of this machine is not that of the cluster. Compare them, letter by letter; seeds must have the same.',
+        )
       }
       const secret = tokenSecretFor(key, body)
       const secretHash = createHash('sha256').update(secret).digest('hex')
@@ -184,7 +218,8 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
     else if (seedEpochMs !== undefined && seedEpochMs <= Date.now()) forgetJoinKey(context.directory)
     const invitation = keptInvitation(context.directory, clusterId())
     if (invitation === undefined) return keys
-    if (invitation.untilEpochMs <= Date.now() || invitation.madeEpochMs <= endedEpochMs) forgetInvitation(context.directory)
+    if (invitation.untilEpochMs <= Date.now() || invitation.madeEpochMs <= endedEpochMs)
+      forgetInvitation(context.directory)
     // A node that does not know its log yet cannot know either that it was ended.
     else if (invitation.untilEpochMs <= invitationsEpochMs) keys.push(invitation.key)
     return keys

@@ -21,7 +21,12 @@ export class OverviewChanges {
     this.#pools = pools.map((pool) => JSON.stringify(pool))
     this.#turn = (this.#turn + 1) % messagesAtMost
     if (!isSame) return undefined
-    const isNews = (now: readonly string[], before: readonly string[]) => (_: unknown, at: number) => now[at] !== before[at] || at % messagesAtMost === this.#turn
-    return { ...overview, listeners: listeners.filter(isNews(this.#listeners, listenersBefore)), pools: pools.filter(isNews(this.#pools, poolsBefore)) }
+    const isNews = (now: readonly string[], before: readonly string[]) => (_: unknown, at: number) =>
+      now[at] !== before[at] || at % messagesAtMost === this.#turn
+    return {
+      ...overview,
+      listeners: listeners.filter(isNews(this.#listeners, listenersBefore)),
+      pools: pools.filter(isNews(this.#pools, poolsBefore)),
+    }
   }
 }

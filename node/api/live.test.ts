@@ -55,7 +55,12 @@ test('live: overview with history at once, then regularly, and revisions as they
 })
 
 test('live: who does not ask for a WebSocket is told what it is', async (t) => {
-  problemOf(t, await call(t.context.api, 'GET', '/live', { token: await t.context.token('viewer') }), 426, 'upgrade-required')
+  problemOf(
+    t,
+    await call(t.context.api, 'GET', '/live', { token: await t.context.token('viewer') }),
+    426,
+    'upgrade-required',
+  )
 })
 
 test('live: many changes make few messages', async (t) => {
@@ -72,7 +77,10 @@ test('live: many changes make few messages', async (t) => {
 test('live: who asks for changes gets two whole overviews, then what changed, and all of it again with a new revision', async (t) => {
   await t.context.start({ ...apiLimits, live: { ...apiLimits.live, everyMs: 60_000, leastMs: 5 } })
   const token = await t.context.token('operator')
-  const many = Array.from({ length: 40 }, (_, index) => ({ name: `p${index}`, members: [{ name: 'a', address: '192.0.2.10', port: 80 }] }))
+  const many = Array.from({ length: 40 }, (_, index) => ({
+    name: `p${index}`,
+    members: [{ name: 'a', address: '192.0.2.10', port: 80 }],
+  }))
   await putConfig(t.context, { haechi: 1, pools: many }, '"1"')
   const connection = live(t, { authorization: `Bearer ${token}` }, '?changes=true')
   const next = async (): Promise<string> => {
@@ -80,7 +88,9 @@ test('live: who asks for changes gets two whole overviews, then what changed, an
     t.context.node.changed()
     await connection.until(() => connection.messages.length > before)
     const message = connection.messages.at(-1)!
-    return message.type === 'overview' || message.type === 'changes' ? `${message.type} ${message.overview.pools.length}` : message.type
+    return message.type === 'overview' || message.type === 'changes'
+      ? `${message.type} ${message.overview.pools.length}`
+      : message.type
   }
   await connection.until(() => connection.messages.length === 1)
   t.is(await next(), 'overview 40')
@@ -169,9 +179,18 @@ test('live: who is there is told to everybody who is signed in, by the name of t
   }
   await olga.until(() => olga.messages.length > 0)
   const draft = { revision: 1, changes: 2, parts: ['pools/web', 'not a name', 'x'.repeat(200)] }
-  for (const said of ['{', '[]', '{"type":"of a newer version"}', JSON.stringify({ type: 'present', window: 'x', draft: null }), JSON.stringify({ type: 'present', user: 'anna', window: '0a1b2c3d', draft })]) olga.socket.send(said)
+  for (const said of [
+    '{',
+    '[]',
+    '{"type":"of a newer version"}',
+    JSON.stringify({ type: 'present', window: 'x', draft: null }),
+    JSON.stringify({ type: 'present', user: 'anna', window: '0a1b2c3d', draft }),
+  ])
+    olga.socket.send(said)
   await vera.until(() => people().length > 0)
-  t.deepEqual(people(), [{ user: 'olga', window: '0a1b2c3d', draft: { revision: 1, changes: 2, parts: ['pools/web'] } }])
+  t.deepEqual(people(), [
+    { user: 'olga', window: '0a1b2c3d', draft: { revision: 1, changes: 2, parts: ['pools/web'] } },
+  ])
   for (let count = 0; count < 10; count++) olga.socket.send('{}')
   await olga.until(() => olga.closed !== undefined)
   t.is(olga.closed?.code, 1008, 'a flood is not listened to')
@@ -185,9 +204,11 @@ test('live: a browser gets a pass with which its very session goes on at another
   await browser.until(() => browser.messages.some(({ type }) => type === 'pass'))
   const message = browser.messages.find(({ type }) => type === 'pass')
   const pass = message?.type === 'pass' ? message.pass : ''
-  const proceed = (given: string, from = 'http://192.0.2.2:8443/') => call(api, 'POST', '/session/continue', { body: { pass: given, from } })
+  const proceed = (given: string, from = 'http://192.0.2.2:8443/') =>
+    call(api, 'POST', '/session/continue', { body: { pass: given, from } })
   // A link in a letter, on another site, or on a page of this node.
-  for (const from of ['', 'https://evil.example/', 'https://evil.example/192.0.2.2:8443', '192.0.2.2:8443', api.url]) problemOf(t, await proceed(pass, from), 401, 'not-signed-in')
+  for (const from of ['', 'https://evil.example/', 'https://evil.example/192.0.2.2:8443', '192.0.2.2:8443', api.url])
+    problemOf(t, await proceed(pass, from), 401, 'not-signed-in')
   const answer = await proceed(pass)
   t.is(answer.status, 200, answer.text)
   t.like(answer.body, { user: { name: 'olga' }, csrfToken })

@@ -150,7 +150,8 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
     const pass = await options.sessions.pass(session, client.address)
     const { socket } = client
     // Not by send(): that it gets through says nothing of the overviews before.
-    if (pass !== undefined && socket.readyState === socket.OPEN && socket.bufferedAmount <= limits.maxBufferedBytes) socket.send(text({ type: 'pass', pass }))
+    if (pass !== undefined && socket.readyState === socket.OPEN && socket.bufferedAmount <= limits.maxBufferedBytes)
+      socket.send(text({ type: 'pass', pass }))
   }
 
   function start(): void {
@@ -216,7 +217,13 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
   )
 
   app.addHook('preHandler', async (request, reply) =>
-    request.headers.upgrade === undefined ? problem(reply, 'upgrade-required', 'This is a WebSocket. GET /api/v1/events tells the same changes over plain HTTP.') : undefined,
+    request.headers.upgrade === undefined
+      ? problem(
+          reply,
+          'upgrade-required',
+          'This is a WebSocket. GET /api/v1/events tells the same changes over plain HTTP.',
+        )
+      : undefined,
   )
   app.addHook('onClose', async () => stop())
 }

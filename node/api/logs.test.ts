@@ -2,12 +2,16 @@
 import { call, problemOf, test, type World } from './test-api.ts'
 import type { LogBatch, LogLine } from './types.ts'
 
-const line = (level: string, name: string, msg: string, more: object = {}) => JSON.stringify({ level, time: '2026-11-24T08:00:00.000Z', name, pid: 1, msg, ...more })
+const line = (level: string, name: string, msg: string, more: object = {}) =>
+  JSON.stringify({ level, time: '2026-11-24T08:00:00.000Z', name, pid: 1, msg, ...more })
 
 /** The batches of a live connection, one at a time. */
 async function follow(world: World, query: string): Promise<{ next(): Promise<LogBatch>; end(): void }> {
   const abort = new AbortController()
-  const answer = await fetch(`${world.api.url}/api/v1/logs/live?${query}`, { headers: { authorization: `Bearer ${await world.token('operator')}` }, signal: abort.signal })
+  const answer = await fetch(`${world.api.url}/api/v1/logs/live?${query}`, {
+    headers: { authorization: `Bearer ${await world.token('operator')}` },
+    signal: abort.signal,
+  })
   if (answer.headers.get('content-type')?.startsWith('text/event-stream') !== true) throw new Error(await answer.text())
   const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader()
   let rest = ''
@@ -30,9 +34,15 @@ async function follow(world: World, query: string): Promise<{ next(): Promise<Lo
 
 test('the newest lines by level, component and words', async (t) => {
   const world = t.context
-  world.node.logLines = [line('info', 'heart', 'node n1 is up'), 'no line', line('warn', 'node', 'listener front does not listen', { revision: 7 }), line('debug', 'node', 'request')]
+  world.node.logLines = [
+    line('info', 'heart', 'node n1 is up'),
+    'no line',
+    line('warn', 'node', 'listener front does not listen', { revision: 7 }),
+    line('debug', 'node', 'request'),
+  ]
   const token = await world.token('operator')
-  const lines = async (query: string) => ((await call(world.api, 'GET', `/logs?${query}`, { token })).body as LogLine[]).map(({ text }) => text)
+  const lines = async (query: string) =>
+    ((await call(world.api, 'GET', `/logs?${query}`, { token })).body as LogLine[]).map(({ text }) => text)
   t.deepEqual(await lines(''), ['node n1 is up', 'listener front does not listen', 'request'])
   t.deepEqual(await lines('level=info&limit=1'), ['listener front does not listen'])
   t.deepEqual(await lines('component=heart'), ['node n1 is up'])
@@ -46,8 +56,12 @@ test('live: first what there was, then what comes; a flood is counted and not se
   const world = t.context
   world.node.logLines = [line('info', 'node', 'before')]
   const own = await follow(world, 'level=info')
-  t.deepEqual((await own.next()).lines.map(({ text }) => text), ['before'])
-  for (const told of world.node.logWatchers) for (const text of [line('debug', 'node', 'too small'), line('error', 'heart', 'the child ended')]) told(text)
+  t.deepEqual(
+    (await own.next()).lines.map(({ text }) => text),
+    ['before'],
+  )
+  for (const told of world.node.logWatchers)
+    for (const text of [line('debug', 'node', 'too small'), line('error', 'heart', 'the child ended')]) told(text)
   t.like((await own.next()).lines, [{ text: 'the child ended', level: 'error', component: 'heart' }])
   own.end()
 
@@ -65,6 +79,7 @@ test('live: first what there was, then what comes; a flood is counted and not se
   t.true(seen > 0)
   access.end()
   // Nobody looks any more: nothing is asked of the log.
-  while (world.node.accessWatchers.size + world.node.logWatchers.size > 0) await new Promise((resolve) => setTimeout(resolve, 5))
+  while (world.node.accessWatchers.size + world.node.logWatchers.size > 0)
+    await new Promise((resolve) => setTimeout(resolve, 5))
   t.pass()
 })

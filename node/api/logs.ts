@@ -52,13 +52,17 @@ export function logRoutes(app: FastifyInstance, options: RouteOptions): void {
       schema: {
         tags: ['logs'],
         summary: 'The same, and then those that come, as server-sent events',
-        description: 'Each event is a JSON object with `lines`, and in `dropped` how many were left out because more came than can be sent.',
+        description:
+          'Each event is a JSON object with `lines`, and in `dropped` how many were left out because more came than can be sent.',
         querystring: LogsQuery,
         response: { 200: { type: 'string', description: 'text/event-stream' } },
       },
     },
     (request, reply) => {
-      if (followers.size >= maxFollowers) return problem(reply, 'too-many-requests', 'Too many others follow the logs of this node.', { retryAfterMs: 5000 })
+      if (followers.size >= maxFollowers)
+        return problem(reply, 'too-many-requests', 'Too many others follow the logs of this node.', {
+          retryAfterMs: 5000,
+        })
       const follower = new Follower(context, request.query, isSignedIn(request))
       followers.add(follower)
       follower.stream.once('close', () => followers.delete(follower))
@@ -75,7 +79,10 @@ export function logRoutes(app: FastifyInstance, options: RouteOptions): void {
 }
 
 function recent(context: NodeContext, { source = 'node', limit = 200, ...filter }: Query): LogLine[] {
-  const lines = source === 'access' ? linesOf(context.logs.accessTail()).map(accessLine) : context.logs.lines.flatMap((line) => readLogLine(line) ?? [])
+  const lines =
+    source === 'access'
+      ? linesOf(context.logs.accessTail()).map(accessLine)
+      : context.logs.lines.flatMap((line) => readLogLine(line) ?? [])
   return lines.filter(logMatcher(filter as LogFilter)).slice(-limit)
 }
 
@@ -91,7 +98,10 @@ class Follower {
     const { source = 'node', limit: _limit, ...filter } = query
     this.#matches = logMatcher(filter as LogFilter)
     this.#lines = recent(context, query)
-    const unwatch = source === 'access' ? context.logs.watchAccess((piece) => this.#access(piece)) : context.logs.watch((line) => this.#add(readLogLine(line)))
+    const unwatch =
+      source === 'access'
+        ? context.logs.watchAccess((piece) => this.#access(piece))
+        : context.logs.watch((line) => this.#add(readLogLine(line)))
     const timer = setInterval(() => (isSignedIn() ? this.#send() : this.stream.end()), sendEveryMs)
     this.stream.once('close', () => {
       clearInterval(timer)
@@ -110,7 +120,8 @@ class Follower {
 
   /** Whole lines. */
   #access(piece: Buffer): void {
-    if (this.#accessBytes + piece.length <= maxAccessBytes) for (const line of linesOf(piece.toString())) this.#add(accessLine(line))
+    if (this.#accessBytes + piece.length <= maxAccessBytes)
+      for (const line of linesOf(piece.toString())) this.#add(accessLine(line))
     else for (let at = piece.indexOf(0x0a); at >= 0; at = piece.indexOf(0x0a, at + 1)) this.#dropped++
     this.#accessBytes += piece.length
   }

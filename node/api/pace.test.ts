@@ -4,12 +4,18 @@ import { Pace } from './pace.ts'
 
 test('a burst, then one at a time; another user is not held up', (t) => {
   const pace = new Pace(3, 500)
-  t.deepEqual([0, 0, 0, 0].map(() => pace.take('kim', 1000)), [0, 0, 0, 500])
+  t.deepEqual(
+    [0, 0, 0, 0].map(() => pace.take('kim', 1000)),
+    [0, 0, 0, 500],
+  )
   t.is(pace.take('lee', 1000), 0)
   t.is(pace.take('kim', 1400), 100)
   t.is(pace.take('kim', 1500), 0)
   t.is(pace.take('kim', 1500), 500)
-  t.deepEqual([0, 0, 0, 0].map(() => pace.take('kim', 10_000) > 0), [false, false, false, true])
+  t.deepEqual(
+    [0, 0, 0, 0].map(() => pace.take('kim', 10_000) > 0),
+    [false, false, false, true],
+  )
 })
 
 test('in no time more is taken than the burst and one for each interval', (t) => {

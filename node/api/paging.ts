@@ -6,7 +6,13 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
  * @param cursor name and value of the parameter that goes on after an item
  * @returns the page
  */
-export function pageOf<T>(items: readonly T[], limit: number, cursor: (last: T) => readonly [string, number], request: FastifyRequest, reply: FastifyReply): readonly T[] {
+export function pageOf<T>(
+  items: readonly T[],
+  limit: number,
+  cursor: (last: T) => readonly [string, number],
+  request: FastifyRequest,
+  reply: FastifyReply,
+): readonly T[] {
   if (items.length <= limit) return items
   const page = items.slice(0, limit)
   linkNext(...cursor(page.at(-1)!), request, reply)

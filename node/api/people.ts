@@ -16,7 +16,10 @@ export class People {
 
   get list(): readonly Person[] {
     const all = [...this.#present.values()]
-    return [...all.filter(({ draft }) => draft !== null), ...all.filter(({ draft }) => draft === null)].slice(0, maxPeople)
+    return [...all.filter(({ draft }) => draft !== null), ...all.filter(({ draft }) => draft === null)].slice(
+      0,
+      maxPeople,
+    )
   }
 
   set(connection: object, person: Person): void {
@@ -44,9 +47,12 @@ export function readPerson(text: string, user: string): Person | undefined {
   const { revision, changes, parts } = draft
   if (!isCount(revision) || !isCount(changes) || !Array.isArray(parts)) return undefined
   // A draft may hold names that are not valid yet.
-  const told = parts.filter((part): part is string => typeof part === 'string' && part.length <= maxPartLength && /^[\w./-]+$/.test(part))
+  const told = parts.filter(
+    (part): part is string => typeof part === 'string' && part.length <= maxPartLength && /^[\w./-]+$/.test(part),
+  )
   return { user, window, draft: { revision, changes, parts: told.slice(0, maxParts) } }
 }
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null && !Array.isArray(value)
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0

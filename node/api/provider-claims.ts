@@ -18,7 +18,10 @@ export function settingsOf(stored: StoredProvider | undefined): ProviderSettings
  * Name of the user: what the claim says in lower case, with the provider's name behind an @ where there is none yet (`kim@sso`). Local users have
  * no @ in their names, so nobody can become one of them. Undefined when the claim is missing or no name can be made of it.
  */
-export function userNameOf(claims: Readonly<Record<string, unknown>>, { nameClaim }: Pick<ProviderSettings, 'nameClaim'>): string | undefined {
+export function userNameOf(
+  claims: Readonly<Record<string, unknown>>,
+  { nameClaim }: Pick<ProviderSettings, 'nameClaim'>,
+): string | undefined {
   const [text] = valuesOf(claims, nameClaim)
   if (text === undefined) return undefined
   const name = text.trim().toLowerCase()
@@ -54,9 +57,14 @@ function usesRoleClaim({ roles }: ProviderSettings): boolean {
 }
 
 /** The highest role of those that the values of the claim stand for; undefined: none. */
-export function roleOf(claims: Readonly<Record<string, unknown>>, { roleClaim, roles, others }: Pick<ProviderSettings, 'roleClaim' | 'roles' | 'others'>): UserRole | undefined {
+export function roleOf(
+  claims: Readonly<Record<string, unknown>>,
+  { roleClaim, roles, others }: Pick<ProviderSettings, 'roleClaim' | 'roles' | 'others'>,
+): UserRole | undefined {
   const values = new Set(valuesOf(claims, roleClaim))
-  const fitting = (Object.keys(roleRanks) as UserRole[]).filter((role) => roles[role].some((value) => values.has(value)))
+  const fitting = (Object.keys(roleRanks) as UserRole[]).filter((role) =>
+    roles[role].some((value) => values.has(value)),
+  )
   return fitting.toSorted((a, b) => roleRanks[b] - roleRanks[a])[0] ?? others ?? undefined
 }
 
@@ -70,7 +78,11 @@ function valuesOf(claims: Claims, name: string): string[] {
 function claimOf(claims: Claims, name: string): unknown {
   let value: unknown = Object.hasOwn(claims, name) ? claims[name] : claims
   if (value === claims) {
-    for (const part of name.split('.')) value = typeof value === 'object' && value !== null && Object.hasOwn(value, part) ? (value as Record<string, unknown>)[part] : undefined
+    for (const part of name.split('.'))
+      value =
+        typeof value === 'object' && value !== null && Object.hasOwn(value, part)
+          ? (value as Record<string, unknown>)[part]
+          : undefined
   }
   return value
 }

@@ -28,12 +28,19 @@ export interface Access {
 }
 
 export class ProviderClient {
-  #known: { readonly key: string; readonly untilMs: number; readonly configuration: Promise<oidc.Configuration> } | undefined
+  #known:
+    | { readonly key: string; readonly untilMs: number; readonly configuration: Promise<oidc.Configuration> }
+    | undefined
 
   /** Where to send the browser. Rejects when the provider does not answer as one. */
   async begin(access: Access, redirectUri: string): Promise<{ readonly url: string; readonly journey: Journey }> {
     const configuration = await this.#configuration(access)
-    const journey = { state: oidc.randomState(), nonce: oidc.randomNonce(), verifier: oidc.randomPKCECodeVerifier(), redirectUri }
+    const journey = {
+      state: oidc.randomState(),
+      nonce: oidc.randomNonce(),
+      verifier: oidc.randomPKCECodeVerifier(),
+      redirectUri,
+    }
     const url = oidc.buildAuthorizationUrl(configuration, {
       redirect_uri: redirectUri,
       scope: access.settings.scopes,
@@ -46,9 +53,18 @@ export class ProviderClient {
   }
 
   /** What the provider says of who came back with `query`. Rejects when anything does not fit. */
-  async finish(access: Access, { state, nonce, verifier, redirectUri }: Journey, query: string): Promise<Readonly<Record<string, unknown>> & { readonly iss: string; readonly sub: string }> {
+  async finish(
+    access: Access,
+    { state, nonce, verifier, redirectUri }: Journey,
+    query: string,
+  ): Promise<Readonly<Record<string, unknown>> & { readonly iss: string; readonly sub: string }> {
     const configuration = await this.#configuration(access)
-    const tokens = await oidc.authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce, idTokenExpected: true })
+    const tokens = await oidc.authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), {
+      pkceCodeVerifier: verifier,
+      expectedState: state,
+      expectedNonce: nonce,
+      idTokenExpected: true,
+    })
     const claims = tokens.claims()
     if (claims === undefined) throw new Error('the provider gave no ID token')
     const { settings } = access
@@ -81,12 +97,18 @@ export class ProviderClient {
 
 async function discover({ settings, secret, authorities }: Access): Promise<oidc.Configuration> {
   const issuer = new URL(settings.issuer)
-  return await oidc.discovery(issuer, settings.clientId, undefined, secret === '' ? oidc.None() : secretAuthentication(secret), {
-    [oidc.customFetch]: fetchTrusting(authorities),
-    timeout: timeoutS,
-    // `isIssuer` lets http through on loopback only.
-    execute: issuer.protocol === 'http:' ? [oidc.allowInsecureRequests] : [],
-  })
+  return await oidc.discovery(
+    issuer,
+    settings.clientId,
+    undefined,
+    secret === '' ? oidc.None() : secretAuthentication(secret),
+    {
+      [oidc.customFetch]: fetchTrusting(authorities),
+      timeout: timeoutS,
+      // `isIssuer` lets http through on loopback only.
+      execute: issuer.protocol === 'http:' ? [oidc.allowInsecureRequests] : [],
+    },
+  )
 }
 
 /** HTTP Basic, the default of OpenID Connect Discovery §3, unless the provider takes the secret only in the form. */
@@ -103,14 +125,25 @@ function secretAuthentication(secret: string): oidc.ClientAuth {
 export function isIssuer(text: string): boolean {
   if (!URL.canParse(text)) return false
   const { protocol, hostname, search, hash, username } = new URL(text)
-  return search === '' && hash === '' && username === '' && (protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname)))
+  return (
+    search === '' &&
+    hash === '' &&
+    username === '' &&
+    (protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname)))
+  )
 }
 
 /** `fetch` cannot be given authorities of one's own. */
 function fetchTrusting(authorities: string | undefined): oidc.CustomFetch {
   return (url, { method, headers, body, signal }) =>
     new Promise((resolve, reject) => {
-      const options = { method, headers: { ...headers, connection: 'close' }, agent: false as const, ...(signal === undefined ? {} : { signal }), ...(authorities === undefined ? {} : { ca: authorities }) }
+      const options = {
+        method,
+        headers: { ...headers, connection: 'close' },
+        agent: false as const,
+        ...(signal === undefined ? {} : { signal }),
+        ...(authorities === undefined ? {} : { ca: authorities }),
+      }
       const outgoing = (url.startsWith('https:') ? requestHttps : requestHttp)(url, options, (incoming) => {
         const chunks: Buffer[] = []
         let length = 0
@@ -123,8 +156,14 @@ function fetchTrusting(authorities: string | undefined): oidc.CustomFetch {
         incoming.on('end', () => {
           const status = incoming.statusCode ?? 0
           const answerHeaders = new Headers()
-          for (const [name, value] of Object.entries(incoming.headers)) if (value !== undefined) answerHeaders.set(name, String(value))
-          resolve(new Response([204, 205, 304].includes(status) ? null : Buffer.concat(chunks), { status, headers: answerHeaders }))
+          for (const [name, value] of Object.entries(incoming.headers))
+            if (value !== undefined) answerHeaders.set(name, String(value))
+          resolve(
+            new Response([204, 205, 304].includes(status) ? null : Buffer.concat(chunks), {
+              status,
+              headers: answerHeaders,
+            }),
+          )
         })
       })
       outgoing.on('error', reject)

@@ -2,14 +2,16 @@ import { call, problemOf, test } from './test-api.ts'
 import type { TestNode } from './test-node.ts'
 
 const body = { node: 'n2', poweredOff: true }
-const audited = (node: TestNode): string[] => node.commands.flatMap((command) =>
-  command.kind === 'audit' && command.action === 'cluster.quorum-override' ? [command.detail] : [])
+const audited = (node: TestNode): string[] =>
+  node.commands.flatMap((command) =>
+    command.kind === 'audit' && command.action === 'cluster.quorum-override' ? [command.detail] : [],
+  )
 
 test('the status shows the anchor node; one that is alone still leads, but has no quorum', async (t) => {
   const { api, node } = t.context
   const token = await t.context.token('viewer')
   const status = async () => (await call(api, 'GET', '/status', { token })).body as object
-  t.false('dynamicQuorum' in await status())
+  t.false('dynamicQuorum' in (await status()))
   node.dynamicQuorum = { state: 'anchored', anchor: 'n1' }
   t.like(await status(), { leader: 'n1', quorum: true, dynamicQuorum: node.dynamicQuorum })
   node.dynamicQuorum = { state: 'alone', anchor: 'n1' }

@@ -37,8 +37,9 @@ export function quorumRoutes(app: FastifyInstance, { context, log }: RouteOption
       schema: {
         tags: ['cluster'],
         summary: 'Elect a leader without the lost anchor node',
-        description: 'Only while `dynamicQuorum.state` is `blocked` and a majority of the voters is reachable; else '
-          + '`override-refused`. An anchor node that is only cut off still serves: two nodes would then hold the VIPs.',
+        description:
+          'Only while `dynamicQuorum.state` is `blocked` and a majority of the voters is reachable; else ' +
+          '`override-refused`. An anchor node that is only cut off still serves: two nodes would then hold the VIPs.',
         body: OverrideBody,
         response: { 200: OverrideResult },
       },

@@ -18,23 +18,34 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       bodyLimit: maxDocumentBytes,
       schema: {
         tags: ['configuration'],
-        summary: 'Which route a request (tls-passthrough: a connection for `host`) would take, and why not another one; nothing is sent',
+        summary:
+          'Which route a request (tls-passthrough: a connection for `host`) would take, and why not another one; nothing is sent',
         body: RouteTestBody,
         response: { 200: RouteTestView },
       },
     },
     async (request, reply): Promise<View | FastifyReply> => {
       const given = request.body.document === undefined ? undefined : await readDocument(request.body.document)
-      if (given?.ok === false) return problem(reply, 'invalid-document', 'The document is not valid.', { problems: given.problems })
+      if (given?.ok === false)
+        return problem(reply, 'invalid-document', 'The document is not valid.', { problems: given.problems })
       const { document } = given ?? context.state()
       const { listener: name, method = 'GET', target = '/', host, headers = [], source = '192.0.2.1' } = request.body
       const listener = document.listeners.find((one) => one.name === name)
-      if (listener === undefined) return problem(reply, 'not-found', `There is no listener named ${JSON.stringify(name)}.`)
+      if (listener === undefined)
+        return problem(reply, 'not-found', `There is no listener named ${JSON.stringify(name)}.`)
       if (listener.protocol === 'tcp' || listener.protocol === 'udp') {
-        return problem(reply, 'invalid-request', `Listeners of protocol ${listener.protocol} have no routes: all goes to their pool.`, { problems: [{ field: '/listener', message: `is of protocol ${listener.protocol}` }] })
+        return problem(
+          reply,
+          'invalid-request',
+          `Listeners of protocol ${listener.protocol} have no routes: all goes to their pool.`,
+          { problems: [{ field: '/listener', message: `is of protocol ${listener.protocol}` }] },
+        )
       }
       const address = readAddress(source)
-      if (!address.ok) return problem(reply, 'invalid-request', 'The address of the client is not one.', { problems: [{ field: '/source', message: `expected ${address.expected}` }] })
+      if (!address.ok)
+        return problem(reply, 'invalid-request', 'The address of the client is not one.', {
+          problems: [{ field: '/source', message: `expected ${address.expected}` }],
+        })
       return explainRoute(document, listener, { method, target, host, headers, source: address.address })
     },
   )

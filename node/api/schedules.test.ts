@@ -7,14 +7,31 @@ const hourMs = 3_600_000
 
 test.beforeEach(async (t) => {
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await t.context.node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  await t.context.node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support,
+  })
 })
 
-async function schedule(world: World, body: unknown, revision: number, dueEpochMs = Date.now() + hourMs, role: 'operator' | 'viewer' = 'operator') {
-  return call(world.api, 'POST', `/config/schedules?dueEpochMs=${dueEpochMs}&comment=tonight`, { body, token: await world.token(role), headers: { 'if-match': `"${revision}"` } })
+async function schedule(
+  world: World,
+  body: unknown,
+  revision: number,
+  dueEpochMs = Date.now() + hourMs,
+  role: 'operator' | 'viewer' = 'operator',
+) {
+  return call(world.api, 'POST', `/config/schedules?dueEpochMs=${dueEpochMs}&comment=tonight`, {
+    body,
+    token: await world.token(role),
+    headers: { 'if-match': `"${revision}"` },
+  })
 }
-const list = async (world: World) => (await call(world.api, 'GET', '/config/schedules', { token: await world.token('viewer') })).body as ScheduleView[]
-const config = async (world: World) => (await call(world.api, 'GET', '/config', { token: await world.token('viewer') })).body as ConfigView
+const list = async (world: World) =>
+  (await call(world.api, 'GET', '/config/schedules', { token: await world.token('viewer') })).body as ScheduleView[]
+const config = async (world: World) =>
+  (await call(world.api, 'GET', '/config', { token: await world.token('viewer') })).body as ConfigView
 const tick = (world: World, atEpochMs: number) => new Scheduler(world.node, () => undefined).tick(atEpochMs)
 const shop = { ...pool, name: 'shop' }
 
@@ -27,13 +44,23 @@ test('a change is scheduled, seen by all, and applied when its time comes with w
   // Somebody else goes on.
   const members = [{ ...pool.members[0]!, port: 9090 }]
   t.is((await putConfig(t.context, { ...document, pools: [{ ...pool, members }] }, '"2"')).status, 200)
-  t.deepEqual((await list(t.context))[0]!.changes.map(({ text }) => text), ['pool shop added'], 'only its own')
+  t.deepEqual(
+    (await list(t.context))[0]!.changes.map(({ text }) => text),
+    ['pool shop added'],
+    'only its own',
+  )
   await tick(t.context, dueEpochMs - 1)
   t.is((await config(t.context)).revision, 3)
   await tick(t.context, dueEpochMs)
   const after = await config(t.context)
   t.like(after, { revision: 4, author: 'olga', comment: 'tonight' })
-  t.deepEqual(after.document.pools.map(({ name, members: [first] }) => [name, first!.port]), [['web', 9090], ['shop', 8080]])
+  t.deepEqual(
+    after.document.pools.map(({ name, members: [first] }) => [name, first!.port]),
+    [
+      ['web', 9090],
+      ['shop', 8080],
+    ],
+  )
   t.deepEqual(await list(t.context), [])
 })
 
@@ -48,10 +75,18 @@ test('where others have touched the same object it is refused, with the reason, 
   const [refused] = await list(t.context)
   t.is(refused!.refusal, 'changed by others, too, since revision 2: pools/web')
   t.is((await config(t.context)).revision, 3)
-  const audit = (await call(t.context.api, 'GET', '/audit?limit=1', { token: await t.context.token('viewer') })).body as AuditView[]
+  const audit = (await call(t.context.api, 'GET', '/audit?limit=1', { token: await t.context.token('viewer') }))
+    .body as AuditView[]
   t.is(audit[0]!.action, 'schedule.refuse')
   await tick(t.context, dueEpochMs)
-  t.is((await call(t.context.api, 'DELETE', `/config/schedules/${refused!.id}`, { token: await t.context.token('operator') })).status, 204)
+  t.is(
+    (
+      await call(t.context.api, 'DELETE', `/config/schedules/${refused!.id}`, {
+        token: await t.context.token('operator'),
+      })
+    ).status,
+    204,
+  )
   t.deepEqual(await list(t.context), [])
 })
 
@@ -63,7 +98,10 @@ test('it is refused when its time was missed, or its author may not do it any mo
   await schedule(t.context, document, 1, dueEpochMs)
   await call(t.context.api, 'DELETE', '/users/olga', { token: await t.context.token('administrator') })
   await tick(t.context, dueEpochMs)
-  t.deepEqual((await list(t.context)).map(({ refusal }) => refusal).filter((text) => text.includes('olga')), ['olga may not change the configuration any more'])
+  t.deepEqual(
+    (await list(t.context)).map(({ refusal }) => refusal).filter((text) => text.includes('olga')),
+    ['olga may not change the configuration any more'],
+  )
   t.is((await config(t.context)).revision, 1)
 })
 
@@ -74,8 +112,21 @@ test('what cannot be scheduled: a time that is over, an invalid document, withou
   problemOf(t, await schedule(t.context, document, 9), 412, 'revision-conflict')
   problemOf(t, await schedule(t.context, document, 1, undefined, 'viewer'), 403, 'forbidden')
   const { api } = t.context
-  problemOf(t, await call(api, 'POST', `/config/schedules?dueEpochMs=${Date.now() + hourMs}`, { body: document, token: await t.context.token('operator') }), 428, 'precondition-required')
-  problemOf(t, await call(api, 'DELETE', '/config/schedules/none', { token: await t.context.token('operator') }), 404, 'not-found')
+  problemOf(
+    t,
+    await call(api, 'POST', `/config/schedules?dueEpochMs=${Date.now() + hourMs}`, {
+      body: document,
+      token: await t.context.token('operator'),
+    }),
+    428,
+    'precondition-required',
+  )
+  problemOf(
+    t,
+    await call(api, 'DELETE', '/config/schedules/none', { token: await t.context.token('operator') }),
+    404,
+    'not-found',
+  )
   t.deepEqual(await list(t.context), [])
 })
 
@@ -84,7 +135,12 @@ test('bug: what was scheduled with an API token was refused when its time came; 
   const made = await call(api, 'POST', '/tokens', { token: await t.context.token('operator'), body: { name: 'ci' } })
   const { token } = made.body as { token: string }
   const dueEpochMs = Date.now() + hourMs
-  const send = () => call(api, 'POST', `/config/schedules?dueEpochMs=${dueEpochMs}`, { body: document, token, headers: { 'if-match': '"1"', 'idempotency-key': 'one-and-the-same-key' } })
+  const send = () =>
+    call(api, 'POST', `/config/schedules?dueEpochMs=${dueEpochMs}`, {
+      body: document,
+      token,
+      headers: { 'if-match': '"1"', 'idempotency-key': 'one-and-the-same-key' },
+    })
   const [first, again] = [await send(), await send()]
   t.is(first.status, 201, first.text)
   t.is((again.body as ScheduleView).id, (first.body as ScheduleView).id, again.text)

@@ -34,8 +34,23 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     const current = refusal === '' ? currentOf(schedule, context) : { reason: '' }
     const base = state().revision_(baseRevision)?.document
     const after = 'document' in current ? current.document : (JSON.parse(schedule.text) as ConfigurationDocument)
-    const changes = diffDocuments('document' in current ? state().document : (base ?? state().document), after, maxChanges)
-    const view = { id, author: actor.name, from: actor.from, atEpochMs, dueEpochMs, comment, baseRevision, changes, obstacle: 'reason' in current ? current.reason : '', refusal }
+    const changes = diffDocuments(
+      'document' in current ? state().document : (base ?? state().document),
+      after,
+      maxChanges,
+    )
+    const view = {
+      id,
+      author: actor.name,
+      from: actor.from,
+      atEpochMs,
+      dueEpochMs,
+      comment,
+      baseRevision,
+      changes,
+      obstacle: 'reason' in current ? current.reason : '',
+      refusal,
+    }
     views.set(schedule, { revision, view })
     return view
   }
@@ -44,7 +59,11 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/config/schedules',
     {
       config: { access: 'viewer' },
-      schema: { tags: ['configuration'], summary: 'Changes that wait for their time, and those that were refused when it came', response: { 200: Type.Array(ScheduleView) } },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Changes that wait for their time, and those that were refused when it came',
+        response: { 200: Type.Array(ScheduleView) },
+      },
     },
     () => state().schedules.map(viewOf),
   )
@@ -56,7 +75,8 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       schema: {
         tags: ['configuration'],
         summary: 'One scheduled change with its document',
-        description: 'The document is as it was scheduled, on top of `baseRevision`. A refused one is kept with it until somebody takes it away.',
+        description:
+          'The document is as it was scheduled, on top of `baseRevision`. A refused one is kept with it until somebody takes it away.',
         params: ScheduleParameter,
         response: { 200: ScheduleDetail },
       },
@@ -64,7 +84,8 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     (request, reply): Detail | FastifyReply => {
       const { id } = request.params
       const schedule = state().schedule(id)
-      if (schedule === undefined) return problem(reply, 'not-found', `There is no change ${id} that waits or was refused.`)
+      if (schedule === undefined)
+        return problem(reply, 'not-found', `There is no change ${id} that waits or was refused.`)
       return { ...viewOf(schedule), document: JSON.parse(schedule.text) as ConfigurationDocument }
     },
   )
@@ -76,7 +97,9 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
         access: 'operator',
         answerAgain: (entry, _request, reply) => {
           const schedule = state().schedule(entry?.detail.split(' ', 1)[0] ?? '')
-          return schedule === undefined ? problem(reply, 'not-found', 'It was scheduled, and is over or cancelled already.') : reply.code(201).send(viewOf(schedule))
+          return schedule === undefined
+            ? problem(reply, 'not-found', 'It was scheduled, and is over or cancelled already.')
+            : reply.code(201).send(viewOf(schedule))
         },
       },
       bodyLimit: maxDocumentBytes,
@@ -95,8 +118,13 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const { dueEpochMs, comment = '' } = request.query
       const aheadMs = dueEpochMs - Date.now()
       if (aheadMs <= 0 || aheadMs > longestMs) {
-        const message = aheadMs <= 0 ? 'is over already; to apply the document now, use PUT /api/v1/config' : 'is more than a year away'
-        return problem(reply, 'invalid-request', `The time ${message}.`, { problems: [{ field: '/querystring/dueEpochMs', message }] })
+        const message =
+          aheadMs <= 0
+            ? 'is over already; to apply the document now, use PUT /api/v1/config'
+            : 'is more than a year away'
+        return problem(reply, 'invalid-request', `The time ${message}.`, {
+          problems: [{ field: '/querystring/dueEpochMs', message }],
+        })
       }
       const expectRevision = await precondition(request, reply, context)
       if (expectRevision === undefined) return reply
@@ -104,7 +132,11 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       if (!read.ok) return invalid(reply, read.problems)
       // As it was sent, sealed: see `applyDocument`.
       if (identityOfRequest(request).role !== 'administrator' && changesAlarms(state().document, read.document)) {
-        return problem(reply, 'forbidden', 'Nothing was scheduled: the destinations of alarms (`alarms`) are for administrators. Send that part as GET /api/v1/config has it, with its secrets sealed.')
+        return problem(
+          reply,
+          'forbidden',
+          'Nothing was scheduled: the destinations of alarms (`alarms`) are for administrators. Send that part as GET /api/v1/config has it, with its secrets sealed.',
+        )
       }
       // `it would change nothing` must not tell who is no administrator that a guessed password is right.
       const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
@@ -112,10 +144,25 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const unfit = submissionProblems(document, context)
       if (unfit.length > 0) return invalid(reply, unfit)
       const scheduleId = randomBytes(4).toString('hex')
-      const made = await submit(context, { kind: 'schedule-put', level: scheduleLevel, actor: actorOf(request, context), scheduleId, dueEpochMs, expectRevision, document, comment }, reply)
+      const made = await submit(
+        context,
+        {
+          kind: 'schedule-put',
+          level: scheduleLevel,
+          actor: actorOf(request, context),
+          scheduleId,
+          dueEpochMs,
+          expectRevision,
+          document,
+          comment,
+        },
+        reply,
+      )
       if (made === undefined) return reply
       const schedule = state().schedule(scheduleId)
-      return schedule === undefined ? problem(reply, 'not-found', 'It was scheduled, and is over or cancelled already.') : reply.code(201).send(viewOf(schedule))
+      return schedule === undefined
+        ? problem(reply, 'not-found', 'It was scheduled, and is over or cancelled already.')
+        : reply.code(201).send(viewOf(schedule))
     },
   )
 
@@ -123,10 +170,24 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/config/schedules/:id',
     {
       config: { access: 'operator' },
-      schema: { tags: ['configuration'], summary: 'Cancel a scheduled change, or take a refused one away', params: ScheduleParameter, response: { 204: { type: 'null' } } },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Cancel a scheduled change, or take a refused one away',
+        params: ScheduleParameter,
+        response: { 204: { type: 'null' } },
+      },
     },
     async (request, reply) => {
-      const outcome = await submit(context, { kind: 'schedule-cancel', level: scheduleLevel, actor: actorOf(request, context), scheduleId: request.params.id }, reply)
+      const outcome = await submit(
+        context,
+        {
+          kind: 'schedule-cancel',
+          level: scheduleLevel,
+          actor: actorOf(request, context),
+          scheduleId: request.params.id,
+        },
+        reply,
+      )
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )

@@ -17,11 +17,21 @@ const EpochMs = Type.Number({
 })
 
 /** Of the configuration document, for answers: every default is there. */
-export const partReference = { vips: { $ref: 'Vip#' }, pools: { $ref: 'Pool#' }, listeners: { $ref: 'Listener#' }, accessLists: { $ref: 'AccessList#' } }
+export const partReference = {
+  vips: { $ref: 'Vip#' },
+  pools: { $ref: 'Pool#' },
+  listeners: { $ref: 'Listener#' },
+  accessLists: { $ref: 'AccessList#' },
+}
 /** The same as they are written, where what has a default may be left out. Bodies that refer to them are validated by node/config, which
  *  knows more than a schema can say. */
 export const documentInput = { $ref: 'ConfigurationInput#' }
-export const partInput = { vips: { $ref: 'VipInput#' }, pools: { $ref: 'PoolInput#' }, listeners: { $ref: 'ListenerInput#' }, accessLists: { $ref: 'AccessListInput#' } }
+export const partInput = {
+  vips: { $ref: 'VipInput#' },
+  pools: { $ref: 'PoolInput#' },
+  listeners: { $ref: 'ListenerInput#' },
+  accessLists: { $ref: 'AccessListInput#' },
+}
 
 export const UserRole = Type.Union([Type.Literal('viewer'), Type.Literal('operator'), Type.Literal('administrator')], {
   description:
@@ -33,7 +43,9 @@ export const userNamePattern = '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'
 export const NodeName = Type.String({ pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$', maxLength: 63 })
 export const NameParameter = Type.Object({ name: Name })
 /** Those of the identity provider have an @ in their names. */
-export const UserParameter = Type.Object({ name: Type.String({ pattern: "^[a-z0-9]([a-z0-9._+'@-]{0,126}[a-z0-9])?$", maxLength: 128 }) })
+export const UserParameter = Type.Object({
+  name: Type.String({ pattern: "^[a-z0-9]([a-z0-9._+'@-]{0,126}[a-z0-9])?$", maxLength: 128 }),
+})
 export const NodeParameter = Type.Object({ id: NodeName })
 export const RevisionParameter = Type.Object({ revision: Type.Integer({ minimum: 1 }) })
 
@@ -42,33 +54,67 @@ export const SignInBody = Type.Object(
   {
     name: Type.String({ minLength: 1, maxLength: 256 }),
     password: Password,
-    code: Type.Optional(Type.String({ minLength: 1, maxLength: 32, description: 'Of the authenticator app, or a recovery code.' })),
+    code: Type.Optional(
+      Type.String({ minLength: 1, maxLength: 32, description: 'Of the authenticator app, or a recovery code.' }),
+    ),
   },
   closed,
 )
 const Values = Type.Array(Type.String({ minLength: 1, maxLength: 200 }), { maxItems: 50 })
 const providerFields = {
-  label: Type.String({ minLength: 1, maxLength: 40, pattern: '^[^\\p{Cc}]*$', description: 'What the button of the sign-in page says it is.' }),
+  label: Type.String({
+    minLength: 1,
+    maxLength: 40,
+    pattern: '^[^\\p{Cc}]*$',
+    description: 'What the button of the sign-in page says it is.',
+  }),
   issuer: Type.String({ minLength: 1, maxLength: 500 }),
   clientId: Type.String({ minLength: 1, maxLength: 200 }),
 } as const
 export const ProviderBody = Type.Object(
   {
     ...providerFields,
-    secret: Type.Optional(Type.String({ maxLength: 1000, description: 'Client secret. Write-only. Left out: the one that is stored. Empty: there is none.' })),
-    scopes: Type.Optional(Type.String({ minLength: 1, maxLength: 300, description: 'Default: openid profile email.' })),
-    nameClaim: Type.Optional(Type.String({ minLength: 1, maxLength: 200, description: 'Default: preferred_username.' })),
-    roleClaim: Type.Optional(Type.String({ minLength: 1, maxLength: 200, description: 'Default: groups. Dots lead into objects.' })),
-    roles: Type.Optional(
-      Type.Object({ viewer: Type.Optional(Values), operator: Type.Optional(Values), administrator: Type.Optional(Values) }, { ...closed, description: 'Values of the claim that give a role; the highest counts.' }),
+    secret: Type.Optional(
+      Type.String({
+        maxLength: 1000,
+        description: 'Client secret. Write-only. Left out: the one that is stored. Empty: there is none.',
+      }),
     ),
-    others: Type.Optional(Type.Union([UserRole, Type.Null()], { description: 'Role of everybody else. Default: null, they are not let in.' })),
-    authority: Type.Optional(Type.String({ maxLength: 63, description: "Of the certificate store, to trust instead of the system's." })),
-    url: Type.Optional(Type.String({ maxLength: 300, description: 'The one address of the console that the provider sends people back to. Default: the one that they use.' })),
+    scopes: Type.Optional(Type.String({ minLength: 1, maxLength: 300, description: 'Default: openid profile email.' })),
+    nameClaim: Type.Optional(
+      Type.String({ minLength: 1, maxLength: 200, description: 'Default: preferred_username.' }),
+    ),
+    roleClaim: Type.Optional(
+      Type.String({ minLength: 1, maxLength: 200, description: 'Default: groups. Dots lead into objects.' }),
+    ),
+    roles: Type.Optional(
+      Type.Object(
+        { viewer: Type.Optional(Values), operator: Type.Optional(Values), administrator: Type.Optional(Values) },
+        { ...closed, description: 'Values of the claim that give a role; the highest counts.' },
+      ),
+    ),
+    others: Type.Optional(
+      Type.Union([UserRole, Type.Null()], {
+        description: 'Role of everybody else. Default: null, they are not let in.',
+      }),
+    ),
+    authority: Type.Optional(
+      Type.String({ maxLength: 63, description: "Of the certificate store, to trust instead of the system's." }),
+    ),
+    url: Type.Optional(
+      Type.String({
+        maxLength: 300,
+        description:
+          'The one address of the console that the provider sends people back to. Default: the one that they use.',
+      }),
+    ),
   },
   closed,
 )
-export const ProviderBeginQuery = Type.Object({ to: Type.Optional(Type.String({ maxLength: 600, description: 'Page to go on with.' })) }, closed)
+export const ProviderBeginQuery = Type.Object(
+  { to: Type.Optional(Type.String({ maxLength: 600, description: 'Page to go on with.' })) },
+  closed,
+)
 export const ProviderOffer = Type.Object({ label: Nullable(Type.String()) })
 export const ProviderView = Type.Object({
   provider: Nullable(
@@ -77,7 +123,11 @@ export const ProviderView = Type.Object({
       scopes: Type.String(),
       nameClaim: Type.String(),
       roleClaim: Type.String(),
-      roles: Type.Object({ viewer: List(Type.String()), operator: List(Type.String()), administrator: List(Type.String()) }),
+      roles: Type.Object({
+        viewer: List(Type.String()),
+        operator: List(Type.String()),
+        administrator: List(Type.String()),
+      }),
       others: Nullable(UserRole),
       authority: Type.String(),
       url: Type.String(),
@@ -99,7 +149,10 @@ export const SignInView = Type.Object({
   current: Type.Boolean({ description: 'The one that asks.' }),
 })
 export const PasswordOnlyBody = Type.Object({ password: Password }, closed)
-export const SecondFactorBody = Type.Object({ offer: Type.String({ minLength: 1, maxLength: 1024 }), code: Type.String({ minLength: 1, maxLength: 32 }) }, closed)
+export const SecondFactorBody = Type.Object(
+  { offer: Type.String({ minLength: 1, maxLength: 1024 }), code: Type.String({ minLength: 1, maxLength: 32 }) },
+  closed,
+)
 export const SecondFactorView = Type.Object({
   sinceEpochMs: Nullable(Type.Number({ description: 'null: there is none.' })),
   recoveryCodesLeft: Type.Integer(),
@@ -109,7 +162,9 @@ export const SecondFactorOffer = Type.Object({
   uri: Type.String({ description: '`otpauth:`, for a QR code.' }),
   offer: Type.String(),
 })
-export const RecoveryCodes = Type.Object({ recoveryCodes: Type.Array(Type.String(), { description: 'Each is good once. Shown this once.' }) })
+export const RecoveryCodes = Type.Object({
+  recoveryCodes: Type.Array(Type.String(), { description: 'Each is good once. Shown this once.' }),
+})
 export const PasswordBody = Type.Object({ current: Password, next: Password }, closed)
 export const UserBody = Type.Object(
   {
@@ -127,7 +182,10 @@ export const UserBody = Type.Object(
 export const PassBody = Type.Object(
   {
     pass: Type.String({ minLength: 1, maxLength: 2048 }),
-    from: Type.String({ maxLength: 300, description: 'Origin of the page that the browser comes from (`document.referrer`): the console of another node.' }),
+    from: Type.String({
+      maxLength: 300,
+      description: 'Origin of the page that the browser comes from (`document.referrer`): the console of another node.',
+    }),
   },
   closed,
 )
@@ -147,23 +205,38 @@ export const SecretJoinBody = Type.Object(
     name: Name,
     role: Type.Union([Type.Literal('node'), Type.Literal('witness')]),
     nonce: Type.String({ pattern: '^[A-Za-z0-9_-]{43}$', description: '32 random bytes, base64url.' }),
-    proof: Type.String({ pattern: '^[A-Za-z0-9_-]{43}$', description: 'HMAC-SHA256 with a key derived from the secret, base64url.' }),
+    proof: Type.String({
+      pattern: '^[A-Za-z0-9_-]{43}$',
+      description: 'HMAC-SHA256 with a key derived from the secret, base64url.',
+    }),
   },
   closed,
 )
-export const SealedToken = Type.Object({ sealed: Type.String({ description: 'The token, encrypted for who has sent this request; base64url.' }) })
-export const SecretBody = Type.Object({ minutes: Type.Integer({ minimum: 1, maximum: 1440, default: 60, description: 'How long machines may join by it.' }) }, closed)
+export const SealedToken = Type.Object({
+  sealed: Type.String({ description: 'The token, encrypted for who has sent this request; base64url.' }),
+})
+export const SecretBody = Type.Object(
+  {
+    minutes: Type.Integer({ minimum: 1, maximum: 1440, default: 60, description: 'How long machines may join by it.' }),
+  },
+  closed,
+)
 export const JoinSecretMade = Type.Object({
   secret: Type.String({ description: 'Shown only now.' }),
   address: Type.String({ description: 'Of this node, which the machine has to ask: `host:port`.' }),
   untilEpochMs: EpochMs,
 })
-export const JoinSecretView = Type.Object({ open: Type.Boolean(), untilEpochMs: Type.Integer({ description: '0: it has ended, or there was none.' }) })
+export const JoinSecretView = Type.Object({
+  open: Type.Boolean(),
+  untilEpochMs: Type.Integer({ description: '0: it has ended, or there was none.' }),
+})
 export const HandOverBody = Type.Union([
   Type.Object(
     {
       to: Type.Optional(Type.Union([NodeName, Type.Literal('')], { description: 'Empty: the best other node.' })),
-      group: Type.Optional(Type.String({ maxLength: 63, description: 'Only the VIPs of this group. Left out: everything.' })),
+      group: Type.Optional(
+        Type.String({ maxLength: 63, description: 'Only the VIPs of this group. Left out: everything.' }),
+      ),
     },
     closed,
   ),
@@ -191,9 +264,15 @@ export const ConsistencyQuery = Type.Object(
 )
 
 const DryRun = Type.Optional(
-  Type.Boolean({ description: 'Changes nothing and answers with the plan. If-Match may be left out then: the plan is against the configuration in force.' }),
+  Type.Boolean({
+    description:
+      'Changes nothing and answers with the plan. If-Match may be left out then: the plan is against the configuration in force.',
+  }),
 )
-const changeFields = { comment: Type.Optional(Type.String({ maxLength: 500, default: '', description: 'Why; kept with the revision.' })), dryRun: DryRun } as const
+const changeFields = {
+  comment: Type.Optional(Type.String({ maxLength: 500, default: '', description: 'Why; kept with the revision.' })),
+  dryRun: DryRun,
+} as const
 /** Of every change of the document. */
 export const ChangeQuery = Type.Object(changeFields, closed)
 export const DryRunQuery = Type.Object({ dryRun: DryRun }, closed)
@@ -204,7 +283,8 @@ export const PartQuery = Type.Object(
       Type.String({
         maxLength: 2000,
         pattern: '^[a-z0-9-]*\\*?(,[a-z0-9-]*\\*?)*$',
-        description: 'Names, separated by commas, of VIPs, pools, listeners and access lists that the part owns; `shop-*` stands for all that begin so. Those that the part does not have are removed. Default: none.',
+        description:
+          'Names, separated by commas, of VIPs, pools, listeners and access lists that the part owns; `shop-*` stands for all that begin so. Those that the part does not have are removed. Default: none.',
       }),
     ),
   },
@@ -221,7 +301,10 @@ export const ValidateQuery = Type.Object(
 export const EventsQuery = Type.Object(
   {
     types: Type.Optional(
-      Type.String({ pattern: '^(revision|node|vip|member|alarm)(,(revision|node|vip|member|alarm)){0,9}$', description: 'Only these: `revision`, `node`, `vip`, `member`, `alarm`, separated by commas. Default: all.' }),
+      Type.String({
+        pattern: '^(revision|node|vip|member|alarm)(,(revision|node|vip|member|alarm)){0,9}$',
+        description: 'Only these: `revision`, `node`, `vip`, `member`, `alarm`, separated by commas. Default: all.',
+      }),
     ),
   },
   closed,
@@ -229,7 +312,11 @@ export const EventsQuery = Type.Object(
 
 export const ScheduleQuery = Type.Object(
   {
-    dueEpochMs: Type.Integer({ minimum: 0, maximum: 8.64e15, description: 'When, milliseconds since the epoch; at most a year ahead.' }),
+    dueEpochMs: Type.Integer({
+      minimum: 0,
+      maximum: 8.64e15,
+      description: 'When, milliseconds since the epoch; at most a year ahead.',
+    }),
     comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
   },
   closed,
@@ -310,12 +397,19 @@ export const DiffView = Type.Object({
 })
 const Effect = Type.Object({
   kind: Type.Union([
-    Type.Literal('address-gone'), Type.Literal('listener-closed'), Type.Literal('listener-moved'), Type.Literal('listener-full'), Type.Literal('member-drains'), Type.Literal('pool-empty'),
+    Type.Literal('address-gone'),
+    Type.Literal('listener-closed'),
+    Type.Literal('listener-moved'),
+    Type.Literal('listener-full'),
+    Type.Literal('member-drains'),
+    Type.Literal('pool-empty'),
   ]),
   object: Type.String(),
   isHard: Type.Boolean({ description: 'Clients that are there now are refused or cut off; else they notice nothing.' }),
   connections: Type.Integer({ description: 'Open connections, of members requests in progress.' }),
-  withinMs: Nullable(Type.Integer({ description: 'After this time what has not ended is ended; null: as long as it takes.' })),
+  withinMs: Nullable(
+    Type.Integer({ description: 'After this time what has not ended is ended; null: as long as it takes.' }),
+  ),
   text: Type.String(),
 })
 const Plan = Type.Object(
@@ -335,26 +429,53 @@ export const ValidateResult = Type.Object({
   plan: Type.Optional(Plan),
   document: Type.Optional(ConfigurationDocument),
 })
-const RouteHeader = Type.Object({ name: Type.String({ minLength: 1, maxLength: 256 }), value: Type.String({ maxLength: 8192 }) }, closed)
+const RouteHeader = Type.Object(
+  { name: Type.String({ minLength: 1, maxLength: 256 }), value: Type.String({ maxLength: 8192 }) },
+  closed,
+)
 export const RouteTestBody = Type.Object(
   {
     listener: Type.String({ minLength: 1, maxLength: 63 }),
     method: Type.Optional(Type.String({ minLength: 1, maxLength: 64, description: 'Default: GET.' })),
     target: Type.Optional(Type.String({ minLength: 1, maxLength: 16_384, description: 'Path and query. Default: /.' })),
-    host: Type.String({ minLength: 1, maxLength: 259, description: 'Value of the Host field; tls-passthrough: the name that the client asks for.' }),
+    host: Type.String({
+      minLength: 1,
+      maxLength: 259,
+      description: 'Value of the Host field; tls-passthrough: the name that the client asks for.',
+    }),
     headers: Type.Optional(Type.Array(RouteHeader, { maxItems: 100 })),
-    source: Type.Optional(Type.String({ maxLength: 45, description: 'Address of the client. Default: 192.0.2.1, which is nobody.' })),
-    document: Type.Optional(Type.Unknown({ description: 'A configuration document that is not applied yet. Default: the one in force.' })),
+    source: Type.Optional(
+      Type.String({ maxLength: 45, description: 'Address of the client. Default: 192.0.2.1, which is nobody.' }),
+    ),
+    document: Type.Optional(
+      Type.Unknown({ description: 'A configuration document that is not applied yet. Default: the one in force.' }),
+    ),
   },
   closed,
 )
 const RouteRuleKind = Type.Union([
-  Type.Literal('hosts'), Type.Literal('paths'), Type.Literal('methods'), Type.Literal('headers'), Type.Literal('cookies'), Type.Literal('query'), Type.Literal('sources'),
+  Type.Literal('hosts'),
+  Type.Literal('paths'),
+  Type.Literal('methods'),
+  Type.Literal('headers'),
+  Type.Literal('cookies'),
+  Type.Literal('query'),
+  Type.Literal('sources'),
 ])
 export const RouteTestView = Type.Object({
-  outcome: Type.Union([Type.Literal('route'), Type.Literal('default'), Type.Literal('none'), Type.Literal('refused'), Type.Literal('malformed')], {
-    description: "route: that of `route`. default: the listener's pool. none: 404. refused: 400, the path can be read in two ways. malformed: 400, it is no request. tls-passthrough (`status` is 0): none: the connection is reset. malformed: no client can ask for this name.",
-  }),
+  outcome: Type.Union(
+    [
+      Type.Literal('route'),
+      Type.Literal('default'),
+      Type.Literal('none'),
+      Type.Literal('refused'),
+      Type.Literal('malformed'),
+    ],
+    {
+      description:
+        "route: that of `route`. default: the listener's pool. none: 404. refused: 400, the path can be read in two ways. malformed: 400, it is no request. tls-passthrough (`status` is 0): none: the connection is reset. malformed: no client can ask for this name.",
+    },
+  ),
   route: Type.String(),
   action: Type.Union([Type.Literal('pools'), Type.Literal('redirect'), Type.Literal('respond'), Type.Literal('none')]),
   pools: List(Type.Object({ pool: Type.String(), weight: Type.Integer() })),
@@ -366,7 +487,10 @@ export const RouteTestView = Type.Object({
     description: 'Every route of the listener in order, with the kinds of its rules that do not hold.',
   }),
 })
-export const TryMemberBody = Type.Object({ pool: Type.Unknown({ description: 'A pool with one member, as in the configuration document.' }) }, closed)
+export const TryMemberBody = Type.Object(
+  { pool: Type.Unknown({ description: 'A pool with one member, as in the configuration document.' }) },
+  closed,
+)
 export const TriedMemberView = Type.Object({
   node: Type.String(),
   ok: Type.Boolean(),
@@ -376,11 +500,18 @@ export const TriedMemberView = Type.Object({
 export const VipAddressBody = Type.Object({ address: Type.Optional(Type.String({ maxLength: 45 })) }, closed)
 export const VipAddressView = Type.Object({
   node: Type.String(),
-  networks: Type.Array(Type.Object({ interface: Type.String(), network: Type.String() }), { description: 'Of that node, in which a VIP can be.' }),
+  networks: Type.Array(Type.Object({ interface: Type.String(), network: Type.String() }), {
+    description: 'Of that node, in which a VIP can be.',
+  }),
   interface: Type.String({ description: 'Which has the address in its network, or empty.' }),
   obstacle: Type.Union(
     [
-      Type.Literal(''), Type.Literal('own-address'), Type.Literal('member-address'), Type.Literal('vip-address'), Type.Literal('no-network'), Type.Literal('no-host'),
+      Type.Literal(''),
+      Type.Literal('own-address'),
+      Type.Literal('member-address'),
+      Type.Literal('vip-address'),
+      Type.Literal('no-network'),
+      Type.Literal('no-host'),
       Type.Literal('taken'),
     ],
     { description: 'Empty: nothing speaks against it.' },
@@ -391,7 +522,13 @@ export const VipAddressView = Type.Object({
 export const TestRequestBody = Type.Object(
   {
     listener: Type.String({ minLength: 1, maxLength: 63 }),
-    host: Type.Optional(Type.String({ pattern: '^[A-Za-z0-9._:\\[\\]-]*$', maxLength: 259, description: 'Default: the address of the listener.' })),
+    host: Type.Optional(
+      Type.String({
+        pattern: '^[A-Za-z0-9._:\\[\\]-]*$',
+        maxLength: 259,
+        description: 'Default: the address of the listener.',
+      }),
+    ),
     path: Type.Optional(Type.String({ pattern: '^/[!-~]*$', maxLength: 2048, description: 'Default: /.' })),
   },
   closed,
@@ -410,20 +547,52 @@ export const TestRequestView = Type.Object({
 export const ImportBody = Type.Object(
   {
     text: Type.String({ minLength: 1, maxLength: 1024 * 1024, description: 'The file.' }),
-    format: Type.Optional(Type.Union([Type.Literal('haproxy'), Type.Literal('nginx'), Type.Literal('keepalived')], { description: 'Default: by the content.' })),
-    keepalived: Type.Optional(Type.String({ minLength: 1, maxLength: 1024 * 1024, description: 'The keepalived.conf that belongs to a haproxy.cfg or nginx.conf in `text`.' })),
-    node: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'The node that replaces the machine of the keepalived.conf. Default: its router_id.' })),
+    format: Type.Optional(
+      Type.Union([Type.Literal('haproxy'), Type.Literal('nginx'), Type.Literal('keepalived')], {
+        description: 'Default: by the content.',
+      }),
+    ),
+    keepalived: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 1024 * 1024,
+        description: 'The keepalived.conf that belongs to a haproxy.cfg or nginx.conf in `text`.',
+      }),
+    ),
+    node: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 63,
+        description: 'The node that replaces the machine of the keepalived.conf. Default: its router_id.',
+      }),
+    ),
   },
   closed,
 )
 export const ImportView = Type.Object({
   format: Type.Union([Type.Literal('haproxy'), Type.Literal('nginx'), Type.Literal('keepalived')]),
-  notes: List(Type.Object({
-    kind: Type.Union([Type.Literal('skipped'), Type.Literal('differs'), Type.Literal('needless')]), line: Type.Integer(), text: Type.String(), why: Type.String(),
-    file: Type.Optional(Type.String({ description: 'The file that has the line. Absent: `text`.' })),
-    blocks: Type.Optional(Type.Boolean({ description: 'An access rule was not translated, so what it guards refuses traffic. These notes come first.' })),
-  })),
-  certificates: List(Type.Object({ name: Type.String(), file: Type.String(), keyFile: Type.Optional(Type.String()), authority: Type.Boolean() })),
+  notes: List(
+    Type.Object({
+      kind: Type.Union([Type.Literal('skipped'), Type.Literal('differs'), Type.Literal('needless')]),
+      line: Type.Integer(),
+      text: Type.String(),
+      why: Type.String(),
+      file: Type.Optional(Type.String({ description: 'The file that has the line. Absent: `text`.' })),
+      blocks: Type.Optional(
+        Type.Boolean({
+          description: 'An access rule was not translated, so what it guards refuses traffic. These notes come first.',
+        }),
+      ),
+    }),
+  ),
+  certificates: List(
+    Type.Object({
+      name: Type.String(),
+      file: Type.String(),
+      keyFile: Type.Optional(Type.String()),
+      authority: Type.Boolean(),
+    }),
+  ),
   problems: List(ProblemSchema),
   yaml: Type.String({ description: 'The document; empty when there are problems.' }),
 })
@@ -445,19 +614,38 @@ export const AuditView = Type.Object({
 })
 const auditFilter = {
   who: Type.Optional(Type.String({ maxLength: 128, description: 'Name of the user.' })),
-  action: Type.Optional(Type.String({ maxLength: 128, description: 'Such as `config.apply`; `config` is all that begin with it.' })),
+  action: Type.Optional(
+    Type.String({ maxLength: 128, description: 'Such as `config.apply`; `config` is all that begin with it.' }),
+  ),
   text: Type.Optional(Type.String({ maxLength: 200, description: 'Words that all occur in the entry.' })),
-  since: Type.Optional(Type.Integer({ minimum: 0, description: 'From this instant on, milliseconds since the epoch.' })),
+  since: Type.Optional(
+    Type.Integer({ minimum: 0, description: 'From this instant on, milliseconds since the epoch.' }),
+  ),
   until: Type.Optional(Type.Integer({ minimum: 0, description: 'Before this instant, milliseconds since the epoch.' })),
 }
 export const AuditQuery = Type.Object({ ...PageQuery.properties, ...auditFilter }, closed)
-export const AuditExportQuery = Type.Object({ format: Type.Optional(Type.Union([Type.Literal('csv'), Type.Literal('jsonl')], { default: 'csv' })), ...auditFilter }, closed)
+export const AuditExportQuery = Type.Object(
+  {
+    format: Type.Optional(Type.Union([Type.Literal('csv'), Type.Literal('jsonl')], { default: 'csv' })),
+    ...auditFilter,
+  },
+  closed,
+)
 const LogLevel = Type.Union([Type.Literal('debug'), Type.Literal('info'), Type.Literal('warn'), Type.Literal('error')])
 export const LogsQuery = Type.Object(
   {
-    source: Type.Optional(Type.Union([Type.Literal('node'), Type.Literal('access')], { default: 'node', description: "`node`: what the node says. `access`: requests of clients, of listeners with an `accessLog`." })),
+    source: Type.Optional(
+      Type.Union([Type.Literal('node'), Type.Literal('access')], {
+        default: 'node',
+        description: '`node`: what the node says. `access`: requests of clients, of listeners with an `accessLog`.',
+      }),
+    ),
     level: Type.Optional(LogLevel),
-    component: Type.Optional(Type.Union([Type.Literal('heart'), Type.Literal('node')], { description: '`heart`: consensus and VIPs. `node`: everything else.' })),
+    component: Type.Optional(
+      Type.Union([Type.Literal('heart'), Type.Literal('node')], {
+        description: '`heart`: consensus and VIPs. `node`: everything else.',
+      }),
+    ),
     text: Type.Optional(Type.String({ maxLength: 200, description: 'Words that all occur in the line.' })),
     limit: Type.Optional(Type.Integer({ minimum: 1, maximum: 2000, default: 200, description: 'Lines from before.' })),
   },
@@ -471,23 +659,53 @@ export const LogLineView = Type.Object({
   fields: Type.String({ description: 'Further fields as `name=value`, values as JSON.' }),
 })
 const Passphrase = Type.String({ minLength: 1, maxLength: 1024 })
-export const BackupBody = Type.Object({ passphrase: Type.String({ minLength: 12, maxLength: 1024, description: 'Only who knows it can read the backup.' }) }, closed)
-export const RestoreQuery = Type.Object({ dryRun: Type.Optional(Type.Boolean({ description: 'Say what would change, and change nothing.' })) }, closed)
+export const BackupBody = Type.Object(
+  {
+    passphrase: Type.String({ minLength: 12, maxLength: 1024, description: 'Only who knows it can read the backup.' }),
+  },
+  closed,
+)
+export const RestoreQuery = Type.Object(
+  { dryRun: Type.Optional(Type.Boolean({ description: 'Say what would change, and change nothing.' })) },
+  closed,
+)
 export const RestoreBody = Type.Object(
   {
     backup: Type.String({ minLength: 1, description: 'The file, base64.' }),
     passphrase: Passphrase,
-    replaceCertificates: Type.Optional(Type.Boolean({ description: 'Certificates that are there already are replaced by those of the backup. Default: they stay, since they may have been renewed.' })),
+    replaceCertificates: Type.Optional(
+      Type.Boolean({
+        description:
+          'Certificates that are there already are replaced by those of the backup. Default: they stay, since they may have been renewed.',
+      }),
+    ),
     users: Type.Optional(Type.Boolean({ description: 'Users that are not there are added. Default: true.' })),
     comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
   },
   closed,
 )
-const restoreAction = Type.Union([Type.Literal('added'), Type.Literal('replaced'), Type.Literal('kept'), Type.Literal('same')])
+const restoreAction = Type.Union([
+  Type.Literal('added'),
+  Type.Literal('replaced'),
+  Type.Literal('kept'),
+  Type.Literal('same'),
+])
 export const RestoreView = Type.Object({
-  backup: Type.Object({ madeBy: Type.String(), clusterId: Type.String(), revision: Type.Integer(), atEpochMs: EpochMs }),
+  backup: Type.Object({
+    madeBy: Type.String(),
+    clusterId: Type.String(),
+    revision: Type.Integer(),
+    atEpochMs: EpochMs,
+  }),
   changes: List(Change),
-  certificates: List(Type.Object({ name: Type.String(), kind: Type.Union([Type.Literal('key-pair'), Type.Literal('authority')]), action: restoreAction, notAfterEpochMs: EpochMs })),
+  certificates: List(
+    Type.Object({
+      name: Type.String(),
+      kind: Type.Union([Type.Literal('key-pair'), Type.Literal('authority')]),
+      action: restoreAction,
+      notAfterEpochMs: EpochMs,
+    }),
+  ),
   users: List(Type.Object({ name: Type.String(), role: UserRole, action: restoreAction })),
   provider: Nullable(Type.Union([Type.Literal('added'), Type.Literal('kept'), Type.Literal('same')])),
   revision: Type.Integer({ description: 'In force now.' }),
@@ -511,17 +729,37 @@ export const UpgradeView = Type.Object({
   blockers: List(Type.String()),
   nodes: List(UpgradeNode),
 })
-export const UserView = Type.Object({ name: Type.String(), role: UserRole, mustChangePassword: Type.Boolean(), secondFactor: Type.Boolean() })
+export const UserView = Type.Object({
+  name: Type.String(),
+  role: UserRole,
+  mustChangePassword: Type.Boolean(),
+  secondFactor: Type.Boolean(),
+})
 export const ApiTokenParameter = Type.Object({ id: Type.String({ maxLength: 32 }) })
 export const ApiTokenBody = Type.Object(
   {
     name: Type.String({ pattern: userNamePattern, maxLength: 63 }),
     user: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'Whose it is. Default: yours.' })),
-    role: Type.Optional(Type.Enum(['viewer', 'operator', 'administrator'], { description: "At most that of the user. Default: the user's." })),
+    role: Type.Optional(
+      Type.Enum(['viewer', 'operator', 'administrator'], {
+        description: "At most that of the user. Default: the user's.",
+      }),
+    ),
     readOnly: Type.Optional(Type.Boolean({ default: false, description: 'It changes nothing, whatever its role.' })),
-    topics: Type.Optional(Type.Array(Type.String({ maxLength: 63 }), { maxItems: 50, description: 'What it may be used for, as `topics` of GET /tokens has it. Default: everything.' })),
+    topics: Type.Optional(
+      Type.Array(Type.String({ maxLength: 63 }), {
+        maxItems: 50,
+        description: 'What it may be used for, as `topics` of GET /tokens has it. Default: everything.',
+      }),
+    ),
     days: Type.Optional(
-      Nullable(Type.Integer({ minimum: 1, maximum: 365, description: 'Until it expires. Default: 90. null: never; for administrators.' })),
+      Nullable(
+        Type.Integer({
+          minimum: 1,
+          maximum: 365,
+          description: 'Until it expires. Default: 90. null: never; for administrators.',
+        }),
+      ),
     ),
   },
   closed,
@@ -554,14 +792,27 @@ const ListenerCounters = Type.Object({
   connectionsTotal: Type.Number(),
   requestsTotal: Type.Number(),
   // Type.Tuple writes it as older drafts of JSON Schema do, which means something else to OpenAPI 3.1.
-  responsesTotal: Type.Unsafe<readonly [number, number, number, number, number]>({ type: 'array', items: { type: 'number' }, minItems: 5, maxItems: 5, description: '1xx to 5xx.' }),
+  responsesTotal: Type.Unsafe<readonly [number, number, number, number, number]>({
+    type: 'array',
+    items: { type: 'number' },
+    minItems: 5,
+    maxItems: 5,
+    description: '1xx to 5xx.',
+  }),
   bytesInTotal: Type.Number(),
   bytesOutTotal: Type.Number(),
   errorsTotal: Type.Record(Type.String(), Type.Number()),
   routing: Type.Optional(
-    Type.Object({ retriesTotal: Type.Number(), retriesRefusedTotal: Type.Number(), copiesTotal: Type.Number(), copiesSkippedTotal: Type.Number() }),
+    Type.Object({
+      retriesTotal: Type.Number(),
+      retriesRefusedTotal: Type.Number(),
+      copiesTotal: Type.Number(),
+      copiesSkippedTotal: Type.Number(),
+    }),
   ),
-  routes: Type.Optional(List(Type.Object({ name: Type.String(), requestsTotal: Type.Number(), errorsTotal: Type.Number() }))),
+  routes: Type.Optional(
+    List(Type.Object({ name: Type.String(), requestsTotal: Type.Number(), errorsTotal: Type.Number() })),
+  ),
   error: Type.String(),
 })
 const MemberCounters = Type.Object({
@@ -578,7 +829,11 @@ const MemberCounters = Type.Object({
 })
 const AlarmCondition = Type.Enum([...conditions])
 const AlarmSeverity = Type.Enum([...severities])
-const AlarmAnswer = Type.Object({ ok: Type.Boolean(), text: Type.String({ description: 'What the other side said, or why nothing reached it.' }), atEpochMs: EpochMs })
+const AlarmAnswer = Type.Object({
+  ok: Type.Boolean(),
+  text: Type.String({ description: 'What the other side said, or why nothing reached it.' }),
+  atEpochMs: EpochMs,
+})
 const CircuitState = [Type.Literal('closed'), Type.Literal('open'), Type.Literal('half-open')] as const
 const BgpReport = Type.Object({
   state: Type.Union([Type.Literal('off'), Type.Literal('starting'), Type.Literal('running'), Type.Literal('failed')]),
@@ -608,9 +863,23 @@ const UpdateMachine = Type.Object({
   id: Type.String(),
   role: Role,
   version: Type.String({ description: 'That it had when the update began.' }),
-  step: Type.Union([Type.Literal('waiting'), Type.Literal('fetching'), Type.Literal('ready'), Type.Literal('leaving'), Type.Literal('installing'), Type.Literal('restarting'), Type.Literal('done'), Type.Literal('failed'), Type.Literal('rolled-back')], {
-    description: 'leaving, installing and restarting: it has its turn, one machine at a time. rolled-back: the old release runs again, and the update has ended.',
-  }),
+  step: Type.Union(
+    [
+      Type.Literal('waiting'),
+      Type.Literal('fetching'),
+      Type.Literal('ready'),
+      Type.Literal('leaving'),
+      Type.Literal('installing'),
+      Type.Literal('restarting'),
+      Type.Literal('done'),
+      Type.Literal('failed'),
+      Type.Literal('rolled-back'),
+    ],
+    {
+      description:
+        'leaving, installing and restarting: it has its turn, one machine at a time. rolled-back: the old release runs again, and the update has ended.',
+    },
+  ),
   percent: Type.Integer(),
   text: Type.String({ description: 'What it waits for, or why it ended.' }),
   atEpochMs: EpochMs,
@@ -628,20 +897,42 @@ export const UpdatesView = Type.Object({
       allowInterruption: Type.Boolean(),
       actor: Type.Object({ name: Type.String(), from: Type.String(), node: Type.String() }),
       atEpochMs: EpochMs,
-      state: Type.Union([Type.Literal('running'), Type.Literal('done'), Type.Literal('stopped'), Type.Literal('cancelled')]),
+      state: Type.Union([
+        Type.Literal('running'),
+        Type.Literal('done'),
+        Type.Literal('stopped'),
+        Type.Literal('cancelled'),
+      ]),
       reason: Type.String(),
       endedEpochMs: EpochMs,
       machines: List(UpdateMachine),
     }),
   ),
-  machines: List(Type.Object({ id: Type.String(), role: Role, reachable: Type.Boolean(), appliance: Nullable(MachineFacts) })),
+  machines: List(
+    Type.Object({ id: Type.String(), role: Role, reachable: Type.Boolean(), appliance: Nullable(MachineFacts) }),
+  ),
 })
 export const UpdateBody = Type.Object(
   {
     sha256: Type.String({ pattern: '^[0-9a-f]{64}$', description: 'Of the release that was uploaded.' }),
-    allowDowngrade: Type.Optional(Type.Boolean({ default: false, description: 'Also a release that is older than what runs.' })),
-    allowInterruption: Type.Optional(Type.Boolean({ default: false, description: 'Also where clients are without the VIPs while a machine restarts, and with members that are degraded.' })),
-    without: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 63 }), { maxItems: 1000, uniqueItems: true, description: 'Members that are left out, by name. Every other one has to have said which release it has, and one that is no appliance never does.' })),
+    allowDowngrade: Type.Optional(
+      Type.Boolean({ default: false, description: 'Also a release that is older than what runs.' }),
+    ),
+    allowInterruption: Type.Optional(
+      Type.Boolean({
+        default: false,
+        description:
+          'Also where clients are without the VIPs while a machine restarts, and with members that are degraded.',
+      }),
+    ),
+    without: Type.Optional(
+      Type.Array(Type.String({ minLength: 1, maxLength: 63 }), {
+        maxItems: 1000,
+        uniqueItems: true,
+        description:
+          'Members that are left out, by name. Every other one has to have said which release it has, and one that is no appliance never does.',
+      }),
+    ),
   },
   closed,
 )
@@ -649,7 +940,17 @@ export const BundleParameter = Type.Object({ sha256: Type.String({ pattern: '^[0
 export const WitnessBody = Type.Object(
   {
     machine: MachineFacts,
-    step: Type.Optional(Type.Object({ updateId: Type.String({ maxLength: 64 }), step: UpdateMachine.properties.step, percent: Type.Integer({ minimum: 0, maximum: 100 }), text: Type.String({ maxLength: 4096 }) }, closed)),
+    step: Type.Optional(
+      Type.Object(
+        {
+          updateId: Type.String({ maxLength: 64 }),
+          step: UpdateMachine.properties.step,
+          percent: Type.Integer({ minimum: 0, maximum: 100 }),
+          text: Type.String({ maxLength: 4096 }),
+        },
+        closed,
+      ),
+    ),
   },
   closed,
 )
@@ -659,11 +960,21 @@ const NodeReport = Type.Object({
   startedEpochMs: EpochMs,
   revisionInForce: Type.Integer(),
   degraded: Type.String(),
-  troubles: Type.Optional(List(Type.Object({ condition: AlarmCondition, object: Type.String(), severity: AlarmSeverity, detail: Type.String() }))),
+  troubles: Type.Optional(
+    List(
+      Type.Object({ condition: AlarmCondition, object: Type.String(), severity: AlarmSeverity, detail: Type.String() }),
+    ),
+  ),
   alarms: Type.Optional(
     Type.Object({
       raised: List(Type.Object({ key: Type.String(), sinceEpochMs: EpochMs })),
-      told: List(Type.Object({ destination: Type.String(), alarms: List(Type.Object({ key: Type.String(), stage: Type.String() })), last: Nullable(AlarmAnswer) })),
+      told: List(
+        Type.Object({
+          destination: Type.String(),
+          alarms: List(Type.Object({ key: Type.String(), stage: Type.String() })),
+          last: Nullable(AlarmAnswer),
+        }),
+      ),
     }),
   ),
   people: Type.Optional(
@@ -693,7 +1004,9 @@ const NodeReport = Type.Object({
   listeners: List(ListenerCounters),
   members: List(MemberCounters),
   circuits: Type.Optional(List(Type.Object({ pool: Type.String(), state: Type.Union([...CircuitState]) }))),
-  latencies: Type.Optional(List(Type.Object({ pool: Type.String(), p50Ms: Type.Number(), p90Ms: Type.Number(), p99Ms: Type.Number() }))),
+  latencies: Type.Optional(
+    List(Type.Object({ pool: Type.String(), p50Ms: Type.Number(), p90Ms: Type.Number(), p99Ms: Type.Number() })),
+  ),
   restarts: Type.Optional(Type.Boolean({ description: 'Whatever started the node starts it again when it ends.' })),
   heartPid: Type.Optional(Type.Integer()),
   heartLoopGapMs: Type.Number(),
@@ -724,10 +1037,12 @@ export const NodeView = Type.Object({
       }),
     ),
   ),
-  storage: Type.Optional(Type.Object({
-    state: Type.Union([Type.Literal('stalled'), Type.Literal('failing')]),
-    forMs: Type.Number(),
-  }, { description: 'Absent while its storage works. failing: writes end with an error, as on a full disk.' })),
+  storage: Type.Optional(
+    Type.Object(
+      { state: Type.Union([Type.Literal('stalled'), Type.Literal('failing')]), forMs: Type.Number() },
+      { description: 'Absent while its storage works. failing: writes end with an error, as on a full disk.' },
+    ),
+  ),
   matchIndex: Nullable(Type.Number()),
   report: Nullable(NodeReport),
 })
@@ -738,11 +1053,15 @@ const VipView = Type.Object({
   group: Type.Optional(Type.String()),
   holder: Type.String(),
   holders: Type.Optional(List(Type.String())),
-  draining: Type.Optional(List(Type.Object({
-    node: Type.String({ description: 'A former holder that still serves established connections.' }),
-    connections: Type.Integer(),
-    remainingMs: Type.Number({ description: 'Until the connections that are left are reset.' }),
-  }))),
+  draining: Type.Optional(
+    List(
+      Type.Object({
+        node: Type.String({ description: 'A former holder that still serves established connections.' }),
+        connections: Type.Integer(),
+        remainingMs: Type.Number({ description: 'Until the connections that are left are reset.' }),
+      }),
+    ),
+  ),
   sinceEpochMs: EpochMs,
   leaseRemainingMs: Type.Number(),
   error: Type.String(),
@@ -759,9 +1078,16 @@ const ListenerView = Type.Object({
   bytesOutPerSecond: Type.Number(),
   errorsPerSecond: Type.Number(),
   problems: List(Type.String()),
-  errorsTotal: Type.Optional(Type.Record(Type.String(), Type.Number(), { description: 'Answers that the nodes made themselves and connections they ended, by error code, since the start of each.' })),
+  errorsTotal: Type.Optional(
+    Type.Record(Type.String(), Type.Number(), {
+      description:
+        'Answers that the nodes made themselves and connections they ended, by error code, since the start of each.',
+    }),
+  ),
   routes: Type.Optional(
-    Type.Array(Type.Object({ name: Type.String(), requestsPerSecond: Type.Number(), errorsPerSecond: Type.Number() }), { description: 'Routes that are being taken: the others are not. Absent: not known.' }),
+    Type.Array(Type.Object({ name: Type.String(), requestsPerSecond: Type.Number(), errorsPerSecond: Type.Number() }), {
+      description: 'Routes that are being taken: the others are not. Absent: not known.',
+    }),
   ),
 })
 const MemberView = Type.Object({
@@ -772,13 +1098,19 @@ const MemberView = Type.Object({
   health: MemberHealth,
   healthSinceEpochMs: EpochMs,
   lastProbe: Type.String(),
-  weightFactor: Type.Optional(Type.Number({ description: 'What it has of its weight now, below 1: it starts slowly, or is slower than the others.' })),
+  weightFactor: Type.Optional(
+    Type.Number({
+      description: 'What it has of its weight now, below 1: it starts slowly, or is slower than the others.',
+    }),
+  ),
   active: Type.Number(),
   requestsPerSecond: Type.Number(),
   errorsPerSecond: Type.Number(),
 })
 const DiscoveryView = Type.Object({
-  member: Type.String({ description: 'The configured member. The members that it expands to are named `member@address`.' }),
+  member: Type.String({
+    description: 'The configured member. The members that it expands to are named `member@address`.',
+  }),
   name: Type.String({ description: 'Its DNS name.' }),
   state: Type.Union([Type.Literal('pending'), Type.Literal('ok'), Type.Literal('failing')]),
   members: Type.Integer({ description: 'How many members it expands to.' }),
@@ -813,8 +1145,14 @@ export const ClusterOverview = Type.Object({
   quorum: Type.Boolean(),
   dynamicQuorum: Type.Optional(
     Type.Object(
-      { state: Type.Union([Type.Literal('anchored'), Type.Literal('alone'), Type.Literal('blocked')]), anchor: Type.String() },
-      { description: 'Present while the cluster has an anchor node, without which no leader is elected. anchored: it survives another failure. alone: it is this node and serves without a majority; `quorum` is false. blocked: it is unreachable, see `POST /quorum/override`.' },
+      {
+        state: Type.Union([Type.Literal('anchored'), Type.Literal('alone'), Type.Literal('blocked')]),
+        anchor: Type.String(),
+      },
+      {
+        description:
+          'Present while the cluster has an anchor node, without which no leader is elected. anchored: it survives another failure. alone: it is this node and serves without a majority; `quorum` is false. blocked: it is unreachable, see `POST /quorum/override`.',
+      },
     ),
   ),
   timing: Type.Optional(
@@ -831,8 +1169,14 @@ export const ClusterOverview = Type.Object({
   ),
   pair: Type.Optional(
     Type.Object(
-      { state: Type.Union([Type.Literal('together'), Type.Literal('asking'), Type.Literal('alone')]), obstacle: Type.String() },
-      { description: 'With `failover.pair`, while the other node is silent. alone: this one answers for the VIPs without a majority. `obstacle`: why it does not.' },
+      {
+        state: Type.Union([Type.Literal('together'), Type.Literal('asking'), Type.Literal('alone')]),
+        obstacle: Type.String(),
+      },
+      {
+        description:
+          'With `failover.pair`, while the other node is silent. alone: this one answers for the VIPs without a majority. `obstacle`: why it does not.',
+      },
     ),
   ),
   nodes: List(NodeView),
@@ -854,10 +1198,20 @@ export const ClusterOverview = Type.Object({
 })
 
 export const LiveQuery = Type.Object({
-  changes: Type.Optional(Type.Boolean({ description: 'After the first overviews `changes` follow, with only those listeners and pools that are not as they were. For large configurations.' })),
+  changes: Type.Optional(
+    Type.Boolean({
+      description:
+        'After the first overviews `changes` follow, with only those listeners and pools that are not as they were. For large configurations.',
+    }),
+  ),
 })
 
-const DrillKind = Type.Union([Type.Literal('hand-over'), Type.Literal('data-plane-kill'), Type.Literal('data-plane-freeze'), Type.Literal('service-kill')])
+const DrillKind = Type.Union([
+  Type.Literal('hand-over'),
+  Type.Literal('data-plane-kill'),
+  Type.Literal('data-plane-freeze'),
+  Type.Literal('service-kill'),
+])
 export const DrillBody = Type.Object({ drill: DrillKind }, closed)
 export const DrillParameter = Type.Object({ id: Type.String({ maxLength: 36 }) })
 export const DrillStarted = Type.Object({ id: Type.String() })
@@ -875,7 +1229,11 @@ const DrillReportFields = {
   observer: Type.String(),
   problem: Type.String({ description: 'Why there are no figures, or empty.' }),
   blackoutMs: Nullable(Type.Number({ description: 'Longest time without an answer.' })),
-  dualHolderMs: Nullable(Type.Number({ description: 'How long the former holder still claimed the VIP. Null: nothing can be seen of that.' })),
+  dualHolderMs: Nullable(
+    Type.Number({
+      description: 'How long the former holder still claimed the VIP. Null: nothing can be seen of that.',
+    }),
+  ),
   asked: Type.Integer(),
   unanswered: Type.Integer(),
   failed: Type.Number(),
@@ -884,15 +1242,26 @@ const DrillReportFields = {
   timeline: List(
     Type.Object({
       atMs: Type.Number(),
-      what: Type.Union([Type.Literal('struck'), Type.Literal('silent'), Type.Literal('taken-over'), Type.Literal('served'), Type.Literal('returned')]),
+      what: Type.Union([
+        Type.Literal('struck'),
+        Type.Literal('silent'),
+        Type.Literal('taken-over'),
+        Type.Literal('served'),
+        Type.Literal('returned'),
+      ]),
       node: Type.String(),
     }),
   ),
 }
 const DrillReport = Type.Object(DrillReportFields)
-export const SignedDrillReport = Type.Object({ ...DrillReportFields, signature: Type.Object({ authority: Type.String(), value: Type.String() }) })
+export const SignedDrillReport = Type.Object({
+  ...DrillReportFields,
+  signature: Type.Object({ authority: Type.String(), value: Type.String() }),
+})
 export const DrillsView = Type.Object({
-  drills: List(Type.Object({ drill: DrillKind, what: Type.String(), traffic: Type.String(), obstacles: List(Type.String()) })),
+  drills: List(
+    Type.Object({ drill: DrillKind, what: Type.String(), traffic: Type.String(), obstacles: List(Type.String()) }),
+  ),
   running: Nullable(
     Type.Object({
       id: Type.String(),
@@ -907,10 +1276,17 @@ export const DrillsView = Type.Object({
   reports: List(DrillReport),
 })
 
-const AlarmObject = Type.String({ maxLength: 200, pattern: '^[!-~ ]*$', description: 'As GET /alarms has it: a name; of members `pool/member`.' })
+const AlarmObject = Type.String({
+  maxLength: 200,
+  pattern: '^[!-~ ]*$',
+  description: 'As GET /alarms has it: a name; of members `pool/member`.',
+})
 /** One line. */
 const AlarmComment = Type.Optional(Type.String({ maxLength: 300, pattern: '^[^\\p{Cc}]*$', default: '' }))
-export const AcknowledgeBody = Type.Object({ condition: AlarmCondition, object: AlarmObject, comment: AlarmComment }, closed)
+export const AcknowledgeBody = Type.Object(
+  { condition: AlarmCondition, object: AlarmObject, comment: AlarmComment },
+  closed,
+)
 export const SilenceBody = Type.Object(
   {
     condition: AlarmCondition,
@@ -973,7 +1349,9 @@ export const CertificateBody = Type.Object(
       }),
     ),
     certificate: Type.Optional(
-      Pem('key-pair: PEM (or base64 of DER or P7B) of the certificate and its intermediates, in any order. Left out: those that are stored already.'),
+      Pem(
+        'key-pair: PEM (or base64 of DER or P7B) of the certificate and its intermediates, in any order. Left out: those that are stored already.',
+      ),
     ),
     key: Type.Optional(
       Type.String({
@@ -982,10 +1360,14 @@ export const CertificateBody = Type.Object(
           'key-pair: PEM (or base64 of DER) of the private key (RSA, EC, Ed25519). Write-only. Left out: the one among the certificates, else the one that is stored already.',
       }),
     ),
-    passphrase: Type.Optional(Type.String({ maxLength: 1024, description: 'Of an encrypted key or of the PKCS#12 file. Not stored.' })),
+    passphrase: Type.Optional(
+      Type.String({ maxLength: 1024, description: 'Of an encrypted key or of the PKCS#12 file. Not stored.' }),
+    ),
     pkcs12: Type.Optional(Pem('key-pair: base64 of a PKCS#12 file with certificate and key.')),
     ocspResponse: Type.Optional(
-      Pem('key-pair: base64 of an OCSP response (DER) to staple; empty: none. Left out: none for a new certificate, else the one that is stored.'),
+      Pem(
+        'key-pair: base64 of an OCSP response (DER) to staple; empty: none. Left out: none for a new certificate, else the one that is stored.',
+      ),
     ),
     ocspFetch: Type.Optional(
       Type.Boolean({
@@ -1029,28 +1411,53 @@ const certificateFields = {
   revocationsNextUpdateEpochMs: Nullable(EpochMs),
   ocspFetch: Type.Boolean(),
   ocsp: Nullable(Type.Object({ thisUpdateEpochMs: EpochMs, nextUpdateEpochMs: Nullable(EpochMs) })),
-  usedBy: List(Type.String({ description: 'JSON pointer of a field of the configuration in force; `/provider/authority`: of the identity provider.' })),
+  usedBy: List(
+    Type.String({
+      description:
+        'JSON pointer of a field of the configuration in force; `/provider/authority`: of the identity provider.',
+    }),
+  ),
 }
 export const CertificateView = Type.Object(certificateFields)
 export const CertificateDetail = Type.Object({
   ...certificateFields,
   pem: Type.String({ description: 'PEM: the chain, or the authorities. Never a key.' }),
   revocations: Type.String({ description: 'PEM: revocation lists.' }),
-  replaced: Nullable(Type.Object(certificateVersion, { description: 'The version that this one has replaced: it is kept with its key and can be put back. Null: none.' })),
+  replaced: Nullable(
+    Type.Object(certificateVersion, {
+      description: 'The version that this one has replaced: it is kept with its key and can be put back. Null: none.',
+    }),
+  ),
   warnings: Type.Optional(List(Type.String({ description: 'A current problem, such as a missing root.' }))),
 })
 export const CertificateResult = Type.Object({
   certificate: CertificateView,
   warnings: List(Type.String({ description: 'What an operator should know and may intend.' })),
   lostHosts: Type.Array(
-    Type.Object({ host: Type.String(), field: Type.String({ description: 'JSON pointer of the host of a route, or of the listener.' }) }),
-    { description: "Hosts that listeners serve, which the certificate before was for and none of the listener's is now; at most 100." },
+    Type.Object({
+      host: Type.String(),
+      field: Type.String({ description: 'JSON pointer of the host of a route, or of the listener.' }),
+    }),
+    {
+      description:
+        "Hosts that listeners serve, which the certificate before was for and none of the listener's is now; at most 100.",
+    },
   ),
   endsEarlier: Type.Boolean({ description: 'It ends before the one that it replaces.' }),
-  isFinal: Type.Boolean({ description: 'The version that it replaces is lost with its key: such are kept only once an upgrade from a version that did not is finished.' }),
+  isFinal: Type.Boolean({
+    description:
+      'The version that it replaces is lost with its key: such are kept only once an upgrade from a version that did not is finished.',
+  }),
 })
 export const CertificateQuery = Type.Object(
-  { dryRun: Type.Optional(Type.Boolean({ description: 'Changes nothing and says what would change. The ETag is that of the certificate in place: send it as If-Match with the change.' })) },
+  {
+    dryRun: Type.Optional(
+      Type.Boolean({
+        description:
+          'Changes nothing and says what would change. The ETag is that of the certificate in place: send it as If-Match with the change.',
+      }),
+    ),
+  },
   closed,
 )
 
@@ -1058,9 +1465,15 @@ const SessionFilterFields = {
   pool: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'Name of the pool.' })),
   member: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'Name of the member; needs `pool`.' })),
   client: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'One client, as it is listed.' })),
-  key: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'How the client begins: of an address, or of a hash.' })),
+  key: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 128, description: 'How the client begins: of an address, or of a hash.' }),
+  ),
   value: Type.Optional(
-    Type.String({ minLength: 1, maxLength: 4096, description: 'Whole value of the cookie or header field; needs `pool`.' }),
+    Type.String({
+      minLength: 1,
+      maxLength: 4096,
+      description: 'Whole value of the cookie or header field; needs `pool`.',
+    }),
   ),
 } as const
 export const SessionFilter = Type.Object(SessionFilterFields, closed)
@@ -1094,8 +1507,20 @@ export const SessionPurgeView = Type.Object({ removed: Type.Integer() })
 export const HistoryQuery = Type.Object(
   {
     series: Type.String({ maxLength: 80, description: '`cluster`, `node`, `listener/NAME` or `pool/NAME`.' }),
-    range: Type.Optional(Type.String({ maxLength: 12, default: '1h', description: 'How far back: 10 seconds to 30 days, such as `5m`, `24h` or `7d`.' })),
-    until: Type.Optional(Type.Integer({ minimum: 1e12, maximum: 1e14, description: 'End of the range, milliseconds since the epoch; now, if left out.' })),
+    range: Type.Optional(
+      Type.String({
+        maxLength: 12,
+        default: '1h',
+        description: 'How far back: 10 seconds to 30 days, such as `5m`, `24h` or `7d`.',
+      }),
+    ),
+    until: Type.Optional(
+      Type.Integer({
+        minimum: 1e12,
+        maximum: 1e14,
+        description: 'End of the range, milliseconds since the epoch; now, if left out.',
+      }),
+    ),
   },
   closed,
 )
@@ -1105,36 +1530,85 @@ export const HistoryView = Type.Object({
   sinceEpochMs: Nullable(Type.Number({ description: 'When its data begin; null: there are none.' })),
   fromEpochMs: EpochMs,
   stepMs: Type.Integer({ description: 'From one value to the next: a second, a minute, 5 or 15 minutes.' }),
-  values: Type.Record(Type.String(), List(Nullable(Type.Number())), { description: 'By quantity a value for each step; null: a gap.' }),
+  values: Type.Record(Type.String(), List(Nullable(Type.Number())), {
+    description: 'By quantity a value for each step; null: a gap.',
+  }),
 })
 
 /** What has a name of its own in the OpenAPI document: generated clients have a type for each. */
 const named = {
-  ConfigurationDocument, Vip, Pool, Listener, AccessList, ApiProblem, SessionInfo, ConfigView, RevisionSummary, DiffView, ValidateResult, ApplyResult, RouteTestView, ImportView, JoinToken, AuditView,
-  UpgradeView, UpdatesView, UserView, ClusterOverview, NodeView, DrillReport, DrillsView, AlarmsView, CertificateView, CertificateDetail, SessionEntriesView, HistoryView, Change, Plan, Problem: ProblemSchema,
+  ConfigurationDocument,
+  Vip,
+  Pool,
+  Listener,
+  AccessList,
+  ApiProblem,
+  SessionInfo,
+  ConfigView,
+  RevisionSummary,
+  DiffView,
+  ValidateResult,
+  ApplyResult,
+  RouteTestView,
+  ImportView,
+  JoinToken,
+  AuditView,
+  UpgradeView,
+  UpdatesView,
+  UserView,
+  ClusterOverview,
+  NodeView,
+  DrillReport,
+  DrillsView,
+  AlarmsView,
+  CertificateView,
+  CertificateDetail,
+  SessionEntriesView,
+  HistoryView,
+  Change,
+  Plan,
+  Problem: ProblemSchema,
 }
-const inputs = { ConfigurationInput: ConfigurationDocument, VipInput: Vip, PoolInput: Pool, ListenerInput: Listener, AccessListInput: AccessList }
+const inputs = {
+  ConfigurationInput: ConfigurationDocument,
+  VipInput: Vip,
+  PoolInput: Pool,
+  ListenerInput: Listener,
+  AccessListInput: AccessList,
+}
 
 type Schema = Readonly<Record<string, unknown>>
 
 /** A copy with references in the place of all that has a name. `copy`: of the rest. */
-function referring(schema: unknown, names: ReadonlyMap<unknown, string>, copy: (schema: Schema) => Schema = (same) => same): unknown {
+function referring(
+  schema: unknown,
+  names: ReadonlyMap<unknown, string>,
+  copy: (schema: Schema) => Schema = (same) => same,
+): unknown {
   const within = (value: unknown): unknown => {
     const name = names.get(value)
     if (name !== undefined) return { $ref: `${name}#` }
     if (Array.isArray(value)) return value.map(within)
-    return typeof value === 'object' && value !== null ? copy(Object.fromEntries(Object.entries(value).map(([key, child]) => [key, within(child)]))) : value
+    return typeof value === 'object' && value !== null
+      ? copy(Object.fromEntries(Object.entries(value).map(([key, child]) => [key, within(child)])))
+      : value
   }
   // Itself it is not replaced.
-  return typeof schema === 'object' && schema !== null ? copy(Object.fromEntries(Object.entries(schema).map(([key, child]) => [key, within(child)]))) : schema
+  return typeof schema === 'object' && schema !== null
+    ? copy(Object.fromEntries(Object.entries(schema).map(([key, child]) => [key, within(child)])))
+    : schema
 }
 
-const namesOf = (schemas: object): ReadonlyMap<unknown, string> => new Map(Object.entries(schemas).map(([name, schema]) => [schema, name]))
+const namesOf = (schemas: object): ReadonlyMap<unknown, string> =>
+  new Map(Object.entries(schemas).map(([name, schema]) => [schema, name]))
 const names = namesOf(named)
 
 /** Nobody has to write what has a default. */
 function withoutDefaulted(schema: Schema): Schema {
-  const { required, properties, ...rest } = schema as { readonly required?: readonly string[]; readonly properties?: Readonly<Record<string, object>> }
+  const { required, properties, ...rest } = schema as {
+    readonly required?: readonly string[]
+    readonly properties?: Readonly<Record<string, object>>
+  }
   if (properties === undefined || !Array.isArray(required)) return schema
   return { ...rest, properties, required: required.filter((key) => !('default' in properties[key]!)) }
 }
@@ -1142,7 +1616,10 @@ function withoutDefaulted(schema: Schema): Schema {
 /** The components of the OpenAPI document. */
 export const namedSchemas: readonly object[] = [
   ...Object.entries(named).map(([$id, schema]) => ({ ...(referring(schema, names) as object), $id })),
-  ...Object.entries(inputs).map(([$id, schema]) => ({ ...(referring(schema, namesOf(inputs), withoutDefaulted) as object), $id })),
+  ...Object.entries(inputs).map(([$id, schema]) => ({
+    ...(referring(schema, namesOf(inputs), withoutDefaulted) as object),
+    $id,
+  })),
 ]
 
 /** Answers of a route, by the names of what is in them. */
@@ -1198,4 +1675,43 @@ export const schemasMatchTypes: readonly [
   Same<typeof CertificateResult, api.CertificateResult>,
   Same<typeof RestoreView, api.RestoreView>,
   Same<typeof LogLineView, api.LogLine>,
-] = [true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true, true]
+] = [
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+  true,
+]

@@ -12,21 +12,32 @@ import type { SecondFactorOffer, SessionInfo, UserView } from './types.ts'
 
 test.beforeEach(async (t) => {
   const { node, directory } = t.context
-  writeFileSync(join(directory, 'ca.key'), generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  writeFileSync(
+    join(directory, 'ca.key'),
+    generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
+  )
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
   await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
 })
 
 const stepMs = 30_000
-const signIn = (world: World, code?: string) => call(world.api, 'POST', '/session', { body: { name: 'olga', password: passwords.operator, ...(code === undefined ? {} : { code }) } })
+const signIn = (world: World, code?: string) =>
+  call(world.api, 'POST', '/session', {
+    body: { name: 'olga', password: passwords.operator, ...(code === undefined ? {} : { code }) },
+  })
 
 /** Adds a second factor to the operator. `code`: of a step from now; 0 is the present one, and used already. */
 async function enrol(world: World): Promise<{ secret: string; recoveryCodes: string[]; code(step: number): string }> {
   const token = await world.token('operator')
-  const offered = (await call(world.api, 'POST', '/session/second-factor', { token, body: { password: passwords.operator } })).body as SecondFactorOffer
+  const offered = (
+    await call(world.api, 'POST', '/session/second-factor', { token, body: { password: passwords.operator } })
+  ).body as SecondFactorOffer
   const app = new TOTP({ secret: Secret.fromBase32(offered.secret) })
   const code = (step: number) => app.generate({ timestamp: Date.now() + step * stepMs })
-  const put = await call(world.api, 'PUT', '/session/second-factor', { token, body: { offer: offered.offer, code: code(0) } })
+  const put = await call(world.api, 'PUT', '/session/second-factor', {
+    token,
+    body: { offer: offered.offer, code: code(0) },
+  })
   if (put.status !== 200) throw new Error(put.text)
   return { secret: offered.secret, code, ...(put.body as { recoveryCodes: string[] }) }
 }
@@ -50,8 +61,12 @@ test('a secret is offered for the password, taken up with a code, and asked for 
   t.like((await call(world.api, 'GET', '/session/second-factor', { token })).body, { recoveryCodesLeft: 10 })
   problemOf(t, await signIn(world), 401, 'second-factor-required')
   t.regex(problemOf(t, await signIn(world, code), 401, 'wrong-code').detail, /used already/)
-  const users = (await call(world.api, 'GET', '/users', { token: await world.token('administrator') })).body as UserView[]
-  t.deepEqual(users.filter(({ secondFactor }) => secondFactor).map(({ name }) => name), ['olga'])
+  const users = (await call(world.api, 'GET', '/users', { token: await world.token('administrator') }))
+    .body as UserView[]
+  t.deepEqual(
+    users.filter(({ secondFactor }) => secondFactor).map(({ name }) => name),
+    ['olga'],
+  )
 })
 
 test('a code is good once, also on another node and after a restart; recovery codes are, too', async (t) => {
@@ -68,7 +83,12 @@ test('a code is good once, also on another node and after a restart; recovery co
   problemOf(t, await signIn(world, recoveryCodes[0]!), 401, 'wrong-code')
   t.is((await signIn(world, recoveryCodes[1]!)).status, 200)
   t.is(world.node.state().secondFactor('olga')!.recoveryHashes.length, 8)
-  t.true(world.node.state().audit(undefined, 20).some(({ action, detail }) => action === 'session.sign-in-failed' && detail === 'right password, wrong code'))
+  t.true(
+    world.node
+      .state()
+      .audit(undefined, 20)
+      .some(({ action, detail }) => action === 'session.sign-in-failed' && detail === 'right password, wrong code'),
+  )
 })
 
 test('of many requests with one code at once, one is let in', async (t) => {
@@ -111,15 +131,36 @@ test('it ends with the password, or when an administrator resets it; a password 
   const world = t.context
   await enrol(world)
   const token = await world.token('operator')
-  const basic = () => call(world.api, 'GET', '//metrics', { headers: { authorization: `Basic ${Buffer.from(`olga:${passwords.operator}`).toString('base64')}` } })
+  const basic = () =>
+    call(world.api, 'GET', '//metrics', {
+      headers: { authorization: `Basic ${Buffer.from(`olga:${passwords.operator}`).toString('base64')}` },
+    })
   problemOf(t, await basic(), 401, 'second-factor-required')
-  problemOf(t, await call(world.api, 'POST', '/session/second-factor/remove', { token, body: { password: 'wrong wrong' } }), 401, 'wrong-credentials')
-  t.is((await call(world.api, 'POST', '/session/second-factor/remove', { token, body: { password: passwords.operator } })).status, 204)
+  problemOf(
+    t,
+    await call(world.api, 'POST', '/session/second-factor/remove', { token, body: { password: 'wrong wrong' } }),
+    401,
+    'wrong-credentials',
+  )
+  t.is(
+    (await call(world.api, 'POST', '/session/second-factor/remove', { token, body: { password: passwords.operator } }))
+      .status,
+    204,
+  )
   t.is((await signIn(world)).status, 200)
   t.is((await basic()).status, 200)
   await enrol(world)
-  t.is((await call(world.api, 'DELETE', '/users/olga/second-factor', { token: await world.token('administrator') })).status, 204)
-  problemOf(t, await call(world.api, 'DELETE', '/users/olga/second-factor', { token: await world.token('administrator') }), 404, 'not-found')
+  t.is(
+    (await call(world.api, 'DELETE', '/users/olga/second-factor', { token: await world.token('administrator') }))
+      .status,
+    204,
+  )
+  problemOf(
+    t,
+    await call(world.api, 'DELETE', '/users/olga/second-factor', { token: await world.token('administrator') }),
+    404,
+    'not-found',
+  )
   t.is((await signIn(world)).status, 200)
 })
 
@@ -129,9 +170,15 @@ test('neither the secret nor a code is in a log, a command or an answer', async 
   const used = code(1)
   await signIn(world, used)
   const administrator = await world.token('administrator')
-  const texts = [world.log.join(''), JSON.stringify(world.node.commands), (await call(world.api, 'GET', '/users', { token: administrator })).text, (await call(world.api, 'GET', '/audit', { token: administrator })).text]
+  const texts = [
+    world.log.join(''),
+    JSON.stringify(world.node.commands),
+    (await call(world.api, 'GET', '/users', { token: administrator })).text,
+    (await call(world.api, 'GET', '/audit', { token: administrator })).text,
+  ]
   const bytes = Secret.fromBase32(secret)
-  for (const text of texts) for (const word of [secret, bytes.hex, used, ...recoveryCodes]) t.false(text.includes(word), word)
+  for (const text of texts)
+    for (const word of [secret, bytes.hex, used, ...recoveryCodes]) t.false(text.includes(word), word)
   const snapshot = Buffer.concat([...world.node.state().snapshot()])
   t.false(snapshot.includes(Buffer.from(bytes.bytes)))
 })

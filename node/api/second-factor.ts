@@ -17,7 +17,14 @@ import type { NodeContext } from './context.ts'
 import { actorOf, clientAddress, identityOfRequest, untouchable } from './guard.ts'
 import { problem } from './problems.ts'
 import type { RouteOptions } from './routes.ts'
-import { SecondFactorBody, SecondFactorOffer, SecondFactorView, PasswordOnlyBody, RecoveryCodes, UserParameter } from './schemas.ts'
+import {
+  SecondFactorBody,
+  SecondFactorOffer,
+  SecondFactorView,
+  PasswordOnlyBody,
+  RecoveryCodes,
+  UserParameter,
+} from './schemas.ts'
 import { confirmedUser } from './session.ts'
 import type { SignInLimit, SignInLimits } from './sign-in-limit.ts'
 import type { SecondFactorOffer as SecondFactorOfferType, SecondFactorView as SecondFactorViewType } from './types.ts'
@@ -62,7 +69,13 @@ export class SecondFactors {
   }
 
   /** Whether the code that a user has sent is right, and uses it up; false when the request has been answered. */
-  async takes(user: StoredUser, factor: StoredSecondFactor, code: string, request: FastifyRequest, reply: FastifyReply): Promise<boolean> {
+  async takes(
+    user: StoredUser,
+    factor: StoredSecondFactor,
+    code: string,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<boolean> {
     const address = clientAddress(request)
     const permit = this.#limit.begin(address, user.name, this.#now())
     if (!permit.ok) {
@@ -72,21 +85,37 @@ export class SecondFactors {
     const secret = opened(this.#context, { secondFactor: user.name }, factor.sealedSecret)
     if (secret === undefined) {
       this.#limit.withdrawn(address, user.name)
-      problem(reply, 'not-ready', 'This node cannot open the secret of your second factor. Use another node, or let an administrator reset it.')
+      problem(
+        reply,
+        'not-ready',
+        'This node cannot open the secret of your second factor. Use another node, or let an administrator reset it.',
+      )
       return false
     }
     const text = code.replaceAll(/[\s-]/g, '').toLowerCase()
-    const fate = /^\d{6}$/.test(text) ? await this.#useStep(user.name, factor, secret, text) : await this.#useRecovery(user.name, factor, secret, text, request, reply)
+    const fate = /^\d{6}$/.test(text)
+      ? await this.#useStep(user.name, factor, secret, text)
+      : await this.#useRecovery(user.name, factor, secret, text, request, reply)
     if (fate === 'right') this.#limit.succeeded(address, user.name)
     else if (fate === 'answered') this.#limit.withdrawn(address, user.name)
     else {
-      const detail = fate === 'used' ? 'This code was used already. Wait for the next one.' : 'The code is wrong. Check the clock of the device that shows it, or use a recovery code.'
-      problem(reply, 'wrong-code', detail, { problems: [{ field: '/code', message: fate === 'used' ? 'was used already' : 'is wrong' }] })
+      const detail =
+        fate === 'used'
+          ? 'This code was used already. Wait for the next one.'
+          : 'The code is wrong. Check the clock of the device that shows it, or use a recovery code.'
+      problem(reply, 'wrong-code', detail, {
+        problems: [{ field: '/code', message: fate === 'used' ? 'was used already' : 'is wrong' }],
+      })
     }
     return fate === 'right'
   }
 
-  async #useStep(user: string, factor: StoredSecondFactor, secret: Secret, code: string): Promise<'right' | 'wrong' | 'used'> {
+  async #useStep(
+    user: string,
+    factor: StoredSecondFactor,
+    secret: Secret,
+    code: string,
+  ): Promise<'right' | 'wrong' | 'used'> {
     const nowEpochMs = Date.now()
     const delta = TOTP.validate({ token: code, secret, period: periodS, window, timestamp: nowEpochMs })
     if (delta === null) return 'wrong'
@@ -104,11 +133,25 @@ export class SecondFactors {
     return 'right'
   }
 
-  async #useRecovery(user: string, factor: StoredSecondFactor, secret: Secret, code: string, request: FastifyRequest, reply: FastifyReply): Promise<'right' | 'wrong' | 'used' | 'answered'> {
+  async #useRecovery(
+    user: string,
+    factor: StoredSecondFactor,
+    secret: Secret,
+    code: string,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<'right' | 'wrong' | 'used' | 'answered'> {
     const recoveryHash = recoveryHashOf(secret, code)
     if (!factor.recoveryHashes.includes(recoveryHash)) return 'wrong'
     const actor = { name: user, from: clientAddress(request), node: this.#context.selfId }
-    const result = await this.#context.submit({ kind: 'second-factor-use', level: secondFactorLevel, actor, user, step: 0, recoveryHash })
+    const result = await this.#context.submit({
+      kind: 'second-factor-use',
+      level: secondFactorLevel,
+      actor,
+      user,
+      step: 0,
+      recoveryHash,
+    })
     if (!result.ok) {
       refused(reply, result.refusal)
       return 'answered'
@@ -122,11 +165,17 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
   const { context } = options
   const tags = ['session']
 
-  const view = (factor: StoredSecondFactor | undefined): SecondFactorViewType => ({ sinceEpochMs: factor?.sinceEpochMs ?? null, recoveryCodesLeft: factor?.recoveryHashes.length ?? 0 })
+  const view = (factor: StoredSecondFactor | undefined): SecondFactorViewType => ({
+    sinceEpochMs: factor?.sinceEpochMs ?? null,
+    recoveryCodesLeft: factor?.recoveryHashes.length ?? 0,
+  })
 
   app.get(
     '/session/second-factor',
-    { config: { access: 'viewer' }, schema: { tags, summary: 'Whether you sign in with a second factor', response: { 200: SecondFactorView } } },
+    {
+      config: { access: 'viewer' },
+      schema: { tags, summary: 'Whether you sign in with a second factor', response: { 200: SecondFactorView } },
+    },
     (request) => view(context.state().secondFactor(identityOfRequest(request).name)),
   )
 
@@ -149,8 +198,14 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
       const secret = secretOf(bytes)
       const content = Buffer.from(JSON.stringify({ secret: secret.base32, untilEpochMs: Date.now() + offerMs }))
       const offer = sealed(context, { secondFactor: `offer ${user.name}` }, content)
-      if (offer === undefined) return problem(reply, 'not-ready', 'This node has no key of the cluster to encrypt with.')
-      const uri = new TOTP({ issuer: `Haechi ${context.state().clusterId.slice(0, 8)}`, label: user.name, secret, period: periodS }).toString()
+      if (offer === undefined)
+        return problem(reply, 'not-ready', 'This node has no key of the cluster to encrypt with.')
+      const uri = new TOTP({
+        issuer: `Haechi ${context.state().clusterId.slice(0, 8)}`,
+        label: user.name,
+        secret,
+        period: periodS,
+      }).toString()
       return { secret: secret.base32, uri, offer: Buffer.from(offer).toString('base64url') }
     },
   )
@@ -171,18 +226,43 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
       const user = context.state().user(identityOfRequest(request).name)
       if (user === undefined) return problem(reply, 'not-found', 'Only users have a second factor.')
       const secret = offered(context, user.name, request.body.offer)
-      if (secret === undefined) return problem(reply, 'invalid-request', 'The offer is too old, or not yours. Begin again.', { problems: [{ field: '/offer', message: 'is not valid any more' }] })
+      if (secret === undefined)
+        return problem(reply, 'invalid-request', 'The offer is too old, or not yours. Begin again.', {
+          problems: [{ field: '/offer', message: 'is not valid any more' }],
+        })
       const nowEpochMs = Date.now()
-      const delta = TOTP.validate({ token: request.body.code.replaceAll(/\s/g, ''), secret, period: periodS, window, timestamp: nowEpochMs })
+      const delta = TOTP.validate({
+        token: request.body.code.replaceAll(/\s/g, ''),
+        secret,
+        period: periodS,
+        window,
+        timestamp: nowEpochMs,
+      })
       if (delta === null) {
-        return problem(reply, 'wrong-code', 'The code does not fit the secret. Check the clock of the device that shows it.', { problems: [{ field: '/code', message: 'is wrong' }] })
+        return problem(
+          reply,
+          'wrong-code',
+          'The code does not fit the secret. Check the clock of the device that shows it.',
+          { problems: [{ field: '/code', message: 'is wrong' }] },
+        )
       }
       const sealedSecret = sealed(context, { secondFactor: user.name }, secret.bytes)
-      if (sealedSecret === undefined) return problem(reply, 'not-ready', 'This node has no key of the cluster to encrypt with.')
+      if (sealedSecret === undefined)
+        return problem(reply, 'not-ready', 'This node has no key of the cluster to encrypt with.')
       const codes = makeRecoveryCodes()
       const recoveryHashes = codes.map((code) => recoveryHashOf(secret, code.replaceAll('-', '')))
-      const factor = { user: user.name, sealedSecret, recoveryHashes, usedStep: TOTP.counter({ period: periodS, timestamp: nowEpochMs }) + delta, sinceEpochMs: nowEpochMs }
-      const outcome = await submit(context, { kind: 'second-factor-put', level: secondFactorLevel, actor: actorOf(request, context), factor }, reply)
+      const factor = {
+        user: user.name,
+        sealedSecret,
+        recoveryHashes,
+        usedStep: TOTP.counter({ period: periodS, timestamp: nowEpochMs }) + delta,
+        sinceEpochMs: nowEpochMs,
+      }
+      const outcome = await submit(
+        context,
+        { kind: 'second-factor-put', level: secondFactorLevel, actor: actorOf(request, context), factor },
+        reply,
+      )
       return outcome === undefined ? reply : { recoveryCodes: codes }
     },
   )
@@ -191,12 +271,21 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
     '/session/second-factor/remove',
     {
       config: { access: 'viewer' },
-      schema: { tags, summary: 'Sign in with the password alone again', body: PasswordOnlyBody, response: { 204: { type: 'null' } } },
+      schema: {
+        tags,
+        summary: 'Sign in with the password alone again',
+        body: PasswordOnlyBody,
+        response: { 204: { type: 'null' } },
+      },
     },
     async (request, reply) => {
       const user = await confirmedUser(options, request, reply, request.body.password)
       if (user === undefined) return reply
-      const outcome = await submit(context, { kind: 'second-factor-remove', level: secondFactorLevel, actor: actorOf(request, context), user: user.name }, reply)
+      const outcome = await submit(
+        context,
+        { kind: 'second-factor-remove', level: secondFactorLevel, actor: actorOf(request, context), user: user.name },
+        reply,
+      )
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )
@@ -217,7 +306,16 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
       const known = context.state().user(request.params.name)
       const why = known && untouchable(request, known)
       if (why !== undefined) return problem(reply, 'forbidden', why)
-      const outcome = await submit(context, { kind: 'second-factor-remove', level: secondFactorLevel, actor: actorOf(request, context), user: request.params.name }, reply)
+      const outcome = await submit(
+        context,
+        {
+          kind: 'second-factor-remove',
+          level: secondFactorLevel,
+          actor: actorOf(request, context),
+          user: request.params.name,
+        },
+        reply,
+      )
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )

@@ -39,8 +39,13 @@ test('the console comes compressed, and may ask whether the other nodes are ther
   t.is(asset.text, 'console, compressed')
   t.is(asset.headers.get('content-encoding'), 'gzip')
   t.regex(asset.headers.get('content-type')!, /javascript/)
-  t.is((await call(api, 'GET', '//assets/index-abc123.js', { headers: { 'accept-encoding': 'identity' } })).text, 'console')
-  const policy = (await call(api, 'GET', '//', { headers: { accept: 'text/html' } })).headers.get('content-security-policy')!
+  t.is(
+    (await call(api, 'GET', '//assets/index-abc123.js', { headers: { 'accept-encoding': 'identity' } })).text,
+    'console',
+  )
+  const policy = (await call(api, 'GET', '//', { headers: { accept: 'text/html' } })).headers.get(
+    'content-security-policy',
+  )!
   t.regex(policy, /connect-src 'self' http:\/\/192\.0\.2\.2:8443(;|$)/, 'neither itself nor the witness')
   t.is((await call(api, 'GET', '/health')).headers.get('cross-origin-resource-policy'), 'cross-origin')
   t.is((await call(api, 'GET', '/session')).headers.get('cross-origin-resource-policy'), 'same-origin')
@@ -108,20 +113,33 @@ test('bug: one machine could open all connections that the API has, and lock the
 })
 
 test('browsers that ask for a name get the certificate that the configuration says, members the cluster’s', async (t) => {
-  const [own, other] = [await makeCertificate('node1'), await makeCertificate('console.example.com', { names: ['console.example.com'] })]
+  const [own, other] = [
+    await makeCertificate('node1'),
+    await makeCertificate('console.example.com', { names: ['console.example.com'] }),
+  ]
   let named: { readonly chain: string; readonly key: string } | undefined
   const api = await createApi(
     t.context.node,
     {
-      host: '127.0.0.1', port: 0, socketPath: join(t.context.directory, 'other.sock'), consoleDirectory: t.context.directory,
+      host: '127.0.0.1',
+      port: 0,
+      socketPath: join(t.context.directory, 'other.sock'),
+      consoleDirectory: t.context.directory,
       tls: { certificate: own.pem, key: own.keyPem, named: () => named },
     },
     () => undefined,
   )
   const subject = async (servername: string): Promise<string> => {
-    const socket = connectTls({ host: '127.0.0.1', port: Number(new URL(api.url).port), servername, rejectUnauthorized: false })
+    const socket = connectTls({
+      host: '127.0.0.1',
+      port: Number(new URL(api.url).port),
+      servername,
+      rejectUnauthorized: false,
+    })
     await once(socket, 'secureConnect')
-    const { subject: { CN } } = socket.getPeerCertificate()
+    const {
+      subject: { CN },
+    } = socket.getPeerCertificate()
     socket.destroy()
     return String(CN)
   }
@@ -131,7 +149,11 @@ test('browsers that ask for a name get the certificate that the configuration sa
     t.is(await subject('console.example.com'), 'console.example.com')
     t.is(await subject('CONSOLE.example.com'), 'console.example.com')
     t.is(await subject(''), 'node1')
-    t.is(await subject('node1.example.com'), 'node1', 'bug: for every name, also those that only the cluster’s certificate is for')
+    t.is(
+      await subject('node1.example.com'),
+      'node1',
+      'bug: for every name, also those that only the cluster’s certificate is for',
+    )
     named = { chain: 'spoilt', key: '' }
     t.is(await subject('console.example.com'), 'node1')
   } finally {
@@ -171,7 +193,11 @@ test('the unix socket is for its owner, who is the administrator local', async (
 
 test('the unix socket is for its group as well, where that is said', async (t) => {
   const socketPath = join(t.context.directory, 'group.sock')
-  const api = await createApi(t.context.node, { host: '127.0.0.1', port: 0, socketPath, isSocketForGroup: true, consoleDirectory: t.context.directory }, () => undefined)
+  const api = await createApi(
+    t.context.node,
+    { host: '127.0.0.1', port: 0, socketPath, isSocketForGroup: true, consoleDirectory: t.context.directory },
+    () => undefined,
+  )
   t.is(statSync(socketPath).mode & 0o777, 0o660)
   await api.close()
 })

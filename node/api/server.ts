@@ -83,7 +83,14 @@ export interface ApiLimits {
   readonly events: EventLimits
 }
 
-export const apiLimits: ApiLimits = { requestsPerMinute: 6000, connectionsOfOne: 200, signIn: signInLimits, codes: codeLimits, live: liveLimits, events: eventLimits }
+export const apiLimits: ApiLimits = {
+  requestsPerMinute: 6000,
+  connectionsOfOne: 200,
+  signIn: signInLimits,
+  codes: codeLimits,
+  live: liveLimits,
+  events: eventLimits,
+}
 
 const maxBodyBytes = 64 * 1024
 const maxConnections = 1000
@@ -113,7 +120,12 @@ export async function createApi(
     apiTokens: new ApiTokens(context, log),
     signInLimit: new SignInLimit(limits.signIn, (address, name) => record.hasSignedIn(address, name)),
     signInAudit: new SignInAudit({ context, log, now }),
-    secondFactors: new SecondFactors(context, new SignInLimit(limits.codes, (address, name) => record.hasSignedIn(address, name)), now, log),
+    secondFactors: new SecondFactors(
+      context,
+      new SignInLimit(limits.codes, (address, name) => record.hasSignedIn(address, name)),
+      now,
+      log,
+    ),
     now,
   }
   const remote = await build({ ...shared, local: false, tls: listen.tls !== undefined }, listen, limits)
@@ -161,11 +173,24 @@ export async function build(
     pluginTimeout: 120_000,
     clientErrorHandler: answerClientError,
     // Paths that cannot be decoded, or with a name longer than any.
-    frameworkErrors: (_error, _request, reply) => void problem(reply as unknown as FastifyReply, 'not-found', 'There is no such thing: this path can name nothing here.'),
+    frameworkErrors: (_error, _request, reply) =>
+      void problem(
+        reply as unknown as FastifyReply,
+        'not-found',
+        'There is no such thing: this path can name nothing here.',
+      ),
     routerOptions: { maxParamLength: 128, ignoreTrailingSlash: false },
     ...(listen.tls === undefined || options.local
       ? {}
-      : { https: { cert: listen.tls.certificate, key: listen.tls.key, minVersion: 'TLSv1.2' as const, handshakeTimeout: handshakeTimeoutMs, SNICallback: contextByName(listen.tls.named) } }),
+      : {
+          https: {
+            cert: listen.tls.certificate,
+            key: listen.tls.key,
+            minVersion: 'TLSv1.2' as const,
+            handshakeTimeout: handshakeTimeoutMs,
+            SNICallback: contextByName(listen.tls.named),
+          },
+        }),
   }) as FastifyInstance
   app.server.maxConnections = maxConnections
   app.server.headersTimeout = bodyTimeoutMs
@@ -212,7 +237,36 @@ export async function build(
       if (!reply.hasHeader('cache-control')) void reply.header('cache-control', 'no-store')
     })
     await guarded.register(async (routes) => metricsRoute(routes, options))
-    for (const routesOf of [sessionRoutes, secondFactorRoutes, signInRoutes, providerRoutes, clusterRoutes, handOverRoutes, quorumRoutes, joinSecretRoutes, updateRoutes, upgradeRoutes, drillRoutes, alarmRoutes, metricsRoute, historyRoutes, userRoutes, apiTokenRoutes, certificateRoutes, sessionTableRoutes, configRoutes, scheduleRoutes, partRoutes, routeTestRoutes, importRoutes, tryRoutes, auditRoutes, backupRoutes, logRoutes, supportRoutes]) {
+    for (const routesOf of [
+      sessionRoutes,
+      secondFactorRoutes,
+      signInRoutes,
+      providerRoutes,
+      clusterRoutes,
+      handOverRoutes,
+      quorumRoutes,
+      joinSecretRoutes,
+      updateRoutes,
+      upgradeRoutes,
+      drillRoutes,
+      alarmRoutes,
+      metricsRoute,
+      historyRoutes,
+      userRoutes,
+      apiTokenRoutes,
+      certificateRoutes,
+      sessionTableRoutes,
+      configRoutes,
+      scheduleRoutes,
+      partRoutes,
+      routeTestRoutes,
+      importRoutes,
+      tryRoutes,
+      auditRoutes,
+      backupRoutes,
+      logRoutes,
+      supportRoutes,
+    ]) {
       await guarded.register(async (routes) => routesOf(routes, options), { prefix: apiPrefix })
     }
     await guarded.register(async (routes) => liveRoutes(routes, options, limits.live), { prefix: apiPrefix })
@@ -226,12 +280,23 @@ export async function build(
 
 /** The console's own certificate for the names that it is for. Whoever asks for another name or for none, as members of the cluster do, gets the one that they know. */
 function contextByName(named: NonNullable<ApiListenOptions['tls']>['named'] = () => undefined) {
-  let made: { readonly of: { readonly chain: string; readonly key: string }; readonly names: ReadonlySet<string>; readonly context: SecureContext } | undefined
+  let made:
+    | {
+        readonly of: { readonly chain: string; readonly key: string }
+        readonly names: ReadonlySet<string>
+        readonly context: SecureContext
+      }
+    | undefined
   return (name: string, done: (error: Error | null, context?: SecureContext) => void): void => {
     const pair = named()
     if (pair === undefined) return done(null)
     try {
-      if (made?.of !== pair) made = { of: pair, names: hostNamesOf(new X509Certificate(pair.chain)), context: createSecureContext({ cert: pair.chain, key: pair.key, minVersion: 'TLSv1.2' }) }
+      if (made?.of !== pair)
+        made = {
+          of: pair,
+          names: hostNamesOf(new X509Certificate(pair.chain)),
+          context: createSecureContext({ cert: pair.chain, key: pair.key, minVersion: 'TLSv1.2' }),
+        }
       done(null, covers(made.names, name.toLowerCase()) ? made.context : undefined)
     } catch {
       // Better the certificate that the browser doubts than none.
@@ -247,7 +312,11 @@ function limitBodies(app: FastifyInstance): void {
     const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
     if (!hasBody || routeOptions.config.takesLong === true) return
     const timer = setTimeout(() => {
-      if (!raw.complete) answerClientError(Object.assign(new Error('the body is late'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' }), raw.socket)
+      if (!raw.complete)
+        answerClientError(
+          Object.assign(new Error('the body is late'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' }),
+          raw.socket,
+        )
     }, bodyTimeoutMs)
     const end = (): void => clearTimeout(timer)
     raw.once('end', end).once('close', end)
@@ -284,7 +353,9 @@ async function addHeaders(app: FastifyInstance, { context, tls }: RouteOptions):
   // The console asks whether they answer when this node does not. There is no form for IPv6 addresses (CSP 3, host-source).
   const others = (): string => {
     const { voters, learners } = context.state().membership
-    const addresses = [...voters, ...learners].flatMap(({ id, apiAddress }) => (id !== context.selfId && /^[\w.-]+:\d+$/.test(apiAddress) ? [apiAddress] : []))
+    const addresses = [...voters, ...learners].flatMap(({ id, apiAddress }) =>
+      id !== context.selfId && /^[\w.-]+:\d+$/.test(apiAddress) ? [apiAddress] : [],
+    )
     return addresses.map((address) => `${tls ? 'https' : 'http'}://${address}`).join(' ')
   }
   await app.register(fastifyHelmet, {
@@ -348,7 +419,12 @@ async function addDocument(app: FastifyInstance, version: string): Promise<void>
           // The WebSocket plugin hides its routes; this one is part of the interface.
           ...(access === undefined
             ? {}
-            : { hide: false, security, description: describe(schema?.description, access), ...accessExtensions(route.config) }),
+            : {
+                hide: false,
+                security,
+                description: describe(schema?.description, access),
+                ...accessExtensions(route.config),
+              }),
           response: { ...answersByName(schema?.response ?? {}), '4xx': problem, '5xx': problem },
         },
       }
@@ -359,7 +435,11 @@ async function addDocument(app: FastifyInstance, version: string): Promise<void>
 
 /** Who may use a route, for programs that read the document. */
 function accessExtensions({ access, byToken, changes }: FastifyContextConfig = {}): Record<string, unknown> {
-  return { 'x-haechi-access': access, 'x-haechi-by-token': byToken ?? true, ...(changes === undefined ? {} : { 'x-haechi-changes': changes }) }
+  return {
+    'x-haechi-access': access,
+    'x-haechi-by-token': byToken ?? true,
+    ...(changes === undefined ? {} : { 'x-haechi-changes': changes }),
+  }
 }
 
 function describe(text: string | undefined, access: string): string {
@@ -369,8 +449,8 @@ function describe(text: string | undefined, access: string): string {
       : access === 'member'
         ? 'Members of the cluster.'
         : access === 'session'
-        ? 'Anyone signed in.'
-        : `Role: ${access === 'metrics' ? 'viewer' : access}.`
+          ? 'Anyone signed in.'
+          : `Role: ${access === 'metrics' ? 'viewer' : access}.`
   return text === undefined ? who : `${text} ${who}`
 }
 

@@ -7,13 +7,23 @@ test('sign-ins and sign-outs are found in a long log, and in what is added to it
   const entries: AuditEntry[] = []
   let pages = 0
   const add = (action: string, detail = '', from = '192.0.2.7'): void => {
-    entries.push({ index: entries.length * 3 + 5, atEpochMs: 1, actor: { name: 'kim', from, node: 'n1' }, action, detail, revision: null })
+    entries.push({
+      index: entries.length * 3 + 5,
+      atEpochMs: 1,
+      actor: { name: 'kim', from, node: 'n1' },
+      action,
+      detail,
+      revision: null,
+    })
   }
   const record = new SessionRecord(() => ({
     auditTotal: entries.length,
     audit: (before, limit) => {
       pages++
-      return entries.filter(({ index }) => before === undefined || index < before).toReversed().slice(0, limit)
+      return entries
+        .filter(({ index }) => before === undefined || index < before)
+        .toReversed()
+        .slice(0, limit)
     },
   }))
   t.false(record.hasEnded('one'))

@@ -86,7 +86,16 @@ export class SessionRecord {
       }
       remember(this.#places, `${placeOf(actor.from)} ${actor.name}`)
       if (typeof session !== 'string' || this.#ended.has(session)) continue
-      this.begin({ id: session, user: actor.name, generation: Number(generation), expiresEpochMs: Number(expiresEpochMs), from: actor.from, node: actor.node, client: String(client), atEpochMs })
+      this.begin({
+        id: session,
+        user: actor.name,
+        generation: Number(generation),
+        expiresEpochMs: Number(expiresEpochMs),
+        from: actor.from,
+        node: actor.node,
+        client: String(client),
+        atEpochMs,
+      })
     }
   }
 }

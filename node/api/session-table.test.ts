@@ -6,10 +6,19 @@ import type { SessionEntriesView, SessionPurgeView } from './types.ts'
 /** Two pools with entries; those of the state are in the shared table, too. */
 async function fill(node: import('./test-node.ts').TestNode, addresses: number): Promise<SessionKeeper> {
   const keeper = new SessionKeeper(
-    { buffer: allocateSessions(2000, 1), workers: 1, secret: new Uint8Array(32).fill(7), usable: () => true, replicate: undefined },
+    {
+      buffer: allocateSessions(2000, 1),
+      workers: 1,
+      secret: new Uint8Array(32).fill(7),
+      usable: () => true,
+      replicate: undefined,
+    },
     0,
   )
-  const members = [{ name: 'a', slot: 1 }, { name: 'b', slot: 2 }]
+  const members = [
+    { name: 'a', slot: 1 },
+    { name: 'b', slot: 2 },
+  ]
   keeper.configure([
     { name: 'web', slot: 1, type: 'source', ttlMs: 60_000, maxEntries: 1000, members },
     { name: 'app', slot: 2, type: 'app-cookie', ttlMs: 60_000, maxEntries: 1000, members },
@@ -17,7 +26,11 @@ async function fill(node: import('./test-node.ts').TestNode, addresses: number):
   node.state().watchSessions((update) => keeper.apply(update))
   node.keeper = keeper
   const actor = { name: 'system', from: '', node: 'n1' }
-  const entries = Array.from({ length: addresses }, (_, i) => ({ key: `web/source/10.0.0.${i}`, member: `web/${i % 2 === 0 ? 'a' : 'b'}`, ttlMs: 60_000 }))
+  const entries = Array.from({ length: addresses }, (_, i) => ({
+    key: `web/source/10.0.0.${i}`,
+    member: `web/${i % 2 === 0 ? 'a' : 'b'}`,
+    ttlMs: 60_000,
+  }))
   entries.push({ key: keeper.keyOfValue('app', 'secret-session')!, member: 'app/a', ttlMs: 60_000 })
   await node.submit({ kind: 'sessions', actor, entries })
   return keeper
@@ -74,7 +87,10 @@ test('operators remove entries, and the audit log says which; viewers do not', a
   t.is(node.state().sessionCount, 14)
   t.is(keeper.remainingMs('web/source/10.0.0.1'), 0)
   t.true(keeper.remainingMs('web/source/10.0.0.2') > 0)
-  t.like(node.state().audit(undefined, 1)[0], { action: 'sessions.purge', detail: '12 entries of the session table: pool web, member b' })
+  t.like(node.state().audit(undefined, 1)[0], {
+    action: 'sessions.purge',
+    detail: '12 entries of the session table: pool web, member b',
+  })
   t.is(await remove('?pool=app&value=secret-session'), 1)
   t.notRegex(JSON.stringify(node.state().audit(undefined, 10)) + t.context.log.join(''), /secret-session/)
   t.is(await remove('?pool=web&client=10.0.0.2'), 1)

@@ -29,7 +29,11 @@ export function sessionTableRoutes(app: FastifyInstance, { context, log }: Route
   let scans = 0
   /** Rejects (429) when there are too many. */
   const scan = async <T>(look: () => Promise<T>): Promise<T> => {
-    if (scans >= maxScans) throw Object.assign(new Error('The session table is being looked through for too many others.'), { statusCode: 429, retryAfterMs: 1000 })
+    if (scans >= maxScans)
+      throw Object.assign(new Error('The session table is being looked through for too many others.'), {
+        statusCode: 429,
+        retryAfterMs: 1000,
+      })
     scans++
     try {
       return await look()
@@ -67,7 +71,8 @@ export function sessionTableRoutes(app: FastifyInstance, { context, log }: Route
       schema: {
         tags: ['session-table'],
         summary: 'Forget clients: their next connections go where the balancing sends them',
-        description: 'Removes the entries that match on all nodes. Needs a filter, or `all=true`. Entries that are set meanwhile may stay.',
+        description:
+          'Removes the entries that match on all nodes. Needs a filter, or `all=true`. Entries that are set meanwhile may stay.',
         querystring: SessionPurgeQuery,
         response: { 200: SessionPurgeView },
       },
@@ -88,9 +93,14 @@ export function sessionTableRoutes(app: FastifyInstance, { context, log }: Route
       if (entries.length === 0) return { removed: 0 }
       // First, so that no entry goes without a record of who wanted it.
       const detail = `${entries.length} entries of the session table: ${what}`
-      if ((await submit(context, { kind: 'audit', actor, action: 'sessions.purge', detail }, reply)) === undefined) return reply
+      if ((await submit(context, { kind: 'audit', actor, action: 'sessions.purge', detail }, reply)) === undefined)
+        return reply
       for (let at = 0; at < entries.length; at += purgeBatch) {
-        const outcome = await submit(context, { kind: 'sessions', actor, entries: entries.slice(at, at + purgeBatch) }, reply)
+        const outcome = await submit(
+          context,
+          { kind: 'sessions', actor, entries: entries.slice(at, at + purgeBatch) },
+          reply,
+        )
         if (outcome === undefined) return reply
       }
       return { removed: entries.length }
@@ -101,7 +111,11 @@ export function sessionTableRoutes(app: FastifyInstance, { context, log }: Route
 function describe(filter: Filter): string {
   const { pool, member, client, key, value } = filter
   const parts = [
-    pool === undefined ? '' : `pool ${pool}`, member === undefined ? '' : `member ${member}`, client === undefined ? '' : `client ${client}`, key === undefined ? '' : `key ${key}…`, value === undefined ? '' : 'one value',
+    pool === undefined ? '' : `pool ${pool}`,
+    member === undefined ? '' : `member ${member}`,
+    client === undefined ? '' : `client ${client}`,
+    key === undefined ? '' : `key ${key}…`,
+    value === undefined ? '' : 'one value',
   ]
   return parts.filter((part) => part !== '').join(', ') || 'all'
 }
@@ -109,9 +123,15 @@ function describe(filter: Filter): string {
 type Matches = (update: SessionUpdate) => boolean
 
 /** Undefined: the request has been answered. */
-function matcher(context: NodeContext, { pool, member, client, key, value }: Filter, reply: FastifyReply): Matches | undefined {
+function matcher(
+  context: NodeContext,
+  { pool, member, client, key, value }: Filter,
+  reply: FastifyReply,
+): Matches | undefined {
   const refuse = (field: string, message: string): undefined => {
-    problem(reply, 'invalid-request', `The filter ${field} ${message}.`, { problems: [{ field: `/querystring/${field}`, message }] })
+    problem(reply, 'invalid-request', `The filter ${field} ${message}.`, {
+      problems: [{ field: `/querystring/${field}`, message }],
+    })
     return undefined
   }
   if (pool === undefined && member !== undefined) return refuse('member', 'needs a pool')
@@ -129,7 +149,8 @@ function matcher(context: NodeContext, { pool, member, client, key, value }: Fil
     if (!update.key.startsWith(poolPrefix)) return false
     if (key === undefined && client === undefined) return true
     const text = update.key.indexOf('/', update.key.indexOf('/') + 1) + 1
-    if (client !== undefined && (update.key.length !== text + client.length || !update.key.endsWith(client))) return false
+    if (client !== undefined && (update.key.length !== text + client.length || !update.key.endsWith(client)))
+      return false
     return key === undefined || update.key.startsWith(key, text)
   }
 }
@@ -153,14 +174,15 @@ function view({ key, member }: SessionUpdate, table: ReturnType<NodeContext['ses
     pool: parsed?.pool ?? '',
     type: parsed?.type ?? '',
     client: parsed?.text ?? key,
-    member: parsed !== undefined && member.startsWith(`${parsed.pool}/`) ? member.slice(parsed.pool.length + 1) : member,
+    member:
+      parsed !== undefined && member.startsWith(`${parsed.pool}/`) ? member.slice(parsed.pool.length + 1) : member,
     remainingMs: table?.remainingMs(key) ?? null,
   }
 }
 
 async function collect(context: NodeContext, matches: Matches): Promise<SessionUpdate[]> {
   const found: SessionUpdate[] = []
-  for (let from = 0; from >= 0; ) {
+  for (let from = 0; from >= 0;) {
     from = context.state().scanSessions(from, slice, (update) => {
       if (matches(update)) found.push({ key: update.key, member: update.member, ttlMs: 0 })
     })

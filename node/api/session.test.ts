@@ -105,22 +105,42 @@ test('bug: a sign-in behind many wrong guesses was missing in the audit log', as
 test('bug: wrong passwords for the metrics, and in a session that was left open, were in no audit log', async (t) => {
   const { api, node } = t.context
   const last = () => node.state().audit(undefined, 1)[0]
-  const basic = (text: string) => call(api, 'GET', '//metrics', { headers: { authorization: `Basic ${Buffer.from(text).toString('base64')}` } })
+  const basic = (text: string) =>
+    call(api, 'GET', '//metrics', { headers: { authorization: `Basic ${Buffer.from(text).toString('base64')}` } })
   t.is((await basic('olga:guess guess')).status, 401)
-  t.like(last(), { action: 'session.sign-in-failed', actor: { name: 'olga', from: '127.0.0.1' }, detail: 'wrong password, for the metrics' })
+  t.like(last(), {
+    action: 'session.sign-in-failed',
+    actor: { name: 'olga', from: '127.0.0.1' },
+    detail: 'wrong password, for the metrics',
+  })
   t.is((await basic('hunter2:guess guess')).status, 401)
   t.like(last(), { actor: { name: 'unknown' }, detail: 'no such user' })
   const token = await t.context.token('operator')
-  problemOf(t, await call(api, 'POST', '/session/password', { token, body: { current: 'guess guess', next: 'a long new password' } }), 401, 'wrong-credentials')
+  problemOf(
+    t,
+    await call(api, 'POST', '/session/password', {
+      token,
+      body: { current: 'guess guess', next: 'a long new password' },
+    }),
+    401,
+    'wrong-credentials',
+  )
   t.like(last(), { action: 'session.sign-in-failed', actor: { name: 'olga' }, detail: 'wrong password, in a session' })
 
   await t.context.start({ ...apiLimits, signIn: { ...apiLimits.signIn, freePerPair: 100, freePerAddress: 100 } })
   const before = node.commands.length
   const startedMs = performance.now()
-  for (let index = 0; index < 14; index++) await call(t.context.api, 'GET', '//metrics', { headers: { authorization: `Basic ${Buffer.from('olga:guess').toString('base64')}` } })
-  for (let index = 0; index < 4; index++) await call(t.context.api, 'POST', '/session', { body: { name: 'olga', password: 'guess guess' } })
+  for (let index = 0; index < 14; index++)
+    await call(t.context.api, 'GET', '//metrics', {
+      headers: { authorization: `Basic ${Buffer.from('olga:guess').toString('base64')}` },
+    })
+  for (let index = 0; index < 4; index++)
+    await call(t.context.api, 'POST', '/session', { body: { name: 'olga', password: 'guess guess' } })
   const recorded = node.commands.length - before
-  t.true(recorded >= 10 && recorded <= 10 + Math.floor((performance.now() - startedMs) / 6000), `${recorded} recorded: one rate for all`)
+  t.true(
+    recorded >= 10 && recorded <= 10 + Math.floor((performance.now() - startedMs) / 6000),
+    `${recorded} recorded: one rate for all`,
+  )
 })
 
 test('sign-in works without a quorum', async (t) => {
@@ -143,9 +163,13 @@ test('signing out ends the session', async (t) => {
 test('bug: a session that was ended on one node went on on the others', async (t) => {
   const { node } = t.context
   const token = await t.context.token('viewer')
-  const other = (await call(t.context.api, 'POST', '/session', { body: { name: 'vera', password: passwords.viewer } })).body as SessionInfo
+  const other = (await call(t.context.api, 'POST', '/session', { body: { name: 'vera', password: passwords.viewer } }))
+    .body as SessionInfo
   t.is((await call(t.context.api, 'DELETE', '/session', { token })).status, 204)
-  t.like(node.state().audit(undefined, 1)[0], { action: 'session.sign-out', actor: { name: 'vera', from: '127.0.0.1' } })
+  t.like(node.state().audit(undefined, 1)[0], {
+    action: 'session.sign-out',
+    actor: { name: 'vera', from: '127.0.0.1' },
+  })
   // Another API with the same replicated state: as on another node, or after a restart.
   const api = await t.context.start()
   problemOf(t, await call(api, 'GET', '/status', { token }), 401, 'not-signed-in')
@@ -205,11 +229,28 @@ test('the first password has to be changed before anything else', async (t) => {
 
 test('bug: a user whom two administrators added at the same time had the password of the later one, and both were told that it was theirs', async (t) => {
   const { api, node } = t.context
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })) })
+  await node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+  })
   const token = await t.context.token('administrator')
-  const both = await Promise.all(['one password', 'other password'].map((password) => call(api, 'PUT', '/users/kim', { token, body: { role: 'viewer', password } })))
-  t.deepEqual(both.map(({ status }) => status).toSorted((a, b) => a - b), [201, 409])
-  problemOf(t, both.find(({ status }) => status === 409)!, 409, 'user-exists')
+  const both = await Promise.all(
+    ['one password', 'other password'].map((password) =>
+      call(api, 'PUT', '/users/kim', { token, body: { role: 'viewer', password } }),
+    ),
+  )
+  t.deepEqual(
+    both.map(({ status }) => status).toSorted((a, b) => a - b),
+    [201, 409],
+  )
+  problemOf(
+    t,
+    both.find(({ status }) => status === 409)!,
+    409,
+    'user-exists',
+  )
 })
 
 test('users: add, change, remove; sessions end with a change; passwords never come back', async (t) => {

@@ -35,7 +35,13 @@ export class SessionStart {
     const issued = await sessions.issue(user)
     if (issued === undefined) return undefined
     const { session, token } = issued
-    const signIn = { ...session, from: clientAddress(request), node: context.selfId, client: clientName(request.headers['user-agent']), atEpochMs: Date.now() }
+    const signIn = {
+      ...session,
+      from: clientAddress(request),
+      node: context.selfId,
+      client: clientName(request.headers['user-agent']),
+      atEpochMs: Date.now(),
+    }
     record.begin(signIn)
     signInAudit.succeeded(signIn)
     setSessionCookie(reply, issued, tls)
@@ -52,11 +58,18 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
     const { voters, learners } = context.state().membership
     if (!URL.canParse(page)) return false
     const { protocol, origin } = new URL(page)
-    return [...voters, ...learners].some(({ id, apiAddress }) => id !== context.selfId && apiAddress !== '' && originOf(apiAddress, protocol) === origin)
+    return [...voters, ...learners].some(
+      ({ id, apiAddress }) => id !== context.selfId && apiAddress !== '' && originOf(apiAddress, protocol) === origin,
+    )
   }
 
-  const begin = async (user: StoredUser, request: FastifyRequest, reply: FastifyReply): Promise<SessionInfoType | FastifyReply> =>
-    (await start.begin(user, request, reply)) ?? problem(reply, 'not-ready', 'This node has not caught up with the cluster yet.', { retryAfterMs: 1000 })
+  const begin = async (
+    user: StoredUser,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<SessionInfoType | FastifyReply> =>
+    (await start.begin(user, request, reply)) ??
+    problem(reply, 'not-ready', 'This node has not caught up with the cluster yet.', { retryAfterMs: 1000 })
 
   app.post<{ Body: Static<typeof SignInBody> }>(
     '/session',
@@ -65,7 +78,8 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       schema: {
         tags: ['session'],
         summary: 'Sign in',
-        description: 'Who has a second factor is answered with 401 `second-factor-required` first, and sends all of it again with `code`.',
+        description:
+          'Who has a second factor is answered with 401 `second-factor-required` first, and sends all of it again with `code`.',
         body: SignInBody,
         response: { 200: SessionInfo },
       },
@@ -93,7 +107,12 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       if (factor !== undefined) {
         // Neither a success, which would make room for more guesses, nor a failure.
         signInLimit.withdrawn(address, name)
-        if (code === undefined) return problem(reply, 'second-factor-required', 'Send the code of your authenticator app as well, or a recovery code.')
+        if (code === undefined)
+          return problem(
+            reply,
+            'second-factor-required',
+            'Send the code of your authenticator app as well, or a recovery code.',
+          )
         if (!(await secondFactors.takes(user, factor, code, request, reply))) {
           if (reply.statusCode === 401) signInAudit.failed(user.name, address, 'right password, wrong code')
           return reply
@@ -101,7 +120,13 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       }
       signInLimit.succeeded(address, name)
       const retryAfterMs = pace.take(name, now())
-      if (retryAfterMs > 0) return problem(reply, 'too-many-requests', 'So many sign-ins of one user fill the audit log. Programs use an API token.', { retryAfterMs })
+      if (retryAfterMs > 0)
+        return problem(
+          reply,
+          'too-many-requests',
+          'So many sign-ins of one user fill the audit log. Programs use an API token.',
+          { retryAfterMs },
+        )
       return begin(user, request, reply)
     },
   )
@@ -113,16 +138,23 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       schema: {
         tags: ['session'],
         summary: 'Go on with a session that began on another node',
-        description: 'For browsers whose node has gone: the live connection has given them the pass. It holds for 90 s, from the same address.',
+        description:
+          'For browsers whose node has gone: the live connection has given them the pass. It holds for 90 s, from the same address.',
         body: PassBody,
         response: { 200: SessionInfo },
       },
     },
     async (request, reply) => {
       // Anybody who has signed in could send a link with a pass of his own, and have others work under his name.
-      if (!isConsole(request.body.from)) return problem(reply, 'not-signed-in', 'The browser does not come from the console of another node. Sign in.')
+      if (!isConsole(request.body.from))
+        return problem(reply, 'not-signed-in', 'The browser does not come from the console of another node. Sign in.')
       const found = await sessions.proceed(request.body.pass, clientAddress(request))
-      if (found === undefined) return problem(reply, 'not-signed-in', 'The pass is not valid any more, or was given to another address. Sign in.')
+      if (found === undefined)
+        return problem(
+          reply,
+          'not-signed-in',
+          'The pass is not valid any more, or was given to another address. Sign in.',
+        )
       setSessionCookie(reply, found, options.tls)
       return infoOf(found.user, found.session, sessions)
     },
@@ -146,14 +178,22 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
     '/session',
     {
       config: { access: 'session' },
-      schema: { tags: ['session'], summary: 'Sign out: ends this session on every node', response: { 204: { type: 'null' } } },
+      schema: {
+        tags: ['session'],
+        summary: 'Sign out: ends this session on every node',
+        response: { 204: { type: 'null' } },
+      },
     },
     async (request, reply) => {
       const { session } = identityOfRequest(request)
       if (session !== undefined) {
         record.end(session.id)
         const result = await endSession(context, request, session, clientAddress(request))
-        if (!result.ok) log('warn', 'a session was ended on this node only; elsewhere it ends by itself', { user: session.user, reason: result.refusal.detail })
+        if (!result.ok)
+          log('warn', 'a session was ended on this node only; elsewhere it ends by itself', {
+            user: session.user,
+            reason: result.refusal.detail,
+          })
       }
       return reply
         .clearCookie(sessionCookie, { path: '/', httpOnly: true, sameSite: 'strict', secure: options.tls })
@@ -189,7 +229,12 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       const changed: StoredUser = { ...user, passwordHash, mustChangePassword: false, generation: user.generation + 1 }
       const outcome = await submit(
         context,
-        { kind: 'user-put', ...(context.state().level < providerLevel ? {} : { level: providerLevel, expectGeneration: user.generation }), actor: actorOf(request, context), user: changed },
+        {
+          kind: 'user-put',
+          ...(context.state().level < providerLevel ? {} : { level: providerLevel, expectGeneration: user.generation }),
+          actor: actorOf(request, context),
+          user: changed,
+        },
         reply,
       )
       if (outcome === undefined) return reply
@@ -202,7 +247,13 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
  * The user who asks, when `password` is the user's: for what a session that was left open must not be enough. Undefined when the request has
  * been answered. `field`: where the password is in the body.
  */
-export async function confirmedUser({ context, signInAudit, signInLimit, now }: RouteOptions, request: FastifyRequest, reply: FastifyReply, password: string, field = '/password'): Promise<StoredUser | undefined> {
+export async function confirmedUser(
+  { context, signInAudit, signInLimit, now }: RouteOptions,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  password: string,
+  field = '/password',
+): Promise<StoredUser | undefined> {
   const { name } = identityOfRequest(request)
   const address = clientAddress(request)
   const user = context.state().user(name)
@@ -235,12 +286,30 @@ function originOf(apiAddress: string, protocol: string): string {
   return URL.canParse(url) ? new URL(url).origin : ''
 }
 
-function infoOf({ name, role, mustChangePassword }: StoredUser, session: Session, sessions: SignedSessions): SessionInfoType {
-  return { user: { name, role, mustChangePassword }, csrfToken: sessions.csrfToken(session), expiresEpochMs: session.expiresEpochMs }
+function infoOf(
+  { name, role, mustChangePassword }: StoredUser,
+  session: Session,
+  sessions: SignedSessions,
+): SessionInfoType {
+  return {
+    user: { name, role, mustChangePassword },
+    csrfToken: sessions.csrfToken(session),
+    expiresEpochMs: session.expiresEpochMs,
+  }
 }
 
-function setSessionCookie(reply: FastifyReply, { token, session }: { readonly token: string; readonly session: Session }, secure: boolean): void {
-  void reply.setCookie(sessionCookie, token, { httpOnly: true, sameSite: 'strict', secure, path: '/', expires: new Date(session.expiresEpochMs) })
+function setSessionCookie(
+  reply: FastifyReply,
+  { token, session }: { readonly token: string; readonly session: Session },
+  secure: boolean,
+): void {
+  void reply.setCookie(sessionCookie, token, {
+    httpOnly: true,
+    sameSite: 'strict',
+    secure,
+    path: '/',
+    expires: new Date(session.expiresEpochMs),
+  })
 }
 
 /** Browsers say so in headers that a page's script cannot take away (Fetch Metadata, Origin). */

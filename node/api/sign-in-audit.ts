@@ -61,7 +61,11 @@ export class SignInAudit {
   }
 
   /** A wrong password or code. `name`: undefined when there is no such user. */
-  failed(name: string | undefined, from: string, detail = name === undefined ? 'no such user' : 'wrong password'): void {
+  failed(
+    name: string | undefined,
+    from: string,
+    detail = name === undefined ? 'no such user' : 'wrong password',
+  ): void {
     this.#record('session.sign-in-failed', name ?? 'unknown', from, detail)
   }
 
@@ -77,7 +81,12 @@ export class SignInAudit {
     rate.leftOut = 0
     // Not awaited: a cluster without a quorum must not keep anybody from signing in.
     void context
-      .submit({ kind: 'audit', actor: { name, from, node: context.selfId }, action, detail: signIn === undefined ? text : signInDetail(text, signIn) })
+      .submit({
+        kind: 'audit',
+        actor: { name, from, node: context.selfId },
+        action,
+        detail: signIn === undefined ? text : signInDetail(text, signIn),
+      })
       .then((result) => {
         if (!result.ok)
           log('warn', 'a sign-in could not be recorded in the audit log', { user: name, reason: result.refusal.detail })

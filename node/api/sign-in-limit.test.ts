@@ -59,7 +59,9 @@ test('guesses from many addresses are slowed down, and lock out no address that 
 
 test('the addresses of one IPv6 network count as one', (t) => {
   const limit = new SignInLimit()
-  const taken = Array.from({ length: 20 }, (_, host) => limit.begin(`2001:db8:0:1::${host}`, 'kim', 0).ok).filter((ok) => ok)
+  const taken = Array.from({ length: 20 }, (_, host) => limit.begin(`2001:db8:0:1::${host}`, 'kim', 0).ok).filter(
+    (ok) => ok,
+  )
   t.is(taken.length, signInLimits.freePerPair)
   t.true(limit.begin('2001:db8:0:2::1', 'kim', 0).ok)
 })
@@ -94,7 +96,11 @@ test('bug: a program with an old password locked out everybody who signs in from
   const now = guess(limit, 'office', 'prometheus', 50).at(-1)!
   t.false(limit.begin('office', 'lee', now).ok, 'who has never been here waits')
   t.true(limit.begin('office', 'kim', now).ok)
-  t.is(guess(limit, 'office', 'kim', 10, now).at(-1)! - now > 60_000, true, 'guesses at the name itself are slowed down as ever')
+  t.is(
+    guess(limit, 'office', 'kim', 10, now).at(-1)! - now > 60_000,
+    true,
+    'guesses at the name itself are slowed down as ever',
+  )
 })
 
 test('bug: attempts that cost nothing pushed out what was remembered of guesses', (t) => {

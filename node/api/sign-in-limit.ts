@@ -57,7 +57,10 @@ export class SignInLimit {
   readonly #known = new Set<string>()
 
   /** `hasSignedIn`: whether the user has signed in from this address before, on any node. */
-  constructor(limits: SignInLimits = signInLimits, hasSignedIn: (address: string, name: string) => boolean = () => false) {
+  constructor(
+    limits: SignInLimits = signInLimits,
+    hasSignedIn: (address: string, name: string) => boolean = () => false,
+  ) {
     this.#limits = limits
     this.#hasSignedIn = hasSignedIn
   }
@@ -96,7 +99,10 @@ export class SignInLimit {
   withdrawn(address: string, name: string): void {
     const place = placeOf(address)
     const pair = `${place} ${name}`
-    for (const [map, key] of [[this.#addresses, place], [this.#pairs, pair]] as const) {
+    for (const [map, key] of [
+      [this.#addresses, place],
+      [this.#pairs, pair],
+    ] as const) {
       const count = map.get(key)
       if (count === undefined) continue
       count.failures--
@@ -104,12 +110,15 @@ export class SignInLimit {
       if (count.failures <= 0) map.delete(key)
     }
     const wholeMs = this.#wholeMs.get(name)
-    if (wholeMs !== undefined && !this.#known.has(pair) && !this.#hasSignedIn(address, name)) this.#wholeMs.set(name, wholeMs - this.#limits.refillMs)
+    if (wholeMs !== undefined && !this.#known.has(pair) && !this.#hasSignedIn(address, name))
+      this.#wholeMs.set(name, wholeMs - this.#limits.refillMs)
   }
 
   #counted(map: ReadonlyMap<string, Count>, key: string, nowMs: number): Count {
     const found = map.get(key)
-    return found !== undefined && nowMs - found.lastMs < this.#limits.forgetMs ? found : { failures: 0, allowedMs: nowMs, lastMs: nowMs }
+    return found !== undefined && nowMs - found.lastMs < this.#limits.forgetMs
+      ? found
+      : { failures: 0, allowedMs: nowMs, lastMs: nowMs }
   }
 
   #fail(map: Map<string, Count>, key: string, count: Count, free: number, maxMs: number, nowMs: number): void {

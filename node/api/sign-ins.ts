@@ -19,22 +19,47 @@ export function signInRoutes(app: FastifyInstance, { context, record, sessions }
   const visible = (request: FastifyRequest): readonly SignIn[] => {
     const { name, role, session, token } = identityOfRequest(request)
     // The topic of this route is open to every token.
-    const seesAll = role === 'administrator' && (token === undefined || token.topics.length === 0 || token.topics.includes('users'))
-    const good = record.signIns().filter((signIn) => (seesAll || signIn.user === name) && sessions.current(signIn) !== undefined)
+    const seesAll =
+      role === 'administrator' && (token === undefined || token.topics.length === 0 || token.topics.includes('users'))
+    const good = record
+      .signIns()
+      .filter((signIn) => (seesAll || signIn.user === name) && sessions.current(signIn) !== undefined)
     if (session === undefined || good.some(({ id }) => id === session.id)) return good
     // Begun on another node while the audit log took no entry.
-    return [{ ...session, from: clientAddress(request), node: '', client: clientName(request.headers['user-agent']), atEpochMs: session.expiresEpochMs - sessionMs }, ...good]
+    return [
+      {
+        ...session,
+        from: clientAddress(request),
+        node: '',
+        client: clientName(request.headers['user-agent']),
+        atEpochMs: session.expiresEpochMs - sessionMs,
+      },
+      ...good,
+    ]
   }
 
   app.get(
     '/sign-ins',
     {
       config: { access: 'viewer' },
-      schema: { tags, summary: 'Where you are signed in; for administrators everybody', response: { 200: Type.Array(SignInView) } },
+      schema: {
+        tags,
+        summary: 'Where you are signed in; for administrators everybody',
+        response: { 200: Type.Array(SignInView) },
+      },
     },
     (request): readonly SignInViewType[] => {
       const own = identityOfRequest(request).session?.id
-      return visible(request).map(({ id, user, from, node, client, atEpochMs, expiresEpochMs }) => ({ id, user, from, node, client, atEpochMs, expiresEpochMs, current: id === own }))
+      return visible(request).map(({ id, user, from, node, client, atEpochMs, expiresEpochMs }) => ({
+        id,
+        user,
+        from,
+        node,
+        client,
+        atEpochMs,
+        expiresEpochMs,
+        current: id === own,
+      }))
     },
   )
 
@@ -62,13 +87,37 @@ export function signInRoutes(app: FastifyInstance, { context, record, sessions }
 }
 
 /** Ends a session on all nodes. One command and one entry of the audit log, however often and wherever it is asked for. */
-export function endSession(context: NodeContext, request: FastifyRequest, session: Pick<SignIn, 'id' | 'user'>, from: string): Promise<SubmitResult> {
+export function endSession(
+  context: NodeContext,
+  request: FastifyRequest,
+  session: Pick<SignIn, 'id' | 'user'>,
+  from: string,
+): Promise<SubmitResult> {
   const id = `session-end-${session.id}`
-  return once(context, id, () => context.submit({ kind: 'audit', actor: actorOf(request, context), action: signedOut, detail: signOutDetail(session, from) }, id))
+  return once(context, id, () =>
+    context.submit(
+      { kind: 'audit', actor: actorOf(request, context), action: signedOut, detail: signOutDetail(session, from) },
+      id,
+    ),
+  )
 }
 
-const programs = [['Edg', 'Edge'], ['OPR', 'Opera'], ['Firefox', 'Firefox'], ['Chrome', 'Chrome'], ['Safari', 'Safari'], ['curl', 'curl']] as const
-const systems = [['Android', 'Android'], ['iPhone', 'iOS'], ['iPad', 'iOS'], ['Windows', 'Windows'], ['Mac OS X', 'macOS'], ['Linux', 'Linux']] as const
+const programs = [
+  ['Edg', 'Edge'],
+  ['OPR', 'Opera'],
+  ['Firefox', 'Firefox'],
+  ['Chrome', 'Chrome'],
+  ['Safari', 'Safari'],
+  ['curl', 'curl'],
+] as const
+const systems = [
+  ['Android', 'Android'],
+  ['iPhone', 'iOS'],
+  ['iPad', 'iOS'],
+  ['Windows', 'Windows'],
+  ['Mac OS X', 'macOS'],
+  ['Linux', 'Linux'],
+] as const
 
 /** Program and system by a User-Agent field (RFC 9110 §10.1.5), as people know them: `Firefox, Linux`. */
 export function clientName(userAgent: string | undefined): string {

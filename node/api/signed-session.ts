@@ -57,7 +57,13 @@ export class SignedSessions {
     return { session, token: await this.#sign(session, key) }
   }
 
-  #sign(session: Session, key: Uint8Array, more: Readonly<Record<string, unknown>> = {}, audience = this.#state().clusterId, expiresS = session.expiresEpochMs / 1000): Promise<string> {
+  #sign(
+    session: Session,
+    key: Uint8Array,
+    more: Readonly<Record<string, unknown>> = {},
+    audience = this.#state().clusterId,
+    expiresS = session.expiresEpochMs / 1000,
+  ): Promise<string> {
     return new SignJWT({ gen: session.generation, ...more })
       .setProtectedHeader({ alg: 'HS256' })
       .setIssuer(issuer)
@@ -76,17 +82,28 @@ export class SignedSessions {
   async pass(session: Session, address: string): Promise<string | undefined> {
     const key = this.#key()
     if (key === undefined) return undefined
-    return this.#sign(session, key, { address, end: session.expiresEpochMs }, this.#passAudience, Math.floor(this.#now() / 1000) + passS)
+    return this.#sign(
+      session,
+      key,
+      { address, end: session.expiresEpochMs },
+      this.#passAudience,
+      Math.floor(this.#now() / 1000) + passS,
+    )
   }
 
   /** The session of a pass, and its token; undefined when the pass is not, or no longer, valid for a client at `address`. */
-  async proceed(pass: string, address: string): Promise<{ readonly session: Session; readonly user: StoredUser; readonly token: string } | undefined> {
+  async proceed(
+    pass: string,
+    address: string,
+  ): Promise<{ readonly session: Session; readonly user: StoredUser; readonly token: string } | undefined> {
     const key = this.#key()
     const payload = await this.#payload(pass, this.#passAudience)
     if (key === undefined || payload?.['address'] !== address || typeof payload['end'] !== 'number') return undefined
     const session = sessionOf(payload, payload['end'])
     const user = session === undefined ? undefined : this.current(session)
-    return session === undefined || user === undefined ? undefined : { session, user, token: await this.#sign(session, key) }
+    return session === undefined || user === undefined
+      ? undefined
+      : { session, user, token: await this.#sign(session, key) }
   }
 
   get #passAudience(): string {
@@ -105,7 +122,9 @@ export class SignedSessions {
     const key = this.#key()
     if (key === undefined || token.length > maxTokenLength) return undefined
     try {
-      return (await jwtVerify(token, key, { algorithms: ['HS256'], issuer, audience, currentDate: new Date(this.#now()) })).payload
+      return (
+        await jwtVerify(token, key, { algorithms: ['HS256'], issuer, audience, currentDate: new Date(this.#now()) })
+      ).payload
     } catch {
       // jose throws for every kind of invalid token; which kind is nobody's business.
       return undefined
@@ -142,5 +161,7 @@ export class SignedSessions {
 }
 
 function sessionOf({ sub, jti, gen }: JWTPayload, expiresEpochMs: number): Session | undefined {
-  return typeof sub === 'string' && typeof jti === 'string' && typeof gen === 'number' ? { id: jti, user: sub, generation: gen, expiresEpochMs } : undefined
+  return typeof sub === 'string' && typeof jti === 'string' && typeof gen === 'number'
+    ? { id: jti, user: sub, generation: gen, expiresEpochMs }
+    : undefined
 }

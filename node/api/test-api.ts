@@ -109,8 +109,15 @@ export async function call(
   const text = stream ? '' : await response.text()
   const contentType = response.headers.get('content-type') ?? ''
   const json = /json\b/.test(contentType)
-  const answer = { status: response.status, headers: response.headers, text, body: json ? (JSON.parse(text) as unknown) : text }
-  const fault = json ? contract?.fault(method, new URL(response.url).pathname, answer.status, contentType, answer.body) : ''
+  const answer = {
+    status: response.status,
+    headers: response.headers,
+    text,
+    body: json ? (JSON.parse(text) as unknown) : text,
+  }
+  const fault = json
+    ? contract?.fault(method, new URL(response.url).pathname, answer.status, contentType, answer.body)
+    : ''
   if (fault !== undefined && fault !== '') throw new Error(fault)
   return answer
 }

@@ -49,7 +49,8 @@ export class Contract {
     const key = String(status) in responses ? String(status) : `${String(status)[0]}XX`
     const type = contentType.split(';')[0]!
     const pointer = ['paths', operation.path, method.toLowerCase(), 'responses', key, 'content', type, 'schema']
-    if (at(this.#document, ...pointer) === undefined) return `${method} ${operation.path}: an answer ${status} of the type ${type} is not in the OpenAPI document`
+    if (at(this.#document, ...pointer) === undefined)
+      return `${method} ${operation.path}: an answer ${status} of the type ${type} is not in the OpenAPI document`
     const reference = `api#/${pointer.map((token) => encodeURIComponent(token.replaceAll('~', '~0').replaceAll('/', '~1'))).join('/')}`
     const validate = this.#compiled.get(reference) ?? this.#ajv.compile({ $ref: reference })
     this.#compiled.set(reference, validate)
@@ -66,5 +67,8 @@ function at(from: Described, ...path: readonly string[]): Described | undefined 
 
 function fits(template: string, path: string): boolean {
   const [wanted, given] = [template.split('/'), path.split('/')]
-  return wanted.length === given.length && wanted.every((part, index) => part === given[index] || (part.startsWith('{') && given[index] !== ''))
+  return (
+    wanted.length === given.length &&
+    wanted.every((part, index) => part === given[index] || (part.startsWith('{') && given[index] !== ''))
+  )
 }

@@ -170,13 +170,19 @@ export class TestNode implements NodeContext {
         snapshotIndex: 0,
         leaseRemainingMs: 180,
         membership: { voters: peers, learners: [] },
-        peers: peers
-          .slice(1)
-          .map((peer) => {
-            const versions = this.versions[peer.id]
-            const connected = versions !== undefined
-            return { peer, voter: true, connected, lastHeardAgoMs: 12, matchIndex: this.#index, protocol: connected ? 1 : null, versions: versions ?? null }
-          }),
+        peers: peers.slice(1).map((peer) => {
+          const versions = this.versions[peer.id]
+          const connected = versions !== undefined
+          return {
+            peer,
+            voter: true,
+            connected,
+            lastHeardAgoMs: 12,
+            matchIndex: this.#index,
+            protocol: connected ? 1 : null,
+            versions: versions ?? null,
+          }
+        }),
         versions: this.versions['n1'] ?? defaultVersions,
         timing: balancedTiming,
         ...(this.dynamicQuorum === undefined ? {} : { quorum: this.dynamicQuorum }),
@@ -264,8 +270,14 @@ export class TestNode implements NodeContext {
   /** Made when it is first asked for: tests put their keys and receivers in place before. */
   alarmsOf(more: Partial<ConstructorParameters<typeof Alarms>[0]> = {}): Alarms {
     this.#alarms ??= new Alarms({
-      nodeId: this.selfId, log: () => undefined, sealer: sealerOf(this.directory), state: () => this.#state, overview: () => this.overview(false),
-      clocks: () => new Map(), told: () => undefined, ...more,
+      nodeId: this.selfId,
+      log: () => undefined,
+      sealer: sealerOf(this.directory),
+      state: () => this.#state,
+      overview: () => this.overview(false),
+      clocks: () => new Map(),
+      told: () => undefined,
+      ...more,
     })
     return this.#alarms
   }
@@ -318,11 +330,18 @@ export class TestNode implements NodeContext {
   readonly accessWatchers = new Set<(piece: Buffer) => void>()
 
   get logs(): NodeContext['logs'] {
-    const watch = <T>(watchers: Set<T>) => (told: T) => {
-      watchers.add(told)
-      return () => watchers.delete(told)
+    const watch =
+      <T>(watchers: Set<T>) =>
+      (told: T) => {
+        watchers.add(told)
+        return () => watchers.delete(told)
+      }
+    return {
+      lines: this.logLines,
+      accessTail: () => this.accessLog,
+      watch: watch(this.logWatchers),
+      watchAccess: watch(this.accessWatchers),
     }
-    return { lines: this.logLines, accessTail: () => this.accessLog, watch: watch(this.logWatchers), watchAccess: watch(this.accessWatchers) }
   }
 
   async tryMember({ name, healthCheck: { type } }: Pool, member: Member) {
@@ -378,7 +397,12 @@ function notListening(context: NodeContext, seen?: (route: RouteAccess) => void)
     now: () => 0,
     sessions: new SignedSessions(() => state, record),
     apiTokens: new ApiTokens(context, () => undefined),
-    secondFactors: new SecondFactors(context, new SignInLimit(), () => 0, () => undefined),
+    secondFactors: new SecondFactors(
+      context,
+      new SignInLimit(),
+      () => 0,
+      () => undefined,
+    ),
     signInLimit: new SignInLimit(),
     signInAudit: new SignInAudit({ context, log: () => undefined, now: () => 0 }),
   }

@@ -79,15 +79,25 @@ export async function startTestProvider(
   // By its name: 127.0.0.1 and localhost are different sites to a browser, as a provider and a console are.
   const issuer = `http://localhost:${(server.address() as AddressInfo).port}`
   const provider = new Provider(issuer, {
-    clients: [{
-      client_id: testClient.id,
-      client_secret: testClient.secret,
-      redirect_uris: [...redirectUris],
-      token_endpoint_auth_method: authentication ?? 'client_secret_basic',
-    }],
+    clients: [
+      {
+        client_id: testClient.id,
+        client_secret: testClient.secret,
+        redirect_uris: [...redirectUris],
+        token_endpoint_auth_method: authentication ?? 'client_secret_basic',
+      },
+    ],
     ...(authentication === undefined ? {} : { clientAuthMethods: [authentication] }),
     conformIdTokenClaims: !fullIdTokens,
-    jwks: { keys: [{ ...generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' }), use: 'sig', alg: 'RS256' }] } as never,
+    jwks: {
+      keys: [
+        {
+          ...generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' }),
+          use: 'sig',
+          alg: 'RS256',
+        },
+      ],
+    } as never,
     cookies: { keys: [randomBytes(16).toString('hex')] },
     adapter: Memory,
     ttl: { AccessToken: 600, AuthorizationCode: 60, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
@@ -123,8 +133,13 @@ export async function startTestProvider(
     if (request.url?.startsWith('/interaction/') !== true) return void answer(request, response)
     const { next } = test
     if (next !== undefined) accounts.set(next.sub, next)
-    const result = next === undefined ? { error: 'access_denied', error_description: 'as the test says' } : { login: { accountId: next.sub, remember: false } }
-    provider.interactionFinished(request, response, result).catch((error: unknown) => response.writeHead(500).end(String(error)))
+    const result =
+      next === undefined
+        ? { error: 'access_denied', error_description: 'as the test says' }
+        : { login: { accountId: next.sub, remember: false } }
+    provider
+      .interactionFinished(request, response, result)
+      .catch((error: unknown) => response.writeHead(500).end(String(error)))
   })
   return test
 }

@@ -41,15 +41,34 @@ export function sendTestRequest(test: TestRequest): Promise<Result> {
     let end: (() => void) | undefined
     const done = (found: Partial<Result>): void => {
       clearTimeout(timer)
-      resolve({ ok: false, status: 0, error: '', answeredBy: '', member: '', ...found, durationMs: Math.round((performance.now() - startedMs) * 10) / 10 })
+      resolve({
+        ok: false,
+        status: 0,
+        error: '',
+        answeredBy: '',
+        member: '',
+        ...found,
+        durationMs: Math.round((performance.now() - startedMs) * 10) / 10,
+      })
       end?.()
     }
     const timer = setTimeout(() => done({ error: connected ? 'no-answer' : 'no-connection' }), test.timeoutMs)
-    const failed = (error: NodeJS.ErrnoException): void => done({ error: errorOf(error, connected, protocol !== 'http' && (protocol !== 'tcp' || tls !== undefined)) })
+    const failed = (error: NodeJS.ErrnoException): void =>
+      done({ error: errorOf(error, connected, protocol !== 'http' && (protocol !== 'tcp' || tls !== undefined)) })
     if (isHttp) {
       const outgoing = (protocol === 'https' ? httpsRequest : httpRequest)({
-        host: test.address, port: test.listener.port, path: test.path, agent: false, ...nameFor(test),
-        headers: { host: test.host === '' ? authority(test) : test.host, 'user-agent': 'haechi-test', accept: '*/*', connection: 'close', 'x-haechi-who-answers': test.memberQuestion },
+        host: test.address,
+        port: test.listener.port,
+        path: test.path,
+        agent: false,
+        ...nameFor(test),
+        headers: {
+          host: test.host === '' ? authority(test) : test.host,
+          'user-agent': 'haechi-test',
+          accept: '*/*',
+          connection: 'close',
+          'x-haechi-who-answers': test.memberQuestion,
+        },
       })
       end = () => outgoing.destroy()
       outgoing.on('socket', (socket) => socket.on('connect', () => (connected = true)))
@@ -80,7 +99,10 @@ export function sendTestRequest(test: TestRequest): Promise<Result> {
 /** The certificate is not what is tested: clients ask for a name that this node may not know. */
 function nameFor({ host }: TestRequest): { readonly rejectUnauthorized: false; readonly servername?: string } {
   const name = host.replace(/:\d+$/, '')
-  return { rejectUnauthorized: false, ...(name === '' || isIP(name) !== 0 || name.startsWith('[') ? {} : { servername: name }) }
+  return {
+    rejectUnauthorized: false,
+    ...(name === '' || isIP(name) !== 0 || name.startsWith('[') ? {} : { servername: name }),
+  }
 }
 
 function authority({ address, listener: { port, protocol } }: TestRequest): string {
@@ -89,7 +111,11 @@ function authority({ address, listener: { port, protocol } }: TestRequest): stri
 }
 
 function readAnswer({ statusCode = 0, headers }: IncomingMessage): Partial<Result> {
-  const last = (name: string): string => String(headers[name] ?? '').split(',').at(-1)!.trim()
+  const last = (name: string): string =>
+    String(headers[name] ?? '')
+      .split(',')
+      .at(-1)!
+      .trim()
   const member = last('x-haechi-member')
   // A member may be a Haechi of its own, with errors of its own.
   const error = member === '' ? last('x-haechi-error') : ''

@@ -106,7 +106,17 @@ import type { MachineFacts } from '../updates/facts.ts'
 
 export type { Condition as AlarmCondition, Severity as AlarmSeverity } from '../alarms/catalogue.ts'
 export type { CertificateFacts } from '../certificates/facts.ts'
-export type { ConfigurationDocument, Problem, Vip, Pool, Listener, Member, Route, HealthCheck, Failover } from '../config/schema.ts'
+export type {
+  ConfigurationDocument,
+  Problem,
+  Vip,
+  Pool,
+  Listener,
+  Member,
+  Route,
+  HealthCheck,
+  Failover,
+} from '../config/schema.ts'
 export type { Plan } from '../config/plan.ts'
 export type { LogLine } from '../observe/log-line.ts'
 export type { ListenerCounters, MemberCounters, MemberHealth } from '../observe/counters.ts'
@@ -177,7 +187,13 @@ export interface DiffView {
 /** What a change would do to the traffic of this moment. */
 export interface Effect {
   /** `address-gone`: a VIP that nobody answers for any more. `pool-empty`: no member is left that could serve. */
-  readonly kind: 'address-gone' | 'listener-closed' | 'listener-moved' | 'listener-full' | 'member-drains' | 'pool-empty'
+  readonly kind:
+    | 'address-gone'
+    | 'listener-closed'
+    | 'listener-moved'
+    | 'listener-full'
+    | 'member-drains'
+    | 'pool-empty'
   /** Its name; of members `pool/member`. */
   readonly object: string
   /** Clients that are there now are refused or cut off; else they notice nothing. */
@@ -206,14 +222,22 @@ export interface ImportView {
   readonly format: 'haproxy' | 'nginx' | 'keepalived'
   /** `skipped`: has no counterpart here. `differs`: not the same in every case. `needless`: done by itself here. */
   readonly notes: readonly {
-    readonly kind: 'skipped' | 'differs' | 'needless'; readonly line: number; readonly text: string; readonly why: string
+    readonly kind: 'skipped' | 'differs' | 'needless'
+    readonly line: number
+    readonly text: string
+    readonly why: string
     /** The file that has the line; absent: the text itself. */
     readonly file?: string
     /** An access rule was not translated, so what it guards refuses traffic. These notes come first. */
     readonly blocks?: boolean
   }[]
   /** What must be in the store before the document is applied, and where it was. */
-  readonly certificates: readonly { readonly name: string; readonly file: string; readonly keyFile?: string; readonly authority: boolean }[]
+  readonly certificates: readonly {
+    readonly name: string
+    readonly file: string
+    readonly keyFile?: string
+    readonly authority: boolean
+  }[]
   readonly problems: readonly Problem[]
   /** The document; empty when there are problems. */
   readonly yaml: string
@@ -465,8 +489,17 @@ export interface RestoreView {
   /** Of the configuration, against the one in force before. */
   readonly changes: readonly Change[]
   /** `kept`: the one that is there stays, and differs. */
-  readonly certificates: readonly { readonly name: string; readonly kind: 'key-pair' | 'authority'; readonly action: 'added' | 'replaced' | 'kept' | 'same'; readonly notAfterEpochMs: number }[]
-  readonly users: readonly { readonly name: string; readonly role: UserRole; readonly action: 'added' | 'replaced' | 'kept' | 'same' }[]
+  readonly certificates: readonly {
+    readonly name: string
+    readonly kind: 'key-pair' | 'authority'
+    readonly action: 'added' | 'replaced' | 'kept' | 'same'
+    readonly notAfterEpochMs: number
+  }[]
+  readonly users: readonly {
+    readonly name: string
+    readonly role: UserRole
+    readonly action: 'added' | 'replaced' | 'kept' | 'same'
+  }[]
   /** How users sign in through an identity provider; null: the backup has none. */
   readonly provider: 'added' | 'kept' | 'same' | null
   /** In force now. */
@@ -543,7 +576,11 @@ export interface NodeTrouble {
 export interface NodeAlarms {
   /** `key`: condition/object. */
   readonly raised: readonly { readonly key: string; readonly sinceEpochMs: number }[]
-  readonly told: readonly { readonly destination: string; readonly alarms: readonly { readonly key: string; readonly stage: string }[]; readonly last: AlarmAnswer | null }[]
+  readonly told: readonly {
+    readonly destination: string
+    readonly alarms: readonly { readonly key: string; readonly stage: string }[]
+    readonly last: AlarmAnswer | null
+  }[]
 }
 /** What came of a message to a destination of alarms. */
 export interface AlarmAnswer {
@@ -637,7 +674,15 @@ export interface NodeReport {
   /** Its machine's releases; absent: it is no appliance. */
   readonly appliance?: MachineFacts
   readonly appliedIndex: number
-  readonly vips: readonly { readonly name: string; readonly address: string; readonly state: string; readonly sinceEpochMs: number; readonly leaseRemainingMs: number; readonly drain?: Omit<VipDrain, 'node'>; readonly error: string }[]
+  readonly vips: readonly {
+    readonly name: string
+    readonly address: string
+    readonly state: string
+    readonly sinceEpochMs: number
+    readonly leaseRemainingMs: number
+    readonly drain?: Omit<VipDrain, 'node'>
+    readonly error: string
+  }[]
   /** Absent without `bgp` in the configuration, and from older versions. */
   readonly bgp?: BgpReport
   /** Peers that it has heard from and how long ago, milliseconds: followers hardly hear each other or the witness. */
@@ -915,7 +960,12 @@ export interface DrillReport {
   readonly timeline: readonly { readonly atMs: number; readonly what: DrillMoment; readonly node: string }[]
 }
 export interface DrillsView {
-  readonly drills: readonly { readonly drill: DrillKind; readonly what: string; readonly traffic: string; /** Why it cannot begin now, a sentence each. */ readonly obstacles: readonly string[] }[]
+  readonly drills: readonly {
+    readonly drill: DrillKind
+    readonly what: string
+    readonly traffic: string
+    /** Why it cannot begin now, a sentence each. */ readonly obstacles: readonly string[]
+  }[]
   readonly running: {
     readonly id: string
     readonly drill: DrillKind
@@ -970,12 +1020,39 @@ export type LiveMessage =
 
 /** What `GET /events` tells: each type with its data. `gone`: the thing is no more; of an alarm, that it is over. */
 export interface EventData {
-  readonly revision: { readonly revision: number; readonly author: string; readonly comment: string; readonly atEpochMs: number; readonly rolledBackTo: number | null }
-  readonly node: { readonly id: string; readonly role: 'node' | 'witness'; readonly reachable: boolean; readonly leader: boolean; readonly gone?: true }
+  readonly revision: {
+    readonly revision: number
+    readonly author: string
+    readonly comment: string
+    readonly atEpochMs: number
+    readonly rolledBackTo: number | null
+  }
+  readonly node: {
+    readonly id: string
+    readonly role: 'node' | 'witness'
+    readonly reachable: boolean
+    readonly leader: boolean
+    readonly gone?: true
+  }
   /** `holders`: nodes that answer for it. */
-  readonly vip: { readonly name: string; readonly address: string; readonly holders: readonly string[]; readonly error: string; readonly gone?: true }
-  readonly member: { readonly pool: string; readonly name: string; readonly health: MemberHealth; readonly sinceEpochMs: number; readonly gone?: true }
-  readonly alarm: Pick<AlarmView, 'condition' | 'object' | 'severity' | 'title' | 'next' | 'sinceEpochMs' | 'silenced'> & { readonly acknowledged: boolean; readonly gone?: true }
+  readonly vip: {
+    readonly name: string
+    readonly address: string
+    readonly holders: readonly string[]
+    readonly error: string
+    readonly gone?: true
+  }
+  readonly member: {
+    readonly pool: string
+    readonly name: string
+    readonly health: MemberHealth
+    readonly sinceEpochMs: number
+    readonly gone?: true
+  }
+  readonly alarm: Pick<
+    AlarmView,
+    'condition' | 'object' | 'severity' | 'title' | 'next' | 'sinceEpochMs' | 'silenced'
+  > & { readonly acknowledged: boolean; readonly gone?: true }
   /** Everything has been told once; what follows are changes. */
   readonly ready: { readonly revision: number }
 }

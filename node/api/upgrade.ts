@@ -49,7 +49,11 @@ export function upgradeRoutes(app: FastifyInstance, { context, log }: RouteOptio
       }
       const actor = actorOf(request, context)
       log('info', 'cluster.raise-level', { user: actor.name, from: actor.from, to: view.target })
-      const support = view.nodes.map(({ id, commandLevel, version }): Support => ({ id, commandLevel: commandLevel ?? 0, version }))
+      const support = view.nodes.map(({ id, commandLevel, version }): Support => ({
+        id,
+        commandLevel: commandLevel ?? 0,
+        version,
+      }))
       const outcome = await submit(context, { kind: 'raise-level', actor, to: view.target, support }, reply)
       return outcome === undefined ? reply : upgradeView(context)
     },
@@ -76,21 +80,29 @@ export function upgradeView(context: Pick<NodeContext, 'selfId' | 'state' | 'hea
   const target = Math.max(lowest, level + 1)
   const blockers = nodes.flatMap((node) => {
     // It may have gone back to the old version since it was last heard of.
-    if (!node.connected) return [`${node.id} is not connected to ${context.selfId}, so it is not certain which version it runs`]
+    if (!node.connected)
+      return [`${node.id} is not connected to ${context.selfId}, so it is not certain which version it runs`]
     return lacking({ voters: [node], learners: [] }, supportOf(node), target)
   })
   return { level, target, state: blockers.length === 0 ? 'ready' : 'blocked', blockers, nodes }
 }
 
 /** Fields of a valid document that the cluster cannot take before an upgrade is finished, each with what is to be done. */
-export function newerThanCluster(document: ConfigurationDocument, context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>, levels: readonly FieldLevel[] = fieldLevels): Problem[] {
+export function newerThanCluster(
+  document: ConfigurationDocument,
+  context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>,
+  levels: readonly FieldLevel[] = fieldLevels,
+): Problem[] {
   const newer = newerFields(document, context.state().level, levels)
   if (newer.length === 0) return []
   const { nodes } = upgradeView(context)
   return newer.map(({ field, level }) => {
     const older = nodes.filter((node) => (node.commandLevel ?? 0) < level)
     const names = older.map(({ id, version }) => (version === '' ? id : `${id} (version ${version})`)).join(', ')
-    return { field, message: `is newer than the cluster: ${names === '' ? '' : `upgrade ${names}, then `}give \`haechi upgrade finish\`` }
+    return {
+      field,
+      message: `is newer than the cluster: ${names === '' ? '' : `upgrade ${names}, then `}give \`haechi upgrade finish\``,
+    }
   })
 }
 
@@ -110,7 +122,11 @@ function otherNode({ id, role }: Peer, status: PeerStatus | undefined): UpgradeN
   }
 }
 
-function announced(id: NodeId, role: Peer['role'], versions: Versions | undefined): Omit<UpgradeNode, 'connected' | 'protocol'> {
+function announced(
+  id: NodeId,
+  role: Peer['role'],
+  versions: Versions | undefined,
+): Omit<UpgradeNode, 'connected' | 'protocol'> {
   return {
     id,
     role,

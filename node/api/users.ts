@@ -21,7 +21,10 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
   const { context } = options
 
   const view = ({ name, role, mustChangePassword }: StoredUser): UserViewType => ({
-    name, role, mustChangePassword, secondFactor: context.state().secondFactor(name) !== undefined,
+    name,
+    role,
+    mustChangePassword,
+    secondFactor: context.state().secondFactor(name) !== undefined,
   })
 
   app.get(
@@ -40,7 +43,8 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
       schema: {
         tags: ['users'],
         summary: 'Add a user, or change role or password of one',
-        description: 'Ends all sessions of the user. API tokens for some topics only set no passwords and give no role above viewer.',
+        description:
+          'Ends all sessions of the user. API tokens for some topics only set no passwords and give no role above viewer.',
         params: UserParameter,
         body: UserBody,
         response: { 200: UserView, 201: UserView },
@@ -50,13 +54,27 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
       const { name } = request.params
       const { role, password, mustChangePassword } = request.body
       const known = context.state().user(name)
-      const why = (known && untouchable(request, known)) ?? untouchable(request, { name, role: role ?? 'viewer' }) ?? beyondTopics(request, known, request.body)
+      const why =
+        (known && untouchable(request, known)) ??
+        untouchable(request, { name, role: role ?? 'viewer' }) ??
+        beyondTopics(request, known, request.body)
       if (why !== undefined) return problem(reply, 'forbidden', why)
       if (known?.external !== undefined && Object.keys(request.body).length > 0) {
-        return problem(reply, 'invalid-request', `${name} comes from the identity provider: role and password are given there.`)
+        return problem(
+          reply,
+          'invalid-request',
+          `${name} comes from the identity provider: role and password are given there.`,
+        )
       }
       if (known === undefined && !newUserName.test(name)) {
-        return problem(reply, 'invalid-request', `${name} cannot be a user name.`, { problems: [{ field: '/params/name', message: 'must have lower-case letters, digits, dots, underscores and hyphens only, at most 63' }] })
+        return problem(reply, 'invalid-request', `${name} cannot be a user name.`, {
+          problems: [
+            {
+              field: '/params/name',
+              message: 'must have lower-case letters, digits, dots, underscores and hyphens only, at most 63',
+            },
+          ],
+        })
       }
       if (known === undefined && reservedNames.has(name)) {
         return problem(reply, 'invalid-request', `The name ${name} is reserved.`, {
@@ -90,7 +108,11 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
         generation: known === undefined ? Date.now() : known.generation + 1,
         ...(known?.external === undefined ? {} : { external: known.external }),
       }
-      const outcome = await submit(context, { kind: 'user-put', ...expectation(known, context.state().level), actor: actorOf(request, context), user }, reply)
+      const outcome = await submit(
+        context,
+        { kind: 'user-put', ...expectation(known, context.state().level), actor: actorOf(request, context), user },
+        reply,
+      )
       if (outcome === undefined) return reply
       return reply.code(known === undefined ? 201 : 200).send(view(context.state().user(name) ?? user))
     },
@@ -114,7 +136,11 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
 }
 
 /** What must still be so when the change is applied, as far as the cluster's level can say it. */
-function expectation(known: StoredUser | undefined, level: number): { readonly level?: number; readonly expectGeneration?: number; readonly expectNone?: true } {
-  if (known !== undefined) return level < providerLevel ? {} : { level: providerLevel, expectGeneration: known.generation }
+function expectation(
+  known: StoredUser | undefined,
+  level: number,
+): { readonly level?: number; readonly expectGeneration?: number; readonly expectNone?: true } {
+  if (known !== undefined)
+    return level < providerLevel ? {} : { level: providerLevel, expectGeneration: known.generation }
   return level < newUserLevel ? {} : { level: newUserLevel, expectNone: true }
 }

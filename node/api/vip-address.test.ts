@@ -9,15 +9,25 @@ const onLan: Surroundings = {
     { interface: 'eth0', address: 'fe80::1', prefixLength: 64 },
     { interface: 'eth1', address: '10.0.0.201', prefixLength: 30 },
   ],
-  members: [{ id: 'node1', address: '10.0.0.11' }, { id: 'node2', address: '10.0.0.12' }],
+  members: [
+    { id: 'node1', address: '10.0.0.11' },
+    { id: 'node2', address: '10.0.0.12' },
+  ],
   vips: [{ name: 'main', address: '10.0.0.100' }],
   onLoopback: false,
 }
-const onLoopback: Surroundings = { ...onLan, members: [{ id: 'node1', address: '127.0.0.1' }], vips: [], onLoopback: true }
+const onLoopback: Surroundings = {
+  ...onLan,
+  members: [{ id: 'node1', address: '127.0.0.1' }],
+  vips: [],
+  onLoopback: true,
+}
 
 test('networks are named by their first address; loopback only where the cluster is on it', (t) => {
   t.deepEqual(networksFor(onLan), [
-    { interface: 'eth0', network: '10.0.0.0/24' }, { interface: 'eth0', network: '2001:db8::/64' }, { interface: 'eth1', network: '10.0.0.200/30' },
+    { interface: 'eth0', network: '10.0.0.0/24' },
+    { interface: 'eth0', network: '2001:db8::/64' },
+    { interface: 'eth1', network: '10.0.0.200/30' },
   ])
   t.deepEqual(networksFor(onLoopback), [{ interface: 'lo', network: '127.0.0.0/8' }])
 })

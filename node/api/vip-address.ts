@@ -56,7 +56,10 @@ export function judgeVipAddress(address: string, surroundings: Surroundings): Ve
 const prefixOf = (network: string): number => Number(network.split('/')[1])
 
 function networkOf(address: string, prefixLength: number): string {
-  const bytes = ipaddr.parse(address).toByteArray().map((byte, at) => byte & (0xff00 >> Math.min(8, Math.max(0, prefixLength - 8 * at))) & 0xff)
+  const bytes = ipaddr
+    .parse(address)
+    .toByteArray()
+    .map((byte, at) => byte & (0xff00 >> Math.min(8, Math.max(0, prefixLength - 8 * at))) & 0xff)
   const base = ipaddr.fromByteArray(bytes)
   return base.kind() === 'ipv6' ? (base as ipaddr.IPv6).toRFC5952String() : base.toString()
 }
@@ -64,7 +67,10 @@ function networkOf(address: string, prefixLength: number): string {
 /** The first and the last address of an IPv4 network are its own and the broadcast (RFC 919 §7); not in those of one or two addresses (RFC 3021). */
 function isHost(address: string, prefixLength: number): boolean {
   if (address.includes(':') || prefixLength > 30) return true
-  const value = ipaddr.parse(address).toByteArray().reduce((sum, byte) => sum * 256 + byte, 0)
+  const value = ipaddr
+    .parse(address)
+    .toByteArray()
+    .reduce((sum, byte) => sum * 256 + byte, 0)
   const size = 2 ** (32 - prefixLength)
   return value % size !== 0 && value % size !== size - 1
 }

@@ -49,8 +49,22 @@ test('every part of the state is in a backup, or is left out for a reason', (t) 
   const saved = ['history', 'users', 'certificates', 'secondFactors', 'provider']
   // Programs get new tokens: one that was revoked must not come back.
   const own = ['apiTokens', 'clusterId', 'secrets', 'membership', 'tokens', 'ticketKeys', 'level', 'update']
-  const past = ['appliedIndex', 'lastEpochMs', 'retiredGeneration', 'revisions', 'audit', 'commandIds', 'sessionCommandIds', 'sessions', 'schedules']
+  const past = [
+    'appliedIndex',
+    'lastEpochMs',
+    'retiredGeneration',
+    'revisions',
+    'audit',
+    'commandIds',
+    'sessionCommandIds',
+    'sessions',
+    'schedules',
+  ]
   // The restored cluster looks its DNS names up again.
   const derived = ['discovery']
-  t.deepEqual(Object.keys(emptyParts()).toSorted(), [...saved, ...own, ...past, ...derived].toSorted(), 'a new part belongs into content.ts, or into one of these lists')
+  t.deepEqual(
+    Object.keys(emptyParts()).toSorted(),
+    [...saved, ...own, ...past, ...derived].toSorted(),
+    'a new part belongs into content.ts, or into one of these lists',
+  )
 })

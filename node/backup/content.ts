@@ -32,11 +32,22 @@ const maxContentBytes = 96 * 1024 * 1024
 
 function providerFrom(fields: Fields, sealer: Sealer): StoredProvider {
   const secret = Buffer.from(fields.text('secret', 32_768), 'base64')
-  return readProvider(new Fields({ settings: fields.any('settings'), sealedSecret: secret.length === 0 ? new Uint8Array() : sealer.seal('provider-secret', secret) }, 'provider'))
+  return readProvider(
+    new Fields(
+      {
+        settings: fields.any('settings'),
+        sealedSecret: secret.length === 0 ? new Uint8Array() : sealer.seal('provider-secret', secret),
+      },
+      'provider',
+    ),
+  )
 }
 
 /** The state as the plain text of a backup. `unreadable`: secrets that this cluster itself cannot open, and which are not in it. */
-export async function contentOf(state: ClusterState, sealer: Sealer): Promise<{ readonly bytes: Uint8Array; readonly unreadable: readonly string[] }> {
+export async function contentOf(
+  state: ClusterState,
+  sealer: Sealer,
+): Promise<{ readonly bytes: Uint8Array; readonly unreadable: readonly string[] }> {
   const unreadable: string[] = []
   const certificates = state.certificates.flatMap(({ index: _index, atEpochMs: _at, ...certificate }): object[] => {
     if (certificate.kind === 'authority') return [certificate]
@@ -55,7 +66,13 @@ export async function contentOf(state: ClusterState, sealer: Sealer): Promise<{ 
     if (secret === undefined) unreadable.push(`second factor of ${name}`)
     return [{ ...factor, sealedSecret: undefined, secret: Buffer.from(secret ?? []).toString('base64') }]
   })
-  const text = JSON.stringify({ document, certificates, users: state.users, secondFactors, provider: providerOf(state, sealer) })
+  const text = JSON.stringify({
+    document,
+    certificates,
+    users: state.users,
+    secondFactors,
+    provider: providerOf(state, sealer),
+  })
   return { bytes: await promisify(gzip)(text), unreadable }
 }
 
@@ -90,13 +107,24 @@ export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<Ba
     const name = one.text('name', 63, 1)
     const sealedKey = sealer.seal({ keyPair: name }, Buffer.from(one.text('key', 64 * 1024, 1)))
     // A fresh response is fetched soon, and an old one says nothing any more.
-    return checked(readCertificate(new Fields({ ...(item as object), sealedKey, ocspResponse: new Uint8Array() }, 'certificate')))
+    return checked(
+      readCertificate(new Fields({ ...(item as object), sealedKey, ocspResponse: new Uint8Array() }, 'certificate')),
+    )
   })
   const secondFactors = fields.list('secondFactors', 100_000).map((item) => {
     const one = new Fields(item, 'secondFactor')
-    const sealedSecret = sealer.seal({ secondFactor: one.text('user', 128, 1) }, Buffer.from(one.text('secret', 1024), 'base64'))
+    const sealedSecret = sealer.seal(
+      { secondFactor: one.text('user', 128, 1) },
+      Buffer.from(one.text('secret', 1024), 'base64'),
+    )
     return readSecondFactor(new Fields({ ...(item as object), sealedSecret }, 'secondFactor'))
   })
   const users = fields.list('users', 100_000).map((item) => readUser(new Fields(item, 'user'), commandLevel))
-  return { document: fields.any('document'), certificates, users, secondFactors, provider: fields.any('provider') === null ? null : providerFrom(fields.fields('provider'), sealer) }
+  return {
+    document: fields.any('document'),
+    certificates,
+    users,
+    secondFactors,
+    provider: fields.any('provider') === null ? null : providerFrom(fields.fields('provider'), sealer),
+  }
 }

@@ -41,14 +41,30 @@ const maxHeaderBytes = 4096
 
 export type Opened =
   | { readonly ok: true; readonly header: BackupHeader; readonly content: Uint8Array }
-  | { readonly ok: false; readonly code: 'no-backup' | 'damaged' | 'too-new' | 'wrong-passphrase'; readonly detail: string }
+  | {
+      readonly ok: false
+      readonly code: 'no-backup' | 'damaged' | 'too-new' | 'wrong-passphrase'
+      readonly detail: string
+    }
 
 /** Encrypts a content. Takes some tenths of a second and 64 MiB on a thread of the pool. */
-export async function sealBackup(content: Uint8Array, passphrase: string, about: Omit<BackupHeader, 'format' | 'version'>): Promise<Buffer> {
+export async function sealBackup(
+  content: Uint8Array,
+  passphrase: string,
+  about: Omit<BackupHeader, 'format' | 'version'>,
+): Promise<Buffer> {
   const [salt, nonce] = [randomBytes(16), randomBytes(12)]
-  const header = { format: 'haechi-backup', version: backupVersion, ...about, key: { ...keyParameters, salt: salt.toString('base64url') }, nonce: nonce.toString('base64url') }
+  const header = {
+    format: 'haechi-backup',
+    version: backupVersion,
+    ...about,
+    key: { ...keyParameters, salt: salt.toString('base64url') },
+    nonce: nonce.toString('base64url'),
+  }
   const line = Buffer.from(`${JSON.stringify(header)}\n`)
-  const cipher = createCipheriv('aes-256-gcm', await keyOf(passphrase, salt, keyParameters), nonce, { authTagLength: tagBytes })
+  const cipher = createCipheriv('aes-256-gcm', await keyOf(passphrase, salt, keyParameters), nonce, {
+    authTagLength: tagBytes,
+  })
   cipher.setAAD(line)
   const parts = [line, cipher.update(content), cipher.final(), cipher.getAuthTag()]
   const sum = createHash('sha256')
@@ -63,20 +79,39 @@ export async function openBackup(file: Uint8Array, passphrase: string): Promise<
   const header = readHeader(bytes.subarray(0, end))
   if (header === undefined) return { ok: false, code: 'no-backup', detail: 'this is no backup of Haechi' }
   if (header.about.version > backupVersion) {
-    return { ok: false, code: 'too-new', detail: `it was made by Haechi ${header.about.madeBy} in a form that this version does not know: upgrade this cluster first` }
+    return {
+      ok: false,
+      code: 'too-new',
+      detail: `it was made by Haechi ${header.about.madeBy} in a form that this version does not know: upgrade this cluster first`,
+    }
   }
-  const damaged: Opened = { ok: false, code: 'damaged', detail: 'the file is damaged or not complete: copy it again, or take another backup' }
+  const damaged: Opened = {
+    ok: false,
+    code: 'damaged',
+    detail: 'the file is damaged or not complete: copy it again, or take another backup',
+  }
   const body = bytes.subarray(0, Math.max(0, bytes.length - sumBytes))
-  if (body.length < end + tagBytes || !createHash('sha256').update(body).digest().equals(bytes.subarray(body.length))) return damaged
+  if (body.length < end + tagBytes || !createHash('sha256').update(body).digest().equals(bytes.subarray(body.length)))
+    return damaged
   const { key, salt, nonce, about } = header
   if (key === undefined) return damaged
-  const decipher = createDecipheriv('aes-256-gcm', await keyOf(passphrase, salt, key), nonce, { authTagLength: tagBytes })
+  const decipher = createDecipheriv('aes-256-gcm', await keyOf(passphrase, salt, key), nonce, {
+    authTagLength: tagBytes,
+  })
   decipher.setAAD(bytes.subarray(0, end))
   decipher.setAuthTag(body.subarray(body.length - tagBytes))
   try {
-    return { ok: true, header: about, content: Buffer.concat([decipher.update(body.subarray(end, body.length - tagBytes)), decipher.final()]) }
+    return {
+      ok: true,
+      header: about,
+      content: Buffer.concat([decipher.update(body.subarray(end, body.length - tagBytes)), decipher.final()]),
+    }
   } catch {
-    return { ok: false, code: 'wrong-passphrase', detail: 'the passphrase is not the one that this backup was made with' }
+    return {
+      ok: false,
+      code: 'wrong-passphrase',
+      detail: 'the passphrase is not the one that this backup was made with',
+    }
   }
 }
 
@@ -96,16 +131,34 @@ function readHeader(line: Buffer): ReadHeader | undefined {
     return undefined
   }
   if (typeof value !== 'object' || value === null || value['format'] !== 'haechi-backup') return undefined
-  const whole = (name: string, of: Partial<Record<string, unknown>> = value): number => (Number.isSafeInteger(of[name]) ? Math.max(0, of[name] as number) : 0)
-  const text = (name: string, of: Partial<Record<string, unknown>> = value): string => (typeof of[name] === 'string' ? of[name].slice(0, 128) : '')
+  const whole = (name: string, of: Partial<Record<string, unknown>> = value): number =>
+    Number.isSafeInteger(of[name]) ? Math.max(0, of[name] as number) : 0
+  const text = (name: string, of: Partial<Record<string, unknown>> = value): string =>
+    typeof of[name] === 'string' ? of[name].slice(0, 128) : ''
   const about: BackupHeader = {
-    format: 'haechi-backup', version: whole('version'), madeBy: text('madeBy'), level: whole('level'), clusterId: text('clusterId'), revision: whole('revision'), atEpochMs: whole('atEpochMs'),
+    format: 'haechi-backup',
+    version: whole('version'),
+    madeBy: text('madeBy'),
+    level: whole('level'),
+    clusterId: text('clusterId'),
+    revision: whole('revision'),
+    atEpochMs: whole('atEpochMs'),
   }
-  const given = typeof value['key'] === 'object' && value['key'] !== null ? (value['key'] as Partial<Record<string, unknown>>) : {}
-  const key: KeyParameters = { memory: whole('memory', given), passes: whole('passes', given), parallelism: whole('parallelism', given) }
+  const given =
+    typeof value['key'] === 'object' && value['key'] !== null ? (value['key'] as Partial<Record<string, unknown>>) : {}
+  const key: KeyParameters = {
+    memory: whole('memory', given),
+    passes: whole('passes', given),
+    parallelism: whole('parallelism', given),
+  }
   const salt = Buffer.from(text('salt', given), 'base64url')
   const nonce = Buffer.from(text('nonce'), 'base64url')
-  const isUsable = salt.length === 16 && nonce.length === 12 && key.parallelism > 0 && key.passes > 0 && key.memory >= 8 * key.parallelism &&
+  const isUsable =
+    salt.length === 16 &&
+    nonce.length === 12 &&
+    key.parallelism > 0 &&
+    key.passes > 0 &&
+    key.memory >= 8 * key.parallelism &&
     (['memory', 'passes', 'parallelism'] as const).every((name) => key[name] <= maxKeyParameters[name])
   return { about, key: isUsable ? key : undefined, salt, nonce }
 }
@@ -114,6 +167,8 @@ function keyOf(passphrase: string, salt: Buffer, parameters: KeyParameters): Pro
   // However a keyboard composes 가 or é.
   const message = Buffer.from(passphrase.normalize('NFC'))
   return new Promise((resolve, reject) => {
-    argon2('argon2id', { message, nonce: salt, tagLength: 32, ...parameters }, (error, key) => (error === null || error === undefined ? resolve(key) : reject(error)))
+    argon2('argon2id', { message, nonce: salt, tagLength: 32, ...parameters }, (error, key) =>
+      error === null || error === undefined ? resolve(key) : reject(error),
+    )
   })
 }

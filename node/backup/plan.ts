@@ -6,7 +6,11 @@ import type { CertificateContent, StoredCertificate, StoredUser } from '../state
 export type RestoreAction = 'added' | 'replaced' | 'kept' | 'same'
 
 export interface RestorePlan {
-  readonly certificates: readonly { readonly certificate: CertificateContent; readonly action: RestoreAction; /** Index of the one that is there, or 0. */ readonly expect: number }[]
+  readonly certificates: readonly {
+    readonly certificate: CertificateContent
+    readonly action: RestoreAction
+    /** Index of the one that is there, or 0. */ readonly expect: number
+  }[]
   readonly users: readonly { readonly user: StoredUser; readonly action: RestoreAction }[]
 }
 
@@ -19,7 +23,12 @@ interface Present {
  * @param replace certificates that are there already are replaced; else they stay, because they may have been renewed since. Users who are
  * there always stay: nobody is locked out, and no password that was given up comes back.
  */
-export function planRestore(certificates: readonly CertificateContent[], users: readonly StoredUser[], present: Present, replace: boolean): RestorePlan {
+export function planRestore(
+  certificates: readonly CertificateContent[],
+  users: readonly StoredUser[],
+  present: Present,
+  replace: boolean,
+): RestorePlan {
   return {
     certificates: certificates.map((certificate) => {
       const known = present.certificate(certificate.name)
@@ -28,12 +37,16 @@ export function planRestore(certificates: readonly CertificateContent[], users: 
     }),
     users: users.map((user) => {
       const known = present.user(user.name)
-      const isSameUser = known?.role === user.role && known.passwordHash === user.passwordHash && known.external === user.external
+      const isSameUser =
+        known?.role === user.role && known.passwordHash === user.passwordHash && known.external === user.external
       return { user, action: known === undefined ? 'added' : isSameUser ? 'same' : 'kept' }
     }),
   }
 }
 
 function isSame(one: CertificateContent, other: CertificateContent): boolean {
-  return isSameCertificate(one, other) && (one.kind === 'authority' || other.kind === 'authority' || one.ocspFetch === other.ocspFetch)
+  return (
+    isSameCertificate(one, other) &&
+    (one.kind === 'authority' || other.kind === 'authority' || one.ocspFetch === other.ocspFetch)
+  )
 }

@@ -12,7 +12,14 @@ export interface DerValue {
 }
 
 export const tags = {
-  integer: 0x02, octetString: 0x04, oid: 0x06, enumerated: 0x0a, utcTime: 0x17, generalizedTime: 0x18, sequence: 0x30, set: 0x31,
+  integer: 0x02,
+  octetString: 0x04,
+  oid: 0x06,
+  enumerated: 0x0a,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
+  sequence: 0x30,
+  set: 0x31,
 } as const
 
 /** All values in `data`, one after the other; undefined when that is not what it is. */
@@ -59,17 +66,30 @@ export function inside(value: DerValue | undefined, tag: number): DerValue[] | u
 export function readTime(value: DerValue | undefined): number | undefined {
   if (value === undefined) return undefined
   const text = Buffer.from(value.content).toString('latin1')
-  const match = value.tag === tags.utcTime ? /^(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(text)
-    : value.tag === tags.generalizedTime ? /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.\d+)?Z$/.exec(text) : null
+  const match =
+    value.tag === tags.utcTime
+      ? /^(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(text)
+      : value.tag === tags.generalizedTime
+        ? /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.\d+)?Z$/.exec(text)
+        : null
   if (match === null) return undefined
-  const [year, month, day, hour, minute, second] = match.slice(1).map(Number) as [number, number, number, number, number, number]
+  const [year, month, day, hour, minute, second] = match.slice(1).map(Number) as [
+    number,
+    number,
+    number,
+    number,
+    number,
+    number,
+  ]
   const full = value.tag === tags.utcTime ? (year < 50 ? 2000 : 1900) + year : year
   return Date.UTC(full, month - 1, day, hour, minute, second)
 }
 
 /** The numbers of an INTEGER as hexadecimal digits, without leading zeros. */
 export function hexOf(value: DerValue): string {
-  return Buffer.from(value.content).toString('hex').replace(/^(00)+(?=..)/, '')
+  return Buffer.from(value.content)
+    .toString('hex')
+    .replace(/^(00)+(?=..)/, '')
 }
 
 /** Calls `visit` with every value in `data`, however deep (to `depth`). */

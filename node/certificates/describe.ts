@@ -35,7 +35,10 @@ export function describe(stored: StoredCertificate): Description {
     certificates,
     notBeforeEpochMs: first?.notBeforeEpochMs ?? 0,
     // A chain ends with its first link; of several authorities the others go on.
-    notAfterEpochMs: stored.kind === 'key-pair' ? Math.min(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs)) : Math.max(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs)),
+    notAfterEpochMs:
+      stored.kind === 'key-pair'
+        ? Math.min(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs))
+        : Math.max(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs)),
     revocationLists: stored.kind === 'authority' ? pemBlocks(stored.revocations).length : 0,
     revocationsNextUpdateEpochMs: stored.kind === 'authority' ? nextUpdateOf(stored.revocations) : undefined,
     ocsp: stored.kind === 'key-pair' && stored.ocspResponse.length > 0 ? ocspFactsOf(stored.ocspResponse) : undefined,
@@ -50,7 +53,9 @@ export function isDescribed(stored: StoredCertificate): boolean {
 }
 
 /** When each expires, for metrics. */
-export function expiries(stored: readonly StoredCertificate[]): { readonly name: string; readonly kind: StoredCertificate['kind']; readonly notAfterEpochMs: number }[] {
+export function expiries(
+  stored: readonly StoredCertificate[],
+): { readonly name: string; readonly kind: StoredCertificate['kind']; readonly notAfterEpochMs: number }[] {
   return stored.map((one) => ({ name: one.name, kind: one.kind, notAfterEpochMs: describe(one).notAfterEpochMs }))
 }
 
@@ -61,8 +66,10 @@ export function expiring(stored: readonly StoredCertificate[], nowEpochMs: numbe
     const { name, kind } = one
     const { certificates, revocationsNextUpdateEpochMs: lists, ...validity } = describe(one)
     const state = expiryOf(validity, nowEpochMs)
-    if (state !== 'ok' && state !== 'not-yet-valid') found.push({ name, kind, state, notAfterEpochMs: validity.notAfterEpochMs, what: certificates[0]?.subject ?? '' })
-    if (lists !== undefined && lists <= nowEpochMs) found.push({ name, kind, state: 'expired', notAfterEpochMs: lists, what: 'revocation list' })
+    if (state !== 'ok' && state !== 'not-yet-valid')
+      found.push({ name, kind, state, notAfterEpochMs: validity.notAfterEpochMs, what: certificates[0]?.subject ?? '' })
+    if (lists !== undefined && lists <= nowEpochMs)
+      found.push({ name, kind, state: 'expired', notAfterEpochMs: lists, what: 'revocation list' })
   }
   return found.toSorted((a, b) => a.notAfterEpochMs - b.notAfterEpochMs)
 }

@@ -45,7 +45,8 @@ export function pemBlocks(text: string): PemBlock[] {
       begun = index + marker.length
     } else if (begun >= 0 && name === label) {
       blocks.push({
-        label, text: `-----BEGIN ${label}-----\n${bodyOf(text.slice(begun, index))}\n-----END ${label}-----\n`,
+        label,
+        text: `-----BEGIN ${label}-----\n${bodyOf(text.slice(begun, index))}\n-----END ${label}-----\n`,
       })
       begun = -1
     }
@@ -63,7 +64,9 @@ function bodyOf(saved: string): string {
 
 /** The certificates of a PEM text that was checked when it was taken in. */
 export function certificatesOf(pem: string): X509Certificate[] {
-  return pemBlocks(pem).filter(({ label }) => label === 'CERTIFICATE').map(({ text }) => new X509Certificate(text))
+  return pemBlocks(pem)
+    .filter(({ label }) => label === 'CERTIFICATE')
+    .map(({ text }) => new X509Certificate(text))
 }
 
 export function factsOf(certificate: X509Certificate): CertificateFacts {
@@ -103,7 +106,9 @@ export function nextUpdateOf(revocations: string): number | undefined {
 }
 
 /** Times of one list (RFC 5280 §5.1.2); undefined when it is none. `nextUpdateEpochMs` is undefined when the list does not say. */
-function revocationTimes(pem: string): { readonly thisUpdateEpochMs: number; readonly nextUpdateEpochMs: number | undefined } | undefined {
+function revocationTimes(
+  pem: string,
+): { readonly thisUpdateEpochMs: number; readonly nextUpdateEpochMs: number | undefined } | undefined {
   const outer = inside(rootOf(pem), tags.sequence)
   const list = inside(outer?.[0], tags.sequence)
   if (list === undefined) return undefined
@@ -130,7 +135,11 @@ export function day(epochMs: number): string {
 
 /** `CN=a\nO=b` as `CN=a, O=b`, without control characters. */
 function nameText(name: string | undefined): string {
-  const text = (name ?? '').split('\n').filter((part) => part !== '').join(', ').replaceAll(/\p{Cc}/gu, '\ufffd')
+  const text = (name ?? '')
+    .split('\n')
+    .filter((part) => part !== '')
+    .join(', ')
+    .replaceAll(/\p{Cc}/gu, '\ufffd')
   return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength - 1)}…`
 }
 

@@ -10,13 +10,35 @@ import { Sealer } from './seal.ts'
 import { dayMs, makeCertificate } from './test-chain.ts'
 import { rotateEveryMs } from './ticket-keys.ts'
 
-const caKey = (): string => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
+const caKey = (): string =>
+  generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
 const sealer = new Sealer(caKey())
 const web = await makeCertificate('web', { names: ['web'] })
 const stored = (name: string, more: Partial<StoredCertificate> = {}): StoredCertificate =>
-  ({ kind: 'key-pair', name, chain: web.pem, sealedKey: sealer.seal({ keyPair: name }, Buffer.from(web.keyPem)), ocspResponse: new Uint8Array(), ocspFetch: true, index: 5, atEpochMs: 1, ...more }) as StoredCertificate
-const authority: StoredCertificate = { kind: 'authority', name: 'ca', certificates: web.pem, revocations: '', index: 6, atEpochMs: 1 }
-const tls = { vips: [], listeners: [{ name: 'front', tls: { certificates: ['web'], clientAuth: { mode: 'none' } } }], pools: [] } as never
+  ({
+    kind: 'key-pair',
+    name,
+    chain: web.pem,
+    sealedKey: sealer.seal({ keyPair: name }, Buffer.from(web.keyPem)),
+    ocspResponse: new Uint8Array(),
+    ocspFetch: true,
+    index: 5,
+    atEpochMs: 1,
+    ...more,
+  }) as StoredCertificate
+const authority: StoredCertificate = {
+  kind: 'authority',
+  name: 'ca',
+  certificates: web.pem,
+  revocations: '',
+  index: 6,
+  atEpochMs: 1,
+}
+const tls = {
+  vips: [],
+  listeners: [{ name: 'front', tls: { certificates: ['web'], clientAuth: { mode: 'none' } } }],
+  pools: [],
+} as never
 
 class World {
   readonly used: TlsMaterial[] = []
@@ -42,11 +64,23 @@ class World {
     })
   }
 }
-const state = (more: Partial<CertificateState> = {}): CertificateState => ({ level: 2, certificates: [], ticketKeys: undefined, document: { vips: [], listeners: [], pools: [] } as never, membership: { voters: [], learners: [] }, ...more })
+const state = (more: Partial<CertificateState> = {}): CertificateState => ({
+  level: 2,
+  certificates: [],
+  ticketKeys: undefined,
+  document: { vips: [], listeners: [], pools: [] } as never,
+  membership: { voters: [], learners: [] },
+  ...more,
+})
 
 test('keys are opened, and given to the proxy once for each change', async (t) => {
   const world = new World()
-  const keys: StoredTicketKeys = { generation: 3, sealed: sealer.seal({ ticketKeys: 3 }, new Uint8Array(48).fill(7)), index: 9, atEpochMs: 1 }
+  const keys: StoredTicketKeys = {
+    generation: 3,
+    sealed: sealer.seal({ ticketKeys: 3 }, new Uint8Array(48).fill(7)),
+    index: 9,
+    atEpochMs: 1,
+  }
   const now = state({ certificates: [authority, stored('web')], ticketKeys: keys })
   await world.feed.feed(now)
   await world.feed.feed(now)
@@ -63,9 +97,17 @@ test('keys are opened, and given to the proxy once for each change', async (t) =
 
 test('what cannot be opened is left out and said', async (t) => {
   const world = new World(new Sealer(caKey()))
-  await world.feed.feed(state({ certificates: [stored('web')], ticketKeys: { generation: 1, sealed: new Uint8Array(77), index: 9, atEpochMs: 1 } }))
+  await world.feed.feed(
+    state({
+      certificates: [stored('web')],
+      ticketKeys: { generation: 1, sealed: new Uint8Array(77), index: 9, atEpochMs: 1 },
+    }),
+  )
   t.deepEqual(world.used, [{ keyPairs: [], authorities: [], ticketKeys: undefined }])
-  t.deepEqual(world.feed.problems, ["certificate web: its key cannot be opened with this node's ca.key", "the keys of TLS session tickets cannot be opened with this node's ca.key"])
+  t.deepEqual(world.feed.problems, [
+    "certificate web: its key cannot be opened with this node's ca.key",
+    "the keys of TLS session tickets cannot be opened with this node's ca.key",
+  ])
   t.is(world.lines.length, 2)
 })
 
@@ -107,7 +149,11 @@ test('a proposal of ticket keys that fails is repeated, but not at once', async 
   world.answer = { ok: false, refusal: { ok: false, code: 'no-leader', retrySafe: true, detail: '' } }
   const now = state({ document: tls })
   await world.feed.feed(now)
-  for (const [after, submitted] of [[0, 1], [9_999, 1], [1, 2]] as const) {
+  for (const [after, submitted] of [
+    [0, 1],
+    [9_999, 1],
+    [1, 2],
+  ] as const) {
     world.nowMs += after
     world.feed.tick(now, true)
     await new Promise(setImmediate)
@@ -154,12 +200,21 @@ test('bug: ticket keys that could not be proposed ended the node: it is tried ag
   const world = new World()
   let asked = 0
   const feed = new CertificateFeed({
-    sealer, nodeId: 'n1', log: (level, message) => void world.lines.push(`${level}: ${message}`), use: () => undefined, nowMs: () => world.nowMs, nowEpochMs: () => world.nowEpochMs,
+    sealer,
+    nodeId: 'n1',
+    log: (level, message) => void world.lines.push(`${level}: ${message}`),
+    use: () => undefined,
+    nowMs: () => world.nowMs,
+    nowEpochMs: () => world.nowEpochMs,
     submit: () => Promise.reject(new Error(`the link is gone ${++asked}`)),
   })
   const now = state({ document: tls, certificates: [stored('web')] })
   await feed.feed(now)
-  for (const [afterMs, times] of [[0, 1], [5000, 1], [5000, 2]] as const) {
+  for (const [afterMs, times] of [
+    [0, 1],
+    [5000, 1],
+    [5000, 2],
+  ] as const) {
     world.nowMs += afterMs
     feed.tick(now, true)
     await new Promise((resolve) => setImmediate(resolve))
@@ -175,7 +230,11 @@ test('a responder at the address of a VIP or of a member is not asked', async (t
     const world = new World()
     const leaf = await makeCertificate('web', { issuer, ocsp: `http://${host}/ocsp` })
     const document = { ...(tls as object), vips: [{ name: 'front', address: '192.0.2.100' }] } as never
-    const now = state({ document, membership: { voters: [peer], learners: [] }, certificates: [stored('web', { chain: leaf.pem + issuer.pem })] })
+    const now = state({
+      document,
+      membership: { voters: [peer], learners: [] },
+      certificates: [stored('web', { chain: leaf.pem + issuer.pem })],
+    })
     await world.feed.feed(now)
     world.feed.tick(now, true)
     const started = performance.now()

@@ -52,8 +52,13 @@ export class CertificateFeed {
   readonly #options: FeedOptions
   readonly #nowEpochMs: () => number
   readonly #nowMs: () => number
-  readonly #pairs = new Map<string, { readonly of: StoredCertificate; readonly material: KeyPairMaterial | undefined }>()
-  #fed: { readonly certificates: readonly StoredCertificate[]; readonly ticketKeys: StoredTicketKeys | undefined } | undefined
+  readonly #pairs = new Map<
+    string,
+    { readonly of: StoredCertificate; readonly material: KeyPairMaterial | undefined }
+  >()
+  #fed:
+    | { readonly certificates: readonly StoredCertificate[]; readonly ticketKeys: StoredTicketKeys | undefined }
+    | undefined
   #feeding: Promise<void> = Promise.resolve()
   /** When the first OCSP response in use becomes too old, wall clock. */
   #staleEpochMs = Infinity
@@ -72,7 +77,12 @@ export class CertificateFeed {
     this.#options = options
     this.#nowEpochMs = options.nowEpochMs ?? (() => Date.now())
     this.#nowMs = options.nowMs ?? (() => performance.now())
-    this.#ocsp = new OcspAsker({ log: options.log, nowEpochMs: this.#nowEpochMs, nowMs: this.#nowMs, store: (of, response) => this.#propose(of, response) })
+    this.#ocsp = new OcspAsker({
+      log: options.log,
+      nowEpochMs: this.#nowEpochMs,
+      nowMs: this.#nowMs,
+      store: (of, response) => this.#propose(of, response),
+    })
   }
 
   /** Why some of it is not in use on this node, for the node's report. */
@@ -92,10 +102,12 @@ export class CertificateFeed {
     this.#fed = { certificates, ticketKeys }
     this.#notice(ticketKeys)
     const material = this.#material(certificates, ticketKeys)
-    this.#feeding = this.#feeding.then(() => this.#options.use(material)).catch((error: Error) => {
-      this.#problems = [...this.#problems, `certificates are not in use: ${error.message}`]
-      this.#options.log('error', 'certificates are not in use', { error: error.message })
-    })
+    this.#feeding = this.#feeding
+      .then(() => this.#options.use(material))
+      .catch((error: Error) => {
+        this.#problems = [...this.#problems, `certificates are not in use: ${error.message}`]
+        this.#options.log('error', 'certificates are not in use', { error: error.message })
+      })
     return this.#feeding
   }
 
@@ -125,13 +137,18 @@ export class CertificateFeed {
         continue
       }
       const pair = this.#pair(stored)
-      if (pair === undefined) problems.push(`certificate ${stored.name}: its key cannot be opened with this node's ca.key`)
+      if (pair === undefined)
+        problems.push(`certificate ${stored.name}: its key cannot be opened with this node's ca.key`)
       else keyPairs.push(pair)
     }
     const known = new Set(certificates.map(({ name }) => name))
     for (const name of this.#pairs.keys()) if (!known.has(name)) this.#pairs.delete(name)
-    const opened = ticketKeys === undefined ? undefined : this.#options.sealer?.open({ ticketKeys: ticketKeys.generation }, ticketKeys.sealed)
-    if (ticketKeys !== undefined && opened?.length !== ticketKeyBytes) problems.push("the keys of TLS session tickets cannot be opened with this node's ca.key")
+    const opened =
+      ticketKeys === undefined
+        ? undefined
+        : this.#options.sealer?.open({ ticketKeys: ticketKeys.generation }, ticketKeys.sealed)
+    if (ticketKeys !== undefined && opened?.length !== ticketKeyBytes)
+      problems.push("the keys of TLS session tickets cannot be opened with this node's ca.key")
     for (const text of problems) if (!this.#problems.includes(text)) this.#options.log('error', text)
     this.#problems = problems
     return { keyPairs, authorities, ticketKeys: opened?.length === ticketKeyBytes ? opened : undefined }
@@ -143,7 +160,10 @@ export class CertificateFeed {
     if (before?.of === stored) return before.material
     const { name, chain, sealedKey } = stored
     const key = this.#options.sealer?.open({ keyPair: name }, sealedKey)
-    const material = key === undefined ? undefined : { name, chain, key: Buffer.from(key).toString(), ...(stapled ? { ocspResponse: stored.ocspResponse } : {}) }
+    const material =
+      key === undefined
+        ? undefined
+        : { name, chain, key: Buffer.from(key).toString(), ...(stapled ? { ocspResponse: stored.ocspResponse } : {}) }
     this.#pairs.set(name, { of: stored, material })
     return material
   }
@@ -160,34 +180,59 @@ export class CertificateFeed {
   /** About those that listeners show. */
   #askForOcsp({ certificates, document, membership }: CertificateState): void {
     this.#asked = this.#nowMs()
-    const shown = new Set(certificateNamesOf(document).filter(({ field }) => field.startsWith('/listeners/')).map(({ name }) => name))
-    this.#ocsp.look(certificates.filter((stored) => stored.kind === 'key-pair').filter(({ name, ocspFetch }) => ocspFetch && shown.has(name)), hostsOf(document, membership))
+    const shown = new Set(
+      certificateNamesOf(document)
+        .filter(({ field }) => field.startsWith('/listeners/'))
+        .map(({ name }) => name),
+    )
+    this.#ocsp.look(
+      certificates
+        .filter((stored) => stored.kind === 'key-pair')
+        .filter(({ name, ocspFetch }) => ocspFetch && shown.has(name)),
+      hostsOf(document, membership),
+    )
   }
 
   async #propose({ name, index }: StoredCertificate, response: Uint8Array): Promise<boolean> {
     const { submit, nodeId } = this.#options
-    const result = await submit({ kind: 'ocsp-put', level: certificateLevel, actor: { name: 'system', from: '', node: nodeId }, name, expect: index, response })
+    const result = await submit({
+      kind: 'ocsp-put',
+      level: certificateLevel,
+      actor: { name: 'system', from: '', node: nodeId },
+      name,
+      expect: index,
+      response,
+    })
     return result.ok && result.outcome.code === 'ok'
   }
 
   // — session tickets —
 
   #notice(keys: StoredTicketKeys | undefined): void {
-    if (keys !== undefined && this.#keysSeen?.generation !== keys.generation) this.#keysSeen = { generation: keys.generation, atMs: this.#nowMs() }
+    if (keys !== undefined && this.#keysSeen?.generation !== keys.generation)
+      this.#keysSeen = { generation: keys.generation, atMs: this.#nowMs() }
   }
 
   async #rotate({ ticketKeys, document }: CertificateState): Promise<void> {
     const { sealer, submit, nodeId, log } = this.#options
     const nowMs = this.#nowMs()
     if (this.#proposing || nowMs < this.#retryAtMs || sealer === undefined) return
-    const needed = certificateNamesOf(document).some(({ field, kind }) => kind === 'key-pair' && field.startsWith('/listeners/'))
+    const needed = certificateNamesOf(document).some(
+      ({ field, kind }) => kind === 'key-pair' && field.startsWith('/listeners/'),
+    )
     const seenMs = this.#keysSeen === undefined ? undefined : nowMs - this.#keysSeen.atMs
     if (!ticketKeysDue({ keys: ticketKeys, needed, seenMs: seenMs ?? 0, nowEpochMs: this.#nowEpochMs() })) return
     this.#proposing = true
     try {
       const expectGeneration = ticketKeys?.generation ?? 0
       const sealed = sealer.seal({ ticketKeys: expectGeneration + 1 }, randomBytes(ticketKeyBytes))
-      const result = await submit({ kind: 'ticket-keys', level: certificateLevel, actor: { name: 'system', from: '', node: nodeId }, expectGeneration, sealed })
+      const result = await submit({
+        kind: 'ticket-keys',
+        level: certificateLevel,
+        actor: { name: 'system', from: '', node: nodeId },
+        expectGeneration,
+        sealed,
+      })
       if (!result.ok || result.outcome.code !== 'ok') this.#retryAtMs = this.#nowMs() + retryMs
       else log('info', 'new keys of TLS session tickets', { generation: expectGeneration + 1 })
     } catch (error) {
@@ -221,7 +266,9 @@ export class CertificateFeed {
       said.add(key)
       if (nowMs - (this.#logged.get(key) ?? -Infinity) < logEveryMs) continue
       this.#logged.set(key, nowMs)
-      this.#options.log(one.state === 'soon' ? 'warn' : 'error', expiringText(one, nowEpochMs), { certificate: one.name })
+      this.#options.log(one.state === 'soon' ? 'warn' : 'error', expiringText(one, nowEpochMs), {
+        certificate: one.name,
+      })
     }
     for (const key of this.#logged.keys()) if (!said.has(key)) this.#logged.delete(key)
   }
@@ -230,5 +277,8 @@ export class CertificateFeed {
 /** Where the cluster is reached. */
 function hostsOf(document: ConfigurationDocument, { voters, learners }: Membership): string[] {
   const places = [...voters, ...learners].flatMap(({ address, apiAddress }) => [address, apiAddress])
-  return [...document.vips.map(({ address }) => address), ...places.flatMap((place) => parseHostPort(place)?.host ?? [])]
+  return [
+    ...document.vips.map(({ address }) => address),
+    ...places.flatMap((place) => parseHostPort(place)?.host ?? []),
+  ]
 }

@@ -27,7 +27,10 @@ export function blocksOf(text: string): PemBlock[] {
 }
 
 function blockOf(label: string, der: Uint8Array): PemBlock {
-  const lines = Buffer.from(der).toString('base64').match(/.{1,64}/g) ?? []
+  const lines =
+    Buffer.from(der)
+      .toString('base64')
+      .match(/.{1,64}/g) ?? []
   return { label, text: `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n` }
 }
 

@@ -32,26 +32,32 @@ export function lostHosts(
 ): LostHost[] {
   const lost = [...before].filter((host) => !covers(after, host))
   if (lost.length === 0) return []
-  return listeners.flatMap((listener, at): LostHost[] => {
-    const { certificates = [] } = listener.tls ?? {}
-    if (!certificates.includes(name)) return []
-    const others = new Set(certificates.flatMap((other) => (other === name ? [] : [...namesOf(other)])))
-    const { named, placeOf } = served(listener, `/listeners/${at}`)
-    const found = new Map<string, string>()
-    for (const host of lost) {
-      const field = placeOf(host)
-      if (field !== undefined) found.set(host, field)
-    }
-    for (const [host, field] of named) if (covers(before, host) && !covers(after, host)) found.set(host, field)
-    return [...found].filter(([host]) => !covers(others, host)).map(([host, field]) => ({ host, field }))
-  }).slice(0, maxLost)
+  return listeners
+    .flatMap((listener, at): LostHost[] => {
+      const { certificates = [] } = listener.tls ?? {}
+      if (!certificates.includes(name)) return []
+      const others = new Set(certificates.flatMap((other) => (other === name ? [] : [...namesOf(other)])))
+      const { named, placeOf } = served(listener, `/listeners/${at}`)
+      const found = new Map<string, string>()
+      for (const host of lost) {
+        const field = placeOf(host)
+        if (field !== undefined) found.set(host, field)
+      }
+      for (const [host, field] of named) if (covers(before, host) && !covers(after, host)) found.set(host, field)
+      return [...found].filter(([host]) => !covers(others, host)).map(([host, field]) => ({ host, field }))
+    })
+    .slice(0, maxLost)
 }
 
 /** The hosts that routes name, and where a name of a certificate is served, if it is. */
-function served({ routes, pool }: Listener, field: string): { readonly named: ReadonlyMap<string, string>; readonly placeOf: (host: string) => string | undefined } {
+function served(
+  { routes, pool }: Listener,
+  field: string,
+): { readonly named: ReadonlyMap<string, string>; readonly placeOf: (host: string) => string | undefined } {
   const named = new Map<string, string>()
   for (const [at, { hosts }] of routes.entries()) {
-    for (const [index, host] of hosts.entries()) if (!named.has(host)) named.set(host, `${field}/routes/${at}/hosts/${index}`)
+    for (const [index, host] of hosts.entries())
+      if (!named.has(host)) named.set(host, `${field}/routes/${at}/hosts/${index}`)
   }
   const isOpen = pool !== undefined || routes.some(({ hosts }) => hosts.length === 0)
   const placeOf = (host: string): string | undefined => {

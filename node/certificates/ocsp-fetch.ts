@@ -62,7 +62,10 @@ export class OcspAsker {
       if (url === null) continue
       const known = this.#attempts.get(pair.name)
       // A replaced certificate has a responder of its own, and nothing of it has failed yet.
-      const attempt = known !== undefined && (known.asking || known.of.index === pair.index) ? known : { of: pair, asking: false, failures: 0, againMs: -Infinity, said: '' }
+      const attempt =
+        known !== undefined && (known.asking || known.of.index === pair.index)
+          ? known
+          : { of: pair, asking: false, failures: 0, againMs: -Infinity, said: '' }
       this.#attempts.set(pair.name, attempt)
       if (attempt.asking || this.#options.nowMs() < attempt.againMs || !this.#due(pair)) continue
       void this.#ask(pair, url, attempt, own)
@@ -102,11 +105,15 @@ export class OcspAsker {
       // After success, too: a response that is old already when it comes must not be asked for every second.
       attempt.againMs = nowMs() + Math.min(maxRetryMs, retryMs * 2 ** Math.min(10, Math.max(0, attempt.failures - 1)))
       const said = check.ok ? '' : check.message
-      if (said !== '' && said !== attempt.said) log('warn', `certificate ${pair.name}: the OCSP response of ${url} ${said}`, { certificate: pair.name })
+      if (said !== '' && said !== attempt.said)
+        log('warn', `certificate ${pair.name}: the OCSP response of ${url} ${said}`, { certificate: pair.name })
       attempt.said = said
     } catch (error) {
       // A bug, and no reason for a node to end: traffic needs none of this.
-      log('error', `certificate ${pair.name}: the OCSP response of ${url} could not be asked for`, { certificate: pair.name, error: String(error) })
+      log('error', `certificate ${pair.name}: the OCSP response of ${url} could not be asked for`, {
+        certificate: pair.name,
+        error: String(error),
+      })
       attempt.againMs = nowMs() + maxRetryMs
     } finally {
       attempt.asking = false
@@ -143,14 +150,24 @@ function post(url: string, body: Uint8Array, allowed: ResponderRule, limitMs: nu
         method: 'POST',
         agent: false,
         lookup: ruledLookup(allowed),
-        headers: { 'content-type': 'application/ocsp-request', accept: 'application/ocsp-response', 'content-length': body.length },
+        headers: {
+          'content-type': 'application/ocsp-request',
+          accept: 'application/ocsp-response',
+          'content-length': body.length,
+        },
         signal: AbortSignal.timeout(limitMs),
       })
     } catch (error) {
       // What a certificate names need not be a URL.
       return failed(`did not come: ${(error as Error).message}`)
     }
-    outgoing.on('error', (error: NodeJS.ErrnoException) => failed(error.name === 'AbortError' || error.name === 'TimeoutError' ? `did not come within ${limitMs / 1000} s` : `did not come: ${error.code ?? error.message}`))
+    outgoing.on('error', (error: NodeJS.ErrnoException) =>
+      failed(
+        error.name === 'AbortError' || error.name === 'TimeoutError'
+          ? `did not come within ${limitMs / 1000} s`
+          : `did not come: ${error.code ?? error.message}`,
+      ),
+    )
     outgoing.on('response', (incoming) => {
       const chunks: Buffer[] = []
       let length = 0
@@ -164,7 +181,11 @@ function post(url: string, body: Uint8Array, allowed: ResponderRule, limitMs: nu
       })
       incoming.on('error', (error) => failed(`did not come: ${error.message}`))
       incoming.on('close', () => failed('did not come whole'))
-      incoming.on('end', () => (incoming.statusCode === 200 ? resolve({ ok: true, response: new Uint8Array(Buffer.concat(chunks)) }) : failed(`did not come: status ${incoming.statusCode}`)))
+      incoming.on('end', () =>
+        incoming.statusCode === 200
+          ? resolve({ ok: true, response: new Uint8Array(Buffer.concat(chunks)) })
+          : failed(`did not come: status ${incoming.statusCode}`),
+      )
     })
     outgoing.end(body)
   })

@@ -39,45 +39,79 @@ for (const type of ['ec', 'rsa'] as const) {
 
 withOpenssl('one that is signed by whom the issuer has charged with it is believed, by others not', async (t) => {
   const { issuer, chain, request, serial } = await chainOf()
-  const charged = await makeCertificate('Responder', { issuer, extensions: [new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.ocspSigning])] })
+  const charged = await makeCertificate('Responder', {
+    issuer,
+    extensions: [new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.ocspSigning])],
+  })
   t.is(no(checkOcspResponse(respond(request, { issuer, signer: charged, serial }), chain, Date.now())), 'ok')
-  const expired = await makeCertificate('Responder', { issuer, days: 1, extensions: [new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.ocspSigning])] })
-  t.regex(no(checkOcspResponse(respond(request, { issuer, signer: expired, serial, days: 9 }), chain, Date.now() + 2 * dayMs)), /is not signed by/)
+  const expired = await makeCertificate('Responder', {
+    issuer,
+    days: 1,
+    extensions: [new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.ocspSigning])],
+  })
+  t.regex(
+    no(
+      checkOcspResponse(respond(request, { issuer, signer: expired, serial, days: 9 }), chain, Date.now() + 2 * dayMs),
+    ),
+    /is not signed by/,
+  )
   const uncharged = await makeCertificate('Someone', { issuer })
-  t.regex(no(checkOcspResponse(respond(request, { issuer, signer: uncharged, serial }), chain, Date.now())), /is not signed by/)
+  t.regex(
+    no(checkOcspResponse(respond(request, { issuer, signer: uncharged, serial }), chain, Date.now())),
+    /is not signed by/,
+  )
 })
 
-withOpenssl('a response about another certificate, a revoked or an unknown one, or from another time, is refused', async (t) => {
-  const { issuer, chain, request, serial } = await chainOf()
-  const good = respond(request, { issuer, serial })
-  t.regex(no(checkOcspResponse(respond(request, { issuer, serial, status: 'R' }), chain, Date.now())), /is revoked/)
-  t.regex(no(checkOcspResponse(respond(request, { issuer, serial: '01' }), chain, Date.now())), /does not know/)
-  const other = await chainOf()
-  t.regex(no(checkOcspResponse(good, other.chain, Date.now())), /is not signed by/)
-  const sibling = await makeCertificate('sibling', { issuer, names: ['x'] })
-  t.regex(no(checkOcspResponse(good, certificatesOf(sibling.pem + issuer.pem), Date.now())), /is not about this certificate/)
-  t.regex(no(checkOcspResponse(good, chain, Date.now() + 3 * dayMs)), /was to be replaced by/)
-  t.regex(no(checkOcspResponse(good, chain, Date.now() - dayMs)), /is of the future/)
-  t.regex(no(checkOcspResponse(good, chain.slice(0, 1), Date.now())), /no certificate of the issuer/)
-  for (let at = 0; at < good.length; at += 3) {
-    const changed = Uint8Array.from(good)
-    changed[at]! ^= 0x55
-    // The signature covers all that is believed; what it does not cover is the certificate of the signer, which is sent along.
-    if (checkOcspResponse(changed, chain, Date.now()).ok) t.true(at > good.length / 4, `byte ${at}`)
-    t.false(checkOcspResponse(good.subarray(0, at), chain, Date.now()).ok)
-  }
-})
+withOpenssl(
+  'a response about another certificate, a revoked or an unknown one, or from another time, is refused',
+  async (t) => {
+    const { issuer, chain, request, serial } = await chainOf()
+    const good = respond(request, { issuer, serial })
+    t.regex(no(checkOcspResponse(respond(request, { issuer, serial, status: 'R' }), chain, Date.now())), /is revoked/)
+    t.regex(no(checkOcspResponse(respond(request, { issuer, serial: '01' }), chain, Date.now())), /does not know/)
+    const other = await chainOf()
+    t.regex(no(checkOcspResponse(good, other.chain, Date.now())), /is not signed by/)
+    const sibling = await makeCertificate('sibling', { issuer, names: ['x'] })
+    t.regex(
+      no(checkOcspResponse(good, certificatesOf(sibling.pem + issuer.pem), Date.now())),
+      /is not about this certificate/,
+    )
+    t.regex(no(checkOcspResponse(good, chain, Date.now() + 3 * dayMs)), /was to be replaced by/)
+    t.regex(no(checkOcspResponse(good, chain, Date.now() - dayMs)), /is of the future/)
+    t.regex(no(checkOcspResponse(good, chain.slice(0, 1), Date.now())), /no certificate of the issuer/)
+    for (let at = 0; at < good.length; at += 3) {
+      const changed = Uint8Array.from(good)
+      changed[at]! ^= 0x55
+      // The signature covers all that is believed; what it does not cover is the certificate of the signer, which is sent along.
+      if (checkOcspResponse(changed, chain, Date.now()).ok) t.true(at > good.length / 4, `byte ${at}`)
+      t.false(checkOcspResponse(good.subarray(0, at), chain, Date.now()).ok)
+    }
+  },
+)
 
 test('what is no response is refused, not thrown at', async (t) => {
   const { chain } = await chainOf()
-  for (const bytes of [[], [0], [0x30, 0], [0x30, 3, 0x0a, 1, 6], [0x30, 0x84, 0xff, 0xff, 0xff, 0xff], Array.from({ length: 200 }, () => 0x30)]) {
+  for (const bytes of [
+    [],
+    [0],
+    [0x30, 0],
+    [0x30, 3, 0x0a, 1, 6],
+    [0x30, 0x84, 0xff, 0xff, 0xff, 0xff],
+    Array.from({ length: 200 }, () => 0x30),
+  ]) {
     t.false(checkOcspResponse(Uint8Array.from(bytes), chain, Date.now()).ok)
     t.is(ocspFactsOf(Uint8Array.from(bytes)), undefined)
   }
-  t.is(no(checkOcspResponse(Uint8Array.of(0x30, 3, 0x0a, 1, 6), chain, Date.now())), 'is a refusal of the responder (status 6)')
+  t.is(
+    no(checkOcspResponse(Uint8Array.of(0x30, 3, 0x0a, 1, 6), chain, Date.now())),
+    'is a refusal of the responder (status 6)',
+  )
 })
 
-function serve(t: ExecutionContext, answer: (request: Uint8Array) => Uint8Array | number): Promise<{ url: string; asked: () => number }> {
+function serve(
+  t: ExecutionContext,
+  answer: (request: Uint8Array) => Uint8Array | number,
+): Promise<{ url: string; asked: () => number }> {
   let asked = 0
   const server: Server = createServer((incoming, outgoing) => {
     const chunks: Buffer[] = []
@@ -90,11 +124,25 @@ function serve(t: ExecutionContext, answer: (request: Uint8Array) => Uint8Array 
     })
   })
   t.teardown(() => server.close())
-  return new Promise((resolve) => server.listen(0, '127.14.0.3', () => resolve({ url: `http://127.14.0.3:${(server.address() as AddressInfo).port}/ocsp`, asked: () => asked })))
+  return new Promise((resolve) =>
+    server.listen(0, '127.14.0.3', () =>
+      resolve({ url: `http://127.14.0.3:${(server.address() as AddressInfo).port}/ocsp`, asked: () => asked }),
+    ),
+  )
 }
 
 const stored = ({ leaf, issuer }: { leaf: MadeCertificate; issuer: MadeCertificate }, more: object = {}) =>
-  ({ kind: 'key-pair', name: 'web', chain: leaf.pem + issuer.pem, sealedKey: new Uint8Array(1), ocspResponse: new Uint8Array(), ocspFetch: true, index: 7, atEpochMs: 1, ...more }) as Extract<StoredCertificate, { kind: 'key-pair' }>
+  ({
+    kind: 'key-pair',
+    name: 'web',
+    chain: leaf.pem + issuer.pem,
+    sealedKey: new Uint8Array(1),
+    ocspResponse: new Uint8Array(),
+    ocspFetch: true,
+    index: 7,
+    atEpochMs: 1,
+    ...more,
+  }) as Extract<StoredCertificate, { kind: 'key-pair' }>
 
 /** The responders here are on loopback addresses. */
 const anywhere = async () => () => true
@@ -115,7 +163,13 @@ withOpenssl('the responder that the certificate names is asked, again when half 
   let [nowMs, nowEpochMs] = [0, Date.now()]
   const taken: Uint8Array[] = []
   const lines: string[] = []
-  const asker = new OcspAsker({ log: (_level, line) => void lines.push(line), store: async (_of, response) => taken.push(response) > 0, nowMs: () => nowMs, nowEpochMs: () => nowEpochMs, rule: anywhere })
+  const asker = new OcspAsker({
+    log: (_level, line) => void lines.push(line),
+    store: async (_of, response) => taken.push(response) > 0,
+    nowMs: () => nowMs,
+    nowEpochMs: () => nowEpochMs,
+    rule: anywhere,
+  })
   asker.look([stored(made)])
   asker.look([stored(made)])
   await until('the response is there', () => taken.length === 1)
@@ -139,8 +193,14 @@ withOpenssl('bug: "revoked" removes the stored good response, and an older one d
   const web = openssl.leaf('web.test', { issuer, extensions: [`authorityInfoAccess=OCSP;URI:${url}`] })
   const good = new Uint8Array(openssl.ocspResponse(issuer, web, 'good'))
   let pair: ReturnType<typeof stored> = {
-    kind: 'key-pair', name: 'web', chain: web.pem + issuer.pem, sealedKey: new Uint8Array(1), ocspResponse: good,
-    ocspFetch: true, index: 7, atEpochMs: 1,
+    kind: 'key-pair',
+    name: 'web',
+    chain: web.pem + issuer.pem,
+    sealedKey: new Uint8Array(1),
+    ocspResponse: good,
+    ocspFetch: true,
+    index: 7,
+    atEpochMs: 1,
   }
   let nowMs = 0
   let hasQuorum = false
@@ -197,12 +257,23 @@ test('a responder that fails is asked again after a while, longer each time, and
   made = await chainOf('ec', url)
   let nowMs = 0
   const lines: string[] = []
-  const asker = new OcspAsker({ log: (level, line) => void lines.push(`${level}: ${line}`), store: async () => t.fail() === undefined, nowMs: () => nowMs, nowEpochMs: () => Date.now(), rule: anywhere })
+  const asker = new OcspAsker({
+    log: (level, line) => void lines.push(`${level}: ${line}`),
+    store: async () => t.fail() === undefined,
+    nowMs: () => nowMs,
+    nowEpochMs: () => Date.now(),
+    rule: anywhere,
+  })
   const pair = stored(made)
   asker.look([pair])
   await until('it is logged', () => lines.length === 1)
   t.is(lines[0], `warn: certificate web: the OCSP response of ${url} did not come: status 503`)
-  for (const [after, times] of [[59_000, 1], [1000, 2], [60_000, 2], [60_000, 3]] as const) {
+  for (const [after, times] of [
+    [59_000, 1],
+    [1000, 2],
+    [60_000, 2],
+    [60_000, 3],
+  ] as const) {
     nowMs += after
     asker.look([pair])
     await until('it was asked', () => asked() === times)
@@ -217,7 +288,13 @@ test('a responder that fails is asked again after a while, longer each time, and
 
 test('bug: a responder whose address is no URL ended the node: it is a responder that does not answer', async (t) => {
   const lines: string[] = []
-  const asker = new OcspAsker({ log: (level, line) => void lines.push(`${level}: ${line}`), store: async () => t.fail() === undefined, nowMs: () => 0, nowEpochMs: () => Date.now(), rule: anywhere })
+  const asker = new OcspAsker({
+    log: (level, line) => void lines.push(`${level}: ${line}`),
+    store: async () => t.fail() === undefined,
+    nowMs: () => 0,
+    nowEpochMs: () => Date.now(),
+    rule: anywhere,
+  })
   for (const [at, url] of ['http://127.14.0.3:99999/', 'http://[::1', 'http://a:%zz@127.14.0.3/'].entries()) {
     asker.look([stored(await chainOf('ec', url))])
     await until('it is logged', () => lines.length === at + 1)
@@ -231,7 +308,13 @@ withOpenssl('bug: a response that could not be replicated ended the node: it is 
   const { url, asked } = await serve(t, (request) => respond(request, { issuer: made!.issuer, serial: made!.serial }))
   made = await chainOf('ec', url)
   let nowMs = 0
-  const asker = new OcspAsker({ log: () => undefined, store: () => Promise.reject(new Error('the link is gone')), nowMs: () => nowMs, nowEpochMs: () => Date.now(), rule: anywhere })
+  const asker = new OcspAsker({
+    log: () => undefined,
+    store: () => Promise.reject(new Error('the link is gone')),
+    nowMs: () => nowMs,
+    nowEpochMs: () => Date.now(),
+    rule: anywhere,
+  })
   const pair = stored(made)
   asker.look([pair])
   await until('it was asked', () => asked() === 1)
@@ -245,17 +328,41 @@ withOpenssl('bug: a response that could not be replicated ended the node: it is 
 
 test('bug: a certificate could have the leader call itself, its link or the cluster; private networks are open', async (t) => {
   const allowed = await responderRule(['192.0.2.1', '2001:db8::0:1', 'localhost', '10.0.0.9'])
-  for (const address of ['127.0.0.1', '127.14.0.3', '::1', '0.0.0.0', '::', '169.254.169.254', 'fe80::1', '::ffff:127.0.0.1', '::ffff:10.0.0.9', '224.0.0.1', '192.0.2.1', '2001:db8::1', '10.0.0.9']) t.false(allowed(address), address)
-  for (const address of ['10.0.0.8', '172.16.5.5', '192.168.1.1', 'fd00::1', '198.51.100.7', '2001:db8::2']) t.true(allowed(address), address)
+  for (const address of [
+    '127.0.0.1',
+    '127.14.0.3',
+    '::1',
+    '0.0.0.0',
+    '::',
+    '169.254.169.254',
+    'fe80::1',
+    '::ffff:127.0.0.1',
+    '::ffff:10.0.0.9',
+    '224.0.0.1',
+    '192.0.2.1',
+    '2001:db8::1',
+    '10.0.0.9',
+  ])
+    t.false(allowed(address), address)
+  for (const address of ['10.0.0.8', '172.16.5.5', '192.168.1.1', 'fd00::1', '198.51.100.7', '2001:db8::2'])
+    t.true(allowed(address), address)
 
   const { url, asked } = await serve(t, () => 200)
   const { port } = new URL(url)
   const lines: string[] = []
-  const asker = new OcspAsker({ log: (_level, line) => void lines.push(line), store: async () => t.fail() === undefined, nowMs: () => 0, nowEpochMs: () => Date.now() })
+  const asker = new OcspAsker({
+    log: (_level, line) => void lines.push(line),
+    store: async () => t.fail() === undefined,
+    nowMs: () => 0,
+    nowEpochMs: () => Date.now(),
+  })
   for (const [at, host] of ['127.14.0.3', '0x7f.14.3', '[::ffff:127.14.0.3]', 'localhost'].entries()) {
     asker.look([stored(await chainOf('ec', `http://${host}:${port}/ocsp`))])
     await until('it is logged', () => lines.length === at + 1)
-    t.regex(lines[at]!, /did not come: .* is an address of this machine, of its link or of the cluster, which is not asked$/)
+    t.regex(
+      lines[at]!,
+      /did not come: .* is an address of this machine, of its link or of the cluster, which is not asked$/,
+    )
     asker.look([])
   }
   t.is(asked(), 0)
@@ -263,22 +370,41 @@ test('bug: a certificate could have the leader call itself, its link or the clus
 
 test('bug: loopback, link and cluster could be called through NAT64, 6to4 and other IPv6 forms of IPv4 addresses', async (t) => {
   const allowed = await responderRule(['10.0.0.9'])
-  for (const address of ['64:ff9b::127.0.0.1', '64:ff9b::a00:9', '64:ff9b::a9fe:a9fe', '64:ff9b:1::10.0.0.9', '64:ff9b:1:a00:0:900::', '::ffff:0:10.0.0.9', '2002:a00:9::1', '2002:7f00:1::', '::10.0.0.9', '::127.0.0.1']) {
+  for (const address of [
+    '64:ff9b::127.0.0.1',
+    '64:ff9b::a00:9',
+    '64:ff9b::a9fe:a9fe',
+    '64:ff9b:1::10.0.0.9',
+    '64:ff9b:1:a00:0:900::',
+    '::ffff:0:10.0.0.9',
+    '2002:a00:9::1',
+    '2002:7f00:1::',
+    '::10.0.0.9',
+    '::127.0.0.1',
+  ]) {
     t.false(allowed(address), address)
   }
   // On a network without IPv4 DNS64 answers like this for every responder.
-  for (const address of ['64:ff9b::198.51.100.7', '64:ff9b::10.0.0.8', '2002:c633:6407::1']) t.true(allowed(address), address)
+  for (const address of ['64:ff9b::198.51.100.7', '64:ff9b::10.0.0.8', '2002:c633:6407::1'])
+    t.true(allowed(address), address)
 })
 
 test('a name is asked at the very addresses that were looked at, and not at all when one of them is refused', async (t) => {
-  let answers = [{ address: '198.51.100.7', family: 4 }, { address: '192.0.2.1', family: 4 }]
+  let answers = [
+    { address: '198.51.100.7', family: 4 },
+    { address: '192.0.2.1', family: 4 },
+  ]
   let resolved = 0
   const find = ruledLookup(await responderRule(['192.0.2.1']), (async () => {
     resolved++
     return answers
   }) as never)
-  const ask = (all: boolean) => new Promise((resolve) => find('responder.test', { all }, (error, address) => resolve(error?.message ?? address)))
-  t.is(await ask(true), 'responder.test (192.0.2.1) is an address of this machine, of its link or of the cluster, which is not asked')
+  const ask = (all: boolean) =>
+    new Promise((resolve) => find('responder.test', { all }, (error, address) => resolve(error?.message ?? address)))
+  t.is(
+    await ask(true),
+    'responder.test (192.0.2.1) is an address of this machine, of its link or of the cluster, which is not asked',
+  )
   answers = answers.slice(0, 1)
   t.deepEqual(await ask(true), answers)
   t.is(await ask(false), '198.51.100.7')
@@ -291,7 +417,13 @@ test('a redirect is not followed', async (t) => {
   t.teardown(() => server.close())
   await new Promise<void>((resolve) => server.listen(0, '127.14.0.3', resolve))
   const lines: string[] = []
-  const asker = new OcspAsker({ log: (_level, line) => void lines.push(line), store: async () => t.fail() === undefined, nowMs: () => 0, nowEpochMs: () => Date.now(), rule: anywhere })
+  const asker = new OcspAsker({
+    log: (_level, line) => void lines.push(line),
+    store: async () => t.fail() === undefined,
+    nowMs: () => 0,
+    nowEpochMs: () => Date.now(),
+    rule: anywhere,
+  })
   asker.look([stored(await chainOf('ec', `http://127.14.0.3:${(server.address() as AddressInfo).port}/`))])
   await until('it is logged', () => lines.length === 1)
   t.regex(lines[0]!, /did not come: status 307$/)

@@ -30,9 +30,18 @@ export function responderOf(certificate: X509Certificate): string | undefined {
 /** A request about one certificate, with SHA-1 in its id as RFC 5019 §2.1.1 wants it. */
 export function ocspRequest(certificate: X509Certificate, issuer: X509Certificate): Uint8Array {
   const { name, key } = hashesOf(issuer, 'sha1')
-  const serial = Buffer.from(certificate.serialNumber.padStart(certificate.serialNumber.length + (certificate.serialNumber.length % 2), '0'), 'hex')
+  const serial = Buffer.from(
+    certificate.serialNumber.padStart(certificate.serialNumber.length + (certificate.serialNumber.length % 2), '0'),
+    'hex',
+  )
   const algorithm = der(tags.sequence, Buffer.from('06052b0e03021a0500', 'hex'))
-  const id = der(tags.sequence, algorithm, der(tags.octetString, name), der(tags.octetString, key), der(tags.integer, (serial[0] ?? 0) & 0x80 ? Buffer.concat([Buffer.of(0), serial]) : serial))
+  const id = der(
+    tags.sequence,
+    algorithm,
+    der(tags.octetString, name),
+    der(tags.octetString, key),
+    der(tags.integer, (serial[0] ?? 0) & 0x80 ? Buffer.concat([Buffer.of(0), serial]) : serial),
+  )
   return new Uint8Array(der(tags.sequence, der(tags.sequence, der(tags.sequence, der(tags.sequence, id)))))
 }
 
@@ -40,14 +49,21 @@ export function ocspRequest(certificate: X509Certificate, issuer: X509Certificat
  * Whether `response` (DER) says, signed by who may, that the certificate is good at this time. `chain`: the certificate and
  * its issuer at least.
  */
-export function checkOcspResponse(response: Uint8Array, chain: readonly X509Certificate[], nowEpochMs: number): OcspCheck {
+export function checkOcspResponse(
+  response: Uint8Array,
+  chain: readonly X509Certificate[],
+  nowEpochMs: number,
+): OcspCheck {
   const [leaf, issuer] = chain
-  if (leaf === undefined || issuer === undefined) return no('cannot be checked: the chain has no certificate of the issuer')
+  if (leaf === undefined || issuer === undefined)
+    return no('cannot be checked: the chain has no certificate of the issuer')
   const outer = inside(readDer(response)?.[0], tags.sequence)
   if (outer?.[0]?.tag !== tags.enumerated) return no('is not an OCSP response')
-  if (outer[0].content.length !== 1 || outer[0].content[0] !== 0) return no(`is a refusal of the responder (status ${outer[0].content[0] ?? '?'})`)
+  if (outer[0].content.length !== 1 || outer[0].content[0] !== 0)
+    return no(`is a refusal of the responder (status ${outer[0].content[0] ?? '?'})`)
   const bytes = inside(inside(outer[1], 0xa0)?.[0], tags.sequence)
-  if (bytes?.[0]?.tag !== tags.oid || hexOf(bytes[0]) !== oidOcspBasic || bytes[1]?.tag !== tags.octetString) return no('is of an unknown kind')
+  if (bytes?.[0]?.tag !== tags.oid || hexOf(bytes[0]) !== oidOcspBasic || bytes[1]?.tag !== tags.octetString)
+    return no('is of an unknown kind')
   const basic = inside(readDer(bytes[1].content)?.[0], tags.sequence)
   const [data, algorithm, signature, certificates] = basic ?? []
   if (data === undefined || algorithm === undefined || signature === undefined) return no('is not an OCSP response')
@@ -68,11 +84,16 @@ export function checkOcspResponse(response: Uint8Array, chain: readonly X509Cert
 /** When a response that was checked before has to be replaced, whatever it is about. Undefined when it is none. */
 export function ocspFactsOf(response: Uint8Array): OcspFacts | undefined {
   const bytes = inside(inside(inside(readDer(response)?.[0], tags.sequence)?.[1], 0xa0)?.[0], tags.sequence)
-  const data = bytes?.[1] === undefined ? undefined : inside(inside(readDer(bytes[1].content)?.[0], tags.sequence)?.[0], tags.sequence)
+  const data =
+    bytes?.[1] === undefined
+      ? undefined
+      : inside(inside(readDer(bytes[1].content)?.[0], tags.sequence)?.[0], tags.sequence)
   const at = data?.findIndex(({ tag }) => tag === tags.generalizedTime) ?? -1
   const fields = inside(inside(data?.[at + 1], tags.sequence)?.[0], tags.sequence)
   const thisUpdateEpochMs = readTime(fields?.[2])
-  return thisUpdateEpochMs === undefined ? undefined : { thisUpdateEpochMs, nextUpdateEpochMs: readTime(inside(fields?.[3], 0xa0)?.[0]) }
+  return thisUpdateEpochMs === undefined
+    ? undefined
+    : { thisUpdateEpochMs, nextUpdateEpochMs: readTime(inside(fields?.[3], 0xa0)?.[0]) }
 }
 
 function judge(fields: readonly DerValue[], nowEpochMs: number): OcspCheck {
@@ -85,7 +106,8 @@ function judge(fields: readonly DerValue[], nowEpochMs: number): OcspCheck {
   if (status !== 0x80) return no('says that the responder does not know the certificate')
   const nextUpdateEpochMs = readTime(inside(fields[3], 0xa0)?.[0])
   if (thisUpdateEpochMs > nowEpochMs + skewMs) return no('is of the future')
-  if (nextUpdateEpochMs !== undefined && nextUpdateEpochMs < nowEpochMs) return no(`was to be replaced by ${new Date(nextUpdateEpochMs).toISOString()}`)
+  if (nextUpdateEpochMs !== undefined && nextUpdateEpochMs < nowEpochMs)
+    return no(`was to be replaced by ${new Date(nextUpdateEpochMs).toISOString()}`)
   return { ok: true, facts: { thisUpdateEpochMs, nextUpdateEpochMs } }
 }
 
@@ -94,7 +116,11 @@ function isAbout(id: DerValue | undefined, leaf: X509Certificate, issuer: X509Ce
   const hash = hashOf(algorithm)
   if (hash === undefined || name === undefined || key === undefined || serial === undefined) return false
   const own = hashesOf(issuer, hash)
-  return own.name.equals(name.content) && own.key.equals(key.content) && hexOf(serial) === leaf.serialNumber.toLowerCase().replace(/^(00)+(?=..)/, '')
+  return (
+    own.name.equals(name.content) &&
+    own.key.equals(key.content) &&
+    hexOf(serial) === leaf.serialNumber.toLowerCase().replace(/^(00)+(?=..)/, '')
+  )
 }
 
 interface SignedData extends Signed {
@@ -107,8 +133,15 @@ function signedBy({ certificates, ...signed }: SignedData, issuer: X509Certifica
   for (const { whole } of (inside(inside(certificates, 0xa0)?.[0], tags.sequence) ?? []).slice(0, 5)) {
     try {
       const responder = new X509Certificate(whole)
-      const current = responder.validFromDate.getTime() <= nowEpochMs + skewMs && responder.validToDate.getTime() >= nowEpochMs
-      if (current && (responder.keyUsage ?? []).includes(oidOcspSigning) && responder.checkIssued(issuer) && responder.verify(issuer.publicKey)) candidates.push(responder)
+      const current =
+        responder.validFromDate.getTime() <= nowEpochMs + skewMs && responder.validToDate.getTime() >= nowEpochMs
+      if (
+        current &&
+        (responder.keyUsage ?? []).includes(oidOcspSigning) &&
+        responder.checkIssued(issuer) &&
+        responder.verify(issuer.publicKey)
+      )
+        candidates.push(responder)
     } catch {
       continue
     }

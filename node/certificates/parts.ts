@@ -42,7 +42,12 @@ export function fromPem({ certificate = '', key, passphrase }: Texts, most = max
   const keyField = key === undefined ? '/certificate' : '/key'
   const keys = (key === undefined ? blocks : blocksOf(key)).filter(({ label }) => label.endsWith('PRIVATE KEY'))
   if (keys.length === 0) {
-    throw new Refused('/key', key === undefined ? 'is required: there is no private key among the certificates' : 'holds no PEM block of a private key')
+    throw new Refused(
+      '/key',
+      key === undefined
+        ? 'is required: there is no private key among the certificates'
+        : 'holds no PEM block of a private key',
+    )
   }
   if (keys.length > 1) throw new Refused(keyField, `holds ${keys.length} private keys; expected one`)
   return { certificates, key: privateKey(keys[0]!, keyField, passphrase), field: '/certificate', keyField }
@@ -67,8 +72,10 @@ export function x509Of(blocks: readonly PemBlock[], field: string, most: number)
 
 function privateKey({ label, text }: PemBlock, field: string, passphrase: string | undefined): KeyObject {
   const encrypted = label === 'ENCRYPTED PRIVATE KEY' || /Proc-Type: *4, *ENCRYPTED/.test(text)
-  if (encrypted && (passphrase ?? '') === '') throw new Refused('/passphrase', 'is required: the private key is encrypted')
-  if (label === 'ENCRYPTED PRIVATE KEY' && tooManyRounds(derOf(text))) throw new Refused(field, `is encrypted with more than ${maxIterations} rounds`)
+  if (encrypted && (passphrase ?? '') === '')
+    throw new Refused('/passphrase', 'is required: the private key is encrypted')
+  if (label === 'ENCRYPTED PRIVATE KEY' && tooManyRounds(derOf(text)))
+    throw new Refused(field, `is encrypted with more than ${maxIterations} rounds`)
   try {
     return createPrivateKey({ key: text, format: 'pem', ...(encrypted ? { passphrase: passphrase! } : {}) })
   } catch (error) {
@@ -87,7 +94,9 @@ function tooManyRounds(der: Uint8Array): boolean {
       const [oid, parameters] = inside(value, tags.sequence) ?? []
       // N, r and p (RFC 7914 §7.1): all of them make it longer. The key's length after them does not.
       if (oid?.tag === tags.oid && hexOf(oid) === oidScrypt) {
-        const [n = 1, r = 1, p = 1] = (inside(parameters, tags.sequence) ?? []).filter(({ tag }) => tag === tags.integer).map(numberOf)
+        const [n = 1, r = 1, p = 1] = (inside(parameters, tags.sequence) ?? [])
+          .filter(({ tag }) => tag === tags.integer)
+          .map(numberOf)
         most = Math.max(most, n * r * p)
       }
     })

@@ -11,22 +11,34 @@ import { openPassword, withSealedPasswords } from './passwords.ts'
 import { sealerOf } from './seal.ts'
 
 function documentWith(...passwords: (string | undefined)[]): ConfigurationDocument {
-  const neighbors = passwords.map((password, index) => ({ name: `tor${index}`, address: `10.0.0.${index + 1}`, remoteAs: 65000, password }))
+  const neighbors = passwords.map((password, index) => ({
+    name: `tor${index}`,
+    address: `10.0.0.${index + 1}`,
+    remoteAs: 65000,
+    password,
+  }))
   const result = validateDocument({ haechi: 1, bgp: { localAs: 65001, neighbors } })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   return result.document
 }
-const passwordsOf = ({ bgp }: ConfigurationDocument): (string | undefined)[] => bgp!.neighbors.map(({ password }) => password)
+const passwordsOf = ({ bgp }: ConfigurationDocument): (string | undefined)[] =>
+  bgp!.neighbors.map(({ password }) => password)
 
 test('sealed once, valid as sealed, the same when nothing has changed', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-passwords-'))
   t.teardown(() => rmSync(directory, { recursive: true, force: true }))
-  writeFileSync(join(directory, 'ca.key'), generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  writeFileSync(
+    join(directory, 'ca.key'),
+    generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
+  )
   const given = documentWith('x'.repeat(80), undefined, 'b')
   const sealed = withSealedPasswords(given, documentWith('a'), directory)
   t.false(JSON.stringify(sealed).includes('xxx'))
   t.true(validateDocument(sealed).ok)
-  t.deepEqual(passwordsOf(sealed).map((text) => text && openPassword(text, sealerOf(directory))), ['x'.repeat(80), undefined, 'b'])
+  t.deepEqual(
+    passwordsOf(sealed).map((text) => text && openPassword(text, sealerOf(directory))),
+    ['x'.repeat(80), undefined, 'b'],
+  )
   t.deepEqual(withSealedPasswords(given, sealed, directory), sealed, 'the same file again')
   t.is(withSealedPasswords(sealed, sealed, directory), sealed, 'the sealed text sent back')
   const changed = withSealedPasswords(documentWith('x'.repeat(80), undefined, 'c'), sealed, directory)

@@ -17,7 +17,11 @@ type Purpose = 'bgp-password' | 'alarm-secret' | 'webhook-path' | 'check-passwor
  * @param before the document in force
  * @param directory data directory of this node
  */
-export function withSealedPasswords(document: ConfigurationDocument, before: ConfigurationDocument, directory: string): ConfigurationDocument {
+export function withSealedPasswords(
+  document: ConfigurationDocument,
+  before: ConfigurationDocument,
+  directory: string,
+): ConfigurationDocument {
   if (!secretsOf(document).some((secret) => !secret.startsWith(prefix))) return document
   const sealer = sealerOf(directory)
   if (sealer === undefined) throw new Error('this machine has no key to seal passwords with')
@@ -32,21 +36,30 @@ export function withSealedPasswords(document: ConfigurationDocument, before: Con
   return withSecrets(document, (secret, purpose) => {
     if (secret.startsWith(prefix)) return secret
     const key = `${purpose}:${secret}`
-    const sealed = known.get(key) ?? prefix + Buffer.from(sealer.seal(purpose, Buffer.from(secret))).toString('base64url')
+    const sealed =
+      known.get(key) ?? prefix + Buffer.from(sealer.seal(purpose, Buffer.from(secret))).toString('base64url')
     known.set(key, sealed)
     return sealed
   })
 }
 
 /** In clear; undefined when it was sealed by another cluster, or has been changed. */
-export function openPassword(password: string, sealer: Sealer | undefined, purpose: Purpose = 'bgp-password'): string | undefined {
+export function openPassword(
+  password: string,
+  sealer: Sealer | undefined,
+  purpose: Purpose = 'bgp-password',
+): string | undefined {
   if (!password.startsWith(prefix)) return password
   const opened = sealer?.open(purpose, Buffer.from(password.slice(prefix.length), 'base64url'))
   return opened === undefined ? undefined : Buffer.from(opened).toString()
 }
 
 /** The document with its secrets in clear, for a backup that is encrypted itself. One that this cluster has not sealed stays as it is, and `lost` is told. */
-export function withOpenedPasswords(document: ConfigurationDocument, sealer: Sealer, lost: () => void): ConfigurationDocument {
+export function withOpenedPasswords(
+  document: ConfigurationDocument,
+  sealer: Sealer,
+  lost: () => void,
+): ConfigurationDocument {
   return withSecrets(document, (secret, purpose) => {
     const opened = openPassword(secret, sealer, purpose)
     if (opened === undefined) lost()
@@ -81,7 +94,10 @@ function withPath(url: string, change: (path: string) => string): string {
 }
 
 /** The document with each secret replaced by what `change` makes of it. The one list of such fields. */
-function withSecrets(document: ConfigurationDocument, change: (secret: string, purpose: Purpose) => string): ConfigurationDocument {
+function withSecrets(
+  document: ConfigurationDocument,
+  change: (secret: string, purpose: Purpose) => string,
+): ConfigurationDocument {
   const { bgp, alarms } = document
   const of = <K extends string, T extends { readonly [Key in K]?: string }>(item: T, key: K, purpose: Purpose): T => {
     const secret = item[key]
@@ -90,13 +106,20 @@ function withSecrets(document: ConfigurationDocument, change: (secret: string, p
   return {
     ...document,
     pools: document.pools.map((pool) => ({ ...pool, healthCheck: of(pool.healthCheck, 'password', 'check-password') })),
-    ...(bgp === undefined ? {} : { bgp: { ...bgp, neighbors: bgp.neighbors.map((neighbor) => of(neighbor, 'password', 'bgp-password')) } }),
-    ...(alarms === undefined ? {} : {
-      alarms: {
-        ...alarms,
-        webhooks: alarms.webhooks.map((webhook) => ({ ...of(webhook, 'secret', 'alarm-secret'), url: withPath(webhook.url, (path) => change(path, 'webhook-path')) })),
-        mail: alarms.mail.map((mail) => of(mail, 'password', 'alarm-secret')),
-      },
-    }),
+    ...(bgp === undefined
+      ? {}
+      : { bgp: { ...bgp, neighbors: bgp.neighbors.map((neighbor) => of(neighbor, 'password', 'bgp-password')) } }),
+    ...(alarms === undefined
+      ? {}
+      : {
+          alarms: {
+            ...alarms,
+            webhooks: alarms.webhooks.map((webhook) => ({
+              ...of(webhook, 'secret', 'alarm-secret'),
+              url: withPath(webhook.url, (path) => change(path, 'webhook-path')),
+            })),
+            mail: alarms.mail.map((mail) => of(mail, 'password', 'alarm-secret')),
+          },
+        }),
   }
 }

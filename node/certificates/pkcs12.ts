@@ -25,7 +25,10 @@ interface PasswordEncryption {
   getCipher(oid: string, parameters: Asn1, password: string): forge.cipher.BlockCipher
 }
 
-const { asn1, pki: { oids } } = forge
+const {
+  asn1,
+  pki: { oids },
+} = forge
 const { pbe } = forge.pki as unknown as { readonly pbe: PasswordEncryption }
 const macHashes = ['sha1', 'sha256', 'sha384', 'sha512', 'md5'] as const
 
@@ -97,9 +100,8 @@ function bagsOf(safe: Asn1, passphrase: Passphrase): readonly Asn1[] {
   const type = oidOf(child(safe, 0))
   if (type !== oids['data'] && type !== oids['encryptedData']) throw new Error('it is not protected by a passphrase')
   const content = child(safe, 1, 0)
-  const bags = type === oids['data']
-    ? octetsOf(content)
-    : decrypt(child(content, 1, 1), child(content, 1, 2), passphrase)
+  const bags =
+    type === oids['data'] ? octetsOf(content) : decrypt(child(content, 1, 1), child(content, 1, 2), passphrase)
   return bags === '' ? [] : childrenOf(parse(bags) ?? malformed())
 }
 

@@ -13,10 +13,17 @@ import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 const root = await makeCertificate('Root', { ca: true })
 const middle = await makeCertificate('Middle', { ca: true, issuer: root })
-const leaf = await makeCertificate('www.example.org', { issuer: middle, names: ['www.example.org', '*.example.net', '192.0.2.1'] })
+const leaf = await makeCertificate('www.example.org', {
+  issuer: middle,
+  names: ['www.example.org', '*.example.net', '192.0.2.1'],
+})
 
-const read = (input: Omit<KeyPairInput, 'kind'>, nowEpochMs = Date.now()): Promise<ReadResult> => readCertificate({ kind: 'key-pair', ...input, nowEpochMs })
-const subjects = (result: ReadResult): string[] => (result.ok && result.value.kind === 'key-pair' ? certificatesOf(result.value.chain).map((certificate) => factsOf(certificate).subject) : [])
+const read = (input: Omit<KeyPairInput, 'kind'>, nowEpochMs = Date.now()): Promise<ReadResult> =>
+  readCertificate({ kind: 'key-pair', ...input, nowEpochMs })
+const subjects = (result: ReadResult): string[] =>
+  result.ok && result.value.kind === 'key-pair'
+    ? certificatesOf(result.value.chain).map((certificate) => factsOf(certificate).subject)
+    : []
 
 function refused(t: ExecutionContext, result: ReadResult, field: string, message: RegExp): void {
   t.false(result.ok)
@@ -27,10 +34,18 @@ function refused(t: ExecutionContext, result: ReadResult, field: string, message
 
 test('a chain in order is taken as it is, without warnings', async (t) => {
   const result = await read({ certificate: leaf.pem + middle.pem, key: leaf.keyPem })
-  t.deepEqual(result, { ok: true, value: { kind: 'key-pair', chain: leaf.pem + middle.pem, key: leaf.keyPem }, warnings: [] })
+  t.deepEqual(result, {
+    ok: true,
+    value: { kind: 'key-pair', chain: leaf.pem + middle.pem, key: leaf.keyPem },
+    warnings: [],
+  })
   t.like(factsOf(certificatesOf(leaf.pem)[0]!), {
-    subject: 'CN=www.example.org', issuer: 'CN=Middle', names: ['www.example.org', '*.example.net', '192.0.2.1'], keyType: 'EC P-256',
-    fingerprint: createHash('sha256').update(Buffer.from(leaf.certificate.rawData)).digest('hex'), serialNumber: leaf.certificate.serialNumber,
+    subject: 'CN=www.example.org',
+    issuer: 'CN=Middle',
+    names: ['www.example.org', '*.example.net', '192.0.2.1'],
+    keyType: 'EC P-256',
+    fingerprint: createHash('sha256').update(Buffer.from(leaf.certificate.rawData)).digest('hex'),
+    serialNumber: leaf.certificate.serialNumber,
   })
 })
 
@@ -38,11 +53,17 @@ test('a chain in disorder is put in order, without what does not belong to it an
   const other = await makeCertificate('Other', { ca: true })
   const result = await read({ certificate: root.pem + other.pem + middle.pem + leaf.pem, key: leaf.keyPem })
   t.deepEqual(subjects(result), ['CN=www.example.org', 'CN=Middle'])
-  t.deepEqual(result.ok && result.warnings, ['The certificates were put in order, the one of the key first.', 'CN=Other was left out: it is no part of the chain.'])
+  t.deepEqual(result.ok && result.warnings, [
+    'The certificates were put in order, the one of the key first.',
+    'CN=Other was left out: it is no part of the chain.',
+  ])
 })
 
 test('everything may be in one text, with windows line ends and words in between', async (t) => {
-  const text = `Bag Attributes\n  friendlyName: x\n${leaf.keyPem}subject=CN = x\n${leaf.pem}${middle.pem}`.replaceAll('\n', '\r\n')
+  const text = `Bag Attributes\n  friendlyName: x\n${leaf.keyPem}subject=CN = x\n${leaf.pem}${middle.pem}`.replaceAll(
+    '\n',
+    '\r\n',
+  )
   const result = await read({ certificate: text })
   t.deepEqual(subjects(result), ['CN=www.example.org', 'CN=Middle'])
   t.is(result.ok && result.value.kind === 'key-pair' && result.value.key, leaf.keyPem)
@@ -58,25 +79,55 @@ for (const type of ['rsa', 'ec', 'ed25519'] as const satisfies readonly KeyType[
       t.true(result.ok, JSON.stringify(result))
       t.is(result.ok && result.value.kind === 'key-pair' && result.value.key, made.keyPem)
     }
-    refused(t, await read({ certificate: made.pem, key: encrypted, passphrase: 'wrong' }), '/passphrase', /does not open/)
+    refused(
+      t,
+      await read({ certificate: made.pem, key: encrypted, passphrase: 'wrong' }),
+      '/passphrase',
+      /does not open/,
+    )
     refused(t, await read({ certificate: made.pem, key: encrypted }), '/passphrase', /is required/)
     if (type === 'ed25519') return
-    const traditional = made.key.export({ type: type === 'rsa' ? 'pkcs1' : 'sec1', format: 'pem', cipher: 'aes-128-cbc', passphrase }) as string
+    const traditional = made.key.export({
+      type: type === 'rsa' ? 'pkcs1' : 'sec1',
+      format: 'pem',
+      cipher: 'aes-128-cbc',
+      passphrase,
+    }) as string
     t.true((await read({ certificate: made.pem, key: traditional, passphrase })).ok)
-    refused(t, await read({ certificate: made.pem, key: traditional, passphrase: 'wrong' }), '/passphrase', /does not open/)
+    refused(
+      t,
+      await read({ certificate: made.pem, key: traditional, passphrase: 'wrong' }),
+      '/passphrase',
+      /does not open/,
+    )
   })
 }
 
 test('what is wrong is told with its field', async (t) => {
   refused(t, await read({ certificate: '', key: leaf.keyPem }), '/certificate', /no PEM block of a certificate/)
   refused(t, await read({ certificate: 'x', key: leaf.keyPem }), '/certificate', /no PEM block of a certificate/)
-  refused(t, await read({ certificate: leaf.pem.replace('\nMII', '\nAAA'), key: leaf.keyPem }), '/certificate', /certificate 1 cannot be read/)
+  refused(
+    t,
+    await read({ certificate: leaf.pem.replace('\nMII', '\nAAA'), key: leaf.keyPem }),
+    '/certificate',
+    /certificate 1 cannot be read/,
+  )
   refused(t, await read({ certificate: leaf.pem }), '/key', /is required/)
   refused(t, await read({ certificate: leaf.pem, key: leaf.pem }), '/key', /no PEM block of a private key/)
   refused(t, await read({ certificate: leaf.pem, key: leaf.keyPem + root.keyPem }), '/key', /2 private keys/)
-  refused(t, await read({ certificate: leaf.pem, key: root.keyPem }), '/key', /does not belong to the certificate CN=www\.example\.org/)
+  refused(
+    t,
+    await read({ certificate: leaf.pem, key: root.keyPem }),
+    '/key',
+    /does not belong to the certificate CN=www\.example\.org/,
+  )
   refused(t, await read({ certificate: leaf.pem + middle.pem, key: root.keyPem }), '/key', /any of the 2 certificates/)
-  refused(t, await read({ certificate: leaf.pem.repeat(11), key: leaf.keyPem }), '/certificate', /11 certificates; at most 10/)
+  refused(
+    t,
+    await read({ certificate: leaf.pem.repeat(11), key: leaf.keyPem }),
+    '/certificate',
+    /11 certificates; at most 10/,
+  )
   const weak = await makeCertificate('weak', { type: 'rsa1024' })
   refused(t, await read({ certificate: weak.pem, key: weak.keyPem }), '/key', /1024 bits; at least 2048/)
 })
@@ -86,54 +137,121 @@ test('an expired certificate is refused, one that is not valid yet is told of', 
   refused(t, result, '/certificate', /the certificate CN=www\.example\.org has expired on \d{4}-\d\d-\d\d/)
   const old = await makeCertificate('Old', { ca: true, issuer: root, days: 0 })
   const young = await makeCertificate('young', { issuer: old, names: ['young'], fromDays: 2 })
-  refused(t, await read({ certificate: young.pem + old.pem, key: young.keyPem }, Date.now() + 1000), '/certificate', /the intermediate certificate CN=Old has expired/)
+  refused(
+    t,
+    await read({ certificate: young.pem + old.pem, key: young.keyPem }, Date.now() + 1000),
+    '/certificate',
+    /the intermediate certificate CN=Old has expired/,
+  )
   const alone = await read({ certificate: young.pem, key: young.keyPem })
-  t.regex(alone.ok ? alone.warnings.join('\n') : '', /CN=young is not valid before .*|no certificate of the issuer \(CN=Old\)/)
+  t.regex(
+    alone.ok ? alone.warnings.join('\n') : '',
+    /CN=young is not valid before .*|no certificate of the issuer \(CN=Old\)/,
+  )
 })
 
 test('a certificate that is signed by itself, or names nobody, is taken with a warning', async (t) => {
   const own = await makeCertificate('own', { days: 5 })
   const result = await read({ certificate: own.pem, key: own.keyPem })
-  t.deepEqual(result.ok && result.warnings, ['The certificate is signed by itself: clients trust it only when they were told to.', 'The certificate names no host (subjectAltName): clients refuse it.'])
+  t.deepEqual(result.ok && result.warnings, [
+    'The certificate is signed by itself: clients trust it only when they were told to.',
+    'The certificate names no host (subjectAltName): clients refuse it.',
+  ])
 })
 
 /** A private key that is encrypted by `kind` of derivation, and opens with no passphrase: scrypt (RFC 7914 §7) with n, r and p, PBKDF2 (RFC 8018 A.2) with rounds. */
 function lockedKey(kind: 'scrypt' | 'pbkdf2', ...costs: readonly number[]): string {
   const der = (tag: number, ...contents: readonly Uint8Array[]): Buffer => {
     const content = Buffer.concat(contents)
-    return Buffer.concat([content.length < 128 ? Buffer.of(tag, content.length) : Buffer.of(tag, 0x81, content.length), content])
+    return Buffer.concat([
+      content.length < 128 ? Buffer.of(tag, content.length) : Buffer.of(tag, 0x81, content.length),
+      content,
+    ])
   }
   const oid = (hex: string): Buffer => der(0x06, Buffer.from(hex, 'hex'))
   const number = (value: number): Buffer => der(0x02, Buffer.from(value.toString(16).padStart(8, '0'), 'hex'))
-  const derivation = der(0x30, oid(kind === 'scrypt' ? '2b06010401da47040b' : '2a864886f70d01050c'), der(0x30, der(0x04, Buffer.alloc(8)), ...costs.map(number)))
+  const derivation = der(
+    0x30,
+    oid(kind === 'scrypt' ? '2b06010401da47040b' : '2a864886f70d01050c'),
+    der(0x30, der(0x04, Buffer.alloc(8)), ...costs.map(number)),
+  )
   const cipher = der(0x30, oid('60864801650304012a'), der(0x04, Buffer.alloc(16)))
-  const whole = der(0x30, der(0x30, oid('2a864886f70d01050d'), der(0x30, derivation, cipher)), der(0x04, Buffer.alloc(48)))
+  const whole = der(
+    0x30,
+    der(0x30, oid('2a864886f70d01050d'), der(0x30, derivation, cipher)),
+    der(0x04, Buffer.alloc(48)),
+  )
   return `-----BEGIN ENCRYPTED PRIVATE KEY-----\n${whole.toString('base64').replaceAll(/.{64}/g, '$&\n')}\n-----END ENCRYPTED PRIVATE KEY-----\n`
 }
 
 test('absurd rounds of a key derivation are refused before they are made', async (t) => {
-  refused(t, await read({ certificate: leaf.pem, key: lockedKey('pbkdf2', 0x7fff_ffff), passphrase: 'x' }), '/key', /more than 10000000 rounds/)
-  refused(t, await read({ certificate: leaf.pem, key: lockedKey('pbkdf2', 2048), passphrase: 'x' }), '/passphrase', /does not open the private key/)
+  refused(
+    t,
+    await read({ certificate: leaf.pem, key: lockedKey('pbkdf2', 0x7fff_ffff), passphrase: 'x' }),
+    '/key',
+    /more than 10000000 rounds/,
+  )
+  refused(
+    t,
+    await read({ certificate: leaf.pem, key: lockedKey('pbkdf2', 2048), passphrase: 'x' }),
+    '/passphrase',
+    /does not open the private key/,
+  )
 })
 
 test('bug: the cost of scrypt is a product, and took minutes: it is refused before it is made', async (t) => {
-  refused(t, await read({ certificate: leaf.pem, key: lockedKey('scrypt', 1024, 8, 8192), passphrase: 'x' }), '/key', /more than 10000000 rounds/)
-  refused(t, await read({ certificate: leaf.pem, key: lockedKey('scrypt', 1024, 8, 1), passphrase: 'x' }), '/passphrase', /does not open the private key/)
+  refused(
+    t,
+    await read({ certificate: leaf.pem, key: lockedKey('scrypt', 1024, 8, 8192), passphrase: 'x' }),
+    '/key',
+    /more than 10000000 rounds/,
+  )
+  refused(
+    t,
+    await read({ certificate: leaf.pem, key: lockedKey('scrypt', 1024, 8, 1), passphrase: 'x' }),
+    '/passphrase',
+    /does not open the private key/,
+  )
 })
 
 test('bug: a key of any length was taken: an RSA key may have 16384 bits', async (t) => {
-  const key = createPrivateKey({ format: 'jwk', key: { kty: 'RSA', ...Object.fromEntries(['n', 'e', 'd', 'p', 'q', 'dp', 'dq', 'qi'].map((name) => [name, Buffer.alloc(2560, 0xff).toString('base64url')])) } })
-  refused(t, await read({ certificate: leaf.pem, key: key.export({ type: 'pkcs8', format: 'pem' }) as string }), '/key', /of 20480 bits; at most 16384 are taken/)
+  const key = createPrivateKey({
+    format: 'jwk',
+    key: {
+      kty: 'RSA',
+      ...Object.fromEntries(
+        ['n', 'e', 'd', 'p', 'q', 'dp', 'dq', 'qi'].map((name) => [
+          name,
+          Buffer.alloc(2560, 0xff).toString('base64url'),
+        ]),
+      ),
+    },
+  })
+  refused(
+    t,
+    await read({ certificate: leaf.pem, key: key.export({ type: 'pkcs8', format: 'pem' }) as string }),
+    '/key',
+    /of 20480 bits; at most 16384 are taken/,
+  )
 })
 
 test('authorities: several, with revocation lists of theirs', async (t) => {
   const list = await makeRevocations(root, [leaf], 7)
-  const authority = (certificates: string, revocations = ''): Promise<ReadResult> => readCertificate({ kind: 'authority', certificates, revocations, nowEpochMs: Date.now() })
+  const authority = (certificates: string, revocations = ''): Promise<ReadResult> =>
+    readCertificate({ kind: 'authority', certificates, revocations, nowEpochMs: Date.now() })
   const result = await authority(root.pem + middle.pem + root.pem, list)
   const warnings = ['Certificates under CN=Middle are refused until its revocation list is added to the other lists.']
-  t.deepEqual(result, { ok: true, value: { kind: 'authority', certificates: root.pem + middle.pem, revocations: list }, warnings })
+  t.deepEqual(result, {
+    ok: true,
+    value: { kind: 'authority', certificates: root.pem + middle.pem, revocations: list },
+    warnings,
+  })
   t.true(Math.abs(nextUpdateOf(list)! - (Date.now() + 7 * dayMs)) < 60_000)
-  t.deepEqual(await authority(root.pem + middle.pem, list.replaceAll('X509 CRL', 'CRL')), result, 'another label that is in use')
+  t.deepEqual(
+    await authority(root.pem + middle.pem, list.replaceAll('X509 CRL', 'CRL')),
+    result,
+    'another label that is in use',
+  )
   refused(t, await authority(leaf.pem), '/certificates', /not the certificate of an authority/)
   refused(t, await authority('nothing'), '/certificates', /no PEM block/)
   refused(t, await authority(middle.pem, list), '/revocations', /not signed by any/)
@@ -155,18 +273,56 @@ for (const type of ['rsa', 'ec', 'ed25519'] as const) {
     writeFileSync(join(directory, 'more.pem'), middle.pem + root.pem)
     const pack = (...more: string[]): string => {
       const out = join(directory, 'out.p12')
-      execFileSync('openssl', ['pkcs12', '-export', '-in', join(directory, 'cert.pem'), '-inkey', join(directory, 'key.pem'), '-certfile', join(directory, 'more.pem'), '-out', out, ...more], { stdio: 'ignore' })
+      execFileSync(
+        'openssl',
+        [
+          'pkcs12',
+          '-export',
+          '-in',
+          join(directory, 'cert.pem'),
+          '-inkey',
+          join(directory, 'key.pem'),
+          '-certfile',
+          join(directory, 'more.pem'),
+          '-out',
+          out,
+          ...more,
+        ],
+        { stdio: 'ignore' },
+      )
       return readFileSync(out).toString('base64')
     }
     const pkcs12 = pack('-passout', 'pass:geheim')
     const result = await read({ pkcs12, passphrase: 'geheim' })
     t.true(result.ok, JSON.stringify(result))
     t.deepEqual(subjects(result), ['CN=p12', 'CN=Middle'])
-    t.true(result.ok && result.value.kind === 'key-pair' && result.value.key === made.keyPem && result.value.chain === made.pem + middle.pem)
+    t.true(
+      result.ok &&
+        result.value.kind === 'key-pair' &&
+        result.value.key === made.keyPem &&
+        result.value.chain === made.pem + middle.pem,
+    )
     refused(t, await read({ pkcs12, passphrase: 'wrong' }), '/passphrase', /does not open/)
     refused(t, await read({ pkcs12 }), '/passphrase', /does not open/)
     t.true((await read({ pkcs12: pack('-passout', 'pass:') })).ok, 'an empty passphrase')
-    t.true((await read({ pkcs12: pack('-passout', 'pass:x', '-certpbe', 'PBE-SHA1-3DES', '-keypbe', 'PBE-SHA1-3DES', '-macalg', 'sha1'), passphrase: 'x' })).ok, 'as older programs write it')
+    t.true(
+      (
+        await read({
+          pkcs12: pack(
+            '-passout',
+            'pass:x',
+            '-certpbe',
+            'PBE-SHA1-3DES',
+            '-keypbe',
+            'PBE-SHA1-3DES',
+            '-macalg',
+            'sha1',
+          ),
+          passphrase: 'x',
+        })
+      ).ok,
+      'as older programs write it',
+    )
   })
 }
 
@@ -178,18 +334,33 @@ test('what is no PKCS#12 is refused', async (t) => {
 })
 
 test('a thread of its own comes to the same', async (t) => {
-  const input = { kind: 'key-pair', certificate: leaf.pem + middle.pem, key: leaf.keyPem, nowEpochMs: Date.now() } as const
+  const input = {
+    kind: 'key-pair',
+    certificate: leaf.pem + middle.pem,
+    key: leaf.keyPem,
+    nowEpochMs: Date.now(),
+  } as const
   t.deepEqual(await importCertificate(input), await readCertificate(input))
   refused(t, await importCertificate({ ...input, key: root.keyPem }), '/key', /does not belong/)
   const many = await Promise.allSettled(Array.from({ length: 9 }, () => importCertificate(input)))
   t.true(many.some(({ status }) => status === 'fulfilled'))
-  t.true(many.some((one) => one.status === 'rejected' && (one.reason as { statusCode: number }).statusCode === 429), 'a crowd is refused')
+  t.true(
+    many.some((one) => one.status === 'rejected' && (one.reason as { statusCode: number }).statusCode === 429),
+    'a crowd is refused',
+  )
 })
 
 test.serial('bug: a reader whose time was over was not counted while it went on', async (t) => {
   // About a second of OpenSSL, which nobody can interrupt.
-  const slow = { kind: 'key-pair', certificate: leaf.pem, key: lockedKey('scrypt', 1024, 8, 256), passphrase: 'x', nowEpochMs: Date.now() } as const
-  const free = async (): Promise<ReadResult | undefined> => importCertificate({ ...slow, key: leaf.keyPem }).catch(() => undefined)
+  const slow = {
+    kind: 'key-pair',
+    certificate: leaf.pem,
+    key: lockedKey('scrypt', 1024, 8, 256),
+    passphrase: 'x',
+    nowEpochMs: Date.now(),
+  } as const
+  const free = async (): Promise<ReadResult | undefined> =>
+    importCertificate({ ...slow, key: leaf.keyPem }).catch(() => undefined)
   // Serial tests run first, so all four slots are free.
   const reading = Array.from({ length: 4 }, () => importCertificate(slow, 50))
   // Block until every limit is over. All four then expire in one turn of the event loop, before any thread can exit.

@@ -76,7 +76,8 @@ function readKeyPair(input: KeyPairInput & { readonly nowEpochMs: number }): Rea
   const chain = chainFrom(leaf, certificates, warnings)
   checkTimes(chain, input.nowEpochMs, field, warnings)
   if (leaf.ca) warnings.push('The certificate is one of a certificate authority: clients may refuse it.')
-  if (factsOf(leaf).names.length === 0) warnings.push('The certificate names no host (subjectAltName): clients refuse it.')
+  if (factsOf(leaf).names.length === 0)
+    warnings.push('The certificate names no host (subjectAltName): clients refuse it.')
   const text = pemOf(chain)
   const keyText = key.export({ type: 'pkcs8', format: 'pem' }) as string
   try {
@@ -89,7 +90,8 @@ function readKeyPair(input: KeyPairInput & { readonly nowEpochMs: number }): Rea
 }
 
 function fromPkcs12({ pkcs12 = '', passphrase, certificate, key }: KeyPairInput): Parts {
-  if (certificate !== undefined || key !== undefined) throw new Refused('/pkcs12', 'cannot be given together with certificate or key')
+  if (certificate !== undefined || key !== undefined)
+    throw new Refused('/pkcs12', 'cannot be given together with certificate or key')
   if (!/^[A-Za-z0-9+/\s]+={0,2}\s*$/.test(pkcs12)) throw new Refused('/pkcs12', 'is not base64')
   const read = readPkcs12(Buffer.from(pkcs12, 'base64'), passphrase ?? '')
   if (!read.ok) throw new Refused(read.passphrase ? '/passphrase' : '/pkcs12', read.message)
@@ -113,32 +115,47 @@ function checkKey(key: KeyObject, field: string): void {
   const { modulusLength = 0, namedCurve = '' } = key.asymmetricKeyDetails ?? {}
   switch (key.asymmetricKeyType) {
     case 'rsa':
-      if (modulusLength < minRsaBits) throw new Refused(field, `holds an RSA key of ${modulusLength} bits; at least ${minRsaBits} are needed`)
-      if (modulusLength > maxRsaBits) throw new Refused(field, `holds an RSA key of ${modulusLength} bits; at most ${maxRsaBits} are taken`)
+      if (modulusLength < minRsaBits)
+        throw new Refused(field, `holds an RSA key of ${modulusLength} bits; at least ${minRsaBits} are needed`)
+      if (modulusLength > maxRsaBits)
+        throw new Refused(field, `holds an RSA key of ${modulusLength} bits; at most ${maxRsaBits} are taken`)
       return
     case 'ec':
-      if (!knownCurves.has(namedCurve)) throw new Refused(field, `holds a key of the curve ${namedCurve}; P-256, P-384 and P-521 are taken`)
+      if (!knownCurves.has(namedCurve))
+        throw new Refused(field, `holds a key of the curve ${namedCurve}; P-256, P-384 and P-521 are taken`)
       return
     case 'ed25519':
       return
     default:
-      throw new Refused(field, `holds a key of the type ${keyTypeOf(createPublicKey(key))}; RSA, EC and Ed25519 are taken`)
+      throw new Refused(
+        field,
+        `holds a key of the type ${keyTypeOf(createPublicKey(key))}; RSA, EC and Ed25519 are taken`,
+      )
   }
 }
 
 function chainFrom(leaf: X509Certificate, given: readonly X509Certificate[], warnings: string[]): X509Certificate[] {
   const { chain, rest, inOrder } = orderChain(leaf, given)
   if (!inOrder) warnings.push('The certificates were put in order, the one of the key first.')
-  for (const certificate of rest) warnings.push(`${factsOf(certificate).subject} was left out: it is no part of the chain.`)
-  if (isIssuer(leaf, leaf)) warnings.push('The certificate is signed by itself: clients trust it only when they were told to.')
-  else if (chain.length === 1) warnings.push(`There is no certificate of the issuer (${factsOf(leaf).issuer}): clients that do not have it refuse the connection.`)
+  for (const certificate of rest)
+    warnings.push(`${factsOf(certificate).subject} was left out: it is no part of the chain.`)
+  if (isIssuer(leaf, leaf))
+    warnings.push('The certificate is signed by itself: clients trust it only when they were told to.')
+  else if (chain.length === 1)
+    warnings.push(
+      `There is no certificate of the issuer (${factsOf(leaf).issuer}): clients that do not have it refuse the connection.`,
+    )
   return chain
 }
 
 function checkTimes(chain: readonly X509Certificate[], nowEpochMs: number, field: string, warnings: string[]): void {
   for (const [at, certificate] of chain.entries()) {
     const { subject, notBeforeEpochMs, notAfterEpochMs } = factsOf(certificate)
-    if (notAfterEpochMs < nowEpochMs) throw new Refused(field, `${at === 0 ? 'the certificate' : 'the intermediate certificate'} ${subject} has expired on ${day(notAfterEpochMs)}`)
+    if (notAfterEpochMs < nowEpochMs)
+      throw new Refused(
+        field,
+        `${at === 0 ? 'the certificate' : 'the intermediate certificate'} ${subject} has expired on ${day(notAfterEpochMs)}`,
+      )
     if (notBeforeEpochMs > nowEpochMs) warnings.push(`${subject} is not valid before ${day(notBeforeEpochMs)}.`)
   }
 }
@@ -155,9 +172,11 @@ function readAuthority(input: AuthorityInput & { readonly nowEpochMs: number }):
     const { subject } = factsOf(certificate)
     if (!certificate.ca) throw new Refused('/certificates', `${subject} is not the certificate of an authority`)
   }
-  if (certificates.every((certificate) => certificate.validToDate.getTime() < input.nowEpochMs)) throw new Refused('/certificates', 'have all expired')
+  if (certificates.every((certificate) => certificate.validToDate.getTime() < input.nowEpochMs))
+    throw new Refused('/certificates', 'have all expired')
   const lists = revocationBlocks(input.revocations ?? '')
-  if ((input.revocations ?? '').trim() !== '' && lists.length === 0) throw new Refused('/revocations', 'holds no PEM block of a revocation list (-----BEGIN X509 CRL-----)')
+  if ((input.revocations ?? '').trim() !== '' && lists.length === 0)
+    throw new Refused('/revocations', 'holds no PEM block of a revocation list (-----BEGIN X509 CRL-----)')
   for (const [at, list] of lists.entries()) {
     try {
       // OpenSSL reads the entries, as it will for each listener.
@@ -168,10 +187,6 @@ function readAuthority(input: AuthorityInput & { readonly nowEpochMs: number }):
   }
   const [fault] = revocationFaults(lists, certificates)
   if (fault !== undefined) throw new Refused('/revocations', fault)
-  const value = {
-    kind: 'authority',
-    certificates: pemOf(certificates),
-    revocations: lists.join(''),
-  } as const
+  const value = { kind: 'authority', certificates: pemOf(certificates), revocations: lists.join('') } as const
   return { ok: true, value, warnings: authorityWarnings(value, input.nowEpochMs) }
 }

@@ -7,9 +7,22 @@ import { lookup } from 'node:dns/promises'
 import { isIP, type LookupFunction } from 'node:net'
 import ipaddr from 'ipaddr.js'
 
-const closed: ReadonlySet<string> = new Set(['unspecified', 'loopback', 'linkLocal', 'multicast', 'broadcast', 'teredo', 'deprecatedSiteLocal'])
+const closed: ReadonlySet<string> = new Set([
+  'unspecified',
+  'loopback',
+  'linkLocal',
+  'multicast',
+  'broadcast',
+  'teredo',
+  'deprecatedSiteLocal',
+])
 /** Where clouds answer their machines, secrets included, beside the link-local 169.254.169.254. */
-const metadata: ReadonlySet<string> = new Set(['fd00:ec2:0:0:0:0:0:254', '168.63.129.16', '100.100.100.200', '192.0.0.192'])
+const metadata: ReadonlySet<string> = new Set([
+  'fd00:ec2:0:0:0:0:0:254',
+  '168.63.129.16',
+  '100.100.100.200',
+  '192.0.0.192',
+])
 
 /** Says of an address whether it may be called. */
 export type ResponderRule = (address: string) => boolean
@@ -19,7 +32,8 @@ export async function responderRule(own: readonly string[]): Promise<ResponderRu
   const resolved = await Promise.all([...new Set(own)].map((host) => (isIP(host) ? [host] : addressesOf(host))))
   const interfaces = Object.values(networkInterfaces()).flatMap((list) => list?.map(({ address }) => address) ?? [])
   const known = new Set([...resolved.flat(), ...interfaces].map(plain))
-  return (address) => !closed.has(reached(address).range()) && !metadata.has(plain(address)) && !known.has(plain(address))
+  return (address) =>
+    !closed.has(reached(address).range()) && !metadata.has(plain(address)) && !known.has(plain(address))
 }
 
 /** A name that nobody knows is nobody's address. */
@@ -44,12 +58,15 @@ function reached(address: string): ipaddr.IPv4 | ipaddr.IPv6 {
   const range = read.range()
   if (range === '6to4') return new ipaddr.IPv4(bytes.slice(2, 6))
   // Where only a longer translation prefix has it further in front the last bytes are zero, which is refused.
-  if (range === 'rfc6052' || range === 'rfc6145' || bytes.slice(0, 12).every((byte) => byte === 0)) return new ipaddr.IPv4(bytes.slice(12))
+  if (range === 'rfc6052' || range === 'rfc6145' || bytes.slice(0, 12).every((byte) => byte === 0))
+    return new ipaddr.IPv4(bytes.slice(12))
   return read
 }
 
 const refusal = (host: string, address: string): Error =>
-  new Error(`${host === address ? address : `${host} (${address})`} is an address of this machine, of its link or of the cluster, which is not asked`)
+  new Error(
+    `${host === address ? address : `${host} (${address})`} is an address of this machine, of its link or of the cluster, which is not asked`,
+  )
 
 /** Throws when the host of a URL is an address that may not be called; names are looked at by `ruledLookup`. */
 export function checkLiteral(url: URL, allowed: ResponderRule): void {

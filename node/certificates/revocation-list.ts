@@ -41,7 +41,10 @@ export function readRevocationList(pem: string): RevocationList | undefined {
   const thisUpdateEpochMs = readTime(fields[at + 1])
   if (data === undefined || algorithm === undefined || signature === undefined) return undefined
   if (thisUpdateEpochMs === undefined) return undefined
-  const authorityKeyId = extensionOf(fields.find(({ tag }) => tag === 0xa0), oidAuthorityKeyId)
+  const authorityKeyId = extensionOf(
+    fields.find(({ tag }) => tag === 0xa0),
+    oidAuthorityKeyId,
+  )
   const keyId = inside(authorityKeyId, tags.sequence)?.find(({ tag }) => tag === 0x80)
   return {
     data,
@@ -56,7 +59,10 @@ export function readRevocationList(pem: string): RevocationList | undefined {
 
 export function identityOf(certificate: X509Certificate): Identity {
   const fields = inside(inside(readDer(certificate.raw)?.[0], tags.sequence)?.[0], tags.sequence) ?? []
-  const keyId = extensionOf(fields.find(({ tag }) => tag === 0xa3), oidSubjectKeyId)
+  const keyId = extensionOf(
+    fields.find(({ tag }) => tag === 0xa3),
+    oidSubjectKeyId,
+  )
   return { name: canonicalName(fields[fields[0]?.tag === 0xa0 ? 5 : 4]), keyId: keyId && hexOf(keyId) }
 }
 

@@ -6,7 +6,8 @@ import { join } from 'node:path'
 import test from 'ava'
 import { Sealer, sealerOf } from './seal.ts'
 
-const caKey = (): string => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
+const caKey = (): string =>
+  generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
 const plain = Buffer.from('-----BEGIN PRIVATE KEY-----')
 
 test('what is sealed on one node opens on another of the same cluster', (t) => {

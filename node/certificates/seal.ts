@@ -14,7 +14,16 @@ const tagBytes = 16
 const keyInfo = 'haechi certificate store: key-encryption key, version 1'
 
 /** What a ciphertext is of. */
-export type SealedFor = { readonly keyPair: string } | { readonly ticketKeys: number } | { readonly secondFactor: string } | 'bgp-password' | 'alarm-secret' | 'check-password' | 'webhook-path' | 'provider-secret' | 'provider-journey'
+export type SealedFor =
+  | { readonly keyPair: string }
+  | { readonly ticketKeys: number }
+  | { readonly secondFactor: string }
+  | 'bgp-password'
+  | 'alarm-secret'
+  | 'check-password'
+  | 'webhook-path'
+  | 'provider-secret'
+  | 'provider-journey'
 
 export class Sealer {
   readonly #key: Uint8Array
@@ -31,17 +40,23 @@ export class Sealer {
     const nonce = randomBytes(nonceBytes)
     const cipher = createCipheriv('aes-256-gcm', this.#key, nonce, { authTagLength: tagBytes })
     cipher.setAAD(associated(what))
-    return new Uint8Array(Buffer.concat([Uint8Array.of(formatVersion), nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]))
+    return new Uint8Array(
+      Buffer.concat([Uint8Array.of(formatVersion), nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]),
+    )
   }
 
   /** Undefined when it was not sealed with this key, for this, or has been changed. */
   open(what: SealedFor, sealed: Uint8Array): Uint8Array | undefined {
     if (sealed.length < 1 + nonceBytes + tagBytes || sealed[0] !== formatVersion) return undefined
-    const decipher = createDecipheriv('aes-256-gcm', this.#key, sealed.subarray(1, 1 + nonceBytes), { authTagLength: tagBytes })
+    const decipher = createDecipheriv('aes-256-gcm', this.#key, sealed.subarray(1, 1 + nonceBytes), {
+      authTagLength: tagBytes,
+    })
     decipher.setAAD(associated(what))
     decipher.setAuthTag(sealed.subarray(sealed.length - tagBytes))
     try {
-      return new Uint8Array(Buffer.concat([decipher.update(sealed.subarray(1 + nonceBytes, sealed.length - tagBytes)), decipher.final()]))
+      return new Uint8Array(
+        Buffer.concat([decipher.update(sealed.subarray(1 + nonceBytes, sealed.length - tagBytes)), decipher.final()]),
+      )
     } catch {
       return undefined
     }

@@ -80,7 +80,9 @@ function pssHashOf(algorithm: DerValue): string | undefined {
 function pssKey(key: KeyObject, algorithm: DerValue): { key: KeyObject; padding: number; saltLength: number } {
   const bits = inside(readDer(key.export({ type: 'spki', format: 'der' }))?.[0], tags.sequence)![1]!
   const restricted = createPublicKey({
-    key: writeDer(tags.sequence, algorithm.whole, bits.whole), type: 'spki', format: 'der',
+    key: writeDer(tags.sequence, algorithm.whole, bits.whole),
+    type: 'spki',
+    format: 'der',
   })
   const { saltLength = 20 } = restricted.asymmetricKeyDetails ?? {}
   return { key: restricted, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength }

@@ -8,7 +8,12 @@ x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoPro
 const algorithms = {
   ec: { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' },
   rsa: { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256', modulusLength: 2048, publicExponent: new Uint8Array([1, 0, 1]) },
-  rsa1024: { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256', modulusLength: 1024, publicExponent: new Uint8Array([1, 0, 1]) },
+  rsa1024: {
+    name: 'RSASSA-PKCS1-v1_5',
+    hash: 'SHA-256',
+    modulusLength: 1024,
+    publicExponent: new Uint8Array([1, 0, 1]),
+  },
   ed25519: { name: 'Ed25519' },
 } as const
 export type KeyType = keyof typeof algorithms
@@ -40,7 +45,10 @@ export interface MakeOptions {
 
 export async function makeCertificate(commonName: string, options: MakeOptions = {}): Promise<MadeCertificate> {
   const type = options.type ?? 'ec'
-  const keys = (await webcrypto.subtle.generateKey(algorithms[type], true, ['sign', 'verify'])) as webcrypto.CryptoKeyPair
+  const keys = (await webcrypto.subtle.generateKey(algorithms[type], true, [
+    'sign',
+    'verify',
+  ])) as webcrypto.CryptoKeyPair
   const { issuer, ca = false, names = [] } = options
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: `40${randomBytes(10).toString('hex')}`,
@@ -53,18 +61,35 @@ export async function makeCertificate(commonName: string, options: MakeOptions =
     signingKey: (issuer?.keys ?? keys).privateKey,
     extensions: [
       new x509.BasicConstraintsExtension(ca, undefined, true),
-      ...(names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(names.map((value) => ({ type: /^[\d.]+$/.test(value) ? ('ip' as const) : ('dns' as const), value })))]),
+      ...(names.length === 0
+        ? []
+        : [
+            new x509.SubjectAlternativeNameExtension(
+              names.map((value) => ({ type: /^[\d.]+$/.test(value) ? ('ip' as const) : ('dns' as const), value })),
+            ),
+          ]),
       ...(options.ocsp === undefined ? [] : [new x509.AuthorityInfoAccessExtension({ ocsp: options.ocsp })]),
       ...(options.extensions ?? []),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   })
   const key = KeyObject.from(keys.privateKey)
-  return { certificate, keys, type, pem: `${certificate.toString('pem')}\n`, key, keyPem: key.export({ type: 'pkcs8', format: 'pem' }) as string }
+  return {
+    certificate,
+    keys,
+    type,
+    pem: `${certificate.toString('pem')}\n`,
+    key,
+    keyPem: key.export({ type: 'pkcs8', format: 'pem' }) as string,
+  }
 }
 
 /** A revocation list of `issuer`, as PEM. */
-export async function makeRevocations(issuer: MadeCertificate, revoked: readonly MadeCertificate[], days = 7): Promise<string> {
+export async function makeRevocations(
+  issuer: MadeCertificate,
+  revoked: readonly MadeCertificate[],
+  days = 7,
+): Promise<string> {
   const list = await x509.X509CrlGenerator.create({
     issuer: issuer.certificate.subjectName.toJSON(),
     thisUpdate: new Date(Date.now() - 10 * dayMs),

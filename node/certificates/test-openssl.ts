@@ -36,11 +36,23 @@ export class Openssl {
   /** `t`: the directory is removed when this test ends. */
   constructor(t: { teardown(run: () => void): void }) {
     t.teardown(() => rmSync(this.directory, { recursive: true, force: true }))
-    this.#write('openssl.cnf', [
-      '[req]', 'distinguished_name = name', '[name]',
-      '[ca]', 'default_ca = own', '[own]', 'database = index.txt', 'default_md = default', 'default_crl_days = 7',
-      '[key_id]', 'authorityKeyIdentifier = keyid:always', '',
-    ].join('\n'))
+    this.#write(
+      'openssl.cnf',
+      [
+        '[req]',
+        'distinguished_name = name',
+        '[name]',
+        '[ca]',
+        'default_ca = own',
+        '[own]',
+        'database = index.txt',
+        'default_md = default',
+        'default_crl_days = 7',
+        '[key_id]',
+        'authorityKeyIdentifier = keyid:always',
+        '',
+      ].join('\n'),
+    )
   }
 
   authority(name: string, options: IssueOptions = {}): Issued {
@@ -79,8 +91,23 @@ export class Openssl {
     const serial = `4${randomBytes(8).toString('hex').slice(1).toUpperCase()}`
     const path = join(this.directory, serial)
     this.#run(
-      'req', '-config', 'openssl.cnf', '-x509', '-newkey', ...keyOptions[type], '-noenc', '-subj', `/CN=${name}`,
-      '-days', '90', '-set_serial', `0x${serial}`, '-keyout', `${path}.key`, '-out', `${path}.pem`,
+      'req',
+      '-config',
+      'openssl.cnf',
+      '-x509',
+      '-newkey',
+      ...keyOptions[type],
+      '-noenc',
+      '-subj',
+      `/CN=${name}`,
+      '-days',
+      '90',
+      '-set_serial',
+      `0x${serial}`,
+      '-keyout',
+      `${path}.key`,
+      '-out',
+      `${path}.pem`,
       ...(issuer === undefined ? [] : ['-CA', `${issuer.path}.pem`, '-CAkey', `${issuer.path}.key`]),
       ...[...own, 'subjectKeyIdentifier=hash', ...extensions].flatMap((extension) => ['-addext', extension]),
     )

@@ -15,8 +15,17 @@ test('separators, comments, ranges and netmasks', (t) => {
   t.deepEqual(readAccessList(text), {
     problems: [],
     prefixes: [
-      '10.0.0.0/8', '10.1.0.1', '10.1.0.2', '10.1.0.3', '10.2.0.1', '10.2.0.2', '2001:db8::1', '10.3.0.0/30', '10.3.0.4',
-      '10.4.0.0/16', '10.5.0.0/24',
+      '10.0.0.0/8',
+      '10.1.0.1',
+      '10.1.0.2',
+      '10.1.0.3',
+      '10.2.0.1',
+      '10.2.0.2',
+      '2001:db8::1',
+      '10.3.0.0/30',
+      '10.3.0.4',
+      '10.4.0.0/16',
+      '10.5.0.0/24',
     ],
   })
 })
@@ -33,6 +42,9 @@ test('what is wrong or ambiguous is named by its line', (t) => {
     ['address', /found "address"/],
   ]
   const { problems } = readAccessList(lines.map(([line]) => line).join('\n'))
-  t.deepEqual(problems.map(({ line }) => line), lines.map((_, index) => index + 1))
+  t.deepEqual(
+    problems.map(({ line }) => line),
+    lines.map((_, index) => index + 1),
+  )
   for (const [index, [, message]] of lines.entries()) t.regex(problems[index]!.message, message)
 })

@@ -26,7 +26,16 @@ export function addAccessListCommands(program: Command, context: CommandContext)
       context.print(command, lists, () =>
         lists.length === 0
           ? 'There are no access lists. Add one with haechi access-list put NAME FILE.\n'
-          : table(terminal, ['NAME', '>PREFIXES', 'ALLOWED ON', 'DENIED ON'], lists.map((one) => [one.name, String(one.prefixes), one.allowedOn.join(', ') || '-', one.deniedOn.join(', ') || '-'])),
+          : table(
+              terminal,
+              ['NAME', '>PREFIXES', 'ALLOWED ON', 'DENIED ON'],
+              lists.map((one) => [
+                one.name,
+                String(one.prefixes),
+                one.allowedOn.join(', ') || '-',
+                one.deniedOn.join(', ') || '-',
+              ]),
+            ),
       )
     })
 
@@ -47,11 +56,24 @@ export function addAccessListCommands(program: Command, context: CommandContext)
       if (problems.length > 0) {
         throw new Failure(`${problemLines(problems.map((problem) => ({ ...problem, file })))}\nNothing was changed.`)
       }
-      if (prefixes.length === 0) throw new Failure(`${file} has no address; nothing was changed`, exit.error, 'An empty list in `allow` would shut everybody out. To take a list away: haechi access-list remove.')
+      if (prefixes.length === 0)
+        throw new Failure(
+          `${file} has no address; nothing was changed`,
+          exit.error,
+          'An empty list in `allow` would shut everybody out. To take a list away: haechi access-list remove.',
+        )
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
-      const result = await api.change<ApplyResult>('PUT', `/access-lists/${encodeURIComponent(name)}?comment=${encodeURIComponent(comment)}`, { body: { prefixes }, headers: { 'if-match': `"${revision}"` } })
-      context.print(command, result, () => (result.changed ? `${name} has ${prefixes.length} prefixes (revision ${result.revision}).\n` : `Nothing to change: ${name} is the same.\n`))
+      const result = await api.change<ApplyResult>(
+        'PUT',
+        `/access-lists/${encodeURIComponent(name)}?comment=${encodeURIComponent(comment)}`,
+        { body: { prefixes }, headers: { 'if-match': `"${revision}"` } },
+      )
+      context.print(command, result, () =>
+        result.changed
+          ? `${name} has ${prefixes.length} prefixes (revision ${result.revision}).\n`
+          : `Nothing to change: ${name} is the same.\n`,
+      )
     })
 
   list
@@ -61,7 +83,9 @@ export function addAccessListCommands(program: Command, context: CommandContext)
     .action(async (name: string, _options: unknown, command: Command) => {
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
-      const result = await api.change<ApplyResult>('DELETE', `/access-lists/${encodeURIComponent(name)}`, { headers: { 'if-match': `"${revision}"` } })
+      const result = await api.change<ApplyResult>('DELETE', `/access-lists/${encodeURIComponent(name)}`, {
+        headers: { 'if-match': `"${revision}"` },
+      })
       context.print(command, result, () => `${name} is removed (revision ${result.revision}).\n`)
     })
 }

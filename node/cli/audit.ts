@@ -33,27 +33,32 @@ export function addAuditCommand(program: Command, context: CommandContext): void
       for (const [name, value] of Object.entries(filter)) query.set(name, String(value))
       const api = await context.connect(command)
       if (format !== undefined) {
-        if (format !== 'csv' && format !== 'jsonl') throw new Failure(`--export: ${format} is neither csv nor jsonl`, exit.usage)
+        if (format !== 'csv' && format !== 'jsonl')
+          throw new Failure(`--export: ${format} is neither csv nor jsonl`, exit.usage)
         query.set('format', format)
         const decoder = new TextDecoder()
-        await api.answer('GET', `/audit/export?${query.toString()}`, { receive: (piece) => terminal.out(decoder.decode(piece, { stream: true })) })
+        await api.answer('GET', `/audit/export?${query.toString()}`, {
+          receive: (piece) => terminal.out(decoder.decode(piece, { stream: true })),
+        })
         return
       }
       query.set('limit', String(limit))
       const entries = await api.call<AuditView[]>('GET', `/audit?${query.toString()}`)
       context.print(command, entries, () =>
-        entries.length === 0 ? 'Nothing matches.\n' : table(
-          terminal,
-          ['WHEN', 'WHO', 'FROM', 'NODE', 'ACTION', 'DETAIL'],
-          entries.map((entry) => [
-            localTime(entry.atEpochMs),
-            entry.actor.name,
-            entry.actor.from,
-            entry.actor.node,
-            entry.action,
-            printable(entry.detail.replaceAll('\n', '; ')),
-          ]),
-        ),
+        entries.length === 0
+          ? 'Nothing matches.\n'
+          : table(
+              terminal,
+              ['WHEN', 'WHO', 'FROM', 'NODE', 'ACTION', 'DETAIL'],
+              entries.map((entry) => [
+                localTime(entry.atEpochMs),
+                entry.actor.name,
+                entry.actor.from,
+                entry.actor.node,
+                entry.action,
+                printable(entry.detail.replaceAll('\n', '; ')),
+              ]),
+            ),
       )
     })
 }
@@ -62,7 +67,9 @@ export function addAuditCommand(program: Command, context: CommandContext): void
 function parseInstant(text: string): number {
   const days = /^(\d{1,4})d$/.exec(text)?.[1]
   const agoMs = days === undefined ? parseDuration(text) : Number(days) * 86_400_000
-  const at = agoMs === undefined ? Date.parse(/^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00` : text) : Date.now() - agoMs
-  if (Number.isNaN(at)) throw new Failure(`${text} is no time`, exit.usage, 'Such as 2026-11-24, 2026-11-24T08:00, 12h or 7d.')
+  const at =
+    agoMs === undefined ? Date.parse(/^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00` : text) : Date.now() - agoMs
+  if (Number.isNaN(at))
+    throw new Failure(`${text} is no time`, exit.usage, 'Such as 2026-11-24, 2026-11-24T08:00, 12h or 7d.')
   return Math.max(0, at)
 }

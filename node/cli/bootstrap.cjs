@@ -57,7 +57,9 @@ function installedByHand() {
     if (name === '') return true
     var there = present[name]
     // Optional packages are for other platforms; the pinned Node itself is looked for by its file.
-    return there ? there.version === wanted[name].version && there.integrity === wanted[name].integrity : Boolean(wanted[name].optional)
+    return there
+      ? there.version === wanted[name].version && there.integrity === wanted[name].integrity
+      : Boolean(wanted[name].optional)
   })
 }
 
@@ -72,12 +74,32 @@ function npmCi() {
     var unpacked = required.filter(function (name) {
       return fs.existsSync(path.join(root, name, 'package.json'))
     })
-    console.error('  ' + unpacked.length + ' of ' + required.length + ' packages, ' + Math.round((Date.now() - began) / 1000) + ' s')
+    console.error(
+      '  ' +
+        unpacked.length +
+        ' of ' +
+        required.length +
+        ' packages, ' +
+        Math.round((Date.now() - began) / 1000) +
+        ' s',
+    )
   }, progressEveryMs)
   var npm = process.env.npm_execpath
   var command = npm && npm.endsWith('npm-cli.js') ? [process.execPath, npm] : ['npm']
   // The last flags undo what an outer `npm install --global` or `npm pack --dry-run` passes on in the environment.
-  var flags = ['--no-audit', '--no-fund', '--no-progress', '--include=dev', '--include=optional', '--loglevel=error', '--global=false', '--location=project', '--dry-run=false', '--prefix', root]
+  var flags = [
+    '--no-audit',
+    '--no-fund',
+    '--no-progress',
+    '--include=dev',
+    '--include=optional',
+    '--loglevel=error',
+    '--global=false',
+    '--location=project',
+    '--dry-run=false',
+    '--prefix',
+    root,
+  ]
   return new Promise(function (resolve) {
     childProcess
       .spawn(command[0], command.slice(1).concat('ci', flags), { cwd: root, stdio: ['ignore', 2, 2] })
@@ -103,7 +125,8 @@ async function install() {
   if (!fs.existsSync(pinnedNode()) || !installedByHand()) {
     console.error('Installing the packages that package-lock.json pins (once, about half a minute) …')
     await npmCi()
-    if (!fs.existsSync(pinnedNode())) fail('npm did not install ' + path.relative(root, pinnedNode()) + '; was it run with --omit=optional?')
+    if (!fs.existsSync(pinnedNode()))
+      fail('npm did not install ' + path.relative(root, pinnedNode()) + '; was it run with --omit=optional?')
   }
   fs.writeFileSync(stamp, wanted)
 }
@@ -147,7 +170,8 @@ function buildRing() {
   var addon = path.join(folder, 'ring.node')
   var wanted = digestOf(ring.sources.concat([path.join(root, 'package-lock.json')]))
   if (readText(stamp) === wanted && fs.existsSync(addon)) return
-  if (ring.build(path.join(path.dirname(path.dirname(pinnedNode())), 'include', 'node'), addon) === '') fs.writeFileSync(stamp, wanted)
+  if (ring.build(path.join(path.dirname(path.dirname(pinnedNode())), 'include', 'node'), addon) === '')
+    fs.writeFileSync(stamp, wanted)
   else fs.rmSync(addon, { force: true })
 }
 

@@ -26,16 +26,25 @@ function directory(files: Readonly<Record<string, string | Buffer>>): { path: st
 test('pairs, authorities, responses and ticket keys, by file name', (t) => {
   const ticketKeys = Buffer.alloc(48, 3)
   const { path, end } = directory({
-    'www.pem': pair.key + pair.chain, 'staff.ca.pem': certificates + revocations, 'ticket.key': ticketKeys, 'README.txt': 'not looked at',
+    'www.pem': pair.key + pair.chain,
+    'staff.ca.pem': certificates + revocations,
+    'ticket.key': ticketKeys,
+    'README.txt': 'not looked at',
   })
   const read = readCertificates(path)
   end()
   if ('error' in read) return t.fail(read.error)
   const { material } = read
-  t.deepEqual(material.keyPairs.map(({ name }) => name), ['www'])
+  t.deepEqual(
+    material.keyPairs.map(({ name }) => name),
+    ['www'],
+  )
   t.is(material.keyPairs[0]!.chain.trim(), pair.chain.trim())
   t.is(material.keyPairs[0]!.key, pair.key)
-  t.deepEqual(material.authorities.map(({ name }) => name), ['staff'])
+  t.deepEqual(
+    material.authorities.map(({ name }) => name),
+    ['staff'],
+  )
   t.regex(material.authorities[0]!.revocations, /^-----BEGIN X509 CRL-----/)
   t.deepEqual(Buffer.from(material.ticketKeys!), ticketKeys)
 })
@@ -53,7 +62,11 @@ for (const [what, files, message] of [
   ],
   ['two keys', { 'www.pem': pair.chain + pair.key + other.key }, /www\.pem: holds 2 private keys; expected one/],
   ['a key alone', { 'www.pem': pair.key }, /www\.pem: holds no PEM block of a certificate/],
-  ['a name that no document can refer to', { 'WWW example.pem': pair.chain + pair.key }, /is not named after a certificate/],
+  [
+    'a name that no document can refer to',
+    { 'WWW example.pem': pair.chain + pair.key },
+    /is not named after a certificate/,
+  ],
   [
     'an authority without certificates',
     { 'staff.ca.pem': revocations },
@@ -78,36 +91,46 @@ test('refused: a directory that is not there', (t) => {
 
 const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
 
-withOpenssl('bug: a response was stapled whatever it said: it has to be about the certificate, signed, good and in date', async (t) => {
-  const issuer = await makeCertificate('Issuer', { ca: true })
-  const leaf = await makeCertificate('web', { issuer, names: ['web'] })
-  const sibling = await makeCertificate('sibling', { issuer, names: ['web'] })
-  const chain = leaf.pem + issuer.pem
-  const serial = leaf.certificate.serialNumber
-  const [own, its] = certificatesOf(chain)
-  const request = ocspRequest(own!, its!)
-  const good = Buffer.from(respond(request, { issuer, serial }))
-  const read = (ocsp: Buffer, atEpochMs = Date.now(), pem = chain + leaf.keyPem) => {
-    const { path, end } = directory({ 'www.pem': pem, 'www.ocsp': ocsp })
-    const result = readCertificates(path, atEpochMs)
-    end()
-    if ('error' in result) throw new Error(result.error)
-    return { stapled: result.material.keyPairs[0]!.ocspResponse, warnings: result.warnings.join(), material: result.material }
-  }
-  const { stapled, warnings, material } = read(good)
-  t.deepEqual([Buffer.from(stapled!), warnings], [good, ''])
-  for (const [refused, why] of [
-    [read(Buffer.from('response')), /www\.ocsp is not an OCSP response; it is not stapled$/],
-    [read(Buffer.from(respond(request, { issuer, serial, status: 'R' }))), /is revoked/],
-    [read(Buffer.from(respond(request, { issuer, signer: sibling, serial }))), /is not signed by/],
-    [read(good, Date.now(), sibling.pem + issuer.pem + sibling.keyPem), /is not about this certificate/],
-    [read(good, Date.now() + 3 * dayMs), /was to be replaced by/],
-    [read(good, Date.now(), leaf.pem + leaf.keyPem), /the chain has no certificate of the issuer/],
-  ] as const) {
-    t.is(refused.stapled, undefined)
-    t.regex(refused.warnings, why)
-  }
-  // One that gets too old while it is in use.
-  t.is(withoutStale(material, Date.now() + dayMs), material)
-  t.deepEqual(withoutStale(material, Date.now() + 3 * dayMs).keyPairs.map((pair) => Object.keys(pair)), [['name', 'chain', 'key']])
-})
+withOpenssl(
+  'bug: a response was stapled whatever it said: it has to be about the certificate, signed, good and in date',
+  async (t) => {
+    const issuer = await makeCertificate('Issuer', { ca: true })
+    const leaf = await makeCertificate('web', { issuer, names: ['web'] })
+    const sibling = await makeCertificate('sibling', { issuer, names: ['web'] })
+    const chain = leaf.pem + issuer.pem
+    const serial = leaf.certificate.serialNumber
+    const [own, its] = certificatesOf(chain)
+    const request = ocspRequest(own!, its!)
+    const good = Buffer.from(respond(request, { issuer, serial }))
+    const read = (ocsp: Buffer, atEpochMs = Date.now(), pem = chain + leaf.keyPem) => {
+      const { path, end } = directory({ 'www.pem': pem, 'www.ocsp': ocsp })
+      const result = readCertificates(path, atEpochMs)
+      end()
+      if ('error' in result) throw new Error(result.error)
+      return {
+        stapled: result.material.keyPairs[0]!.ocspResponse,
+        warnings: result.warnings.join(),
+        material: result.material,
+      }
+    }
+    const { stapled, warnings, material } = read(good)
+    t.deepEqual([Buffer.from(stapled!), warnings], [good, ''])
+    for (const [refused, why] of [
+      [read(Buffer.from('response')), /www\.ocsp is not an OCSP response; it is not stapled$/],
+      [read(Buffer.from(respond(request, { issuer, serial, status: 'R' }))), /is revoked/],
+      [read(Buffer.from(respond(request, { issuer, signer: sibling, serial }))), /is not signed by/],
+      [read(good, Date.now(), sibling.pem + issuer.pem + sibling.keyPem), /is not about this certificate/],
+      [read(good, Date.now() + 3 * dayMs), /was to be replaced by/],
+      [read(good, Date.now(), leaf.pem + leaf.keyPem), /the chain has no certificate of the issuer/],
+    ] as const) {
+      t.is(refused.stapled, undefined)
+      t.regex(refused.warnings, why)
+    }
+    // One that gets too old while it is in use.
+    t.is(withoutStale(material, Date.now() + dayMs), material)
+    t.deepEqual(
+      withoutStale(material, Date.now() + 3 * dayMs).keyPairs.map((pair) => Object.keys(pair)),
+      [['name', 'chain', 'key']],
+    )
+  },
+)

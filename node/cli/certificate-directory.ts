@@ -26,7 +26,9 @@ const maxChain = 100
 const endings = ['.pem', '.p7b', '.crt', '.cer', '.der']
 
 /** `warnings`: what is left out or cannot work, a sentence each. */
-export type CertificatesRead = { readonly material: TlsMaterial; readonly warnings: readonly string[] } | { readonly error: string }
+export type CertificatesRead =
+  | { readonly material: TlsMaterial; readonly warnings: readonly string[] }
+  | { readonly error: string }
 
 /** Names the file at fault; says nothing of a key. */
 export function readCertificates(directory: string, nowEpochMs: number = Date.now()): CertificatesRead {
@@ -46,7 +48,8 @@ export function readCertificates(directory: string, nowEpochMs: number = Date.no
     for (const entry of files.sort()) {
       if (entry === 'ticket.key') {
         ticketKeys = read(entry)
-        if (ticketKeys.length !== ticketKeyBytes) throw new Error(`has ${ticketKeys.length} bytes, expected ${ticketKeyBytes}`)
+        if (ticketKeys.length !== ticketKeyBytes)
+          throw new Error(`has ${ticketKeys.length} bytes, expected ${ticketKeyBytes}`)
       } else if (entry.endsWith('.ca.pem')) {
         const authority = authorityOf(nameOf(entry, '.ca.pem'), textOfFile(read(entry)))
         const faults = revocationFaults(revocationBlocks(authority.revocations), certificatesOf(authority.certificates))
@@ -66,7 +69,10 @@ export function readCertificates(directory: string, nowEpochMs: number = Date.no
           continue
         }
         const ocspResponse = files.includes(`${name}.ocsp`) ? read(`${name}.ocsp`) : undefined
-        const check = ocspResponse === undefined ? undefined : checkOcspResponse(ocspResponse, certificatesOf(pair.chain), nowEpochMs)
+        const check =
+          ocspResponse === undefined
+            ? undefined
+            : checkOcspResponse(ocspResponse, certificatesOf(pair.chain), nowEpochMs)
         // Clients refuse a certificate with a wrong response; without one they take it.
         if (check?.ok === false) warnings.push(`${file} ${check.message}; it is not stapled`)
         keyPairs.push(ocspResponse !== undefined && check?.ok === true ? { ...pair, ocspResponse } : pair)
@@ -80,14 +86,23 @@ export function readCertificates(directory: string, nowEpochMs: number = Date.no
 
 /** Without the OCSP responses whose time is over; `material` itself when all are current. */
 export function withoutStale(material: TlsMaterial, nowEpochMs: number): TlsMaterial {
-  const stale = ({ ocspResponse }: KeyPairMaterial): boolean => ocspResponse !== undefined && (ocspFactsOf(ocspResponse)?.nextUpdateEpochMs ?? Infinity) <= nowEpochMs
+  const stale = ({ ocspResponse }: KeyPairMaterial): boolean =>
+    ocspResponse !== undefined && (ocspFactsOf(ocspResponse)?.nextUpdateEpochMs ?? Infinity) <= nowEpochMs
   if (!material.keyPairs.some(stale)) return material
-  return { ...material, keyPairs: material.keyPairs.map((pair) => (stale(pair) ? { name: pair.name, chain: pair.chain, key: pair.key } : pair)) }
+  return {
+    ...material,
+    keyPairs: material.keyPairs.map((pair) =>
+      stale(pair) ? { name: pair.name, chain: pair.chain, key: pair.key } : pair,
+    ),
+  }
 }
 
 function nameOf(entry: string, ending: string): string {
   const name = entry.slice(0, -ending.length)
-  if (!isName.test(name)) throw new Error(`${JSON.stringify(entry)} is not named after a certificate: lower-case letters, digits and hyphens, then ${ending}`)
+  if (!isName.test(name))
+    throw new Error(
+      `${JSON.stringify(entry)} is not named after a certificate: lower-case letters, digits and hyphens, then ${ending}`,
+    )
   return name
 }
 
@@ -99,11 +114,16 @@ function isCertificateFile(entry: string, files: readonly string[]): boolean {
 }
 
 function keyPairOf(
-  name: string, entry: string, read: (file: string) => Buffer | undefined, warnings: string[],
+  name: string,
+  entry: string,
+  read: (file: string) => Buffer | undefined,
+  warnings: string[],
 ): KeyPairMaterial {
   const certificate = textOfFile(read(entry)!)
   const keyFile = certificate.includes('PRIVATE KEY-----') ? undefined : read(`${name}.key`)
-  const passphrase = read(`${name}.passphrase`)?.toString().replaceAll(/^\ufeff|\r?\n$/g, '')
+  const passphrase = read(`${name}.passphrase`)
+    ?.toString()
+    .replaceAll(/^\ufeff|\r?\n$/g, '')
   try {
     const { certificates, key } = fromPem({ certificate, key: keyFile && textOfFile(keyFile), passphrase }, maxChain)
     const { chain, rest } = orderChain(leafOf(certificates, key, '/key'), certificates)
@@ -112,9 +132,8 @@ function keyPairOf(
   } catch (error) {
     if (!(error instanceof Refused) || error.field === '/certificate') throw error
     // The reader speaks of the fields of the API; here they are files.
-    const subject = error.field === '/passphrase'
-      ? `${name}.passphrase`
-      : keyFile === undefined ? 'the private key' : `${name}.key`
+    const subject =
+      error.field === '/passphrase' ? `${name}.passphrase` : keyFile === undefined ? 'the private key' : `${name}.key`
     throw new Refused(error.field, `${subject} ${error.message}`)
   }
 }

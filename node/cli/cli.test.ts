@@ -168,7 +168,10 @@ test('config apply: the plan says what it does to the traffic of this moment', a
   file('c.yaml', good)
   await haechi('config apply -f c.yaml --yes')
   file('d.yaml', good.replace('8080', '9090'))
-  t.regex((await haechi('config apply -f d.yaml --dry-run')).out, /^Member web\/a gets nothing new: 1 in progress may go on as long as it takes\.$/m)
+  t.regex(
+    (await haechi('config apply -f d.yaml --dry-run')).out,
+    /^Member web\/a gets nothing new: 1 in progress may go on as long as it takes\.$/m,
+  )
 })
 
 test('config apply: an invalid file changes nothing', async (t) => {
@@ -224,7 +227,10 @@ test('config apply: the plan has counts, and its exit code is fit for a pipeline
   t.like(JSON.parse((await haechi('config rollback 1 --dry-run --json')).out), { changed: false, plan: { remove: 3 } })
   t.is((await haechi('config rollback 1 --dry-run --exit-code')).code, 4)
   // What only the cluster knows is said before anybody agrees to it, with its place in the file.
-  file('tls.yaml', `${good}  - name: secure\n    port: 443\n    vip: main\n    protocol: https\n    pool: web\n    tls: { certificates: [missing] }\n`)
+  file(
+    'tls.yaml',
+    `${good}  - name: secure\n    port: 443\n    vip: main\n    protocol: https\n    pool: web\n    tls: { certificates: [missing] }\n`,
+  )
   const refused = await haechi('config apply -f tls.yaml --dry-run')
   t.is(refused.code, 1)
   t.regex(refused.err, /tls\.yaml:16:\d+: \/listeners\/1\/tls.*missing/)
@@ -241,7 +247,10 @@ test('config apply: a directory is one document, and --part leaves what it does 
   t.like(await haechi('config apply -f conf --yes'), { code: 0 })
   t.is(node.state().document.listeners[0]?.vip, 'main')
   file('conf/30-more.yaml', 'pools:\n  - name: web\n')
-  t.regex((await haechi('config check conf')).err, /conf\/30-more\.yaml:2:\d+: \/pools\/0\/name: web is in conf\/20-pools\.yaml, too/)
+  t.regex(
+    (await haechi('config check conf')).err,
+    /conf\/30-more\.yaml:2:\d+: \/pools\/0\/name: web is in conf\/20-pools\.yaml, too/,
+  )
   file('shop.yaml', 'pools:\n  - name: shop-a\n  - name: shop-b\n')
   const planned = await haechi('config diff -f shop.yaml --part')
   t.regex(planned.out, /Plan: 2 to add, 0 to change, 0 to remove/)
@@ -253,7 +262,10 @@ test('config apply: a directory is one document, and --part leaves what it does 
   t.deepEqual(names(), ['web', 'shop-b'])
   t.like(await haechi('config apply -f shop.yaml --prune shop-* --yes'), { code: 2 })
   file('shop.yaml', 'pools:\n  - name: shop-b\n    retries: x\n')
-  t.regex((await haechi('config apply -f shop.yaml --part --yes')).err, /shop\.yaml:3:\d+: \/pools\/0\/retries: expected a whole number/)
+  t.regex(
+    (await haechi('config apply -f shop.yaml --part --yes')).err,
+    /shop\.yaml:3:\d+: \/pools\/0\/retries: expected a whole number/,
+  )
   const broken = await haechi('config apply -f - --part --prune web --yes', { readInput: async () => 'pools: []\n' })
   t.regex(broken.err, /the configuration: \/listeners\/0\/pool: /)
   t.deepEqual(names(), ['web', 'shop-b'])
@@ -350,11 +362,17 @@ test('node remove on one that stands alone: it says what is lost, before and aft
   const { haechi, node } = t.context
   node.alone = true
   const asked: string[] = []
-  const answer = (yes: boolean) => ({ interactive: true, askConfirm: async (question: string) => (asked.push(question), yes) })
+  const answer = (yes: boolean) => ({
+    interactive: true,
+    askConfirm: async (question: string) => (asked.push(question), yes),
+  })
   t.is((await haechi('node remove n2', answer(false))).code, 1)
   t.deepEqual(node.wentOn, [])
   t.regex(asked[0]!, /^n1 stands alone\. .* changes that only n2 had are lost, and n1 starts anew/)
-  t.like(await haechi('node remove n2', answer(true)), { code: 0, out: 'n1 goes on without n2: it starts anew as the only voter, and answers again in a few seconds (haechi status). Never start n2 with its old data.\n' })
+  t.like(await haechi('node remove n2', answer(true)), {
+    code: 0,
+    out: 'n1 goes on without n2: it starts anew as the only voter, and answers again in a few seconds (haechi status). Never start n2 with its old data.\n',
+  })
   t.is(node.wentOn.length, 1)
 })
 
@@ -377,7 +395,12 @@ test('names for the completion of a shell; what goes wrong makes none', async (t
 
 test('schedule: what will be applied at a time is shown, asked about, listed and cancelled', async (t) => {
   const { haechi, file, node } = t.context
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })) })
+  await node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+  })
   file('c.yaml', good)
   t.is((await haechi('schedule add -f c.yaml --at 02:00')).code, 2)
   t.is((await haechi('schedule add -f c.yaml --at tonight --yes')).code, 2)
@@ -397,7 +420,11 @@ test('member drain, disable, enable: one member changes, and nothing else', asyn
   file('c.yaml', good)
   t.is((await haechi('config apply -f c.yaml --yes')).code, 0)
   const before = node.state().document
-  const states = (): string => node.state().document.pools[0]!.members.map(({ state }) => state).join()
+  const states = (): string =>
+    node
+      .state()
+      .document.pools[0]!.members.map(({ state }) => state)
+      .join()
   t.like(await haechi('member drain web/b'), { code: 0, out: 'web/b gets nothing new (revision 3).\n' })
   t.is(states(), 'enabled,drain')
   t.regex((await haechi('member drain web/b')).out, /^Nothing to change/)
@@ -416,7 +443,9 @@ test('node drain and return: the node leaves the way of active-active VIPs, and 
   t.is((await haechi('config apply -f c.yaml --yes')).code, 0)
   t.regex((await haechi('node drain n2')).err, /no active-active VIPs/)
   await node.submit({
-    kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 2,
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: 2,
     support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '0.1.0' })),
   })
   file('c.yaml', `${good}bgp: {localAs: 65001, neighbors: [{name: tor, address: 10.0.0.254, remoteAs: 65000}]}\n`)
@@ -437,16 +466,28 @@ test('access-list: a block list as it comes, a list that is named, one that is n
   file('drop.txt', '; Spamhaus\n192.0.2.0/24 ; SBL1\n\n# by hand\n2001:db8::/32\r\n')
   t.like(await haechi('access-list put drop drop.txt'), { code: 0, out: 'drop has 2 prefixes (revision 3).\n' })
   t.deepEqual(node.state().document.accessLists, [{ name: 'drop', prefixes: ['192.0.2.0/24', '2001:db8::/32'] }])
-  file('c.yaml', `${good.replace('pool: web}\n', 'pool: web, deny: [drop]}\n')}accessLists: [{name: drop, prefixes: [192.0.2.0/24]}]\n`)
+  file(
+    'c.yaml',
+    `${good.replace('pool: web}\n', 'pool: web, deny: [drop]}\n')}accessLists: [{name: drop, prefixes: [192.0.2.0/24]}]\n`,
+  )
   t.is((await haechi('config apply -f c.yaml --yes')).code, 0)
   t.regex((await haechi('access-list list')).out, /^drop +1 +- +front$/m)
   t.regex((await haechi('access-list remove drop')).err, /still in use/)
   t.like(await haechi('access-list put drop -', { readInput: async () => '192.0.2.7\n' }), { code: 0 })
-  t.regex((await haechi('access-list put drop -', { readInput: async () => '192.0.2.777\n' })).err, /-:1:1: expected an IPv4 address .* found "192.0.2.777"/)
-  t.regex((await haechi('access-list put drop -', { readInput: async () => '# nobody\n' })).err, /has no address; nothing was changed/)
+  t.regex(
+    (await haechi('access-list put drop -', { readInput: async () => '192.0.2.777\n' })).err,
+    /-:1:1: expected an IPv4 address .* found "192.0.2.777"/,
+  )
+  t.regex(
+    (await haechi('access-list put drop -', { readInput: async () => '# nobody\n' })).err,
+    /has no address; nothing was changed/,
+  )
   t.is((await haechi('access-list put other -', { readInput: async () => '192.0.2.7\n' })).code, 0)
   t.is((await haechi('access-list remove other')).code, 0)
-  t.deepEqual(node.state().document.accessLists?.map(({ name }) => name), ['drop'])
+  t.deepEqual(
+    node.state().document.accessLists?.map(({ name }) => name),
+    ['drop'],
+  )
 })
 
 test('users', async (t) => {
@@ -560,11 +601,18 @@ test('login over TLS pins the CA by its fingerprint, and refuses another', async
 
 test('bug: login by a name pinned the cluster’s CA, while the node showed the console’s own certificate to everything after it', async (t) => {
   const { haechi, directory, node } = t.context
-  const [own, root] = [await makeCertificate('node1', { names: ['127.0.0.1'] }), await makeCertificate('Root', { ca: true })]
+  const [own, root] = [
+    await makeCertificate('node1', { names: ['127.0.0.1'] }),
+    await makeCertificate('Root', { ca: true }),
+  ]
   const leaf = await makeCertificate('console', { issuer: root, names: ['localhost'] })
   const tls = { certificate: own.pem, key: own.keyPem, named: () => pair }
   const pair = { chain: leaf.pem + root.pem, key: leaf.keyPem }
-  const api = await createApi(node, { host: '127.0.0.1', port: 0, tls, socketPath: join(directory, 'other.sock'), consoleDirectory: directory }, () => undefined)
+  const api = await createApi(
+    node,
+    { host: '127.0.0.1', port: 0, tls, socketPath: join(directory, 'other.sock'), consoleDirectory: directory },
+    () => undefined,
+  )
   t.teardown(() => api.close())
   const env = { HOME: directory }
   const fingerprint = createHash('sha256').update(Buffer.from(root.certificate.rawData)).digest('hex')
@@ -658,9 +706,19 @@ test('config get --linearizable: asks for the newest in the cluster, or says why
 
 test('upgrade: status says who is behind, finish refuses until nobody is, and asks', async (t) => {
   const { haechi, node } = t.context
-  const versions = (commandLevel: number, product: string) => ({ protocol: { min: 1, max: commandLevel }, commandLevel, product })
-  t.regex((await haechi('upgrade')).out, /^Commands are of level 1\. There is nothing to finish\.\n\nNODE +ROLE +VERSION +LEVEL +PROTOCOLS +STATE/)
-  t.like(await haechi('upgrade finish'), { code: 0, out: 'There is nothing to finish: the level of commands is 1, the highest that any member understands.\n' })
+  const versions = (commandLevel: number, product: string) => ({
+    protocol: { min: 1, max: commandLevel },
+    commandLevel,
+    product,
+  })
+  t.regex(
+    (await haechi('upgrade')).out,
+    /^Commands are of level 1\. There is nothing to finish\.\n\nNODE +ROLE +VERSION +LEVEL +PROTOCOLS +STATE/,
+  )
+  t.like(await haechi('upgrade finish'), {
+    code: 0,
+    out: 'There is nothing to finish: the level of commands is 1, the highest that any member understands.\n',
+  })
   node.versions = { n1: versions(2, '0.2.0'), n2: versions(2, '0.2.0'), w: versions(1, '0.1.0') }
   const { out } = await haechi('upgrade status')
   t.regex(out, /Level 2 has to wait; .*\n {2}w understands levels up to 1 \(version 0\.1\.0\)\n/)
@@ -675,7 +733,13 @@ test('upgrade: status says who is behind, finish refuses until nobody is, and as
   t.is((await haechi('upgrade finish', { interactive: true, askConfirm: async () => false })).code, 1)
   t.is(node.state().level, 1)
   let asked = ''
-  const done = await haechi('upgrade finish', { interactive: true, askConfirm: async (question) => { asked = question; return true } })
+  const done = await haechi('upgrade finish', {
+    interactive: true,
+    askConfirm: async (question) => {
+      asked = question
+      return true
+    },
+  })
   t.like(done, { code: 0, out: 'The upgrade is finished: the level of commands is 2 now.\n' }, done.err)
   t.regex(asked, /from 1 to 2\? No member can go back/)
   t.is(JSON.parse((await haechi('upgrade status --json')).out).level, 2)
@@ -697,33 +761,60 @@ skipIf(test, whyNoPrograms('openssl'))('certificate: put and show warn of an aut
 test('certificate: put, list, show and remove; the passphrase is asked for when one is needed', async (t) => {
   const { haechi, node, file } = t.context
   const { makeCertificate } = await import('../certificates/test-chain.ts')
-  const [root, other] = await Promise.all([makeCertificate('Root', { ca: true }), makeCertificate('Other', { ca: true })])
+  const [root, other] = await Promise.all([
+    makeCertificate('Root', { ca: true }),
+    makeCertificate('Other', { ca: true }),
+  ])
   const web = await makeCertificate('web', { issuer: root, names: ['www.example.org', 'example.org'] })
   file('ca.key', other.keyPem)
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
   await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   t.regex((await haechi('certificate list')).out, /There are no certificates/)
   file('web.pem', web.pem)
-  file('web.key', web.key.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'geheim' }) as string)
+  file(
+    'web.key',
+    web.key.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'geheim' }) as string,
+  )
   const unasked = await haechi('certificate put web web.pem --key web.key')
   t.is(unasked.code, 1)
   t.regex(unasked.err, /\/passphrase is required: the private key is encrypted/)
-  const asked = await haechi('certificate put web web.pem --key web.key', { interactive: true, askPassword: async () => 'geheim' })
+  const asked = await haechi('certificate put web web.pem --key web.key', {
+    interactive: true,
+    askPassword: async () => 'geheim',
+  })
   t.is(asked.code, 0, asked.err)
-  t.regex(asked.out, /^web is in place: CN=web, until \d{4}-\d\d-\d\d \(version \d+\)\.\nnote: There is no certificate of the issuer/)
-  const piped = await haechi('certificate put web web.pem --key web.key --passphrase-stdin', { readInput: async () => 'geheim\n' })
+  t.regex(
+    asked.out,
+    /^web is in place: CN=web, until \d{4}-\d\d-\d\d \(version \d+\)\.\nnote: There is no certificate of the issuer/,
+  )
+  const piped = await haechi('certificate put web web.pem --key web.key --passphrase-stdin', {
+    readInput: async () => 'geheim\n',
+  })
   t.is(piped.code, 0, piped.err)
-  t.is((await haechi('certificate put web web.pem --key web.key --passphrase-stdin --new', { readInput: async () => 'geheim\n' })).code, 3)
+  t.is(
+    (
+      await haechi('certificate put web web.pem --key web.key --passphrase-stdin --new', {
+        readInput: async () => 'geheim\n',
+      })
+    ).code,
+    3,
+  )
   file('root.pem', root.pem)
   t.is((await haechi('certificate put clients root.pem --authority')).code, 0)
   const { out } = await haechi('certificate list')
-  t.regex(out, /^NAME +KIND +FOR +ISSUER +EXPIRES +LEFT +USED BY\nclients +authority +CN=Root +CN=Root .*\nweb +key-pair +www\.example\.org \(\+1\) +CN=Root +\d{4}-\d\d-\d\d +89 days +-\n$/)
+  t.regex(
+    out,
+    /^NAME +KIND +FOR +ISSUER +EXPIRES +LEFT +USED BY\nclients +authority +CN=Root +CN=Root .*\nweb +key-pair +www\.example\.org \(\+1\) +CN=Root +\d{4}-\d\d-\d\d +89 days +-\n$/,
+  )
   t.regex((await haechi('certificate show web')).out, /names +www\.example\.org, example\.org\n/)
   t.is((await haechi('certificate show web --pem')).out, web.pem)
   t.regex((await haechi('certificate put web')).err, /name the file/)
   t.regex((await haechi('certificate put web no.pem')).err, /no\.pem cannot be read/)
   // Bug: bytes that are no text came out of standard input as others.
-  t.like(await haechi('certificate put web --pkcs12 -'), { code: 2, err: 'error: standard input is read as text, and --pkcs12 is none: name a file\n' })
+  t.like(await haechi('certificate put web --pkcs12 -'), {
+    code: 2,
+    err: 'error: standard input is read as text, and --pkcs12 is none: name a file\n',
+  })
   t.regex((await haechi('certificate put web - --key -')).err, /standard input is there once/)
   t.is((await haechi('certificate remove web')).code, 2, 'nobody can be asked')
   t.is((await haechi('certificate remove web', { interactive: true, askConfirm: async () => false })).code, 1)
@@ -735,45 +826,89 @@ test('certificate: a replacement is looked at first, its effects are told, and i
   const { haechi, node, file } = t.context
   const { makeCertificate } = await import('../certificates/test-chain.ts')
   const root = await makeCertificate('Root', { ca: true })
-  const [web, other] = [await makeCertificate('web', { issuer: root, names: ['www.example.org'] }), await makeCertificate('other', { issuer: root, names: ['www.example.com'], days: 40 })]
+  const [web, other] = [
+    await makeCertificate('web', { issuer: root, names: ['www.example.org'] }),
+    await makeCertificate('other', { issuer: root, names: ['www.example.com'], days: 40 }),
+  ]
   file('ca.key', root.keyPem)
   const system = { name: 'system', from: '', node: 'n1' }
-  await node.submit({ kind: 'raise-level', actor: system, to: commandLevel, support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })) })
+  await node.submit({
+    kind: 'raise-level',
+    actor: system,
+    to: commandLevel,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+  })
   file('web.pem', web.pem + root.pem + web.keyPem)
   file('other.pem', other.pem + root.pem + other.keyPem)
-  t.regex((await haechi('certificate put web web.pem --dry-run')).out, /^web would be CN=web, until \d{4}-\d\d-\d\d\. Nothing was changed\.\n$/)
+  t.regex(
+    (await haechi('certificate put web web.pem --dry-run')).out,
+    /^web would be CN=web, until \d{4}-\d\d-\d\d\. Nothing was changed\.\n$/,
+  )
   t.is((await haechi('certificate put web web.pem')).code, 0)
   t.regex((await haechi('certificate rollback web --yes')).err, /No earlier version of the certificate web is kept/)
-  file('tls.yaml', `${good}  - {name: secure, vip: main, port: 443, protocol: https, pool: web, tls: {certificates: [web]}}\n`)
+  file(
+    'tls.yaml',
+    `${good}  - {name: secure, vip: main, port: 443, protocol: https, pool: web, tls: {certificates: [web]}}\n`,
+  )
   t.is((await haechi('config apply -f tls.yaml --yes')).code, 0)
   const dry = await haechi('certificate put web other.pem --dry-run')
-  t.regex(dry.out, /^web would be CN=other, until .*, in the place of version \d+\. Nothing was changed\.\nnote: There would be no certificate for www\.example\.org any more, which \/listeners\/1 serves\.\nnote: It ends before the one that it replaces\.\n$/)
-  t.like(JSON.parse((await haechi('certificate show web --json')).out), { certificates: [{ subject: 'CN=web' }], replaced: null })
-  t.regex((await haechi('certificate put web other.pem')).out, /\nTo put the version before back: haechi certificate rollback web\n$/)
-  t.regex((await haechi('certificate show web')).out, /\nhas replaced +CN=web, until .*\n +issuer +CN=Root\n +names +www\.example\.org\n/)
+  t.regex(
+    dry.out,
+    /^web would be CN=other, until .*, in the place of version \d+\. Nothing was changed\.\nnote: There would be no certificate for www\.example\.org any more, which \/listeners\/1 serves\.\nnote: It ends before the one that it replaces\.\n$/,
+  )
+  t.like(JSON.parse((await haechi('certificate show web --json')).out), {
+    certificates: [{ subject: 'CN=web' }],
+    replaced: null,
+  })
+  t.regex(
+    (await haechi('certificate put web other.pem')).out,
+    /\nTo put the version before back: haechi certificate rollback web\n$/,
+  )
+  t.regex(
+    (await haechi('certificate show web')).out,
+    /\nhas replaced +CN=web, until .*\n +issuer +CN=Root\n +names +www\.example\.org\n/,
+  )
   t.is((await haechi('certificate rollback web')).code, 2, 'nobody can be asked')
   t.is((await haechi('certificate rollback web', { interactive: true, askConfirm: async () => false })).code, 1)
   t.regex((await haechi('certificate rollback web --dry-run')).out, /^web would be CN=web/)
   const back = await haechi('certificate rollback web', { interactive: true, askConfirm: async () => true })
   t.regex(back.out, /^web would be CN=web[^]*\nweb is in place: CN=web/)
-  t.like(JSON.parse((await haechi('certificate show web --json')).out), { certificates: [{ subject: 'CN=web' }], replaced: { certificates: [{ subject: 'CN=other' }] } })
+  t.like(JSON.parse((await haechi('certificate show web --json')).out), {
+    certificates: [{ subject: 'CN=web' }],
+    replaced: { certificates: [{ subject: 'CN=other' }] },
+  })
 })
 
 test('sessions: list in pages, by pool and beginning; purge asks and says how many', async (t) => {
   const { node, haechi } = t.context
   const actor = { name: 'system', from: '', node: 'n1' }
-  const entries = Array.from({ length: 2500 }, (_, i) => ({ key: `web/source/10.0.${i >> 8}.${i & 255}`, member: `web/m${i % 2}`, ttlMs: 60_000 }))
+  const entries = Array.from({ length: 2500 }, (_, i) => ({
+    key: `web/source/10.0.${i >> 8}.${i & 255}`,
+    member: `web/m${i % 2}`,
+    ttlMs: 60_000,
+  }))
   await node.submit({ kind: 'sessions', actor, entries })
   const list = await haechi('sessions list --key 10.0.3.1')
   t.is(list.code, 0, list.err)
   t.regex(list.out, /web +source +10\.0\.3\.1 +m1/)
   t.regex(list.out, /111 shown|100 shown, there may be more/)
-  t.is((JSON.parse((await haechi('--json sessions list --pool web --limit 2400')).out) as { entries: unknown[]; more: boolean }).entries.length, 2400)
+  t.is(
+    (
+      JSON.parse((await haechi('--json sessions list --pool web --limit 2400')).out) as {
+        entries: unknown[]
+        more: boolean
+      }
+    ).entries.length,
+    2400,
+  )
   t.is((await haechi('sessions list --member m1')).code, 2)
   t.is((await haechi('sessions purge')).code, 2)
   t.is((await haechi('sessions purge --pool web')).code, 2)
   t.is((await haechi('sessions purge --all --pool web --yes')).code, 2)
-  const purged = await haechi('sessions purge --pool web --member m1', { interactive: true, askConfirm: async () => true })
+  const purged = await haechi('sessions purge --pool web --member m1', {
+    interactive: true,
+    askConfirm: async () => true,
+  })
   t.is(purged.out, '1250 entries removed.\n', purged.err)
   t.is(node.state().sessionCount, 1250)
   t.is((await haechi('sessions purge --all --yes')).out, '1250 entries removed.\n')
@@ -781,20 +916,48 @@ test('sessions: list in pages, by pool and beginning; purge asks and says how ma
 
 test('route-test: by the cluster, and by a file that is not applied', async (t) => {
   const { haechi, file } = t.context
-  const routes = (path: string): string => good.replace('pool: web}\n', `pool: web, routes: [{name: api, paths: [${path}], pool: web, rewrite: {prefix: /}}]}\n`)
+  const routes = (path: string): string =>
+    good.replace(
+      'pool: web}\n',
+      `pool: web, routes: [{name: api, paths: [${path}], pool: web, rewrite: {prefix: /}}]}\n`,
+    )
   file('c.yaml', routes('/api'))
   t.like(await haechi('config apply -f c.yaml --yes'), { code: 0 })
   const found = await haechi('route-test -l front http://a.example/api/x?y')
   t.is(found.code, 0, found.err)
   t.regex(found.out, /api +takes it\s+Route api sends it to pool web as \/x\?y of a\.example\n/)
-  t.regex((await haechi('route-test -l front a.example/other')).out, /api +no: paths\s+The listener sends it to pool web as \/other of a\.example\n/)
+  t.regex(
+    (await haechi('route-test -l front a.example/other')).out,
+    /api +no: paths\s+The listener sends it to pool web as \/other of a\.example\n/,
+  )
   file('next.yaml', routes('/other'))
   t.regex((await haechi('route-test -f next.yaml a.example/other', { env: {} })).out, /Route api sends it/)
-  t.regex((await haechi('route-test -f next.yaml a.example/other/../x', { env: {} })).out, /400: the path can be read in two ways/)
-  t.like(JSON.parse((await haechi(['route-test', '--json', '-f', 'next.yaml', '-H', 'X: y', '-X', 'POST', 'a.example'], { env: {} })).out), { outcome: 'default', target: '/' })
-  file('pass.yaml', good.replace('pool: web}\n', `protocol: tls-passthrough, routes: [{name: shop, hosts: ['*.shop.example'], pool: web}]}\n`))
-  t.regex((await haechi('route-test -f pass.yaml https://a.shop.example', { env: {} })).out, /shop +takes it\s+Route shop sends it to pool web, unopened, for a\.shop\.example\n/)
-  t.regex((await haechi('route-test -f pass.yaml b.example', { env: {} })).out, /shop +no: hosts\s+The connection is reset \(tls-name-refused\)/)
+  t.regex(
+    (await haechi('route-test -f next.yaml a.example/other/../x', { env: {} })).out,
+    /400: the path can be read in two ways/,
+  )
+  t.like(
+    JSON.parse(
+      (await haechi(['route-test', '--json', '-f', 'next.yaml', '-H', 'X: y', '-X', 'POST', 'a.example'], { env: {} }))
+        .out,
+    ),
+    { outcome: 'default', target: '/' },
+  )
+  file(
+    'pass.yaml',
+    good.replace(
+      'pool: web}\n',
+      `protocol: tls-passthrough, routes: [{name: shop, hosts: ['*.shop.example'], pool: web}]}\n`,
+    ),
+  )
+  t.regex(
+    (await haechi('route-test -f pass.yaml https://a.shop.example', { env: {} })).out,
+    /shop +takes it\s+Route shop sends it to pool web, unopened, for a\.shop\.example\n/,
+  )
+  t.regex(
+    (await haechi('route-test -f pass.yaml b.example', { env: {} })).out,
+    /shop +no: hosts\s+The connection is reset \(tls-name-refused\)/,
+  )
   t.like(await haechi('route-test http://a.example/'), { code: 2 })
   t.like(await haechi('route-test -l front http://a.example/ -H nonsense'), { code: 2 })
   t.like(await haechi('route-test -l none http://a.example/'), { code: 1 })
@@ -827,9 +990,15 @@ test('drills: why none can begin, none without an answer, and a report that is c
 test('alarms: what is wrong and what to do; acknowledge, silence, end the silence, and a destination that there is not', async (t) => {
   const { node, haechi } = t.context
   let nowMs = 0
-  const alarms = node.alarmsOf({ nowMs: () => nowMs, overview: () => overviewOf({ pools: [poolOf('web', memberOf('a', 'down', 'refused'))] }) })
+  const alarms = node.alarmsOf({
+    nowMs: () => nowMs,
+    overview: () => overviewOf({ pools: [poolOf('web', memberOf('a', 'down', 'refused'))] }),
+  })
   for (; nowMs <= 20_000; nowMs += 2000) alarms.tick()
-  t.regex((await haechi('alarms')).out, /critical +\S+ .*pool-empty +web +Pool web has no member that is up: refused[^]*Check the servers/)
+  t.regex(
+    (await haechi('alarms')).out,
+    /critical +\S+ .*pool-empty +web +Pool web has no member that is up: refused[^]*Check the servers/,
+  )
   t.is((await haechi('alarms ack pool-empty web --comment looking')).code, 0)
   t.is((await haechi('alarms ack pool-full web')).code, 2)
   t.is((await haechi('alarms silence pool-empty web --for 90s')).code, 2)
@@ -847,7 +1016,12 @@ test('backup and restore: a file that only the passphrase opens, a plan before a
   file('ca.key', (await createAuthority('c')).keyPem)
   file('passphrase', 'correct horse battery\nsecond line\n')
   const system = { name: 'system', from: '', node: 'n1' }
-  await node.submit({ kind: 'raise-level', actor: system, to: commandLevel, support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })) })
+  await node.submit({
+    kind: 'raise-level',
+    actor: system,
+    to: commandLevel,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+  })
   file('c.yaml', good)
   await haechi('config apply -f c.yaml --yes')
   t.regex((await haechi('backup')).err, /nobody can be asked for the passphrase/)
@@ -859,14 +1033,20 @@ test('backup and restore: a file that only the passphrase opens, a plan before a
   t.is(statSync(join(directory, 'whole.backup')).mode & 0o777, 0o600)
 
   mkdirSync(join(directory, 'all'))
-  for (const day of [1, 2, 3]) writeFileSync(join(directory, 'all', `haechi-6f2c1b34-2020-01-0${day}T000000Z.backup`), '')
+  for (const day of [1, 2, 3])
+    writeFileSync(join(directory, 'all', `haechi-6f2c1b34-2020-01-0${day}T000000Z.backup`), '')
   writeFileSync(join(directory, 'all', 'haechi-00000000-2019-01-01T000000Z.backup'), 'of another cluster')
-  const kept = JSON.parse((await haechi('backup all --keep 2 --passphrase-file passphrase --json')).out) as { removed: string[] }
+  const kept = JSON.parse((await haechi('backup all --keep 2 --passphrase-file passphrase --json')).out) as {
+    removed: string[]
+  }
   t.deepEqual(kept.removed, ['haechi-6f2c1b34-2020-01-01T000000Z.backup', 'haechi-6f2c1b34-2020-01-02T000000Z.backup'])
 
   t.like(await haechi('restore whole.backup --passphrase-file passphrase'), { code: 0 })
   await haechi('config rollback 1 --yes')
-  t.regex((await haechi('restore whole.backup --passphrase-stdin', { readInput: async () => 'another passphrase' })).err, /not the one that this backup was made with/)
+  t.regex(
+    (await haechi('restore whole.backup --passphrase-stdin', { readInput: async () => 'another passphrase' })).err,
+    /not the one that this backup was made with/,
+  )
   const plan = await haechi('restore whole.backup --dry-run --passphrase-file passphrase')
   t.regex(plan.out, /Backup of cluster 6f2c1b34, revision 2[^]*\+ pool web added/)
   t.is(node.state().revision, 3)
@@ -884,7 +1064,8 @@ test('audit and logs: search, export, follow; the support bundle is a file', asy
   t.is((await haechi('audit --text nothing-like-it')).out, 'Nothing matches.\n')
   t.is((await haechi('audit --since yesterday')).code, 2)
   t.regex((await haechi('audit --who local --export csv')).out, /^time,who,.*\r\n\S+Z,local,,n1,config\.apply,/)
-  const line = (level: string, msg: string) => JSON.stringify({ level, name: 'heart', time: '2026-11-24T08:00:00.000Z', msg, child: 7 })
+  const line = (level: string, msg: string) =>
+    JSON.stringify({ level, name: 'heart', time: '2026-11-24T08:00:00.000Z', msg, child: 7 })
   node.logLines = [line('info', 'fit to serve'), line('error', 'the child ended')]
   t.regex((await haechi('logs --level warn')).out, /^\S+ \S+ error heart the child ended child=7\n$/)
   t.is((await haechi('logs --level loud')).code, 2)
@@ -914,7 +1095,12 @@ test('update: a release is uploaded, begun and cancelled from the command line; 
   await agent.start()
   t.teardown(() => agent.remove())
   process.env['HAECHI_AGENT'] = agent.socket
-  await node.submit({ kind: 'raise-level', actor: { name: 'a', from: '', node: 'n1' }, to: 2, support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '' })) })
+  await node.submit({
+    kind: 'raise-level',
+    actor: { name: 'a', from: '', node: 'n1' },
+    to: 2,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '' })),
+  })
   node.appliance = { version: '0.1.0', slot: 'A', otherVersion: '', failure: '' }
   t.regex((await haechi(['update', 'upload', file('wrong.raucb', 'x')])).err, /not signed with the key/)
   t.regex((await haechi(['update', 'upload', release])).out, /Release 0\.2\.0 is there/)

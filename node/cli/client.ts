@@ -66,14 +66,17 @@ export function request(
       accept: 'application/json',
       'user-agent': 'haechi',
       ...(payload === undefined ? {} : { 'content-type': 'application/json', 'content-length': payload.length }),
-      ...(stream === undefined ? {} : { 'content-type': 'application/octet-stream', 'content-length': stream.bytes, connection: 'keep-alive' }),
+      ...(stream === undefined
+        ? {}
+        : { 'content-type': 'application/octet-stream', 'content-length': stream.bytes, connection: 'keep-alive' }),
       ...headers,
     },
   }
   return new Promise((resolvePromise, reject) => {
     let isAnswered = false
     // A refusal may come before the end of what is sent: the connection has to live until it is read.
-    const fail = (error: NodeJS.ErrnoException) => isAnswered || reject(new ConnectionFailed(error.message, error.code ?? ''))
+    const fail = (error: NodeJS.ErrnoException) =>
+      isAnswered || reject(new ConnectionFailed(error.message, error.code ?? ''))
     let outgoing
     if ('socketPath' in target) {
       outgoing = httpRequest({

@@ -37,9 +37,15 @@ interface Source {
 export async function readFiles(path: string, terminal: Terminal, base?: PartBase): Promise<FileReading> {
   const sources = await sourcesOf(path, terminal)
   const readings = sources.map(({ bytes }) => readBytes(bytes))
-  const unread = readings.flatMap((reading, index) => (reading.ok ? [] : reading.problems.map((problem) => ({ ...problem, file: sources[index]!.file }))))
+  const unread = readings.flatMap((reading, index) =>
+    reading.ok ? [] : reading.problems.map((problem) => ({ ...problem, file: sources[index]!.file })),
+  )
   if (unread.length > 0) return { ok: false, problems: unread }
-  const merged = mergeParts(base?.document ?? {}, readings.map((reading) => (reading.ok ? reading.value : undefined)), base?.prune)
+  const merged = mergeParts(
+    base?.document ?? {},
+    readings.map((reading) => (reading.ok ? reading.value : undefined)),
+    base?.prune,
+  )
   const inFile = (problem: Problem, place: Place | undefined): FileProblem => {
     const reading = place === undefined ? undefined : readings[place.part]
     if (place === undefined || reading?.ok !== true) return problem
@@ -48,12 +54,21 @@ export async function readFiles(path: string, terminal: Terminal, base?: PartBas
   }
   if (merged.problems.length > 0) {
     const problems = merged.problems.map(({ message, other, ...place }) => {
-      const also = other === undefined ? message : `${message.replace(/ in two parts$/, '')} in ${sources[other]!.file}, too`
+      const also =
+        other === undefined ? message : `${message.replace(/ in two parts$/, '')} in ${sources[other]!.file}, too`
       return inFile({ field: place.field, message: also }, place)
     })
     return { ok: false, problems }
   }
-  const locate = (problems: readonly Problem[]): readonly FileProblem[] => problems.map((problem) => inFile(problem, problem.field === '' && readings.length === 1 && base === undefined ? { part: 0, field: '' } : merged.origin(problem.field)))
+  const locate = (problems: readonly Problem[]): readonly FileProblem[] =>
+    problems.map((problem) =>
+      inFile(
+        problem,
+        problem.field === '' && readings.length === 1 && base === undefined
+          ? { part: 0, field: '' }
+          : merged.origin(problem.field),
+      ),
+    )
   const spelling = (field: string): string | undefined => {
     const place = merged.origin(field)
     const reading = place === undefined ? undefined : readings[place.part]
@@ -67,7 +82,8 @@ export async function readFiles(path: string, terminal: Terminal, base?: PartBas
 export function problemLines(problems: readonly FileProblem[]): string {
   return problems
     .map(({ file, field, message, line, column }) => {
-      const place = file === undefined ? 'the configuration' : line === undefined ? file : `${file}:${line}:${column ?? 1}`
+      const place =
+        file === undefined ? 'the configuration' : line === undefined ? file : `${file}:${line}:${column ?? 1}`
       return printable(`${place}: ${field === '' ? '' : `${field}: `}${message}`)
     })
     .join('\n')
@@ -90,8 +106,15 @@ async function sourcesOf(path: string, terminal: Terminal): Promise<readonly Sou
     if (path === '-') return [{ file: '-', bytes: await inputBytes(terminal) }]
     const full = resolve(terminal.cwd, path)
     if (!statSync(full).isDirectory()) return [{ file: path, bytes: readFileSync(full) }]
-    const names = readdirSync(full).filter((name) => /^[^.].*\.(ya?ml|json)$/.test(name)).toSorted()
-    if (names.length === 0) throw new Failure(`${path} has no files`, exit.error, 'The names of configuration files end in .yaml, .yml or .json.')
+    const names = readdirSync(full)
+      .filter((name) => /^[^.].*\.(ya?ml|json)$/.test(name))
+      .toSorted()
+    if (names.length === 0)
+      throw new Failure(
+        `${path} has no files`,
+        exit.error,
+        'The names of configuration files end in .yaml, .yml or .json.',
+      )
     return names.map((name) => ({ file: join(path, name), bytes: readFileSync(join(full, name)) }))
   } catch (error) {
     if (error instanceof Failure) throw error
@@ -107,7 +130,11 @@ function readBytes(bytes: Uint8Array): ReturnType<typeof readText> {
 }
 
 /** JSON is YAML too, so that one reader names lines for both. But larger documents are taken as JSON than as YAML. */
-function readText(text: string): Pick<Extract<YamlReading, { ok: true }>, 'ok' | 'value' | 'locate' | 'spelling'> | Extract<YamlReading, { ok: false }> {
+function readText(
+  text: string,
+):
+  | Pick<Extract<YamlReading, { ok: true }>, 'ok' | 'value' | 'locate' | 'spelling'>
+  | Extract<YamlReading, { ok: false }> {
   if (!/^\s*\{/.test(text)) return readYaml(text)
   try {
     const value: unknown = JSON.parse(text)

@@ -2,7 +2,16 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
-import type { ApplyResult, Change, ConfigView, DiffView, Effect, Plan, RevisionSummary, ValidateResult } from '../api/types.ts'
+import type {
+  ApplyResult,
+  Change,
+  ConfigView,
+  DiffView,
+  Effect,
+  Plan,
+  RevisionSummary,
+  ValidateResult,
+} from '../api/types.ts'
 import { planOf, planWords } from '../config/plan.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema.ts'
 import { prependProblems } from '../config/bgp-prepend.ts'
@@ -106,11 +115,15 @@ export function addConfigCommands(program: Command, context: CommandContext): vo
 
   config
     .command('export')
-    .description('write the configuration to a file as one keeps it in git; comments and order of a file that is there stay')
+    .description(
+      'write the configuration to a file as one keeps it in git; comments and order of a file that is there stay',
+    )
     .argument('[file]', 'YAML; left out: standard output')
     .option('--part', 'bring only what the file has up to date')
     .option('-r, --revision <number>', 'an earlier revision', parseRevision)
-    .action((file: string | undefined, options: ExportOptions, command: Command) => exportTo(file, options, command, context))
+    .action((file: string | undefined, options: ExportOptions, command: Command) =>
+      exportTo(file, options, command, context),
+    )
 
   config
     .command('diff')
@@ -132,7 +145,8 @@ export function addConfigCommands(program: Command, context: CommandContext): vo
         if (file !== undefined && from !== undefined)
           throw new Failure('--file compares with the current revision: leave the numbers out', exit.usage)
         const api = await context.connect(command)
-        const view = file === undefined ? await revisionDiff(api, from, to) : await fileDiff(api, { ...options, file }, terminal)
+        const view =
+          file === undefined ? await revisionDiff(api, from, to) : await fileDiff(api, { ...options, file }, terminal)
         context.print(command, view, () => diffText(terminal, view))
         if (options.exitCode === true && view.changes.length > 0) throw new Failure('', exit.different)
       },
@@ -217,16 +231,39 @@ async function readNext(
   { file, part, prune }: FileOptions,
   terminal: Terminal,
 ): Promise<{ readonly current: ConfigView; readonly document: ConfigurationDocument; readonly next: Next }> {
-  if (prune !== undefined && part !== true) throw new Failure('--prune is for --part: without it, everything that the file does not have is removed', exit.usage)
+  if (prune !== undefined && part !== true)
+    throw new Failure(
+      '--prune is for --part: without it, everything that the file does not have is removed',
+      exit.usage,
+    )
   const current = await api.call<ConfigView>('GET', '/config')
-  const read = await readFiles(file, terminal, part === true ? { document: current.document, prune: prune ?? [] } : undefined)
+  const read = await readFiles(
+    file,
+    terminal,
+    part === true ? { document: current.document, prune: prune ?? [] } : undefined,
+  )
   if (!read.ok) throw invalid(read.problems)
-  return { current, document: read.document, next: await compare(api, current, read.document, (problems) => read.locate(problems)) }
+  return {
+    current,
+    document: read.document,
+    next: await compare(api, current, read.document, (problems) => read.locate(problems)),
+  }
 }
 
 /** Asks the cluster, which knows its certificates, its versions and which secrets are the same. */
-async function compare(api: Connection, current: ConfigView, document: ConfigurationDocument, locate: (problems: readonly Problem[]) => readonly FileProblem[]): Promise<Next> {
-  const { valid, problems, changes, plan, effects = [] } = await api.call<ValidateResult>('POST', '/config/validate?plan=true', { body: document })
+async function compare(
+  api: Connection,
+  current: ConfigView,
+  document: ConfigurationDocument,
+  locate: (problems: readonly Problem[]) => readonly FileProblem[],
+): Promise<Next> {
+  const {
+    valid,
+    problems,
+    changes,
+    plan,
+    effects = [],
+  } = await api.call<ValidateResult>('POST', '/config/validate?plan=true', { body: document })
   if (!valid) throw invalid(locate(problems))
   // A node of the version before gives no plan.
   return { changes, effects, plan: plan ?? planOf(current.document, document, `revision ${current.revision}`, 'new') }
@@ -247,10 +284,18 @@ async function agreed(
 ): Promise<boolean> {
   const json = command.optsWithGlobals().json === true
   if (changes.length === 0) {
-    print(command, { revision, changed: false, changes: [] }, () => `Nothing to change: revision ${revision} is the same.\n`)
+    print(
+      command,
+      { revision, changed: false, changes: [] },
+      () => `Nothing to change: revision ${revision} is the same.\n`,
+    )
     return false
   }
-  if (!json) terminal.out(changeText(terminal, changes, plan.unified, plan) + effects.map(({ isHard, text }) => `${paint(terminal, isHard ? 'yellow' : 'dim', printable(text))}\n`).join(''))
+  if (!json)
+    terminal.out(
+      changeText(terminal, changes, plan.unified, plan) +
+        effects.map(({ isHard, text }) => `${paint(terminal, isHard ? 'yellow' : 'dim', printable(text))}\n`).join(''),
+    )
   if (options.dryRun === true) {
     if (json) terminal.out(`${JSON.stringify({ revision, changed: false, changes, plan, effects }, null, 2)}\n`)
     if (options.exitCode === true) throw new Failure('', exit.different)
@@ -268,22 +313,39 @@ async function agreed(
 }
 
 /** `config export`: what it writes can be applied again and changes nothing. */
-async function exportTo(file: string | undefined, { part, revision }: ExportOptions, command: Command, context: CommandContext): Promise<void> {
+async function exportTo(
+  file: string | undefined,
+  { part, revision }: ExportOptions,
+  command: Command,
+  context: CommandContext,
+): Promise<void> {
   const { terminal } = context
   const path = file === undefined ? undefined : resolve(terminal.cwd, file)
-  if (part === true && (path === undefined || !existsSync(path))) throw new Failure('--part brings a file up to date that is there: name it', exit.usage)
+  if (part === true && (path === undefined || !existsSync(path)))
+    throw new Failure('--part brings a file up to date that is there: name it', exit.usage)
   const api = await context.connect(command)
   const view = await api.call<ConfigView>('GET', revision === undefined ? '/config' : `/config/revisions/${revision}`)
   if (path === undefined) return terminal.out(toYaml(view.document, { omitDefaults: true }))
   const before = existsSync(path) ? textOf(file!, readFileSync(path)) : ''
-  const update = before.trim() === '' ? { ok: true as const, text: toYaml(view.document, { omitDefaults: true }) } : updateYaml(before, view.document, part === true)
+  const update =
+    before.trim() === ''
+      ? { ok: true as const, text: toYaml(view.document, { omitDefaults: true }) }
+      : updateYaml(before, view.document, part === true)
   if (!update.ok) {
     const problems = update.problems.map((problem) => ({ ...problem, file: file! }))
-    throw new Failure(`${problemLines(problems)}\nNothing was written.`, exit.error, 'Mend the file, or export to a new one.')
+    throw new Failure(
+      `${problemLines(problems)}\nNothing was written.`,
+      exit.error,
+      'Mend the file, or export to a new one.',
+    )
   }
   const changed = update.text !== before
   if (changed) writeFileSync(path, update.text)
-  context.print(command, { file, revision: view.revision, changed }, () => `${file} ${changed ? 'is now' : 'was already'} as revision ${view.revision}.\n`)
+  context.print(
+    command,
+    { file, revision: view.revision, changed },
+    () => `${file} ${changed ? 'is now' : 'was already'} as revision ${view.revision}.\n`,
+  )
 }
 
 async function revisionDiff(api: Connection, from: number | undefined, to: number | undefined): Promise<DiffView> {
@@ -294,7 +356,13 @@ async function revisionDiff(api: Connection, from: number | undefined, to: numbe
 
 async function fileDiff(api: Connection, options: FileOptions, terminal: Terminal): Promise<DiffView & Partial<Next>> {
   const { current, next } = await readNext(api, options, terminal)
-  return { from: current.revision, to: current.revision + 1, changes: next.changes, unified: next.plan.unified, plan: next.plan }
+  return {
+    from: current.revision,
+    to: current.revision + 1,
+    changes: next.changes,
+    unified: next.plan.unified,
+    plan: next.plan,
+  }
 }
 
 function changeText(terminal: Terminal, changes: readonly Change[], unified: string, plan?: Plan): string {
@@ -304,11 +372,13 @@ function changeText(terminal: Terminal, changes: readonly Change[], unified: str
 
 /** One line for each change. */
 export function changeLines(terminal: Terminal, changes: readonly Pick<Change, 'kind' | 'text'>[]): string {
-  return changes.map((change) => {
-    const sign = change.kind === 'added' ? '+' : change.kind === 'removed' ? '-' : '~'
-    const colour = change.kind === 'added' ? 'green' : change.kind === 'removed' ? 'red' : 'yellow'
-    return `  ${paint(terminal, colour, sign)} ${printable(change.text)}\n`
-  }).join('')
+  return changes
+    .map((change) => {
+      const sign = change.kind === 'added' ? '+' : change.kind === 'removed' ? '-' : '~'
+      const colour = change.kind === 'added' ? 'green' : change.kind === 'removed' ? 'red' : 'yellow'
+      return `  ${paint(terminal, colour, sign)} ${printable(change.text)}\n`
+    })
+    .join('')
 }
 
 function diffText(terminal: Terminal, view: DiffView & Partial<Next>): string {
@@ -335,7 +405,10 @@ function parseRevision(text: string): number {
 function parseNames(text: string): readonly string[] {
   const names = text.split(',').filter((name) => name !== '')
   const odd = names.find((name) => !/^[a-z0-9-]*\*?$/.test(name))
-  if (odd !== undefined || names.length === 0) throw new InvalidArgumentError('Expected names separated by commas, such as shop-a,shop-b; shop-* stands for all that begin so (in quotation marks).')
+  if (odd !== undefined || names.length === 0)
+    throw new InvalidArgumentError(
+      'Expected names separated by commas, such as shop-a,shop-b; shop-* stands for all that begin so (in quotation marks).',
+    )
   return names
 }
 

@@ -42,7 +42,10 @@ export class Connection {
   async change<T>(method: string, path: string, options: Omit<ApiRequest, 'method' | 'path'>): Promise<T> {
     const keyed = { ...options, headers: { ...options.headers, 'idempotency-key': randomUUID() } }
     const first = await this.#ask(method, path, keyed)
-    const lost = first instanceof ConnectionFailed ? first.code === 'ECONNRESET' || first.code === 'ETIMEDOUT' : first.status === 504
+    const lost =
+      first instanceof ConnectionFailed
+        ? first.code === 'ECONNRESET' || first.code === 'ETIMEDOUT'
+        : first.status === 504
     return this.#checked(lost ? await this.#ask(method, path, keyed) : first).body as T
   }
 
@@ -50,7 +53,11 @@ export class Connection {
     return this.#checked(await this.#ask(method, path, options))
   }
 
-  async #ask(method: string, path: string, options: Omit<ApiRequest, 'method' | 'path'>): Promise<ApiAnswer | ConnectionFailed> {
+  async #ask(
+    method: string,
+    path: string,
+    options: Omit<ApiRequest, 'method' | 'path'>,
+  ): Promise<ApiAnswer | ConnectionFailed> {
     try {
       return await request(this.target, { method, path: `/api/v1${path}`, ...options })
     } catch (error) {

@@ -131,13 +131,27 @@ function startNode(node: DevNode): void {
     ],
     // A process group of its own: Ctrl-C reaches this process alone, which then ends the nodes in order.
     // All nodes run the same program: what one has compiled the others need not.
-    { stdio: ['pipe', 'pipe', 'pipe'], detached: true, env: { NODE_COMPILE_CACHE: join(directory, 'compile-cache'), ...process.env, HAECHI_LOG: 'plain', HAECHI_RESTARTS: '1' } },
+    {
+      stdio: ['pipe', 'pipe', 'pipe'],
+      detached: true,
+      env: {
+        NODE_COMPILE_CACHE: join(directory, 'compile-cache'),
+        ...process.env,
+        HAECHI_LOG: 'plain',
+        HAECHI_RESTARTS: '1',
+      },
+    },
   )
   const startedMs = performance.now()
   running.set(node.id, child)
   const keep = (data: Buffer): void => {
     const lines = lastLines.get(node.id) ?? []
-    lines.push(...data.toString().split('\n').filter((line) => line !== ''))
+    lines.push(
+      ...data
+        .toString()
+        .split('\n')
+        .filter((line) => line !== ''),
+    )
     lastLines.set(node.id, lines.slice(-20))
     if (process.env.HAECHI_VERBOSE !== undefined) process.stderr.write(data)
   }
@@ -174,10 +188,21 @@ async function until<T>(what: string, attempt: () => Promise<T | undefined>): Pr
 }
 
 /** Local administration over the unix socket in the node's data directory. */
-async function api<T>(node: DevNode, method: string, path: string, body?: unknown, headers?: Record<string, string>): Promise<T> {
+async function api<T>(
+  node: DevNode,
+  method: string,
+  path: string,
+  body?: unknown,
+  headers?: Record<string, string>,
+): Promise<T> {
   const answer = await request(
     { socketPath: join(directoryOf(node), 'api.sock') },
-    { method, path: `/api/v1${path}`, ...(body === undefined ? {} : { body }), ...(headers === undefined ? {} : { headers }) },
+    {
+      method,
+      path: `/api/v1${path}`,
+      ...(body === undefined ? {} : { body }),
+      ...(headers === undefined ? {} : { headers }),
+    },
   )
   if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`)
   return answer.body as T
@@ -193,9 +218,10 @@ function portIsFree(host: string, port: number): Promise<boolean> {
 
 async function checkPorts(): Promise<void> {
   const wanted: [string, number][] = [
-    ...nodes.flatMap((node) => [node.address, node.apiAddress]).filter((address) => address !== '').map(
-      (address): [string, number] => [address.split(':')[0]!, Number(address.split(':')[1])],
-    ),
+    ...nodes
+      .flatMap((node) => [node.address, node.apiAddress])
+      .filter((address) => address !== '')
+      .map((address): [string, number] => [address.split(':')[0]!, Number(address.split(':')[1])]),
     ...backends.map(({ port }): [string, number] => ['127.0.0.1', port]),
     [vip, vipPort],
   ]
@@ -285,7 +311,9 @@ async function main(): Promise<void> {
   if (options.fresh === true || !complete) password = await makeCluster()
   else for (const node of nodes) startNode(node)
   for (const node of nodes.filter(({ apiAddress }) => apiAddress !== '')) {
-    await until(`the console of ${node.id}`, async () => ((await answers(node.apiAddress, '/api/v1/health')) ? true : undefined))
+    await until(`the console of ${node.id}`, async () =>
+      (await answers(node.apiAddress, '/api/v1/health')) ? true : undefined,
+    )
   }
   await until('the virtual IP', async () => ((await answers(`${vip}:${vipPort}`, '/')) ? true : undefined))
   const seconds = ((performance.now() - startedMs) / 1000).toFixed(1)

@@ -6,8 +6,18 @@ import type { CommandContext } from './program.ts'
 import { exit, Failure } from './terminal.ts'
 
 const commands = [
-  { name: 'drain', drain: true, description: 'active-active: routers send it no clients any more, and it finishes what it has', done: 'is drained' },
-  { name: 'return', drain: false, description: 'active-active: a drained node gets clients again', done: 'gets clients' },
+  {
+    name: 'drain',
+    drain: true,
+    description: 'active-active: routers send it no clients any more, and it finishes what it has',
+    done: 'is drained',
+  },
+  {
+    name: 'return',
+    drain: false,
+    description: 'active-active: a drained node gets clients again',
+    done: 'gets clients',
+  },
 ] as const
 
 /** Adds them to `haechi node`. */
@@ -23,14 +33,26 @@ export function addDrainCommands(node: Command, context: CommandContext): void {
         const { document, revision } = await api.call<ConfigView>('GET', '/config')
         const { bgp } = document
         if (bgp === undefined) {
-          throw new Failure('there are no active-active VIPs to drain it from', exit.error, 'An active-passive VIP moves with haechi vip hand-over.')
+          throw new Failure(
+            'there are no active-active VIPs to drain it from',
+            exit.error,
+            'An active-passive VIP moves with haechi vip hand-over.',
+          )
         }
         const nodes = await api.call<{ readonly id: string; readonly role: string }[]>('GET', '/nodes')
-        if (!nodes.some(({ id, role }) => id === name && role === 'node')) throw new Failure(`there is no node ${name}`, exit.error, 'See haechi node list.')
+        if (!nodes.some(({ id, role }) => id === name && role === 'node'))
+          throw new Failure(`there is no node ${name}`, exit.error, 'See haechi node list.')
         const comment = encodeURIComponent(options.comment ?? `${command} ${name}`)
         const body = { ...document, bgp: { ...bgp, nodes: changed(bgp.nodes ?? [], name, drain) } }
-        const result = await api.change<ApplyResult>('PUT', `/config?comment=${comment}`, { body, headers: { 'if-match': `"${revision}"` } })
-        context.print(self, result, () => (result.changed ? `${name} ${done} (revision ${result.revision}).\n` : `Nothing to change: ${name} ${done} already.\n`))
+        const result = await api.change<ApplyResult>('PUT', `/config?comment=${comment}`, {
+          body,
+          headers: { 'if-match': `"${revision}"` },
+        })
+        context.print(self, result, () =>
+          result.changed
+            ? `${name} ${done} (revision ${result.revision}).\n`
+            : `Nothing to change: ${name} ${done} already.\n`,
+        )
       })
   }
 }
@@ -40,6 +62,11 @@ function changed(nodes: readonly BgpNode[], name: string, drain: boolean): BgpNo
   const { drain: _, ...own } = nodes.find((one) => one.name === name) ?? { name }
   const next = drain ? { ...own, drain } : own
   const others = nodes.filter((one) => one.name !== name)
-  const all = Object.keys(next).length === 1 ? others : nodes.some((one) => one.name === name) ? nodes.map((one) => (one.name === name ? next : one)) : [...nodes, next]
+  const all =
+    Object.keys(next).length === 1
+      ? others
+      : nodes.some((one) => one.name === name)
+        ? nodes.map((one) => (one.name === name ? next : one))
+        : [...nodes, next]
   return all.length === 0 ? undefined : all
 }

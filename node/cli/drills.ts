@@ -17,7 +17,9 @@ const askEveryMs = 250
 
 export function addDrillCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
-  const drill = program.command('drill').description('faults on purpose: how long clients notice them, and that nobody else answers')
+  const drill = program
+    .command('drill')
+    .description('faults on purpose: how long clients notice them, and that nobody else answers')
 
   drill
     .command('list', { isDefault: true })
@@ -36,10 +38,13 @@ export function addDrillCommands(program: Command, context: CommandContext): voi
     .action(async (kind: DrillKind, { yes, html }: { yes?: boolean; html?: string }, command: Command) => {
       const api = await context.connect(command)
       const offered = (await api.call<DrillsView>('GET', '/drills')).drills.find((one) => one.drill === kind)!
-      if (offered.obstacles.length > 0) throw new Failure(`the drill cannot begin: ${printable(offered.obstacles.join(' '))}`)
+      if (offered.obstacles.length > 0)
+        throw new Failure(`the drill cannot begin: ${printable(offered.obstacles.join(' '))}`)
       if (yes !== true) {
-        if (!terminal.interactive) throw new Failure('nobody can be asked here; nothing was done', exit.usage, 'Add --yes.')
-        if (!(await terminal.askConfirm(`${offered.what} ${offered.traffic} Begin?`))) throw new Failure('nothing was done')
+        if (!terminal.interactive)
+          throw new Failure('nobody can be asked here; nothing was done', exit.usage, 'Add --yes.')
+        if (!(await terminal.askConfirm(`${offered.what} ${offered.traffic} Begin?`)))
+          throw new Failure('nothing was done')
       }
       const { id } = await api.call<DrillStarted>('POST', '/drills', { body: { drill: kind } })
       const report = await reportOf(api, id, terminal)
@@ -57,7 +62,12 @@ export function addDrillCommands(program: Command, context: CommandContext): voi
       const api = await context.connect(command)
       const { reports } = await api.call<DrillsView>('GET', '/drills')
       const found = id === undefined ? reports[0] : reports.find((report) => report.id.startsWith(id))
-      if (found === undefined) throw new Failure(id === undefined ? 'there has been no drill yet' : `there is no report ${id}`, exit.error, 'See haechi drill list.')
+      if (found === undefined)
+        throw new Failure(
+          id === undefined ? 'there has been no drill yet' : `there is no report ${id}`,
+          exit.error,
+          'See haechi drill list.',
+        )
       if (html !== undefined) await writePage(api, found.id, html, terminal)
       const report = await api.call<DrillReport>('GET', `/drills/${found.id}`)
       context.print(command, report, () => reportText(terminal, report))
@@ -81,8 +91,15 @@ export function addDrillCommands(program: Command, context: CommandContext): voi
       if (known.length > 0 && !known.includes(fingerprint)) {
         throw new Failure(`${file} was signed by another cluster, whose CA has the fingerprint ${fingerprint}`)
       }
-      const whose = known.length > 0 ? 'by the cluster that you know' : 'by a cluster that is not known here: compare the fingerprint of its CA'
-      context.print(command, { valid: true, known: known.length > 0, fingerprint }, () => `As it was signed, ${whose}.\nSHA-256 ${fingerprint}\n`)
+      const whose =
+        known.length > 0
+          ? 'by the cluster that you know'
+          : 'by a cluster that is not known here: compare the fingerprint of its CA'
+      context.print(
+        command,
+        { valid: true, known: known.length > 0, fingerprint },
+        () => `As it was signed, ${whose}.\nSHA-256 ${fingerprint}\n`,
+      )
     })
 }
 
@@ -97,7 +114,9 @@ function knownAuthorities({ ca, dir }: GlobalOptions, terminal: Terminal): strin
       throw new Failure(`${file} is no certificate (PEM)`, exit.usage)
     }
   }
-  return Object.values(readCredentials(terminal.env).servers).flatMap((server) => (server.ca === undefined ? [] : [certificateFingerprint(server.ca)]))
+  return Object.values(readCredentials(terminal.env).servers).flatMap((server) =>
+    server.ca === undefined ? [] : [certificateFingerprint(server.ca)],
+  )
 }
 
 /** The node that is asked may be the one that is struck: it may be silent for a while. */
@@ -122,12 +141,18 @@ async function reportOf(api: Connection, id: string, terminal: Terminal): Promis
     }
   }
   progress(terminal, '')
-  throw new Failure(`there is no report: ${silence === '' ? 'the drill did not end' : silence}`, exit.error, 'See haechi status, and haechi audit.')
+  throw new Failure(
+    `there is no report: ${silence === '' ? 'the drill did not end' : silence}`,
+    exit.error,
+    'See haechi status, and haechi audit.',
+  )
 }
 
 function stageOf(running: DrillsView['running']): string {
   if (running === null) return 'waiting for the report'
-  return running.struckEpochMs === null ? `${running.observer} asks the VIP and waits for a steady second` : `${running.holder} was struck; waiting until all is well again`
+  return running.struckEpochMs === null
+    ? `${running.observer} asks the VIP and waits for a steady second`
+    : `${running.holder} was struck; waiting until all is well again`
 }
 
 async function writePage(api: Connection, id: string, file: string, terminal: Terminal): Promise<void> {
@@ -138,18 +163,38 @@ const milliseconds = (value: number | null): string => (value === null ? '-' : `
 
 function listText(terminal: Terminal, { drills, running, reports }: DrillsView): string {
   const parts = [
-    table(terminal, ['DRILL', 'NOW', 'WHAT IT DOES'], drills.map(({ drill, what, obstacles }) => [
-      drill, obstacles.length === 0 ? paint(terminal, 'green', 'can be run') : paint(terminal, 'yellow', 'cannot be run'), what,
-    ])),
+    table(
+      terminal,
+      ['DRILL', 'NOW', 'WHAT IT DOES'],
+      drills.map(({ drill, what, obstacles }) => [
+        drill,
+        obstacles.length === 0 ? paint(terminal, 'green', 'can be run') : paint(terminal, 'yellow', 'cannot be run'),
+        what,
+      ]),
+    ),
   ]
   const obstacles = [...new Set(drills.flatMap((one) => one.obstacles))]
   if (obstacles.length > 0) parts.push(`${obstacles.map((obstacle) => printable(obstacle)).join('\n')}\n`)
-  if (running !== null) parts.push(`${running.drill} on ${running.holder} is running since ${localTime(running.startedEpochMs)}, asked for by ${running.by}.\n`)
+  if (running !== null)
+    parts.push(
+      `${running.drill} on ${running.holder} is running since ${localTime(running.startedEpochMs)}, asked for by ${running.by}.\n`,
+    )
   if (reports.length > 0) {
-    parts.push(table(terminal, ['REPORT', 'WHEN', 'DRILL', 'STRUCK', '>BLACKOUT', '>TWO HOLDERS', 'BY'], reports.map((report) => [
-      report.id.slice(0, 8), localTime(report.atEpochMs), report.drill, report.holder,
-      report.problem === '' ? milliseconds(report.blackoutMs) : 'not measured', milliseconds(report.dualHolderMs), report.by,
-    ])))
+    parts.push(
+      table(
+        terminal,
+        ['REPORT', 'WHEN', 'DRILL', 'STRUCK', '>BLACKOUT', '>TWO HOLDERS', 'BY'],
+        reports.map((report) => [
+          report.id.slice(0, 8),
+          localTime(report.atEpochMs),
+          report.drill,
+          report.holder,
+          report.problem === '' ? milliseconds(report.blackoutMs) : 'not measured',
+          milliseconds(report.dualHolderMs),
+          report.by,
+        ]),
+      ),
+    )
   }
   return parts.join('\n')
 }
@@ -158,12 +203,19 @@ function reportText(terminal: Terminal, report: DrillReport): string {
   const head = `${paint(terminal, 'bold', report.drill)} on ${report.holder}, ${localTime(report.atEpochMs)}, measured by ${report.observer}\n`
   if (report.problem !== '') return `${head}${paint(terminal, 'red', 'Not measured')}: ${printable(report.problem)}\n`
   const { sessions } = report
-  return head + table(terminal, ['FIGURE', ''], [
-    ['blackout', milliseconds(report.blackoutMs)],
-    ['two holders', report.dualHolderMs === null ? 'cannot be seen here' : milliseconds(report.dualHolderMs)],
-    ['requests without an answer', `${report.unanswered} of ${report.asked} of the drill's own`],
-    ['requests failed by the nodes', String(report.failed)],
-    ...(report.underWay === null ? [] : [['requests lost at most', String(report.underWay)]]),
-    ['sessions kept', `${sessions.kept} of ${sessions.before}`],
-  ])
+  return (
+    head +
+    table(
+      terminal,
+      ['FIGURE', ''],
+      [
+        ['blackout', milliseconds(report.blackoutMs)],
+        ['two holders', report.dualHolderMs === null ? 'cannot be seen here' : milliseconds(report.dualHolderMs)],
+        ['requests without an answer', `${report.unanswered} of ${report.asked} of the drill's own`],
+        ['requests failed by the nodes', String(report.failed)],
+        ...(report.underWay === null ? [] : [['requests lost at most', String(report.underWay)]]),
+        ['sessions kept', `${sessions.kept} of ${sessions.before}`],
+      ],
+    )
+  )
 }

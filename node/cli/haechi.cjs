@@ -28,7 +28,8 @@ async function main() {
   // Only the commands that serve traffic need the console and the addon; checking them would slow down all others.
   if ((command === 'start' || command === 'run') && isWritable()) {
     // An installation without development packages (`npm ci --omit=dev`) is enough for a standalone proxy.
-    if (command === 'start' || fs.existsSync(path.join(bootstrap.root, 'node_modules', 'vite'))) await bootstrap.install()
+    if (command === 'start' || fs.existsSync(path.join(bootstrap.root, 'node_modules', 'vite')))
+      await bootstrap.install()
     if (command === 'start') bootstrap.buildConsole()
     bootstrap.buildRing()
   }

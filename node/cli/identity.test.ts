@@ -17,25 +17,44 @@ interface World {
   readonly directory: string
   readonly node: TestNode
   readonly api: Api
-  haechi(line: string, more?: Partial<Terminal>): Promise<{ readonly code: number; readonly out: string; readonly err: string }>
+  haechi(
+    line: string,
+    more?: Partial<Terminal>,
+  ): Promise<{ readonly code: number; readonly out: string; readonly err: string }>
 }
 const test = (anyTest as TestFn<World>).serial
 
 test.beforeEach(async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-cli-'))
-  writeFileSync(join(directory, 'ca.key'), generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  writeFileSync(
+    join(directory, 'ca.key'),
+    generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
+  )
   const node = await TestNode.create(directory)
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
   await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
-  const api = await createApi(node, { host: '127.0.0.1', port: 0, socketPath: join(directory, 'api.sock'), consoleDirectory: directory }, () => undefined)
+  const api = await createApi(
+    node,
+    { host: '127.0.0.1', port: 0, socketPath: join(directory, 'api.sock'), consoleDirectory: directory },
+    () => undefined,
+  )
   const haechi: World['haechi'] = async (line, more = {}) => {
     let [out, err] = ['', '']
     const unasked = async () => {
       throw new Error('nobody should be asked')
     }
     const terminal: Terminal = {
-      out: (text) => (out += text), err: (text) => (err += text), env: { HOME: directory, HAECHI_DIR: directory }, interactive: false, colour: false, cwd: directory,
-      readInput: unasked, askPassword: unasked, askText: unasked, askConfirm: unasked, ...more,
+      out: (text) => (out += text),
+      err: (text) => (err += text),
+      env: { HOME: directory, HAECHI_DIR: directory },
+      interactive: false,
+      colour: false,
+      cwd: directory,
+      readInput: unasked,
+      askPassword: unasked,
+      askText: unasked,
+      askConfirm: unasked,
+      ...more,
     }
     const code = await runCli(line.split(' '), terminal)
     return { code, out, err }
@@ -50,7 +69,12 @@ test.afterEach.always(async (t) => {
 test('node secret says until when machines may join by it, and ends that', async (t) => {
   const { haechi, node } = t.context
   t.regex((await haechi('node secret')).out, /No machine joins by a secret/)
-  await node.submit({ kind: 'audit', actor: { name: 'system', from: '', node: 'n1' }, action: joinSecretBegins, detail: '' })
+  await node.submit({
+    kind: 'audit',
+    actor: { name: 'system', from: '', node: 'n1' },
+    action: joinSecretBegins,
+    detail: '',
+  })
   t.regex((await haechi('node secret')).out, /may join until .*node secret --end/)
   t.regex((await haechi('node secret --end')).out, /No machine joins by a secret/)
 })
@@ -68,7 +92,10 @@ test('token create, list and revoke; the token works as HAECHI_TOKEN', async (t)
   const env = { HOME: directory, HAECHI_SERVER: api.url, HAECHI_TOKEN: token }
   t.is((await haechi('status', { env })).code, 0)
   t.regex((await haechi('vip hand-over', { env })).err, /may only read/)
-  t.regex((await haechi('token list')).out, /^olga +ci +operator; reads only; cluster, metrics +in 30 d +\d+ s ago +[0-9a-f]{12}$/m)
+  t.regex(
+    (await haechi('token list')).out,
+    /^olga +ci +operator; reads only; cluster, metrics +in 30 d +\d+ s ago +[0-9a-f]{12}$/m,
+  )
   t.is((await haechi('token create ci --user vera --no-expiry')).code, 0)
   t.is((await haechi('token create other --user vera --no-expiry --days 3')).code, 2)
   t.is((await haechi('token create other --user vera --days 999')).code, 2)
@@ -82,11 +109,24 @@ test('token create, list and revoke; the token works as HAECHI_TOKEN', async (t)
 test('login asks for the code of a second factor, and an administrator can reset it', async (t) => {
   const { haechi, api, directory } = t.context
   const post = async (method: string, path: string, body: object, token = '') =>
-    (await (await fetch(`${api.url}/api/v1${path}`, { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json', ...(token === '' ? {} : { authorization: `Bearer ${token}` }) } })).json()) as unknown
+    (await (
+      await fetch(`${api.url}/api/v1${path}`, {
+        method,
+        body: JSON.stringify(body),
+        headers: { 'content-type': 'application/json', ...(token === '' ? {} : { authorization: `Bearer ${token}` }) },
+      })
+    ).json()) as unknown
   const { token } = (await post('POST', '/session', { name: 'olga', password: passwords.operator })) as SessionInfo
-  const { secret, offer } = (await post('POST', '/session/second-factor', { password: passwords.operator }, token)) as SecondFactorOffer
+  const { secret, offer } = (await post(
+    'POST',
+    '/session/second-factor',
+    { password: passwords.operator },
+    token,
+  )) as SecondFactorOffer
   const app = new TOTP({ secret: Secret.fromBase32(secret) })
-  const { recoveryCodes } = (await post('PUT', '/session/second-factor', { offer, code: app.generate() }, token)) as { recoveryCodes: string[] }
+  const { recoveryCodes } = (await post('PUT', '/session/second-factor', { offer, code: app.generate() }, token)) as {
+    recoveryCodes: string[]
+  }
   const env = { HOME: directory }
   const line = `login --server ${api.url} --user olga --password-stdin`
   const more = { env, readInput: async () => `${passwords.operator}\n` }
@@ -94,7 +134,11 @@ test('login asks for the code of a second factor, and an administrator can reset
   t.is(alone.code, 1)
   t.regex(alone.err, /Add --code CODE/)
   t.is((await haechi(`${line} --code ${recoveryCodes[0]!}`, more)).code, 0)
-  const asked = await haechi(line, { ...more, interactive: true, askText: async () => app.generate({ timestamp: Date.now() + 30_000 }) })
+  const asked = await haechi(line, {
+    ...more,
+    interactive: true,
+    askText: async () => app.generate({ timestamp: Date.now() + 30_000 }),
+  })
   t.is(asked.code, 0, asked.err)
   t.regex((await haechi('user list')).out, /^olga +operator +second factor$/m)
   t.regex((await haechi('user sessions')).out, /^olga +\d{4}-\S+ \S+ +127\.0\.0\.1 .* n1 +[0-9a-f-]{36}$/m)

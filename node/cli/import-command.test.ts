@@ -8,7 +8,12 @@ import type { Terminal } from './terminal.ts'
 
 const haproxy = 'listen db\n  bind 127.0.0.1:5432\n  server a 127.0.0.1:5433 check\n  source 192.0.2.9\n'
 
-async function run(t: ExecutionContext, argv: readonly string[], files: Readonly<Record<string, string>> = {}, input = ''): Promise<{ code: number; out: string; err: string; cwd: string }> {
+async function run(
+  t: ExecutionContext,
+  argv: readonly string[],
+  files: Readonly<Record<string, string>> = {},
+  input = '',
+): Promise<{ code: number; out: string; err: string; cwd: string }> {
   const cwd = mkdtempSync(join(tmpdir(), 'haechi-import-'))
   t.teardown(() => rmSync(cwd, { recursive: true, force: true }))
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text)
@@ -16,8 +21,16 @@ async function run(t: ExecutionContext, argv: readonly string[], files: Readonly
   let err = ''
   const nobody = (): Promise<never> => Promise.reject(new Error('nobody is there'))
   const terminal: Terminal = {
-    out: (text) => void (out += text), err: (text) => void (err += text), env: {}, interactive: false, colour: false, cwd,
-    readInput: () => Promise.resolve(input), askPassword: nobody, askText: nobody, askConfirm: nobody,
+    out: (text) => void (out += text),
+    err: (text) => void (err += text),
+    env: {},
+    interactive: false,
+    colour: false,
+    cwd,
+    readInput: () => Promise.resolve(input),
+    askPassword: nobody,
+    askText: nobody,
+    askConfirm: nobody,
   }
   return { code: await runCli(['import', ...argv], terminal), out, err, cwd }
 }
@@ -44,9 +57,20 @@ test('a file is written, and not overwritten without being told', async (t) => {
 })
 
 test('JSON has all of it; standard input is read', async (t) => {
-  const { code, out, err } = await run(t, ['-', '--json'], {}, 'server { listen 443 ssl; ssl_certificate /x/site.pem; location / { proxy_pass http://127.0.0.1:81; } }')
+  const { code, out, err } = await run(
+    t,
+    ['-', '--json'],
+    {},
+    'server { listen 443 ssl; ssl_certificate /x/site.pem; location / { proxy_pass http://127.0.0.1:81; } }',
+  )
   t.is(code, 0, err)
-  t.like(JSON.parse(out), { format: 'nginx', valid: true, problems: [], certificates: [{ name: 'site', file: '/x/site.pem', authority: false }], document: { haechi: 1 } })
+  t.like(JSON.parse(out), {
+    format: 'nginx',
+    valid: true,
+    problems: [],
+    certificates: [{ name: 'site', file: '/x/site.pem', authority: false }],
+    document: { haechi: 1 },
+  })
 })
 
 test('what is not valid ends with 1 and the problems', async (t) => {
@@ -68,7 +92,10 @@ const vrrp = 'vrrp_instance one {\n  virtual_ipaddress {\n    127.0.0.1\n  }\n}\
 
 test('a proxy’s file and its keepalived.conf, in either order and with any line ends', async (t) => {
   const files = { 'a.cfg': `\ufeff${haproxy.replaceAll('\n', '\r')}`, 'k.conf': vrrp.replaceAll('\n', '\r\n') }
-  for (const argv of [['a.cfg', 'k.conf'], ['k.conf', 'a.cfg']]) {
+  for (const argv of [
+    ['a.cfg', 'k.conf'],
+    ['k.conf', 'a.cfg'],
+  ]) {
     const { code, out, err } = await run(t, argv, files)
     t.is(code, 0, err)
     t.regex(out, /^ +vip: one$/m)
@@ -87,16 +114,17 @@ test('blocking notes come first in the report, the YAML and JSON, and name the i
   t.regex(err, /^BLOCKED: .*\ndb\.conf:3: not taken over: misc_path /)
   t.regex(out, /^# BLOCKED: .*\n# +db\.conf:3: misc_path /)
   t.true(parseYaml(out).ok)
-  t.like(
-    JSON.parse((await run(t, ['k.conf', '--json'], files)).out),
-    { blocked: 1, notes: [{ blocks: true, file: 'db.conf', line: 3 }] },
-  )
+  t.like(JSON.parse((await run(t, ['k.conf', '--json'], files)).out), {
+    blocked: 1,
+    notes: [{ blocks: true, file: 'db.conf', line: 3 }],
+  })
 })
 
 test('a result with nothing to serve ends with 1, says why and is not written', async (t) => {
   const files = { 'a.cfg': 'backend b\n  server a 127.0.0.1:81\n', 'k.conf': 'virtual_server 192.0.2.1 80 {\n}\n' }
   for (const [file, why] of [
-    ['a.cfg', /no listener was imported/], ['k.conf', /no listener leads to a member or a response/],
+    ['a.cfg', /no listener was imported/],
+    ['k.conf', /no listener leads to a member or a response/],
   ] as const) {
     const { code, out, err } = await run(t, [file], files)
     t.deepEqual([code, out], [1, ''])

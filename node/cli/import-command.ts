@@ -8,7 +8,13 @@ import { type Command, InvalidArgumentError } from 'commander'
 import type { CertificateNeed, Note, NoteKind } from './import/draft.ts'
 import type { Files } from './import/files.ts'
 import {
-  blockedComment, blockedHeading, convert, formatOf, problemsOf, type Conversion, type Format,
+  blockedComment,
+  blockedHeading,
+  convert,
+  formatOf,
+  problemsOf,
+  type Conversion,
+  type Format,
 } from './import/import.ts'
 import { diskFiles, importedText } from './import-files.ts'
 import type { CommandContext } from './program.ts'
@@ -33,13 +39,16 @@ export function addImportCommand(program: Command, context: CommandContext): voi
     .argument('<file>', 'haproxy.cfg, nginx.conf or keepalived.conf; - for standard input')
     .argument('[second]', 'the keepalived.conf that belongs to it: listeners on the address of a VIP then use that VIP')
     .option(
-      '--format <format>', 'haproxy, nginx or keepalived, of the first file (default: by the content)', parseFormat,
+      '--format <format>',
+      'haproxy, nginx or keepalived, of the first file (default: by the content)',
+      parseFormat,
     )
     .option('--node <name>', 'the node that replaces the machine of the keepalived.conf (default: its router_id)')
     .option('--output <file>', 'write the document to a file (default: standard output)')
     .option('--force', 'overwrite that file')
     .action((file: string, second: string | undefined, options: Options, command: Command) =>
-      run(file, second, options, command, context))
+      run(file, second, options, command, context),
+    )
 }
 
 interface Input {
@@ -69,7 +78,10 @@ async function inputOf(name: string, chosen: Format | undefined, terminal: Termi
 
 /** The proxy's file first, in whichever order they were named. */
 async function inputsOf(
-  file: string, second: string | undefined, options: Options, terminal: Terminal,
+  file: string,
+  second: string | undefined,
+  options: Options,
+  terminal: Terminal,
 ): Promise<[Input, Input?]> {
   if (file === '-' && second === '-') throw new Failure('only one file can come from standard input', exit.usage)
   const first = await inputOf(file, options.format, terminal)
@@ -77,19 +89,29 @@ async function inputsOf(
   const other = await inputOf(second, undefined, terminal)
   if ((first.format === 'keepalived') === (other.format === 'keepalived')) {
     throw new Failure(
-      'of two files, one must be a haproxy.cfg or nginx.conf and the other a keepalived.conf', exit.usage,
+      'of two files, one must be a haproxy.cfg or nginx.conf and the other a keepalived.conf',
+      exit.usage,
     )
   }
   return first.format === 'keepalived' ? [other, first] : [first, other]
 }
 
 async function run(
-  file: string, second: string | undefined, options: Options, command: Command, context: CommandContext,
+  file: string,
+  second: string | undefined,
+  options: Options,
+  command: Command,
+  context: CommandContext,
 ): Promise<void> {
   const { terminal } = context
   const [{ name, text, format, files }, keepalived] = await inputsOf(file, second, options, terminal)
   const output = options.output === undefined ? undefined : resolve(terminal.cwd, options.output)
-  if (output !== undefined && options.force !== true && existsSync(output)) throw new Failure(`${options.output} is there already; nothing was written`, exit.usage, 'Add --force to overwrite it.')
+  if (output !== undefined && options.force !== true && existsSync(output))
+    throw new Failure(
+      `${options.output} is there already; nothing was written`,
+      exit.usage,
+      'Add --force to overwrite it.',
+    )
   const names = keepalived === undefined ? [name] : [name, keepalived.name]
   const made = convert(text, format, files, { keepalived, node: options.node })
   if (typeof made === 'string') throw new Failure(`${names.join(' with ')} cannot be read: ${printable(made)}`)
@@ -99,12 +121,14 @@ async function run(
     const { notes, certificates, document } = made
     const blocked = notes.filter(({ blocks }) => blocks).length
     context.print(
-      command, { format, valid: problems.length === 0, blocked, problems, notes, certificates, document }, () => '',
+      command,
+      { format, valid: problems.length === 0, blocked, problems, notes, certificates, document },
+      () => '',
     )
   } else terminal.err(report(name, made, terminal))
   if (problems.length > 0) {
     const lines = problems.map(({ field, message }) => printable(`${field === '' ? '' : `${field}: `}${message}`))
-    throw new Failure(json ? '' : made.nothingToServe ?? `what came out is not valid:\n${lines.join('\n')}`)
+    throw new Failure(json ? '' : (made.nothingToServe ?? `what came out is not valid:\n${lines.join('\n')}`))
   }
   const origin = printable(names.map((one) => basename(one)).join(' and ')).replaceAll(/\s/g, ' ')
   const yaml = `${blockedComment(made.notes, name)}# From ${origin} (${format}). Check what was not taken over before you apply it.\n${made.yaml}`
@@ -132,7 +156,11 @@ async function read(file: string, terminal: Terminal): Promise<string> {
   }
 }
 
-const kinds: Readonly<Record<NoteKind, readonly [text: string, colour: Colour]>> = { skipped: ['not taken over', 'red'], differs: ['different here', 'yellow'], needless: ['not needed', 'dim'] }
+const kinds: Readonly<Record<NoteKind, readonly [text: string, colour: Colour]>> = {
+  skipped: ['not taken over', 'red'],
+  differs: ['different here', 'yellow'],
+  needless: ['not needed', 'dim'],
+}
 
 function report(file: string, { notes, certificates }: Conversion, terminal: Terminal): string {
   const lineOf = ({ kind, line, text, why, file: own = file }: Note): string => {
@@ -144,7 +172,11 @@ function report(file: string, { notes, certificates }: Conversion, terminal: Ter
   const lines = [...head, ...notes.filter(({ blocks }) => !blocks).map(lineOf)]
   const count = (kind: NoteKind): number => notes.filter((note) => note.kind === kind).length
   lines.push(`${count('skipped')} not taken over, ${count('differs')} different here, ${count('needless')} not needed.`)
-  if (certificates.length > 0) lines.push('Certificates that must be in the store before:', ...certificates.map((need) => `  ${printable(putCommand(need))}`))
+  if (certificates.length > 0)
+    lines.push(
+      'Certificates that must be in the store before:',
+      ...certificates.map((need) => `  ${printable(putCommand(need))}`),
+    )
   // The head of a long report has left the screen by now.
   if (blocking.length > 0) {
     const reminder = `BLOCKED: traffic is refused because of ${blocking.length} of these lines; they are listed first.`

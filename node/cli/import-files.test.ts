@@ -18,7 +18,10 @@ function tree(t: ExecutionContext, files: Readonly<Record<string, string | Buffe
 test('patterns give files in alphabetical order; what is missing gives the cause', (t) => {
   const root = tree(t, { 'd/b.conf': 'b', 'd/a.conf': 'a', 'd/sub/c.conf': 'c' })
   const { read } = diskFiles(root, root)
-  t.deepEqual(read('d/*'), [{ path: 'd/a.conf', text: 'a' }, { path: 'd/b.conf', text: 'b' }])
+  t.deepEqual(read('d/*'), [
+    { path: 'd/a.conf', text: 'a' },
+    { path: 'd/b.conf', text: 'b' },
+  ])
   t.deepEqual(read('sub/c.conf', 'd/a.conf'), [{ path: 'd/sub/c.conf', text: 'c' }])
   t.deepEqual(read('d/*.map'), [])
   t.is(read('e/*.conf'), 'e/*.conf does not exist')
@@ -27,7 +30,7 @@ test('patterns give files in alphabetical order; what is missing gives the cause
 })
 
 test('paths and links into /etc lead into the copy, also from a fragment', (t) => {
-  const root = tree(t, { 'proxy_params': 'p', 'sites-available/shop': 's', 'sites-enabled/.keep': '' })
+  const root = tree(t, { proxy_params: 'p', 'sites-available/shop': 's', 'sites-enabled/.keep': '' })
   symlinkSync('/etc/nginx/sites-available/shop', join(root, 'sites-enabled/shop'))
   t.deepEqual(diskFiles(root, root).read('/etc/nginx/sites-enabled/*'), [{ path: 'sites-enabled/shop', text: 's' }])
   const { read } = diskFiles(join(root, 'sites-available'), root)
@@ -39,8 +42,10 @@ test('paths and links into /etc lead into the copy, also from a fragment', (t) =
 
 test('encodings and line ends; a legacy encoding only in comments', (t) => {
   const root = tree(t, {
-    bom: '\ufeffa\r\nb', wide: Buffer.from('\ufeffa\rb', 'utf16le'),
-    comment: Buffer.from('a # caf\xe9\n! caf\xe9', 'latin1'), value: Buffer.from('# \xe9\nreturn "a #caf\xe9"', 'latin1'),
+    bom: '\ufeffa\r\nb',
+    wide: Buffer.from('\ufeffa\rb', 'utf16le'),
+    comment: Buffer.from('a # caf\xe9\n! caf\xe9', 'latin1'),
+    value: Buffer.from('# \xe9\nreturn "a #caf\xe9"', 'latin1'),
   })
   const { read } = diskFiles(root, root)
   for (const path of ['bom', 'wide']) t.deepEqual(read(path), [{ path, text: 'a\nb' }])

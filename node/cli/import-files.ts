@@ -29,7 +29,8 @@ export function diskFiles(directory: string, cwd: string): Files {
     const real = target === undefined ? path : join(root, target)
     const stats = statSync(real)
     if (!stats.isFile()) throw new Error(`${path} is not a regular file`)
-    if (++files > maxFiles || (bytes += stats.size) > maxBytes) throw new Error(`an import reads at most ${maxFiles} files and ${maxBytes} bytes`)
+    if (++files > maxFiles || (bytes += stats.size) > maxBytes)
+      throw new Error(`an import reads at most ${maxFiles} files and ${maxBytes} bytes`)
     const name = relative(cwd, path)
     try {
       return { path: name, text: importedText(readFileSync(real)) }
@@ -40,9 +41,8 @@ export function diskFiles(directory: string, cwd: string): Files {
   return {
     read: (pattern, from) => {
       const inside = inCopy(pattern, root)
-      const starts = inside !== undefined
-        ? [root]
-        : from === undefined ? [directory, root] : [dirname(resolve(cwd, from))]
+      const starts =
+        inside !== undefined ? [root] : from === undefined ? [directory, root] : [dirname(resolve(cwd, from))]
       try {
         for (const start of starts) {
           const paths = find(inside ?? pattern, start)

@@ -69,14 +69,18 @@ export async function initNode(options: InitOptions): Promise<{ readonly passwor
         to: commandLevel,
         support: [{ id: options.id, commandLevel, version }],
       }),
-      ...(options.joinSecret === undefined ? [] : [encodeCommand({
-        kind: 'audit',
-        id: randomUUID(),
-        actor: { name: 'system', from: '', node: options.id },
-        atEpochMs: Date.now(),
-        action: joinSecretBegins,
-        detail: 'machines that have the secret of the seed may join for a day',
-      })]),
+      ...(options.joinSecret === undefined
+        ? []
+        : [
+            encodeCommand({
+              kind: 'audit',
+              id: randomUUID(),
+              actor: { name: 'system', from: '', node: options.id },
+              atEpochMs: Date.now(),
+              action: joinSecretBegins,
+              detail: 'machines that have the secret of the seed may join for a day',
+            }),
+          ]),
     ],
   })
   return { password }
@@ -114,7 +118,11 @@ export function checkDirectory(directory: string | undefined): string {
   }
   const owner = statSync(directory, { throwIfNoEntry: false })?.uid ?? 0
   if (process.getuid?.() === 0 && owner > 0 && owner < firstPerson) {
-    throw new Failure(`${directory} belongs to the user of a service, who could not read what root writes there`, exit.usage, 'Do it as that user: runuser -u haechi -- haechi … To run the node: systemctl start haechi')
+    throw new Failure(
+      `${directory} belongs to the user of a service, who could not read what root writes there`,
+      exit.usage,
+      'Do it as that user: runuser -u haechi -- haechi … To run the node: systemctl start haechi',
+    )
   }
   return directory
 }

@@ -40,7 +40,11 @@ export function addLoginCommands(program: Command, context: CommandContext): voi
       if (user === undefined || user === '') throw new Failure('as whom?', exit.usage, 'Add --user NAME.')
       const password = await givenPassword(options, terminal)
       const anonymous = new Connection({ url, ...(ca === undefined ? {} : { ca }) }, url)
-      const session = await signIn(anonymous, { name: user, password, ...(options.code === undefined ? {} : { code: options.code }) }, terminal)
+      const session = await signIn(
+        anonymous,
+        { name: user, password, ...(options.code === undefined ? {} : { code: options.code }) },
+        terminal,
+      )
       store(terminal, url, session, ca)
       if (session.user.mustChangePassword) {
         if (!terminal.interactive) {
@@ -189,30 +193,43 @@ function rootCertificate(url: string): Promise<DetailedPeerCertificate> {
   return new Promise((resolve, reject) => {
     // By name there may be another certificate, and it is by name that everything else goes there.
     const byName = isIP(host) === 0 ? { servername: host } : {}
-    const socket = tlsConnect({ host, port: Number(port || 443), ...byName, rejectUnauthorized: false, timeout: 10_000 }, () => {
-      let certificate = socket.getPeerCertificate(true)
-      const seen = new Set<string>()
-      while (certificate.issuerCertificate !== undefined && !seen.has(certificate.fingerprint256)) {
-        seen.add(certificate.fingerprint256)
-        certificate = certificate.issuerCertificate
-      }
-      socket.destroy()
-      const selfSigned = JSON.stringify(certificate.subject) === JSON.stringify(certificate.issuer)
-      if (selfSigned) resolve(certificate)
-      else reject(new Failure(`${url} does not show its CA`, exit.error, 'Name the CA certificate with --ca FILE.'))
-    })
+    const socket = tlsConnect(
+      { host, port: Number(port || 443), ...byName, rejectUnauthorized: false, timeout: 10_000 },
+      () => {
+        let certificate = socket.getPeerCertificate(true)
+        const seen = new Set<string>()
+        while (certificate.issuerCertificate !== undefined && !seen.has(certificate.fingerprint256)) {
+          seen.add(certificate.fingerprint256)
+          certificate = certificate.issuerCertificate
+        }
+        socket.destroy()
+        const selfSigned = JSON.stringify(certificate.subject) === JSON.stringify(certificate.issuer)
+        if (selfSigned) resolve(certificate)
+        else reject(new Failure(`${url} does not show its CA`, exit.error, 'Name the CA certificate with --ca FILE.'))
+      },
+    )
     socket.on('timeout', () => socket.destroy(new Error('no answer')))
     socket.on('error', (error) => reject(new Failure(`${url}: ${error.message}`)))
   })
 }
 
 /** In two steps where the user has a second factor. */
-async function signIn(api: Connection, body: { readonly name: string; readonly password: string; readonly code?: string }, terminal: Terminal): Promise<SessionInfo> {
+async function signIn(
+  api: Connection,
+  body: { readonly name: string; readonly password: string; readonly code?: string },
+  terminal: Terminal,
+): Promise<SessionInfo> {
   try {
     return await api.call<SessionInfo>('POST', '/session', { body })
   } catch (error) {
     if (!(error instanceof Failure) || error.problem !== 'second-factor-required') throw error
-    if (!terminal.interactive) throw new Failure(error.message, exit.error, 'Add --code CODE. For programs, make an API token: haechi token create NAME', error.problem)
+    if (!terminal.interactive)
+      throw new Failure(
+        error.message,
+        exit.error,
+        'Add --code CODE. For programs, make an API token: haechi token create NAME',
+        error.problem,
+      )
   }
   const code = await terminal.askText('Code of your authenticator app', '')
   if (code === undefined || code === '') throw new Failure('not signed in')

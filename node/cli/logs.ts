@@ -22,26 +22,37 @@ export function addLogsCommand(program: Command, context: CommandContext): void 
     .option('-f, --follow', 'go on with the lines that come')
     .option('--access', 'the access log: requests of clients, of listeners that have one')
     .addOption(new Option('--level <level>', 'this one and worse').choices(['debug', 'info', 'warn', 'error']))
-    .addOption(new Option('--component <name>', 'heart: consensus and VIPs; node: everything else').choices(['heart', 'node']))
+    .addOption(
+      new Option('--component <name>', 'heart: consensus and VIPs; node: everything else').choices(['heart', 'node']),
+    )
     .option('--text <words>', 'only lines with all of these words')
     .option('-n, --lines <count>', 'lines from before', '50')
     .action(async ({ follow, access, lines, ...filter }: LogsOptions, command: Command) => {
-      if (!/^[1-9]\d{0,3}$/.test(lines) || Number(lines) > 2000) throw new Failure(`${lines} is not a number from 1 to 2000`, exit.usage)
+      if (!/^[1-9]\d{0,3}$/.test(lines) || Number(lines) > 2000)
+        throw new Failure(`${lines} is not a number from 1 to 2000`, exit.usage)
       const query = new URLSearchParams({ limit: lines, source: access === true ? 'access' : 'node' })
       for (const [name, value] of Object.entries(filter)) query.set(name, value)
       const api = await context.connect(command)
       const isJson = command.optsWithGlobals<GlobalOptions>().json === true
-      const show = (line: LogLine): void => terminal.out(isJson ? `${JSON.stringify(line)}\n` : lineText(terminal, line))
+      const show = (line: LogLine): void =>
+        terminal.out(isJson ? `${JSON.stringify(line)}\n` : lineText(terminal, line))
       if (follow !== true) {
         for (const line of await api.call<LogLine[]>('GET', `/logs?${query.toString()}`)) show(line)
         return
       }
       const events = new Events(({ lines: come, dropped }) => {
         come.forEach(show)
-        if (dropped > 0) terminal.err(`… ${dropped} lines left out: more came than can be shown. Look for fewer with --text or --level.\n`)
+        if (dropped > 0)
+          terminal.err(
+            `… ${dropped} lines left out: more came than can be shown. Look for fewer with --text or --level.\n`,
+          )
       })
       await api.answer('GET', `/logs/live?${query.toString()}`, { receive: (piece) => events.add(piece) })
-      throw new Failure(`${api.name} has ended the connection`, exit.error, 'It was stopped, or the sign-in has ended: haechi status')
+      throw new Failure(
+        `${api.name} has ended the connection`,
+        exit.error,
+        'It was stopped, or the sign-in has ended: haechi status',
+      )
     })
 }
 

@@ -58,13 +58,20 @@ export function addNodeCommands(program: Command, context: CommandContext): void
       const api = await context.connect(command)
       if (isNew === true) {
         const made = await api.call<JoinSecretMade>('POST', '/nodes/secret', { body: { minutes: ttl } })
-        return context.print(command, made, () => `On the new appliance press j and type, until ${localTime(made.untilEpochMs)}:\n  Secret     ${made.secret}\n  A node     ${made.address}\n`)
+        return context.print(
+          command,
+          made,
+          () =>
+            `On the new appliance press j and type, until ${localTime(made.untilEpochMs)}:\n  Secret     ${made.secret}\n  A node     ${made.address}\n`,
+        )
       }
       if (end === true) await api.call('DELETE', '/nodes/secret')
       const view = await api.call<{ open: boolean; untilEpochMs: number }>('GET', '/nodes/secret')
-      context.print(command, view, () => view.open
-        ? `Machines with the secret may join until ${localTime(view.untilEpochMs)}. To end that: haechi node secret --end\n`
-        : 'No machine joins by a secret. Make one: haechi node secret --new, or a token: haechi node token\n')
+      context.print(command, view, () =>
+        view.open
+          ? `Machines with the secret may join until ${localTime(view.untilEpochMs)}. To end that: haechi node secret --end\n`
+          : 'No machine joins by a secret. Make one: haechi node secret --new, or a token: haechi node token\n',
+      )
     })
 
   node
@@ -119,14 +126,11 @@ export function addNodeCommands(program: Command, context: CommandContext): void
       if (options.yes !== true) {
         if (!terminal.interactive)
           throw new Failure('nobody can be asked here; nothing was removed', exit.usage, 'Add --yes.')
-        if (!(await terminal.askConfirm(question)))
-          throw new Failure('nothing was removed')
+        if (!(await terminal.askConfirm(question))) throw new Failure('nothing was removed')
       }
       await api.call('DELETE', `/nodes/${encodeURIComponent(name)}`)
-      context.print(
-        command,
-        { removed: name },
-        () => isAlone
+      context.print(command, { removed: name }, () =>
+        isAlone
           ? `${self} goes on without ${name}: it starts anew as the only voter, and answers again in a few seconds (haechi status). Never start ${name} with its old data.\n`
           : `${name} is removed. Stop it, and delete its data directory before it joins again.\n`,
       )

@@ -27,17 +27,27 @@ export function addQuorumCommands(program: Command, context: CommandContext): vo
     .action(async (node: string, { yes }: { yes?: boolean }, command: Command) => {
       const api = await context.connect(command)
       if (yes !== true) await confirmPoweredOff(terminal, node)
-      const result = await api.call<QuorumOverrideResult>('POST', '/quorum/override', { body: { node, poweredOff: true } })
+      const result = await api.call<QuorumOverrideResult>('POST', '/quorum/override', {
+        body: { node, poweredOff: true },
+      })
       const audit = result.audited ? '' : 'The audit entry is not committed yet: check it with haechi audit.\n'
-      context.print(command, result, () =>
-        `A leader was elected without ${node}. When ${node} is started again, it rejoins with its data.\n${audit}`)
+      context.print(
+        command,
+        result,
+        () =>
+          `A leader was elected without ${node}. When ${node} is started again, it rejoins with its data.\n${audit}`,
+      )
     })
 }
 
 async function confirmPoweredOff(terminal: Terminal, node: string): Promise<void> {
   const risk = `If ${node} is only cut off, it still serves, and two nodes will hold the VIPs after the override.`
   if (!terminal.interactive) {
-    throw new Failure('confirmation is required; nothing was changed', exit.usage, `${risk} Power it off, then add --yes.`)
+    throw new Failure(
+      'confirmation is required; nothing was changed',
+      exit.usage,
+      `${risk} Power it off, then add --yes.`,
+    )
   }
   const typed = await terminal.askText(`${risk}\nType ${node} to confirm that it is powered off`, '')
   if (typed?.trim() !== node) throw new Failure('nothing was changed')
@@ -55,12 +65,20 @@ export function anchorLines(terminal: Terminal, view: DynamicQuorumView): string
       ]
     case 'alone':
       return [
-        paint(terminal, 'red', `${anchor} is the ANCHOR NODE and serves without a majority. The configuration is frozen.`),
+        paint(
+          terminal,
+          'red',
+          `${anchor} is the ANCHOR NODE and serves without a majority. The configuration is frozen.`,
+        ),
         `Do not restart ${anchor}: it would not serve until a majority is back. If it is lost, the others need ${override}.`,
       ]
     case 'blocked':
       return [
-        paint(terminal, 'red', `BLOCKED: the anchor node ${anchor} is unreachable, and no leader is elected without it.`),
+        paint(
+          terminal,
+          'red',
+          `BLOCKED: the anchor node ${anchor} is unreachable, and no leader is elected without it.`,
+        ),
         `It may still be serving. Start or reconnect it; or power it off and run ${override}.`,
       ]
   }

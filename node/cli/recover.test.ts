@@ -16,7 +16,10 @@ import type { Terminal } from './terminal.ts'
 import { skipIf, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 
 const other = (id: string, role: NodeRole): Peer => ({
-  id, role, address: `192.0.2.${id.length}:7000`, apiAddress: role === 'node' ? '192.0.2.9:8443' : '',
+  id,
+  role,
+  address: `192.0.2.${id.length}:7000`,
+  apiAddress: role === 'node' ? '192.0.2.9:8443' : '',
   fingerprint: createHash('sha256').update(id).digest('hex'),
 })
 
@@ -31,7 +34,8 @@ async function placeOfA(t: ExecutionContext): Promise<string> {
   const log = await openLog(join(directory, 'log'), { clusterId, nodeId: 'a' })
   const voters = [self, other('bb', 'node'), other('www', 'witness')]
   await log.write({
-    hardState: { term: 7, vote: 'bb' }, commitIndex: 3,
+    hardState: { term: 7, vote: 'bb' },
+    commitIndex: 3,
     append: [
       { index: 3, term: 5, type: 'membership', data: encodeMembership({ voters, learners: [] }) },
       { index: 4, term: 7, type: 'noop', data: new Uint8Array(0) },
@@ -41,15 +45,28 @@ async function placeOfA(t: ExecutionContext): Promise<string> {
   return directory
 }
 
-async function haechi(directory: string, options: string[], more: Partial<Terminal> = {}): Promise<{ code: number; out: string; err: string }> {
+async function haechi(
+  directory: string,
+  options: string[],
+  more: Partial<Terminal> = {},
+): Promise<{ code: number; out: string; err: string }> {
   let out = ''
   let err = ''
   const unasked = async () => {
     throw new Error('nobody should be asked')
   }
   const code = await runCli(['recover', '--dir', directory, ...options], {
-    out: (text) => (out += text), err: (text) => (err += text), env: { SUDO_USER: 'kim' }, interactive: false, colour: false, cwd: directory,
-    readInput: unasked, askPassword: unasked, askText: unasked, askConfirm: unasked, ...more,
+    out: (text) => (out += text),
+    err: (text) => (err += text),
+    env: { SUDO_USER: 'kim' },
+    interactive: false,
+    colour: false,
+    cwd: directory,
+    readInput: unasked,
+    askPassword: unasked,
+    askText: unasked,
+    askConfirm: unasked,
+    ...more,
   })
   return { code, out, err }
 }
@@ -84,19 +101,28 @@ test('says who the voters are, what the log holds, what may be lost, and asks fo
   t.is(done.code, 0, done.err)
   t.is(questions[0], 'Type the name of this node (a) to go on')
   for (const said of [
-    /^a +voter +node +127\.0\.0\.1:7000 +this node$/m, /^bb +voter +node /m, /^www +voter +witness /m,
+    /^a +voter +node +127\.0\.0\.1:7000 +this node$/m,
+    /^bb +voter +node /m,
+    /^www +voter +witness /m,
     /ends at index 4, term 7; up to 3 it is known to be acknowledged by a majority/,
     /What may be lost\n +Every change that only bb and www had/,
     /bb, www: never start them again with the old data directory/,
     /start them instead: then nothing is lost/,
-  ]) t.regex(done.err, said)
+  ])
+    t.regex(done.err, said)
   t.regex(done.out, /a is the only voter of its cluster now \(from index 5, term 8\)\.\nStart it with: haechi start/)
   const state = await stateOf(directory)
-  t.deepEqual(state.membership.voters.map(({ id }) => id), ['a'])
+  t.deepEqual(
+    state.membership.voters.map(({ id }) => id),
+    ['a'],
+  )
   const [newest] = state.audit(undefined, 10)
   t.is(newest!.action, 'cluster.recover')
   t.deepEqual(newest!.actor, { name: 'kim', from: '', node: 'a' })
-  t.regex(newest!.detail, /a goes on alone from index 4, term 7, without the voters bb, www; changes that only they had are lost/)
+  t.regex(
+    newest!.detail,
+    /a goes on alone from index 4, term 7, without the voters bb, www; changes that only they had are lost/,
+  )
   t.true(Date.now() - newest!.atEpochMs < 600_000)
   const again = await haechi(directory, [], answering('a'))
   t.is(again.code, 1)
@@ -114,7 +140,13 @@ test('without a terminal it takes both options; --json', async (t) => {
   t.is((await stateOf(directory)).appliedIndex, 4)
   const done = await haechi(directory, ['--yes', '--i-understand-what-may-be-lost', '--json'])
   t.is(done.code, 0, done.err)
-  t.deepEqual(JSON.parse(done.out), { node: 'a', clusterId: loadIdentity(directory).clusterId, index: 5, term: 8, generation: 1 })
+  t.deepEqual(JSON.parse(done.out), {
+    node: 'a',
+    clusterId: loadIdentity(directory).clusterId,
+    index: 5,
+    term: 8,
+    generation: 1,
+  })
 })
 
 test('refused when there is nothing to recover, or the node runs', async (t) => {

@@ -50,7 +50,10 @@ function explain(terminal: Terminal, view: RecoveryView, directory: string): str
   ].map(({ peer, right }) => [peer.id, right, peer.role, peer.address, peer.id === id ? 'this node' : ''])
   const others = [...membership.voters, ...membership.learners].filter((peer) => peer.id !== id).map((peer) => peer.id)
   const { anchor } = membership
-  const known = commitIndex >= lastIndex ? 'all of it was acknowledged by a majority' : `up to ${commitIndex} it is known to be acknowledged by a majority`
+  const known =
+    commitIndex >= lastIndex
+      ? 'all of it was acknowledged by a majority'
+      : `up to ${commitIndex} it is known to be acknowledged by a majority`
   return [
     paint(terminal, 'bold', `Recovery of cluster ${view.clusterId} from ${id} alone (${directory})`),
     '',
@@ -62,12 +65,24 @@ function explain(terminal: Terminal, view: RecoveryView, directory: string): str
     `  Every change that only ${others.join(' and ')} had: it may have been acknowledged to whoever made it. How much that is`,
     '  cannot be seen from here. If the disk of another node can still be read, run this command there first, without going',
     '  on: recover the node whose log has the highest term and, among equal ones, the highest index.',
-    ...(voter ? [] : [paint(terminal, 'red', `  ${id} is no voter: it was still catching up, and may lack any number of changes. Prefer a voter.`)]),
+    ...(voter
+      ? []
+      : [
+          paint(
+            terminal,
+            'red',
+            `  ${id} is no voter: it was still catching up, and may lack any number of changes. Prefer a voter.`,
+          ),
+        ]),
     '',
     paint(terminal, 'bold', 'What it means'),
     `  ${id} will be the only voter. ${others.join(', ')}: never start ${others.length === 1 ? 'it' : 'them'} again with the old data directory.`,
     '  Old machines that still have a majority among themselves would be a second cluster that answers for the same VIPs.',
-    paint(terminal, 'red', `  Power the other nodes off first: ${anchor === undefined || anchor === id ? 'an anchor node' : `${anchor} is the anchor node and`} keeps its VIPs without a majority, even when it is cut off.`),
+    paint(
+      terminal,
+      'red',
+      `  Power the other nodes off first: ${anchor === undefined || anchor === id ? 'an anchor node' : `${anchor} is the anchor node and`} keeps its VIPs without a majority, even when it is cut off.`,
+    ),
     '  Delete their data directories; the machines can then join again.',
     '  If the others may come back by themselves, start them instead: then nothing is lost and nothing has to be recovered.',
     '',
@@ -78,10 +93,18 @@ function explain(terminal: Terminal, view: RecoveryView, directory: string): str
 async function confirm(terminal: Terminal, view: RecoveryView, options: RecoverOptions): Promise<void> {
   if (options.yes === true || options.iUnderstandWhatMayBeLost === true) {
     if (options.yes === true && options.iUnderstandWhatMayBeLost === true) return
-    throw new Failure('nothing was changed', exit.usage, 'Without a question it takes both: --yes --i-understand-what-may-be-lost')
+    throw new Failure(
+      'nothing was changed',
+      exit.usage,
+      'Without a question it takes both: --yes --i-understand-what-may-be-lost',
+    )
   }
   if (!terminal.interactive) {
-    throw new Failure('nobody can be asked here; nothing was changed', exit.usage, 'Add --yes --i-understand-what-may-be-lost.')
+    throw new Failure(
+      'nobody can be asked here; nothing was changed',
+      exit.usage,
+      'Add --yes --i-understand-what-may-be-lost.',
+    )
   }
   const answer = await terminal.askText(`Type the name of this node (${view.id}) to go on`, '')
   if (answer?.trim() !== view.id) throw new Failure('nothing was changed')
@@ -102,5 +125,9 @@ function auditEntry(terminal: Terminal, view: RecoveryView): Uint8Array {
 
 function refused(error: Error): never {
   const running = error.message.includes('in use by another process')
-  throw new Failure(error.message, exit.error, running ? 'Stop the node first, and see to it that it is not started again meanwhile.' : '')
+  throw new Failure(
+    error.message,
+    exit.error,
+    running ? 'Stop the node first, and see to it that it is not started again meanwhile.' : '',
+  )
 }

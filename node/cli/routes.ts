@@ -23,7 +23,12 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
     .argument('<url>', 'such as http://www.example.com/a?b')
     .option('-l, --listener <name>', 'the listener that gets the request')
     .option('-X, --method <method>', 'method of the request', 'GET')
-    .option('-H, --header <field>', 'a header field, such as "Cookie: a=b"; may be given several times', parseHeader, [])
+    .option(
+      '-H, --header <field>',
+      'a header field, such as "Cookie: a=b"; may be given several times',
+      parseHeader,
+      [],
+    )
     .option('--from <address>', 'address of the client', parseAddress, '192.0.2.1')
     .option('-f, --file <file>', 'by this YAML or JSON file, without a cluster; - for standard input')
     .action(async (url: string, options: Options, command: Command) => {
@@ -31,16 +36,30 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       const { listener, method, header: headers, from: source, file } = options
       let view: RouteTestView
       if (file === undefined) {
-        if (listener === undefined) throw new Failure('say which listener gets the request', exit.usage, 'Add --listener.')
-        view = await (await context.connect(command)).call<RouteTestView>('POST', '/route-test', { body: { listener, method, target, host, headers, source } })
+        if (listener === undefined)
+          throw new Failure('say which listener gets the request', exit.usage, 'Add --listener.')
+        view = await (
+          await context.connect(command)
+        ).call<RouteTestView>('POST', '/route-test', { body: { listener, method, target, host, headers, source } })
       } else {
         const result = await readFiles(file, terminal)
         if (!result.ok) throw new Failure(`${file} is not valid; \`haechi config check\` says why`)
         const { document } = result
         const routed = document.listeners.filter(({ protocol }) => protocol !== 'tcp' && protocol !== 'udp')
-        const found = listener === undefined ? (routed.length === 1 ? routed[0] : undefined) : routed.find(({ name }) => name === listener)
+        const found =
+          listener === undefined
+            ? routed.length === 1
+              ? routed[0]
+              : undefined
+            : routed.find(({ name }) => name === listener)
         if (found === undefined) {
-          throw new Failure(listener === undefined ? 'say which listener gets the request' : `there is no listener ${listener} that has routes`, exit.usage, `There are: ${routed.map(({ name }) => name).join(', ')}`)
+          throw new Failure(
+            listener === undefined
+              ? 'say which listener gets the request'
+              : `there is no listener ${listener} that has routes`,
+            exit.usage,
+            `There are: ${routed.map(({ name }) => name).join(', ')}`,
+          )
         }
         view = explainRoute(document, found, { method, target, host, headers, source })
       }
@@ -56,7 +75,10 @@ function partsOf(url: string): { host: string; target: string } {
   return { host: found[1]!, target: target.startsWith('/') ? target : `/${target}` }
 }
 
-function parseHeader(field: string, before: readonly { name: string; value: string }[]): { name: string; value: string }[] {
+function parseHeader(
+  field: string,
+  before: readonly { name: string; value: string }[],
+): { name: string; value: string }[] {
   const colon = field.indexOf(':')
   if (colon <= 0) throw new InvalidArgumentError('expected a name, a colon and a value.')
   return [...before, { name: field.slice(0, colon), value: field.slice(colon + 1).trim() }]
@@ -69,14 +91,18 @@ function parseAddress(address: string): string {
 }
 
 function text(terminal: Terminal, view: RouteTestView): string {
-  const rows = view.routes.map(({ name, matches, fails }) => [name, matches ? (name === view.route ? 'takes it' : 'would take it') : `no: ${fails.join(', ')}`])
+  const rows = view.routes.map(({ name, matches, fails }) => [
+    name,
+    matches ? (name === view.route ? 'takes it' : 'would take it') : `no: ${fails.join(', ')}`,
+  ])
   return `${rows.length === 0 ? '' : table(terminal, ['ROUTE', ''], rows)}${printable(outcome(view))}\n`
 }
 
 function outcome(view: RouteTestView): string {
   // Of a tls-passthrough listener: it gives no answers.
   if (view.status === 0 && view.outcome === 'malformed') return 'No client can ask for this name.'
-  if (view.status === 0 && view.outcome === 'none') return 'The connection is reset (tls-name-refused): no route has this name, and the listener has no pool.'
+  if (view.status === 0 && view.outcome === 'none')
+    return 'The connection is reset (tls-name-refused): no route has this name, and the listener has no pool.'
   if (view.outcome === 'malformed') return '400: this is no request.'
   if (view.outcome === 'refused') return '400: the path can be read in two ways (normalizePath).'
   if (view.outcome === 'none') return '404: no route takes it, and the listener has no pool.'
@@ -84,7 +110,12 @@ function outcome(view: RouteTestView): string {
   if (view.action === 'redirect') return `${who} redirects with ${view.status} to ${view.location}`
   if (view.action !== 'pools') return `${who} answers with ${view.status}.`
   const all = view.pools.reduce((sum, { weight }) => sum + weight, 0)
-  const pools = view.pools.map(({ pool, weight }) => (view.pools.length === 1 ? pool : `${pool} (${Math.round((weight / all) * 1000) / 10} %)`))
-  const what = view.target === '' ? `, unopened${view.memberHost === '' ? '' : `, for ${view.memberHost}`}` : ` as ${view.target} of ${view.memberHost}`
+  const pools = view.pools.map(({ pool, weight }) =>
+    view.pools.length === 1 ? pool : `${pool} (${Math.round((weight / all) * 1000) / 10} %)`,
+  )
+  const what =
+    view.target === ''
+      ? `, unopened${view.memberHost === '' ? '' : `, for ${view.memberHost}`}`
+      : ` as ${view.target} of ${view.memberHost}`
   return `${who} sends it to pool ${pools.join(' or ')}${what}`
 }

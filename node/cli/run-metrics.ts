@@ -99,10 +99,12 @@ type Expiries = NonNullable<MetricsInput['certificates']>
 const parsedExpiries = new WeakMap<TlsMaterial, Expiries>()
 
 function expiriesOf(material: TlsMaterial): Expiries {
-  const expiries = parsedExpiries.get(material) ?? [
-    ...material.keyPairs.map(({ name, chain }) => ({ name, kind: 'key-pair', pem: chain })),
-    ...material.authorities.map(({ name, certificates }) => ({ name, kind: 'authority', pem: certificates })),
-  ].map(({ name, kind, pem }) => ({ name, kind, notAfterEpochMs: firstExpiryEpochMs(pem) }))
+  const expiries =
+    parsedExpiries.get(material) ??
+    [
+      ...material.keyPairs.map(({ name, chain }) => ({ name, kind: 'key-pair', pem: chain })),
+      ...material.authorities.map(({ name, certificates }) => ({ name, kind: 'authority', pem: certificates })),
+    ].map(({ name, kind, pem }) => ({ name, kind, notAfterEpochMs: firstExpiryEpochMs(pem) }))
   parsedExpiries.set(material, expiries)
   return expiries
 }

@@ -19,9 +19,11 @@ class Running {
     this.file = join(this.#folder, 'haechi.yaml')
     this.write(text)
     const main = join(import.meta.dirname, 'main.ts')
-    this.child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', main, 'run', '--config', this.file, '--workers', '1', ...more], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
+    this.child = spawn(
+      process.execPath,
+      ['--disable-warning=ExperimentalWarning', main, 'run', '--config', this.file, '--workers', '1', ...more],
+      { stdio: ['ignore', 'pipe', 'pipe'] },
+    )
     this.child.stdout!.on('data', (data: Buffer) => (this.output += data.toString()))
     this.child.stderr!.on('data', (data: Buffer) => (this.output += data.toString()))
     this.child.on('exit', (code) => (this.code = code))
@@ -114,7 +116,10 @@ test('SIGTERM lets a request finish and takes no new ones; a second signal ends 
     try {
       const before = backend.received.length
       client.send(get)
-      await until('the member has it', () => backend.received.length > before && backend.received.at(-1)!.endsWith('\r\n\r\n'))
+      await until(
+        'the member has it',
+        () => backend.received.length > before && backend.received.at(-1)!.endsWith('\r\n\r\n'),
+      )
       running.child.kill('SIGTERM')
       await running.says('draining')
       await until('nothing new is taken', async () => {
@@ -154,8 +159,13 @@ test('a faulty file ends it with the line and the field', async (t) => {
 test('--secret: cookies of persistence are still good after a restart; a file that is too short is refused', async (t) => {
   const members = await Promise.all(['a', 'b', 'c'].map((name) => Backend.answering(name)))
   const port = await freePort()
-  const text = config(port, members[0]!.port)
-    .replace('    healthCheck', `${members.slice(1).map((member, i) => `      - {name: m${i}, address: 127.0.0.1, port: ${member.port}}\n`).join('')}    persistence: {type: cookie}\n    healthCheck`)
+  const text = config(port, members[0]!.port).replace(
+    '    healthCheck',
+    `${members
+      .slice(1)
+      .map((member, i) => `      - {name: m${i}, address: 127.0.0.1, port: ${member.port}}\n`)
+      .join('')}    persistence: {type: cookie}\n    healthCheck`,
+  )
   const folder = mkdtempSync(join(tmpdir(), 'haechi-secret-test-'))
   const secret = join(folder, 'secret')
   const started: Running[] = []
@@ -172,7 +182,9 @@ test('--secret: cookies of persistence are still good after a restart; a file th
     writeFileSync(secret, 'sixteen bytes and more')
     const ask = async (cookie: string): Promise<string> => {
       const client = new Client(port)
-      client.send(`GET / HTTP/1.1\r\nHost: a\r\n${cookie === '' ? '' : `Cookie: ${cookie}\r\n`}Connection: close\r\n\r\n`)
+      client.send(
+        `GET / HTTP/1.1\r\nHost: a\r\n${cookie === '' ? '' : `Cookie: ${cookie}\r\n`}Connection: close\r\n\r\n`,
+      )
       await client.ends()
       client.close()
       return client.text
@@ -218,7 +230,10 @@ test('bug: a long access list held up health checks when its file was read again
 test('--metrics with an address that is malformed or taken ends the start and names the option', async (t) => {
   const taken = await Backend.answering('')
   t.teardown(() => taken.close())
-  const cases = [['9100', 'expected HOST:PORT', 2], [`127.0.0.1:${taken.port}`, 'cannot listen', 1]] as const
+  const cases = [
+    ['9100', 'expected HOST:PORT', 2],
+    [`127.0.0.1:${taken.port}`, 'cannot listen', 1],
+  ] as const
   for (const [address, message, code] of cases) {
     const running = new Running(config(await freePort(), taken.port), ['--metrics', address])
     t.teardown(() => running.end())

@@ -60,7 +60,9 @@ function describe(file: string, problems: readonly Problem[]): string {
 }
 
 /** Large files are parsed in a thread of their own: health checks go on meanwhile. */
-export async function readConfiguration(file: string): Promise<{ readonly document: ConfigurationDocument } | { readonly error: string }> {
+export async function readConfiguration(
+  file: string,
+): Promise<{ readonly document: ConfigurationDocument } | { readonly error: string }> {
   let text: YamlText
   try {
     text = new YamlText(readFileSync(file))
@@ -95,10 +97,15 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     process.exit(1)
   }
   if (secret !== undefined && secret.length < minSecretBytes) {
-    process.stderr.write(`${options.secretFile} is too short for a secret: it has ${secret.length} bytes, and ${minSecretBytes} are the least\n`)
+    process.stderr.write(
+      `${options.secretFile} is too short for a secret: it has ${secret.length} bytes, and ${minSecretBytes} are the least\n`,
+    )
     process.exit(1)
   }
-  const nodeId = hostname().toLowerCase().replace(/[^a-z0-9-]/g, '-') || 'haechi'
+  const nodeId =
+    hostname()
+      .toLowerCase()
+      .replace(/[^a-z0-9-]/g, '-') || 'haechi'
   const proxy = createProxy({
     ...(secret === undefined ? {} : { persistenceSecret: persistenceSecret(secret, '') }),
     ...(options.workers === undefined ? {} : { workers: options.workers }),
@@ -141,7 +148,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     if (inUse === undefined) return
     const current = withoutStale(inUse, Date.now())
     if (current === inUse) return
-    log('warn', `OCSP responses in ${options.certificates} are too old and not stapled any more: bring new ones, then send SIGHUP`)
+    log(
+      'warn',
+      `OCSP responses in ${options.certificates} are too old and not stapled any more: bring new ones, then send SIGHUP`,
+    )
     inUse = current
     void proxy.setTlsMaterial(current)
   }, staleEveryMs).unref()
@@ -152,14 +162,20 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     const report = await proxy.apply(++revision, served)
     health.configure(document.pools)
     for (const { name } of document.listeners.filter((listener) => !served.listeners.includes(listener))) {
-      log('error', `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: nat\`; leave that out here`)
+      log(
+        'error',
+        `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: nat\`; leave that out here`,
+      )
     }
     for (const { listener, error } of report.failures) log('error', `listener ${listener} does not listen: ${error}`)
     const failed = new Set(report.failures.map((failure) => failure.listener))
     const listening = served.listeners.filter((listener) => !failed.has(listener.name))
     for (const listener of listening) {
       const address = listener.address ?? document.vips.find((vip) => vip.name === listener.vip)?.address ?? ''
-      log('info', `listener ${listener.name}: ${listener.protocol} on ${address.includes(':') ? `[${address}]` : address}:${listener.port}${listener.portEnd === undefined ? '' : `-${listener.portEnd}`}`)
+      log(
+        'info',
+        `listener ${listener.name}: ${listener.protocol} on ${address.includes(':') ? `[${address}]` : address}:${listener.port}${listener.portEnd === undefined ? '' : `-${listener.portEnd}`}`,
+      )
     }
     return { listening: listening.length, failed: document.listeners.length - listening.length }
   }
@@ -187,21 +203,28 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     if (fresh !== undefined && 'error' in fresh) log('error', `${fresh.error}; the certificates before stay in force`)
     else if (fresh !== undefined) void useCertificates(fresh).then(() => log('info', 'certificates read again'))
     // One after the other: a long file must not come into force after a shorter one that was written later.
-    reading = reading.then(() => readConfiguration(options.file)).then(async (again) => {
-      if ('error' in again) {
-        const message = `${options.file} was not taken over; the configuration before stays in force`
-        return log('error', message, { problems: again.error })
-      }
-      const { failed } = await apply(again.document)
-      if (failed === 0) log('info', `configuration reloaded from ${options.file}`, { revision })
-      else log('warn', `configuration partly reloaded from ${options.file}: listeners failed`, { revision, failed })
-    })
+    reading = reading
+      .then(() => readConfiguration(options.file))
+      .then(async (again) => {
+        if ('error' in again) {
+          const message = `${options.file} was not taken over; the configuration before stays in force`
+          return log('error', message, { problems: again.error })
+        }
+        const { failed } = await apply(again.document)
+        if (failed === 0) log('info', `configuration reloaded from ${options.file}`, { revision })
+        else log('warn', `configuration partly reloaded from ${options.file}: listeners failed`, { revision, failed })
+      })
   })
 
   if (options.metricsAddress === undefined) return
   const { serveMetrics } = await import('./run-metrics.ts')
   const { formatHostPort } = await import('../../consensus/transport/address.ts')
-  const state = (): StandaloneState => ({ revision, draining: stopping, certificates: inUse, discovery: discovery.sources })
+  const state = (): StandaloneState => ({
+    revision,
+    draining: stopping,
+    certificates: inUse,
+    discovery: discovery.sources,
+  })
   try {
     const address = await serveMetrics({ address: options.metricsAddress, nodeId, proxy, state, log })
     log('info', `metrics and health on http://${formatHostPort(address)}`)

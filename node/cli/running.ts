@@ -80,21 +80,35 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .option('--access-log <file>', 'file of the access log (default: access.log)')
     .option('--certificates <directory>', 'certificates and keys: NAME.pem, NAME.ca.pem, NAME.ocsp, ticket.key')
     .option('--checks <directory>', 'programs that health checks of type script may run')
-    .option('--secret <file>', 'secret of persistence (16 bytes or more), so that cookies outlive a restart (default: a new one each time)')
+    .option(
+      '--secret <file>',
+      'secret of persistence (16 bytes or more), so that cookies outlive a restart (default: a new one each time)',
+    )
     .option('--metrics <host:port>', 'serve /metrics and /health here, without authentication (default: off)')
-    .action(async (options: { config: string; metrics?: string; workers?: number; transport?: TransportName; checks?: string; secret?: string; certificates?: string; accessLog?: string }) => {
-      useTransport(options.transport)
-      const { runStandalone } = await import('./run.ts')
-      await runStandalone({
-        file: resolve(terminal.cwd, options.config),
-        accessLogPath: resolve(terminal.cwd, options.accessLog ?? 'access.log'),
-        ...(options.workers === undefined ? {} : { workers: options.workers }),
-        ...(options.metrics === undefined ? {} : { metricsAddress: await parseMetricsAddress(options.metrics) }),
-        ...(options.secret === undefined ? {} : { secretFile: resolve(terminal.cwd, options.secret) }),
-        ...(options.certificates === undefined ? {} : { certificates: resolve(terminal.cwd, options.certificates) }),
-        ...(options.checks === undefined ? {} : { checksDirectory: resolve(terminal.cwd, options.checks) }),
-      })
-    })
+    .action(
+      async (options: {
+        config: string
+        metrics?: string
+        workers?: number
+        transport?: TransportName
+        checks?: string
+        secret?: string
+        certificates?: string
+        accessLog?: string
+      }) => {
+        useTransport(options.transport)
+        const { runStandalone } = await import('./run.ts')
+        await runStandalone({
+          file: resolve(terminal.cwd, options.config),
+          accessLogPath: resolve(terminal.cwd, options.accessLog ?? 'access.log'),
+          ...(options.workers === undefined ? {} : { workers: options.workers }),
+          ...(options.metrics === undefined ? {} : { metricsAddress: await parseMetricsAddress(options.metrics) }),
+          ...(options.secret === undefined ? {} : { secretFile: resolve(terminal.cwd, options.secret) }),
+          ...(options.certificates === undefined ? {} : { certificates: resolve(terminal.cwd, options.certificates) }),
+          ...(options.checks === undefined ? {} : { checksDirectory: resolve(terminal.cwd, options.checks) }),
+        })
+      },
+    )
 }
 
 async function parseMetricsAddress(text: string): Promise<HostPort> {
@@ -105,7 +119,10 @@ async function parseMetricsAddress(text: string): Promise<HostPort> {
 }
 
 function transportOption(): Option {
-  return new Option('--transport <name>', 'how the proxy reaches the kernel; auto: by io_uring where there is one (default: HAECHI_TRANSPORT, or net)').choices(transportNames)
+  return new Option(
+    '--transport <name>',
+    'how the proxy reaches the kernel; auto: by io_uring where there is one (default: HAECHI_TRANSPORT, or net)',
+  ).choices(transportNames)
 }
 /** For this process and all that it starts. */
 function useTransport(name: TransportName | undefined): void {
@@ -126,7 +143,10 @@ async function startNode(command: Command, options: StartOptions, cwd: string): 
     )
   }
   useTransport(options.transport)
-  const [{ becomeHeart }, { loadIdentity }] = await Promise.all([import('../become-heart.ts'), import('../../consensus/identity.ts')])
+  const [{ becomeHeart }, { loadIdentity }] = await Promise.all([
+    import('../become-heart.ts'),
+    import('../../consensus/identity.ts'),
+  ])
   becomeHeart({ directory, ...options }, loadIdentity(directory).role)
 }
 

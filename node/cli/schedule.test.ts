@@ -8,5 +8,6 @@ test('a time is the next one of the clock, a local date, or an instant with its 
   t.is(parseTime('18:30', now), new Date(2026, 11, 20, 18, 30).getTime())
   t.is(parseTime('2026-12-24 03:00', now), new Date(2026, 11, 24, 3, 0).getTime())
   t.is(parseTime('2026-12-20T02:00:00+09:00', now), Date.UTC(2026, 11, 19, 17))
-  for (const wrong of ['25:00', 'tonight', '2026-13-40 00:00', '2026-12-20', '']) t.throws(() => parseTime(wrong, now), undefined, wrong)
+  for (const wrong of ['25:00', 'tonight', '2026-13-40 00:00', '2026-12-20', ''])
+    t.throws(() => parseTime(wrong, now), undefined, wrong)
 })

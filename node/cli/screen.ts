@@ -51,7 +51,9 @@ export function openScreen(input: ReadStream, output: WriteStream): Screen {
       if (isOpen) output.write(`\u001b[H${lines.map((line) => `${line}\u001b[K`).join('\r\n')}\u001b[J`)
     },
     onKey: (listener) => {
-      input.on('keypress', (text: string | undefined, key: Key) => listener(key.ctrl === true && key.name === 'c' ? 'interrupt' : (key.name ?? text ?? '')))
+      input.on('keypress', (text: string | undefined, key: Key) =>
+        listener(key.ctrl === true && key.name === 'c' ? 'interrupt' : (key.name ?? text ?? '')),
+      )
       input.once('end', () => listener('interrupt'))
     },
     onResize: (listener) => void output.on('resize', listener),

@@ -17,11 +17,14 @@ const pageSize = 1000
 
 export function addSessionCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
-  const sessions = program.command('sessions').description('the session table: clients that persistence keeps on members')
+  const sessions = program
+    .command('sessions')
+    .description('the session table: clients that persistence keeps on members')
 
   /** Of the options, as a query. A value comes from standard input: it is a secret of a client. */
   const queryOf = async ({ pool, member, client, key, valueStdin }: FilterOptions): Promise<URLSearchParams> => {
-    if (pool === undefined && (member !== undefined || valueStdin === true)) throw new Failure('--member and --value-stdin need --pool', exit.usage)
+    if (pool === undefined && (member !== undefined || valueStdin === true))
+      throw new Failure('--member and --value-stdin need --pool', exit.usage)
     const query = new URLSearchParams()
     if (pool !== undefined) query.set('pool', pool)
     if (member !== undefined) query.set('member', member)
@@ -50,25 +53,44 @@ export function addSessionCommands(program: Command, context: CommandContext): v
           table(
             terminal,
             ['POOL', 'TYPE', 'CLIENT', 'MEMBER', 'REMAINING'],
-            entries.map(({ pool, type, client, member, remainingMs }) => [pool, type, client, member, remainingMs === null ? '' : `${Math.round(remainingMs / 1000)} s`]),
+            entries.map(({ pool, type, client, member, remainingMs }) => [
+              pool,
+              type,
+              client,
+              member,
+              remainingMs === null ? '' : `${Math.round(remainingMs / 1000)} s`,
+            ]),
           ),
           `${entries.length} shown${next === null ? '' : ', there may be more'}; ${total} entries in the table.\n`,
         ].join(''),
       )
     })
 
-  filtered(sessions.command('purge').description('forget clients: their next connections go where the balancing sends them'))
+  filtered(
+    sessions.command('purge').description('forget clients: their next connections go where the balancing sends them'),
+  )
     .option('--all', 'every entry of every pool')
     .option('-y, --yes', 'do not ask')
     .action(async (options: FilterOptions & { all?: boolean; yes?: boolean }, command: Command) => {
       const { pool, member, client, key, all } = options
       const named = [pool, member, client, key].some((value) => value !== undefined) || options.valueStdin === true
-      if (!named && all !== true) throw new Failure('nothing was removed: say which entries', exit.usage, 'Add --pool, --member, --client, --key, --value-stdin or --all.')
-      if (named && all === true) throw new Failure('nothing was removed: --all is for every entry, without a filter', exit.usage)
+      if (!named && all !== true)
+        throw new Failure(
+          'nothing was removed: say which entries',
+          exit.usage,
+          'Add --pool, --member, --client, --key, --value-stdin or --all.',
+        )
+      if (named && all === true)
+        throw new Failure('nothing was removed: --all is for every entry, without a filter', exit.usage)
       const api = await context.connect(command)
       if (options.yes !== true) {
-        if (!terminal.interactive) throw new Failure('nobody can be asked here; nothing was removed', exit.usage, 'Add --yes.')
-        if (!(await terminal.askConfirm('Forget these clients on all nodes? Those without a session of their own elsewhere may have to begin anew.')))
+        if (!terminal.interactive)
+          throw new Failure('nobody can be asked here; nothing was removed', exit.usage, 'Add --yes.')
+        if (
+          !(await terminal.askConfirm(
+            'Forget these clients on all nodes? Those without a session of their own elsewhere may have to begin anew.',
+          ))
+        )
           throw new Failure('nothing was removed')
       }
       const query = await queryOf(options)
@@ -84,11 +106,15 @@ function filtered(command: Command): Command {
     .option('--member <name>', 'on this member (with --pool)')
     .option('--client <text>', 'this client, as it is listed')
     .option('--key <text>', 'clients that begin with this: an address, or the hash of a value')
-    .option('--value-stdin', 'the client with this value of the cookie or header field (with --pool), from standard input')
+    .option(
+      '--value-stdin',
+      'the client with this value of the cookie or header field (with --pool), from standard input',
+    )
 }
 
 function parseCount(text: string): number {
   const count = Number(text)
-  if (!Number.isInteger(count) || count < 1 || count > 1_000_000) throw new InvalidArgumentError('It is a number from 1 to 1000000.')
+  if (!Number.isInteger(count) || count < 1 || count > 1_000_000)
+    throw new InvalidArgumentError('It is a number from 1 to 1000000.')
   return count
 }

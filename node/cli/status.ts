@@ -42,12 +42,18 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
       const api = await context.connect(command)
       const before = await api.call<ClusterOverview>('GET', '/status')
       const started = performance.now()
-      await api.change('POST', '/hand-over', { body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }) } })
-      const isDone = before.vips.some((item) => item.group !== undefined) ? groupsMoved(before, group) : allMoved(before)
+      await api.change('POST', '/hand-over', {
+        body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }) },
+      })
+      const isDone = before.vips.some((item) => item.group !== undefined)
+        ? groupsMoved(before, group)
+        : allMoved(before)
       const after = await settled(isDone, () => api.call<ClusterOverview>('GET', '/status'))
       const elapsedMs = Math.round(performance.now() - started)
       context.print(command, { leader: after.leader, vips: after.vips, elapsedMs }, () => {
-        const holders = after.vips.map((item) => `${item.name}: ${item.holders?.join(' and ') ?? (item.holder || 'nobody')}`).join(', ')
+        const holders = after.vips
+          .map((item) => `${item.name}: ${item.holders?.join(' and ') ?? (item.holder || 'nobody')}`)
+          .join(', ')
         return `Handed over in ${elapsedMs} ms. ${after.leader} leads; ${holders || 'there are no VIPs'}.\n${drainLines(after.vips)}`
       })
     })
@@ -71,21 +77,35 @@ async function listVips(command: Command, context: CommandContext): Promise<void
 /** One line for each node that still serves connections of a VIP that it has handed over. */
 function drainLines(vips: readonly VipView[]): string {
   const lines = vips.flatMap(({ name, draining = [] }) =>
-    draining.map((drain) => `${printable(name)}: ${printable(drain.node)} is ${drainText(drain)}.\n`))
+    draining.map((drain) => `${printable(name)}: ${printable(drain.node)} is ${drainText(drain)}.\n`),
+  )
   return lines.join('')
 }
 
 /** Another node leads and every VIP that had a holder has another one. */
 function allMoved(before: ClusterOverview): (now: ClusterOverview) => boolean {
-  return (now) => now.leader !== '' && now.leader !== before.leader && before.vips.every((old) => {
-    const vip = now.vips.find((candidate) => candidate.name === old.name)
-    return vip === undefined || old.holders !== undefined || old.holder === '' || (vip.holder !== '' && vip.holder !== old.holder)
-  })
+  return (now) =>
+    now.leader !== '' &&
+    now.leader !== before.leader &&
+    before.vips.every((old) => {
+      const vip = now.vips.find((candidate) => candidate.name === old.name)
+      return (
+        vip === undefined ||
+        old.holders !== undefined ||
+        old.holder === '' ||
+        (vip.holder !== '' && vip.holder !== old.holder)
+      )
+    })
 }
 
 /** One node holds all VIPs of the group, or all there are; of a group another one than before. */
 function groupsMoved(before: ClusterOverview, group: string): (now: ClusterOverview) => boolean {
-  const holders = ({ vips }: ClusterOverview) => new Set(vips.filter((vip) => vip.holders === undefined && (group === '' || vip.group === group)).map(({ holder }) => holder))
+  const holders = ({ vips }: ClusterOverview) =>
+    new Set(
+      vips
+        .filter((vip) => vip.holders === undefined && (group === '' || vip.group === group))
+        .map(({ holder }) => holder),
+    )
   return (now) => {
     const [holder = '', ...others] = holders(now)
     return holder !== '' && others.length === 0 && (group === '' || !holders(before).has(holder))
@@ -93,7 +113,10 @@ function groupsMoved(before: ClusterOverview, group: string): (now: ClusterOverv
 }
 
 /** Waits up to 3 s. */
-async function settled(isDone: (now: ClusterOverview) => boolean, read: () => Promise<ClusterOverview>): Promise<ClusterOverview> {
+async function settled(
+  isDone: (now: ClusterOverview) => boolean,
+  read: () => Promise<ClusterOverview>,
+): Promise<ClusterOverview> {
   const deadline = performance.now() + 3000
   for (;;) {
     const now = await read()
@@ -107,20 +130,32 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
   const newest = traffic.at(-1)
   const quorum = overview.quorum
     ? paint(terminal, 'green', 'quorum')
-    : overview.dynamicQuorum?.state === 'alone' ? paint(terminal, 'red', 'NO MAJORITY: changes are refused')
-    : paint(terminal, 'red', 'NO QUORUM: changes are refused, and what is shown may be old')
+    : overview.dynamicQuorum?.state === 'alone'
+      ? paint(terminal, 'red', 'NO MAJORITY: changes are refused')
+      : paint(terminal, 'red', 'NO QUORUM: changes are refused, and what is shown may be old')
   const lines = [
     `${paint(terminal, 'bold', 'Cluster')} ${overview.clusterId.slice(0, 8)}  revision ${overview.revision}  leader ${overview.leader || 'none'}  term ${overview.term}  ${quorum}`,
   ]
   if (overview.timing !== undefined) {
     const { profile, heartbeatMs, leaseMs, minElectionMs, maxElectionMs } = overview.timing
-    lines.push(`Timing ${profile}: heartbeat ${heartbeatMs} ms, lease ${leaseMs} ms, election after ${minElectionMs} to ${maxElectionMs} ms of silence`)
+    lines.push(
+      `Timing ${profile}: heartbeat ${heartbeatMs} ms, lease ${leaseMs} ms, election after ${minElectionMs} to ${maxElectionMs} ms of silence`,
+    )
   }
   if (overview.dynamicQuorum !== undefined) lines.push(...anchorLines(terminal, overview.dynamicQuorum))
   const { state, obstacle } = overview.pair ?? { state: 'together', obstacle: '' }
   if (state === 'alone') {
-    lines.push(paint(terminal, 'red', `${overview.self} STANDS ALONE: it answers for the VIPs without a majority. If the other node still runs, cut off, both may answer. The configuration is frozen until it is back, or removed for good (haechi node remove)`))
-  } else if (obstacle !== '') lines.push(paint(terminal, 'red', `The other node is silent, and ${overview.self} does not take the VIPs: ${obstacle}`))
+    lines.push(
+      paint(
+        terminal,
+        'red',
+        `${overview.self} STANDS ALONE: it answers for the VIPs without a majority. If the other node still runs, cut off, both may answer. The configuration is frozen until it is back, or removed for good (haechi node remove)`,
+      ),
+    )
+  } else if (obstacle !== '')
+    lines.push(
+      paint(terminal, 'red', `The other node is silent, and ${overview.self} does not take the VIPs: ${obstacle}`),
+    )
   if (newest !== undefined) {
     lines.push(
       `${rate(newest.requestsPerSecond)} requests/s, ${rate(newest.errorsPerSecond)} errors/s, ${bytes(newest.bytesInPerSecond)}/s in, ` +
@@ -128,7 +163,8 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
     )
   }
   let text = `${lines.join('\n')}\n\n${nodeTable(terminal, overview)}`
-  if (overview.vips.length > 0) text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}${drainLines(overview.vips)}`
+  if (overview.vips.length > 0)
+    text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}${drainLines(overview.vips)}`
   if (overview.listeners.length > 0) {
     text += `\n${table(
       terminal,
@@ -151,7 +187,11 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
       pool.name,
       member.name,
       hostPort(member.address, member.port),
-      paint(terminal, healthColours[member.health] ?? 'dim', member.health + (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`)),
+      paint(
+        terminal,
+        healthColours[member.health] ?? 'dim',
+        member.health + (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
+      ),
       String(member.active),
       rate(member.requestsPerSecond),
       rate(member.errorsPerSecond),
@@ -172,8 +212,10 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
   )
   if (names.length > 0) text += `\n${table(terminal, ['POOL', 'MEMBER', 'DNS NAME', '>MEMBERS', 'STATE'], names)}`
   for (const { name, circuit } of overview.pools) {
-    if (circuit === 'open') text += `\n${paint(terminal, 'red', `The circuit of pool ${name} is open: its requests get 503.`)}\n`
-    else if (circuit === 'half-open') text += `\n${paint(terminal, 'yellow', `The circuit of pool ${name} is half-open: a few requests try whether it works again.`)}\n`
+    if (circuit === 'open')
+      text += `\n${paint(terminal, 'red', `The circuit of pool ${name} is open: its requests get 503.`)}\n`
+    else if (circuit === 'half-open')
+      text += `\n${paint(terminal, 'yellow', `The circuit of pool ${name} is half-open: a few requests try whether it works again.`)}\n`
   }
   return text
 }
@@ -227,10 +269,21 @@ function nodeState(terminal: Terminal, node: NodeView): string {
   if (node.report !== null && node.report.degraded !== '')
     return paint(terminal, 'yellow', printable(`degraded: ${node.report.degraded}`))
   const troubles = node.report?.troubles ?? []
-  const worst = troubles.find(({ severity }) => severity === 'critical') ?? troubles.find(({ severity }) => severity === 'warning')
-  if (worst !== undefined) return paint(terminal, worst.severity === 'critical' ? 'red' : 'yellow', printable(`${worst.condition}: ${worst.detail}`))
+  const worst =
+    troubles.find(({ severity }) => severity === 'critical') ?? troubles.find(({ severity }) => severity === 'warning')
+  if (worst !== undefined)
+    return paint(
+      terminal,
+      worst.severity === 'critical' ? 'red' : 'yellow',
+      printable(`${worst.condition}: ${worst.detail}`),
+    )
   const dead = (node.paths ?? []).filter(({ up }) => !up)
-  if (dead.length > 0) return paint(terminal, 'yellow', `no heartbeats over ${dead.map(({ name, lastHeardAgoMs }) => `${name} for ${duration(lastHeardAgoMs)}`).join(', ')}`)
+  if (dead.length > 0)
+    return paint(
+      terminal,
+      'yellow',
+      `no heartbeats over ${dead.map(({ name, lastHeardAgoMs }) => `${name} for ${duration(lastHeardAgoMs)}`).join(', ')}`,
+    )
   return paint(terminal, 'green', 'ok')
 }
 
@@ -244,7 +297,9 @@ function vipTable(terminal: Terminal, vips: readonly VipView[], nowEpochMs: numb
       vip.address,
       vip.mode,
       ...(grouped ? [vip.group ?? '-'] : []),
-      vip.holder === '' ? paint(terminal, 'red', 'nobody') : paint(terminal, 'green', (vip.holders ?? [vip.holder]).join(', ')),
+      vip.holder === ''
+        ? paint(terminal, 'red', 'nobody')
+        : paint(terminal, 'green', (vip.holders ?? [vip.holder]).join(', ')),
       vip.holder === '' ? '-' : duration(nowEpochMs - vip.sinceEpochMs),
       paint(terminal, 'red', printable(vip.error)),
     ]),

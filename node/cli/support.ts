@@ -37,7 +37,12 @@ export function addSupportCommand(program: Command, context: CommandContext): vo
         const path = join(resolve(terminal.cwd, directory), name)
         renameSync(part, path)
         if (terminal.interactive) terminal.err('\r')
-        context.print(command, { file: path, bytes: length }, () => `${path} (${bytes(length)}). Look into it before you send it: addresses, host names and paths of requests are in it.\n`)
+        context.print(
+          command,
+          { file: path, bytes: length },
+          () =>
+            `${path} (${bytes(length)}). Look into it before you send it: addresses, host names and paths of requests are in it.\n`,
+        )
       } finally {
         closeSync(file)
         rmSync(part, { force: true })

@@ -23,7 +23,9 @@ export function addTokenCommands(program: Command, context: CommandContext): voi
     .description('your tokens; for administrators those of everybody')
     .action(async (_options: unknown, command: Command) => {
       const view = await (await context.connect(command)).call<ApiTokensView>('GET', '/tokens')
-      context.print(command, view, ({ tokens }) => (tokens.length === 0 ? 'There are no tokens. Make one: haechi token create NAME\n' : listText(terminal, tokens)))
+      context.print(command, view, ({ tokens }) =>
+        tokens.length === 0 ? 'There are no tokens. Make one: haechi token create NAME\n' : listText(terminal, tokens),
+      )
     })
 
   token
@@ -31,13 +33,20 @@ export function addTokenCommands(program: Command, context: CommandContext): voi
     .description('make a token; it is shown once')
     .argument('<name>', 'what it is for, such as ci or prometheus')
     .option('--user <name>', 'whose it is (administrators; default: yours)')
-    .addOption(new Option('--role <role>', "what it may do, at most what its user may (default: the user's role)").choices(['viewer', 'operator', 'administrator']))
+    .addOption(
+      new Option('--role <role>', "what it may do, at most what its user may (default: the user's role)").choices([
+        'viewer',
+        'operator',
+        'administrator',
+      ]),
+    )
     .option('--read-only', 'it changes nothing, whatever its role')
     .option('--topic <topic...>', 'only for these parts of the API, such as metrics or configuration')
     .addOption(new Option('--days <count>', 'until it expires, at most 365 (default: 90)').argParser(parseDays))
     .option('--no-expiry', 'it does not expire (administrators)')
     .action(async (name: string, options: CreateOptions, command: Command) => {
-      if (!options.expiry && options.days !== undefined) throw new Failure('--days and --no-expiry exclude each other', exit.usage)
+      if (!options.expiry && options.days !== undefined)
+        throw new Failure('--days and --no-expiry exclude each other', exit.usage)
       const { user, role, readOnly, topic, days } = options
       const body = {
         name,
@@ -68,12 +77,23 @@ export function addTokenCommands(program: Command, context: CommandContext): voi
       const { tokens } = await api.call<ApiTokensView>('GET', '/tokens')
       // The whole token may have been pasted from where it was found.
       const id = /^haechi_([0-9a-f]{12})_/.exec(given)?.[1] ?? given
-      const found = tokens.filter((known) => known.id === id || known.name === given || `${known.owner}/${known.name}` === given)
+      const found = tokens.filter(
+        (known) => known.id === id || known.name === given || `${known.owner}/${known.name}` === given,
+      )
       if (found.length === 0) throw new Failure(`there is no token ${id}`, exit.error, 'See haechi token list.')
-      if (found.length > 1) throw new Failure(`several users have a token ${given}: ${found.map(({ owner }) => owner).join(', ')}`, exit.error, `Say whose: haechi token revoke ${found[0]!.owner}/${given}`)
+      if (found.length > 1)
+        throw new Failure(
+          `several users have a token ${given}: ${found.map(({ owner }) => owner).join(', ')}`,
+          exit.error,
+          `Say whose: haechi token revoke ${found[0]!.owner}/${given}`,
+        )
       const [one] = found as [ApiTokenView]
       await api.call('DELETE', `/tokens/${one.id}`)
-      context.print(command, { revoked: `${one.owner}/${one.name}` }, () => `The token ${one.owner}/${one.name} is revoked.\n`)
+      context.print(
+        command,
+        { revoked: `${one.owner}/${one.name}` },
+        () => `The token ${one.owner}/${one.name} is revoked.\n`,
+      )
     })
 }
 
@@ -96,6 +116,13 @@ function listText(terminal: Terminal, tokens: readonly ApiTokenView[]): string {
   return table(
     terminal,
     ['USER', 'TOKEN', 'MAY', 'EXPIRES', 'LAST USED', 'ID'],
-    tokens.map((one) => [one.owner, printable(one.name), scopeText(one), expiry(one), one.lastUsedEpochMs === null ? 'not yet' : `${duration(now - one.lastUsedEpochMs)} ago`, one.id]),
+    tokens.map((one) => [
+      one.owner,
+      printable(one.name),
+      scopeText(one),
+      expiry(one),
+      one.lastUsedEpochMs === null ? 'not yet' : `${duration(now - one.lastUsedEpochMs)} ago`,
+      one.id,
+    ]),
   )
 }

@@ -30,7 +30,11 @@ export function addUpdateCommands(program: Command, context: CommandContext): vo
     .argument('<file>', 'the release, a .raucb file')
     .action(async (file: string, _options: unknown, command: Command) => {
       const bundle = await upload(await context.connect(command), file, terminal)
-      context.print(command, bundle, () => `Release ${bundle.version} is there, and its signature is right. Begin with: haechi update start\n`)
+      context.print(
+        command,
+        bundle,
+        () => `Release ${bundle.version} is there, and its signature is right. Begin with: haechi update start\n`,
+      )
     })
 
   update
@@ -41,20 +45,52 @@ export function addUpdateCommands(program: Command, context: CommandContext): vo
     .option('--without <node...>', 'leave these out, such as members that are no appliances')
     .option('--wait', 'until it has ended; ends with 1 when a machine went back to its old release')
     .option('-y, --yes', 'do not ask')
-    .action(async (options: { allowDowngrade?: boolean; allowInterruption?: boolean; without?: string[]; wait?: boolean; yes?: boolean }, command: Command) => {
-      const api = await context.connect(command)
-      const { bundle, obstacle } = await api.call<UpdatesView>('GET', '/updates')
-      if (bundle === null) throw new Failure(obstacle === '' ? 'no release was uploaded to this node' : `nothing can be updated from here: ${printable(obstacle)}`, exit.error, obstacle === '' ? 'Send one: haechi update upload FILE' : 'Ask a node that runs on an appliance, with --server.')
-      if (options.yes !== true) {
-        if (!terminal.interactive) throw new Failure('nobody can be asked here; nothing was begun', exit.usage, 'Add --yes.')
-        if (!(await terminal.askConfirm(`Install release ${bundle.version} on all appliances${options.without === undefined ? '' : ` but ${options.without.join(' and ')}`}, one after the other?`))) throw new Failure('nothing was begun')
-      }
-      const body = { sha256: bundle.sha256, allowDowngrade: options.allowDowngrade === true, allowInterruption: options.allowInterruption === true, ...(options.without === undefined ? {} : { without: options.without }) }
-      let view = await api.call<UpdatesView>('POST', '/updates', { body })
-      if (options.wait === true) view = await ended(api, view, terminal)
-      context.print(command, view, () => statusText(terminal, view))
-      if (options.wait === true && view.job?.state !== 'done') throw new Failure(`the update has not reached all machines: ${printable(view.job?.reason ?? '')}`)
-    })
+    .action(
+      async (
+        options: {
+          allowDowngrade?: boolean
+          allowInterruption?: boolean
+          without?: string[]
+          wait?: boolean
+          yes?: boolean
+        },
+        command: Command,
+      ) => {
+        const api = await context.connect(command)
+        const { bundle, obstacle } = await api.call<UpdatesView>('GET', '/updates')
+        if (bundle === null)
+          throw new Failure(
+            obstacle === ''
+              ? 'no release was uploaded to this node'
+              : `nothing can be updated from here: ${printable(obstacle)}`,
+            exit.error,
+            obstacle === ''
+              ? 'Send one: haechi update upload FILE'
+              : 'Ask a node that runs on an appliance, with --server.',
+          )
+        if (options.yes !== true) {
+          if (!terminal.interactive)
+            throw new Failure('nobody can be asked here; nothing was begun', exit.usage, 'Add --yes.')
+          if (
+            !(await terminal.askConfirm(
+              `Install release ${bundle.version} on all appliances${options.without === undefined ? '' : ` but ${options.without.join(' and ')}`}, one after the other?`,
+            ))
+          )
+            throw new Failure('nothing was begun')
+        }
+        const body = {
+          sha256: bundle.sha256,
+          allowDowngrade: options.allowDowngrade === true,
+          allowInterruption: options.allowInterruption === true,
+          ...(options.without === undefined ? {} : { without: options.without }),
+        }
+        let view = await api.call<UpdatesView>('POST', '/updates', { body })
+        if (options.wait === true) view = await ended(api, view, terminal)
+        context.print(command, view, () => statusText(terminal, view))
+        if (options.wait === true && view.job?.state !== 'done')
+          throw new Failure(`the update has not reached all machines: ${printable(view.job?.reason ?? '')}`)
+      },
+    )
 
   update
     .command('cancel')
@@ -84,7 +120,10 @@ async function upload(api: Connection, file: string, terminal: Terminal): Promis
   const source = createReadStream(path)
   source.once('error', (error) => counted.destroy(error))
   try {
-    return await api.call<UpdateBundle>('PUT', '/updates/bundle', { stream: { from: source.pipe(counted), bytes: found.size }, timeoutMs: 120_000 })
+    return await api.call<UpdateBundle>('PUT', '/updates/bundle', {
+      stream: { from: source.pipe(counted), bytes: found.size },
+      timeoutMs: 120_000,
+    })
   } finally {
     source.destroy()
     if (terminal.interactive) terminal.err('\r')
@@ -96,7 +135,9 @@ async function ended(api: Connection, first: UpdatesView, terminal: Terminal): P
   let told = ''
   let heardMs = performance.now()
   while (view.job?.state === 'running') {
-    for (const line of view.job.machines.filter(({ step }) => step !== 'waiting' && step !== 'ready').map((machine) => `${machine.id}: ${stepText(machine)}`)) {
+    for (const line of view.job.machines
+      .filter(({ step }) => step !== 'waiting' && step !== 'ready')
+      .map((machine) => `${machine.id}: ${stepText(machine)}`)) {
       if (!told.includes(`${line}\n`)) terminal.err(`${line}\n`)
       told += `${line}\n`
     }
@@ -111,19 +152,37 @@ async function ended(api: Connection, first: UpdatesView, terminal: Terminal): P
   return view
 }
 
-const stepText = ({ step, percent, text }: UpdateMachine): string => `${step}${step === 'installing' ? ` ${percent} %` : ''}${text === '' ? '' : `, ${printable(text)}`}`
+const stepText = ({ step, percent, text }: UpdateMachine): string =>
+  `${step}${step === 'installing' ? ` ${percent} %` : ''}${text === '' ? '' : `, ${printable(text)}`}`
 
 function statusText(terminal: Terminal, { job, machines, bundle, obstacle }: UpdatesView): string {
   const rows = machines.map(({ id, role, appliance, reachable }) => {
     const own = job?.machines.find((machine) => machine.id === id)
     const state = own === undefined ? (appliance === null ? 'no appliance, or silent so far' : '-') : stepText(own)
-    const colour = own?.step === 'done' ? 'green' : own?.step === 'failed' || own?.step === 'rolled-back' ? 'red' : undefined
+    const colour =
+      own?.step === 'done' ? 'green' : own?.step === 'failed' || own?.step === 'rolled-back' ? 'red' : undefined
     const shown = `${reachable ? '' : 'not reachable; '}${state}`
-    return [id, role, printable(appliance?.version ?? '') || '-', appliance?.slot || '-', printable(appliance?.otherVersion ?? '') || '-', colour === undefined ? shown : paint(terminal, colour, shown)]
+    return [
+      id,
+      role,
+      printable(appliance?.version ?? '') || '-',
+      appliance?.slot || '-',
+      printable(appliance?.otherVersion ?? '') || '-',
+      colour === undefined ? shown : paint(terminal, colour, shown),
+    ]
   })
   const lines = [summary(terminal, job)]
-  if (job?.state !== 'running') lines.push(obstacle !== '' ? `Nothing can be uploaded to this node: ${printable(obstacle)}.` : bundle === null ? 'No release was uploaded.' : `Release ${printable(bundle.version)} was uploaded (${bytes(bundle.bytes)}, SHA-256 ${bundle.sha256}).`)
-  const failures = machines.flatMap(({ id, appliance }) => (appliance === null || appliance.failure === '' ? [] : [`${id} went back: ${printable(appliance.failure)}`]))
+  if (job?.state !== 'running')
+    lines.push(
+      obstacle !== ''
+        ? `Nothing can be uploaded to this node: ${printable(obstacle)}.`
+        : bundle === null
+          ? 'No release was uploaded.'
+          : `Release ${printable(bundle.version)} was uploaded (${bytes(bundle.bytes)}, SHA-256 ${bundle.sha256}).`,
+    )
+  const failures = machines.flatMap(({ id, appliance }) =>
+    appliance === null || appliance.failure === '' ? [] : [`${id} went back: ${printable(appliance.failure)}`],
+  )
   return `${[...lines, ...failures].join('\n')}\n\n${table(terminal, ['MACHINE', 'ROLE', 'RELEASE', 'SLOT', 'OTHER SLOT', 'UPDATE'], rows)}`
 }
 

@@ -26,7 +26,14 @@ export function addUserCommands(program: Command, context: CommandContext): void
         table(
           terminal,
           ['USER', 'ROLE', ''],
-          users.map((item) => [item.name, item.role, [...(item.mustChangePassword ? ['has to change the password'] : []), ...(item.secondFactor ? ['second factor'] : [])].join(', ')]),
+          users.map((item) => [
+            item.name,
+            item.role,
+            [
+              ...(item.mustChangePassword ? ['has to change the password'] : []),
+              ...(item.secondFactor ? ['second factor'] : []),
+            ].join(', '),
+          ]),
         ),
       )
     })
@@ -38,21 +45,29 @@ export function addUserCommands(program: Command, context: CommandContext): void
     .addOption(new Option('--role <role>', 'what the user may do').choices(roles).default('viewer'))
     .option('--password-stdin', 'read the password from standard input (default: generate one)')
     .option('--keep-password', 'the password need not be changed: for a program such as Prometheus, which cannot')
-    .action(async (name: string, options: PasswordOptions & { role: UserRole; keepPassword?: boolean }, command: Command) => {
-      const api = await context.connect(command)
-      if ((await api.call<UserView[]>('GET', '/users')).some((known) => known.name === name)) {
-        throw new Failure(
-          `there is a user ${name} already`,
-          exit.error,
-          'Change the password with haechi user passwd, the role with haechi user role.',
+    .action(
+      async (name: string, options: PasswordOptions & { role: UserRole; keepPassword?: boolean }, command: Command) => {
+        const api = await context.connect(command)
+        if ((await api.call<UserView[]>('GET', '/users')).some((known) => known.name === name)) {
+          throw new Failure(
+            `there is a user ${name} already`,
+            exit.error,
+            'Change the password with haechi user passwd, the role with haechi user role.',
+          )
+        }
+        const password = await givenOrGenerated(name, options, terminal)
+        const added = await put(api, name, {
+          role: options.role,
+          password,
+          mustChangePassword: options.keepPassword !== true,
+        })
+        context.print(command, { ...added, ...(options.passwordStdin === true ? {} : { password }) }, () =>
+          options.passwordStdin === true
+            ? `${name} is added.\n`
+            : `${name} is added. ${options.keepPassword === true ? 'Password' : 'First password'}: ${password}\n`,
         )
-      }
-      const password = await givenOrGenerated(name, options, terminal)
-      const added = await put(api, name, { role: options.role, password, mustChangePassword: options.keepPassword !== true })
-      context.print(command, { ...added, ...(options.passwordStdin === true ? {} : { password }) }, () =>
-        options.passwordStdin === true ? `${name} is added.\n` : `${name} is added. ${options.keepPassword === true ? 'Password' : 'First password'}: ${password}\n`,
-      )
-    })
+      },
+    )
 
   user
     .command('role')
@@ -114,7 +129,14 @@ export function addUserCommands(program: Command, context: CommandContext): void
         table(
           terminal,
           ['USER', 'SINCE', 'FROM', 'WITH', 'NODE', 'SESSION'],
-          signIns.map((one) => [one.user, localTime(one.atEpochMs), printable(one.from), printable(one.client), one.node, `${one.id}${one.current ? ' (this one)' : ''}`]),
+          signIns.map((one) => [
+            one.user,
+            localTime(one.atEpochMs),
+            printable(one.from),
+            printable(one.client),
+            one.node,
+            `${one.id}${one.current ? ' (this one)' : ''}`,
+          ]),
         ),
       )
     })
@@ -130,7 +152,11 @@ export function addUserCommands(program: Command, context: CommandContext): void
         await existing(api, name)
         await put(api, name, {})
       } else await api.call('DELETE', `/sign-ins/${encodeURIComponent(session)}`)
-      context.print(command, { user: name, session: session ?? 'all' }, () => (session === undefined ? `All sessions of ${name} have ended. API tokens go on: see haechi token list.\n` : 'The session has ended.\n'))
+      context.print(command, { user: name, session: session ?? 'all' }, () =>
+        session === undefined
+          ? `All sessions of ${name} have ended. API tokens go on: see haechi token list.\n`
+          : 'The session has ended.\n',
+      )
     })
 
   user
@@ -139,7 +165,11 @@ export function addUserCommands(program: Command, context: CommandContext): void
     .argument('<name>')
     .action(async (name: string, _options: unknown, command: Command) => {
       await (await context.connect(command)).call('DELETE', `/users/${encodeURIComponent(name)}/second-factor`)
-      context.print(command, { reset: name }, () => `${name} signs in with the password alone now, and can add another second factor.\n`)
+      context.print(
+        command,
+        { reset: name },
+        () => `${name} signs in with the password alone now, and can add another second factor.\n`,
+      )
     })
 
   user

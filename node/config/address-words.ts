@@ -92,7 +92,8 @@ function parse6(text: string, words: AddressWords): 4 | 6 | 0 {
   }
   if (gap < 0 ? count !== 8 : count > 7) return 0
   const zeros = 8 - count
-  for (let word = 0; word < 4; word++) words[word] = ((group(2 * word, gap, zeros) << 16) | group(2 * word + 1, gap, zeros)) >>> 0
+  for (let word = 0; word < 4; word++)
+    words[word] = ((group(2 * word, gap, zeros) << 16) | group(2 * word + 1, gap, zeros)) >>> 0
   if (words[0] === 0 && words[1] === 0 && words[2] === 0xffff) {
     words[0] = words[3]!
     words[2] = 0

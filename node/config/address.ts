@@ -17,7 +17,8 @@ const noAddress: AddressResult = { ok: false, expected: 'an IPv4 or IPv6 address
 export function readAddress(text: string): AddressResult {
   if (text.length > 45) return noAddress
   if (ipv4.test(text)) return { ok: true, address: text, family: 4 }
-  if (/^[0-9.]+$/.test(text)) return { ok: false, expected: 'an IPv4 address as four numbers from 0 to 255 without leading zeros' }
+  if (/^[0-9.]+$/.test(text))
+    return { ok: false, expected: 'an IPv4 address as four numbers from 0 to 255 without leading zeros' }
   if (text.includes('%')) return { ok: false, expected: 'an address without zone (the part from "%")' }
   if (!/^[0-9A-Fa-f:.]+$/.test(text) || !text.includes(':')) return noAddress
   const dotted = text.includes('.') ? text.slice(text.lastIndexOf(':') + 1) : ''
@@ -25,7 +26,10 @@ export function readAddress(text: string): AddressResult {
   if (!ipaddr.IPv6.isValid(text)) return noAddress
   const parsed = ipaddr.IPv6.parse(text)
   if (parsed.isIPv4MappedAddress()) {
-    return { ok: false, expected: `the IPv4 address ${parsed.toIPv4Address().toString()} itself, not its IPv6-mapped form` }
+    return {
+      ok: false,
+      expected: `the IPv4 address ${parsed.toIPv4Address().toString()} itself, not its IPv6-mapped form`,
+    }
   }
   return { ok: true, address: parsed.toRFC5952String(), family: 6 }
 }

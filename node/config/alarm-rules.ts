@@ -16,13 +16,20 @@ export function checkAlarms({ alarms }: ConfigurationDocument, out: ProblemList)
   }
   for (const [index, { url, authority }] of alarms.webhooks.entries()) {
     const port = Number(/^https?:\/\/(?:[^/[\]]*|\[[^\]]*\]):([0-9]+)(?:\/|$)/.exec(url)?.[1] ?? 1)
-    if (port < 1 || port > 65535) out.add(`/alarms/webhooks/${index}/url`, `expected a port from 1 to 65535, found ${port}`)
-    if (authority !== undefined && url.startsWith('http:')) out.add(`/alarms/webhooks/${index}/authority`, 'expected none: http has no certificate')
+    if (port < 1 || port > 65535)
+      out.add(`/alarms/webhooks/${index}/url`, `expected a port from 1 to 65535, found ${port}`)
+    if (authority !== undefined && url.startsWith('http:'))
+      out.add(`/alarms/webhooks/${index}/authority`, 'expected none: http has no certificate')
   }
   for (const [index, { to, user, password, security }] of alarms.mail.entries()) {
     const field = `/alarms/mail/${index}`
     if (to.length === 0) out.add(`${field}/to`, 'expected at least one address')
-    if ((user === undefined) !== (password === undefined)) out.add(`${field}/${user === undefined ? 'user' : 'password'}`, 'is missing; expected `user` and `password` together')
-    if (user !== undefined && security === 'none') out.add(`${field}/security`, 'expected "starttls" or "tls": a password is not sent in clear')
+    if ((user === undefined) !== (password === undefined))
+      out.add(
+        `${field}/${user === undefined ? 'user' : 'password'}`,
+        'is missing; expected `user` and `password` together',
+      )
+    if (user !== undefined && security === 'none')
+      out.add(`${field}/security`, 'expected "starttls" or "tls": a password is not sent in clear')
   }
 }

@@ -6,7 +6,8 @@ import Type, { type Static } from 'typebox'
 import { closed, Name, Port } from './parts.ts'
 
 /** Without a user name or password: the host is shown to everyone who may read the configuration. */
-const urlPattern = '^(?=[^/]+//[^/]+/sealed:|.{1,2000}$)https?://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:[0-9]{1,5})?(/[!-~]*)?$'
+const urlPattern =
+  '^(?=[^/]+//[^/]+/sealed:|.{1,2000}$)https?://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:[0-9]{1,5})?(/[!-~]*)?$'
 const hostPattern = '^[A-Za-z0-9]([A-Za-z0-9.:-]{0,251}[A-Za-z0-9])?$'
 const mailboxPattern = "^[A-Za-z0-9!#$%&'*+/=?^_`{|}~.-]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$"
 /** As typed, or sealed by the API. */
@@ -24,7 +25,11 @@ export const alarmPatternText: Readonly<Record<string, string>> = {
 const Host = (description: string) => Type.String({ pattern: hostPattern, minLength: 1, maxLength: 253, description })
 const Mailbox = (description: string) => Type.String({ pattern: mailboxPattern, maxLength: 320, description })
 export const Secret = (description: string) =>
-  Type.String({ pattern: secretPattern, maxLength: 317, description: `${description} Write-only: the API stores and shows it sealed, and takes the sealed text back.` })
+  Type.String({
+    pattern: secretPattern,
+    maxLength: 317,
+    description: `${description} Write-only: the API stores and shows it sealed, and takes the sealed text back.`,
+  })
 
 const commonFields = {
   minimumSeverity: Type.Union([Type.Literal('info'), Type.Literal('warning'), Type.Literal('critical')], {
@@ -32,15 +37,28 @@ const commonFields = {
     description: 'Only alarms of this severity and above are told.',
   }),
   authority: Type.Optional(
-    Type.String({ maxLength: 63, description: 'Name of an authority in the certificate store that the certificate of the other side must come from. Left out: the public ones.' }),
+    Type.String({
+      maxLength: 63,
+      description:
+        'Name of an authority in the certificate store that the certificate of the other side must come from. Left out: the public ones.',
+    }),
   ),
 }
 
 export const AlarmWebhook = Type.Object(
   {
     name: Name,
-    url: Type.String({ pattern: urlPattern, maxLength: 2800, description: 'Gets a POST with JSON. Redirects are not followed. Never an address of the cluster itself. What comes after the host is write-only: the API stores and shows it sealed, and takes the sealed text back.' }),
-    secret: Type.Optional(Secret('Signs each request: `X-Haechi-Signature: t=<seconds>,v1=<HMAC-SHA256 of "<seconds>.<body>", hexadecimal>`.')),
+    url: Type.String({
+      pattern: urlPattern,
+      maxLength: 2800,
+      description:
+        'Gets a POST with JSON. Redirects are not followed. Never an address of the cluster itself. What comes after the host is write-only: the API stores and shows it sealed, and takes the sealed text back.',
+    }),
+    secret: Type.Optional(
+      Secret(
+        'Signs each request: `X-Haechi-Signature: t=<seconds>,v1=<HMAC-SHA256 of "<seconds>.<body>", hexadecimal>`.',
+      ),
+    ),
     ...commonFields,
   },
   { ...closed, description: 'An HTTP endpoint that is told of alarms.' },
@@ -54,9 +72,16 @@ export const AlarmMail = Type.Object(
     port: Port('Port of the mail server, such as 587 (starttls), 465 (tls) or 25.'),
     security: Type.Union([Type.Literal('starttls'), Type.Literal('tls'), Type.Literal('none')], {
       default: 'starttls',
-      description: 'starttls: the connection must become TLS before anything is said. tls: it is from the start. none: in clear, only without `user`.',
+      description:
+        'starttls: the connection must become TLS before anything is said. tls: it is from the start. none: in clear, only without `user`.',
     }),
-    user: Type.Optional(Type.String({ pattern: userPattern, maxLength: 200, description: 'To sign in with. Left out: without signing in.' })),
+    user: Type.Optional(
+      Type.String({
+        pattern: userPattern,
+        maxLength: 200,
+        description: 'To sign in with. Left out: without signing in.',
+      }),
+    ),
     password: Type.Optional(Secret('To sign in with.')),
     from: Mailbox('Address of the sender.'),
     to: Type.Array(Mailbox('An address.'), { maxItems: 20, description: 'Addresses that get the messages.' }),

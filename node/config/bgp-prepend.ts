@@ -10,11 +10,12 @@ import type { ConfigurationDocument, Problem } from './schema.ts'
  */
 export function prependProblems(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
   const known = new Set(current === undefined ? [] : internalPrepends(current).map(({ key }) => key))
-  return internalPrepends(document).filter(({ key }) => !known.has(key)).map(({ index, router, localAs }) => ({
-    field: `/bgp/nodes/${index}/prepend`,
-    message:
-      `cannot be used with iBGP: router ${router} is also in AS ${localAs} and would discard the route; use \`med\``,
-  }))
+  return internalPrepends(document)
+    .filter(({ key }) => !known.has(key))
+    .map(({ index, router, localAs }) => ({
+      field: `/bgp/nodes/${index}/prepend`,
+      message: `cannot be used with iBGP: router ${router} is also in AS ${localAs} and would discard the route; use \`med\``,
+    }))
 }
 
 interface InternalPrepend {

@@ -15,6 +15,9 @@ export function canonicalBytes(document: ConfigurationDocument): Uint8Array {
 }
 
 /** SHA-256 of the canonical text, 64 hex digits. Another implementation may be passed in (`node:crypto` is faster). */
-export function documentHash(document: ConfigurationDocument, sha256: (data: Uint8Array) => string = sha256Hex): string {
+export function documentHash(
+  document: ConfigurationDocument,
+  sha256: (data: Uint8Array) => string = sha256Hex,
+): string {
   return sha256(canonicalBytes(document))
 }

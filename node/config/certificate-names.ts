@@ -10,14 +10,17 @@ export interface CertificateName {
 }
 
 /** In the order of the document. */
-export function certificateNamesOf(document: Pick<ConfigurationDocument, 'listeners' | 'pools' | 'alarms' | 'console'>): CertificateName[] {
+export function certificateNamesOf(
+  document: Pick<ConfigurationDocument, 'listeners' | 'pools' | 'alarms' | 'console'>,
+): CertificateName[] {
   const found: CertificateName[] = []
   const add = (field: string, name: string | undefined, kind: CertificateName['kind']): void => {
     if (name !== undefined && name !== '') found.push({ field, name, kind })
   }
   for (const [at, listener] of document.listeners.entries()) {
     const { tls } = listener
-    for (const [index, name] of (tls?.certificates ?? []).entries()) add(`/listeners/${at}/tls/certificates/${index}`, name, 'key-pair')
+    for (const [index, name] of (tls?.certificates ?? []).entries())
+      add(`/listeners/${at}/tls/certificates/${index}`, name, 'key-pair')
     add(`/listeners/${at}/tls/clientAuth/authority`, tls?.clientAuth.authority, 'authority')
   }
   for (const [at, pool] of document.pools.entries()) {
@@ -26,7 +29,8 @@ export function certificateNamesOf(document: Pick<ConfigurationDocument, 'listen
     add(`/pools/${at}/tls/certificate`, tls?.certificate, 'key-pair')
   }
   for (const kind of ['webhooks', 'mail', 'syslog'] as const) {
-    for (const [at, { authority }] of (document.alarms?.[kind] ?? []).entries()) add(`/alarms/${kind}/${at}/authority`, authority, 'authority')
+    for (const [at, { authority }] of (document.alarms?.[kind] ?? []).entries())
+      add(`/alarms/${kind}/${at}/authority`, authority, 'authority')
   }
   add('/console/certificate', document.console?.certificate, 'key-pair')
   return found

@@ -10,7 +10,9 @@ export interface Network {
   /** Length of the prefix, bits. */
   readonly bits: number
 }
-export type NetworkResult = { readonly ok: true; readonly network: Network } | { readonly ok: false; readonly expected: string }
+export type NetworkResult =
+  | { readonly ok: true; readonly network: Network }
+  | { readonly ok: false; readonly expected: string }
 
 /** The bytes of an address as text, 4 or 16; undefined when it is none. */
 export function addressBytes(text: string): number[] | undefined {

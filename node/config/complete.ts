@@ -102,15 +102,32 @@ export function compile(schema: SchemaNode, fieldName = ''): Reader {
     case 'integer':
       return compileInteger(schema)
     case 'boolean':
-      return scalar((value, field, out) => (typeof value === 'boolean' ? value : wrong(out, field, 'true or false', value)))
+      return scalar((value, field, out) =>
+        typeof value === 'boolean' ? value : wrong(out, field, 'true or false', value),
+      )
     default:
       throw new Error(`schema type ${String(schema.type)} of ${fieldName} is not understood`)
   }
 }
 
 const commonKeywords: ReadonlySet<string> = new Set([
-  'type', 'const', 'default', 'description', 'title', '$id', 'properties', 'required', 'additionalProperties', 'items', 'maxItems',
-  'pattern', 'format', 'minLength', 'maxLength', 'minimum', 'maximum',
+  'type',
+  'const',
+  'default',
+  'description',
+  'title',
+  '$id',
+  'properties',
+  'required',
+  'additionalProperties',
+  'items',
+  'maxItems',
+  'pattern',
+  'format',
+  'minLength',
+  'maxLength',
+  'minimum',
+  'maximum',
 ])
 
 function known(schema: SchemaNode, keywords: ReadonlySet<string>): void {
@@ -122,12 +139,19 @@ function known(schema: SchemaNode, keywords: ReadonlySet<string>): void {
 function wrong(out: ProblemList, field: string, expected: string, found: unknown, suggestion?: string): undefined {
   const other = suggestion === undefined ? '' : `; did you mean ${JSON.stringify(suggestion)}?`
   const hint = found === null ? '; leave the field out to get its default' : other
-  return out.add(field, `expected ${expected}, found ${/\/(password|secret)$/.test(field) ? secretInWords(found) : inWords(found)}${hint}`)
+  return out.add(
+    field,
+    `expected ${expected}, found ${/\/(password|secret)$/.test(field) ? secretInWords(found) : inWords(found)}${hint}`,
+  )
 }
 
 /** Messages end up in the logs of whoever applies a document. */
 function secretInWords(found: unknown): string {
-  return typeof found === 'string' ? 'another text' : typeof found === 'number' ? 'a number: put it in quotation marks' : inWords(found)
+  return typeof found === 'string'
+    ? 'another text'
+    : typeof found === 'number'
+      ? 'a number: put it in quotation marks'
+      : inWords(found)
 }
 
 function scalar(read: Reader['read']): Reader {
@@ -150,7 +174,9 @@ function compileChoice(schema: SchemaNode): Reader {
 }
 
 function compileConstant(schema: SchemaNode): Reader {
-  return scalar((value, field, out) => (value === schema.const ? value : wrong(out, field, JSON.stringify(schema.const), value)))
+  return scalar((value, field, out) =>
+    value === schema.const ? value : wrong(out, field, JSON.stringify(schema.const), value),
+  )
 }
 
 function compileInteger(schema: SchemaNode): Reader {
@@ -168,7 +194,8 @@ function compileString(schema: SchemaNode, fieldName: string): Reader {
   const { pattern, format, minLength = 0, maxLength } = schema
   if (maxLength === undefined && pattern === undefined) throw new Error(`the string ${fieldName} has no limit`)
   const takesNames = format === 'ip-address-or-name'
-  if (format !== undefined && format !== 'ip-address' && !takesNames) throw new Error(`the format ${format} of ${fieldName} is not understood`)
+  if (format !== undefined && format !== 'ip-address' && !takesNames)
+    throw new Error(`the format ${format} of ${fieldName} is not understood`)
   const expression = pattern === undefined ? undefined : new RegExp(pattern)
   const text = pattern === undefined ? 'text' : patternText[pattern]
   if (text === undefined) throw new Error(`patternText has no words for the pattern of ${fieldName}`)
@@ -228,17 +255,25 @@ interface Property {
 }
 
 function compileObject(schema: SchemaNode): Reader {
-  if (schema.additionalProperties !== false || schema.properties === undefined) throw new Error('an object names all its properties')
+  if (schema.additionalProperties !== false || schema.properties === undefined)
+    throw new Error('an object names all its properties')
   const required = new Set(schema.required ?? [])
   const properties: Property[] = Object.entries(schema.properties).map(([key, child]) => {
     const reader = compile(child, key)
-    return { key, reader, optional: !required.has(key), fallback: completedDefault(key, child, reader), words: words(child) }
+    return {
+      key,
+      reader,
+      optional: !required.has(key),
+      fallback: completedDefault(key, child, reader),
+      words: words(child),
+    }
   })
   const keys = properties.map((property) => property.key)
   const keySet = new Set(keys)
   return {
     read(value, field, out) {
-      if (typeof value !== 'object' || value === null || Array.isArray(value)) return wrong(out, field, 'an object', value)
+      if (typeof value !== 'object' || value === null || Array.isArray(value))
+        return wrong(out, field, 'an object', value)
       const given = value as Record<string, unknown>
       for (const key of Object.keys(given)) {
         if (out.full) return undefined
@@ -274,10 +309,17 @@ function completedDefault(key: string, schema: SchemaNode, reader: Reader): stri
   return JSON.stringify(completed)
 }
 
-function unknownField(out: ProblemList, field: string, key: string, keys: readonly string[], given: Record<string, unknown>): void {
+function unknownField(
+  out: ProblemList,
+  field: string,
+  key: string,
+  keys: readonly string[],
+  given: Record<string, unknown>,
+): void {
   const free = keys.filter((candidate) => !Object.hasOwn(given, candidate))
   const suggestion = nearest(key, free) ?? nearest(key, keys)
-  const hint = suggestion === undefined ? `; known here: ${keys.join(', ')}` : `; did you mean ${JSON.stringify(suggestion)}?`
+  const hint =
+    suggestion === undefined ? `; known here: ${keys.join(', ')}` : `; did you mean ${JSON.stringify(suggestion)}?`
   out.add(`${field}/${pointerToken(key.slice(0, 200))}`, `${unknownFieldText}${hint}`)
 }
 

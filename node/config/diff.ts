@@ -27,11 +27,32 @@ interface Named extends Fields {
 }
 
 /** What a list of named objects is called in the singular. */
-const singular: Readonly<Record<string, string>> = { vips: 'VIP', pools: 'pool', listeners: 'listener', members: 'member', routes: 'route', neighbors: 'router', nodes: 'node', webhooks: 'webhook', mail: 'mail destination', syslog: 'syslog server' }
+const singular: Readonly<Record<string, string>> = {
+  vips: 'VIP',
+  pools: 'pool',
+  listeners: 'listener',
+  members: 'member',
+  routes: 'route',
+  neighbors: 'router',
+  nodes: 'node',
+  webhooks: 'webhook',
+  mail: 'mail destination',
+  syslog: 'syslog server',
+}
 const plural: Readonly<Record<string, string>> = { vips: 'VIPs' }
 const label: Readonly<Record<string, string>> = {
-  healthCheck: 'health check', vip: 'VIP', preferredNode: 'preferred node', preemptDelay: 'preemption delay', preempt: 'preemption',
-  bgp: 'BGP', bfd: 'BFD', localAs: 'local AS', remoteAs: 'remote AS', holdTime: 'hold time', routerId: 'router identifier', med: 'MED',
+  healthCheck: 'health check',
+  vip: 'VIP',
+  preferredNode: 'preferred node',
+  preemptDelay: 'preemption delay',
+  preempt: 'preemption',
+  bgp: 'BGP',
+  bfd: 'BFD',
+  localAs: 'local AS',
+  remoteAs: 'remote AS',
+  holdTime: 'hold time',
+  routerId: 'router identifier',
+  med: 'MED',
 }
 
 /**
@@ -75,7 +96,13 @@ class Changes {
 }
 
 /** `path` has the names of the objects on the way; `who` says them in words. */
-function compareFields(before: Fields, after: Fields, path: readonly string[], who: readonly string[], found: Changes): void {
+function compareFields(
+  before: Fields,
+  after: Fields,
+  path: readonly string[],
+  who: readonly string[],
+  found: Changes,
+): void {
   for (const key of new Set([...Object.keys(before), ...Object.keys(after)])) {
     const old = before[key]
     const now = after[key]
@@ -86,14 +113,23 @@ function compareFields(before: Fields, after: Fields, path: readonly string[], w
   }
 }
 
-function addField(key: string, old: unknown, now: unknown, path: readonly string[], who: readonly string[], found: Changes): void {
+function addField(
+  key: string,
+  old: unknown,
+  now: unknown,
+  path: readonly string[],
+  who: readonly string[],
+  found: Changes,
+): void {
   const what = label[key] ?? key
   const where = pathText([...path, key])
   found.add(() => {
     const before = JSON.stringify(old)
     const after = JSON.stringify(now)
-    if (old === undefined) return { path: where, kind: 'added', after, text: sentence(who, wholeText(what, now, 'added')) }
-    if (now === undefined) return { path: where, kind: 'removed', before, text: sentence(who, wholeText(what, old, 'removed')) }
+    if (old === undefined)
+      return { path: where, kind: 'added', after, text: sentence(who, wholeText(what, now, 'added')) }
+    if (now === undefined)
+      return { path: where, kind: 'removed', before, text: sentence(who, wholeText(what, old, 'removed')) }
     const text = sentence(who, `${what} ${valueText(old)} → ${valueText(now)}`)
     return { path: where, kind: 'changed', before, after, text }
   })
@@ -115,13 +151,24 @@ function compareLists(
     const here = [...who, `${what} ${item.name}`]
     const other = byName.get(item.name)
     if (other !== undefined) compareFields(item, other, where, here, found)
-    else found.add(() => ({ path: pathText(where), kind: 'removed', before: JSON.stringify(item), text: `${here.join(': ')} removed` }))
+    else
+      found.add(() => ({
+        path: pathText(where),
+        kind: 'removed',
+        before: JSON.stringify(item),
+        text: `${here.join(': ')} removed`,
+      }))
   }
   for (const item of now) {
     if (oldNames.has(item.name)) continue
     const where = [...path, key, item.name]
     const here = [...who, `${what} ${item.name}`]
-    found.add(() => ({ path: pathText(where), kind: 'added', after: JSON.stringify(item), text: `${here.join(': ')} added` }))
+    found.add(() => ({
+      path: pathText(where),
+      kind: 'added',
+      after: JSON.stringify(item),
+      text: `${here.join(': ')} added`,
+    }))
   }
   const commonBefore = old.filter((item) => byName.has(item.name)).map((item) => item.name)
   const commonAfter = now.filter((item) => oldNames.has(item.name)).map((item) => item.name)
@@ -151,11 +198,16 @@ function wholeText(what: string, value: unknown, change: 'added' | 'removed'): s
 function valueText(value: unknown): string {
   if (Array.isArray(value)) {
     if (value.length === 0) return 'none'
-    const shown = value.slice(0, 4).map((item) => valueText(item)).join(', ')
+    const shown = value
+      .slice(0, 4)
+      .map((item) => valueText(item))
+      .join(', ')
     return value.length > 4 ? `${shown}, … (${value.length})` : shown
   }
   if (isFields(value)) {
-    const said = Object.values(value).filter((field) => typeof field === 'string' || typeof field === 'number').join(' ')
+    const said = Object.values(value)
+      .filter((field) => typeof field === 'string' || typeof field === 'number')
+      .join(' ')
     if (said !== '' && said.length <= 60) return said
   }
   return typeof value === 'string' && value !== '' && value.length <= 60 ? value : inWords(value)

@@ -3,8 +3,10 @@ import test from 'ava'
 import { newerFields } from './levels.ts'
 import { validateDocument } from './validate.ts'
 
-const documentOf = (member: object, more: object = {}): object =>
-  ({ pools: [{ name: 'web', members: [{ name: 'app', address: 'app.internal', port: 80, ...member }] }], ...more })
+const documentOf = (member: object, more: object = {}): object => ({
+  pools: [{ name: 'web', members: [{ name: 'app', address: 'app.internal', port: 80, ...member }] }],
+  ...more,
+})
 
 test('names are stored in lower case and need level 5', (t) => {
   const listeners = [{ name: 'front', address: '0.0.0.0', port: 80, pool: 'web' }]
@@ -44,7 +46,10 @@ for (const [title, document, field, message] of refused) {
   test(`refused: ${title}`, (t) => {
     const result = validateDocument(document)
     const problems = result.ok ? [] : result.problems
-    t.deepEqual(problems.map((problem) => problem.field), [field])
+    t.deepEqual(
+      problems.map((problem) => problem.field),
+      [field],
+    )
     t.regex(problems[0]!.message, message)
   })
 }

@@ -26,7 +26,12 @@ export const discoveryLimits = {
 } as const
 
 export const defaultDns: Dns = {
-  resolvers: [], search: [], family: 'prefer-ipv4', minTtl: '5s', maxTtl: '5m', queryTimeout: '2s',
+  resolvers: [],
+  search: [],
+  family: 'prefer-ipv4',
+  minTtl: '5s',
+  maxTtl: '5m',
+  queryTimeout: '2s',
 }
 
 const Resolver = Type.Object(
@@ -51,7 +56,10 @@ const Dns = Type.Object(
     }),
     family: Type.Union(
       [
-        Type.Literal('prefer-ipv4'), Type.Literal('prefer-ipv6'), Type.Literal('ipv4'), Type.Literal('ipv6'),
+        Type.Literal('prefer-ipv4'),
+        Type.Literal('prefer-ipv6'),
+        Type.Literal('ipv4'),
+        Type.Literal('ipv6'),
         Type.Literal('both'),
       ],
       {

@@ -8,13 +8,22 @@ export function checkTaking({ vips }: ConfigurationDocument, out: ProblemList): 
   const byMac = new Map<string, string>()
   for (const [index, vip] of vips.entries()) {
     for (const name of ['detectDuplicates', 'virtualMac'] as const) {
-      if (vip[name] !== undefined && vip.mode === 'active-active') out.add(`/vips/${index}/${name}`, 'an active-active VIP is on every node and is not announced to neighbours: leave this out')
-      else if (vip[name] !== undefined && ipaddr.isValid(vip.address) && kindOf(vip.address) === 'loopback') out.add(`/vips/${index}/${name}`, 'a loopback address is not on a network: leave this out')
+      if (vip[name] !== undefined && vip.mode === 'active-active')
+        out.add(
+          `/vips/${index}/${name}`,
+          'an active-active VIP is on every node and is not announced to neighbours: leave this out',
+        )
+      else if (vip[name] !== undefined && ipaddr.isValid(vip.address) && kindOf(vip.address) === 'loopback')
+        out.add(`/vips/${index}/${name}`, 'a loopback address is not on a network: leave this out')
     }
     if (vip.virtualMac === undefined) continue
     const key = `${familyOf(vip.address)} ${vip.virtualMac}`
     const other = byMac.get(key)
     if (other === undefined) byMac.set(key, vip.name)
-    else out.add(`/vips/${index}/virtualMac`, `VIP ${other} has the virtual MAC address with this number already: choose another one`)
+    else
+      out.add(
+        `/vips/${index}/virtualMac`,
+        `VIP ${other} has the virtual MAC address with this number already: choose another one`,
+      )
   }
 }

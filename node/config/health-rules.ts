@@ -11,7 +11,18 @@ import type { Pool } from './schema.ts'
 /** UTF-8 bytes of an answer of Haechi's own. */
 const maxBodyBytes = 16 * 1024
 /** Set by Haechi, or what would make of one request two. */
-const ownHeaders = ['host', 'connection', 'content-length', 'transfer-encoding', 'upgrade', 'expect', 'te', 'trailer', 'keep-alive', 'proxy-connection']
+const ownHeaders = [
+  'host',
+  'connection',
+  'content-length',
+  'transfer-encoding',
+  'upgrade',
+  'expect',
+  'te',
+  'trailer',
+  'keep-alive',
+  'proxy-connection',
+]
 
 type CheckType = HealthCheck['type']
 const requests: readonly CheckType[] = ['http', 'https']
@@ -21,9 +32,24 @@ const logins: readonly CheckType[] = [...databases, 'ldap']
 const dialogues: readonly CheckType[] = ['tcp', 'tls', 'udp']
 /** The types that have a use for a field; all have one for the others. */
 const usedBy = {
-  path: requests, host: requests, expectStatus: requests, method: requests, headers: requests, expectBody: requests, expectBodyPattern: requests,
-  verify: handshakes, sni: handshakes, send: dialogues, expect: dialogues, script: ['script'],
-  steps: ['tcp', 'tls'], user: logins, password: logins, database: ['postgresql'], role: databases, tls: protocolCheckTypes,
+  path: requests,
+  host: requests,
+  expectStatus: requests,
+  method: requests,
+  headers: requests,
+  expectBody: requests,
+  expectBodyPattern: requests,
+  verify: handshakes,
+  sni: handshakes,
+  send: dialogues,
+  expect: dialogues,
+  script: ['script'],
+  steps: ['tcp', 'tls'],
+  user: logins,
+  password: logins,
+  database: ['postgresql'],
+  role: databases,
+  tls: protocolCheckTypes,
 } as const satisfies { readonly [field in keyof HealthCheck]?: readonly CheckType[] }
 
 /** A check that looks at less than was written would call members healthy that are not. With type none it is switched off, whatever it says. */
@@ -32,7 +58,10 @@ function checkUses(check: HealthCheck, field: string, out: ProblemList): void {
   for (const name of Object.keys(usedBy) as (keyof typeof usedBy)[]) {
     const types: readonly CheckType[] = usedBy[name]
     if (types.includes(check.type) || !isGiven(HealthCheck, check, name)) continue
-    out.add(`${field}/${name}`, `a check of type ${check.type} does not look at this; expected \`type: ${types.join('` or `type: ')}\``)
+    out.add(
+      `${field}/${name}`,
+      `a check of type ${check.type} does not look at this; expected \`type: ${types.join('` or `type: ')}\``,
+    )
   }
 }
 
@@ -43,21 +72,38 @@ export function checkPoolHealth(pool: Pool, field: string, out: ProblemList): vo
   checkUses(check, at, out)
   checkProtocolCheck(pool, field, out)
   const ownPorts = pool.members.length > 0 && pool.members.every(({ checkPort }) => checkPort !== undefined)
-  if (check.type === 'http' && pool.tls?.enabled === true && check.port === undefined && check.address === undefined && !ownPorts) {
-    out.add(`${at}/type`, 'expected "https": the members of this pool speak TLS (or name the `port` of the check, if that one does not)')
+  if (
+    check.type === 'http' &&
+    pool.tls?.enabled === true &&
+    check.port === undefined &&
+    check.address === undefined &&
+    !ownPorts
+  ) {
+    out.add(
+      `${at}/type`,
+      'expected "https": the members of this pool speak TLS (or name the `port` of the check, if that one does not)',
+    )
   }
   checkStatusRanges(check.expectStatus, `${at}/expectStatus`, out)
-  if (check.type === 'script' && (check.script ?? '') === '') out.add(`${at}/script`, 'is missing; a script check names a program of the checks directory')
-  if (check.method === 'CONNECT') out.add(`${at}/method`, 'expected a method that asks for a resource; CONNECT opens a tunnel')
-  if (check.method === 'HEAD' && check.expectBody !== undefined) out.add(`${at}/expectBody`, 'the answer to a HEAD request has no body; use another method')
+  if (check.type === 'script' && (check.script ?? '') === '')
+    out.add(`${at}/script`, 'is missing; a script check names a program of the checks directory')
+  if (check.method === 'CONNECT')
+    out.add(`${at}/method`, 'expected a method that asks for a resource; CONNECT opens a tunnel')
+  if (check.method === 'HEAD' && check.expectBody !== undefined)
+    out.add(`${at}/expectBody`, 'the answer to a HEAD request has no body; use another method')
   if (check.expectBodyPattern !== undefined) {
     const compiled = compilePattern(check.expectBodyPattern)
     if (!compiled.ok) out.add(`${at}/expectBodyPattern`, `the regular expression ${compiled.error}`)
-    else if (check.expectBody !== undefined) out.add(`${at}/expectBodyPattern`, 'expected either `expectBody` or `expectBodyPattern`, found both')
-    else if (check.method === 'HEAD') out.add(`${at}/expectBodyPattern`, 'the answer to a HEAD request has no body; use another method')
+    else if (check.expectBody !== undefined)
+      out.add(`${at}/expectBodyPattern`, 'expected either `expectBody` or `expectBodyPattern`, found both')
+    else if (check.method === 'HEAD')
+      out.add(`${at}/expectBodyPattern`, 'the answer to a HEAD request has no body; use another method')
   }
   if (check.maxLatency !== undefined && durationMs(check.maxLatency) > durationMs(check.timeout)) {
-    out.add(`${at}/maxLatency`, `expected at most the timeout (${check.timeout}), found ${check.maxLatency}: it would never count`)
+    out.add(
+      `${at}/maxLatency`,
+      `expected at most the timeout (${check.timeout}), found ${check.maxLatency}: it would never count`,
+    )
   }
   for (const [index, header] of (check.headers ?? []).entries()) {
     if (ownHeaders.includes(header.name.toLowerCase())) {
@@ -69,18 +115,26 @@ export function checkPoolHealth(pool: Pool, field: string, out: ProblemList): vo
   if (passive !== undefined) {
     checkStatusRanges(passive.statuses, `${field}/passiveHealth/statuses`, out)
     if (durationMs(passive.maxEjectionTime) < durationMs(passive.ejectionTime)) {
-      out.add(`${field}/passiveHealth/maxEjectionTime`, `expected at least the first ejection time (${passive.ejectionTime}), found ${passive.maxEjectionTime}`)
+      out.add(
+        `${field}/passiveHealth/maxEjectionTime`,
+        `expected at least the first ejection time (${passive.ejectionTime}), found ${passive.maxEjectionTime}`,
+      )
     }
   }
   if (pool.maintenance !== undefined) checkOwnAnswer(pool.maintenance, `${field}/maintenance`, out)
 }
 
 /** An answer that the document holds: of a pool in maintenance, or the fixed response of a route. */
-export function checkOwnAnswer({ status, body }: Pick<Maintenance, 'status' | 'body'>, field: string, out: ProblemList): void {
+export function checkOwnAnswer(
+  { status, body }: Pick<Maintenance, 'status' | 'body'>,
+  field: string,
+  out: ProblemList,
+): void {
   const bytes = utf8Bytes(body)
   if (bytes > maxBodyBytes) out.add(`${field}/body`, `expected at most ${maxBodyBytes} bytes of UTF-8, found ${bytes}`)
   // RFC 9110 §15.3.5, §15.3.6, §15.4.5.
-  if ((status === 204 || status === 205 || status === 304) && body !== '') out.add(`${field}/body`, `an answer with status ${status} has no body`)
+  if ((status === 204 || status === 205 || status === 304) && body !== '')
+    out.add(`${field}/body`, `an answer with status ${status} has no body`)
 }
 
 function checkStatusRanges(statuses: string, field: string, out: ProblemList): void {

@@ -8,11 +8,17 @@ import { parseTemplate } from './variables.ts'
 export function checkHttp(listener: Listener, field: string, out: ProblemList): void {
   const hasRequestIds = listener.requestId !== undefined
   checkRewrites(listener, field, hasRequestIds, out)
-  for (const [index, route] of listener.routes.entries()) checkRewrites(route, `${field}/routes/${index}`, hasRequestIds, out)
+  for (const [index, route] of listener.routes.entries())
+    checkRewrites(route, `${field}/routes/${index}`, hasRequestIds, out)
   checkErrorPages(listener.errorPages ?? [], `${field}/errorPages`, out)
 }
 
-function checkRewrites({ headers, rewriteResponse }: Listener | Route, field: string, hasRequestIds: boolean, out: ProblemList): void {
+function checkRewrites(
+  { headers, rewriteResponse }: Listener | Route,
+  field: string,
+  hasRequestIds: boolean,
+  out: ProblemList,
+): void {
   const checkTemplate = (value: string, at: string): void => {
     const template = parseTemplate(value)
     if (!template.ok) out.add(at, template.error)
@@ -27,10 +33,15 @@ function checkRewrites({ headers, rewriteResponse }: Listener | Route, field: st
   }
   if (rewriteResponse === undefined) return
   for (const side of ['from', 'to'] as const) {
-    for (const [index, rule] of rewriteResponse.location.entries()) checkTemplate(rule[side], `${field}/rewriteResponse/location/${index}/${side}`)
+    for (const [index, rule] of rewriteResponse.location.entries())
+      checkTemplate(rule[side], `${field}/rewriteResponse/location/${index}/${side}`)
     for (const list of ['cookieDomain', 'cookiePath'] as const) {
       for (const [index, rule] of rewriteResponse[list].entries()) {
-        if (rule[side].includes(';')) out.add(`${field}/rewriteResponse/${list}/${index}/${side}`, 'has a ";", which would end the attribute of the cookie')
+        if (rule[side].includes(';'))
+          out.add(
+            `${field}/rewriteResponse/${list}/${index}/${side}`,
+            'has a ";", which would end the attribute of the cookie',
+          )
       }
     }
   }
@@ -42,11 +53,13 @@ function checkErrorPages(pages: readonly ErrorPage[], field: string, out: Proble
     if (statuses.length === 0) out.add(`${field}/${index}/statuses`, 'is empty; name the statuses that get this page')
     for (const [position, status] of statuses.entries()) {
       const at = `${field}/${index}/statuses/${position}`
-      if (!errorStatuses.some((known) => known === status)) out.add(at, `Haechi has no error with status ${status}; it has ${errorStatuses.join(', ')}`)
+      if (!errorStatuses.some((known) => known === status))
+        out.add(at, `Haechi has no error with status ${status}; it has ${errorStatuses.join(', ')}`)
       else if (seen.has(status)) out.add(at, `status ${status} has a page already`)
       seen.add(status)
     }
     const bytes = new TextEncoder().encode(body).length
-    if (bytes > maxErrorPageBytes) out.add(`${field}/${index}/body`, `has ${bytes} bytes in UTF-8; the limit is ${maxErrorPageBytes}`)
+    if (bytes > maxErrorPageBytes)
+      out.add(`${field}/${index}/body`, `has ${bytes} bytes in UTF-8; the limit is ${maxErrorPageBytes}`)
   }
 }

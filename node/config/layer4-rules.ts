@@ -18,18 +18,30 @@ export function transportOf(listener: Listener): 'udp' | 'tcp' {
 
 /** What only requests have a use for. */
 const ofRequests = [
-  'headers', 'normalizePath', 'redirectToHttps', 'forwardedHeaders', 'clientKeepAlive', 'clientIdleTimeout', 'maxHeadBytes', 'maxHeaders',
-  'via', 'maxRequestBodyBytes', 'rewriteResponse', 'errorPages',
+  'headers',
+  'normalizePath',
+  'redirectToHttps',
+  'forwardedHeaders',
+  'clientKeepAlive',
+  'clientIdleTimeout',
+  'maxHeadBytes',
+  'maxHeaders',
+  'via',
+  'maxRequestBodyBytes',
+  'rewriteResponse',
+  'errorPages',
 ] as const
 
 function checkForeign(listener: Listener, field: string, out: ProblemList): void {
   const { protocol } = listener
   const refuse = (name: keyof Listener, why: string): void => {
-    if (isGiven(Listener, listener, name)) out.add(`${field}/${name}`, `has no meaning on a listener of protocol ${protocol}${why}; leave it out`)
+    if (isGiven(Listener, listener, name))
+      out.add(`${field}/${name}`, `has no meaning on a listener of protocol ${protocol}${why}; leave it out`)
   }
   if (protocol === 'http' || protocol === 'https') return
   for (const name of ofRequests) refuse(name, ', which sees no requests')
-  if (protocol !== 'tls-passthrough' && listener.proxyProtocol !== 'accept') refuse('requestHeadTimeout', ' without `proxyProtocol: accept`')
+  if (protocol !== 'tls-passthrough' && listener.proxyProtocol !== 'accept')
+    refuse('requestHeadTimeout', ' without `proxyProtocol: accept`')
   if (protocol === 'udp') refuse('tunnelTimeout', ', where `udpTimeout` ends silent sessions')
 }
 
@@ -39,20 +51,32 @@ export function checkLayer4(listener: Listener, pool: Pool | undefined, field: s
   const udp = listener.protocol === 'udp'
   const raw = udp || listener.protocol === 'tcp' || listener.protocol === 'tls-passthrough'
   if (listener.portEnd !== undefined) {
-    if (listener.portEnd < listener.port) out.add(`${field}/portEnd`, `expected at least \`port\` (${listener.port}), found ${listener.portEnd}`)
+    if (listener.portEnd < listener.port)
+      out.add(`${field}/portEnd`, `expected at least \`port\` (${listener.port}), found ${listener.portEnd}`)
     const ports = listener.portEnd - listener.port + 1
-    if (ports > portLimits.range) out.add(`${field}/portEnd`, `expected a range of at most ${portLimits.range} ports, found ${ports}`)
+    if (ports > portLimits.range)
+      out.add(`${field}/portEnd`, `expected a range of at most ${portLimits.range} ports, found ${ports}`)
   }
-  if (!udp && listener.udpTimeout !== undefined) out.add(`${field}/udpTimeout`, `only a udp listener has sessions; this one is ${listener.protocol}`)
-  if (!udp && listener.udpResponses !== undefined) out.add(`${field}/udpResponses`, `only a udp listener has sessions; this one is ${listener.protocol}`)
+  if (!udp && listener.udpTimeout !== undefined)
+    out.add(`${field}/udpTimeout`, `only a udp listener has sessions; this one is ${listener.protocol}`)
+  if (!udp && listener.udpResponses !== undefined)
+    out.add(`${field}/udpResponses`, `only a udp listener has sessions; this one is ${listener.protocol}`)
   if (!raw && listener.memberPort === 'same') {
-    out.add(`${field}/memberPort`, `expected "member" on a listener of protocol ${listener.protocol}: requests of many clients share connections to members`)
+    out.add(
+      `${field}/memberPort`,
+      `expected "member" on a listener of protocol ${listener.protocol}: requests of many clients share connections to members`,
+    )
   }
-  if (udp && listener.proxyProtocol === 'accept') out.add(`${field}/proxyProtocol`, 'expected "off" on a udp listener: a PROXY header begins a connection, and there is none')
+  if (udp && listener.proxyProtocol === 'accept')
+    out.add(
+      `${field}/proxyProtocol`,
+      'expected "off" on a udp listener: a PROXY header begins a connection, and there is none',
+    )
   if (listener.trustedSources !== undefined && listener.proxyProtocol !== 'accept') {
     out.add(`${field}/trustedSources`, 'has no effect without `proxyProtocol: accept`')
   }
-  for (const [index, prefix] of (listener.trustedSources ?? []).entries()) checkNetwork(prefix, `${field}/trustedSources/${index}`, out)
+  for (const [index, prefix] of (listener.trustedSources ?? []).entries())
+    checkNetwork(prefix, `${field}/trustedSources/${index}`, out)
   if (udp && pool?.sendProxyProtocol !== undefined && pool.sendProxyProtocol !== 'off') {
     out.add(`${field}/pool`, `pool ${pool.name} sends a PROXY header, which datagrams do not have`)
   }
@@ -63,7 +87,11 @@ export function checkLayer4(listener: Listener, pool: Pool | undefined, field: s
  * address of both families (a dual-stack socket).
  * @param addresses of the listeners, in their order; undefined where the document does not say
  */
-export function checkPorts(listeners: readonly Listener[], addresses: readonly (string | undefined)[], out: ProblemList): void {
+export function checkPorts(
+  listeners: readonly Listener[],
+  addresses: readonly (string | undefined)[],
+  out: ProblemList,
+): void {
   /** By transport and port: every address that a listener before has, with the name of the listener. */
   const taken = new Map<string, Map<string, string>>()
   let inRanges = 0
@@ -89,7 +117,8 @@ export function checkPorts(listeners: readonly Listener[], addresses: readonly (
       for (const mark of marks) if (!onPort.has(mark)) onPort.set(mark, listener.name)
     }
   }
-  if (inRanges > portLimits.ranges) out.add('/listeners', `expected at most ${portLimits.ranges} ports in all port ranges together, found ${inRanges}`)
+  if (inRanges > portLimits.ranges)
+    out.add('/listeners', `expected at most ${portLimits.ranges} ports in all port ranges together, found ${inRanges}`)
 }
 
 function overlapping(address: string, onPort: ReadonlyMap<string, string>): string | undefined {

@@ -16,7 +16,8 @@ function fault(path: string, value?: string, when?: unknown): string {
     schema = next
   }
   if (when !== undefined) return ''
-  if (value !== undefined) return schema.anyOf?.some((choice) => choice.const === value) === true ? '' : 'not a value of it'
+  if (value !== undefined)
+    return schema.anyOf?.some((choice) => choice.const === value) === true ? '' : 'not a value of it'
   if (schema.default !== undefined) return 'has a default'
   return optional ? '' : 'not optional'
 }
@@ -35,7 +36,10 @@ test('fields and values above a level are found where they are', (t) => {
   const result = validateDocument({
     haechi: 1,
     pools: [{ name: 'web' }],
-    listeners: [{ name: 'a', address: '192.0.2.1', port: 53, protocol: 'udp', pool: 'web', udpTimeout: '5s' }, { name: 'b', address: '192.0.2.1', port: 80, pool: 'web' }],
+    listeners: [
+      { name: 'a', address: '192.0.2.1', port: 53, protocol: 'udp', pool: 'web', udpTimeout: '5s' },
+      { name: 'b', address: '192.0.2.1', port: 80, pool: 'web' },
+    ],
   })
   if (!result.ok) return t.fail(JSON.stringify(result.problems))
   const levels = [
@@ -43,7 +47,10 @@ test('fields and values above a level are found where they are', (t) => {
     { field: '/listeners/[]/udpTimeout', level: 4 },
     { field: '/failover', level: 4 },
   ]
-  t.deepEqual(newerFields(result.document, 2, levels), [{ field: '/listeners/0/protocol', level: 3 }, { field: '/listeners/0/udpTimeout', level: 4 }])
+  t.deepEqual(newerFields(result.document, 2, levels), [
+    { field: '/listeners/0/protocol', level: 3 },
+    { field: '/listeners/0/udpTimeout', level: 4 },
+  ])
   t.deepEqual(newerFields(result.document, 3, levels), [{ field: '/listeners/0/udpTimeout', level: 4 }])
   t.deepEqual(newerFields(result.document, 4, levels), [])
   t.deepEqual(newerFields(result.document, 1), [])

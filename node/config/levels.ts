@@ -71,7 +71,11 @@ export const fieldLevels: readonly FieldLevel[] = [
 ]
 
 /** What a valid document has that needs a higher level than `level`. */
-export function newerFields(document: ConfigurationDocument, level: number, levels: readonly FieldLevel[] = fieldLevels): { readonly field: string; readonly level: number }[] {
+export function newerFields(
+  document: ConfigurationDocument,
+  level: number,
+  levels: readonly FieldLevel[] = fieldLevels,
+): { readonly field: string; readonly level: number }[] {
   const found: { field: string; level: number }[] = []
   for (const rule of levels) {
     if (rule.level <= level) continue
@@ -83,13 +87,19 @@ export function newerFields(document: ConfigurationDocument, level: number, leve
   return found
 }
 
-function valuesAt(document: ConfigurationDocument, path: string): { readonly field: string; readonly value: unknown }[] {
+function valuesAt(
+  document: ConfigurationDocument,
+  path: string,
+): { readonly field: string; readonly value: unknown }[] {
   let places: { field: string; value: unknown }[] = [{ field: '', value: document }]
   for (const step of path.split('/').slice(1)) {
     places = places.flatMap(({ field, value }) => {
       if (typeof value !== 'object' || value === null) return []
-      const entries = step === '[]' ? Object.entries(value) : [[step, (value as Record<string, unknown>)[step]] as const]
-      return entries.filter(([, item]) => item !== undefined).map(([key, item]) => ({ field: `${field}/${pointerToken(key)}`, value: item }))
+      const entries =
+        step === '[]' ? Object.entries(value) : [[step, (value as Record<string, unknown>)[step]] as const]
+      return entries
+        .filter(([, item]) => item !== undefined)
+        .map(([key, item]) => ({ field: `${field}/${pointerToken(key)}`, value: item }))
     })
   }
   return places

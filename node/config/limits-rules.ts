@@ -8,9 +8,28 @@ import { nearest } from './suggest.ts'
 
 /** Names of fields that mean something to HTTP itself: nothing else may be written into them. */
 const reserved: ReadonlySet<string> = new Set([
-  'host', 'connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'content-length', 'expect', 'via',
-  'x-forwarded-for', 'x-forwarded-proto', 'x-haechi-error', 'cookie', 'set-cookie', 'authorization', 'traceparent', 'tracestate',
-  'content-type', 'date', 'location',
+  'host',
+  'connection',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'transfer-encoding',
+  'upgrade',
+  'content-length',
+  'expect',
+  'via',
+  'x-forwarded-for',
+  'x-forwarded-proto',
+  'x-haechi-error',
+  'cookie',
+  'set-cookie',
+  'authorization',
+  'traceparent',
+  'tracestate',
+  'content-type',
+  'date',
+  'location',
 ])
 
 /** Listeners of these protocols see no requests. */
@@ -35,7 +54,10 @@ export function checkLimits(document: ConfigurationDocument, out: ProblemList): 
     }
   }
   if (rateLimits > limitsOfLimits.rateLimits) {
-    out.add('/listeners', `expected at most ${limitsOfLimits.rateLimits} rate limits in the document, found ${rateLimits}`)
+    out.add(
+      '/listeners',
+      `expected at most ${limitsOfLimits.rateLimits} rate limits in the document, found ${rateLimits}`,
+    )
   }
 }
 
@@ -46,22 +68,38 @@ function checkAccessLists(document: ConfigurationDocument, out: ProblemList): vo
     const field = `/accessLists/${index}`
     const first = seen.get(list.name)
     if (first === undefined) seen.set(list.name, index)
-    else out.add(`${field}/name`, `the access list name ${JSON.stringify(list.name)} is taken already, by /accessLists/${first}`)
+    else
+      out.add(
+        `${field}/name`,
+        `the access list name ${JSON.stringify(list.name)} is taken already, by /accessLists/${first}`,
+      )
     prefixes += list.prefixes.length
     for (let i = 0; i < list.prefixes.length && !out.full; i++) {
       checkNetwork(list.prefixes[i]!, `${field}/prefixes/${i}`, out)
     }
   }
   if (prefixes > limitsOfLimits.prefixes) {
-    out.add('/accessLists', `expected at most ${limitsOfLimits.prefixes} prefixes in all access lists together, found ${prefixes}`)
+    out.add(
+      '/accessLists',
+      `expected at most ${limitsOfLimits.prefixes} prefixes in all access lists together, found ${prefixes}`,
+    )
   }
 }
 
 /** A place is waited for only where places are limited. */
 function checkQueues({ pools }: ConfigurationDocument, out: ProblemList): void {
   for (const [index, { queue, maxConnections, members }] of pools.entries()) {
-    if (queue === undefined || maxConnections !== undefined || members.length === 0 || members.some((member) => (member.maxConnections ?? 0) > 0)) continue
-    out.add(`/pools/${index}/queue`, 'nothing would ever wait: give the pool or its members `maxConnections`, or leave the queue out')
+    if (
+      queue === undefined ||
+      maxConnections !== undefined ||
+      members.length === 0 ||
+      members.some((member) => (member.maxConnections ?? 0) > 0)
+    )
+      continue
+    out.add(
+      `/pools/${index}/queue`,
+      'nothing would ever wait: give the pool or its members `maxConnections`, or leave the queue out',
+    )
   }
 }
 
@@ -79,31 +117,58 @@ function checkListener(document: ConfigurationDocument, listener: Listener, fiel
   }
   const http = !layer4.has(listener.protocol)
   for (const which of ['requestId', 'trace'] as const) {
-    if (listener[which] !== undefined && !http) out.add(`${field}/${which}`, `expected none on a ${listener.protocol} listener: only requests of http have header fields`)
+    if (listener[which] !== undefined && !http)
+      out.add(
+        `${field}/${which}`,
+        `expected none on a ${listener.protocol} listener: only requests of http have header fields`,
+      )
   }
   if (listener.requestId !== undefined && reserved.has(listener.requestId.header.toLowerCase())) {
-    out.add(`${field}/requestId/header`, `${listener.requestId.header} has a meaning of its own; expected another name, such as X-Request-Id`)
+    out.add(
+      `${field}/requestId/header`,
+      `${listener.requestId.header} has a meaning of its own; expected another name, such as X-Request-Id`,
+    )
   }
   if (!http) return
   if (listener.headers !== undefined) checkMarks(listener, listener.headers, `${field}/headers`, out)
-  for (const [index, { headers }] of listener.routes.entries()) if (headers !== undefined) checkMarks(listener, headers, `${field}/routes/${index}/headers`, out)
+  for (const [index, { headers }] of listener.routes.entries())
+    if (headers !== undefined) checkMarks(listener, headers, `${field}/routes/${index}/headers`, out)
 }
 
 /** Fields of request ids and traces are written by the listener: there would be two of them, or one that the log does not know. */
 function checkMarks({ requestId, trace }: Listener, edits: HeaderEdits, field: string, out: ProblemList): void {
-  const check = (names: readonly string[], part: string, inner: string, written: string | undefined, by: string): void => {
+  const check = (
+    names: readonly string[],
+    part: string,
+    inner: string,
+    written: string | undefined,
+    by: string,
+  ): void => {
     if (written === undefined) return
     for (const [index, name] of names.entries()) {
-      if (plainName(name) === plainName(written)) out.add(`${field}/${part}/${index}${inner}`, `${name} is written by \`${by}\` of the listener; take it out of one of them`)
+      if (plainName(name) === plainName(written))
+        out.add(
+          `${field}/${part}/${index}${inner}`,
+          `${name} is written by \`${by}\` of the listener; take it out of one of them`,
+        )
     }
   }
   const requestNames = edits.setRequest.map(({ name }) => name)
-  for (const [written, by] of [[requestId?.header, 'requestId'], [trace === undefined ? undefined : 'traceparent', 'trace']] as const) {
+  for (const [written, by] of [
+    [requestId?.header, 'requestId'],
+    [trace === undefined ? undefined : 'traceparent', 'trace'],
+  ] as const) {
     check(requestNames, 'setRequest', '/name', written, by)
     check(edits.removeRequest, 'removeRequest', '', written, by)
   }
   const answered = requestId?.respond === true ? requestId.header : undefined
-  check(edits.setResponse.map(({ name }) => name), 'setResponse', '/name', answered, 'requestId')
+  check(
+    edits.setResponse.map(({ name }) => name),
+    'setResponse',
+    '/name',
+    answered,
+    'requestId',
+  )
   check(edits.removeResponse, 'removeResponse', '', answered, 'requestId')
 }
 
@@ -113,7 +178,10 @@ function plainName(name: string): string {
 }
 
 function checkRateLimit(limit: RateLimit, field: string, http: boolean, out: ProblemList): void {
-  if (limit.key === 'header' && !http) out.add(`${field}/key`, 'expected source: only requests of http have header fields')
-  if (limit.key === 'header' && limit.header === undefined) out.add(`${field}/header`, 'is missing; `key: header` needs the name of a header field')
-  if (limit.key === 'source' && limit.header !== undefined) out.add(`${field}/header`, 'expected none with `key: source`')
+  if (limit.key === 'header' && !http)
+    out.add(`${field}/key`, 'expected source: only requests of http have header fields')
+  if (limit.key === 'header' && limit.header === undefined)
+    out.add(`${field}/header`, 'is missing; `key: header` needs the name of a header field')
+  if (limit.key === 'source' && limit.header !== undefined)
+    out.add(`${field}/header`, 'expected none with `key: source`')
 }

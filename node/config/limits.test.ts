@@ -6,7 +6,12 @@ import { validateDocument } from './validate.ts'
 const pools = [{ name: 'web', members: [{ name: 'm1', address: '10.0.0.1', port: 80 }] }]
 
 function problemsOf(parts: object, listener: object = {}): { field: string; message: string }[] {
-  const result = validateDocument({ haechi: 1, pools, listeners: [{ name: 'front', address: '192.0.2.1', port: 80, pool: 'web', ...listener }], ...parts })
+  const result = validateDocument({
+    haechi: 1,
+    pools,
+    listeners: [{ name: 'front', address: '192.0.2.1', port: 80, pool: 'web', ...listener }],
+    ...parts,
+  })
   return result.ok ? [] : result.problems.map(({ field, message }) => ({ field, message }))
 }
 
@@ -15,10 +20,29 @@ test('what is complete is valid, and gets its defaults', (t) => {
     haechi: 1,
     accessLists: [{ name: 'office', prefixes: ['192.0.2.0/24', '2001:db8::/32', '198.51.100.7', '0.0.0.0/0'] }],
     pools: [{ ...pools[0], maxConnections: 100, queue: {} }],
-    listeners: [{
-      name: 'front', address: '192.0.2.1', port: 80, pool: 'web', allow: ['office'], deny: [], maxConnectionsPerSource: 10, rateLimit: { requests: 5 },
-      accessLog: {}, requestId: {}, trace: {}, routes: [{ name: 'api', pool: 'web', priority: 'high', rateLimit: { requests: 1, key: 'header', header: 'X-Api-Key' } }],
-    }],
+    listeners: [
+      {
+        name: 'front',
+        address: '192.0.2.1',
+        port: 80,
+        pool: 'web',
+        allow: ['office'],
+        deny: [],
+        maxConnectionsPerSource: 10,
+        rateLimit: { requests: 5 },
+        accessLog: {},
+        requestId: {},
+        trace: {},
+        routes: [
+          {
+            name: 'api',
+            pool: 'web',
+            priority: 'high',
+            rateLimit: { requests: 1, key: 'header', header: 'X-Api-Key' },
+          },
+        ],
+      },
+    ],
   })
   if (!result.ok) return t.fail(JSON.stringify(result.problems))
   const [listener] = result.document.listeners
@@ -32,23 +56,109 @@ test('what is complete is valid, and gets its defaults', (t) => {
 const cases: readonly [string, object, object, string, RegExp][] = [
   ['list twice', { accessLists: [{ name: 'a' }, { name: 'a' }] }, {}, '/accessLists/1/name', /taken already/],
   ['no prefix', { accessLists: [{ name: 'a', prefixes: ['1.2.3'] }] }, {}, '/accessLists/0/prefixes/0', /four numbers/],
-  ['length', { accessLists: [{ name: 'a', prefixes: ['10.0.0.0/8', '10.0.0.0/33'] }] }, {}, '/accessLists/0/prefixes/1', /from 0 to 32/],
-  ['length of IPv6', { accessLists: [{ name: 'a', prefixes: ['2001:db8::/129'] }] }, {}, '/accessLists/0/prefixes/0', /from 0 to 128/],
-  ['an IPv6 spelling of IPv4', { accessLists: [{ name: 'a', prefixes: ['::ffff:a00:1/20'] }] }, {}, '/accessLists/0/prefixes/0', /mapped/],
-  ['bits behind the prefix', { accessLists: [{ name: 'a', prefixes: ['10.1.0.0/16', '10.1.2.3/16'] }] }, {}, '/accessLists/0/prefixes/1', /\(10\.1\.0\.0\/16\), found "10\.1\.2\.3\/16"/],
-  ['no such list', { accessLists: [{ name: 'office' }] }, { allow: ['offise'] }, '/listeners/0/allow/0', /did you mean "office"/],
+  [
+    'length',
+    { accessLists: [{ name: 'a', prefixes: ['10.0.0.0/8', '10.0.0.0/33'] }] },
+    {},
+    '/accessLists/0/prefixes/1',
+    /from 0 to 32/,
+  ],
+  [
+    'length of IPv6',
+    { accessLists: [{ name: 'a', prefixes: ['2001:db8::/129'] }] },
+    {},
+    '/accessLists/0/prefixes/0',
+    /from 0 to 128/,
+  ],
+  [
+    'an IPv6 spelling of IPv4',
+    { accessLists: [{ name: 'a', prefixes: ['::ffff:a00:1/20'] }] },
+    {},
+    '/accessLists/0/prefixes/0',
+    /mapped/,
+  ],
+  [
+    'bits behind the prefix',
+    { accessLists: [{ name: 'a', prefixes: ['10.1.0.0/16', '10.1.2.3/16'] }] },
+    {},
+    '/accessLists/0/prefixes/1',
+    /\(10\.1\.0\.0\/16\), found "10\.1\.2\.3\/16"/,
+  ],
+  [
+    'no such list',
+    { accessLists: [{ name: 'office' }] },
+    { allow: ['offise'] },
+    '/listeners/0/allow/0',
+    /did you mean "office"/,
+  ],
   ['no such list to deny', {}, { deny: ['office'] }, '/listeners/0/deny/0', /there is no access list/],
-  ['header without a name', {}, { rateLimit: { requests: 1, key: 'header' } }, '/listeners/0/rateLimit/header', /is missing/],
-  ['a name without header', {}, { rateLimit: { requests: 1, header: 'X-A' } }, '/listeners/0/rateLimit/header', /expected none/],
-  ['header on tcp', {}, { protocol: 'tcp', rateLimit: { requests: 1, key: 'header', header: 'X-A' } }, '/listeners/0/rateLimit/key', /expected source/],
+  [
+    'header without a name',
+    {},
+    { rateLimit: { requests: 1, key: 'header' } },
+    '/listeners/0/rateLimit/header',
+    /is missing/,
+  ],
+  [
+    'a name without header',
+    {},
+    { rateLimit: { requests: 1, header: 'X-A' } },
+    '/listeners/0/rateLimit/header',
+    /expected none/,
+  ],
+  [
+    'header on tcp',
+    {},
+    { protocol: 'tcp', rateLimit: { requests: 1, key: 'header', header: 'X-A' } },
+    '/listeners/0/rateLimit/key',
+    /expected source/,
+  ],
   ['no rate', {}, { rateLimit: {} }, '/listeners/0/rateLimit/requests', /is missing/],
   ['an id on tcp', {}, { protocol: 'tcp', requestId: {} }, '/listeners/0/requestId', /tcp listener/],
   ['an id in Host', {}, { requestId: { header: 'Host' } }, '/listeners/0/requestId/header', /a meaning of its own/],
-  ['an id that headers set, too', {}, { requestId: { respond: true }, headers: { setResponse: [{ name: 'X-A', value: '1' }, { name: 'x-request-id', value: '1' }] } }, '/listeners/0/headers/setResponse/1/name', /`requestId` of the listener/],
-  ['an id that a route takes away', {}, { requestId: {}, routes: [{ name: 'a', pool: 'web', headers: { removeRequest: ['X_Request_Id'] } }] }, '/listeners/0/routes/0/headers/removeRequest/0', /`requestId` of the listener/],
-  ['a trace that headers set, too', {}, { trace: {}, headers: { setRequest: [{ name: 'Traceparent', value: '1' }] } }, '/listeners/0/headers/setRequest/0/name', /`trace` of the listener/],
-  ['an id with a line feed', {}, { requestId: { header: 'X\nY' } }, '/listeners/0/requestId/header', /name of a header field/],
-  ['a queue where nothing is limited', { pools: [{ name: 'web', members: [{ name: 'a', address: '10.0.0.1', port: 80, maxConnections: 0 }], queue: {} }] }, {}, '/pools/0/queue', /nothing would ever wait/],
+  [
+    'an id that headers set, too',
+    {},
+    {
+      requestId: { respond: true },
+      headers: {
+        setResponse: [
+          { name: 'X-A', value: '1' },
+          { name: 'x-request-id', value: '1' },
+        ],
+      },
+    },
+    '/listeners/0/headers/setResponse/1/name',
+    /`requestId` of the listener/,
+  ],
+  [
+    'an id that a route takes away',
+    {},
+    { requestId: {}, routes: [{ name: 'a', pool: 'web', headers: { removeRequest: ['X_Request_Id'] } }] },
+    '/listeners/0/routes/0/headers/removeRequest/0',
+    /`requestId` of the listener/,
+  ],
+  [
+    'a trace that headers set, too',
+    {},
+    { trace: {}, headers: { setRequest: [{ name: 'Traceparent', value: '1' }] } },
+    '/listeners/0/headers/setRequest/0/name',
+    /`trace` of the listener/,
+  ],
+  [
+    'an id with a line feed',
+    {},
+    { requestId: { header: 'X\nY' } },
+    '/listeners/0/requestId/header',
+    /name of a header field/,
+  ],
+  [
+    'a queue where nothing is limited',
+    { pools: [{ name: 'web', members: [{ name: 'a', address: '10.0.0.1', port: 80, maxConnections: 0 }], queue: {} }] },
+    {},
+    '/pools/0/queue',
+    /nothing would ever wait/,
+  ],
   ['a sample of nothing', {}, { accessLog: { sample: 0 } }, '/listeners/0/accessLog/sample', /from 1 to 100/],
 ]
 for (const [what, parts, listener, field, message] of cases) {
@@ -61,10 +171,34 @@ for (const [what, parts, listener, field, message] of cases) {
 }
 
 test('there is a limit to limits', (t) => {
-  const routes = Array.from({ length: limitsOfLimits.rateLimits }, (_, i) => ({ name: `r${i}`, pool: 'web', rateLimit: { requests: 1 } }))
+  const routes = Array.from({ length: limitsOfLimits.rateLimits }, (_, i) => ({
+    name: `r${i}`,
+    pool: 'web',
+    rateLimit: { requests: 1 },
+  }))
   t.deepEqual(problemsOf({}, { routes }), [])
   t.is(problemsOf({}, { routes, rateLimit: { requests: 1 } })[0]!.field, '/listeners')
-  const prefixes = Array.from({ length: limitsOfLimits.prefixes / 2 }, (_, i) => `${10 + (i >> 16)}.${(i >> 8) & 255}.${i & 255}.0/24`)
-  t.deepEqual(problemsOf({ accessLists: [{ name: 'a', prefixes }, { name: 'b', prefixes }] }), [])
-  t.is(problemsOf({ accessLists: [{ name: 'a', prefixes }, { name: 'b', prefixes }, { name: 'c', prefixes: ['1.1.1.1'] }] })[0]!.field, '/accessLists')
+  const prefixes = Array.from(
+    { length: limitsOfLimits.prefixes / 2 },
+    (_, i) => `${10 + (i >> 16)}.${(i >> 8) & 255}.${i & 255}.0/24`,
+  )
+  t.deepEqual(
+    problemsOf({
+      accessLists: [
+        { name: 'a', prefixes },
+        { name: 'b', prefixes },
+      ],
+    }),
+    [],
+  )
+  t.is(
+    problemsOf({
+      accessLists: [
+        { name: 'a', prefixes },
+        { name: 'b', prefixes },
+        { name: 'c', prefixes: ['1.1.1.1'] },
+      ],
+    })[0]!.field,
+    '/accessLists',
+  )
 })

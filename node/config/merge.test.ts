@@ -21,7 +21,8 @@ test('a document cut into parts is put together again, in whatever order they co
     fc.property(arbitraryDocument, (document) => {
       const { pools, listeners, ...rest } = withoutDefaults(document)
       const parts = [{ pools: pools ?? [] }, { listeners: listeners ?? [] }, rest]
-      const same = (result: ValidationResult) => t.is(result.ok ? canonicalText(result.document) : JSON.stringify(result), canonicalText(document))
+      const same = (result: ValidationResult) =>
+        t.is(result.ok ? canonicalText(result.document) : JSON.stringify(result), canonicalText(document))
       same(validateDocument(mergeParts({}, parts).value))
       same(validateDocument(mergeParts({}, parts.toReversed()).value))
       // Laid over itself it changes nothing, and whoever owns everything leaves only that.
@@ -33,7 +34,10 @@ test('a document cut into parts is put together again, in whatever order they co
 })
 
 test('two parts that say the same thing are told apart, and places in the whole lead back to the part', (t) => {
-  const parts = [{ pools: [{ name: 'a' }], failover: {} }, { pools: [{ name: 'b' }, { name: 'a' }], failover: {} }]
+  const parts = [
+    { pools: [{ name: 'a' }], failover: {} },
+    { pools: [{ name: 'b' }, { name: 'a' }], failover: {} },
+  ]
   const merged = mergeParts({ pools: [{ name: 'x' }] }, parts)
   t.deepEqual(merged.problems, [
     { part: 1, field: '/pools/1/name', message: 'a is in two parts', other: 0 },
@@ -45,7 +49,9 @@ test('two parts that say the same thing are told apart, and places in the whole 
 })
 
 test('problems of a part have the line of the part, and those of what was there before have none', (t) => {
-  const base = documentOf('haechi: 1\npools: [{ name: web }]\nlisteners: [{ name: front, address: 127.0.0.1, port: 80, pool: web }]\n')
+  const base = documentOf(
+    'haechi: 1\npools: [{ name: web }]\nlisteners: [{ name: front, address: 127.0.0.1, port: 80, pool: web }]\n',
+  )
   const wrong = parsePart('pools:\n  - name: new\n    retries: x\n', base, [])
   t.like(wrong, { ok: false, problems: [{ field: '/pools/1/retries', line: 3 }] })
   const pruned = parsePart('pools:\n  - name: new\n', base, ['we*'])
@@ -101,7 +107,8 @@ listeners:
   const updated = updateYaml(written, next)
   if (!updated.ok) return t.fail(JSON.stringify(updated.problems))
   t.deepEqual(documentOf(updated.text), next)
-  for (const comment of ['# The shop. Ask Kim', '# Two servers in the cellar.', 'retries: 3 # as agreed']) t.true(updated.text.includes(comment), updated.text)
+  for (const comment of ['# The shop. Ask Kim', '# Two servers in the cellar.', 'retries: 3 # as agreed'])
+    t.true(updated.text.includes(comment), updated.text)
   t.regex(updated.text, /\{ name: a, address: 192\.0\.2\.1, port: 8080 \} # the old one/)
   t.regex(updated.text, /\{ name: c, address: 192\.0\.2\.3, port: 80 \}/)
   t.false(updated.text.includes('not ours'), 'the comment of what is gone goes with it')
@@ -114,7 +121,8 @@ test('a part is brought up to date in what it has', (t) => {
 })
 
 test('aliases of a file stay where they still hold, and are written out where not', (t) => {
-  const text = 'pools:\n  - name: a\n    members: &m\n      - { name: x, address: 192.0.2.1, port: 80 }\n  - name: b\n    members: *m\n  - name: c\n    members: *m\n'
+  const text =
+    'pools:\n  - name: a\n    members: &m\n      - { name: x, address: 192.0.2.1, port: 80 }\n  - name: b\n    members: *m\n  - name: c\n    members: *m\n'
   const next = documentOf(text.replace('name: c\n    members: *m', 'name: c\n    members: []'))
   const updated = updateYaml(text, next)
   if (!updated.ok) return t.fail()

@@ -23,7 +23,10 @@ export interface Merged {
   /** Not validated. */
   readonly value: Record<string, unknown>
   /** What the parts say against each other. */
-  readonly problems: readonly (Place & { readonly message: string; /** Another part that has it, too. */ readonly other?: number })[]
+  readonly problems: readonly (Place & {
+    readonly message: string
+    /** Another part that has it, too. */ readonly other?: number
+  })[]
   /** Where a field of `value` comes from; undefined: it was there before. */
   origin(field: string): Place | undefined
 }
@@ -59,7 +62,8 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
         lists.set(key, list)
         for (const [index, item] of value.entries()) {
           const other = list.put(item, { part, field: `${field}/${index}` })
-          if (other !== undefined) problems.push({ part, field: `${field}/${index}/name`, message: `${nameOf(item)} is in two parts`, other })
+          if (other !== undefined)
+            problems.push({ part, field: `${field}/${index}/name`, message: `${nameOf(item)} is in two parts`, other })
         }
         continue
       }
@@ -71,7 +75,10 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
   for (const list of lists.values()) list.prune(prune)
   return {
     // Whatever a key is called, it becomes a property of its own.
-    value: Object.fromEntries([...[...lists].map(([key, { items }]) => [key, items.map(({ value }) => value)]), ...[...sections].map(([key, { value }]) => [key, value])]),
+    value: Object.fromEntries([
+      ...[...lists].map(([key, { items }]) => [key, items.map(({ value }) => value)]),
+      ...[...sections].map(([key, { value }]) => [key, value]),
+    ]),
     problems,
     origin(field) {
       const [, key = '', index = '', ...rest] = field.split('/')
@@ -105,7 +112,10 @@ export function parsePart(text: string, base: object, prune: readonly string[]):
 
 function validateMerged({ value, problems }: Merged, options?: InputOptions): ValidationResult {
   if (problems.length === 0) return validateInput(value, options)
-  return { ok: false, problems: problems.slice(0, ProblemList.limit).map(({ field, message }): Problem => ({ field, message })) }
+  return {
+    ok: false,
+    problems: problems.slice(0, ProblemList.limit).map(({ field, message }): Problem => ({ field, message })),
+  }
 }
 
 class ObjectList {
@@ -129,7 +139,9 @@ class ObjectList {
 
   prune(patterns: readonly string[]): void {
     if (patterns.length === 0) return
-    this.items = this.items.filter(({ value, from }) => from !== undefined || !patterns.some((pattern) => matches(pattern, nameOf(value) ?? '')))
+    this.items = this.items.filter(
+      ({ value, from }) => from !== undefined || !patterns.some((pattern) => matches(pattern, nameOf(value) ?? '')),
+    )
   }
 
   #add(item: Item): void {

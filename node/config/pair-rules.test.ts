@@ -4,7 +4,11 @@ import type { Peer } from '../../consensus/core/types.ts'
 import { pairProblems } from './pair-rules.ts'
 import { validateDocument } from './validate.ts'
 
-const document = (failover: object, vip: object = {}) => ({ haechi: 1, vips: [{ name: 'front', address: '192.0.2.10', ...vip }], failover })
+const document = (failover: object, vip: object = {}) => ({
+  haechi: 1,
+  vips: [{ name: 'front', address: '192.0.2.10', ...vip }],
+  failover,
+})
 const pair = 'availability-first'
 
 test('taken with and without a gateway', (t) => {
@@ -23,7 +27,11 @@ for (const [what, wrong, field, message] of [
   test(`refused: ${what}`, (t) => {
     const result = validateDocument(wrong)
     t.false(result.ok)
-    if (!result.ok) t.true(result.problems.some((problem) => problem.field === field && message.test(problem.message)), JSON.stringify(result.problems))
+    if (!result.ok)
+      t.true(
+        result.problems.some((problem) => problem.field === field && message.test(problem.message)),
+        JSON.stringify(result.problems),
+      )
   })
 }
 
@@ -31,7 +39,10 @@ test('refused where a majority can decide', (t) => {
   const peer = (id: string, role: Peer['role'] = 'node'): Peer => ({ id, role, address: '', apiAddress: '' })
   const result = validateDocument(document({ pair }))
   if (!result.ok) return t.fail()
-  const said = (...voters: Peer[]) => pairProblems(result.document, { voters, learners: [] }).map(({ message }) => message).join()
+  const said = (...voters: Peer[]) =>
+    pairProblems(result.document, { voters, learners: [] })
+      .map(({ message }) => message)
+      .join()
   t.is(said(peer('a')), '')
   t.is(said(peer('a'), peer('b')), '')
   t.regex(said(peer('a'), peer('b'), peer('w', 'witness')), /has the witness w/)

@@ -24,16 +24,26 @@ export const Duration = (fallback: string, description: string) =>
   Type.String({ pattern: durationPattern, default: fallback, description })
 
 export const Port = (description: string) => Type.Integer({ minimum: 1, maximum: 65535, description })
-export const Address = Type.String({ minLength: 2, maxLength: 45, format: 'ip-address', description: 'IPv4 or IPv6 address.' })
-
+export const Address = Type.String({
+  minLength: 2,
+  maxLength: 45,
+  format: 'ip-address',
+  description: 'IPv4 or IPv6 address.',
+})
 
 /**
  * Whether a field of an object says something. A complete document has every default: only another value says that somebody wants it.
  * @param schema of the object
  */
-export function isGiven<T extends object>(schema: { readonly properties: object }, object: T, field: keyof T & string): boolean {
+export function isGiven<T extends object>(
+  schema: { readonly properties: object },
+  object: T,
+  field: keyof T & string,
+): boolean {
   const value: unknown = object[field]
-  const { default: usual } = ((schema.properties as Record<string, unknown>)[field] ?? {}) as { readonly default?: unknown }
+  const { default: usual } = ((schema.properties as Record<string, unknown>)[field] ?? {}) as {
+    readonly default?: unknown
+  }
   if (value === undefined || value === usual) return false
   // What is left out is the same as this.
   if (usual === undefined && (value === '' || value === false)) return false

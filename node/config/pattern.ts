@@ -64,7 +64,11 @@ export function compilePattern(text: string, ignoreCase = false): PatternResult 
     const parser = new Parser(text, ignoreCase)
     const node = parser.parse()
     const size = sizeOf(node) + 3
-    if (size > maxPatternSize) return { ok: false, error: `is too large: it takes ${size > 1e6 ? 'more than a million' : size} steps, ${maxPatternSize} are allowed` }
+    if (size > maxPatternSize)
+      return {
+        ok: false,
+        error: `is too large: it takes ${size > 1e6 ? 'more than a million' : size} steps, ${maxPatternSize} are allowed`,
+      }
     return { ok: true, pattern: new Emitter(parser.sets, parser.groups).program(node) }
   } catch (fault) {
     if (fault instanceof Fault) return { ok: false, error: fault.message }
@@ -123,14 +127,17 @@ class Parser {
     const node = this.#atom()
     const range = this.#range()
     if (range === undefined) return node
-    if (this.#text[from] === '^' || this.#text[from] === '$') throw new Fault(`repeats an anchor at character ${from + 1}`)
+    if (this.#text[from] === '^' || this.#text[from] === '$')
+      throw new Fault(`repeats an anchor at character ${from + 1}`)
     const [min, max] = range
     if (max >= 0 && min > max) throw new Fault(`has a repetition from ${min} to ${max} at character ${from + 1}`)
-    if (min > maxRepeat || max > maxRepeat) throw new Fault(`repeats more than ${maxRepeat} times at character ${from + 1}`)
+    if (min > maxRepeat || max > maxRepeat)
+      throw new Fault(`repeats more than ${maxRepeat} times at character ${from + 1}`)
     const lazy = this.#text[this.#at] === '?'
     if (lazy) this.#at++
     const next = this.#text[this.#at]
-    if (next === '*' || next === '+' || next === '?' || this.#isRange()) throw new Fault(`has nothing to repeat at character ${this.#at + 1}`)
+    if (next === '*' || next === '+' || next === '?' || this.#isRange())
+      throw new Fault(`has nothing to repeat at character ${this.#at + 1}`)
     return { kind: 'repeat', node, min, max, lazy }
   }
 
@@ -147,7 +154,8 @@ class Parser {
     }
     if (char !== '{') return undefined
     const found = /^\{([0-9]{1,5})(,([0-9]{0,5}))?\}/.exec(this.#text.slice(this.#at, this.#at + 16))
-    if (found === null) throw new Fault(`has a "{" at character ${this.#at + 1} that begins no repetition; write "\\{" for the character`)
+    if (found === null)
+      throw new Fault(`has a "{" at character ${this.#at + 1} that begins no repetition; write "\\{" for the character`)
     this.#at += found[0].length
     const min = Number(found[1])
     return [min, found[2] === undefined ? min : found[3] === '' ? -1 : Number(found[3])]
@@ -160,11 +168,15 @@ class Parser {
       case '(': {
         let index = 0
         if (this.#text[this.#at] === '?') {
-          if (this.#text[this.#at + 1] !== ':') throw new Fault(`has a "(?" at character ${at + 1}: only "(?:" is known (and "(?i)" in front), no look-around and no named groups`)
+          if (this.#text[this.#at + 1] !== ':')
+            throw new Fault(
+              `has a "(?" at character ${at + 1}: only "(?:" is known (and "(?i)" in front), no look-around and no named groups`,
+            )
           this.#at += 2
         } else {
           index = ++this.groups
-          if (index > maxPatternGroups) throw new Fault(`has more than ${maxPatternGroups} groups; "(?:" does not count`)
+          if (index > maxPatternGroups)
+            throw new Fault(`has more than ${maxPatternGroups} groups; "(?:" does not count`)
         }
         const node = this.#alternatives()
         if (this.#text[this.#at] !== ')') throw new Fault(`has an unclosed "(" at character ${at + 1}`)
@@ -200,7 +212,8 @@ class Parser {
 
   #byte(char: string, at: number): number {
     const code = char.charCodeAt(0)
-    if (code > 0x7e) throw new Fault(`has a character that is not ASCII at character ${at + 1}; bytes are written "\\xHH"`)
+    if (code > 0x7e)
+      throw new Fault(`has a character that is not ASCII at character ${at + 1}; bytes are written "\\xHH"`)
     return code
   }
 
@@ -218,12 +231,15 @@ class Parser {
     let byte = controls[char]
     if (char === 'x') {
       const hex = this.#text.slice(this.#at, this.#at + 2)
-      if (!/^[0-9A-Fa-f]{2}$/.test(hex)) throw new Fault(`has a "\\x" without two hexadecimal digits at character ${at + 1}`)
+      if (!/^[0-9A-Fa-f]{2}$/.test(hex))
+        throw new Fault(`has a "\\x" without two hexadecimal digits at character ${at + 1}`)
       this.#at += 2
       byte = Number.parseInt(hex, 16)
     } else if (byte === undefined) {
       if (/[A-Za-z0-9]/.test(char)) {
-        throw new Fault(`has "\\${char}" at character ${at + 1}, which is not known${/[1-9]/.test(char) ? ': there are no back-references' : char === 'b' || char === 'B' ? ': there are no word boundaries' : ''}`)
+        throw new Fault(
+          `has "\\${char}" at character ${at + 1}, which is not known${/[1-9]/.test(char) ? ': there are no back-references' : char === 'b' || char === 'B' ? ': there are no word boundaries' : ''}`,
+        )
       }
       byte = this.#byte(char, at)
     }
@@ -265,7 +281,8 @@ class Parser {
     const at = this.#at
     const char = this.#text[this.#at++]!
     if (char === '\\') return this.#escape(set)
-    if (char === '[' && /^[:.=]/.test(this.#text.slice(this.#at, this.#at + 1))) throw new Fault(`has a POSIX class at character ${at + 1}; write for example "a-z" or "\\d"`)
+    if (char === '[' && /^[:.=]/.test(this.#text.slice(this.#at, this.#at + 1)))
+      throw new Fault(`has a POSIX class at character ${at + 1}; write for example "a-z" or "\\d"`)
     const byte = this.#byte(char, at)
     set[byte] = 1
     return byte
@@ -296,7 +313,8 @@ const namedSets: Readonly<Record<string, Uint8Array>> = {
 const controls: Readonly<Record<string, number>> = { t: 9, n: 10, v: 11, f: 12, r: 13 }
 
 function foldCase(set: Uint8Array): void {
-  for (let upper = 0x41; upper <= 0x5a; upper++) if (set[upper] === 1 || set[upper | 0x20] === 1) set[upper] = set[upper | 0x20] = 1
+  for (let upper = 0x41; upper <= 0x5a; upper++)
+    if (set[upper] === 1 || set[upper | 0x20] === 1) set[upper] = set[upper | 0x20] = 1
 }
 
 /** Instructions that a node takes. A number: what is too large is counted, not built. */

@@ -14,7 +14,10 @@ test('what is left out has a default, and a pool without persistence stays as it
   const result = validateDocument({ haechi: 1, pools: [{ name: 'p', persistence: { type: 'cookie' } }, { name: 'q' }] })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   t.deepEqual(result.document.pools[0]!.persistence, {
-    type: 'cookie', ttl: '30m', maxEntries: 100_000, ipv6PrefixLength: 64,
+    type: 'cookie',
+    ttl: '30m',
+    maxEntries: 100_000,
+    ipv6PrefixLength: 64,
     cookie: { path: '/', maxAge: '0s', secure: 'auto', httpOnly: true, sameSite: 'lax', toMember: false },
   })
   t.false('persistence' in result.document.pools[1]!)
@@ -22,9 +25,14 @@ test('what is left out has a default, and a pool without persistence stays as it
 
 test('each kind takes what belongs to it', (t) => {
   for (const good of [
-    { type: 'none' }, { type: 'cookie' }, { type: 'cookie', cookieName: '__Host-lb', cookie: { secure: 'always' } }, { type: 'app-cookie', cookieName: 'JSESSIONID' }, { type: 'source', ipv6PrefixLength: 56 },
+    { type: 'none' },
+    { type: 'cookie' },
+    { type: 'cookie', cookieName: '__Host-lb', cookie: { secure: 'always' } },
+    { type: 'app-cookie', cookieName: 'JSESSIONID' },
+    { type: 'source', ipv6PrefixLength: 56 },
     { type: 'header', header: 'X-Session' },
-  ]) t.deepEqual(problems(good), [], JSON.stringify(good))
+  ])
+    t.deepEqual(problems(good), [], JSON.stringify(good))
   for (const [bad, field] of [
     [{ type: 'app-cookie' }, 'cookieName: is missing'],
     [{ type: 'header' }, 'header: is missing'],
@@ -38,8 +46,14 @@ test('each kind takes what belongs to it', (t) => {
     [{ type: 'cookie', cookie: { domain: 'a;b' } }, 'cookie/domain: expected a domain'],
     [{ type: 'cookie', cookie: { sameSite: 'none', secure: 'never' } }, 'cookie/secure: browsers refuse'],
     [{ type: 'cookie', cookieName: '__Secure-a' }, 'cookie/secure: browsers take'],
-    [{ type: 'cookie', cookieName: '__Host-a', cookie: { secure: 'always', path: '/a' } }, 'cookieName: browsers take a __Host- cookie'],
-    [{ type: 'cookie', ttl: '8h' }, 'ttl: expected none with type cookie, which stores no entries; how long browsers keep the cookie is `maxAge`'],
+    [
+      { type: 'cookie', cookieName: '__Host-a', cookie: { secure: 'always', path: '/a' } },
+      'cookieName: browsers take a __Host- cookie',
+    ],
+    [
+      { type: 'cookie', ttl: '8h' },
+      'ttl: expected none with type cookie, which stores no entries; how long browsers keep the cookie is `maxAge`',
+    ],
     [{ type: 'cookie', maxEntries: 5 }, 'maxEntries: expected none with type cookie'],
     [{ type: 'header', header: 'a', ipv6PrefixLength: 48 }, 'ipv6PrefixLength: expected none with type header'],
     [{ type: 'source', cookie: { httpOnly: false } }, 'cookie/httpOnly: expected none with type source'],
@@ -55,14 +69,28 @@ test('each kind takes what belongs to it', (t) => {
 
 test('all pools together have no more entries than the table', (t) => {
   const pool = (name: string, maxEntries: number) => ({ name, persistence: { type: 'source', maxEntries } })
-  t.true(validateDocument({ haechi: 1, pools: [pool('a', 500_000), pool('b', 500_000), { name: 'c', persistence: { type: 'cookie' } }] }).ok)
-  const result = validateDocument({ haechi: 1, pools: [pool('a', 500_000), pool('b', 500_000), pool('c', 1), pool('d', 1)] })
+  t.true(
+    validateDocument({
+      haechi: 1,
+      pools: [pool('a', 500_000), pool('b', 500_000), { name: 'c', persistence: { type: 'cookie' } }],
+    }).ok,
+  )
+  const result = validateDocument({
+    haechi: 1,
+    pools: [pool('a', 500_000), pool('b', 500_000), pool('c', 1), pool('d', 1)],
+  })
   t.deepEqual(result.ok ? [] : result.problems.map(({ field }) => field), ['/pools/2/persistence/maxEntries'])
 })
 
 test('a tcp listener can use the source address alone', (t) => {
   t.deepEqual(problems({ type: 'source' }, { protocol: 'tcp' }), [])
-  const passed = problems({ type: 'cookie' }, { protocol: 'tls-passthrough', pool: undefined, routes: [{ name: 'r', hosts: ['a.example'], pool: 'p' }] })
+  const passed = problems(
+    { type: 'cookie' },
+    { protocol: 'tls-passthrough', pool: undefined, routes: [{ name: 'r', hosts: ['a.example'], pool: 'p' }] },
+  )
   t.regex(passed.join(), /^\/listeners\/0\/routes\/0: pool p has persistence by cookie/)
-  t.regex(problems({ type: 'cookie' }, { protocol: 'tcp' }).join(), /^\/listeners\/0\/pool: pool p has persistence by cookie, which a tcp listener cannot see/)
+  t.regex(
+    problems({ type: 'cookie' }, { protocol: 'tcp' }).join(),
+    /^\/listeners\/0\/pool: pool p has persistence by cookie, which a tcp listener cannot see/,
+  )
 })

@@ -15,7 +15,10 @@ export function checkPersistence(document: ConfigurationDocument, out: ProblemLi
     if (usesTable(persistence)) {
       entries += persistence.maxEntries
       if (entries > maxSessionEntries && entries - persistence.maxEntries <= maxSessionEntries) {
-        out.add(`/pools/${index}/persistence/maxEntries`, `expected at most ${maxSessionEntries} entries in all pools together`)
+        out.add(
+          `/pools/${index}/persistence/maxEntries`,
+          `expected at most ${maxSessionEntries} entries in all pools together`,
+        )
       }
     }
   }
@@ -28,27 +31,41 @@ function usesTable({ type }: Persistence): boolean {
 
 function checkFields(persistence: Persistence, field: string, out: ProblemList): void {
   const { type, cookieName, header, cookie } = persistence
-  if (type === 'app-cookie' && cookieName === undefined) out.add(`${field}/cookieName`, 'is missing; expected the name of the application’s cookie')
-  if (type === 'header' && header === undefined) out.add(`${field}/header`, 'is missing; expected the name of a header field')
+  if (type === 'app-cookie' && cookieName === undefined)
+    out.add(`${field}/cookieName`, 'is missing; expected the name of the application’s cookie')
+  if (type === 'header' && header === undefined)
+    out.add(`${field}/header`, 'is missing; expected the name of a header field')
   if (type !== 'cookie' && type !== 'app-cookie' && cookieName !== undefined) {
     out.add(`${field}/cookieName`, `expected no cookie name with type ${type}; it belongs to cookie and app-cookie`)
   }
-  if (type !== 'header' && header !== undefined) out.add(`${field}/header`, `expected no header name with type ${type}; it belongs to header`)
+  if (type !== 'header' && header !== undefined)
+    out.add(`${field}/header`, `expected no header name with type ${type}; it belongs to header`)
   if (type === 'none') return
   const unused = (name: 'ttl' | 'maxEntries' | 'ipv6PrefixLength', why: string): void => {
     if (isGiven(Persistence, persistence, name)) out.add(`${field}/${name}`, why)
   }
-  if (type !== 'source') unused('ipv6PrefixLength', `expected none with type ${type}: only type source looks at addresses`)
+  if (type !== 'source')
+    unused('ipv6PrefixLength', `expected none with type ${type}: only type source looks at addresses`)
   if (type !== 'cookie') {
     for (const name of Object.keys(cookie) as (keyof typeof cookie)[]) {
-      if (isGiven(InsertedCookie, cookie, name)) out.add(`${field}/cookie/${name}`, `expected none with type ${type}: only with type cookie does Haechi set a cookie`)
+      if (isGiven(InsertedCookie, cookie, name))
+        out.add(
+          `${field}/cookie/${name}`,
+          `expected none with type ${type}: only with type cookie does Haechi set a cookie`,
+        )
     }
     return
   }
-  unused('ttl', 'expected none with type cookie, which stores no entries; how long browsers keep the cookie is `maxAge` of `cookie`')
+  unused(
+    'ttl',
+    'expected none with type cookie, which stores no entries; how long browsers keep the cookie is `maxAge` of `cookie`',
+  )
   unused('maxEntries', 'expected none with type cookie, which stores no entries')
   if (cookie.sameSite === 'none' && cookie.secure === 'never') {
-    out.add(`${field}/cookie/secure`, 'browsers refuse a cookie with SameSite=None that is not Secure; expected "always" or "auto"')
+    out.add(
+      `${field}/cookie/secure`,
+      'browsers refuse a cookie with SameSite=None that is not Secure; expected "always" or "auto"',
+    )
   }
   const name = cookieName ?? ''
   if (/^__(Host|Secure)-/i.test(name) && cookie.secure !== 'always') {
@@ -68,7 +85,10 @@ function checkListeners(document: ConfigurationDocument, out: ProblemList): void
     const check = (pool: string, field: string): void => {
       const type = pools.get(pool)
       if (type === undefined || type === 'none' || type === 'source') return
-      out.add(field, `pool ${pool} has persistence by ${type}, which a ${protocol} listener cannot see; expected a pool with persistence by source, or with none`)
+      out.add(
+        field,
+        `pool ${pool} has persistence by ${type}, which a ${protocol} listener cannot see; expected a pool with persistence by source, or with none`,
+      )
     }
     if (listener.pool !== undefined) check(listener.pool, `/listeners/${index}/pool`)
     for (const [position, route] of listener.routes.entries()) {

@@ -15,7 +15,12 @@ export interface Plan {
 export const objectLists = ['vips', 'pools', 'listeners', 'accessLists'] as const
 
 /** Both are complete documents. */
-export function planOf(before: ConfigurationDocument, after: ConfigurationDocument, fromName: string, toName: string): Plan {
+export function planOf(
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+  fromName: string,
+  toName: string,
+): Plan {
   const [old, now] = [objectsOf(before), objectsOf(after)]
   let [add, change, remove] = [0, 0, 0]
   for (const [key, text] of now) {
@@ -39,7 +44,8 @@ function objectsOf(document: ConfigurationDocument): ReadonlyMap<string, string>
   const objects = new Map<string, string>()
   for (const [key, value] of Object.entries(document)) {
     if (objectLists.some((list) => list === key)) {
-      for (const item of value as readonly { readonly name: string }[]) objects.set(`${key}/${item.name}`, JSON.stringify(item))
+      for (const item of value as readonly { readonly name: string }[])
+        objects.set(`${key}/${item.name}`, JSON.stringify(item))
     } else if (value !== undefined) objects.set(key, JSON.stringify(value))
   }
   return objects

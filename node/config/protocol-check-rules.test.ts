@@ -23,7 +23,10 @@ for (const [healthCheck, field, message] of refused) {
   test(`refused: ${JSON.stringify(healthCheck)}`, (t) => {
     const result = validate({ healthCheck })
     if (result.ok) return t.fail('accepted')
-    t.deepEqual(result.problems.map((problem) => problem.field), [`/pools/0/healthCheck/${field}`])
+    t.deepEqual(
+      result.problems.map((problem) => problem.field),
+      [`/pools/0/healthCheck/${field}`],
+    )
     t.regex(result.problems[0]!.message, message)
   })
 }
@@ -41,14 +44,25 @@ test('checkPort is enough for a member without a port', (t) => {
 })
 
 test('closeOnDown is refused with panic and with kernel forwarding', (t) => {
-  t.regex(JSON.stringify(validate({ closeOnDown: true, panicThreshold: 50 })), /cannot be combined with `panicThreshold`/)
+  t.regex(
+    JSON.stringify(validate({ closeOnDown: true, panicThreshold: 50 })),
+    /cannot be combined with `panicThreshold`/,
+  )
   const vips = [{ name: 'v', address: '10.0.0.9' }]
   const listeners = [{ name: 'l', vip: 'v', port: 5432, protocol: 'tcp', forward: 'nat', pool: 'db' }]
   t.regex(JSON.stringify(validate({ closeOnDown: true }, { vips, listeners })), /`closeOnDown`, which is not possible/)
 })
 
 test('every new field needs level 5', (t) => {
-  const healthCheck = { type: 'postgresql', steps: [], user: 'a', password: 'b', database: 'c', role: 'primary', tls: true }
+  const healthCheck = {
+    type: 'postgresql',
+    steps: [],
+    user: 'a',
+    password: 'b',
+    database: 'c',
+    role: 'primary',
+    tls: true,
+  }
   const result = validate({ healthCheck, closeOnDown: true, members: [{ ...member, checkPort: 1 }] })
   if (!result.ok) return t.fail(JSON.stringify(result.problems))
   const names = newerFields(result.document, 4).map(({ field }) => field.split('/').at(-1))

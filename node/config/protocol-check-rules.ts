@@ -22,7 +22,10 @@ export function probesTrafficPort(check: HealthCheck, member: Member): boolean {
 /** Adds a problem for every rule that is broken. `field`: pointer of the pool. */
 export function checkProtocolCheck(pool: Pool, field: string, out: ProblemList): void {
   if (pool.closeOnDown === true && (pool.panicThreshold ?? 0) > 0) {
-    out.add(`${field}/closeOnDown`, 'cannot be combined with `panicThreshold`, which sends traffic to members that are down')
+    out.add(
+      `${field}/closeOnDown`,
+      'cannot be combined with `panicThreshold`, which sends traffic to members that are down',
+    )
   }
   const at = `${field}/healthCheck`
   checkSteps(pool.healthCheck, at, out)

@@ -26,7 +26,10 @@ const CheckStep = Type.Object(
     send: bytes('Bytes to send, with \\r, \\n, \\t, \\0, \\\\ and \\xHH. Discards what was received before.'),
     expect: bytes('Bytes that the response must begin with, written as `send`.'),
     contains: bytes('Bytes that the first 16 KiB of the response must contain, written as `send`.'),
-    pattern: line(512, 'Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md.'),
+    pattern: line(
+      512,
+      'Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md.',
+    ),
   },
   { ...closed, description: 'One step of a check: sends, then waits until the response meets all its conditions.' },
 )

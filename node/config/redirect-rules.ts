@@ -14,7 +14,10 @@ export function checkRedirects(listener: Listener, field: string, out: ProblemLi
   const { protocol, redirectToHttps, routes } = listener
   if (protocol !== 'http' && protocol !== 'https') return
   if (redirectToHttps !== undefined && hasPort(listener, redirectToHttps)) {
-    out.add(`${field}/redirectToHttps`, `${redirectToHttps} is the port of this listener itself: ${forEver}; expected that of an https listener, usually 443`)
+    out.add(
+      `${field}/redirectToHttps`,
+      `${redirectToHttps} is the port of this listener itself: ${forEver}; expected that of an https listener, usually 443`,
+    )
   }
   for (const [index, { redirect }] of routes.entries()) {
     if (redirect !== undefined) checkRedirect(listener, index, redirect, `${field}/routes/${index}/redirect`, out)
@@ -32,7 +35,10 @@ function checkRedirect(listener: Listener, index: number, redirect: Redirect, fi
   if (scheme !== listener.protocol) {
     if (host !== undefined) return
     const at = redirect.port === undefined ? 'scheme' : 'port'
-    return void out.add(`${field}/${at}`, `${port} is the port of this listener itself, which speaks ${listener.protocol}; expected \`port\` to be that of an ${scheme} listener`)
+    return void out.add(
+      `${field}/${at}`,
+      `${port} is the port of this listener itself, which speaks ${listener.protocol}; expected \`port\` to be that of an ${scheme} listener`,
+    )
   }
   if (mayChange(route, redirect)) return
   const name = host?.replace(/:[0-9]+$/, '').toLowerCase()
@@ -42,10 +48,22 @@ function checkRedirect(listener: Listener, index: number, redirect: Redirect, fi
   if (target !== undefined && !takes(route, target)) return
   const hosts = name === undefined ? route.hosts : [name]
   const anew = target !== undefined || (name !== undefined && route.hosts.length > 1)
-  if (anew && listener.routes.slice(0, index).some((before) => mayTake(before, hosts, target, path !== undefined))) return
-  if (target !== undefined) return void out.add(`${field}/${path === undefined ? 'prefix' : 'path'}`, `${path ?? prefix} is taken by this route again: ${forEver}; a route for it has to stand before this one`)
-  if (name !== undefined) return void out.add(`${field}/host`, `${host} is taken by this route again: ${forEver}; take it out of \`hosts\`, or put a route for it before this one`)
-  out.add(field, `leads to what was asked for: ${forEver}; expected another \`scheme\`, \`host\`, \`port\`, \`path\` or \`prefix\``)
+  if (anew && listener.routes.slice(0, index).some((before) => mayTake(before, hosts, target, path !== undefined)))
+    return
+  if (target !== undefined)
+    return void out.add(
+      `${field}/${path === undefined ? 'prefix' : 'path'}`,
+      `${path ?? prefix} is taken by this route again: ${forEver}; a route for it has to stand before this one`,
+    )
+  if (name !== undefined)
+    return void out.add(
+      `${field}/host`,
+      `${host} is taken by this route again: ${forEver}; take it out of \`hosts\`, or put a route for it before this one`,
+    )
+  out.add(
+    field,
+    `leads to what was asked for: ${forEver}; expected another \`scheme\`, \`host\`, \`port\`, \`path\` or \`prefix\``,
+  )
 }
 
 function hasPort(listener: Listener, port: number): boolean {
@@ -80,10 +98,26 @@ function takes({ paths, match }: Route, path: string): boolean {
  * Whether a route that stands before may take some of the requests that follow the redirect.
  * @param path undefined: any. @param whole it is that path alone, not what is below it
  */
-function mayTake({ hosts, paths, match }: Route, ofHosts: readonly string[], path: string | undefined, whole: boolean): boolean {
+function mayTake(
+  { hosts, paths, match }: Route,
+  ofHosts: readonly string[],
+  path: string | undefined,
+  whole: boolean,
+): boolean {
   const exact = [...hosts, ...ofHosts].every((host) => !host.startsWith('*.'))
-  if (hosts.length > 0 && ofHosts.length > 0 && exact && match?.hostRegex === undefined && !hosts.some((host) => ofHosts.includes(host))) return false
+  if (
+    hosts.length > 0 &&
+    ofHosts.length > 0 &&
+    exact &&
+    match?.hostRegex === undefined &&
+    !hosts.some((host) => ofHosts.includes(host))
+  )
+    return false
   const exactPaths = match?.pathsExact ?? []
-  if (path === undefined || match?.pathRegex !== undefined || (paths.length === 0 && exactPaths.length === 0)) return true
-  return paths.some((prefix) => isWithin(path, prefix) || (!whole && isWithin(withoutSlash(prefix), path))) || exactPaths.some((one) => one === path || (!whole && isWithin(one, path)))
+  if (path === undefined || match?.pathRegex !== undefined || (paths.length === 0 && exactPaths.length === 0))
+    return true
+  return (
+    paths.some((prefix) => isWithin(path, prefix) || (!whole && isWithin(withoutSlash(prefix), path))) ||
+    exactPaths.some((one) => one === path || (!whole && isWithin(one, path)))
+  )
 }

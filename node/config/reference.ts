@@ -1,7 +1,14 @@
 /** The reference of the configuration document as Markdown, made from the schema, so that it cannot say anything else. */
 import type { SchemaNode } from './complete.ts'
 import { formatDuration } from './duration.ts'
-import { ConfigurationDocument, documentLimits, durationLimits, durationPattern, namePattern, patternText } from './schema.ts'
+import {
+  ConfigurationDocument,
+  documentLimits,
+  durationLimits,
+  durationPattern,
+  namePattern,
+  patternText,
+} from './schema.ts'
 import { validateDocument } from './validate.ts'
 import { toYaml } from './yaml.ts'
 
@@ -66,8 +73,16 @@ const sections: readonly { readonly title: string; readonly path: readonly strin
   { title: 'Pools', path: ['pools'], where: 'Entries of `pools`.' },
   { title: 'Members', path: ['pools', 'members'], where: 'Entries of `members` of a pool.' },
   { title: 'Health checks', path: ['pools', 'healthCheck'], where: '`healthCheck` of a pool.' },
-  { title: 'Headers of health checks', path: ['pools', 'healthCheck', 'headers'], where: 'Entries of `headers` of a health check.' },
-  { title: 'Steps of health checks', path: ['pools', 'healthCheck', 'steps'], where: 'Entries of `steps` of a health check.' },
+  {
+    title: 'Headers of health checks',
+    path: ['pools', 'healthCheck', 'headers'],
+    where: 'Entries of `headers` of a health check.',
+  },
+  {
+    title: 'Steps of health checks',
+    path: ['pools', 'healthCheck', 'steps'],
+    where: 'Entries of `steps` of a health check.',
+  },
   { title: 'Passive health', path: ['pools', 'passiveHealth'], where: '`passiveHealth` of a pool.' },
   { title: 'Circuit breakers', path: ['pools', 'circuitBreaker'], where: '`circuitBreaker` of a pool.' },
   { title: 'Maintenance', path: ['pools', 'maintenance'], where: '`maintenance` of a pool.' },
@@ -102,7 +117,8 @@ export function referenceMarkdown(): string {
   ]
   for (const { title, path, where } of sections) {
     out.push(...section(`## ${title}`, where, nodeAt(path)))
-    for (const inner of innerObjects(path)) out.push(...section(`### \`${inner.at(-1)}\``, `\`${pathText(inner)}\`.`, nodeAt(inner)))
+    for (const inner of innerObjects(path))
+      out.push(...section(`### \`${inner.at(-1)}\``, `\`${pathText(inner)}\`.`, nodeAt(inner)))
   }
   out.push(...rules())
   return `${out.join('\n')}\n`
@@ -119,7 +135,9 @@ function innerObjects(path: readonly string[]): (readonly string[])[] {
 
 /** `pools[].hash`. */
 function pathText(path: readonly string[]): string {
-  return path.map((key, at) => (nodeAt(path.slice(0, at + 1)) === nodeAt(path.slice(0, at)).properties![key] ? key : `${key}[]`)).join('.')
+  return path
+    .map((key, at) => (nodeAt(path.slice(0, at + 1)) === nodeAt(path.slice(0, at)).properties![key] ? key : `${key}[]`))
+    .join('.')
 }
 
 function nodeAt(path: readonly string[]): SchemaNode {
@@ -138,7 +156,16 @@ function section(title: string, where: string, node: SchemaNode): string[] {
     return `| \`${key}\` | ${typeText(child, key)} | ${must ? '**required**' : defaultText(child)} | ${escaped(child.description ?? '')} |`
   })
   const description = node.description === undefined ? '' : ` ${node.description}`
-  return [title, '', `${where}${description}`, '', '| field | type | default | meaning |', '|---|---|---|---|', ...rows, '']
+  return [
+    title,
+    '',
+    `${where}${description}`,
+    '',
+    '| field | type | default | meaning |',
+    '|---|---|---|---|',
+    ...rows,
+    '',
+  ]
 }
 
 function typeText(node: SchemaNode, key: string): string {
@@ -175,7 +202,9 @@ function itemText(node: SchemaNode, key: string): string {
 
 function stringText(node: SchemaNode): string {
   const words = node.pattern === undefined ? 'text' : escaped(patternText[node.pattern]!)
-  return node.maxLength === undefined || words.includes(String(node.maxLength)) ? words : `${words}, at most ${node.maxLength} characters`
+  return node.maxLength === undefined || words.includes(String(node.maxLength))
+    ? words
+    : `${words}, at most ${node.maxLength} characters`
 }
 
 function defaultText(node: SchemaNode): string {

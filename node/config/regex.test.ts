@@ -20,9 +20,38 @@ const letters = fc.constantFrom('a', 'b', 'c', '/', '0')
 /** An atom that takes at least one byte. */
 const atom = fc.oneof(
   { weight: 6, arbitrary: letters },
-  fc.constantFrom('.', '\\d', '\\w', '[ab]', '[^a]', '[a-c0]', '\\.', '\\D', '[\\w/]', '[^\\d]', '\\x61', '[-a]', '[a-]'),
+  fc.constantFrom(
+    '.',
+    '\\d',
+    '\\w',
+    '[ab]',
+    '[^a]',
+    '[a-c0]',
+    '\\.',
+    '\\D',
+    '[\\w/]',
+    '[^\\d]',
+    '\\x61',
+    '[-a]',
+    '[a-]',
+  ),
 )
-const quantifier = fc.constantFrom('', '', '', '?', '*', '+', '{2}', '{1,3}', '{0,2}', '{2,}', '??', '*?', '+?', '{1,2}?')
+const quantifier = fc.constantFrom(
+  '',
+  '',
+  '',
+  '?',
+  '*',
+  '+',
+  '{2}',
+  '{1,3}',
+  '{0,2}',
+  '{2,}',
+  '??',
+  '*?',
+  '+?',
+  '{1,2}?',
+)
 const pattern = fc.letrec<{ alternatives: string; sequence: string; piece: string }>((tie) => ({
   alternatives: fc.array(tie('sequence'), { minLength: 1, maxLength: 3 }).map((list) => list.join('|')),
   sequence: fc.array(tie('piece'), { maxLength: 4 }).map((list) => list.join('')),
@@ -71,8 +100,10 @@ test('the verdict is that of the platform, on random patterns and inputs', (t) =
         const bytes = Buffer.from(one, 'latin1')
         runs++
         if (expected) matched++
-        if (engine.test(bytes, 0, bytes.length) !== expected) throw new Error(`${text} on ${JSON.stringify(one)}: expected ${expected}`)
-        if (engine.exec(bytes, 0, bytes.length, new Int32Array(20)) !== expected) throw new Error(`exec of ${text} on ${JSON.stringify(one)}: expected ${expected}`)
+        if (engine.test(bytes, 0, bytes.length) !== expected)
+          throw new Error(`${text} on ${JSON.stringify(one)}: expected ${expected}`)
+        if (engine.exec(bytes, 0, bytes.length, new Int32Array(20)) !== expected)
+          throw new Error(`exec of ${text} on ${JSON.stringify(one)}: expected ${expected}`)
       }
       return true
     }),
@@ -82,10 +113,19 @@ test('the verdict is that of the platform, on random patterns and inputs', (t) =
 })
 
 test('the groups are those of the platform, where nothing that can be empty is repeated', (t) => {
-  const piece = fc.tuple(fc.boolean(), fc.oneof(fc.tuple(atom, quantifier).map(([one, many]) => one + many), fc.tuple(atom, atom).map(([a, b]) => `${a}|${b}${a}`)))
+  const piece = fc.tuple(
+    fc.boolean(),
+    fc.oneof(
+      fc.tuple(atom, quantifier).map(([one, many]) => one + many),
+      fc.tuple(atom, atom).map(([a, b]) => `${a}|${b}${a}`),
+    ),
+  )
   const grouped = fc
     .tuple(fc.constantFrom('', '^'), fc.array(piece, { minLength: 1, maxLength: 5 }), fc.constantFrom('', '$'))
-    .map(([begin, pieces, end]) => begin + pieces.map(([capture, text]) => (capture ? `(${text})` : `(?:${text})`)).join('') + end)
+    .map(
+      ([begin, pieces, end]) =>
+        begin + pieces.map(([capture, text]) => (capture ? `(${text})` : `(?:${text})`)).join('') + end,
+    )
   fc.assert(
     fc.property(grouped, fc.array(input, { minLength: 1, maxLength: 6 }), (text, inputs) => {
       const engine = regex(text)
@@ -97,7 +137,8 @@ test('the groups are those of the platform, where nothing that can be empty is r
         const found = engine.exec(bytes, 0, bytes.length, out)
         if (found !== (expected !== null)) throw new Error(`${text} on ${JSON.stringify(one)}`)
         const places = expected === null ? undefined : [...expected.indices!].flatMap((range) => range ?? [-1, -1])
-        if (places !== undefined && places.join() !== [...out].join()) throw new Error(`${text} on ${JSON.stringify(one)}: ${[...out].join()} instead of ${places.join()}`)
+        if (places !== undefined && places.join() !== [...out].join())
+          throw new Error(`${text} on ${JSON.stringify(one)}: ${[...out].join()} instead of ${places.join()}`)
       }
       t.pass()
       return true
@@ -112,11 +153,15 @@ test('the automaton is thrown away when it grows, and stays right', (t) => {
   const theirs = /a[ab]{11}$/
   let seed = 7
   for (let run = 0; run < 300; run++) {
-    const one = Array.from({ length: 60 }, () => ((seed = (seed * 48271) % 0x7fffffff) & 1) === 0 ? 'a' : 'b').join('')
+    const one = Array.from({ length: 60 }, () => (((seed = (seed * 48271) % 0x7fffffff) & 1) === 0 ? 'a' : 'b')).join(
+      '',
+    )
     t.is(engine.test(Buffer.from(one), 0, 60), theirs.test(one))
   }
   // One input that needs more of them than there may be.
-  const long = Array.from({ length: 6000 }, () => ((seed = (seed * 48271) % 0x7fffffff) & 1) === 0 ? 'a' : 'b').join('')
+  const long = Array.from({ length: 6000 }, () => (((seed = (seed * 48271) % 0x7fffffff) & 1) === 0 ? 'a' : 'b')).join(
+    '',
+  )
   for (let end = 5900; end <= 6000; end++) t.is(engine.test(Buffer.from(long), 0, end), theirs.test(long.slice(0, end)))
   const inside = regex('a[ab]{11}c')
   for (const at of [10, 3000, 5990]) {
@@ -127,7 +172,8 @@ test('the automaton is thrown away when it grows, and stays right', (t) => {
 
 test('what makes a backtracking matcher slow is over at once', (t) => {
   const bytes = Buffer.from(`${'a'.repeat(16_000)}!`)
-  for (const text of ['^(a+)+$', '^(a|aa)+$', '(a*)*b$', '^(?:a?){50}a{50}b']) t.false(regex(text).test(bytes, 0, bytes.length))
+  for (const text of ['^(a+)+$', '^(a|aa)+$', '(a*)*b$', '^(?:a?){50}a{50}b'])
+    t.false(regex(text).test(bytes, 0, bytes.length))
   t.false(regex('^(a|aa)+$').exec(bytes, 0, bytes.length, new Int32Array(4)))
 })
 
@@ -149,11 +195,32 @@ test('what matches and what does not', (t) => {
 })
 
 const wrong: readonly (readonly [string, RegExp])[] = [
-  ['(a', /unclosed "\(" at character 1/], ['a)', /"\)" without "\(" at character 2/], ['[a', /unclosed "\["/], ['[]', /empty "\[\]"/], ['a**', /nothing to repeat at character 3/],
-  ['*', /nothing to repeat/], ['(?=a)', /no look-around/], ['(?<n>a)', /no named groups/], ['(a)\\1', /no back-references/], ['\\bword', /no word boundaries/], ['\\q', /not known/],
-  ['a{2', /"\\\\?\{"/], ['{', /repeats nothing/], ['a{3,2}', /from 3 to 2/], ['^*', /repeats an anchor/], ['\\', /ends with/], ['\\xz1', /two hexadecimal digits/], ['[z-a]', /leads nowhere/],
-  ['[\\d-z]', /leads nowhere/], ['[[:alpha:]]', /POSIX class/], ['é', /not ASCII/], ['a{1001}', /more than 1000 times/], ['(?:a{500}){500}', /too large/],
-  [`${'('.repeat(10)}a${')'.repeat(10)}`, /more than 9 groups/], [`${'(?:'.repeat(60)}a${')'.repeat(60)}`, /nested more than/], ['(((((a{1000}){1000}){1000}){1000}){1000})', /more than a million/],
+  ['(a', /unclosed "\(" at character 1/],
+  ['a)', /"\)" without "\(" at character 2/],
+  ['[a', /unclosed "\["/],
+  ['[]', /empty "\[\]"/],
+  ['a**', /nothing to repeat at character 3/],
+  ['*', /nothing to repeat/],
+  ['(?=a)', /no look-around/],
+  ['(?<n>a)', /no named groups/],
+  ['(a)\\1', /no back-references/],
+  ['\\bword', /no word boundaries/],
+  ['\\q', /not known/],
+  ['a{2', /"\\\\?\{"/],
+  ['{', /repeats nothing/],
+  ['a{3,2}', /from 3 to 2/],
+  ['^*', /repeats an anchor/],
+  ['\\', /ends with/],
+  ['\\xz1', /two hexadecimal digits/],
+  ['[z-a]', /leads nowhere/],
+  ['[\\d-z]', /leads nowhere/],
+  ['[[:alpha:]]', /POSIX class/],
+  ['é', /not ASCII/],
+  ['a{1001}', /more than 1000 times/],
+  ['(?:a{500}){500}', /too large/],
+  [`${'('.repeat(10)}a${')'.repeat(10)}`, /more than 9 groups/],
+  [`${'(?:'.repeat(60)}a${')'.repeat(60)}`, /nested more than/],
+  ['(((((a{1000}){1000}){1000}){1000}){1000})', /more than a million/],
 ]
 for (const [text, message] of wrong) {
   test(`refused: ${text.slice(0, 40)}`, (t) => {

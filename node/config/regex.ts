@@ -71,7 +71,8 @@ export class Regex {
         continue
       }
       // An input that needs ever new states is no faster with them.
-      if (this.#states.length >= maxStates && renewals++ > 0) return this.#simulate(this.#states[state]!, buffer, at, end)
+      if (this.#states.length >= maxStates && renewals++ > 0)
+        return this.#simulate(this.#states[state]!, buffer, at, end)
       state = this.#step(state, class_)
     }
   }
@@ -352,7 +353,8 @@ class Threads {
           break
         default:
           this.#then[this.#thenCount] = pc
-          for (let slot = 0, to = this.#thenCount * this.#slots; slot < this.#slots; slot++, to++) this.#thenSlots[to] = this.#current[slot]!
+          for (let slot = 0, to = this.#thenCount * this.#slots; slot < this.#slots; slot++, to++)
+            this.#thenSlots[to] = this.#current[slot]!
           this.#thenCount++
       }
     }

@@ -10,10 +10,31 @@ export const maxPatterns = 2000
 
 /** Framing, routing and what a proxy writes itself: these are never left to an edit. */
 const keptRequestNames = new Set([
-  'host', 'connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'content-length', 'upgrade', 'expect',
-  'x-forwarded-for', 'x-forwarded-proto', 'x-client-cert-verified', 'x-client-cert-subject', 'x-client-cert-fingerprint',
+  'host',
+  'connection',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'transfer-encoding',
+  'content-length',
+  'upgrade',
+  'expect',
+  'x-forwarded-for',
+  'x-forwarded-proto',
+  'x-client-cert-verified',
+  'x-client-cert-subject',
+  'x-client-cert-fingerprint',
 ])
-const keptResponseNames = new Set(['connection', 'keep-alive', 'proxy-connection', 'trailer', 'transfer-encoding', 'content-length', 'upgrade'])
+const keptResponseNames = new Set([
+  'connection',
+  'keep-alive',
+  'proxy-connection',
+  'trailer',
+  'transfer-encoding',
+  'content-length',
+  'upgrade',
+])
 
 type Refer = (name: string, field: string) => void
 
@@ -42,20 +63,28 @@ export function checkRoute(route: Route, field: string, refer: Refer, out: Probl
   if (route.respond !== undefined) checkOwnAnswer(route.respond, `${field}/respond`, out)
   if (route.redirect !== undefined) {
     const { path, prefix, host, port } = route.redirect
-    if (path !== undefined && prefix !== undefined) out.add(`${field}/redirect/prefix`, 'expected either `path` or `prefix`, found both')
+    if (path !== undefined && prefix !== undefined)
+      out.add(`${field}/redirect/prefix`, 'expected either `path` or `prefix`, found both')
     if (prefix !== undefined) needsPaths(route, `${field}/redirect/prefix`, out)
-    if (host !== undefined && port !== undefined && host.includes(':')) out.add(`${field}/redirect/port`, 'expected the port either in `host` or here, found both')
+    if (host !== undefined && port !== undefined && host.includes(':'))
+      out.add(`${field}/redirect/port`, 'expected the port either in `host` or here, found both')
   }
 }
 
 function checkAction(route: Route, field: string, refer: Refer, out: ProblemList): void {
   const actions = (['pool', 'pools', 'redirect', 'respond'] as const).filter((key) => route[key] !== undefined)
-  if (actions.length === 0) out.add(`${field}/pool`, 'is missing; expected one of `pool`, `pools`, `redirect` and `respond`')
-  else if (actions.length > 1) out.add(`${field}/${actions[1]}`, `expected one of \`pool\`, \`pools\`, \`redirect\` and \`respond\`, found ${actions.map((key) => `\`${key}\``).join(' and ')}`)
+  if (actions.length === 0)
+    out.add(`${field}/pool`, 'is missing; expected one of `pool`, `pools`, `redirect` and `respond`')
+  else if (actions.length > 1)
+    out.add(
+      `${field}/${actions[1]}`,
+      `expected one of \`pool\`, \`pools\`, \`redirect\` and \`respond\`, found ${actions.map((key) => `\`${key}\``).join(' and ')}`,
+    )
   if (route.pool !== undefined) refer(route.pool, `${field}/pool`)
   for (const [index, share] of (route.pools ?? []).entries()) refer(share.pool, `${field}/pools/${index}/pool`)
   if (route.pools !== undefined) {
-    if (route.pools.every((share) => share.weight === 0)) out.add(`${field}/pools`, 'expected at least one pool with a weight above 0')
+    if (route.pools.every((share) => share.weight === 0))
+      out.add(`${field}/pools`, 'expected at least one pool with a weight above 0')
     const seen = new Set<string>()
     for (const [index, { pool }] of route.pools.entries()) {
       if (seen.has(pool)) out.add(`${field}/pools/${index}/pool`, `pool ${pool} is in this list already`)
@@ -63,12 +92,28 @@ function checkAction(route: Route, field: string, refer: Refer, out: ProblemList
     }
   } else if (route.split !== undefined) out.add(`${field}/split`, 'means nothing without `pools`')
   if (route.mirror !== undefined) refer(route.mirror.pool, `${field}/mirror/pool`)
-  if (route.retries !== undefined && route.retries.attempts > 0 && route.retries.after.length + route.retries.statuses.length === 0) {
-    out.add(`${field}/retries/after`, 'expected at least one entry here or in `statuses`: without it nothing is ever repeated (`attempts: 0` says that)')
+  if (
+    route.retries !== undefined &&
+    route.retries.attempts > 0 &&
+    route.retries.after.length + route.retries.statuses.length === 0
+  ) {
+    out.add(
+      `${field}/retries/after`,
+      'expected at least one entry here or in `statuses`: without it nothing is ever repeated (`attempts: 0` says that)',
+    )
   }
   if (route.pool !== undefined || route.pools !== undefined) return
-  for (const key of ['rewrite', 'mirror', 'timeouts', 'retries', 'priority', 'maxRequestBodyBytes', 'rewriteResponse'] as const) {
-    if (route[key] !== undefined && actions.length > 0) out.add(`${field}/${key}`, `means nothing with \`${actions[0]}\`: no member is asked`)
+  for (const key of [
+    'rewrite',
+    'mirror',
+    'timeouts',
+    'retries',
+    'priority',
+    'maxRequestBodyBytes',
+    'rewriteResponse',
+  ] as const) {
+    if (route[key] !== undefined && actions.length > 0)
+      out.add(`${field}/${key}`, `means nothing with \`${actions[0]}\`: no member is asked`)
   }
 }
 
@@ -85,7 +130,11 @@ function checkMatch(route: Route, field: string, out: ProblemList): void {
 
 function checkValueRule(rule: ValueRule, field: string, out: ProblemList): void {
   const given = (['equals', 'prefix', 'regex'] as const).filter((key) => rule[key] !== undefined)
-  if (given.length > 1) out.add(`${field}/${given[1]}`, `expected at most one of \`equals\`, \`prefix\` and \`regex\`, found ${given.map((key) => `\`${key}\``).join(' and ')}`)
+  if (given.length > 1)
+    out.add(
+      `${field}/${given[1]}`,
+      `expected at most one of \`equals\`, \`prefix\` and \`regex\`, found ${given.map((key) => `\`${key}\``).join(' and ')}`,
+    )
   checkPattern(rule.regex, `${field}/regex`, out)
 }
 
@@ -102,15 +151,21 @@ function checkRewrite(route: Route, field: string, out: ProblemList): void {
   if (rewrite === undefined) return
   const here = `${field}/rewrite`
   if (rewrite.prefix !== undefined) needsPaths(route, `${here}/prefix`, out)
-  if (rewrite.prefix !== undefined && rewrite.regex !== undefined) out.add(`${here}/regex`, 'expected either `prefix` or `regex`, found both')
+  if (rewrite.prefix !== undefined && rewrite.regex !== undefined)
+    out.add(`${here}/regex`, 'expected either `prefix` or `regex`, found both')
   const groups = checkPattern(rewrite.regex, `${here}/regex`, out)
-  if (rewrite.regex !== undefined && rewrite.replacement === undefined) out.add(`${here}/replacement`, 'is missing; expected what takes the place of what `regex` matches')
+  if (rewrite.regex !== undefined && rewrite.replacement === undefined)
+    out.add(`${here}/replacement`, 'is missing; expected what takes the place of what `regex` matches')
   if (rewrite.replacement === undefined) return
   if (rewrite.regex === undefined) return void out.add(`${here}/replacement`, 'means nothing without `regex`')
   for (const [, group] of rewrite.replacement.matchAll(/\$(.?)/g)) {
     if (group === '$') continue
     if (!/[0-9]/.test(group!)) out.add(`${here}/replacement`, 'has a "$" that is no group; write "$$" for a dollar')
-    else if (Number(group) > groups) out.add(`${here}/replacement`, `has $${group}, but the regular expression has ${groups === 0 ? 'no groups' : groups === 1 ? 'one group' : `${groups} groups`}`)
+    else if (Number(group) > groups)
+      out.add(
+        `${here}/replacement`,
+        `has $${group}, but the regular expression has ${groups === 0 ? 'no groups' : groups === 1 ? 'one group' : `${groups} groups`}`,
+      )
   }
 }
 
@@ -127,13 +182,27 @@ export function checkHeaderEdits(edits: HeaderEdits, field: string, out: Problem
     for (const [index, name] of names.entries()) {
       const lower = name.toLowerCase()
       const hint = lower === 'host' ? '; `rewrite.host` of a route changes it' : ''
-      if (kept.has(lower)) out.add(`${field}/${part}/${index}${inner}`, `${name} is written by the proxy itself and cannot be changed here${hint}`)
+      if (kept.has(lower))
+        out.add(
+          `${field}/${part}/${index}${inner}`,
+          `${name} is written by the proxy itself and cannot be changed here${hint}`,
+        )
       if (seen.has(lower)) out.add(`${field}/${part}/${index}${inner}`, `${name} is in this list already`)
       seen.add(lower)
     }
   }
-  check(edits.setRequest.map(({ name }) => name), 'setRequest', '/name', keptRequestNames)
+  check(
+    edits.setRequest.map(({ name }) => name),
+    'setRequest',
+    '/name',
+    keptRequestNames,
+  )
   check(edits.removeRequest, 'removeRequest', '', keptRequestNames)
-  check(edits.setResponse.map(({ name }) => name), 'setResponse', '/name', keptResponseNames)
+  check(
+    edits.setResponse.map(({ name }) => name),
+    'setResponse',
+    '/name',
+    keptResponseNames,
+  )
   check(edits.removeResponse, 'removeResponse', '', keptResponseNames)
 }

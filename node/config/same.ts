@@ -8,5 +8,10 @@ export function same(a: unknown, b: unknown): boolean {
     return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, at) => same(item, b[at]))
   }
   const [fields, others] = [Object.keys(a), Object.keys(b)]
-  return fields.length === others.length && fields.every((key, at) => key === others[at] && same((a as Record<string, unknown>)[key], (b as Record<string, unknown>)[key]))
+  return (
+    fields.length === others.length &&
+    fields.every(
+      (key, at) => key === others[at] && same((a as Record<string, unknown>)[key], (b as Record<string, unknown>)[key]),
+    )
+  )
 }

@@ -18,11 +18,28 @@ import { HealthCheck, healthDurationLimits, healthPatternText, poolHealthFields 
 import { listenerHttpFields, poolHttpFields } from './http-schema.ts'
 import { persistenceDurationLimits, persistencePatternText, poolPersistenceFields } from './persistence-schema.ts'
 import { layer4DurationLimits, layer4PatternText, listenerLayer4Fields, poolLayer4Fields } from './layer4-schema.ts'
-import { documentLimitFields, limitsDurationLimits, limitsPatternText, listenerLimitFields, poolLimitFields } from './limits-schema.ts'
+import {
+  documentLimitFields,
+  limitsDurationLimits,
+  limitsPatternText,
+  listenerLimitFields,
+  poolLimitFields,
+} from './limits-schema.ts'
 import { listenerObservationFields } from './observation-schema.ts'
 import { listenerRouteFields, Route, routeDurationLimits, routePatternText } from './route-schema.ts'
 import { listenerTlsFields, poolTlsFields, tlsDurationLimits, tlsPatternText } from './tls-schema.ts'
-import { Address, closed, Duration, durationPattern, Name, namePattern, pathPattern, Port, printablePattern, statusPattern } from './parts.ts'
+import {
+  Address,
+  closed,
+  Duration,
+  durationPattern,
+  Name,
+  namePattern,
+  pathPattern,
+  Port,
+  printablePattern,
+  statusPattern,
+} from './parts.ts'
 
 export { durationPattern, Name, namePattern, Route }
 export type { CircuitBreaker, HealthCheck, Maintenance, PassiveHealth } from './health-schema.ts'
@@ -92,11 +109,16 @@ export const Vip = Type.Object(
     name: Name,
     address: Address,
     prefixLength: Type.Optional(
-      Type.Integer({ minimum: 8, maximum: 128, description: 'Prefix length with which the address is added. Default: 32 for IPv4, 128 for IPv6.' }),
+      Type.Integer({
+        minimum: 8,
+        maximum: 128,
+        description: 'Prefix length with which the address is added. Default: 32 for IPv4, 128 for IPv6.',
+      }),
     ),
     mode: Type.Union([Type.Literal('active-passive'), Type.Literal('active-active')], {
       default: 'active-passive',
-      description: 'active-passive: one holder at a time. active-active: every healthy node, to which routers spread the clients; needs `bgp`.',
+      description:
+        'active-passive: one holder at a time. active-active: every healthy node, to which routers spread the clients; needs `bgp`.',
     }),
     interface: Type.String({
       default: '',
@@ -115,14 +137,27 @@ export const Member = Type.Object(
   {
     name: Name,
     address: MemberAddress,
-    port: Type.Integer({ minimum: 0, maximum: 65535, default: 0, description: 'Port of the server. 0: the port that the client connected to; the health check then needs a port of its own.' }),
-    weight: Type.Integer({ minimum: 0, maximum: 256, default: 1, description: 'Relative share of the traffic; 0: none.' }),
+    port: Type.Integer({
+      minimum: 0,
+      maximum: 65535,
+      default: 0,
+      description:
+        'Port of the server. 0: the port that the client connected to; the health check then needs a port of its own.',
+    }),
+    weight: Type.Integer({
+      minimum: 0,
+      maximum: 256,
+      default: 1,
+      description: 'Relative share of the traffic; 0: none.',
+    }),
     state: Type.Union([Type.Literal('enabled'), Type.Literal('drain'), Type.Literal('disabled')], {
       default: 'enabled',
       description: 'drain: finishes what it has, gets nothing new. disabled: gets nothing and is not probed.',
     }),
     ...memberBalanceFields,
-    checkPort: Type.Optional(Port('Port that the health check probes on this member. Left out: `port` of the check, else of the member.')),
+    checkPort: Type.Optional(
+      Port('Port that the health check probes on this member. Left out: `port` of the check, else of the member.'),
+    ),
     ...memberDnsFields,
   },
   { ...closed, description: 'One server of a pool.' },
@@ -138,9 +173,23 @@ export const Pool = Type.Object(
     members: Type.Array(Member, { maxItems: 4096, default: [], description: 'The servers.' }),
     healthCheck: HealthCheck,
     connectTimeout: Duration('5s', 'Longest time to connect to a member.'),
-    serverIdleTimeout: Duration('60s', 'Longest silence of a member while an answer is expected. http: to a request. tls-passthrough: to the first message of a client. tcp, udp: it is not known whether there will be one, so this does not count.'),
-    retries: Type.Integer({ minimum: 0, maximum: 10, default: 2, description: 'Further members tried when the connection to one fails. What a member has begun to answer is never repeated; a request without body on a kept connection that the member was just closing goes out once more.' }),
-    maxIdleConnections: Type.Integer({ minimum: 0, maximum: 10000, default: 128, description: 'Idle connections kept to each member by each worker.' }),
+    serverIdleTimeout: Duration(
+      '60s',
+      'Longest silence of a member while an answer is expected. http: to a request. tls-passthrough: to the first message of a client. tcp, udp: it is not known whether there will be one, so this does not count.',
+    ),
+    retries: Type.Integer({
+      minimum: 0,
+      maximum: 10,
+      default: 2,
+      description:
+        'Further members tried when the connection to one fails. What a member has begun to answer is never repeated; a request without body on a kept connection that the member was just closing goes out once more.',
+    }),
+    maxIdleConnections: Type.Integer({
+      minimum: 0,
+      maximum: 10000,
+      default: 128,
+      description: 'Idle connections kept to each member by each worker.',
+    }),
     keepAlive: Duration('30s', 'How long an idle connection to a member is kept.'),
     ...poolHttpFields,
     ...poolHealthFields,
@@ -157,25 +206,71 @@ export type Pool = Static<typeof Pool>
 export const Listener = Type.Object(
   {
     name: Name,
-    vip: Type.Optional(Type.String({ maxLength: 63, description: 'Name of the VIP to listen on. Either this or `address`.' })),
-    address: Type.Optional(Type.String({ maxLength: 45, format: 'ip-address', description: 'Address to listen on on every node. Either this or `vip`.' })),
+    vip: Type.Optional(
+      Type.String({ maxLength: 63, description: 'Name of the VIP to listen on. Either this or `address`.' }),
+    ),
+    address: Type.Optional(
+      Type.String({
+        maxLength: 45,
+        format: 'ip-address',
+        description: 'Address to listen on on every node. Either this or `vip`.',
+      }),
+    ),
     port: Port('Port to listen on.'),
-    protocol: Type.Union([Type.Literal('http'), Type.Literal('https'), Type.Literal('tcp'), Type.Literal('tls-passthrough'), Type.Literal('udp')], {
-      default: 'http',
-      description: 'http: requests are routed one by one. https: the same inside TLS, which ends here. tcp: connections are passed on as they are (with `tls`, TLS ends here). tls-passthrough: TLS connections are passed on unopened, by the name that the client asks for. udp: datagrams are, by sessions of one client address and port each.',
+    protocol: Type.Union(
+      [
+        Type.Literal('http'),
+        Type.Literal('https'),
+        Type.Literal('tcp'),
+        Type.Literal('tls-passthrough'),
+        Type.Literal('udp'),
+      ],
+      {
+        default: 'http',
+        description:
+          'http: requests are routed one by one. https: the same inside TLS, which ends here. tcp: connections are passed on as they are (with `tls`, TLS ends here). tls-passthrough: TLS connections are passed on unopened, by the name that the client asks for. udp: datagrams are, by sessions of one client address and port each.',
+      },
+    ),
+    routes: Type.Array(Route, {
+      maxItems: 1024,
+      default: [],
+      description: 'http, https: ordered; the first match decides, else `pool`. tls-passthrough: by `hosts` alone.',
     }),
-    routes: Type.Array(Route, { maxItems: 1024, default: [], description: 'http, https: ordered; the first match decides, else `pool`. tls-passthrough: by `hosts` alone.' }),
-    pool: Type.Optional(Type.String({ maxLength: 63, description: 'Where everything goes that no route takes. Without it such a request gets 404.' })),
-    requestHeadTimeout: Duration('15s', 'http: longest time for a whole request head. With `proxyProtocol: accept` also for the PROXY header.'),
+    pool: Type.Optional(
+      Type.String({
+        maxLength: 63,
+        description: 'Where everything goes that no route takes. Without it such a request gets 404.',
+      }),
+    ),
+    requestHeadTimeout: Duration(
+      '15s',
+      'http: longest time for a whole request head. With `proxyProtocol: accept` also for the PROXY header.',
+    ),
     clientKeepAlive: Duration('60s', 'http: longest idle time between two requests of a connection.'),
     clientIdleTimeout: Duration('60s', 'http: longest silence of a client while its request body is expected.'),
     tunnelTimeout: Duration('1h', 'Longest silence in both directions of a tunnel (tcp, Upgrade).'),
-    maxConnections: Type.Integer({ minimum: 1, maximum: 1000000, default: 10000, description: 'Client connections (udp: sessions) at once on one node; more are refused.' }),
-    maxHeadBytes: Type.Integer({ minimum: 1024, maximum: 65536, default: 65536, description: 'http: longest message head; more gets 431.' }),
-    maxHeaders: Type.Integer({ minimum: 8, maximum: 1000, default: 100, description: 'http: most header fields in a message; more gets 431.' }),
+    maxConnections: Type.Integer({
+      minimum: 1,
+      maximum: 1000000,
+      default: 10000,
+      description: 'Client connections (udp: sessions) at once on one node; more are refused.',
+    }),
+    maxHeadBytes: Type.Integer({
+      minimum: 1024,
+      maximum: 65536,
+      default: 65536,
+      description: 'http: longest message head; more gets 431.',
+    }),
+    maxHeaders: Type.Integer({
+      minimum: 8,
+      maximum: 1000,
+      default: 100,
+      description: 'http: most header fields in a message; more gets 431.',
+    }),
     forwardedHeaders: Type.Union([Type.Literal('replace'), Type.Literal('append')], {
       default: 'replace',
-      description: 'X-Forwarded-For from the client is replaced (it cannot be trusted), or appended to (another proxy of yours stands in front). Forwarded, X-Real-IP, X-Forwarded-Host and X-Forwarded-Port reach members only with append.',
+      description:
+        'X-Forwarded-For from the client is replaced (it cannot be trusted), or appended to (another proxy of yours stands in front). Forwarded, X-Real-IP, X-Forwarded-Host and X-Forwarded-Port reach members only with append.',
     }),
     ...listenerLayer4Fields,
     ...listenerRouteFields,
@@ -191,27 +286,48 @@ export type Listener = Static<typeof Listener>
 export const Failover = Type.Object(
   {
     preferredNode: Type.Optional(
-      Type.String({ pattern: namePattern, minLength: 1, maxLength: 63, description: 'Name of the node that should hold the VIPs when it can: it is the first to take over. Left out: nobody is preferred.' }),
+      Type.String({
+        pattern: namePattern,
+        minLength: 1,
+        maxLength: 63,
+        description:
+          'Name of the node that should hold the VIPs when it can: it is the first to take over. Left out: nobody is preferred.',
+      }),
     ),
-    preempt: Type.Boolean({ default: false, description: 'Whether another holder hands over to the preferred node when that is back. Without it the VIPs stay where they are.' }),
-    preemptDelay: Duration('30s', 'How long the preferred node must have answered without a gap before it is handed over to.'),
+    preempt: Type.Boolean({
+      default: false,
+      description:
+        'Whether another holder hands over to the preferred node when that is back. Without it the VIPs stay where they are.',
+    }),
+    preemptDelay: Duration(
+      '30s',
+      'How long the preferred node must have answered without a gap before it is handed over to.',
+    ),
     timing: Type.Optional(
       Type.Union([Type.Literal('fast'), Type.Literal('balanced'), Type.Literal('wan')], {
-        description: 'How soon silence counts as a failure. fast: members on one LAN. balanced. wan: round trips of tens of milliseconds. Left out: balanced.',
+        description:
+          'How soon silence counts as a failure. fast: members on one LAN. balanced. wan: round trips of tens of milliseconds. Left out: balanced.',
       }),
     ),
     ...failoverGroupFields,
     ...failoverFields,
     ...failoverPairFields,
   },
-  { ...closed, description: 'Which node should hold the VIPs, and how soon another takes over. Left out: nobody is preferred.' },
+  {
+    ...closed,
+    description: 'Which node should hold the VIPs, and how soon another takes over. Left out: nobody is preferred.',
+  },
 )
 export type Failover = Static<typeof Failover>
 
 export const ConsoleSettings = Type.Object(
   {
     certificate: Type.Optional(
-      Type.String({ maxLength: 63, description: 'Name of a key pair in the certificate store, for clients that open the console or the API by a name. Left out, and by address: the one of the cluster’s own authority.' }),
+      Type.String({
+        maxLength: 63,
+        description:
+          'Name of a key pair in the certificate store, for clients that open the console or the API by a name. Left out, and by address: the one of the cluster’s own authority.',
+      }),
     ),
   },
   { ...closed, description: 'How nodes present their console and API.' },
@@ -222,7 +338,11 @@ export const ConfigurationDocument = Type.Object(
     haechi: Type.Literal(1, { default: 1, description: 'Version of the document format.' }),
     vips: Type.Array(Vip, { maxItems: 256, default: [], description: 'Virtual IP addresses of the cluster.' }),
     pools: Type.Array(Pool, { maxItems: 4096, default: [], description: 'Sets of servers.' }),
-    listeners: Type.Array(Listener, { maxItems: 4096, default: [], description: 'Addresses and ports that take traffic.' }),
+    listeners: Type.Array(Listener, {
+      maxItems: 4096,
+      default: [],
+      description: 'Addresses and ports that take traffic.',
+    }),
     // Without a default: the hashes of revisions that were stored before this existed stay what they are.
     failover: Type.Optional(Failover),
     ...documentLimitFields,

@@ -54,7 +54,11 @@ function unique(items: readonly { readonly name: string }[], field: string, what
   for (const [index, { name }] of items.entries()) {
     const first = seen.get(name)
     if (first === undefined) seen.set(name, index)
-    else out.add(`${field}/${index}/name`, `the ${what} name ${JSON.stringify(name)} is taken already, by ${field}/${first}`)
+    else
+      out.add(
+        `${field}/${index}/name`,
+        `the ${what} name ${JSON.stringify(name)} is taken already, by ${field}/${first}`,
+      )
   }
 }
 
@@ -63,7 +67,8 @@ function uniqueNames(document: ConfigurationDocument, out: ProblemList): void {
   unique(document.pools, '/pools', 'pool', out)
   unique(document.listeners, '/listeners', 'listener', out)
   for (const [index, pool] of document.pools.entries()) unique(pool.members, `/pools/${index}/members`, 'member', out)
-  for (const [index, listener] of document.listeners.entries()) unique(listener.routes, `/listeners/${index}/routes`, 'route', out)
+  for (const [index, listener] of document.listeners.entries())
+    unique(listener.routes, `/listeners/${index}/routes`, 'route', out)
 }
 
 function limits(document: ConfigurationDocument, text: string, out: ProblemList): void {
@@ -76,8 +81,15 @@ function limits(document: ConfigurationDocument, text: string, out: ProblemList)
     out.add('/listeners', `expected at most ${documentLimits.routes} routes on all listeners together, found ${routes}`)
   }
   const inChecks = document.pools.reduce((sum, { healthCheck }) => sum + patternsOfCheck(healthCheck).length, 0)
-  const patterns = document.listeners.reduce((sum, listener) => sum + listener.routes.reduce((inner, route) => inner + patternsOfRoute(route), 0), inChecks)
-  if (patterns > maxPatterns) out.add('/listeners', `expected at most ${maxPatterns} regular expressions in all routes and health checks together, found ${patterns}`)
+  const patterns = document.listeners.reduce(
+    (sum, listener) => sum + listener.routes.reduce((inner, route) => inner + patternsOfRoute(route), 0),
+    inChecks,
+  )
+  if (patterns > maxPatterns)
+    out.add(
+      '/listeners',
+      `expected at most ${maxPatterns} regular expressions in all routes and health checks together, found ${patterns}`,
+    )
   // Only the bodies of fixed answers may have characters that are more than a byte.
   const bytes = new TextEncoder().encode(text).length
   if (bytes > documentLimits.bytes) {
@@ -127,15 +139,28 @@ function checkPools(document: ConfigurationDocument, out: ProblemList): void {
     for (const [position, member] of pool.members.entries()) {
       const field = `/pools/${index}/members/${position}`
       if (!isHostName(member.address)) checkAddress(member.address, `${field}/address`, false, out)
-      if (member.port === 0 && !isServiceName(member.address) && pool.healthCheck.type !== 'none' && (member.checkPort ?? pool.healthCheck.port) === undefined) {
-        out.add(`${field}/port`, 'is missing or 0; expected a port from 1 to 65535, or a port for the health check if the member uses the port of the listener')
+      if (
+        member.port === 0 &&
+        !isServiceName(member.address) &&
+        pool.healthCheck.type !== 'none' &&
+        (member.checkPort ?? pool.healthCheck.port) === undefined
+      ) {
+        out.add(
+          `${field}/port`,
+          'is missing or 0; expected a port from 1 to 65535, or a port for the health check if the member uses the port of the listener',
+        )
       }
       const target = `${member.address} port ${member.port}`
       const other = byTarget.get(target)
       if (other === undefined) byTarget.set(target, member.name)
-      else out.add(`${field}/address`, `${target} is member ${other} of this pool already; to give it a larger share, raise its weight`)
+      else
+        out.add(
+          `${field}/address`,
+          `${target} is member ${other} of this pool already; to give it a larger share, raise its weight`,
+        )
     }
-    if (pool.healthCheck.address !== undefined) checkAddress(pool.healthCheck.address, `/pools/${index}/healthCheck/address`, false, out)
+    if (pool.healthCheck.address !== undefined)
+      checkAddress(pool.healthCheck.address, `/pools/${index}/healthCheck/address`, false, out)
     checkPoolHealth(pool, `/pools/${index}`, out)
     checkPoolBalance(pool, `/pools/${index}`, out)
     checkPoolTls(pool, `/pools/${index}`, out)
@@ -165,9 +190,13 @@ function checkListeners(document: ConfigurationDocument, out: ProblemList): void
     if (listener.pool !== undefined) refer(listener.pool, `${field}/pool`, 'pool', pools, out)
     if (listener.protocol === 'tcp' || listener.protocol === 'udp') {
       if (listener.routes.length > 0) {
-        out.add(`${field}/routes`, `expected no routes on a ${listener.protocol} listener: routes look at requests, and only http has them`)
+        out.add(
+          `${field}/routes`,
+          `expected no routes on a ${listener.protocol} listener: routes look at requests, and only http has them`,
+        )
       }
-      if (listener.pool === undefined) out.add(`${field}/pool`, `is missing; a ${listener.protocol} listener needs a pool`)
+      if (listener.pool === undefined)
+        out.add(`${field}/pool`, `is missing; a ${listener.protocol} listener needs a pool`)
     }
     checkListenerTls(listener, pools, field, out)
     checkLayer4(listener, pools.get(listener.pool ?? ''), field, out)
@@ -251,13 +280,16 @@ function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
     for (const [position, member] of document.pools[index]!.members.entries()) {
       for (const port of samePort || member.port === 0 ? ports : [member.port]) {
         const listener = target(transport, member.address, port)
-        if (listener !== undefined && !hops.has(listener)) hops.set(listener, { listener, field: `/pools/${index}/members/${position}/address` })
+        if (listener !== undefined && !hops.has(listener))
+          hops.set(listener, { listener, field: `/pools/${index}/members/${position}/address` })
       }
     }
     return [...hops.values()]
   }
   const hopsOfPool = new Map<string, Hop[]>()
-  const withoutPorts = new Set(document.pools.filter(({ members }) => members.some(({ port }) => port === 0)).map(({ name }) => name))
+  const withoutPorts = new Set(
+    document.pools.filter(({ members }) => members.some(({ port }) => port === 0)).map(({ name }) => name),
+  )
   const hopsOf = (listener: Listener): Hop[] => {
     const transport = transportOf(listener)
     const samePort = listener.memberPort === 'same'
@@ -266,7 +298,12 @@ function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
     return [...pools].flatMap((pool) => {
       if (samePort || withoutPorts.has(pool)) {
         const count = Math.min(lastPortOf(listener) - listener.port + 1, portLimits.range)
-        return find(pool, transport, Array.from({ length: Math.max(0, count) }, (_, i) => listener.port + i), samePort)
+        return find(
+          pool,
+          transport,
+          Array.from({ length: Math.max(0, count) }, (_, i) => listener.port + i),
+          samePort,
+        )
       }
       const key = `${transport} ${pool}`
       const known = hopsOfPool.get(key) ?? find(pool, transport, [], false)
@@ -286,7 +323,10 @@ function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
         reported.add(hop.field)
         const back = document.listeners[hop.listener]!.name
         const from = document.listeners[index]!.name
-        const way = hop.listener === index ? `listener ${back} itself` : `listener ${back}, which leads back here through listener ${from}`
+        const way =
+          hop.listener === index
+            ? `listener ${back} itself`
+            : `listener ${back}, which leads back here through listener ${from}`
         out.add(hop.field, `this member is ${way}: traffic would go in a circle`)
       }
     }

@@ -18,9 +18,10 @@ export function decodeText(bytes: Uint8Array): DecodedText {
   try {
     text = withLineFeeds(new TextDecoder(encoding, { fatal: true }).decode(bytes))
   } catch {
-    const message = encoding === 'utf-8'
-      ? 'the text is not UTF-8 but in another encoding, such as Windows-1252 or EUC-KR; save it as UTF-8'
-      : 'the text is damaged or truncated UTF-16; save it as UTF-8'
+    const message =
+      encoding === 'utf-8'
+        ? 'the text is not UTF-8 but in another encoding, such as Windows-1252 or EUC-KR; save it as UTF-8'
+        : 'the text is damaged or truncated UTF-16; save it as UTF-8'
     return refusedAfter(withLineFeeds(validStart(bytes, encoding)), message)
   }
   const zero = text.indexOf('\0')
@@ -45,7 +46,7 @@ function encodingOf([first, second, third, fourth]: Uint8Array): Encoding {
 function validStart(bytes: Uint8Array, encoding: Encoding): string {
   let text = ''
   let valid = 0
-  for (let invalid = bytes.length + 1; invalid - valid > 1; ) {
+  for (let invalid = bytes.length + 1; invalid - valid > 1;) {
     const middle = (valid + invalid) >>> 1
     try {
       text = new TextDecoder(encoding, { fatal: true }).decode(bytes.subarray(0, middle), { stream: true })

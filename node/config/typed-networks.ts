@@ -54,7 +54,10 @@ function rangePrefixes(firstText: string, lastText: string): readonly string[] |
 }
 
 function numberOf(address: string): bigint {
-  return ipaddr.parse(address).toByteArray().reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n)
+  return ipaddr
+    .parse(address)
+    .toByteArray()
+    .reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n)
 }
 
 function addressOf(value: bigint, bits: number): string {

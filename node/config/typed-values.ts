@@ -64,10 +64,16 @@ export function typedBoolean(text: string): boolean | string {
 
 /** `200, 301 - 302` and `2xx`. */
 export function typedStatuses(text: string): string {
-  return text.split(',').map((part) => {
-    const range = part.split('-').map((code) => code.trim()).join('-')
-    return range.replace(/^([1-5])xx$/i, (_, first: string) => `${first}00-${first}99`)
-  }).join(',')
+  return text
+    .split(',')
+    .map((part) => {
+      const range = part
+        .split('-')
+        .map((code) => code.trim())
+        .join('-')
+      return range.replace(/^([1-5])xx$/i, (_, first: string) => `${first}00-${first}99`)
+    })
+    .join(',')
 }
 
 const escapes: Readonly<Record<string, string>> = { '\r': '\\r', '\n': '\\n', '\t': '\\t', '\0': '\\0' }

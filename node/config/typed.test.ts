@@ -31,16 +31,30 @@ function documentOf(text: string): ConfigurationDocument {
 }
 
 const accepted: readonly (readonly [(text: string) => string, string, string])[] = [
-  [idle, '1m30s', '90s'], [idle, '1.5s', '1500ms'], [idle, '1d', '24h'], [idle, '5 s', '5s'], [idle, '.5h', '30m'],
-  [idle, '1 hour 5 Minutes', '65m'], [idle, '1.1s', '1100ms'], [idle, '120s', '120s'],
-  [header, '0', '"0"'], [header, 'true', '"true"'], [header, '1.10', '"1.10"'], [header, '007', '"007"'],
-  [header, 'True', '"True"'], [header, '12345678901234567890', '"12345678901234567890"'],
+  [idle, '1m30s', '90s'],
+  [idle, '1.5s', '1500ms'],
+  [idle, '1d', '24h'],
+  [idle, '5 s', '5s'],
+  [idle, '.5h', '30m'],
+  [idle, '1 hour 5 Minutes', '65m'],
+  [idle, '1.1s', '1100ms'],
+  [idle, '120s', '120s'],
+  [header, '0', '"0"'],
+  [header, 'true', '"true"'],
+  [header, '1.10', '"1.10"'],
+  [header, '007', '"007"'],
+  [header, 'True', '"True"'],
+  [header, '12345678901234567890', '"12345678901234567890"'],
   [check, 'type: HTTP, method: head, expectStatus: 200', 'type: http, method: HEAD, expectStatus: "200"'],
   [check, 'type: http, expectStatus: [2xx, 301]', 'type: http, expectStatus: "200-299,301"'],
   [check, 'type: http, expectStatus: "200, 301 - 302"', 'type: http, expectStatus: "200,301-302"'],
   [check, 'type: tcp, send: "PING\\r\\n\\x01"', "type: tcp, send: 'PING\\r\\n\\x01'"],
   [check, 'type: tcp, steps: [{send: "A\\n"}]', "type: tcp, steps: [{send: 'A\\n'}]"],
-  [pool, 'balance: Least_Connections, sendProxyProtocol: false', 'balance: least-connections, sendProxyProtocol: "off"'],
+  [
+    pool,
+    'balance: Least_Connections, sendProxyProtocol: false',
+    'balance: least-connections, sendProxyProtocol: "off"',
+  ],
   [pool, 'members: ["192.0.2.1:80"]', 'members: [{name: 192-0-2-1-80, address: 192.0.2.1, port: 80}]'],
   [member, 'address: 192.0.2.1, port: "8080", backup: yes', 'address: 192.0.2.1, port: 8080, backup: true'],
   [member, 'address: "[2001:DB8::1]:81"', 'address: "2001:db8::1", port: 81'],
@@ -67,25 +81,37 @@ for (const [within, typed, canonical] of accepted) {
 }
 
 const refused: readonly (readonly [(text: string) => string, string, RegExp])[] = [
-  [idle, '5000', /5000 has no unit; write "5000ms"/], [idle, '1M', /minutes or months/],
-  [idle, '0.5ms', /whole number of milliseconds/], [idle, '1m30', /expected a duration/],
-  [idle, '5s5s', /expected a duration/], [idle, '-5s', /expected a duration/], [idle, '"1,5s"', /expected a duration/],
+  [idle, '5000', /5000 has no unit; write "5000ms"/],
+  [idle, '1M', /minutes or months/],
+  [idle, '0.5ms', /whole number of milliseconds/],
+  [idle, '1m30', /expected a duration/],
+  [idle, '5s5s', /expected a duration/],
+  [idle, '-5s', /expected a duration/],
+  [idle, '"1,5s"', /expected a duration/],
   [member, 'address: "192.0.2.1:80", port: 81', /ends in 80, but `port`/],
   [member, 'address: 192.0.2.1, port: "010"', /whole number/],
   [vip, 'address: 192.0.2.9/24, prefixLength: 25', /ends in 24, but `prefixLength`/],
-  [check, 'type: tcp, send: "\\xff"', /outside ASCII/], [check, 'type: tcp, send: "a\\\\n\\r"', /backslashes/],
+  [check, 'type: tcp, send: "\\xff"', /outside ASCII/],
+  [check, 'type: tcp, send: "a\\\\n\\r"', /backslashes/],
   [check, 'type: http, expectBody: "ok\\n"', /found "ok\\n"/],
   [listener, 'maxRequestBodyBytes: 10MB', /write "10MiB"/],
-  [route, 'hosts: [*.example.com]', /put it in quotes/], [header, '* ', /put it in quotes/],
-  [route, 'hosts: [.example.com]', /leading dot/], [route, 'hosts: [www.*]', /hostRegex/],
-  [list, '192.0.2.9-192.0.2.1', /ends before it starts/], [list, '10.0.0.0/0.0.0.255', /not a netmask/],
-  [list, '10.0.0.1 0.0.0.0', /not a netmask/], [list, '"10.0.0.1-::1"', /two IPv4 or two IPv6/],
+  [route, 'hosts: [*.example.com]', /put it in quotes/],
+  [header, '* ', /put it in quotes/],
+  [route, 'hosts: [.example.com]', /leading dot/],
+  [route, 'hosts: [www.*]', /hostRegex/],
+  [list, '192.0.2.9-192.0.2.1', /ends before it starts/],
+  [list, '10.0.0.0/0.0.0.255', /not a netmask/],
+  [list, '10.0.0.1 0.0.0.0', /not a netmask/],
+  [list, '"10.0.0.1-::1"', /two IPv4 or two IPv6/],
 ]
 for (const [within, typed, message] of refused) {
   test(`refused: ${typed}`, (t) => {
     const result = parseYaml(within(typed))
     if (result.ok) return t.fail('accepted')
-    t.deepEqual(result.problems.map(({ line }) => line), [2])
+    t.deepEqual(
+      result.problems.map(({ line }) => line),
+      [2],
+    )
     t.regex(result.problems[0]!.message, message)
   })
 }
@@ -114,13 +140,15 @@ test('a fraction from JSON is not taken as text: its spelling is lost', (t) => {
 
 test('a range covers its addresses and no others', (t) => {
   const address = (n: number): string => `10.0.${n >> 8}.${n & 255}`
-  fc.assert(fc.property(fc.nat(1023), fc.nat(1023), fc.nat(1023), (a, b, probe) => {
-    const [low, high] = [Math.min(a, b), Math.max(a, b)]
-    const networks = (typedNetworks(`${address(low)}-${address(high)}`) as string[]).map(readNetwork)
-    const covers = (n: number): boolean =>
-      networks.some((one) => one.ok && contains(one.network, addressBytes(address(n))!))
-    return [low, high, high + 1, probe].every((n) => covers(n) === (n >= low && n <= high))
-  }))
+  fc.assert(
+    fc.property(fc.nat(1023), fc.nat(1023), fc.nat(1023), (a, b, probe) => {
+      const [low, high] = [Math.min(a, b), Math.max(a, b)]
+      const networks = (typedNetworks(`${address(low)}-${address(high)}`) as string[]).map(readNetwork)
+      const covers = (n: number): boolean =>
+        networks.some((one) => one.ok && contains(one.network, addressBytes(address(n))!))
+      return [low, high, high + 1, probe].every((n) => covers(n) === (n >= low && n <= high))
+    }),
+  )
   t.pass()
 })
 
@@ -128,7 +156,9 @@ test('a problem behind a range names the entry as typed, and expansion is limite
   const text = list('192.0.2.1-192.0.2.6,\n    192.0.2.1/24')
   t.like(parseYaml(text), { problems: [{ field: '/accessLists/0/prefixes/1', line: 3 }] })
   const prefixes = Array.from({ length: 5000 }, () => '::1:0:0:1-ffff:ffff:ffff:ffff:ffff:ffff:ffff:fffe')
-  t.like(validateInput({ accessLists: [{ name: 'a', prefixes }] }), { problems: [{ field: '/accessLists/0/prefixes' }] })
+  t.like(validateInput({ accessLists: [{ name: 'a', prefixes }] }), {
+    problems: [{ field: '/accessLists/0/prefixes' }],
+  })
 })
 
 const merged = `x-slow: &slow {retries: 5, keepAlive: 1m30s}

@@ -10,7 +10,14 @@ import { durationPattern, statusPattern } from './parts.ts'
 import { ConfigurationDocument, type Problem } from './schema.ts'
 import { netmaskLength, typedNetworks } from './typed-networks.ts'
 import {
-  asciiHostName, Refusal, typedBoolean, typedBytes, typedDuration, typedHostName, typedInteger, typedRouteHost,
+  asciiHostName,
+  Refusal,
+  typedBoolean,
+  typedBytes,
+  typedDuration,
+  typedHostName,
+  typedInteger,
+  typedRouteHost,
   typedStatuses,
 } from './typed-values.ts'
 import { validateDocument, type ValidationResult } from './validate.ts'
@@ -160,9 +167,8 @@ class Normalizer {
       return schema.type === 'boolean' ? typedBoolean(value.trim()) : typedInteger(value.trim(), name.endsWith('Bytes'))
     }
     const isStatusList = schema.pattern === statusPattern && Array.isArray(value)
-    const text = isStatusList && value.every((item) => typeof item !== 'object')
-      ? value.join(',')
-      : this.#text(value, field)
+    const text =
+      isStatusList && value.every((item) => typeof item !== 'object') ? value.join(',') : this.#text(value, field)
     return text === undefined ? value : typedText(text, schema, name)
   }
 
@@ -217,14 +223,20 @@ function respelled(text: string, { pattern }: SchemaNode, name: string): string 
 /** Ignores case and word separators. Tools for YAML 1.1 save `off` as `false`. */
 function choiceOf(value: unknown, choices: readonly SchemaNode[]): unknown {
   if (typeof value === 'object') return value
-  const letters = (word: unknown): string => String(word).toLowerCase().replaceAll(/(?<=[a-z])[-_ ]/g, '').trim()
+  const letters = (word: unknown): string =>
+    String(word)
+      .toLowerCase()
+      .replaceAll(/(?<=[a-z])[-_ ]/g, '')
+      .trim()
   const typed = value === false ? 'off' : letters(value)
   return choices.find((choice) => letters(choice.const) === typed)?.const ?? value
 }
 
 /** A member that is only `host:port` is named after it. */
 function memberAt(address: string): Fields {
-  const words = asciiHostName(address.trim()).toLowerCase().split(/[^a-z0-9]+/)
+  const words = asciiHostName(address.trim())
+    .toLowerCase()
+    .split(/[^a-z0-9]+/)
   return { name: words.filter((word) => word !== '').join('-'), address }
 }
 

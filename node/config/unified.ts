@@ -108,7 +108,12 @@ function middle(from: readonly string[], to: readonly string[]): Line[] {
 }
 
 /** `rounds[d]` holds the ends before round d, diagonals −d to d. */
-function walkBack(from: readonly string[], to: readonly string[], rounds: readonly Int32Array[], edits: number): Line[] {
+function walkBack(
+  from: readonly string[],
+  to: readonly string[],
+  rounds: readonly Int32Array[],
+  edits: number,
+): Line[] {
   const lines: Line[] = []
   let x = from.length
   let y = to.length

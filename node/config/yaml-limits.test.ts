@@ -44,9 +44,16 @@ test('aliases are measured again after parsing', (t) => {
 test('scalars and comments that look like structure are not counted', (t) => {
   const brackets = '['.repeat(40)
   const texts = [
-    `a: |\n  ${deep}\n\n  ${brackets}\nb: 1`, `- a: >-\n    ${deep}\n  b: 1`, `# ${deep}\na: 1 # ${brackets}`,
-    `a: "\\" ${brackets}\n  ${deep}"`, `a: 'it''s ${brackets}'`, `a: x${brackets}`, `a: x\n  ${deep}`,
-    `{"a":"${brackets}"}`, `a: [x ${deep}x, '${brackets}']`, `---\r\na:\r\n${'- b: 1\r\n'.repeat(40)}`,
+    `a: |\n  ${deep}\n\n  ${brackets}\nb: 1`,
+    `- a: >-\n    ${deep}\n  b: 1`,
+    `# ${deep}\na: 1 # ${brackets}`,
+    `a: "\\" ${brackets}\n  ${deep}"`,
+    `a: 'it''s ${brackets}'`,
+    `a: x${brackets}`,
+    `a: x\n  ${deep}`,
+    `{"a":"${brackets}"}`,
+    `a: [x ${deep}x, '${brackets}']`,
+    `---\r\na:\r\n${'- b: 1\r\n'.repeat(40)}`,
   ]
   for (const text of texts) t.like(readYaml(text), { ok: true, value: parse(text) as unknown }, text)
 })
@@ -63,14 +70,16 @@ test('in any style, the scan accepts a shallow text and finds deep nesting after
     defaultStringType: fc.constantFrom('PLAIN', 'QUOTE_SINGLE', 'QUOTE_DOUBLE', 'BLOCK_LITERAL', 'BLOCK_FOLDED'),
     indentSeq: fc.boolean(),
   })
-  t.notThrows(() => fc.assert(
-    fc.property(value, style, (data, options) => {
-      const text = `first:\n${stringify(data, options).replaceAll(/^(?=.)/gm, '  ')}`
-      fc.pre(parseDocument(text).errors.length === 0)
-      return findExcess(text) === undefined && (findExcess(`${text}last:\n${deep}`)?.offset ?? 0) > text.length
-    }),
-    randomness(t, 300),
-  ))
+  t.notThrows(() =>
+    fc.assert(
+      fc.property(value, style, (data, options) => {
+        const text = `first:\n${stringify(data, options).replaceAll(/^(?=.)/gm, '  ')}`
+        fc.pre(parseDocument(text).errors.length === 0)
+        return findExcess(text) === undefined && (findExcess(`${text}last:\n${deep}`)?.offset ?? 0) > text.length
+      }),
+      randomness(t, 300),
+    ),
+  )
 })
 
 test('an alias refers to the last anchor of its name, and __proto__ is an ordinary key', (t) => {

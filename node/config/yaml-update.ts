@@ -13,7 +13,9 @@ import { withoutDefaults } from './validate.ts'
 import { plainValue, type AliasTargets } from './yaml-aliases.ts'
 import { needsQuotes, parseYaml, readYaml } from './yaml.ts'
 
-export type YamlUpdate = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problems: readonly Problem[] }
+export type YamlUpdate =
+  | { readonly ok: true; readonly text: string }
+  | { readonly ok: false; readonly problems: readonly Problem[] }
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -25,7 +27,8 @@ export function updateYaml(text: string, document: ConfigurationDocument, part =
   const read = readYaml(text)
   if (!read.ok) return read
   const { contents } = read.document
-  if (!isMap(contents)) return { ok: false, problems: [{ field: '', message: 'expected a configuration document', line: 1, column: 1 }] }
+  if (!isMap(contents))
+    return { ok: false, problems: [{ field: '', message: 'expected a configuration document', line: 1, column: 1 }] }
   // Other spellings of the same values, and merge keys, stay as long as nothing has to change.
   const meant = part ? parsePart(text, document, []) : parseYaml(text)
   if (meant.ok && same(meant.document, document)) return { ok: true, text }
@@ -41,7 +44,9 @@ function partOf(document: ConfigurationDocument, part: Fields): Fields {
   const whole = document as unknown as Fields
   const held = Object.entries(part).map(([key, value]): readonly [string, unknown] => {
     if (!Array.isArray(value) || !objectLists.some((list) => list === key)) return [key, whole[key]]
-    const objects = new Map(((whole[key] ?? []) as readonly { readonly name: string }[]).map((object) => [object.name, object]))
+    const objects = new Map(
+      ((whole[key] ?? []) as readonly { readonly name: string }[]).map((object) => [object.name, object]),
+    )
     return [key, value.flatMap((item) => objects.get(String((item as { name?: unknown } | null)?.name)) ?? [])]
   })
   return Object.fromEntries(held.filter(([, value]) => value !== undefined))
@@ -72,7 +77,11 @@ class Update {
     for (const [name, value] of Object.entries(said)) {
       if (stay.some(({ key }) => nameOf(key) === name)) continue
       const before = new Set(order.slice(0, order.indexOf(name)))
-      stay.splice(stay.findLastIndex(({ key }) => before.has(nameOf(key))) + 1, 0, this.#document.createPair(this.#made(name), this.#made(value)) as Pair)
+      stay.splice(
+        stay.findLastIndex(({ key }) => before.has(nameOf(key))) + 1,
+        0,
+        this.#document.createPair(this.#made(name), this.#made(value)) as Pair,
+      )
       this.changed = true
     }
     map.items = stay
@@ -93,7 +102,12 @@ class Update {
     const made = this.#made(said)
     if (isNode(old)) {
       const { comment, commentBefore, spaceBefore } = old
-      Object.assign(made, Object.fromEntries(Object.entries({ comment, commentBefore, spaceBefore }).filter(([, value]) => value !== undefined)))
+      Object.assign(
+        made,
+        Object.fromEntries(
+          Object.entries({ comment, commentBefore, spaceBefore }).filter(([, value]) => value !== undefined),
+        ),
+      )
       if (isScalar(old) && old.anchor !== undefined && isScalar(made)) made.anchor = old.anchor
     }
     return made
@@ -126,7 +140,9 @@ class Update {
     const from = now.map((value) => places.get(identityOf(value, by))?.shift())
     // What is left in its place is the same with another name or spelling.
     const taken = new Set(from)
-    const sources = from.map((place, index) => place ?? (old.length === now.length && !taken.has(index) ? index : undefined))
+    const sources = from.map(
+      (place, index) => place ?? (old.length === now.length && !taken.has(index) ? index : undefined),
+    )
     if (old.length !== now.length || sources.some((place, index) => place !== index)) this.changed = true
     const flow = old.length > 0 && old.every((item) => isCollection(item) && item.flow === true)
     list.items = now.map((value, index) => {
@@ -166,6 +182,8 @@ function isFields(value: unknown): value is Fields {
 function styleOf(text: string): { indent: number; indentSeq: boolean; flowCollectionPadding: boolean } {
   const lines = text.split('\n').filter((line) => /^\s*[^\s#]/.test(line))
   const indent = lines.map((line) => /^ */.exec(line)![0].length).find((spaces) => spaces > 0) ?? 2
-  const level = lines.some((line, index) => /^[\w"'-]+:\s*(#.*)?$/.test(line) && lines[index + 1]?.startsWith('- ') === true)
+  const level = lines.some(
+    (line, index) => /^[\w"'-]+:\s*(#.*)?$/.test(line) && lines[index + 1]?.startsWith('- ') === true,
+  )
   return { indent: Math.min(indent, 8), indentSeq: !level, flowCollectionPadding: !/\{[^\s}]/.test(text) }
 }

@@ -9,7 +9,14 @@ import { pointerToken, ProblemList, unknownFieldText } from './complete.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from './schema.ts'
 import { validateInput } from './typed.ts'
 import { withoutDefaults, type ValidationResult } from './validate.ts'
-import { followAlias, pairsOf, plainValue, resolveAliases, unquotedStarText, type AliasTargets } from './yaml-aliases.ts'
+import {
+  followAlias,
+  pairsOf,
+  plainValue,
+  resolveAliases,
+  unquotedStarText,
+  type AliasTargets,
+} from './yaml-aliases.ts'
 import { syntaxCause } from './yaml-causes.ts'
 import { findExcess, tooDeepAt, yamlLimits, type Excess } from './yaml-limits.ts'
 
@@ -56,7 +63,10 @@ export function readYaml(text: string): YamlReading {
     const problems = faults
       .slice(0, ProblemList.limit)
       .map((fault) => ({ field: '', message: faultText(fault, text), ...position(lines, fault.pos[0]) }))
-    const cause = syntaxCause(text, problems.map(({ line }) => line))
+    const cause = syntaxCause(
+      text,
+      problems.map(({ line }) => line),
+    )
     return { ok: false, problems: cause === undefined ? problems : [cause, ...problems].slice(0, ProblemList.limit) }
   }
   const structure = checkStructure(document, lines)
@@ -130,7 +140,14 @@ function parse(text: string, lines: LineCounter): Document.Parsed[] | Excess {
   const deep = tooDeep(tokens)
   if (deep !== undefined) return deep
   // Unique keys are checked below: the library compares each key with each.
-  const composer = new Composer({ version: '1.2', schema: 'core', strict: true, resolveKnownTags: false, uniqueKeys: false, prettyErrors: false })
+  const composer = new Composer({
+    version: '1.2',
+    schema: 'core',
+    strict: true,
+    resolveKnownTags: false,
+    uniqueKeys: false,
+    prettyErrors: false,
+  })
   return [...composer.compose(tokens)] as Document.Parsed[]
 }
 

@@ -64,7 +64,10 @@ export class ActiveMembers {
     const before = this.#logged
     this.#logged = new Map()
     for (const pool of document.pools.filter(({ name }) => sources.has(name))) {
-      const bySource = Map.groupBy(pool.members.map(({ name }) => name), configuredNameOf)
+      const bySource = Map.groupBy(
+        pool.members.map(({ name }) => name),
+        configuredNameOf,
+      )
       for (const { member, name, error } of sources.get(pool.name)!) {
         const key = `${pool.name}/${member}`
         const names = bySource.get(member) ?? []

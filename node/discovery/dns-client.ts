@@ -3,7 +3,12 @@ import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import {
-  decodeResponse, encodeQuery, responseCodes, type DnsResponse, type QueryType, type Question,
+  decodeResponse,
+  encodeQuery,
+  responseCodes,
+  type DnsResponse,
+  type QueryType,
+  type Question,
 } from './dns-message.ts'
 
 export interface DnsServer {
@@ -86,9 +91,12 @@ function exchange(send: Transport, server: DnsServer, question: Question, timeou
 /** A connected socket for each query: a random source port, and only the server's datagrams arrive (RFC 5452). */
 const overUdp: Transport = ({ address, port }, question, received, failed) => {
   const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4')
-  socket.on('error', failed).on('message', received).on('connect', () => {
-    socket.send(encodeQuery(question, true), (error) => error !== null && failed(error))
-  })
+  socket
+    .on('error', failed)
+    .on('message', received)
+    .on('connect', () => {
+      socket.send(encodeQuery(question, true), (error) => error !== null && failed(error))
+    })
   socket.connect(port, address)
   return () => socket.close()
 }

@@ -31,7 +31,11 @@ const nothing: Found<never> = { values: [], ttlSeconds: 0, error: '' }
 const targetsAtOnce = 8
 /** The first group of families that has addresses is used. */
 const familyGroups = {
-  'prefer-ipv4': [[4], [6]], 'prefer-ipv6': [[6], [4]], ipv4: [[4]], ipv6: [[6]], both: [[4, 6]],
+  'prefer-ipv4': [[4], [6]],
+  'prefer-ipv6': [[6], [4]],
+  ipv4: [[4]],
+  ipv6: [[6]],
+  both: [[4, 6]],
 } as const satisfies Record<Dns['family'], unknown>
 
 export class DnsLookup {
@@ -84,7 +88,10 @@ export class DnsLookup {
   }
 
   async #service(
-    names: readonly string[], family: Dns['family'], query: Query, previous: readonly Endpoint[],
+    names: readonly string[],
+    family: Dns['family'],
+    query: Query,
+    previous: readonly Endpoint[],
   ): Promise<Found<Endpoint>> {
     for (const candidate of names) {
       const result = await query(candidate, 'SRV')
@@ -98,9 +105,11 @@ export class DnsLookup {
       const targets = [...new Set(records.map(({ value }) => value))]
       const hosts = new Map<string, Found<Endpoint>>()
       for (let at = 0; at < targets.length; at += targetsAtOnce) {
-        await Promise.all(targets.slice(at, at + targetsAtOnce).map(async (target) => {
-          hosts.set(target, await this.#target(target, family, query))
-        }))
+        await Promise.all(
+          targets.slice(at, at + targetsAtOnce).map(async (target) => {
+            hosts.set(target, await this.#target(target, family, query))
+          }),
+        )
       }
       let error = ''
       let { ttlSeconds } = result
@@ -135,17 +144,25 @@ export function candidates(name: string, { search, ndots }: Omit<ResolverConfigu
 /** Canonical, sorted, without duplicates and without addresses that no server can have. */
 function usable({ values, error }: Found<Endpoint>): Pick<Lookup, 'endpoints' | 'error'> {
   const dropped: string[] = []
-  const sorted = values.flatMap((endpoint) => {
-    const read = readAddress(endpoint.address)
-    if (read.ok && isServerAddress(read.address)) return [{ ...endpoint, address: read.address }]
-    dropped.push(endpoint.address)
-    return []
-  }).toSorted((a, b) =>
-    a.priority - b.priority || compare(a.address, b.address) || a.port - b.port || b.weight - a.weight ||
-    compare(a.target, b.target))
+  const sorted = values
+    .flatMap((endpoint) => {
+      const read = readAddress(endpoint.address)
+      if (read.ok && isServerAddress(read.address)) return [{ ...endpoint, address: read.address }]
+      dropped.push(endpoint.address)
+      return []
+    })
+    .toSorted(
+      (a, b) =>
+        a.priority - b.priority ||
+        compare(a.address, b.address) ||
+        a.port - b.port ||
+        b.weight - a.weight ||
+        compare(a.target, b.target),
+    )
   const unique = [...Map.groupBy(sorted, ({ address, port }) => `${address} ${port}`).values()].map(([first]) => first!)
   const limit = discoveryLimits.membersPerName
-  const problem = error ||
+  const problem =
+    error ||
     (dropped.length > 0 ? `${dropped.toSorted()[0]} is not a usable unicast address` : '') ||
     (unique.length > limit ? `only the first ${limit} addresses are used` : '') ||
     (unique.length === 0 ? noRecords : '')

@@ -6,8 +6,17 @@ import { parseResolverConfiguration } from './system-files.ts'
 
 const question: Question = { id: 0x1234, name: 'app.internal', type: 'A' }
 const questionName = [0xc0, 12]
-const record = (owner: readonly number[], type: number, data: readonly number[], ttl = [0, 0, 0, 60]): number[] =>
-  [...owner, 0, type, 0, 1, ...ttl, 0, data.length, ...data]
+const record = (owner: readonly number[], type: number, data: readonly number[], ttl = [0, 0, 0, 60]): number[] => [
+  ...owner,
+  0,
+  type,
+  0,
+  1,
+  ...ttl,
+  0,
+  data.length,
+  ...data,
+]
 
 function response(...records: readonly number[][]): Uint8Array {
   const bytes = Uint8Array.from([...encodeQuery(question, false), ...records.flat()])
@@ -26,10 +35,10 @@ test('only a response to the same id, name and type counts', (t) => {
 })
 
 test('records of other names are ignored, and a TTL with the top bit set is zero', (t) => {
-  const decoded = decodeResponse(response(
-    record([1, 0x78, 0], 1, [10, 0, 0, 9]),
-    record(questionName, 1, [10, 0, 0, 1], [0x80, 0, 0, 1]),
-  ), question)
+  const decoded = decodeResponse(
+    response(record([1, 0x78, 0], 1, [10, 0, 0, 9]), record(questionName, 1, [10, 0, 0, 1], [0x80, 0, 0, 1])),
+    question,
+  )
   t.deepEqual([decoded?.records.map(({ value }) => value), decoded?.ttlSeconds], [['10.0.0.1'], 0])
 })
 
@@ -55,10 +64,12 @@ test('no change of a single byte makes the decoder throw', (t) => {
 test('resolv.conf gives servers, search domains and ndots', (t) => {
   const configuration = parseResolverConfiguration(
     '# comment\nnameserver 192.0.2.1\nnameserver bad\n' +
-    'domain old\nsearch A.example. b.example .\noptions rotate ndots:2\n',
+      'domain old\nsearch A.example. b.example .\noptions rotate ndots:2\n',
   )
   t.deepEqual(configuration, {
-    servers: [{ address: '192.0.2.1', port: 53 }], search: ['a.example', 'b.example'], ndots: 2,
+    servers: [{ address: '192.0.2.1', port: 53 }],
+    search: ['a.example', 'b.example'],
+    ndots: 2,
   })
   t.deepEqual(candidates('x.y', configuration), ['x.y.a.example', 'x.y.b.example', 'x.y'])
   t.deepEqual(candidates('x.y.z', configuration), ['x.y.z', 'x.y.z.a.example', 'x.y.z.b.example'])

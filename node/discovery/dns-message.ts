@@ -111,9 +111,10 @@ function readData(view: DataView, { type, start, length }: ResourceRecord): DnsR
     return { value, priority: view.getUint16(start), weight: view.getUint16(start + 2), port }
   }
   if (length !== (type === recordTypes.A ? 4 : 16)) throw new RangeError('address record of the wrong length')
-  const value = type === recordTypes.A
-    ? Array.from({ length: 4 }, (_, index) => view.getUint8(start + index)).join('.')
-    : Array.from({ length: 8 }, (_, index) => view.getUint16(start + 2 * index).toString(16)).join(':')
+  const value =
+    type === recordTypes.A
+      ? Array.from({ length: 4 }, (_, index) => view.getUint8(start + index)).join('.')
+      : Array.from({ length: 8 }, (_, index) => view.getUint16(start + 2 * index).toString(16)).join(':')
   return { value, priority: 0, weight: 0, port: 0 }
 }
 
@@ -123,7 +124,7 @@ function readName(view: DataView, start: number): { readonly name: string; reado
   let end: number | undefined
   let bytes = 1
   // Every pointer must lead to an earlier place than the last one did, so there can be no loop.
-  for (let at = start, limit = start; ; ) {
+  for (let at = start, limit = start; ;) {
     const length = view.getUint8(at)
     if (length === 0) return { name: labels.join('.'), end: end ?? at + 1 }
     if (length >= 0xc0) {

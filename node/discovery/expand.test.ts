@@ -16,8 +16,14 @@ function documentOf(members: readonly object[], more: object = {}): Configuratio
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   return result.document
 }
-const at = (address: string, more: Partial<Endpoint> = {}): Endpoint =>
-  ({ address, port: 0, priority: 0, weight: 0, target: '', ...more })
+const at = (address: string, more: Partial<Endpoint> = {}): Endpoint => ({
+  address,
+  port: 0,
+  priority: 0,
+  weight: 0,
+  target: '',
+  ...more,
+})
 const results = (endpoints: readonly Endpoint[], name = 'app.internal', error = ''): DiscoveryResults =>
   new Map([[`dns:${name}`, { endpoints, error }]])
 const names = ({ pools }: ConfigurationDocument): string[] => pools[0]!.members.map(({ name }) => name)
@@ -30,7 +36,10 @@ test('a document without names is not copied', (t) => {
 
 test('each address becomes a member with the configured settings, once in a pool', (t) => {
   const overrides = [{ name: 'app@fd00::1', state: 'drain' }]
-  const document = documentOf([{ ...app, weight: 3, overrides }, { name: 'fixed', address: '10.0.0.2', port: 80 }])
+  const document = documentOf([
+    { ...app, weight: 3, overrides },
+    { name: 'fixed', address: '10.0.0.2', port: 80 },
+  ])
   const expansion = expandDocument(document, results([at('10.0.0.1'), at('10.0.0.2'), at('fd00::1')]), [])
   t.deepEqual(names(expansion.document), ['app@10.0.0.1', 'app@fd00::1', 'fixed'])
   t.like(expansion.document.pools[0]!.members, [
@@ -66,13 +75,20 @@ test('an address that leads back to the listener is dropped; one that leads to a
   t.deepEqual(names(direct.document), ['app@10.0.0.1'])
   t.like(sourceOf(direct), { state: 'failing', error: '127.0.0.1 leads back to the listener and is not used' })
 
-  const chained = (port: number): string[] => names(expandDocument(documentOf([], {
-    pools: [
-      { name: 'web', members: [{ ...app, port: 81 }] },
-      { name: 'inner', members: [{ name: 'a', address: '127.0.0.1', port }] },
-    ],
-    listeners: [...listeners, { name: 'inner', address: '127.0.0.1', port: 81, pool: 'inner' }],
-  }), results([at('127.0.0.1')]), []).document)
+  const chained = (port: number): string[] =>
+    names(
+      expandDocument(
+        documentOf([], {
+          pools: [
+            { name: 'web', members: [{ ...app, port: 81 }] },
+            { name: 'inner', members: [{ name: 'a', address: '127.0.0.1', port }] },
+          ],
+          listeners: [...listeners, { name: 'inner', address: '127.0.0.1', port: 81, pool: 'inner' }],
+        }),
+        results([at('127.0.0.1')]),
+        [],
+      ).document,
+    )
   t.deepEqual(chained(9000), ['app@127.0.0.1'])
   t.deepEqual(chained(80), [])
 })
@@ -99,7 +115,10 @@ test('a replaced member stays until its successor is up or down', (t) => {
 })
 
 test('a member whose address becomes a name keeps its server during the first lookup', (t) => {
-  const { pools } = documentOf([{ ...app, address: '10.0.0.1' }, { name: 'gone', address: '10.0.0.2', port: 80 }])
+  const { pools } = documentOf([
+    { ...app, address: '10.0.0.1' },
+    { name: 'gone', address: '10.0.0.2', port: 80 },
+  ])
   const document = documentOf([app])
   t.deepEqual(names(withOverlap(document, expandDocument(document, new Map(), []), pools, () => 'up')), ['app'])
 })
@@ -119,7 +138,10 @@ test('bug: a replaced member that is drained or disabled is not kept in service'
 })
 
 test('a failing name raises an alarm, which is critical without members', (t) => {
-  for (const [endpoints, severity] of [[[at('10.0.0.1')], 'warning'], [[], 'critical']] as const) {
+  for (const [endpoints, severity] of [
+    [[at('10.0.0.1')], 'warning'],
+    [[], 'critical'],
+  ] as const) {
     const discovery = [sourceOf(expandDocument(documentOf([app]), results(endpoints, 'app.internal', 'why'), []))]
     const overview = { self: 'a', quorum: true, nodes: [], vips: [], pools: [{ name: 'web', members: [], discovery }] }
     t.deepEqual(findingsOf(overview as unknown as ClusterOverview, new Map()), [

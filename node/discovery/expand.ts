@@ -6,7 +6,11 @@ import type { DiscoveryView } from '../api/types.ts'
 import { dnsKey } from '../config/dns-rules.ts'
 import { configuredNameOf, isHostName, serverNameOf } from '../config/host-name.ts'
 import {
-  documentLimits, type ConfigurationDocument, type ExpandedMember, type Member, type Pool,
+  documentLimits,
+  type ConfigurationDocument,
+  type ExpandedMember,
+  type Member,
+  type Pool,
 } from '../config/schema.ts'
 import { sha256Hex } from '../config/sha256.ts'
 import type { DiscoveryResults, Endpoint } from '../state/discovery.ts'
@@ -58,12 +62,17 @@ export function expandDocument(
       return false
     })
     const bySource = Map.groupBy(members, ({ name }) => configuredNameOf(name))
-    sources.set(pool.name, configured.members.filter(({ address }) => isHostName(address)).map(({ name, address }) => {
-      const result = results.get(dnsKey(address))
-      const error = result?.error || (problems.get(name) ?? '')
-      const state = result === undefined ? 'pending' : error === '' ? 'ok' : 'failing'
-      return { member: name, name: address, state, members: bySource.get(name)?.length ?? 0, error }
-    }))
+    sources.set(
+      pool.name,
+      configured.members
+        .filter(({ address }) => isHostName(address))
+        .map(({ name, address }) => {
+          const result = results.get(dnsKey(address))
+          const error = result?.error || (problems.get(name) ?? '')
+          const state = result === undefined ? 'pending' : error === '' ? 'ok' : 'failing'
+          return { member: name, name: address, state, members: bySource.get(name)?.length ?? 0, error }
+        }),
+    )
     return { ...pool, members }
   })
   return { document: { ...document, pools }, sources }

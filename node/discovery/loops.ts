@@ -18,18 +18,27 @@ export function loopingMembers(document: ConfigurationDocument, ownAddresses: re
     const wildcards = !isOwn ? [] : familyOf(address) === 4 ? ['0.0.0.0', '::'] : ['::']
     return [address, ...wildcards].flatMap((one) => byAddress.get(one) ?? [])
   }
-  const localMembers = new Map(document.pools.map(({ name, members }) => [
-    name,
-    members.flatMap((member: ExpandedMember) => listenersAt(member.address).map((to) => ({ member, to }))),
-  ]))
-  const hops = new Map(document.listeners.map((from) => {
-    const pools = new Set([from.pool ?? '', ...from.routes.flatMap(poolsOfRoute)])
-    return [from, [...pools].flatMap((pool) => localMembers.get(pool) ?? []).filter(({ member, to }) => {
-      const isSamePort = from.memberPort === 'same' || member.port === 0
-      const [first, last] = isSamePort ? [from.port, lastPortOf(from)] : [member.port, member.port]
-      return transportOf(to) === transportOf(from) && first <= lastPortOf(to) && last >= to.port
-    })]
-  }))
+  const localMembers = new Map(
+    document.pools.map(({ name, members }) => [
+      name,
+      members.flatMap((member: ExpandedMember) => listenersAt(member.address).map((to) => ({ member, to }))),
+    ]),
+  )
+  const hops = new Map(
+    document.listeners.map((from) => {
+      const pools = new Set([from.pool ?? '', ...from.routes.flatMap(poolsOfRoute)])
+      return [
+        from,
+        [...pools]
+          .flatMap((pool) => localMembers.get(pool) ?? [])
+          .filter(({ member, to }) => {
+            const isSamePort = from.memberPort === 'same' || member.port === 0
+            const [first, last] = isSamePort ? [from.port, lastPortOf(from)] : [member.port, member.port]
+            return transportOf(to) === transportOf(from) && first <= lastPortOf(to) && last >= to.port
+          }),
+      ]
+    }),
+  )
   const reaches = (start: Listener, goal: Listener): boolean => {
     const seen = new Set([start])
     for (const listener of seen) for (const { to } of hops.get(listener)!) seen.add(to)

@@ -13,7 +13,10 @@ export type HealthOf = (pool: string, member: string) => MemberHealth | undefine
  * A member that `configured`, the document behind `next`, drains or disables is not kept.
  */
 export function withOverlap(
-  configured: ConfigurationDocument, next: Expansion, active: readonly Pool[], healthOf: HealthOf,
+  configured: ConfigurationDocument,
+  next: Expansion,
+  active: readonly Pool[],
+  healthOf: HealthOf,
 ): ConfigurationDocument {
   const { document, sources } = next
   if (sources.size === 0) return document
@@ -24,13 +27,21 @@ export function withOverlap(
     if (views === undefined) return pool
     const bySource = Map.groupBy(pool.members, ({ name }) => configuredNameOf(name))
     const unchecked = pool.healthCheck.type === 'none' ? 'up' : 'checking'
-    const waiting = new Set(views.filter(({ member, state }) => {
-      const enabled = (bySource.get(member) ?? []).filter((one) => one.state === 'enabled')
-      const health = enabled.map(({ name }) => healthOf(pool.name, name) ?? unchecked)
-      return state === 'pending' || (health.includes('checking') && !health.includes('up'))
-    }).map(({ member }) => member))
-    const states = new Map(configured.pools[index]!.members
-      .filter(({ name }) => waiting.has(name)).map((member) => [member.name, statesOf(member)]))
+    const waiting = new Set(
+      views
+        .filter(({ member, state }) => {
+          const enabled = (bySource.get(member) ?? []).filter((one) => one.state === 'enabled')
+          const health = enabled.map(({ name }) => healthOf(pool.name, name) ?? unchecked)
+          return state === 'pending' || (health.includes('checking') && !health.includes('up'))
+        })
+        .map(({ member }) => member),
+    )
+    const states = new Map(
+      configured.pools[index]!.members.filter(({ name }) => waiting.has(name)).map((member) => [
+        member.name,
+        statesOf(member),
+      ]),
+    )
     const present = new Set(pool.members.map(({ name }) => name))
     const kept = (before.get(pool.name) ?? [])
       .filter(({ name }) => states.get(configuredNameOf(name))?.(name) === 'enabled' && !present.has(name))

@@ -47,7 +47,12 @@ export class SystemFile<T> {
 }
 
 function linesOf(text: string): string[][] {
-  return text.split('\n').map((line) => line.replace(/[#;].*/, '').trim().split(/\s+/))
+  return text.split('\n').map((line) =>
+    line
+      .replace(/[#;].*/, '')
+      .trim()
+      .split(/\s+/),
+  )
 }
 
 const normalized = (name: string): string => name.toLowerCase().replace(/\.$/, '')

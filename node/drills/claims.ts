@@ -25,7 +25,12 @@ export type ClaimThreadMessage =
   | { readonly type: 'ready' }
   /** Another MAC claims the VIP than in the message before. */
   | { readonly type: 'change'; readonly mac: string; readonly atMs: number }
-  | { readonly type: 'result'; readonly samples: readonly ClaimSample[]; readonly sent: number; readonly truncated: boolean }
+  | {
+      readonly type: 'result'
+      readonly samples: readonly ClaimSample[]
+      readonly sent: number
+      readonly truncated: boolean
+    }
 
 const AF_PACKET = 17
 const SOCK_RAW = 3
@@ -65,7 +70,8 @@ function openSocket(interfaceName: string, etherType: number): number {
   address.writeUInt16LE(AF_PACKET, 0)
   address.writeUInt16BE(etherType, 2)
   address.writeInt32LE(index, 4)
-  if ((bind(fd, address, address.length) as number) < 0) throw new Error(`bind to ${interfaceName}: errno ${koffi.errno()}`)
+  if ((bind(fd, address, address.length) as number) < 0)
+    throw new Error(`bind to ${interfaceName}: errno ${koffi.errno()}`)
   return fd
 }
 

@@ -9,12 +9,26 @@ const asker = '02:00:00:77:00:fe'
 
 test('a solicitation goes to the solicited-node address, with a right checksum', (t) => {
   const { question } = questionsFor('fd77::100', asker)
-  t.is(question.toString('hex'), [
-    '3333ff000100', '0200007700fe', '86dd', '6000000000203aff', 'fe80000000000000000000fffe7700fe', 'ff0200000000000000000001ff000100',
-    `8700${question.toString('hex', 56, 58)}00000000`, 'fd770000000000000000000000000100', '01010200007700fe',
-  ].join(''))
+  t.is(
+    question.toString('hex'),
+    [
+      '3333ff000100',
+      '0200007700fe',
+      '86dd',
+      '6000000000203aff',
+      'fe80000000000000000000fffe7700fe',
+      'ff0200000000000000000001ff000100',
+      `8700${question.toString('hex', 56, 58)}00000000`,
+      'fd770000000000000000000000000100',
+      '01010200007700fe',
+    ].join(''),
+  )
   // The sum over a message with its checksum is all ones (RFC 1071).
-  const words = Buffer.concat([question.subarray(22, 54), Buffer.from('000000200000003a', 'hex'), question.subarray(54)])
+  const words = Buffer.concat([
+    question.subarray(22, 54),
+    Buffer.from('000000200000003a', 'hex'),
+    question.subarray(54),
+  ])
   let sum = 0
   for (let i = 0; i < words.length; i += 2) sum += words.readUInt16BE(i)
   while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16)

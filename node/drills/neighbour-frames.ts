@@ -20,7 +20,9 @@ export interface Questions {
 /** `vip`: IPv4 or IPv6. `mac`: who asks; must be nobody's. */
 export function questionsFor(vip: string, mac: string): Questions {
   const own = Buffer.from(mac.replaceAll(':', ''), 'hex')
-  return vip.includes(':') ? solicitation(Buffer.from(ipaddr.IPv6.parse(vip).toByteArray()), own) : whoHas(Buffer.from(vip.split('.').map(Number)), own)
+  return vip.includes(':')
+    ? solicitation(Buffer.from(ipaddr.IPv6.parse(vip).toByteArray()), own)
+    : whoHas(Buffer.from(vip.split('.').map(Number)), own)
 }
 
 const macText = (frame: Buffer, at: number): string => frame.toString('hex', at, at + 6).replaceAll(/(..)(?=.)/g, '$1:')
@@ -43,7 +45,8 @@ function whoHas(vip: Buffer, mac: Buffer): Questions {
     question: frame,
     claimIn(found) {
       // Whoever names the VIP as its own address claims it, by an answer or unasked.
-      if (found.length < 42 || found.readUInt16BE(16) !== 0x0800 || found.compare(vip, 0, 4, 28, 32) !== 0) return undefined
+      if (found.length < 42 || found.readUInt16BE(16) !== 0x0800 || found.compare(vip, 0, 4, 28, 32) !== 0)
+        return undefined
       const asked = found.readUInt16BE(20) === 2 && found.compare(vip, 0, 4, 38, 42) !== 0 && found[0] !== 0xff
       return { mac: macText(found, 22), kind: asked ? 'reply' : 'announcement' }
     },
@@ -60,7 +63,12 @@ const TARGET_LINK_LAYER = 2
  * alone. Asked from no address, it would go to all nodes, and teach the client's kernel the new holder.
  */
 function solicitation(vip: Buffer, mac: Buffer): Questions {
-  const source = Buffer.concat([Buffer.from('fe80000000000000', 'hex'), mac.subarray(0, 3), Buffer.from('fffe', 'hex'), mac.subarray(3)])
+  const source = Buffer.concat([
+    Buffer.from('fe80000000000000', 'hex'),
+    mac.subarray(0, 3),
+    Buffer.from('fffe', 'hex'),
+    mac.subarray(3),
+  ])
   source[8]! ^= 2
   const group = Buffer.concat([Buffer.from('ff0200000000000000000001ff', 'hex'), vip.subarray(13)])
   const message = Buffer.alloc(32)
@@ -84,7 +92,13 @@ function solicitation(vip: Buffer, mac: Buffer): Questions {
     protocol: ETH_P_IPV6,
     question: Buffer.concat([head, message]),
     claimIn(found) {
-      if (found.length < 78 || found[20] !== ICMPV6 || found[54] !== ADVERTISEMENT || found.compare(vip, 0, 16, 62, 78) !== 0) return undefined
+      if (
+        found.length < 78 ||
+        found[20] !== ICMPV6 ||
+        found[54] !== ADVERTISEMENT ||
+        found.compare(vip, 0, 16, 62, 78) !== 0
+      )
+        return undefined
       // The option may be missing in an answer (RFC 4861 §4.4): then the sender of the frame is who claims.
       const option = found.length >= 86 && found[78] === TARGET_LINK_LAYER ? 80 : 6
       const solicited = (found[58]! & 0x40) !== 0

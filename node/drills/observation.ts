@@ -36,7 +36,10 @@ export interface ObservationOptions {
   readonly strike: (to: string) => Promise<void>
 }
 
-export type Figures = Pick<DrillReport, 'blackoutMs' | 'dualHolderMs' | 'asked' | 'unanswered' | 'failed' | 'underWay' | 'sessions' | 'timeline'>
+export type Figures = Pick<
+  DrillReport,
+  'blackoutMs' | 'dualHolderMs' | 'asked' | 'unanswered' | 'failed' | 'underWay' | 'sessions' | 'timeline'
+>
 
 /** @throws Error saying why there are no figures. */
 export async function observe({ context, drill, strike }: ObservationOptions): Promise<Figures> {
@@ -61,14 +64,17 @@ export async function observe({ context, drill, strike }: ObservationOptions): P
     await delay(Math.random() * phaseMs)
     const moments: DrillReport['timeline'][number][] = []
     const startMs = now()
-    const mark = (atMs: number, what: DrillMoment, node = ''): void => void moments.push({ atMs: Math.round(atMs - startMs), what, node })
+    const mark = (atMs: number, what: DrillMoment, node = ''): void =>
+      void moments.push({ atMs: Math.round(atMs - startMs), what, node })
 
     const lost: number[] = []
     const move = async (from: string, to: string): Promise<number> => {
       const faultMs = now()
       mark(faultMs, 'struck', from)
       await strike(to)
-      const holder = await until(`nobody took over from ${from}`, takenOverWithinMs, () => holderOf(context, drill.vip, from))
+      const holder = await until(`nobody took over from ${from}`, takenOverWithinMs, () =>
+        holderOf(context, drill.vip, from),
+      )
       const heldMs = heldSince(context, drill.vip) ?? now()
       mark(heldMs, 'taken-over', holder)
       await delay(settleMs)
@@ -86,23 +92,37 @@ export async function observe({ context, drill, strike }: ObservationOptions): P
     // Only the old holder can still claim it now; this node hears nothing of its own.
     const foreign = seen?.samples.filter(({ atMs }) => atMs > heldMs).at(-1)
     const tookOver = heldSince(context, drill.vip) !== undefined
-    if (drill.drill === 'hand-over') await move(context.overview(false).vips.find(({ name }) => name === drill.vip)!.holder, drill.holder)
+    if (drill.drill === 'hand-over')
+      await move(context.overview(false).vips.find(({ name }) => name === drill.vip)!.holder, drill.holder)
     else {
       const started = before.get(drill.holder)?.startedEpochMs
       await until(`${drill.holder} did not come back`, returnedWithinMs, () => {
         const report = reportOf(context, drill.holder)
-        return report !== undefined && report.startedEpochMs !== started && report.degraded === '' ? drill.holder : undefined
+        return report !== undefined && report.startedEpochMs !== started && report.degraded === ''
+          ? drill.holder
+          : undefined
       })
       mark(now(), 'returned', drill.holder)
     }
     return {
       blackoutMs: round(Math.max(...lost)),
-      dualHolderMs: seen === undefined || !tookOver ? null : foreign === undefined ? 0 : Math.max(0.1, round(foreign.atMs - heldMs)),
+      dualHolderMs:
+        seen === undefined || !tookOver
+          ? null
+          : foreign === undefined
+            ? 0
+            : Math.max(0.1, round(foreign.atMs - heldMs)),
       asked: asked.length,
       unanswered: asked.filter(({ ok }) => !ok).length,
       failed: failedSince(before, context),
-      underWay: drill.drill === 'hand-over' ? null : (before.get(drill.holder)?.members.reduce((sum, { active }) => sum + active, 0) ?? 0),
-      sessions: { before: sessions.size, kept: [...sessions].filter(([key, member]) => context.state().session(key)?.member === member).length },
+      underWay:
+        drill.drill === 'hand-over'
+          ? null
+          : (before.get(drill.holder)?.members.reduce((sum, { active }) => sum + active, 0) ?? 0),
+      sessions: {
+        before: sessions.size,
+        kept: [...sessions].filter(([key, member]) => context.state().session(key)?.member === member).length,
+      },
       timeline: moments.toSorted((a, b) => a.atMs - b.atMs),
     }
   } finally {
@@ -149,7 +169,9 @@ async function steady(asked: readonly Asked[], missing: string): Promise<void> {
   await until(missing, steadyWithinMs, () => {
     const sinceMs = now() - steadyMs
     const last = asked.slice((-2 * steadyMs) / periodMs).filter(({ doneMs }) => doneMs > sinceMs)
-    return sinceMs > begunMs && last.length > (0.5 * steadyMs) / periodMs && last.every(({ ok }) => ok) ? true : undefined
+    return sinceMs > begunMs && last.length > (0.5 * steadyMs) / periodMs && last.every(({ ok }) => ok)
+      ? true
+      : undefined
   })
 }
 
@@ -177,14 +199,19 @@ const countersOf = (context: NodeContext): ReadonlyMap<string, NodeReport> =>
 const ownFault = /^(member|bad-member|no-member|queue|circuit|descriptor|route-timeout)/
 
 const failuresIn = ({ listeners }: NodeReport): number =>
-  listeners.reduce((sum, { errorsTotal }) => sum + Object.entries(errorsTotal).reduce((own, [code, count]) => own + (ownFault.test(code) ? count : 0), 0), 0)
+  listeners.reduce(
+    (sum, { errorsTotal }) =>
+      sum + Object.entries(errorsTotal).reduce((own, [code, count]) => own + (ownFault.test(code) ? count : 0), 0),
+    0,
+  )
 
 /** A node that was started anew counts from 0. */
 function failedSince(before: ReadonlyMap<string, NodeReport>, context: NodeContext): number {
   let failed = 0
   for (const [id, report] of countersOf(context)) {
     const old = before.get(id)
-    failed += failuresIn(report) - (old !== undefined && old.startedEpochMs === report.startedEpochMs ? failuresIn(old) : 0)
+    failed +=
+      failuresIn(report) - (old !== undefined && old.startedEpochMs === report.startedEpochMs ? failuresIn(old) : 0)
   }
   return failed
 }

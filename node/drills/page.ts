@@ -24,7 +24,9 @@ ${['served', 'away', 'old', 'new', 'dual'].map((kind) => `rect.${kind} { fill: v
 /** Milliseconds for people. */
 const time = (ms: number): string => {
   const size = Math.abs(ms)
-  return size >= 10_000 ? `${(ms / 1000).toFixed(1)} s` : `${size >= 100 || Number.isInteger(ms) ? ms.toFixed(0) : ms.toFixed(1)} ms`
+  return size >= 10_000
+    ? `${(ms / 1000).toFixed(1)} s`
+    : `${size >= 100 || Number.isInteger(ms) ? ms.toFixed(0) : ms.toFixed(1)} ms`
 }
 const instant = (epochMs: number): string => `${new Date(epochMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
 
@@ -40,7 +42,14 @@ const moments: Readonly<Record<DrillMoment, (node: string, planned: boolean) => 
 export function drillPage(report: DrillReport, before: DrillReport | undefined): string {
   const good = report.problem === '' && (report.dualHolderMs ?? 0) === 0
   // Nothing is claimed that nobody could see.
-  const verdict = report.problem !== '' ? 'not measured' : !good ? 'two holders' : report.dualHolderMs === null ? 'measured' : 'one holder at every instant'
+  const verdict =
+    report.problem !== ''
+      ? 'not measured'
+      : !good
+        ? 'two holders'
+        : report.dualHolderMs === null
+          ? 'measured'
+          : 'one holder at every instant'
   const { what } = drills[report.drill]
   return `<!doctype html>
 <html lang="en">
@@ -61,7 +70,10 @@ ${report.problem === '' ? `${figures(report, before)}\n${timeline(report)}` : `<
 function figures(report: DrillReport, before: DrillReport | undefined): string {
   const row = (name: string, value: string, old: string | undefined, note: string, bad = false): string =>
     `<tr><td>${name}<td${bad ? ' class="fail"' : ''}>${value}${before === undefined ? '' : `<td>${old ?? '–'}`}<td>${note}`
-  const of = (read: (report: DrillReport) => number | null, words: (value: number) => string): [string, string | undefined] => {
+  const of = (
+    read: (report: DrillReport) => number | null,
+    words: (value: number) => string,
+  ): [string, string | undefined] => {
     const [value, old] = [read(report), before === undefined ? null : read(before)]
     return [value === null ? 'not seen' : words(value), old === null ? undefined : words(old)]
   }
@@ -69,9 +81,14 @@ function figures(report: DrillReport, before: DrillReport | undefined): string {
   return `<table class="figures">
 <tr><th>figure<th>this time${before === undefined ? '' : `<th>before, ${instant(before.atEpochMs).slice(0, 16)}`}<th>
 ${row('Blackout', ...of(({ blackoutMs }) => blackoutMs, time), 'longest time without an answer, asked every 10 ms by the node that takes over')}
-${row('Two holders', ...of(({ dualHolderMs }) => dualHolderMs, time), report.dualHolderMs === null
+${row(
+  'Two holders',
+  ...of(({ dualHolderMs }) => dualHolderMs, time),
+  report.dualHolderMs === null
     ? 'who claims the address can be seen on a real network only, and by the node that takes it over'
-    : 'how long the old holder still claimed the address after the new one had it', (report.dualHolderMs ?? 0) > 0)}
+    : 'how long the old holder still claimed the address after the new one had it',
+  (report.dualHolderMs ?? 0) > 0,
+)}
 ${row('Requests without an answer', ...of(({ unanswered }) => unanswered, String), `of ${report.asked} of the drill’s own`)}
 ${row('Requests failed', ...of(({ failed }) => failed, String), 'answered with an error by the nodes themselves, by their counters')}
 ${report.underWay === null ? '' : row('Requests lost at most', ...of(({ underWay }) => underWay, String), `under way on ${escape(report.holder)} when it last reported before the fault`)}
@@ -89,7 +106,11 @@ function timeline({ timeline: events, drill }: DrillReport): string {
   const x = (ms: number): string => (((Math.min(to, Math.max(from, ms)) - from) / (to - from)) * width).toFixed(1)
   const bar = (kind: string, lane: number, since: number, until: number): string =>
     `<rect class="${kind}" x="${x(since)}" y="${lane * 14}" width="${Math.max(1, Number(x(until)) - Number(x(since))).toFixed(1)}" height="10"/>`
-  const gaps = shown.flatMap((event, at) => (event.what === 'silent' ? [bar('away', 0, event.atMs, shown.slice(at).find(({ what }) => what === 'served')?.atMs ?? to)] : []))
+  const gaps = shown.flatMap((event, at) =>
+    event.what === 'silent'
+      ? [bar('away', 0, event.atMs, shown.slice(at).find(({ what }) => what === 'served')?.atMs ?? to)]
+      : [],
+  )
   const holders = shown.filter(({ what }) => what === 'taken-over')
   const tenures = holders.map(({ atMs }, at) => bar(at % 2 === 0 ? 'new' : 'old', 1, atMs, holders[at + 1]?.atMs ?? to))
   const away = shown.find(({ what }) => what === 'silent')?.atMs ?? 0

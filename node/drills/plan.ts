@@ -41,14 +41,17 @@ export interface DrillPlan {
   readonly observer: string
 }
 
-export type Planned = { readonly ok: true; readonly plan: DrillPlan } | { readonly ok: false; readonly obstacles: readonly string[] }
+export type Planned =
+  | { readonly ok: true; readonly plan: DrillPlan }
+  | { readonly ok: false; readonly obstacles: readonly string[] }
 
 /** Who does what, or everything that stands in the way, a sentence each. `running`: a drill goes on. */
 export function planDrill(overview: ClusterOverview, kind: DrillKind, running: boolean): Planned {
   const obstacles: string[] = []
   if (running) obstacles.push('Another drill is running.')
   if (!overview.quorum) obstacles.push('The cluster has no quorum.')
-  if (overview.dynamicQuorum !== undefined) obstacles.push('The cluster has an anchor node: wait for the normal quorum.')
+  if (overview.dynamicQuorum !== undefined)
+    obstacles.push('The cluster has an anchor node: wait for the normal quorum.')
   for (const node of overview.nodes) {
     if (!node.reachable) obstacles.push(`${node.id} does not answer.`)
     else if (!node.voter) obstacles.push(`${node.id} is still joining.`)
@@ -62,7 +65,9 @@ export function planDrill(overview: ClusterOverview, kind: DrillKind, running: b
   if (found === undefined) obstacles.push('No node holds a VIP with a listener by which it could be measured.')
   else if (observer === undefined) obstacles.push('There is no other node to take over.')
   if (kind === 'service-kill' && holder !== undefined && holder.report?.restarts !== true) {
-    obstacles.push(`Nothing is known to start the service on ${holder.id} again when it ends: see HAECHI_RESTARTS in the documentation of drills.`)
+    obstacles.push(
+      `Nothing is known to start the service on ${holder.id} again when it ends: see HAECHI_RESTARTS in the documentation of drills.`,
+    )
   }
   if (obstacles.length > 0 || found === undefined || observer === undefined) return { ok: false, obstacles }
   return { ok: true, plan: { ...found, observer: observer.id } }
@@ -77,10 +82,13 @@ function notFit({ id, report }: NodeView, revision: number): string[] {
 /** The first VIP that is held and has a listener; one that speaks HTTP says most. */
 function probedVip({ vips, listeners }: ClusterOverview): Omit<DrillPlan, 'observer'> | undefined {
   const found = vips.flatMap(({ name: vip, address, holder, mode }) =>
-    holder === '' || mode !== 'active-passive' ? [] : listeners.flatMap((listener): Omit<DrillPlan, 'observer'>[] => {
-      const { name, port, protocol, problems } = listener
-      if (listener.address !== address || protocol === 'udp' || problems.length > 0) return []
-      return [{ vip, holder, listener: { name, address, port, http: protocol === 'http' } }]
-    }))
+    holder === '' || mode !== 'active-passive'
+      ? []
+      : listeners.flatMap((listener): Omit<DrillPlan, 'observer'>[] => {
+          const { name, port, protocol, problems } = listener
+          if (listener.address !== address || protocol === 'udp' || problems.length > 0) return []
+          return [{ vip, holder, listener: { name, address, port, http: protocol === 'http' } }]
+        }),
+  )
   return found.find(({ listener }) => listener.http) ?? found[0]
 }

@@ -11,10 +11,20 @@ class Log {
     return this.entries.length
   }
   audit(before: number | undefined, limit: number): AuditEntry[] {
-    return this.entries.filter(({ index }) => before === undefined || index < before).toReversed().slice(0, limit)
+    return this.entries
+      .filter(({ index }) => before === undefined || index < before)
+      .toReversed()
+      .slice(0, limit)
   }
   add(action: string, content: object, atEpochMs = 0): void {
-    this.entries.push({ index: this.entries.length + 1, atEpochMs, actor: { name: 'anna', from: '', node: 'n1' }, action, detail: entryDetail('some words', content), revision: null })
+    this.entries.push({
+      index: this.entries.length + 1,
+      atEpochMs,
+      actor: { name: 'anna', from: '', node: 'n1' },
+      action,
+      detail: entryDetail('some words', content),
+      revision: null,
+    })
   }
 }
 const begin = (id: string): object => ({ id, drill: 'hand-over', vip: 'v', holder: 'n1', observer: 'n2', listener: {} })
@@ -23,11 +33,17 @@ const report = (id: string): object => ({ report: { id, drill: 'hand-over' } as 
 test('a drill begins, strikes and ends', (t) => {
   const [log, record] = [new Log(), new DrillRecord()]
   log.add(began, begin('a'), 1000)
-  t.deepEqual(record.follow(log).map(({ type }) => type), ['began'])
+  t.deepEqual(
+    record.follow(log).map(({ type }) => type),
+    ['began'],
+  )
   t.is(record.running(1000)?.by, 'anna')
   t.is(record.running(1000)?.struckEpochMs, null)
   log.add(strike, { id: 'a' }, 3000)
-  t.deepEqual(record.follow(log).map(({ type }) => type), ['strike'])
+  t.deepEqual(
+    record.follow(log).map(({ type }) => type),
+    ['strike'],
+  )
   t.is(record.running(3000)?.struckEpochMs, 3000)
   log.add(ended, report('a'), 9000)
   record.follow(log)
@@ -41,7 +57,10 @@ test('of two that were begun at once the first one counts, and nobody strikes fo
   log.add(began, begin('a'), 1000)
   log.add(began, begin('b'), 1001)
   log.add(strike, { id: 'b' }, 2000)
-  t.deepEqual(record.follow(log).map(({ type }) => type), ['began'])
+  t.deepEqual(
+    record.follow(log).map(({ type }) => type),
+    ['began'],
+  )
   t.is(record.running(2000)?.id, 'a')
 })
 

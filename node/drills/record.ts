@@ -50,7 +50,9 @@ export class DrillRecord {
   }
 
   running(nowEpochMs: number): RunningDrill | undefined {
-    return this.#running !== undefined && nowEpochMs - this.#running.startedEpochMs < longestMs ? this.#running : undefined
+    return this.#running !== undefined && nowEpochMs - this.#running.startedEpochMs < longestMs
+      ? this.#running
+      : undefined
   }
 
   /** The newest first. */
@@ -62,7 +64,12 @@ export class DrillRecord {
     if (action === began) {
       // Two at once: the first one in the log has it, on every node.
       if (this.running(atEpochMs) !== undefined) return []
-      const drill = { ...content, by: actor.name, startedEpochMs: atEpochMs, struckEpochMs: null } as unknown as RunningDrill
+      const drill = {
+        ...content,
+        by: actor.name,
+        startedEpochMs: atEpochMs,
+        struckEpochMs: null,
+      } as unknown as RunningDrill
       this.#running = drill
       return [{ type: 'began', drill, atEpochMs }]
     }

@@ -14,7 +14,14 @@ import { signatureOf } from './signature.ts'
 const freshMs = 5000
 
 const nothing: Figures = {
-  blackoutMs: null, dualHolderMs: null, asked: 0, unanswered: 0, failed: 0, underWay: null, sessions: { before: 0, kept: 0 }, timeline: [],
+  blackoutMs: null,
+  dualHolderMs: null,
+  asked: 0,
+  unanswered: 0,
+  failed: 0,
+  underWay: null,
+  sessions: { before: 0, kept: 0 },
+  timeline: [],
 }
 
 export class DrillRunner {
@@ -37,8 +44,13 @@ export class DrillRunner {
       const lateMs = Math.abs(Date.now() - item.atEpochMs)
       const part = item.type === 'began' ? item.drill.observer : item.drill.holder
       if (part !== this.#context.selfId) continue
-      if (lateMs > freshMs) this.#log('warn', 'drill: not taken part in, the entry is old or a clock is wrong', { drill: item.drill.drill, lateMs })
-      else if (item.type === 'began') this.#observe(item.drill).catch((error: Error) => this.#log('error', `drill: no report: ${error.message}`))
+      if (lateMs > freshMs)
+        this.#log('warn', 'drill: not taken part in, the entry is old or a clock is wrong', {
+          drill: item.drill.drill,
+          lateMs,
+        })
+      else if (item.type === 'began')
+        this.#observe(item.drill).catch((error: Error) => this.#log('error', `drill: no report: ${error.message}`))
       else this.#strikeSelf(item.drill)
     }
   }
@@ -61,7 +73,10 @@ export class DrillRunner {
       problem,
       ...figures,
     }
-    const words = problem === '' ? `${drill.drill}: ${figures.blackoutMs} ms without an answer` : `${drill.drill}: not measured: ${problem}`
+    const words =
+      problem === ''
+        ? `${drill.drill}: ${figures.blackoutMs} ms without an answer`
+        : `${drill.drill}: not measured: ${problem}`
     this.#log(problem === '' ? 'info' : 'warn', `drill: ${words}`)
     await this.#write(ended, words, { report, signature: signatureOf(report, context.directory) })
   }

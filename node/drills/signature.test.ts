@@ -14,7 +14,13 @@ test.before(async () => {
 })
 test.after.always(() => rmSync(directory, { recursive: true, force: true }))
 
-const report = { kind: 'haechi-drill', blackoutMs: 34.5, timeline: [{ atMs: 0, what: 'struck' }], note: 'é', left: undefined }
+const report = {
+  kind: 'haechi-drill',
+  blackoutMs: 34.5,
+  timeline: [{ atMs: 0, what: 'struck' }],
+  note: 'é',
+  left: undefined,
+}
 const file = () => signed(report, signatureOf(report, directory), directory)
 
 test('keys stand in order at every depth, and undefined members are none (RFC 8785)', (t) => {
@@ -31,7 +37,12 @@ test('a report is verified however it is laid out', (t) => {
 
 test('whatever is changed, added or taken away is seen', (t) => {
   const whole = file()
-  for (const changed of [{ ...whole, blackoutMs: 4.5 }, { ...whole, passed: true }, { ...whole, note: undefined }, { ...whole, timeline: [] }]) {
+  for (const changed of [
+    { ...whole, blackoutMs: 4.5 },
+    { ...whole, passed: true },
+    { ...whole, note: undefined },
+    { ...whole, timeline: [] },
+  ]) {
     t.false(verifyReport(JSON.stringify(changed)).ok)
   }
 })
@@ -43,5 +54,6 @@ test('the authority of another cluster does not fit', async (t) => {
 })
 
 test('what is no signed report is told, not thrown', (t) => {
-  for (const text of ['', 'null', '[]', '{}', '{"signature":{}}', '{"signature":{"authority":"x","value":"y"}}']) t.false(verifyReport(text).ok, text)
+  for (const text of ['', 'null', '[]', '{}', '{"signature":{}}', '{"signature":{"authority":"x","value":"y"}}'])
+    t.false(verifyReport(text).ok, text)
 })

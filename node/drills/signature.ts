@@ -21,7 +21,8 @@ export function canonicalJson(value: unknown): string {
   return JSON.stringify(value, (_key, item: unknown) =>
     typeof item === 'object' && item !== null && !Array.isArray(item)
       ? Object.fromEntries(Object.entries(item).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-      : item)
+      : item,
+  )
 }
 
 const textOf = (report: object): Buffer => Buffer.from(purpose + canonicalJson(report))
@@ -50,11 +51,16 @@ export function verifyReport(text: string): Verified {
   } catch {
     return { ok: false, detail: 'it is no JSON' }
   }
-  const { signature, ...report } = (value ?? {}) as Record<string, unknown> & { readonly signature?: Partial<Signature> }
-  if (typeof signature?.authority !== 'string' || typeof signature.value !== 'string') return { ok: false, detail: 'it has no signature' }
+  const { signature, ...report } = (value ?? {}) as Record<string, unknown> & {
+    readonly signature?: Partial<Signature>
+  }
+  if (typeof signature?.authority !== 'string' || typeof signature.value !== 'string')
+    return { ok: false, detail: 'it has no signature' }
   try {
     const key = new X509Certificate(signature.authority).publicKey
-    if (!verify('sha256', textOf(report), { key, dsaEncoding: 'ieee-p1363' }, Buffer.from(signature.value, 'base64url'))) {
+    if (
+      !verify('sha256', textOf(report), { key, dsaEncoding: 'ieee-p1363' }, Buffer.from(signature.value, 'base64url'))
+    ) {
       return { ok: false, detail: 'it was changed after it was signed, or signed by somebody else' }
     }
     return { ok: true, report, fingerprint: certificateFingerprint(signature.authority) }

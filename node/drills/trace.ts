@@ -43,7 +43,11 @@ export interface Blackout {
  *
  * Undefined when nothing succeeded before the fault: then there is nothing to measure against.
  */
-export function blackout(trace: { readonly endMs: number; readonly http: readonly Asked[] }, faultMs: number, periodMs: number): Blackout | undefined {
+export function blackout(
+  trace: { readonly endMs: number; readonly http: readonly Asked[] },
+  faultMs: number,
+  periodMs: number,
+): Blackout | undefined {
   const successes = trace.http.filter((sample) => sample.ok)
   const done = successes.map((sample) => sample.doneMs).toSorted((a, b) => a - b)
   const sent = successes.map((sample) => sample.sentMs).toSorted((a, b) => a - b)

@@ -56,7 +56,8 @@ export class AnswerReader {
       at += pieceBytes
       if (result.kind === 'invalid') return result
       if (result.kind === 'more') continue
-      if (this.#expectBody === '' && this.#pattern === undefined) return { kind: 'answer', status: result.status, found: true }
+      if (this.#expectBody === '' && this.#pattern === undefined)
+        return { kind: 'answer', status: result.status, found: true }
       this.#status = result.status
       this.#part = 'head'
       this.#text = this.#statusReader.rest
@@ -126,7 +127,11 @@ export class AnswerReader {
           // Only where the new part can complete it.
           const from = Math.max(0, this.#body.length - this.#expectBody.length + 1)
           this.#body += taken
-          if ((this.#pattern === undefined && this.#body.includes(this.#expectBody, from)) || this.#body.length >= maxBodyBytes) return this.#verdict()
+          if (
+            (this.#pattern === undefined && this.#body.includes(this.#expectBody, from)) ||
+            this.#body.length >= maxBodyBytes
+          )
+            return this.#verdict()
           if (this.#left > 0) return more
           if (this.#part === 'body') return this.#verdict()
           this.#part = 'chunk-end'
@@ -147,13 +152,21 @@ export class AnswerReader {
   #field(line: string): void {
     const colon = line.indexOf(':')
     const name = line.slice(0, colon).toLowerCase()
-    const value = line.slice(colon + 1).trim().toLowerCase()
+    const value = line
+      .slice(colon + 1)
+      .trim()
+      .toLowerCase()
     if (name === 'transfer-encoding' && value === 'chunked') this.#chunked = true
-    else if (name === 'content-length' && /^([0-9]{1,15})(?:[ \t]*,[ \t]*\1)*$/.test(value)) this.#left = Number.parseInt(value, 10)
+    else if (name === 'content-length' && /^([0-9]{1,15})(?:[ \t]*,[ \t]*\1)*$/.test(value))
+      this.#left = Number.parseInt(value, 10)
   }
 
   #verdict(): AnswerResult {
-    return { kind: 'answer', status: this.#status, found: this.#pattern === undefined ? this.#body.includes(this.#expectBody) : this.#matches(this.#pattern) }
+    return {
+      kind: 'answer',
+      status: this.#status,
+      found: this.#pattern === undefined ? this.#body.includes(this.#expectBody) : this.#matches(this.#pattern),
+    }
   }
 
   /** Only when all is there that is looked at: an end may be part of the pattern. */

@@ -49,7 +49,10 @@ export class Circuit {
       case state.closed:
         return true
       case state.halfOpen:
-        return Atomics.load(this.#cells, this.#at + cell.trialsLeft) > 0 && Atomics.sub(this.#cells, this.#at + cell.trialsLeft, 1) > 0
+        return (
+          Atomics.load(this.#cells, this.#at + cell.trialsLeft) > 0 &&
+          Atomics.sub(this.#cells, this.#at + cell.trialsLeft, 1) > 0
+        )
       default:
         return false
     }
@@ -59,10 +62,15 @@ export class Circuit {
   succeeded(): void {
     const now = Atomics.load(this.#cells, this.#at + cell.state)
     if (now === state.closed) {
-      if (Atomics.load(this.#cells, this.#at + cell.failures) !== 0) Atomics.store(this.#cells, this.#at + cell.failures, 0)
+      if (Atomics.load(this.#cells, this.#at + cell.failures) !== 0)
+        Atomics.store(this.#cells, this.#at + cell.failures, 0)
       return
     }
-    if (now !== state.halfOpen || Atomics.add(this.#cells, this.#at + cell.trialsSucceeded, 1) + 1 < this.#limits.trials) return
+    if (
+      now !== state.halfOpen ||
+      Atomics.add(this.#cells, this.#at + cell.trialsSucceeded, 1) + 1 < this.#limits.trials
+    )
+      return
     Atomics.store(this.#cells, this.#at + cell.failures, 0)
     Atomics.compareExchange(this.#cells, this.#at + cell.state, state.halfOpen, state.closed)
   }
@@ -70,7 +78,10 @@ export class Circuit {
   failed(): void {
     const now = Atomics.load(this.#cells, this.#at + cell.state)
     if (now === state.halfOpen) Atomics.compareExchange(this.#cells, this.#at + cell.state, state.halfOpen, state.open)
-    else if (now === state.closed && Atomics.add(this.#cells, this.#at + cell.failures, 1) + 1 >= this.#limits.failures) {
+    else if (
+      now === state.closed &&
+      Atomics.add(this.#cells, this.#at + cell.failures, 1) + 1 >= this.#limits.failures
+    ) {
       Atomics.compareExchange(this.#cells, this.#at + cell.state, state.closed, state.open)
     }
   }
@@ -84,7 +95,13 @@ export interface CircuitWatch {
 }
 
 /** One look at a circuit: moves it on when its time has come. A rest is longer than `openMs` by at most the time between two looks. */
-export function watchCircuit(cells: Int32Array, at: number, limits: CircuitLimits, before: CircuitWatch | undefined, nowMs: number): CircuitWatch {
+export function watchCircuit(
+  cells: Int32Array,
+  at: number,
+  limits: CircuitLimits,
+  before: CircuitWatch | undefined,
+  nowMs: number,
+): CircuitWatch {
   const now = circuitState(cells, at)
   // One that went half-open and open again between two looks has been seen as half-open: its rest begins now.
   const sinceMs = before?.state === now ? before.sinceMs : nowMs

@@ -10,7 +10,14 @@ import { slowStartFactor, slowStartFactors } from './slow-start.ts'
 
 // — eligibility —
 
-const letters: Readonly<Record<string, MemberHealth>> = { u: 'up', d: 'down', c: 'checking', e: 'ejected', r: 'draining', x: 'disabled' }
+const letters: Readonly<Record<string, MemberHealth>> = {
+  u: 'up',
+  d: 'down',
+  c: 'checking',
+  e: 'ejected',
+  r: 'draining',
+  x: 'disabled',
+}
 /** Members by letter, panic threshold, those that are eligible. */
 const eligibility: readonly (readonly [string, string, number, string])[] = [
   ['those that are up', 'uducerx', 0, '1.1....'],
@@ -27,7 +34,12 @@ const eligibility: readonly (readonly [string, string, number, string])[] = [
 for (const [what, members, threshold, expected] of eligibility) {
   test(`eligible: ${what}`, (t) => {
     const health = [...members].map((letter) => letters[letter]!)
-    t.is(eligibleMembers(health, threshold).map((may) => (may ? '1' : '.')).join(''), expected)
+    t.is(
+      eligibleMembers(health, threshold)
+        .map((may) => (may ? '1' : '.'))
+        .join(''),
+      expected,
+    )
   })
 }
 
@@ -40,7 +52,8 @@ test('bug: with a role check, members that are checking are never eligible, not 
 // — ejection —
 
 const policy: EjectionPolicy = { failures: 5, ejectionMs: 1000, maxEjectionMs: 3000, maxEjected: 50 }
-const members = (...failures: (number | undefined)[]): EjectionInput[] => failures.map((count) => ({ candidate: count !== undefined, failures: count ?? 0 }))
+const members = (...failures: (number | undefined)[]): EjectionInput[] =>
+  failures.map((count) => ({ candidate: count !== undefined, failures: count ?? 0 }))
 const out = (ejections: readonly Ejection[]): string => ejections.map((one) => (one.untilMs > 0 ? 'e' : '.')).join('')
 const fresh = (count: number): Ejection[] => Array.from({ length: count }, () => neverEjected)
 
@@ -94,25 +107,34 @@ test('a member that its check takes down is not ejected any more', (t) => {
 })
 
 test('whatever happens, never more than the share is ejected, and never all', (t) => {
-  const look = fc.record({ candidates: fc.array(fc.boolean(), { minLength: 6, maxLength: 6 }), failures: fc.array(fc.nat(12), { minLength: 6, maxLength: 6 }), passesMs: fc.nat(1500) })
+  const look = fc.record({
+    candidates: fc.array(fc.boolean(), { minLength: 6, maxLength: 6 }),
+    failures: fc.array(fc.nat(12), { minLength: 6, maxLength: 6 }),
+    passesMs: fc.nat(1500),
+  })
   const share = fc.integer({ min: 1, max: 100 })
   fc.assert(
-    fc.property(fc.array(look, { maxLength: 30 }), share, fc.integer({ min: 1, max: 6 }), (looks, maxEjected, count) => {
-      let now = fresh(count)
-      let at = 1
-      for (const { candidates, failures, passesMs } of looks) {
-        at += passesMs
-        const given = Array.from({ length: count }, (_, i) => ({ candidate: candidates[i]!, failures: failures[i]! }))
-        now = ejectMembers(now, given, { ...policy, maxEjected }, at)
-        const able = given.filter(({ candidate }) => candidate).length
-        const ejected = now.filter(({ untilMs }) => untilMs > 0).length
-        if (now.some(({ untilMs }, i) => untilMs > 0 && !given[i]!.candidate)) return false
-        if (ejected > 0 && ejected >= able) return false
-        if (ejected > Math.max(1, (able * maxEjected) / 100)) return false
-        if (now.some(({ untilMs }) => untilMs > at + policy.maxEjectionMs)) return false
-      }
-      return true
-    }),
+    fc.property(
+      fc.array(look, { maxLength: 30 }),
+      share,
+      fc.integer({ min: 1, max: 6 }),
+      (looks, maxEjected, count) => {
+        let now = fresh(count)
+        let at = 1
+        for (const { candidates, failures, passesMs } of looks) {
+          at += passesMs
+          const given = Array.from({ length: count }, (_, i) => ({ candidate: candidates[i]!, failures: failures[i]! }))
+          now = ejectMembers(now, given, { ...policy, maxEjected }, at)
+          const able = given.filter(({ candidate }) => candidate).length
+          const ejected = now.filter(({ untilMs }) => untilMs > 0).length
+          if (now.some(({ untilMs }, i) => untilMs > 0 && !given[i]!.candidate)) return false
+          if (ejected > 0 && ejected >= able) return false
+          if (ejected > Math.max(1, (able * maxEjected) / 100)) return false
+          if (now.some(({ untilMs }) => untilMs > at + policy.maxEjectionMs)) return false
+        }
+        return true
+      },
+    ),
     randomness(t, 300),
   )
   t.pass()
@@ -121,7 +143,10 @@ test('whatever happens, never more than the share is ejected, and never all', (t
 // — slow start —
 
 test('the share grows from an eighth to the whole', (t) => {
-  t.deepEqual([0, 1000, 2500, 5000, 9999, 10_000, 50_000].map((since) => slowStartFactor(since, 10_000)), [2, 2, 4, 8, 15, 16, 16])
+  t.deepEqual(
+    [0, 1000, 2500, 5000, 9999, 10_000, 50_000].map((since) => slowStartFactor(since, 10_000)),
+    [2, 2, 4, 8, 15, 16, 16],
+  )
   t.is(slowStartFactor(0, 0), 16)
 })
 
@@ -134,7 +159,10 @@ test('the one that is up longest has its whole weight, so that nobody waits for 
     fc.property(fc.array(fc.option(fc.nat(20_000), { nil: undefined }), { maxLength: 8 }), (since) => {
       const factors = slowStartFactors(since, 10_000)
       const up = factors.filter((_, member) => since[member] !== undefined)
-      return factors.every((factor) => Number.isInteger(factor) && factor >= 2 && factor <= 16) && (up.length === 0 || up.includes(16))
+      return (
+        factors.every((factor) => Number.isInteger(factor) && factor >= 2 && factor <= 16) &&
+        (up.length === 0 || up.includes(16))
+      )
     }),
     randomness(t, 300),
   )

@@ -53,16 +53,26 @@ export interface EjectionInput {
  * @param before per member
  * @param nowMs > 0, monotonic
  */
-export function ejectMembers(before: readonly Ejection[], members: readonly EjectionInput[], policy: EjectionPolicy, nowMs: number): Ejection[] {
+export function ejectMembers(
+  before: readonly Ejection[],
+  members: readonly EjectionInput[],
+  policy: EjectionPolicy,
+  nowMs: number,
+): Ejection[] {
   const after = before.map((one, at) => {
     // What is down or taken out starts anew when its check or its operator says so.
-    if (one.untilMs > 0 && (!members[at]!.candidate || nowMs >= one.untilMs)) return { ...one, untilMs: 0, changedMs: nowMs }
-    if (one.untilMs === 0 && one.times > 0 && nowMs - one.changedMs >= policy.ejectionMs) return { ...one, times: one.times - 1, changedMs: nowMs }
+    if (one.untilMs > 0 && (!members[at]!.candidate || nowMs >= one.untilMs))
+      return { ...one, untilMs: 0, changedMs: nowMs }
+    if (one.untilMs === 0 && one.times > 0 && nowMs - one.changedMs >= policy.ejectionMs)
+      return { ...one, times: one.times - 1, changedMs: nowMs }
     return one
   })
   const candidates = members.filter((member) => member.candidate).length
-  const allowed = candidates < 2 ? 0 : Math.min(candidates - 1, Math.max(1, Math.floor((candidates * policy.maxEjected) / 100)))
-  const ejected = [...after.keys()].filter((at) => after[at]!.untilMs > 0).toSorted((a, b) => after[a]!.untilMs - after[b]!.untilMs || a - b)
+  const allowed =
+    candidates < 2 ? 0 : Math.min(candidates - 1, Math.max(1, Math.floor((candidates * policy.maxEjected) / 100)))
+  const ejected = [...after.keys()]
+    .filter((at) => after[at]!.untilMs > 0)
+    .toSorted((a, b) => after[a]!.untilMs - after[b]!.untilMs || a - b)
   let count = ejected.length
   for (const at of ejected) {
     if (count <= allowed) break
@@ -71,7 +81,13 @@ export function ejectMembers(before: readonly Ejection[], members: readonly Ejec
   }
   // The worst ones first; what is let back in this same look is not put out again.
   const failing = [...members.keys()]
-    .filter((at) => members[at]!.candidate && (members[at]!.failures >= policy.failures || members[at]!.failing === true) && after[at]!.untilMs === 0 && before[at]!.untilMs === 0)
+    .filter(
+      (at) =>
+        members[at]!.candidate &&
+        (members[at]!.failures >= policy.failures || members[at]!.failing === true) &&
+        after[at]!.untilMs === 0 &&
+        before[at]!.untilMs === 0,
+    )
     .toSorted((a, b) => members[b]!.failures - members[a]!.failures || a - b)
   for (const at of failing) {
     if (count >= allowed) break

@@ -12,7 +12,9 @@ import type { MemberHealth } from '../observe/counters.ts'
  * @param checksRole members that are still being checked are never used: they may have the wrong replication role
  */
 export function eligibleMembers(
-  health: readonly MemberHealth[], panicThreshold: number, checksRole = false,
+  health: readonly MemberHealth[],
+  panicThreshold: number,
+  checksRole = false,
 ): boolean[] {
   const serving = (now: MemberHealth): boolean => now !== 'draining' && now !== 'disabled'
   if (panicThreshold > 0) {

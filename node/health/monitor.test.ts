@@ -10,7 +10,19 @@ import type { ProbeResult, ProbeTarget } from './probes.ts'
 function pools(members: Record<string, object>, healthCheck: object = {}, more: object = {}): Pool[] {
   const check = { interval: '10ms', timeout: '1s', ...healthCheck }
   const result = validateDocument({
-    pools: [{ name: 'web', ...more, healthCheck: check, members: Object.entries(members).map(([name, change], index) => ({ name, address: '127.0.0.1', port: 1000 + index, ...change })) }],
+    pools: [
+      {
+        name: 'web',
+        ...more,
+        healthCheck: check,
+        members: Object.entries(members).map(([name, change], index) => ({
+          name,
+          address: '127.0.0.1',
+          port: 1000 + index,
+          ...change,
+        })),
+      },
+    ],
   })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   return result.document.pools
@@ -57,7 +69,9 @@ class Bench {
   /** The next probe, of this port when it is given. */
   async next(port?: number): Promise<Running> {
     let found: Running | undefined
-    await until(() => (found = this.running.find(({ target }) => port === undefined || target.port === port)) !== undefined)
+    await until(
+      () => (found = this.running.find(({ target }) => port === undefined || target.port === port)) !== undefined,
+    )
     return found!
   }
 
@@ -88,7 +102,9 @@ test('checking, up at the first success, down after fall failures, up after rise
   t.teardown(() => bench.monitor.stop())
   bench.monitor.configure(pools({ a: {} }, { rise: 2, fall: 3 }))
   t.deepEqual(bench.changes, ['web/a checking'])
-  t.deepEqual(bench.monitor.snapshot(), [{ pool: 'web', member: 'a', health: 'checking', sinceEpochMs: 1234, lastProbe: '', turns: 0 }])
+  t.deepEqual(bench.monitor.snapshot(), [
+    { pool: 'web', member: 'a', health: 'checking', sinceEpochMs: 1234, lastProbe: '', turns: 0 },
+  ])
   await bench.answer(true)
   t.deepEqual(bench.changes.splice(0), ['web/a checking', 'web/a up'])
   await bench.answer(false, false, true, false, false)
@@ -106,7 +122,10 @@ test('checking, up at the first success, down after fall failures, up after rise
 test('disabled and unchecked members are not probed, draining ones are', async (t) => {
   const bench = new Bench()
   t.teardown(() => bench.monitor.stop())
-  bench.monitor.configure([...pools({ off: { state: 'disabled' }, drain: { state: 'drain' } }), ...pools({ free: {} }, { type: 'none' }).map((pool) => ({ ...pool, name: 'other' }))])
+  bench.monitor.configure([
+    ...pools({ off: { state: 'disabled' }, drain: { state: 'drain' } }),
+    ...pools({ free: {} }, { type: 'none' }).map((pool) => ({ ...pool, name: 'other' })),
+  ])
   t.deepEqual(bench.changes, ['web/off disabled', 'web/drain draining', 'other/free up'])
   await bench.answer(true, true, false)
   t.true(bench.running.every(({ target }) => target.port === 1001))
@@ -129,7 +148,10 @@ test('unchanged members keep what is known of them, new ones are probed, removed
   bench.monitor.configure(pools({ a: {}, c: { port: 1002 } }))
   t.deepEqual(bench.changes, ['web/c checking'])
   t.true(ofB.signal.aborted)
-  t.deepEqual(bench.monitor.snapshot().map(({ member, health }) => `${member} ${health}`), ['a up', 'c checking'])
+  t.deepEqual(
+    bench.monitor.snapshot().map(({ member, health }) => `${member} ${health}`),
+    ['a up', 'c checking'],
+  )
   t.is((await bench.next(1002)).target.port, 1002)
 })
 
@@ -212,16 +234,38 @@ test('what a check says is what is probed', async (t) => {
   const bench = new Bench()
   t.teardown(() => bench.monitor.stop())
   const check = {
-    type: 'https', method: 'HEAD', path: '/x', headers: [{ name: 'A', value: 'b' }], expectStatus: '204', maxLatency: '50ms', sni: 'a.example.com', verify: true,
-    address: '127.0.0.9', port: 9999,
+    type: 'https',
+    method: 'HEAD',
+    path: '/x',
+    headers: [{ name: 'A', value: 'b' }],
+    expectStatus: '204',
+    maxLatency: '50ms',
+    sni: 'a.example.com',
+    verify: true,
+    address: '127.0.0.9',
+    port: 9999,
   }
   bench.monitor.configure(pools({ a: {} }, check))
   t.like((await bench.next()).target, {
-    type: 'https', address: '127.0.0.9', port: 9999, method: 'HEAD', path: '/x', headers: [{ name: 'A', value: 'b' }], expectStatus: '204', maxLatencyMs: 50,
-    sni: 'a.example.com', verify: true, timeoutMs: 1000,
+    type: 'https',
+    address: '127.0.0.9',
+    port: 9999,
+    method: 'HEAD',
+    path: '/x',
+    headers: [{ name: 'A', value: 'b' }],
+    expectStatus: '204',
+    maxLatencyMs: 50,
+    sni: 'a.example.com',
+    verify: true,
+    timeoutMs: 1000,
   })
   bench.monitor.configure(pools({ a: {} }, { type: 'udp', send: 'a\\x00', expect: 'b' }))
-  t.like((await bench.next()).target, { type: 'udp', port: 1000, send: Uint8Array.of(97, 0), expect: Uint8Array.of(98) })
+  t.like((await bench.next()).target, {
+    type: 'udp',
+    port: 1000,
+    send: Uint8Array.of(97, 0),
+    expect: Uint8Array.of(98),
+  })
   bench.monitor.configure(pools({ a: {} }, { type: 'script', script: 'mine' }))
   t.like((await bench.next()).target, { type: 'script', script: 'mine' })
 })
@@ -235,7 +279,10 @@ test('TLS checks use what the TLS of the pool names, and fail when it is not the
   bench.monitor.useCertificates({ authorities: [{ name: 'inner', certificates: 'CA' }], keyPairs: [] })
   await bench.answer(false)
   t.is((await bench.next()).target.fault, 'there is no certificate own to show')
-  bench.monitor.useCertificates({ authorities: [{ name: 'inner', certificates: 'CA' }], keyPairs: [{ name: 'own', chain: 'C', key: 'K' }] })
+  bench.monitor.useCertificates({
+    authorities: [{ name: 'inner', certificates: 'CA' }],
+    keyPairs: [{ name: 'own', chain: 'C', key: 'K' }],
+  })
   await bench.answer(false)
   const { target } = await bench.next()
   t.is(target.fault, undefined)
@@ -285,7 +332,10 @@ test('real probes see a server come and go', async (t) => {
 test('bug: script checks that wait for their turn do not keep other checks waiting', async (t) => {
   const bench = new Bench({ concurrency: 4 })
   t.teardown(() => bench.monitor.stop())
-  const scripts = pools(Object.fromEntries(Array.from({ length: 12 }, (_, i) => [`s${i}`, {}])), { type: 'script', script: 'check' })
+  const scripts = pools(Object.fromEntries(Array.from({ length: 12 }, (_, i) => [`s${i}`, {}])), {
+    type: 'script',
+    script: 'check',
+  })
   const others = pools({ a: { port: 9000 } }).map((pool) => ({ ...pool, name: 'other' }))
   bench.monitor.configure(scripts)
   await until(() => bench.running.length >= 4)

@@ -152,10 +152,18 @@ class Monitor implements HealthMonitor {
 
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
     const { healthCheck: check, tls, sendProxyProtocol: proxyProtocol } = pool
-    const target = targetOf({ member, check, tls, proxyProtocol }, this.#certificates, check.expectBodyPattern === undefined ? undefined : regexOf(check.expectBodyPattern))
+    const target = targetOf(
+      { member, check, tls, proxyProtocol },
+      this.#certificates,
+      check.expectBodyPattern === undefined ? undefined : regexOf(check.expectBodyPattern),
+    )
     const settings = protocolSettings(check, tls, member, regexOf, this.#options.openPassword)
     // The time that a program waits for its turn does not count against its own.
-    return this.#probe({ ...target, ...settings, timeoutMs: Math.min(target.timeoutMs, limitMs) }, this.#monotonic, AbortSignal.timeout(2 * limitMs))
+    return this.#probe(
+      { ...target, ...settings, timeoutMs: Math.min(target.timeoutMs, limitMs) },
+      this.#monotonic,
+      AbortSignal.timeout(2 * limitMs),
+    )
   }
 
   stop(): void {
@@ -201,7 +209,11 @@ class Monitor implements HealthMonitor {
     } else if (otherCheck) {
       // The same server, looked at in another way: it keeps its standing until the new probes have spoken, so that a
       // changed path does not take a whole pool out of service for a moment.
-      watched.transitions = { ...watched.transitions, verdict: unprobedBefore ? 'up' : watched.transitions.verdict, against: 0 }
+      watched.transitions = {
+        ...watched.transitions,
+        verdict: unprobedBefore ? 'up' : watched.transitions.verdict,
+        against: 0,
+      }
     }
     if (moved || otherCheck || disabled) this.#rest(watched)
     this.#show(watched, 'configured')
@@ -249,7 +261,11 @@ class Monitor implements HealthMonitor {
     if (counts) this.#active++
     const startedMs = this.#monotonic()
     const { expectBodyPattern } = watched.check
-    const target = targetOf(watched, this.#certificates, expectBodyPattern === undefined ? undefined : this.#patternOf(expectBodyPattern))
+    const target = targetOf(
+      watched,
+      this.#certificates,
+      expectBodyPattern === undefined ? undefined : this.#patternOf(expectBodyPattern),
+    )
     const compile = (text: string): Regex => this.#patternOf(text)
     const settings = protocolSettings(watched.check, watched.tls, watched.member, compile, this.#options.openPassword)
     const result = await this.#probe({ ...target, ...settings }, this.#monotonic, controller.signal)
@@ -269,7 +285,9 @@ class Monitor implements HealthMonitor {
     const busy = watched.timer !== undefined || watched.running !== undefined
     if (this.#stopped || busy || !this.#isWatched(watched) || !probed(watched)) return
     const { interval, downInterval = interval } = watched.check
-    const intervalMs = durationMs(watched.transitions.verdict === 'down' ? downInterval : interval) * (1 - jitter + 2 * jitter * this.#random())
+    const intervalMs =
+      durationMs(watched.transitions.verdict === 'down' ? downInterval : interval) *
+      (1 - jitter + 2 * jitter * this.#random())
     this.#schedule(watched, Math.max(1, intervalMs - (this.#monotonic() - startedMs)))
   }
 
@@ -324,12 +342,18 @@ function countsAsProbe({ check }: Watched): boolean {
   return check.type !== 'script'
 }
 
-function targetOf({ member, check, tls, proxyProtocol = 'off' }: Pick<Watched, 'member' | 'check' | 'tls' | 'proxyProtocol'>, certificates: CheckCertificates, expectBodyPattern: Regex | undefined): ProbeTarget {
+function targetOf(
+  { member, check, tls, proxyProtocol = 'off' }: Pick<Watched, 'member' | 'check' | 'tls' | 'proxyProtocol'>,
+  certificates: CheckCertificates,
+  expectBodyPattern: Regex | undefined,
+): ProbeTarget {
   const { maxLatency, method, headers, expectBody, verify, sni, send, expect, script } = check
   const checkPort = member.checkPort ?? check.port
   return {
     ...(member.hostName === undefined || check.address !== undefined ? {} : { hostName: member.hostName }),
-    ...(check.type === 'tls' || check.type === 'https' || check.tls === true ? trustOf(tls, verify ?? false, certificates) : {}),
+    ...(check.type === 'tls' || check.type === 'https' || check.tls === true
+      ? trustOf(tls, verify ?? false, certificates)
+      : {}),
     // A member without a check is not probed.
     type: check.type === 'none' ? 'tcp' : check.type,
     address: check.address ?? member.address,
@@ -354,12 +378,18 @@ function targetOf({ member, check, tls, proxyProtocol = 'off' }: Pick<Watched, '
 }
 
 /** What the pool's own TLS says about whom to believe, and what to show. */
-function trustOf(tls: Pool['tls'], verify: boolean, { authorities, keyPairs }: CheckCertificates): Partial<ProbeTarget> {
+function trustOf(
+  tls: Pool['tls'],
+  verify: boolean,
+  { authorities, keyPairs }: CheckCertificates,
+): Partial<ProbeTarget> {
   if (tls === undefined) return {}
   const authority = authorities.find(({ name }) => name === tls.authority)
   const keyPair = keyPairs.find(({ name }) => name === tls.certificate)
-  if (verify && tls.authority !== undefined && authority === undefined) return { fault: `there is no authority ${tls.authority} to verify with` }
-  if (tls.certificate !== undefined && keyPair === undefined) return { fault: `there is no certificate ${tls.certificate} to show` }
+  if (verify && tls.authority !== undefined && authority === undefined)
+    return { fault: `there is no authority ${tls.authority} to verify with` }
+  if (tls.certificate !== undefined && keyPair === undefined)
+    return { fault: `there is no certificate ${tls.certificate} to show` }
   return {
     // A check that names its own comes after this.
     ...(tls.serverName === '' ? {} : { sni: tls.serverName }),

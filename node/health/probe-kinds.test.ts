@@ -15,13 +15,29 @@ import { createProbe, type ProbeResult, type ProbeTarget } from './probes.ts'
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1')
 
-function run(target: Partial<ProbeTarget>, options: { checks?: string; signal?: AbortSignal } = {}): Promise<ProbeResult> {
-  const whole: ProbeTarget = { type: 'http', address: '127.0.0.1', port: 1, path: '/', host: '', expectStatus: '200-399', timeoutMs: 5000, ...target }
+function run(
+  target: Partial<ProbeTarget>,
+  options: { checks?: string; signal?: AbortSignal } = {},
+): Promise<ProbeResult> {
+  const whole: ProbeTarget = {
+    type: 'http',
+    address: '127.0.0.1',
+    port: 1,
+    path: '/',
+    host: '',
+    expectStatus: '200-399',
+    timeoutMs: 5000,
+    ...target,
+  }
   return createProbe(options.checks)(whole, () => performance.now(), options.signal ?? new AbortController().signal)
 }
 
 /** A server that answers each connection's first bytes with `serve`. */
-async function tcp(t: ExecutionContext, serve: (socket: Socket, received: string) => void, tls?: TlsOptions): Promise<number> {
+async function tcp(
+  t: ExecutionContext,
+  serve: (socket: Socket, received: string) => void,
+  tls?: TlsOptions,
+): Promise<number> {
   const sockets = new Set<Socket>()
   const take = (socket: Socket): void => {
     sockets.add(socket)
@@ -61,22 +77,55 @@ test('method, headers and body of a request', async (t) => {
     seen.push(request)
     socket.end('HTTP/1.1 200 OK\r\n\r\n')
   })
-  const headers = [{ name: 'X-Check', value: 'yes' }, { name: 'User-Agent', value: 'mine' }]
+  const headers = [
+    { name: 'X-Check', value: 'yes' },
+    { name: 'User-Agent', value: 'mine' },
+  ]
   t.true((await run({ port, method: 'POST', path: '/x', host: 'h', headers })).success)
-  t.is(seen[0], 'POST /x HTTP/1.1\r\nHost: h\r\nAccept: */*\r\nContent-Length: 0\r\nX-Check: yes\r\nUser-Agent: mine\r\nConnection: close\r\n\r\n')
+  t.is(
+    seen[0],
+    'POST /x HTTP/1.1\r\nHost: h\r\nAccept: */*\r\nContent-Length: 0\r\nX-Check: yes\r\nUser-Agent: mine\r\nConnection: close\r\n\r\n',
+  )
 })
 
 const bodies: readonly (readonly [string, string, boolean, RegExp?])[] = [
   ['by length', 'HTTP/1.1 200 OK\r\nContent-Length: 11\r\n\r\nall is fine', true],
-  ['by length, more behind it', 'HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nall is fine', false, /without the expected text/],
+  [
+    'by length, more behind it',
+    'HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nall is fine',
+    false,
+    /without the expected text/,
+  ],
   ['until the end', 'HTTP/1.1 200 OK\r\n\r\nall is fine', true],
-  ['across chunks', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nall is\r\n5;x=y\r\n fine\r\n0\r\n\r\n', true],
+  [
+    'across chunks',
+    'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nall is\r\n5;x=y\r\n fine\r\n0\r\n\r\n',
+    true,
+  ],
   ['with bare LF', 'HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2\nis\n5\n fine\n0\n\n', true],
   ['with an equal length twice', 'HTTP/1.1 200 OK\r\nContent-Length: 7\r\nContent-Length: 7\r\n\r\nis fine', true],
-  ['with a list of equal lengths', 'HTTP/1.1 200 OK\r\nContent-Length: 3, 3\r\n\r\nall is fine', false, /without the expected text/],
-  ['with a folded header', 'HTTP/1.1 200 OK\r\nTransfer-Encoding:\r\n\tchunked\r\n\r\n2\r\nis\r\n5\r\n fine\r\n0\r\n\r\n', true],
-  ['with padded chunk sizes', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0000000000000002\r\nis\r\n 5  \r\n fine\r\n0\r\n\r\n', true],
-  ['only in the head', 'HTTP/1.1 200 OK\r\nX: is fine\r\nContent-Length: 2\r\n\r\nno', false, /^200 in .*without the expected text$/],
+  [
+    'with a list of equal lengths',
+    'HTTP/1.1 200 OK\r\nContent-Length: 3, 3\r\n\r\nall is fine',
+    false,
+    /without the expected text/,
+  ],
+  [
+    'with a folded header',
+    'HTTP/1.1 200 OK\r\nTransfer-Encoding:\r\n\tchunked\r\n\r\n2\r\nis\r\n5\r\n fine\r\n0\r\n\r\n',
+    true,
+  ],
+  [
+    'with padded chunk sizes',
+    'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0000000000000002\r\nis\r\n 5  \r\n fine\r\n0\r\n\r\n',
+    true,
+  ],
+  [
+    'only in the head',
+    'HTTP/1.1 200 OK\r\nX: is fine\r\nContent-Length: 2\r\n\r\nno',
+    false,
+    /^200 in .*without the expected text$/,
+  ],
   ['of another status', 'HTTP/1.1 500 OK\r\nContent-Length: 7\r\n\r\nis fine', false, /^500 in \d+ ms$/],
   ['cut short', 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nall', false, /closed within the answer/],
   ['a faulty chunk', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n', false, /a chunk without size/],
@@ -106,7 +155,8 @@ for (const [pattern, answer, success] of [
 }
 
 test('a pattern sees the first 16 KiB of a body, and nothing behind them', (t) => {
-  const found = (pattern: string, body: string): unknown => new AnswerReader('', regexOf(pattern)).push(bytes(`HTTP/1.1 200 OK\r\n\r\n${body}`))
+  const found = (pattern: string, body: string): unknown =>
+    new AnswerReader('', regexOf(pattern)).push(bytes(`HTTP/1.1 200 OK\r\n\r\n${body}`))
   t.like(found('xy$', `${'x'.repeat(maxBodyBytes - 1)}yz`), { found: true })
   t.like(found('z', `${'x'.repeat(maxBodyBytes)}z`), { found: false })
   t.like(found('x', 'x'), { kind: 'more' })
@@ -130,7 +180,9 @@ test('however an answer is cut, the verdict is the same, and nothing beyond the 
   fc.assert(
     fc.property(body, fc.boolean(), fc.array(fc.nat(20), { maxLength: 20 }), (text, chunked, cuts) => {
       const half = text.length >> 1
-      const chunks = [text.slice(0, half), text.slice(half)].filter((part) => part !== '').map((part) => `${part.length.toString(16)}\r\n${part}\r\n`)
+      const chunks = [text.slice(0, half), text.slice(half)]
+        .filter((part) => part !== '')
+        .map((part) => `${part.length.toString(16)}\r\n${part}\r\n`)
       const answer = chunked
         ? `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n${chunks.join('')}0\r\n\r\n`
         : `HTTP/1.1 200 OK\r\nContent-Length: ${text.length}\r\n\r\n${text}`
@@ -148,9 +200,17 @@ test('however an answer is cut, the verdict is the same, and nothing beyond the 
     { seed },
   )
   const late = new AnswerReader('y')
-  t.deepEqual(late.push(bytes(`HTTP/1.1 200 OK\r\n\r\n${'x'.repeat(maxBodyBytes)}y`)), { kind: 'answer', status: 200, found: false })
+  t.deepEqual(late.push(bytes(`HTTP/1.1 200 OK\r\n\r\n${'x'.repeat(maxBodyBytes)}y`)), {
+    kind: 'answer',
+    status: 200,
+    found: false,
+  })
   const last = new AnswerReader('y')
-  t.deepEqual(last.push(bytes(`HTTP/1.1 200 OK\r\n\r\n${'x'.repeat(maxBodyBytes - 1)}y`)), { kind: 'answer', status: 200, found: true })
+  t.deepEqual(last.push(bytes(`HTTP/1.1 200 OK\r\n\r\n${'x'.repeat(maxBodyBytes - 1)}y`)), {
+    kind: 'answer',
+    status: 200,
+    found: true,
+  })
 })
 
 test('an answer that is right but late is a failure', async (t) => {
@@ -180,8 +240,21 @@ test('verification refuses a certificate of its own making', async (t) => {
 })
 
 test('verification with an authority of one’s own, and what is shown to the member', async (t) => {
-  const port = await tcp(t, (socket) => socket.end('HTTP/1.1 200 OK\r\n\r\n'), { cert, key, ca: cert, requestCert: true, rejectUnauthorized: true })
-  const target = { port, type: 'https', verify: true, sni: 'member.example.com', authorities: cert, keyPair: { chain: cert, key } } as const
+  const port = await tcp(t, (socket) => socket.end('HTTP/1.1 200 OK\r\n\r\n'), {
+    cert,
+    key,
+    ca: cert,
+    requestCert: true,
+    rejectUnauthorized: true,
+  })
+  const target = {
+    port,
+    type: 'https',
+    verify: true,
+    sni: 'member.example.com',
+    authorities: cert,
+    keyPair: { chain: cert, key },
+  } as const
   t.like(await run(target), { success: true })
   t.is((await run({ ...target, sni: 'other.example.com' })).detail, 'TLS: the certificate is for another name')
   const { keyPair: _, ...anonymous } = target
@@ -189,7 +262,10 @@ test('verification with an authority of one’s own, and what is shown to the me
   const wrong = await run({ ...target, keyPair: { chain: cert, key: selfSigned('x').key } })
   t.false(wrong.success)
   t.regex(wrong.detail, /^TLS: /)
-  t.is((await run({ ...target, fault: 'there is no certificate x to show' })).detail, 'there is no certificate x to show')
+  t.is(
+    (await run({ ...target, fault: 'there is no certificate x to show' })).detail,
+    'there is no certificate x to show',
+  )
 })
 
 test('a server without TLS, and one that stays silent', async (t) => {
@@ -198,7 +274,10 @@ test('a server without TLS, and one that stays silent', async (t) => {
   t.false(result.success)
   t.regex(result.detail, /^TLS: /)
   const silent = await tcp(t, () => undefined)
-  t.like(await run({ port: silent, type: 'https', timeoutMs: 500 }), { success: false, detail: 'no handshake within 500 ms' })
+  t.like(await run({ port: silent, type: 'https', timeoutMs: 500 }), {
+    success: false,
+    detail: 'no handshake within 500 ms',
+  })
 })
 
 // — bytes —
@@ -240,8 +319,14 @@ test('udp: the expected answer, another one, and none', async (t) => {
   const port = await udp(t, (text) => (text === 'hi' ? 'hello' : text === 'odd' ? 'what?' : undefined))
   const expect = bytes('hel')
   t.like(await run({ port, type: 'udp', send: bytes('hi'), expect }), { success: true })
-  t.regex((await run({ port, type: 'udp', send: bytes('odd'), expect })).detail, /^another answer than expected, 5 bytes$/)
-  t.like(await run({ port, type: 'udp', send: bytes('?'), expect, timeoutMs: 500 }), { success: false, detail: 'no answer within 500 ms' })
+  t.regex(
+    (await run({ port, type: 'udp', send: bytes('odd'), expect })).detail,
+    /^another answer than expected, 5 bytes$/,
+  )
+  t.like(await run({ port, type: 'udp', send: bytes('?'), expect, timeoutMs: 500 }), {
+    success: false,
+    detail: 'no answer within 500 ms',
+  })
 })
 
 test('udp without an expected answer: silence is healthy, a closed port is not', async (t) => {
@@ -283,7 +368,9 @@ async function ends(pid: number): Promise<boolean> {
 
 test('script: its exit code counts; it gets address and port, and nothing of the environment', async (t) => {
   const directory = checks(t, { good: 'echo "$1 $2 $# ${HOME:-none}" > seen', bad: 'exit 3' })
-  t.like(await run({ type: 'script', script: 'good', address: '127.11.0.9', port: 77 }, { checks: directory }), { success: true })
+  t.like(await run({ type: 'script', script: 'good', address: '127.11.0.9', port: 77 }, { checks: directory }), {
+    success: true,
+  })
   t.is(readFileSync(join(directory, 'seen'), 'utf8'), '127.11.0.9 77 2 none\n')
   const bad = await run({ type: 'script', script: 'bad' }, { checks: directory })
   t.false(bad.success)
@@ -319,7 +406,16 @@ test('script: only programs of the directory, which only their owner may write',
 test('script: at most eight at once, all get their turn, and one that waits can be ended', async (t) => {
   const directory = checks(t, { one: 'touch "run.$$"; sleep 0.05; ls run.* | wc -l >> log; rm "run.$$"' })
   const probe = createProbe(directory)
-  const target: ProbeTarget = { type: 'script', script: 'one', address: '127.0.0.1', port: 1, path: '/', host: '', expectStatus: '200', timeoutMs: 20_000 }
+  const target: ProbeTarget = {
+    type: 'script',
+    script: 'one',
+    address: '127.0.0.1',
+    port: 1,
+    path: '/',
+    host: '',
+    expectStatus: '200',
+    timeoutMs: 20_000,
+  }
   const ended = new AbortController()
   const running = Array.from({ length: 20 }, () => probe(target, () => performance.now(), new AbortController().signal))
   const waiting = probe(target, () => performance.now(), ended.signal)

@@ -12,7 +12,11 @@ interface Server {
 }
 
 /** A server on loopback that does `serve` with each connection; ends with the test. */
-async function server(t: ExecutionContext, serve: (socket: Socket, request: string) => void, onConnect?: (socket: Socket) => void): Promise<Server> {
+async function server(
+  t: ExecutionContext,
+  serve: (socket: Socket, request: string) => void,
+  onConnect?: (socket: Socket) => void,
+): Promise<Server> {
   const sockets = new Set<Socket>()
   const requests: string[] = []
   let closed = (): void => undefined
@@ -40,16 +44,29 @@ async function server(t: ExecutionContext, serve: (socket: Socket, request: stri
 }
 
 const target = (port: number, change: Partial<ProbeTarget> = {}): ProbeTarget => ({
-  type: 'http', address: '127.0.0.1', port, path: '/healthz', host: '', expectStatus: '200-399', timeoutMs: 5000, ...change,
+  type: 'http',
+  address: '127.0.0.1',
+  port,
+  path: '/healthz',
+  host: '',
+  expectStatus: '200-399',
+  timeoutMs: 5000,
+  ...change,
 })
-const run = (given: ProbeTarget, signal: AbortSignal = new AbortController().signal) => probe(given, () => performance.now(), signal)
+const run = (given: ProbeTarget, signal: AbortSignal = new AbortController().signal) =>
+  probe(given, () => performance.now(), signal)
 
 test('a 200 is a success, and the connection is not kept', async (t) => {
-  const { port, requests, closed } = await server(t, (socket) => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello'))
+  const { port, requests, closed } = await server(t, (socket) =>
+    socket.write('HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello'),
+  )
   const result = await run(target(port))
   t.true(result.success, result.detail)
   t.regex(result.detail, /^200 in \d+ ms$/)
-  t.is(requests[0], `GET /healthz HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nUser-Agent: haechi-health-check\r\nAccept: */*\r\nConnection: close\r\n\r\n`)
+  t.is(
+    requests[0],
+    `GET /healthz HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nUser-Agent: haechi-health-check\r\nAccept: */*\r\nConnection: close\r\n\r\n`,
+  )
   await closed
 })
 
@@ -80,19 +97,34 @@ test('a status line in pieces', async (t) => {
 })
 
 test('interim responses are passed over', async (t) => {
-  const { port } = await server(t, (socket) => socket.write('HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\r\n\r\n'))
+  const { port } = await server(t, (socket) =>
+    socket.write('HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\r\n\r\n'),
+  )
   t.true((await run(target(port))).success)
 })
 
 const failures: readonly (readonly [string, (socket: Socket) => void, RegExp, Partial<ProbeTarget>?])[] = [
   ['no answer at all', () => undefined, /^no answer within 500 ms$/, { timeoutMs: 500 }],
-  ['half a status line and silence', (socket) => socket.write('HTTP/1.1 20'), /^no answer within 500 ms$/, { timeoutMs: 500 }],
-  ['half a status line and the end', (socket) => socket.end('HTTP/1.1 20'), /^connection closed: an incomplete answer: "HTTP\/1\.1 20"$/],
+  [
+    'half a status line and silence',
+    (socket) => socket.write('HTTP/1.1 20'),
+    /^no answer within 500 ms$/,
+    { timeoutMs: 500 },
+  ],
+  [
+    'half a status line and the end',
+    (socket) => socket.end('HTTP/1.1 20'),
+    /^connection closed: an incomplete answer: "HTTP\/1\.1 20"$/,
+  ],
   ['the end at once', (socket) => socket.end(), /^connection closed: no answer$/],
   ['a reset', (socket) => socket.resetAndDestroy(), /^connection (reset|closed: no answer)$/],
   ['another protocol', (socket) => socket.write('SSH-2.0-x\r\n'), /^not an HTTP status line: "SSH-2\.0-x\.\."$/],
   ['garbage without end', (socket) => socket.write(Buffer.alloc(1_000_000, 0x48)), /^not HTTP: "HHHH/],
-  ['a header without end', (socket) => socket.write(`HTTP/1.1 200 ${'x'.repeat(1_000_000)}`), /^a status line without end$/],
+  [
+    'a header without end',
+    (socket) => socket.write(`HTTP/1.1 200 ${'x'.repeat(1_000_000)}`),
+    /^a status line without end$/,
+  ],
 ]
 for (const [what, serve, detail, change] of failures) {
   test(`failure: ${what}`, async (t) => {
@@ -104,7 +136,11 @@ for (const [what, serve, detail, change] of failures) {
 }
 
 test('a server that speaks first', async (t) => {
-  const { port } = await server(t, () => undefined, (socket) => socket.write('220 mail.example.com ESMTP\r\n'))
+  const { port } = await server(
+    t,
+    () => undefined,
+    (socket) => socket.write('220 mail.example.com ESMTP\r\n'),
+  )
   const result = await run(target(port))
   t.regex(result.detail, /^not an HTTP status line: "220 mail/)
   t.true((await run(target(port, { type: 'tcp' }))).success)
@@ -154,8 +190,18 @@ test('a PROXY header that names nobody goes first, before TLS too; a refusal is 
   })
   await new Promise<void>((resolve) => plain.listen(0, '127.0.0.1', resolve))
   const { port } = plain.address() as AddressInfo
-  const target = (type: ProbeTarget['type'], more: object = {}): ProbeTarget => ({ type, address: '127.0.0.1', port, path: '/', host: '', expectStatus: '200', timeoutMs: 2000, ...more })
-  const run = (one: ProbeTarget): ReturnType<typeof probe> => probe(one, () => performance.now(), new AbortController().signal)
+  const target = (type: ProbeTarget['type'], more: object = {}): ProbeTarget => ({
+    type,
+    address: '127.0.0.1',
+    port,
+    path: '/',
+    host: '',
+    expectStatus: '200',
+    timeoutMs: 2000,
+    ...more,
+  })
+  const run = (one: ProbeTarget): ReturnType<typeof probe> =>
+    probe(one, () => performance.now(), new AbortController().signal)
   t.true((await run(target('http', { proxyProtocol: 'v1' }))).success)
   t.regex(seen.join(''), /^PROXY UNKNOWN\r\nGET \/ HTTP\/1\.1\r\n/)
   seen.length = 0
@@ -163,5 +209,6 @@ test('a PROXY header that names nobody goes first, before TLS too; a refusal is 
   const bytes = Buffer.from(seen.join(''), 'latin1')
   t.is(bytes.toString('hex', 0, 18), '0d0a0d0a000d0a515549540a200000001603', 'LOCAL, then a ClientHello')
   await new Promise((resolve) => plain.close(resolve))
-  for (const type of ['tcp', 'tls'] as const) t.is((await run(target(type, { proxyProtocol: 'v2' }))).detail, 'connection refused', type)
+  for (const type of ['tcp', 'tls'] as const)
+    t.is((await run(target(type, { proxyProtocol: 'v2' }))).detail, 'connection refused', type)
 })

@@ -94,10 +94,18 @@ export function createProbe(checksDirectory: string | undefined): Probe {
 }
 
 const storageStalled: ProbeResult = {
-  success: false, inconclusive: true, detail: 'not checked: the storage of this node is stalled', durationMs: 0,
+  success: false,
+  inconclusive: true,
+  detail: 'not checked: the storage of this node is stalled',
+  durationMs: 0,
 }
 
-async function probeOnce(target: ProbeTarget, now: () => number, signal: AbortSignal, scripts: ScriptProbes): Promise<ProbeResult> {
+async function probeOnce(
+  target: ProbeTarget,
+  now: () => number,
+  signal: AbortSignal,
+  scripts: ScriptProbes,
+): Promise<ProbeResult> {
   if (target.fault !== undefined) return { success: false, detail: target.fault, durationMs: 0 }
   switch (target.type) {
     case 'udp':
@@ -179,7 +187,11 @@ function probeStream(target: ProbeTarget, one: Attempt): () => void {
     ready = true
     if (http) socket.write(requestOf(target))
     else if (target.send !== undefined && target.send.length > 0) socket.write(target.send)
-    if (!http && (target.expect ?? nothing).length === 0) one.end(true, `${secure ? `handshake (${(socket as TLSSocket).getProtocol() ?? 'TLS'})` : 'connected'} ${one.took()}`)
+    if (!http && (target.expect ?? nothing).length === 0)
+      one.end(
+        true,
+        `${secure ? `handshake (${(socket as TLSSocket).getProtocol() ?? 'TLS'})` : 'connected'} ${one.took()}`,
+      )
   })
   if (http) readAnswer(socket, target, one)
   else if ((target.expect ?? nothing).length > 0) readBanner(socket, target.expect!, one)
@@ -198,7 +210,10 @@ function readAnswer(socket: Socket, target: ProbeTarget, one: Attempt): void {
     if (result.kind === 'invalid') one.end(false, result.reason)
     else if (result.kind === 'answer') {
       const expected = statusExpected(result.status, target.expectStatus)
-      one.end(expected && result.found, `${result.status} ${one.took()}${expected && !result.found ? `, without the expected ${target.expectBodyPattern === undefined ? 'text' : 'pattern'}` : ''}`)
+      one.end(
+        expected && result.found,
+        `${result.status} ${one.took()}${expected && !result.found ? `, without the expected ${target.expectBodyPattern === undefined ? 'text' : 'pattern'}` : ''}`,
+      )
     }
   }
   socket.on('data', (data: Buffer) => {
@@ -217,14 +232,23 @@ function readBanner(socket: Socket, expected: Uint8Array, one: Attempt): void {
     if (verdict === 'yes') one.end(true, `expected answer ${one.took()}`)
     else if (verdict === 'no') one.end(false, `another answer than expected: ${printable(received)}`)
   })
-  const ended = (): void => one.end(false, received.length === 0 ? 'connection closed: no answer' : `connection closed: an incomplete answer: ${printable(received)}`)
+  const ended = (): void =>
+    one.end(
+      false,
+      received.length === 0
+        ? 'connection closed: no answer'
+        : `connection closed: an incomplete answer: ${printable(received)}`,
+    )
   socket.on('end', ended)
   socket.on('close', ended)
 }
 
 function requestOf({ type, path, host, hostName, address, port, method = 'GET', headers = [] }: ProbeTarget): string {
   const usual = type === 'https' ? 443 : 80
-  const authority = host !== '' ? host : `${hostName ?? (address.includes(':') ? `[${address}]` : address)}${port === usual ? '' : `:${port}`}`
+  const authority =
+    host !== ''
+      ? host
+      : `${hostName ?? (address.includes(':') ? `[${address}]` : address)}${port === usual ? '' : `:${port}`}`
   const own = headers.map(({ name, value }) => `${name}: ${value}\r\n`).join('')
   const given = (name: string): boolean => headers.some((header) => header.name.toLowerCase() === name)
   const length = method === 'POST' || method === 'PUT' || method === 'PATCH' ? 'Content-Length: 0\r\n' : ''
@@ -236,5 +260,7 @@ function requestOf({ type, path, host, hostName, address, port, method = 'GET', 
 
 function timeoutText({ timeoutMs, type }: ProbeTarget, connected: boolean, ready: boolean): string {
   if (!connected) return `no connection within ${timeoutMs} ms`
-  return !ready && (type === 'tls' || type === 'https') ? `no handshake within ${timeoutMs} ms` : `no answer within ${timeoutMs} ms`
+  return !ready && (type === 'tls' || type === 'https')
+    ? `no handshake within ${timeoutMs} ms`
+    : `no answer within ${timeoutMs} ms`
 }

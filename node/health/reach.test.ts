@@ -4,15 +4,37 @@ import type { MemberHealth } from '../observe/counters.ts'
 import { Reach, type Verdict } from './reach.ts'
 
 const result = validateDocument({
-  vips: [{ name: 'shop', address: '10.0.0.100' }, { name: 'office', address: '10.0.0.101' }],
+  vips: [
+    { name: 'shop', address: '10.0.0.100' },
+    { name: 'office', address: '10.0.0.101' },
+  ],
   pools: [
     // Two nodes take a dead member down at most 3.2 s apart; another 1.5 s pass until they know of each other.
-    { name: 'web', healthCheck: { type: 'tcp', interval: '1s', timeout: '1600ms', fall: 3 }, members: [{ name: 'a', address: '10.0.1.1', port: 80 }, { name: 'b', address: '10.0.1.2', port: 80 }] },
-    { name: 'files', members: [{ name: 'c', address: '10.0.1.3', port: 80 }, { name: 'old', address: '10.0.1.4', port: 80, state: 'disabled' }] },
+    {
+      name: 'web',
+      healthCheck: { type: 'tcp', interval: '1s', timeout: '1600ms', fall: 3 },
+      members: [
+        { name: 'a', address: '10.0.1.1', port: 80 },
+        { name: 'b', address: '10.0.1.2', port: 80 },
+      ],
+    },
+    {
+      name: 'files',
+      members: [
+        { name: 'c', address: '10.0.1.3', port: 80 },
+        { name: 'old', address: '10.0.1.4', port: 80, state: 'disabled' },
+      ],
+    },
     { name: 'copy', members: [{ name: 'd', address: '10.0.1.5', port: 80 }] },
   ],
   listeners: [
-    { name: 'shop', vip: 'shop', port: 80, pool: 'web', routes: [{ name: 'files', paths: ['/files'], pool: 'files', mirror: { pool: 'copy' } }] },
+    {
+      name: 'shop',
+      vip: 'shop',
+      port: 80,
+      pool: 'web',
+      routes: [{ name: 'files', paths: ['/files'], pool: 'files', mirror: { pool: 'copy' } }],
+    },
     { name: 'office', vip: 'office', port: 80, pool: 'files' },
   ],
 })
@@ -25,7 +47,11 @@ const look = (reach: Reach, ...seen: Parameters<Reach['look']>): string => [...r
 
 function sees(health: Partial<Record<'a' | 'b' | 'c' | 'd' | 'old', MemberHealth>>): Verdict[] {
   const pools = { a: 'web', b: 'web', c: 'files', old: 'files', d: 'copy' } as const
-  return Object.entries(pools).map(([member, pool]) => ({ pool, member, health: health[member as 'a'] ?? (member === 'old' ? 'disabled' : 'up') }))
+  return Object.entries(pools).map(([member, pool]) => ({
+    pool,
+    member,
+    health: health[member as 'a'] ?? (member === 'old' ? 'disabled' : 'up'),
+  }))
 }
 
 test('members that this node alone does not reach: said when the others have had the time to see them go', (t) => {
@@ -33,7 +59,10 @@ test('members that this node alone does not reach: said when the others have had
   const own = sees({ a: 'down', b: 'down', c: 'down' })
   t.is(look(reach, document, own, [sees({})], 1000), '')
   t.is(look(reach, document, own, [sees({})], 1000 + 3000), '')
-  t.regex(look(reach, document, own, [sees({ a: 'down', c: 'down' })], 1000 + 10_000), /VIP shop .* out of this node's reach/)
+  t.regex(
+    look(reach, document, own, [sees({ a: 'down', c: 'down' })], 1000 + 10_000),
+    /VIP shop .* out of this node's reach/,
+  )
   t.is(look(reach, document, sees({ b: 'down', c: 'down' }), [sees({})], 12_000), '', 'one member of it is back')
   t.is(look(reach, document, own, [sees({})], 13_000), '', 'and the time begins anew')
 })

@@ -24,7 +24,12 @@ export class Reach {
    * VIPs that another node would serve better, by name, each with the reason: every member of all its pools is down here, and elsewhere
    * some are up. Not before the other nodes, too, have had the time to take a dead member down.
    */
-  look(document: ConfigurationDocument, own: readonly Verdict[], others: readonly (readonly Verdict[])[], nowMs: number): ReadonlyMap<string, string> {
+  look(
+    document: ConfigurationDocument,
+    own: readonly Verdict[],
+    others: readonly (readonly Verdict[])[],
+    nowMs: number,
+  ): ReadonlyMap<string, string> {
     const suspects = own.some(({ health }) => health === 'down') ? document.vips : []
     const down = suspects.length === 0 ? new Set<string>() : keysOf(own, 'down')
     const up = suspects.length === 0 ? [] : others.map((verdicts) => keysOf(verdicts, 'up'))
@@ -32,7 +37,9 @@ export class Reach {
     const out = new Set<string>()
     const reasons = new Map<string, string>()
     for (const { name } of suspects) {
-      const used = [...poolsOfVip(document, name)].flatMap((pool) => pools.get(pool) ?? []).filter((pool) => enabled(pool).length > 0)
+      const used = [...poolsOfVip(document, name)]
+        .flatMap((pool) => pools.get(pool) ?? [])
+        .filter((pool) => enabled(pool).length > 0)
       const members = used.flatMap(enabled)
       const isDown = members.length > 0 && members.every((member) => down.has(member))
       if (!isDown || !up.some((node) => members.some((member) => node.has(member)))) continue
@@ -63,7 +70,8 @@ function poolsOfVip({ listeners }: ConfigurationDocument, vip: string): Set<stri
   const names = new Set<string>()
   for (const listener of listeners) {
     if (listener.vip !== vip) continue
-    for (const { pool } of [listener, ...listener.routes, ...listener.routes.flatMap((route) => route.pools ?? [])]) if (pool !== undefined) names.add(pool)
+    for (const { pool } of [listener, ...listener.routes, ...listener.routes.flatMap((route) => route.pools ?? [])])
+      if (pool !== undefined) names.add(pool)
   }
   return names
 }

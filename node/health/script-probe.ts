@@ -109,7 +109,9 @@ export class ScriptProbes {
       return ''
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException
-      return code === 'ENOENT' ? `there is no program ${script} in the checks directory` : `${script}: ${code ?? 'cannot be read'}`
+      return code === 'ENOENT'
+        ? `there is no program ${script} in the checks directory`
+        : `${script}: ${code ?? 'cannot be read'}`
     }
   }
 }

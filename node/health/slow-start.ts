@@ -28,5 +28,7 @@ export function slowStartFactors(sinceUpMs: readonly (number | undefined)[], slo
     if (since !== undefined) most = Math.max(most, factors[member]!)
   })
   if (most === 0 || most === steps) return factors
-  return factors.map((factor, member) => (sinceUpMs[member] === undefined ? factor : Math.max(least, Math.round((factor * steps) / most))))
+  return factors.map((factor, member) =>
+    sinceUpMs[member] === undefined ? factor : Math.max(least, Math.round((factor * steps) / most)),
+  )
 }

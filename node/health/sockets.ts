@@ -4,7 +4,10 @@ import { connect as connectTls, type TLSSocket } from 'node:tls'
 import type { ProbeTarget } from './probes.ts'
 
 /** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
-const proxyHeaders = { v1: Buffer.from('PROXY UNKNOWN\r\n'), v2: Buffer.from('0d0a0d0a000d0a515549540a20000000', 'hex') }
+const proxyHeaders = {
+  v1: Buffer.from('PROXY UNKNOWN\r\n'),
+  v2: Buffer.from('0d0a0d0a000d0a515549540a20000000', 'hex'),
+}
 
 /** A header that is written now goes out first, once the connection stands. */
 export function openPlain({ address, port, proxyProtocol }: ProbeTarget): Socket {
@@ -45,7 +48,11 @@ export function errorText(error: NodeJS.ErrnoException, connected: boolean, hand
       return 'connection refused'
     case 'ECONNRESET':
     case 'EPIPE':
-      return connected ? (handshake ? 'connection reset in the handshake' : 'connection reset') : 'connection reset while connecting'
+      return connected
+        ? handshake
+          ? 'connection reset in the handshake'
+          : 'connection reset'
+        : 'connection reset while connecting'
     case 'EHOSTUNREACH':
       return 'host unreachable'
     case 'ENETUNREACH':
@@ -61,10 +68,18 @@ export function errorText(error: NodeJS.ErrnoException, connected: boolean, hand
 export function tlsText({ code, message }: NodeJS.ErrnoException): string {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'the certificate is for another name'
   if (code !== undefined && !code.startsWith('ERR_SSL')) return code.toLowerCase().replaceAll('_', ' ')
-  return (code ?? message).replace(/^ERR_SSL_/, '').toLowerCase().replaceAll('_', ' ').slice(0, 100)
+  return (code ?? message)
+    .replace(/^ERR_SSL_/, '')
+    .toLowerCase()
+    .replaceAll('_', ' ')
+    .slice(0, 100)
 }
 
 /** At most `limit` characters, nothing that a terminal or a log would act on. */
 export function printable(bytes: Uint8Array, limit = 40): string {
-  return JSON.stringify(Buffer.from(bytes.subarray(0, limit)).toString('latin1').replaceAll(/[^\x20-\x7e]/g, '.'))
+  return JSON.stringify(
+    Buffer.from(bytes.subarray(0, limit))
+      .toString('latin1')
+      .replaceAll(/[^\x20-\x7e]/g, '.'),
+  )
 }

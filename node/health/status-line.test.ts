@@ -21,7 +21,9 @@ for (const [text, status] of good) {
     t.deepEqual(new StatusReader().push(bytes(text)), { kind: 'status', status })
     // Byte by byte the answer is the same, and comes as soon as the line ends.
     const reader = new StatusReader()
-    const results = [...text].map((character) => reader.push(bytes(character))).filter((result) => result.kind !== 'more')
+    const results = [...text]
+      .map((character) => reader.push(bytes(character)))
+      .filter((result) => result.kind !== 'more')
     t.deepEqual(results[0], { kind: 'status', status })
   })
 }
@@ -61,6 +63,9 @@ test('what is incomplete is waited for, and said when nothing more comes', (t) =
 })
 
 test('expected statuses', (t) => {
-  t.deepEqual([199, 200, 299, 300, 401, 402].map((status) => statusExpected(status, '200-299,401')), [false, true, true, false, true, false])
+  t.deepEqual(
+    [199, 200, 299, 300, 401, 402].map((status) => statusExpected(status, '200-299,401')),
+    [false, true, true, false, true, false],
+  )
   t.true(statusExpected(204, '204'))
 })

@@ -27,7 +27,8 @@ export class StatusReader {
     // One character for each byte: the line is compared with ASCII only, and nothing is kept beyond the limit.
     for (const byte of data.subarray(0, maxBytes)) this.#text += String.fromCharCode(byte)
     for (;;) {
-      if (this.#inInterimHead && !this.#skipHead()) return this.#bytes > maxBytes ? invalid('interim responses without end') : more
+      if (this.#inInterimHead && !this.#skipHead())
+        return this.#bytes > maxBytes ? invalid('interim responses without end') : more
       const end = this.#text.indexOf('\n')
       if (end < 0) return this.#unfinished()
       const status = statusOf(this.#text.slice(0, end + 1))

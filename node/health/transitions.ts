@@ -35,10 +35,14 @@ export function afterProbe(before: Transitions, success: boolean, { rise, fall }
       return against + 1 >= fall ? { verdict: 'down', against: 0, turns } : { verdict, against: against + 1, turns }
     case 'up':
       if (success) return against === 0 ? before : { verdict, against: 0, turns }
-      return against + 1 >= fall ? { verdict: 'down', against: 0, turns: turns + 1 } : { verdict, against: against + 1, turns }
+      return against + 1 >= fall
+        ? { verdict: 'down', against: 0, turns: turns + 1 }
+        : { verdict, against: against + 1, turns }
     case 'down':
       if (!success) return against === 0 ? before : { verdict, against: 0, turns }
-      return against + 1 >= rise ? { verdict: 'up', against: 0, turns: turns + 1 } : { verdict, against: against + 1, turns }
+      return against + 1 >= rise
+        ? { verdict: 'up', against: 0, turns: turns + 1 }
+        : { verdict, against: against + 1, turns }
     default:
       throw new Error(`unknown verdict ${String(verdict satisfies never)}`)
   }

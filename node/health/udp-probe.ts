@@ -14,7 +14,9 @@ export function probeUdp(target: ProbeTarget, one: Attempt): () => void {
     expected.length > 0
       ? setTimeout(() => one.end(false, `no answer within ${target.timeoutMs} ms`), target.timeoutMs)
       : setTimeout(() => one.end(true, 'sent, and nothing speaks against it'), Math.min(silenceMs, target.timeoutMs))
-  socket.on('error', (error: NodeJS.ErrnoException) => one.end(false, error.code === 'ECONNREFUSED' ? 'port closed (ICMP)' : (error.code ?? error.message.slice(0, 100))))
+  socket.on('error', (error: NodeJS.ErrnoException) =>
+    one.end(false, error.code === 'ECONNREFUSED' ? 'port closed (ICMP)' : (error.code ?? error.message.slice(0, 100))),
+  )
   socket.on('message', (message: Buffer) => {
     // From a connected socket: only the member's datagrams come here.
     if (beginsWith(message, expected) === 'yes') one.end(true, `answer ${one.took()}`)
@@ -24,7 +26,8 @@ export function probeUdp(target: ProbeTarget, one: Attempt): () => void {
     if (one.settled) return
     socket.send(target.send ?? new Uint8Array(0), (error) => {
       const { code } = (error ?? {}) as NodeJS.ErrnoException
-      if (error !== null && error !== undefined) one.end(false, code === 'ECONNREFUSED' ? 'port closed (ICMP)' : (code ?? error.message))
+      if (error !== null && error !== undefined)
+        one.end(false, code === 'ECONNREFUSED' ? 'port closed (ICMP)' : (code ?? error.message))
     })
   })
   return () => {

@@ -1,6 +1,14 @@
 /** The kernel's table of connections (ctnetlink): what it says of forwarded ones, and telling it of those that others have seen. */
 import {
-  Netlink, NETLINK_NETFILTER, netlinkMessage, NLM_F_CREATE, NLM_F_DUMP, NLM_F_EXCL, NLM_F_REQUEST, NLMSG_DONE, refusalsIn,
+  Netlink,
+  NETLINK_NETFILTER,
+  netlinkMessage,
+  NLM_F_CREATE,
+  NLM_F_DUMP,
+  NLM_F_EXCL,
+  NLM_F_REQUEST,
+  NLMSG_DONE,
+  refusalsIn,
 } from '../../vip/syscalls.ts'
 import { insertion, question, readFlow, removal, type Flow } from './flow.ts'
 
@@ -54,13 +62,16 @@ export class Conntrack {
     for (let from = 0; from < flows.length; from += perCall) {
       const part = flows.slice(from, from + perCall)
       const taken: Flow[] = []
-      for (const [flow, code] of this.#send(part, NEW, NLM_F_CREATE | NLM_F_EXCL, (flow) => insertion(flow, timeoutS))) {
+      for (const [flow, code] of this.#send(part, NEW, NLM_F_CREATE | NLM_F_EXCL, (flow) =>
+        insertion(flow, timeoutS),
+      )) {
         if (code !== 'EEXIST') failure = code
         else if (replace) taken.push(flow)
       }
       if (taken.length === 0) continue
       this.remove(taken.map(({ key }) => key))
-      for (const [, code] of this.#send(taken, NEW, NLM_F_CREATE | NLM_F_EXCL, (flow) => insertion(flow, timeoutS))) failure = code
+      for (const [, code] of this.#send(taken, NEW, NLM_F_CREATE | NLM_F_EXCL, (flow) => insertion(flow, timeoutS)))
+        failure = code
     }
     return failure
   }
@@ -76,7 +87,9 @@ export class Conntrack {
   #send<Item>(items: readonly Item[], type: number, flags: number, bodyOf: (item: Item) => Buffer): [Item, string][] {
     const first = this.#sequence
     this.#sequence += items.length
-    const code = this.#commands.send(Buffer.concat(items.map((item, i) => netlinkMessage(type, NLM_F_REQUEST | flags, first + i, bodyOf(item)))))
+    const code = this.#commands.send(
+      Buffer.concat(items.map((item, i) => netlinkMessage(type, NLM_F_REQUEST | flags, first + i, bodyOf(item)))),
+    )
     if (code !== '') return items.map((item) => [item, code])
     return [...refusalsIn(this.#commands.receive())].flatMap((refusal) => {
       const item = items[refusal.sequence - first]
@@ -89,7 +102,7 @@ export class Conntrack {
     const netlink = new Netlink(NETLINK_NETFILTER)
     try {
       if (netlink.send(netlinkMessage(GET, NLM_F_REQUEST | NLM_F_DUMP, 1, question())) !== '') return
-      for (let turnMs = performance.now(); ; ) {
+      for (let turnMs = performance.now(); ;) {
         const answers = netlink.receiveSome()
         if (answers === undefined) return
         for (const { type, body } of answers) {

@@ -145,7 +145,14 @@ export function isFlow({ key, state }: Flow): boolean {
   return isKey(key) && state.length === 4 + addressBytes(key) + (key.charCodeAt(0) === TCP ? 4 : 0)
 }
 
-function tuple(type: number, protocol: number, source: Buffer, sourcePort: Buffer, destination: Buffer, destinationPort: Buffer): Buffer {
+function tuple(
+  type: number,
+  protocol: number,
+  source: Buffer,
+  sourcePort: Buffer,
+  destination: Buffer,
+  destinationPort: Buffer,
+): Buffer {
   const [from, to] = source.length === 4 ? [1, 2] : [3, 4]
   return nest(
     type,
@@ -157,7 +164,12 @@ function tuple(type: number, protocol: number, source: Buffer, sourcePort: Buffe
 /** Exactly this address and port. */
 function translation(type: number, address: Buffer, port: Buffer): Buffer {
   const [least, most] = address.length === 4 ? [1, 2] : [4, 5]
-  return nest(type, attribute(least, address), attribute(most, address), nest(3, attribute(1, port), attribute(2, port)))
+  return nest(
+    type,
+    attribute(least, address),
+    attribute(most, address),
+    nest(3, attribute(1, port), attribute(2, port)),
+  )
 }
 
 interface Ends {
@@ -171,8 +183,11 @@ function endsOf(key: string): Ends {
   const data = bytes(key)
   const length = addressBytes(key)
   return {
-    protocol: data[0]!, port: data.subarray(1, 3), vip: data.subarray(3, 3 + length),
-    clientPort: data.subarray(3 + length, 5 + length), client: data.subarray(5 + length),
+    protocol: data[0]!,
+    port: data.subarray(1, 3),
+    vip: data.subarray(3, 3 + length),
+    clientPort: data.subarray(3 + length, 5 + length),
+    client: data.subarray(5 + length),
   }
 }
 const header = (key: string): Buffer => Buffer.from([addressBytes(key) === 4 ? 2 : 10, 0, 0, 0])
@@ -196,11 +211,21 @@ export function insertion({ key, state }: Flow, timeoutS: number): Buffer {
     attribute(MARK, u32(connectionMark)),
     translation(NAT_DESTINATION, member, data.subarray(0, 2)),
     translation(NAT_SOURCE, vip, data.subarray(2, 4)),
-    ...(protocol !== TCP ? [] : [
-      nest(PROTOCOL_INFO, nest(
-        1, attribute(1, u8(ESTABLISHED)), attribute(2, u8(agreed[0]!)), attribute(3, u8(agreed[1]!)), attribute(4, flags(agreed[2]!)), attribute(5, flags(agreed[3]!)),
-      )),
-    ]),
+    ...(protocol !== TCP
+      ? []
+      : [
+          nest(
+            PROTOCOL_INFO,
+            nest(
+              1,
+              attribute(1, u8(ESTABLISHED)),
+              attribute(2, u8(agreed[0]!)),
+              attribute(3, u8(agreed[1]!)),
+              attribute(4, flags(agreed[2]!)),
+              attribute(5, flags(agreed[3]!)),
+            ),
+          ),
+        ]),
   ])
 }
 

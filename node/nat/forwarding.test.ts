@@ -88,7 +88,11 @@ const conversation = {
     })`,
 }
 
-for (const [protocol, version] of [['tcp', 4], ['tcp', 6], ['udp', 4]] as const) {
+for (const [protocol, version] of [
+  ['tcp', 4],
+  ['tcp', 6],
+  ['udp', 4],
+] as const) {
   onHosts(`${protocol} over IPv${version}: a connection goes on through a host that was only told of it`, async (t) => {
     const { hosts } = t.context
     const listener = { protocol }
@@ -99,11 +103,16 @@ for (const [protocol, version] of [['tcp', 4], ['tcp', 6], ['udp', 4]] as const)
     const client = hosts.script('client', conversation[protocol](to, from, signal))
     try {
       const flows = await until('a connection', async () => {
-        const found = JSON.parse(await hosts.script('a', `
+        const found = JSON.parse(
+          await hosts.script(
+            'a',
+            `
           import { Conntrack } from ${file('conntrack.ts')}
           const flows = []
           await new Conntrack().all((flow) => flows.push({ key: flow.key, state: flow.state }))
-          console.log(JSON.stringify(flows))`)) as unknown[]
+          console.log(JSON.stringify(flows))`,
+          ),
+        ) as unknown[]
         return found.length === 1 && found
       })
       // Its own choice would be another port of the member, where nobody listens.
@@ -113,7 +122,11 @@ for (const [protocol, version] of [['tcp', 4], ['tcp', 6], ['udp', 4]] as const)
       await hosts.in('client', 'touch', signal)
       const { seen, ...rest } = JSON.parse(await client) as { seen: (string | { address: string })[] }
       t.deepEqual(rest, { text: 'one two ', end: 'whole' })
-      t.deepEqual(seen.map((one) => (typeof one === 'string' ? one : one.address)), [to], 'one client for the member, all the time')
+      t.deepEqual(
+        seen.map((one) => (typeof one === 'string' ? one : one.address)),
+        [to],
+        'one client for the member, all the time',
+      )
     } finally {
       await hosts.in('client', 'rm', '-f', signal)
     }
@@ -122,8 +135,10 @@ for (const [protocol, version] of [['tcp', 4], ['tcp', 6], ['udp', 4]] as const)
 
 onHosts('nothing else is forwarded, and the host is as before when the last such listener has gone', async (t) => {
   const { hosts } = t.context
-  const setting = async (): Promise<string> => (await hosts.in('a', 'cat', '/proc/sys/net/ipv4/ip_forward')).output.trim()
-  const ends = async (): Promise<string> => (await hosts.in('client', 'bash', '-c', `exec 3<>/dev/tcp/${vip}/81`)).output
+  const setting = async (): Promise<string> =>
+    (await hosts.in('a', 'cat', '/proc/sys/net/ipv4/ip_forward')).output.trim()
+  const ends = async (): Promise<string> =>
+    (await hosts.in('client', 'bash', '-c', `exec 3<>/dev/tcp/${vip}/81`)).output
   await hosts.script('a', forwarding())
   await move(hosts, undefined, 'a')
   t.is(await setting(), '1')
@@ -139,10 +154,15 @@ onHosts('nothing else is forwarded, and the host is as before when the last such
 
 onHosts('who may not connect, or finds nobody, is refused at once', async (t) => {
   const { hosts } = t.context
-  await hosts.script('a', forwarding({ more: `
+  await hosts.script(
+    'a',
+    forwarding({
+      more: `
     const disabled = { ...checked.document, pools: [{ ...checked.document.pools[0], members: [{ ...checked.document.pools[0].members[0], state: 'disabled' }] }] }
     await forwarding.apply(disabled)
-    if (log.length > 0) throw new Error(log.join())` }))
+    if (log.length > 0) throw new Error(log.join())`,
+    }),
+  )
   await move(hosts, undefined, 'a')
   const startedMs = performance.now()
   t.regex((await hosts.in('client', 'bash', '-c', `exec 3<>/dev/tcp/${vip}/81`)).output, /refused/)
@@ -152,7 +172,9 @@ onHosts('who may not connect, or finds nobody, is refused at once', async (t) =>
 onHosts('as many connections as may be, and those of a listener that has gone live for their time', async (t) => {
   const { hosts } = t.context
   await move(hosts, undefined, 'a')
-  const client = hosts.script('client', `
+  const client = hosts.script(
+    'client',
+    `
     import { connect, createServer } from 'node:net'
     createServer((socket) => socket.on('error', () => undefined).pipe(socket)).listen(8000, '${member}')
     const sockets = []
@@ -171,7 +193,8 @@ onHosts('as many connections as may be, and those of a listener that has gone li
       const timer = setTimeout(() => done('silence'), 1000)
       socket.once('data', () => { clearTimeout(timer); done('alive') })
       socket.write('x')
-    })).listen(9000, '${member}')`)
+    })).listen(9000, '${member}')`,
+  )
   const more = `
     const { connect } = await import('node:net')
     const { tableExists } = await import(${file('kernel.ts')})
@@ -202,12 +225,32 @@ onHosts('as many connections as may be, and those of a listener that has gone li
     await pause(50)`
   const output = await hosts.script('a', forwarding({ listener: { maxConnections: 2, drainTimeout: '2s' }, more }))
   await client
-  t.deepEqual(JSON.parse(output), ['made', 'made', true, 'ECONNREFUSED', 2, 'closed', true, 'ECONNREFUSED', 'alive', 'ECONNRESET', true])
+  t.deepEqual(JSON.parse(output), [
+    'made',
+    'made',
+    true,
+    'ECONNREFUSED',
+    2,
+    'closed',
+    true,
+    'ECONNREFUSED',
+    'alive',
+    'ECONNRESET',
+    true,
+  ])
 })
 
 onHosts('without the capability the listener says so', async (t) => {
   const program = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', forwarding()]
-  const { output } = await t.context.hosts.in('a', 'setpriv', '--bounding-set', '-all', '--inh-caps', '-all', ...program)
+  const { output } = await t.context.hosts.in(
+    'a',
+    'setpriv',
+    '--bounding-set',
+    '-all',
+    '--inh-caps',
+    '-all',
+    ...program,
+  )
   t.regex(output, /forward: nat is not in force: no permission .*run as root or give CAP_NET_ADMIN/)
 })
 
@@ -219,20 +262,34 @@ const waiting = `
   const setting = () => readFileSync('/proc/sys/net/ipv4/ip_forward', 'utf8').trim()
   const until = async (condition) => { for (let i = 0; i < 400 && !condition(); i++) await new Promise((resolve) => setTimeout(resolve, 20)); return condition() }`
 
-onHosts('bug: a node whose rules another program had flushed was a router for everybody until they stood again', async (t) => {
-  const output = await t.context.hosts.script('a', forwarding({ more: `${waiting}
+onHosts(
+  'bug: a node whose rules another program had flushed was a router for everybody until they stood again',
+  async (t) => {
+    const output = await t.context.hosts.script(
+      'a',
+      forwarding({
+        more: `${waiting}
     execFileSync('/usr/sbin/nft', ['flush', 'ruleset'])
     // For this process alone (ip netns exec): the rules cannot be made anew.
     execFileSync('mount', ['--bind', '/dev/null', '/usr/sbin/nft'])
     const steps = [await until(() => setting() === '0')]
     execFileSync('umount', ['/usr/sbin/nft'])
     steps.push(await until(() => setting() === '1' && tableExists()))
-    console.log(JSON.stringify(steps))` }))
-  t.deepEqual(JSON.parse(output), [true, true])
-})
+    console.log(JSON.stringify(steps))`,
+      }),
+    )
+    t.deepEqual(JSON.parse(output), [true, true])
+  },
+)
 
-onHosts('bug: rules and forwarding stayed for the connections of a VIP that was removed with its listener', async (t) => {
-  const output = await t.context.hosts.script('a', forwarding({ listener: { drainTimeout: '0s' }, more: `${waiting}
+onHosts(
+  'bug: rules and forwarding stayed for the connections of a VIP that was removed with its listener',
+  async (t) => {
+    const output = await t.context.hosts.script(
+      'a',
+      forwarding({
+        listener: { drainTimeout: '0s' },
+        more: `${waiting}
     const { serviceKey } = await import(${file('flow.ts')})
     const bytes = (...values) => Buffer.from(values).toString('latin1')
     const flow = { key: serviceKey('tcp', 81, Buffer.from([10, 77, 0, 100])) + bytes(200, 1, 10, 77, 0, 3), state: bytes(31, 64, 200, 1, 10, 77, 0, 3, 7, 7, 3, 3) }
@@ -242,6 +299,9 @@ onHosts('bug: rules and forwarding stayed for the connections of a VIP that was 
     await forwarding.apply({ ...checked.document, listeners: [], vips: [] })
     forwarding.hold([])
     steps.push(await until(() => !tableExists() && setting() === '0'))
-    console.log(JSON.stringify(steps))` }))
-  t.deepEqual(JSON.parse(output), ['', true, true])
-})
+    console.log(JSON.stringify(steps))`,
+      }),
+    )
+    t.deepEqual(JSON.parse(output), ['', true, true])
+  },
+)

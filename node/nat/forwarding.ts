@@ -142,7 +142,9 @@ export class Forwarding {
   }
 
   async #setRules(services: readonly Service[]): Promise<string> {
-    const versions = ([4, 6] as const).filter((version) => services.some(({ vip }) => vip.includes(':') === (version === 6)))
+    const versions = ([4, 6] as const).filter((version) =>
+      services.some(({ vip }) => vip.includes(':') === (version === 6)),
+    )
     this.#closed ??= await closedBefore()
     const opening = versions.filter((version) => !forwards(version))
     const closed = [...new Set([...this.#closed, ...opening])]
@@ -176,11 +178,13 @@ export class Forwarding {
     const kept = new Set(services.map(endsOf))
     for (const end of kept) this.#draining.delete(end)
     for (const service of this.#services) {
-      if (!kept.has(endsOf(service)) && this.#countOf(service) > 0) this.#draining.set(endsOf(service), { service, untilMs: performance.now() + service.drainMs })
+      if (!kept.has(endsOf(service)) && this.#countOf(service) > 0)
+        this.#draining.set(endsOf(service), { service, untilMs: performance.now() + service.drainMs })
     }
     // Without its VIP nobody can go on, and nobody would say when a connection has ended.
     const vips = new Set(this.#document?.vips.map(({ address }) => address))
-    for (const [end, { service }] of this.#draining) if (!vips.has(service.vip)) this.#draining.set(end, { service, untilMs: 0 })
+    for (const [end, { service }] of this.#draining)
+      if (!vips.has(service.vip)) this.#draining.set(end, { service, untilMs: 0 })
   }
 
   #keysOf(service: Service): readonly string[] {
@@ -220,7 +224,10 @@ export class Forwarding {
     const { changes, lost } = this.#conntrack.changes()
     for (const { flow, ended } of changes) if (this.#isOwn(flow.key, now)) this.#changed(flow, ended)
     if (lost) {
-      this.#options.log('warn', 'changes of forwarded connections came faster than they could be read: reading all of them')
+      this.#options.log(
+        'warn',
+        'changes of forwarded connections came faster than they could be read: reading all of them',
+      )
       void this.#read()
     }
     if (now - this.#toldAllMs > tellAllMs) {
@@ -230,7 +237,10 @@ export class Forwarding {
     if (now - this.#lookedMs > lookEveryMs) {
       this.#lookedMs = now
       if (this.#ruleset !== undefined && !tableExists()) {
-        this.#options.log('error', 'the rules of forwarded connections were removed by another program: setting them up again')
+        this.#options.log(
+          'error',
+          'the rules of forwarded connections were removed by another program: setting them up again',
+        )
         // Until they stand again, this node would forward for everybody.
         for (const version of this.#closed ?? []) setForwarding(version, false)
         void this.#refresh()
@@ -299,7 +309,9 @@ export class Forwarding {
       if (failure !== '') this.#options.log('error', `connections of ${from} cannot be stored: ${failure}`)
     }
     if (only !== undefined) {
-      this.#forget([...this.#flows.keys()].filter((key) => only.vips.includes(vipOf(key)) && !held(key) && !only.keys.has(key)))
+      this.#forget(
+        [...this.#flows.keys()].filter((key) => only.vips.includes(vipOf(key)) && !held(key) && !only.keys.has(key)),
+      )
     }
     if (answer !== undefined) this.#options.gossip(answer)
     return true
@@ -313,10 +325,12 @@ export class Forwarding {
 
   #watchLimits(): void {
     const full = new Set(
-      this.#services.filter((service) => {
-        const { name, maxConnections } = service
-        return this.#countOf(service) >= maxConnections * (this.#full.has(name) ? roomAgain : 1)
-      }).map(({ name }) => name),
+      this.#services
+        .filter((service) => {
+          const { name, maxConnections } = service
+          return this.#countOf(service) >= maxConnections * (this.#full.has(name) ? roomAgain : 1)
+        })
+        .map(({ name }) => name),
     )
     if (full.size === this.#full.size && [...full].every((name) => this.#full.has(name))) return
     this.#full = full
@@ -368,7 +382,10 @@ export class Forwarding {
       if (target === undefined || !this.#held.includes(vip.toString('latin1'))) continue
       const address = bytesOf(target.address)
       for (let port = service.port; port <= service.portEnd; port++) {
-        sum += this.#flows.count(serviceKey(service.protocol, port, vip), memberKey(service.samePort ? port : target.port, address))
+        sum += this.#flows.count(
+          serviceKey(service.protocol, port, vip),
+          memberKey(service.samePort ? port : target.port, address),
+        )
       }
     }
     return sum
@@ -378,7 +395,9 @@ export class Forwarding {
     if (this.#conntrack === undefined) return []
     const percent = tableUse()
     return [
-      percent >= alarmPercent ? `the kernel's table of connections is ${Math.round(percent)} % full: raise nf_conntrack_max` : '',
+      percent >= alarmPercent
+        ? `the kernel's table of connections is ${Math.round(percent)} % full: raise nf_conntrack_max`
+        : '',
       this.#storeError === '' ? '' : `forwarded connections of the other nodes cannot be stored: ${this.#storeError}`,
     ].filter((text) => text !== '')
   }

@@ -2,7 +2,15 @@
 import { execFile } from 'node:child_process'
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { tableExists as exists } from '../../vip/fence/exists.ts'
-import { attribute, attributesOf, Netlink, NETLINK_NETFILTER, netlinkMessage, NLM_F_DUMP, NLM_F_REQUEST } from '../../vip/syscalls.ts'
+import {
+  attribute,
+  attributesOf,
+  Netlink,
+  NETLINK_NETFILTER,
+  netlinkMessage,
+  NLM_F_DUMP,
+  NLM_F_REQUEST,
+} from '../../vip/syscalls.ts'
 import { closes, natTable, type IpVersion } from './ruleset.ts'
 
 /** Never whatever `nft` is first in PATH: this process may be root. */
@@ -11,12 +19,18 @@ const limitMs = 10_000
 
 function nft(args: readonly string[], input: string): Promise<{ readonly output: string; readonly error: string }> {
   const program = programs.find((path) => existsSync(path))
-  if (program === undefined) return Promise.resolve({ output: '', error: 'the program nft is missing: install the package nftables' })
+  if (program === undefined)
+    return Promise.resolve({ output: '', error: 'the program nft is missing: install the package nftables' })
   return new Promise((resolve) => {
     const child = execFile(program, args, { timeout: limitMs, maxBuffer: 1024 * 1024 }, (error, output, errors) => {
       if (error === null) return resolve({ output, error: '' })
       const [first = ''] = errors.split('\n')
-      resolve({ output, error: /Operation not permitted/.test(errors) ? 'no permission to change nftables: run as root or give CAP_NET_ADMIN' : `nft: ${first || error.message}` })
+      resolve({
+        output,
+        error: /Operation not permitted/.test(errors)
+          ? 'no permission to change nftables: run as root or give CAP_NET_ADMIN'
+          : `nft: ${first || error.message}`,
+      })
     })
     child.stdin?.on('error', () => undefined)
     child.stdin?.end(input)
@@ -48,7 +62,11 @@ export function counters(): Map<string, number> {
   const found = new Map<string, number>()
   const netlink = new Netlink(NETLINK_NETFILTER)
   const type = Buffer.from([0, 0, 0, COUNTER])
-  const body = Buffer.concat([Buffer.from([1, 0, 0, 0]), attribute(1, Buffer.from(`${natTable}\0`)), attribute(3, type)])
+  const body = Buffer.concat([
+    Buffer.from([1, 0, 0, 0]),
+    attribute(1, Buffer.from(`${natTable}\0`)),
+    attribute(3, type),
+  ])
   netlink.send(netlinkMessage(GET_OBJECTS, NLM_F_REQUEST | NLM_F_DUMP, 1, body))
   for (const answer of netlink.receive()) {
     let name = ''
@@ -77,7 +95,8 @@ export function setForwarding(version: IpVersion, on: boolean): string {
   try {
     // An IPv6 router takes no advertisements unless told so: this node would lose its own way out.
     if (on && version === 6) {
-      for (const file of globSync('/proc/sys/net/ipv6/conf/*/accept_ra')) if (readFileSync(file, 'latin1').trim() === '1') writeFileSync(file, '2')
+      for (const file of globSync('/proc/sys/net/ipv6/conf/*/accept_ra'))
+        if (readFileSync(file, 'latin1').trim() === '1') writeFileSync(file, '2')
     }
     writeFileSync(settings[version], on ? '1' : '0')
     return ''
@@ -89,7 +108,8 @@ export function setForwarding(version: IpVersion, on: boolean): string {
 /** Percent of the kernel's table of connections that is in use. */
 export function tableUse(): number {
   try {
-    const read = (name: string): number => Number(readFileSync(`/proc/sys/net/netfilter/nf_conntrack_${name}`, 'latin1'))
+    const read = (name: string): number =>
+      Number(readFileSync(`/proc/sys/net/netfilter/nf_conntrack_${name}`, 'latin1'))
     return (read('count') / read('max')) * 100
   } catch {
     return 0

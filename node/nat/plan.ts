@@ -55,7 +55,9 @@ function isForwarded(listener: Listener): boolean {
 
 /** The document without what the kernel forwards. */
 export function forProxy(document: ConfigurationDocument): ConfigurationDocument {
-  return document.listeners.some(isForwarded) ? { ...document, listeners: document.listeners.filter((listener) => !isForwarded(listener)) } : document
+  return document.listeners.some(isForwarded)
+    ? { ...document, listeners: document.listeners.filter((listener) => !isForwarded(listener)) }
+    : document
 }
 
 /** Most places of a table: they are written out for the kernel. */
@@ -64,11 +66,15 @@ const maxPlaces = 4093
 const full = 16
 
 /** @param health of an enabled member, by pool and name */
-export function servicesOf(document: ConfigurationDocument, health: (pool: string, member: string) => MemberHealth): Service[] {
+export function servicesOf(
+  document: ConfigurationDocument,
+  health: (pool: string, member: string) => MemberHealth,
+): Service[] {
   const pools = new Map(document.pools.map((pool) => [pool.name, pool]))
   const vips = new Map(document.vips.map(({ name, address }) => [name, address]))
   const lists = new Map((document.accessLists ?? []).map(({ name, prefixes }) => [name, prefixes]))
-  const prefixes = (names: readonly string[] | undefined): string[] => (names ?? []).flatMap((name) => lists.get(name) ?? [])
+  const prefixes = (names: readonly string[] | undefined): string[] =>
+    (names ?? []).flatMap((name) => lists.get(name) ?? [])
   return document.listeners.filter(isForwarded).flatMap((listener) => {
     const pool = pools.get(listener.pool ?? '')
     const vip = vips.get(listener.vip ?? '')
@@ -85,8 +91,18 @@ export function servicesOf(document: ConfigurationDocument, health: (pool: strin
       targets: pool.members.map(({ name, address, port }) => ({ name, address, port })),
       samePort: listener.memberPort === 'same',
       hashed: pool.balance === 'hash',
-      places: placesOf(pool, pool.members.map(({ name, state }) => (state === 'enabled' ? health(pool.name, name) : state === 'drain' ? 'draining' : 'disabled'))),
-      idleS: Math.max(1, Math.ceil(durationMs(protocol === 'udp' ? (listener.udpTimeout ?? defaultUdpTimeout) : listener.tunnelTimeout) / 1000)),
+      places: placesOf(
+        pool,
+        pool.members.map(({ name, state }) =>
+          state === 'enabled' ? health(pool.name, name) : state === 'drain' ? 'draining' : 'disabled',
+        ),
+      ),
+      idleS: Math.max(
+        1,
+        Math.ceil(
+          durationMs(protocol === 'udp' ? (listener.udpTimeout ?? defaultUdpTimeout) : listener.tunnelTimeout) / 1000,
+        ),
+      ),
       maxConnections: listener.maxConnections,
       maxConnectionsPerSource: listener.maxConnectionsPerSource ?? 0,
       allow: (listener.allow ?? []).length === 0 ? undefined : prefixes(listener.allow),
@@ -103,8 +119,21 @@ function placesOf(pool: Pool, health: readonly MemberHealth[]): number[] {
   const weighted = health.map((now, member) => (weights[member] === 0 ? 'disabled' : now))
   const eligible = eligibleMembers(weighted, pool.panicThreshold ?? 0, checksRole(pool.healthCheck))
   const used = inForce(members, eligible, pool.minimumMembers ?? 1)
-  if (pool.balance !== 'hash') return [...schedule(weights.map((weight, member) => (used[member] === 1 ? weight : 0)), maxPlaces)]
-  const table = maglevTable(pool.members.map(({ address, port }) => `${address} ${port}`), weights, Math.min(maxPlaces, tableSize(weights)))
-  const resolved = resolve(table, weights.map((weight, member) => (used[member] === 1 && weight > 0 ? full : 0)))
+  if (pool.balance !== 'hash')
+    return [
+      ...schedule(
+        weights.map((weight, member) => (used[member] === 1 ? weight : 0)),
+        maxPlaces,
+      ),
+    ]
+  const table = maglevTable(
+    pool.members.map(({ address, port }) => `${address} ${port}`),
+    weights,
+    Math.min(maxPlaces, tableSize(weights)),
+  )
+  const resolved = resolve(
+    table,
+    weights.map((weight, member) => (used[member] === 1 && weight > 0 ? full : 0)),
+  )
   return resolved[0] === nobody ? [] : [...resolved]
 }

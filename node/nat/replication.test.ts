@@ -47,11 +47,13 @@ class Pair {
     for (const key of ended) this.other.remove(key)
     for (const one of put) this.other.put(one)
     if (only === undefined) return
-    for (const key of this.other.keys()) if (only.vips.includes(vipOf(key)) && !only.keys.has(key)) this.other.remove(key)
+    for (const key of this.other.keys())
+      if (only.vips.includes(vipOf(key)) && !only.keys.has(key)) this.other.remove(key)
   }
 
   get same(): boolean {
-    const text = (table: FlowTable): string => JSON.stringify([...table.flows()].map(({ key, state }) => key + state).toSorted())
+    const text = (table: FlowTable): string =>
+      JSON.stringify([...table.flows()].map(({ key, state }) => key + state).toSorted())
     return text(this.holder) === text(this.other)
   }
 }

@@ -41,8 +41,13 @@ const encode = (message: Message | Request): Uint8Array => Buffer.concat([magic,
 const isText = (value: unknown): value is string => typeof value === 'string'
 const isTexts = (value: unknown): value is readonly string[] => Array.isArray(value) && value.every(isText)
 function isMessage(value: Partial<Message>): value is Message {
-  return isText(value.stream) && Number.isSafeInteger(value.number) && isTexts(value.vips) && isTexts(value.flows) &&
+  return (
+    isText(value.stream) &&
+    Number.isSafeInteger(value.number) &&
+    isTexts(value.vips) &&
+    isTexts(value.flows) &&
     (value.all === '' || value.all === 'begin' || value.all === 'end')
+  )
 }
 
 /** Address of the VIP in a key. */

@@ -33,7 +33,10 @@ export interface RulesetOptions {
   readonly full: ReadonlySet<string>
 }
 
-const versions = [{ version: 4, ip: 'ip' }, { version: 6, ip: 'ip6' }] as const
+const versions = [
+  { version: 4, ip: 'ip' },
+  { version: 6, ip: 'ip6' },
+] as const
 type Version = (typeof versions)[number]
 
 const versionOf = (address: string): Version => versions[address.includes(':') ? 1 : 0]
@@ -47,7 +50,7 @@ export const closes = (version: IpVersion): string => `meta nfproto ipv${version
 /** `target` of each place as ranges: `0-3 : 10.0.0.1 . 80`. */
 function ranges(places: readonly number[], text: (target: number) => string): string[] {
   const found: string[] = []
-  for (let from = 0; from < places.length; ) {
+  for (let from = 0; from < places.length;) {
     let to = from
     while (places[to + 1] === places[from]) to++
     found.push(`${from === to ? from : `${from}-${to}`} : ${text(places[from]!)}`)
@@ -80,7 +83,9 @@ function chainOf(service: Service, version: Version, { full }: RulesetOptions): 
   return [
     ...(deny.length === 0 ? [] : [`${ip} saddr @deny-${name} return`]),
     ...(allow === undefined ? [] : [`${ip} saddr != @allow-${name} return`]),
-    ...(maxConnectionsPerSource === 0 ? [] : [`add @sources-${name} { ${source} ct count over ${maxConnectionsPerSource} } return`]),
+    ...(maxConnectionsPerSource === 0
+      ? []
+      : [`add @sources-${name} { ${source} ct count over ${maxConnectionsPerSource} } return`]),
     `ct mark set ${connectionMark} ct event set assured,protoinfo,destroy ct timeout set "idle-${protocol}${version.version}-${service.idleS}"`,
     translation(service, version),
   ]
@@ -88,7 +93,8 @@ function chainOf(service: Service, version: Version, { full }: RulesetOptions): 
 
 /** How long a connection that has ended is remembered: thousands of them must not fill the table. A late packet meets a reset. */
 const ended = 'time_wait : 1, close : 1'
-const timeout = (protocol: string, ip: string, policy: string): string => `{\nprotocol ${protocol}\nl3proto ${ip}\npolicy = { ${policy} }\n}`
+const timeout = (protocol: string, ip: string, policy: string): string =>
+  `{\nprotocol ${protocol}\nl3proto ${ip}\npolicy = { ${policy} }\n}`
 
 function objectsOf(service: Service): [string, string][] {
   const { name, vip, idleS, protocol, allow, deny, maxConnectionsPerSource } = service
@@ -104,38 +110,64 @@ function objectsOf(service: Service): [string, string][] {
     [`ct timeout idle-${protocol}${version}-${idleS}`, timeout(protocol, ip, policy)],
     ...(deny.length === 0 ? [] : [[`set deny-${name}`, prefixes(deny)] as [string, string]]),
     ...(allow === undefined ? [] : [[`set allow-${name}`, prefixes(allow)] as [string, string]]),
-    ...(maxConnectionsPerSource === 0 ? [] : [[`set sources-${name}`, `{ type ipv${version}_addr; size 65535; flags dynamic; }`] as [string, string]]),
+    ...(maxConnectionsPerSource === 0
+      ? []
+      : [[`set sources-${name}`, `{ type ipv${version}_addr; size 65535; flags dynamic; }`] as [string, string]]),
   ]
 }
 
 /** The whole table. */
 export function rulesetOf(services: readonly Service[], options: RulesetOptions): Ruleset {
-  const chains = new Map<string, string[]>(services.map((service) => [`to-${service.name}`, chainOf(service, versionOf(service.vip), options)]))
+  const chains = new Map<string, string[]>(
+    services.map((service) => [`to-${service.name}`, chainOf(service, versionOf(service.vip), options)]),
+  )
   const perVersion = (text: (own: readonly Service[], version: Version) => readonly string[]): string[] =>
     versions.flatMap((version) => {
       const own = services.filter(({ vip }) => versionOf(vip) === version)
       return own.length === 0 ? [] : text(own, version)
     })
-  const choose = perVersion((own, { ip }) => [`${ip} daddr . meta l4proto . th dport vmap ${list(own.map((service) => `${endOf(service)} : goto to-${service.name}`))}`])
+  const choose = perVersion((own, { ip }) => [
+    `${ip} daddr . meta l4proto . th dport vmap ${list(own.map((service) => `${endOf(service)} : goto to-${service.name}`))}`,
+  ])
   const count = (which: 'in' | 'out', key: string): string[] =>
-    perVersion((own, { ip }) => [`counter name ${ip} ${key} map ${list(own.map((service) => `${endOf(service)} : "${which}-${service.name}"`))}`])
+    perVersion((own, { ip }) => [
+      `counter name ${ip} ${key} map ${list(own.map((service) => `${endOf(service)} : "${which}-${service.name}"`))}`,
+    ])
   // `label` is an event that does not happen.
-  chains.set('others', ['ct event set label', ...versions.map(({ version, ip }) => `meta nfproto ipv${version} meta l4proto tcp ct timeout set "brief-${ip}"`)])
+  chains.set('others', [
+    'ct event set label',
+    ...versions.map(({ version, ip }) => `meta nfproto ipv${version} meta l4proto tcp ct timeout set "brief-${ip}"`),
+  ])
   const others = 'ct state new jump others'
-  chains.set('arrive', ['type filter hook prerouting priority -150', others, ...count('in', 'daddr . meta l4proto . th dport')])
+  chains.set('arrive', [
+    'type filter hook prerouting priority -150',
+    others,
+    ...count('in', 'daddr . meta l4proto . th dport'),
+  ])
   chains.set('choose', ['type nat hook prerouting priority -100', ...choose])
   chains.set('local', ['type nat hook output priority -100', ...choose.map((rule) => `fib daddr type local ${rule}`)])
-  chains.set('forward', ['type filter hook forward priority 0', `ct mark ${connectionMark} accept`, ...options.closed.map(closes)])
+  chains.set('forward', [
+    'type filter hook forward priority 0',
+    `ct mark ${connectionMark} accept`,
+    ...options.closed.map(closes),
+  ])
   chains.set('source', [
     'type nat hook postrouting priority 100',
     ...perVersion((own, { ip }) => {
       const vips = [...new Set(own.map(({ vip }) => vip))]
-      return [`ct mark ${connectionMark} snat ${ip} to ct original ${ip} daddr map ${list(vips.map((vip) => `${vip} : ${vip}`))}`]
+      return [
+        `ct mark ${connectionMark} snat ${ip} to ct original ${ip} daddr map ${list(vips.map((vip) => `${vip} : ${vip}`))}`,
+      ]
     }),
   ])
   chains.set('leave', ['type filter hook postrouting priority 300', ...count('out', 'saddr . meta l4proto . th sport')])
   // A router on the same network would tell clients of a shorter way, past the node that translates.
-  chains.set('output', ['type filter hook output priority -150', others, 'icmp type redirect drop', 'icmpv6 type nd-redirect drop'])
+  chains.set('output', [
+    'type filter hook output priority -150',
+    others,
+    'icmp type redirect drop',
+    'icmpv6 type nd-redirect drop',
+  ])
   chains.set('unserved', ['tcp flags & (fin | syn | rst | ack) == syn reject with tcp reset', 'drop'])
   chains.set('input', [
     'type filter hook input priority 0',
@@ -153,7 +185,10 @@ export function rulesetOf(services: readonly Service[], options: RulesetOptions)
 function answersOf(services: readonly Service[], ip: string): string[] {
   const ends = new Set(
     services.flatMap((service) =>
-      service.targets.map(({ address, port }) => `${service.vip} . ${address} . ${service.protocol} . ${service.samePort ? portsOf(service) : port}`),
+      service.targets.map(
+        ({ address, port }) =>
+          `${service.vip} . ${address} . ${service.protocol} . ${service.samePort ? portsOf(service) : port}`,
+      ),
     ),
   )
   return ends.size === 0 ? [] : [`${ip} daddr . ${ip} saddr . meta l4proto . th sport ${list([...ends])} drop`]
@@ -183,7 +218,8 @@ export function transaction(before: Ruleset | undefined, next: Ruleset | undefin
   lines.push(`table ${table} {`)
   for (const [object, text] of next.objects) if (before?.objects.get(object) !== text) lines.push(`${object} ${text}`)
   // Named before any rule leads there.
-  for (const [chain, rules] of [...next.chains].toSorted(([, a], [, b]) => Number(isHook(a[0])) - Number(isHook(b[0])))) lines.push(`chain ${chain} {`, ...rules, '}')
+  for (const [chain, rules] of [...next.chains].toSorted(([, a], [, b]) => Number(isHook(a[0])) - Number(isHook(b[0]))))
+    lines.push(`chain ${chain} {`, ...rules, '}')
   lines.push('}')
   return `${lines.join('\n')}\n`
 }

@@ -92,12 +92,36 @@ for (let byte = 0x20; byte < 0x7f; byte++) plain[byte] = byte === 0x22 || byte =
 
 /** The fixed parts of a line, as bytes: copied much faster than characters of texts are read. */
 const Part = {
-  listener: part('Z","listener":"'), client: part('","client":"'), method: part('","method":"'), host: part('","host":"'), target: part('","target":"'),
-  status: part('","status":'), protocol: part('","protocol":"'), route: part(',"route":"'), pool: part(',"pool":"'), member: part(',"member":"'),
-  bytesIn: part(',"bytesIn":'), bytesOut: part(',"bytesOut":'), queueMs: part(',"queueMs":'), connectMs: part(',"connectMs":'),
-  firstByteMs: part(',"firstByteMs":'), totalMs: part(',"totalMs":'), retries: part(',"retries":'), error: part(',"error":"'),
-  requestId: part(',"requestId":"'), traceId: part(',"traceId":"'), tls: part(',"tls":"'), sni: part(',"sni":"'), referer: part(',"referer":"'),
-  userAgent: part(',"userAgent":"'), dashes: part(' - - '), http10: part(' HTTP/1.0'), http11: part(' HTTP/1.1'), end: part('" '), open: part(' "'), between: part('" "'),
+  listener: part('Z","listener":"'),
+  client: part('","client":"'),
+  method: part('","method":"'),
+  host: part('","host":"'),
+  target: part('","target":"'),
+  status: part('","status":'),
+  protocol: part('","protocol":"'),
+  route: part(',"route":"'),
+  pool: part(',"pool":"'),
+  member: part(',"member":"'),
+  bytesIn: part(',"bytesIn":'),
+  bytesOut: part(',"bytesOut":'),
+  queueMs: part(',"queueMs":'),
+  connectMs: part(',"connectMs":'),
+  firstByteMs: part(',"firstByteMs":'),
+  totalMs: part(',"totalMs":'),
+  retries: part(',"retries":'),
+  error: part(',"error":"'),
+  requestId: part(',"requestId":"'),
+  traceId: part(',"traceId":"'),
+  tls: part(',"tls":"'),
+  sni: part(',"sni":"'),
+  referer: part(',"referer":"'),
+  userAgent: part(',"userAgent":"'),
+  dashes: part(' - - '),
+  http10: part(' HTTP/1.0'),
+  http11: part(' HTTP/1.1'),
+  end: part('" '),
+  open: part(' "'),
+  between: part('" "'),
 } as const
 
 function part(text: string): Uint8Array {
@@ -134,7 +158,10 @@ export class AccessLines {
       this.#second = second
       const iso = new Date(second * 1000).toISOString()
       this.#iso = Buffer.from(`{"time":"${iso.slice(0, 20)}`, 'latin1')
-      this.#clf = Buffer.from(`[${iso.slice(8, 10)}/${months[Number(iso.slice(5, 7)) - 1]}/${iso.slice(0, 4)}:${iso.slice(11, 19)} +0000] "`, 'latin1')
+      this.#clf = Buffer.from(
+        `[${iso.slice(8, 10)}/${months[Number(iso.slice(5, 7)) - 1]}/${iso.slice(0, 4)}:${iso.slice(11, 19)} +0000] "`,
+        'latin1',
+      )
     }
     if (format === 'json') this.#json(record)
     else this.#common(record, format === 'combined')

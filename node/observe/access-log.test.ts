@@ -8,7 +8,14 @@ import { AccessLines, maxLineBytes, RequestNote, type AccessRecord } from './acc
 import { AccessLog } from './access-log.ts'
 import { allocateRing, LineRing } from './line-ring.ts'
 
-function noteOf(parts: { method?: string; target?: string; host?: string; referer?: string; userAgent?: string; requestId?: string }): RequestNote {
+function noteOf(parts: {
+  method?: string
+  target?: string
+  host?: string
+  referer?: string
+  userAgent?: string
+  requestId?: string
+}): RequestNote {
   const note = new RequestNote()
   const put = (at: number, text = ''): number => {
     const bytes = Buffer.from(text, 'latin1')
@@ -25,9 +32,25 @@ function noteOf(parts: { method?: string; target?: string; host?: string; refere
 }
 
 const record: AccessRecord = {
-  atEpochMs: Date.UTC(2026, 10, 24, 16, 20, 5) + 37, protocol: 'http', listener: Buffer.from('front'), client: Buffer.from('192.0.2.7'),
-  route: Buffer.from('api'), pool: Buffer.from('web'), member: Buffer.from('web1'), note: noteOf({ target: '/a?b=1', userAgent: 'curl/8' }),
-  status: 200, bytesIn: 78, bytesOut: 12_345, queueMs: 0, connectMs: 0.25, firstByteMs: 1.5, totalMs: 2.0005, error: '', retries: 0, tlsVersion: '', sni: '',
+  atEpochMs: Date.UTC(2026, 10, 24, 16, 20, 5) + 37,
+  protocol: 'http',
+  listener: Buffer.from('front'),
+  client: Buffer.from('192.0.2.7'),
+  route: Buffer.from('api'),
+  pool: Buffer.from('web'),
+  member: Buffer.from('web1'),
+  note: noteOf({ target: '/a?b=1', userAgent: 'curl/8' }),
+  status: 200,
+  bytesIn: 78,
+  bytesOut: 12_345,
+  queueMs: 0,
+  connectMs: 0.25,
+  firstByteMs: 1.5,
+  totalMs: 2.0005,
+  error: '',
+  retries: 0,
+  tlsVersion: '',
+  sni: '',
 }
 
 function line(format: 'json' | 'common' | 'combined', what: Partial<AccessRecord>): string {
@@ -38,25 +61,71 @@ function line(format: 'json' | 'common' | 'combined', what: Partial<AccessRecord
 
 test('json', (t) => {
   t.deepEqual(JSON.parse(line('json', {})), {
-    time: '2026-11-24T16:20:05.037Z', listener: 'front', client: '192.0.2.7', method: 'GET', host: 'www.example.org', target: '/a?b=1', status: 200,
-    route: 'api', pool: 'web', member: 'web1', bytesIn: 78, bytesOut: 12345, connectMs: 0.25, firstByteMs: 1.5, totalMs: 2.001, userAgent: 'curl/8',
+    time: '2026-11-24T16:20:05.037Z',
+    listener: 'front',
+    client: '192.0.2.7',
+    method: 'GET',
+    host: 'www.example.org',
+    target: '/a?b=1',
+    status: 200,
+    route: 'api',
+    pool: 'web',
+    member: 'web1',
+    bytesIn: 78,
+    bytesOut: 12345,
+    connectMs: 0.25,
+    firstByteMs: 1.5,
+    totalMs: 2.001,
+    userAgent: 'curl/8',
   })
-  const failed = JSON.parse(line('json', {
-    pool: Buffer.alloc(0), member: Buffer.alloc(0), route: Buffer.alloc(0), error: 'no-route', status: 404, firstByteMs: -1, connectMs: 0, queueMs: 3, retries: 2,
-    tlsVersion: 'TLSv1.3', sni: 'www.example.org', note: noteOf({ requestId: 'abc' }),
-  })) as object
+  const failed = JSON.parse(
+    line('json', {
+      pool: Buffer.alloc(0),
+      member: Buffer.alloc(0),
+      route: Buffer.alloc(0),
+      error: 'no-route',
+      status: 404,
+      firstByteMs: -1,
+      connectMs: 0,
+      queueMs: 3,
+      retries: 2,
+      tlsVersion: 'TLSv1.3',
+      sni: 'www.example.org',
+      note: noteOf({ requestId: 'abc' }),
+    }),
+  ) as object
   t.deepEqual(failed, {
-    time: '2026-11-24T16:20:05.037Z', listener: 'front', client: '192.0.2.7', method: 'GET', host: 'www.example.org', target: '/', status: 404,
-    bytesIn: 78, bytesOut: 12345, queueMs: 3, totalMs: 2.001, retries: 2, error: 'no-route', requestId: 'abc', tls: 'TLSv1.3', sni: 'www.example.org',
+    time: '2026-11-24T16:20:05.037Z',
+    listener: 'front',
+    client: '192.0.2.7',
+    method: 'GET',
+    host: 'www.example.org',
+    target: '/',
+    status: 404,
+    bytesIn: 78,
+    bytesOut: 12345,
+    queueMs: 3,
+    totalMs: 2.001,
+    retries: 2,
+    error: 'no-route',
+    requestId: 'abc',
+    tls: 'TLSv1.3',
+    sni: 'www.example.org',
   })
   t.is((JSON.parse(line('json', { protocol: 'tcp', note: undefined })) as { protocol: string }).protocol, 'tcp')
 })
 
 test('common and combined', (t) => {
   t.is(line('common', {}), '192.0.2.7 - - [24/Nov/2026:16:20:05 +0000] "GET /a?b=1 HTTP/1.1" 200 12345\n')
-  t.is(line('combined', {}), '192.0.2.7 - - [24/Nov/2026:16:20:05 +0000] "GET /a?b=1 HTTP/1.1" 200 12345 "-" "curl/8"\n')
+  t.is(
+    line('combined', {}),
+    '192.0.2.7 - - [24/Nov/2026:16:20:05 +0000] "GET /a?b=1 HTTP/1.1" 200 12345 "-" "curl/8"\n',
+  )
   t.is(line('common', { note: undefined, status: 0 }), '192.0.2.7 - - [24/Nov/2026:16:20:05 +0000] "-" - 12345\n')
-  t.is(line('common', { protocol: 'tcp', note: undefined, status: 0 }), '192.0.2.7 - - [24/Nov/2026:16:20:05 +0000] "tcp" - 12345\n')
+  t.is(
+    line('common', { protocol: 'tcp', note: undefined, status: 0 }),
+    '192.0.2.7 - - [24/Nov/2026:16:20:05 +0000] "tcp" - 12345\n',
+  )
 })
 
 test('whatever a client sends, it is one line, and JSON gives it back byte for byte', (t) => {
@@ -67,7 +136,13 @@ test('whatever a client sends, it is one line, and JSON gives it back byte for b
       const json = line('json', { note })
       if (json.indexOf('\n') !== json.length - 1) throw new Error('lines')
       const read = JSON.parse(json) as Record<string, string>
-      if (read['target'] !== target || read['host'] !== host || (read['referer'] ?? '') !== referer || (read['userAgent'] ?? '') !== userAgent) throw new Error(json)
+      if (
+        read['target'] !== target ||
+        read['host'] !== host ||
+        (read['referer'] ?? '') !== referer ||
+        (read['userAgent'] ?? '') !== userAgent
+      )
+        throw new Error(json)
       const combined = line('combined', { note })
       if (!/^[ -~]*\n$/.test(combined)) throw new Error(combined)
       // Quotes only as delimiters.
@@ -93,8 +168,23 @@ test('the longest line fits into the room that is asked for', (t) => {
   const big = Number.MAX_SAFE_INTEGER
   const lines = new AccessLines(Buffer.alloc(2 * maxLineBytes))
   lines.add('json', {
-    ...record, note, listener: name, route: name, pool: name, member: name, client: Buffer.from('f'.repeat(45)), error: 'member-connect-timeout',
-    bytesIn: big, bytesOut: big, queueMs: 1e12, connectMs: 1e12, firstByteMs: 1e12, totalMs: 1e12, retries: 100, tlsVersion: 'TLSv1.3', sni: '\u0001'.repeat(600),
+    ...record,
+    note,
+    listener: name,
+    route: name,
+    pool: name,
+    member: name,
+    client: Buffer.from('f'.repeat(45)),
+    error: 'member-connect-timeout',
+    bytesIn: big,
+    bytesOut: big,
+    queueMs: 1e12,
+    connectMs: 1e12,
+    firstByteMs: 1e12,
+    totalMs: 1e12,
+    retries: 100,
+    tlsVersion: 'TLSv1.3',
+    sni: '\u0001'.repeat(600),
   })
   t.true(lines.length <= maxLineBytes, String(lines.length))
   t.notThrows(() => JSON.parse(lines.buffer.toString('latin1', 0, lines.length)))
@@ -135,7 +225,13 @@ test('the file has all lines, and is put aside when it is large', async (t) => {
   const writers = rings.map((ring) => new LineRing(ring))
   const path = join(directory, 'access.log')
   const faults: string[] = []
-  const log = new AccessLog({ file: rings, stdout: [], path, log: (_level, message) => faults.push(message), fileBytes: 50_000 })
+  const log = new AccessLog({
+    file: rings,
+    stdout: [],
+    path,
+    log: (_level, message) => faults.push(message),
+    fileBytes: 50_000,
+  })
   log.start()
   let count = 0
   for (let i = 0; i < 40; i++) {
@@ -149,7 +245,11 @@ test('the file has all lines, and is put aside when it is large', async (t) => {
   const files = readdirSync(directory).toSorted()
   t.true(files.includes('access.log.1'), files.join())
   t.true(files.length <= 5)
-  const lines = files.flatMap((name) => readFileSync(join(directory, name), 'utf8').split('\n').filter((text) => text !== ''))
+  const lines = files.flatMap((name) =>
+    readFileSync(join(directory, name), 'utf8')
+      .split('\n')
+      .filter((text) => text !== ''),
+  )
   t.is(new Set(lines).size, count)
   for (const text of lines) t.regex(text, /^worker [01] line \d+ \.{80}$/)
   t.deepEqual(faults, [])
@@ -175,7 +275,12 @@ test('bug: a worker that logged faster than the disk wrote kept the lines of the
 test('a file that cannot be written is said once, and nothing waits for it', async (t) => {
   const ring = allocateRing()
   const faults: string[] = []
-  const log = new AccessLog({ file: [ring], stdout: [], path: '/nonexistent/access.log', log: (_level, message) => faults.push(message) })
+  const log = new AccessLog({
+    file: [ring],
+    stdout: [],
+    path: '/nonexistent/access.log',
+    log: (_level, message) => faults.push(message),
+  })
   const writer = new LineRing(ring)
   writer.write(Buffer.from('a\n'), 2, 1)
   log.start()

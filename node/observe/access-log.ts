@@ -54,7 +54,7 @@ class Outlet {
 
   async #all(): Promise<void> {
     // In turns: a worker that logs faster than the disk writes must not keep the others' lines from being written.
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       more = false
       for (const ring of this.#rings) {
         if (ring.empty) continue
@@ -135,22 +135,27 @@ export class AccessLog {
   }
 
   async #toFile(data: Buffer): Promise<void> {
-    await this.#keep('the access log cannot be written', async (from) => {
-      if (this.#handle === undefined) {
-        this.#handle = await open(this.#options.path, 'a', 0o640)
-        this.#size = (await this.#handle.stat()).size
-      }
-      const { bytesWritten } = await this.#handle.write(data, from)
-      this.#size += bytesWritten
-      return bytesWritten
-    }, data.length)
+    await this.#keep(
+      'the access log cannot be written',
+      async (from) => {
+        if (this.#handle === undefined) {
+          this.#handle = await open(this.#options.path, 'a', 0o640)
+          this.#size = (await this.#handle.stat()).size
+        }
+        const { bytesWritten } = await this.#handle.write(data, from)
+        this.#size += bytesWritten
+        return bytesWritten
+      },
+      data.length,
+    )
     if (this.#size >= (this.#options.fileBytes ?? fileBytes)) await this.#rotate()
   }
 
   async #rotate(): Promise<void> {
     const { path } = this.#options
     try {
-      for (let age = oldFiles - 1; age >= 1; age--) await rename(`${path}.${age}`, `${path}.${age + 1}`).catch(() => undefined)
+      for (let age = oldFiles - 1; age >= 1; age--)
+        await rename(`${path}.${age}`, `${path}.${age + 1}`).catch(() => undefined)
       await rename(path, `${path}.1`)
       await this.#handle?.close()
     } catch (error) {
@@ -160,16 +165,23 @@ export class AccessLog {
   }
 
   async #toStdout(data: Buffer): Promise<void> {
-    await this.#keep('the access log cannot be written to standard output', async (from) => {
-      // Opened anew, so that the pipe can be asked not to block without this being so for everybody who has it. A socket cannot be.
-      this.#out ??= await open('/proc/self/fd/1', constants.O_WRONLY | constants.O_APPEND | constants.O_NONBLOCK).catch(() => 'as it is' as const)
-      return this.#out === 'as it is' ? writeDescriptor(data, from) : (await this.#out.write(data, from)).bytesWritten
-    }, data.length)
+    await this.#keep(
+      'the access log cannot be written to standard output',
+      async (from) => {
+        // Opened anew, so that the pipe can be asked not to block without this being so for everybody who has it. A socket cannot be.
+        this.#out ??= await open(
+          '/proc/self/fd/1',
+          constants.O_WRONLY | constants.O_APPEND | constants.O_NONBLOCK,
+        ).catch(() => 'as it is' as const)
+        return this.#out === 'as it is' ? writeDescriptor(data, from) : (await this.#out.write(data, from)).bytesWritten
+      },
+      data.length,
+    )
   }
 
   /** Writes all bytes, however long that takes: what comes meanwhile waits in the rings, or is dropped there. */
   async #keep(what: string, write: (from: number) => Promise<number>, length: number): Promise<void> {
-    for (let from = 0; from < length && !this.#ending; ) {
+    for (let from = 0; from < length && !this.#ending;) {
       try {
         from += await write(from)
         this.#lastFault = ''

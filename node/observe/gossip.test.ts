@@ -5,12 +5,29 @@ import { hasDataPlane, membersPerPage, ReportReader, ReportWriter } from './goss
 
 function report(members: number, revisionInForce = 1): NodeReport {
   return {
-    id: 'a', atEpochMs: 1795517727469, startedEpochMs: 1795517693896, revisionInForce, degraded: '', appliedIndex: 9, vips: [],
-    listeners: [], heartLoopGapMs: 0, heartResidentBytes: 1, residentBytes: 1, version: '0', stateHash: '',
+    id: 'a',
+    atEpochMs: 1795517727469,
+    startedEpochMs: 1795517693896,
+    revisionInForce,
+    degraded: '',
+    appliedIndex: 9,
+    vips: [],
+    listeners: [],
+    heartLoopGapMs: 0,
+    heartResidentBytes: 1,
+    residentBytes: 1,
+    version: '0',
+    stateHash: '',
     members: Array.from({ length: members }, (_, i) => ({
-      pool: `pool-${Math.floor(i / 20)}`, member: `member-${i % 20}`, active: (i * 7919) % 1000, requestsTotal: (i * 104729) % 1e9,
-      connectFailuresTotal: (i * 31) % 977, errorsTotal: (i * 17) % 991, health: 'up' as const,
-      healthSinceEpochMs: 1795517000000 + ((i * 7907) % 1e6), lastProbe: `200 in ${i % 300} ms`,
+      pool: `pool-${Math.floor(i / 20)}`,
+      member: `member-${i % 20}`,
+      active: (i * 7919) % 1000,
+      requestsTotal: (i * 104729) % 1e9,
+      connectFailuresTotal: (i * 31) % 977,
+      errorsTotal: (i * 17) % 991,
+      health: 'up' as const,
+      healthSinceEpochMs: 1795517000000 + ((i * 7907) % 1e6),
+      lastProbe: `200 in ${i % 300} ms`,
     })),
   }
 }
@@ -45,6 +62,15 @@ test('what is no report, or is of somebody else, is ignored', (t) => {
 })
 
 test('bug: nodes took reports and connections to be forwarded from a witness, which can have neither', (t) => {
-  const members = { voters: [{ id: 'a', role: 'node' }, { id: 'w', role: 'witness' }], learners: [{ id: 'b', role: 'node' }] }
-  t.deepEqual(['a', 'b', 'w', 'newcomer'].map((id) => hasDataPlane(members, id)), [true, true, false, true])
+  const members = {
+    voters: [
+      { id: 'a', role: 'node' },
+      { id: 'w', role: 'witness' },
+    ],
+    learners: [{ id: 'b', role: 'node' }],
+  }
+  t.deepEqual(
+    ['a', 'b', 'w', 'newcomer'].map((id) => hasDataPlane(members, id)),
+    [true, true, false, true],
+  )
 })

@@ -51,7 +51,10 @@ export class ReportReader {
     // Another revision has another list: pages of the two must not be mixed.
     const before = report.revisionInForce === this.#revision ? this.#members : []
     this.#revision = report.revisionInForce
-    this.#members = [...before.slice(0, at), ...report.members, ...before.slice(at + report.members.length)].slice(0, total)
+    this.#members = [...before.slice(0, at), ...report.members, ...before.slice(at + report.members.length)].slice(
+      0,
+      total,
+    )
     return { ...report, members: this.#members }
   }
 }

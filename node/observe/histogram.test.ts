@@ -22,11 +22,15 @@ test('a value is in the bucket whose bound it does not exceed', (t) => {
 
 test('a percentile is off by no more than its bucket', (t) => {
   fc.assert(
-    fc.property(fc.array(fc.double({ min: 0.1, max: 90_000, noNaN: true }), { minLength: 1, maxLength: 200, size: 'max' }), fc.constantFrom(0.5, 0.9, 0.99, 1), (values, share) => {
-      const found = quantile(histogramOf(values), share)!
-      const exact = values.toSorted((a, b) => a - b)[Math.max(0, Math.ceil(share * values.length) - 1)]!
-      return bucketOf(found) === bucketOf(exact) || Math.abs(bucketOf(found) - bucketOf(exact)) === 1
-    }),
+    fc.property(
+      fc.array(fc.double({ min: 0.1, max: 90_000, noNaN: true }), { minLength: 1, maxLength: 200, size: 'max' }),
+      fc.constantFrom(0.5, 0.9, 0.99, 1),
+      (values, share) => {
+        const found = quantile(histogramOf(values), share)!
+        const exact = values.toSorted((a, b) => a - b)[Math.max(0, Math.ceil(share * values.length) - 1)]!
+        return bucketOf(found) === bucketOf(exact) || Math.abs(bucketOf(found) - bucketOf(exact)) === 1
+      },
+    ),
   )
   t.is(quantile(histogramOf([]), 0.5), undefined)
   t.is(quantile(histogramOf([200_000]), 0.5), 100_000)
@@ -46,7 +50,17 @@ test('rows of workers are summed up; a place with another name begins at zero', 
   const buffer = allocateTraffic(2, sizes)
   const [one, two] = [new Traffic(buffer, sizes, 0), new Traffic(buffer, sizes, 1)] as const
   const add = (traffic: Traffic, status: number, failure: number, ms: number): void =>
-    traffic.add(traffic.row('members', 1), status, failure, 10, 20, status === 0 ? -1 : ms, bucketOf(ms), ms, bucketOf(ms))
+    traffic.add(
+      traffic.row('members', 1),
+      status,
+      failure,
+      10,
+      20,
+      status === 0 ? -1 : ms,
+      bucketOf(ms),
+      ms,
+      bucketOf(ms),
+    )
   add(one, 200, -1, 3)
   add(two, 503, 1, 700)
   add(two, 0, 0, 5)

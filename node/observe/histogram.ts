@@ -5,7 +5,10 @@
 
 const steps = [1, 1.5, 2, 3, 5, 7]
 /** Upper bounds of all buckets but the last, milliseconds, ascending; the last bucket has no bound. */
-export const boundsMs: readonly number[] = [...[0.1, 1, 10, 100, 1000, 10_000].flatMap((decade) => steps.map((step) => step * decade)), 100_000]
+export const boundsMs: readonly number[] = [
+  ...[0.1, 1, 10, 100, 1000, 10_000].flatMap((decade) => steps.map((step) => step * decade)),
+  100_000,
+]
 /** Buckets of a histogram. */
 export const bucketCount = boundsMs.length + 1
 /** What a histogram keeps: its buckets, then the sum of all values in milliseconds. */

@@ -57,16 +57,41 @@ export type Sample = readonly number[]
  * @param report this node's own
  * @param processors that the process kept busy since the last sample
  */
-export function samplesOf(overview: ClusterOverview, report: NodeReport, leaseMs: number, processors: number, isCutOff: boolean): Map<string, Sample> {
+export function samplesOf(
+  overview: ClusterOverview,
+  report: NodeReport,
+  leaseMs: number,
+  processors: number,
+  isCutOff: boolean,
+): Map<string, Sample> {
   const held = report.vips.filter(({ state }) => state === 'held').length
-  const samples = new Map<string, Sample>([['node', [overview.leader === overview.self ? 1 : 0, held, leaseMs, report.residentBytes, processors, report.heartLoopGapMs]]])
+  const samples = new Map<string, Sample>([
+    [
+      'node',
+      [
+        overview.leader === overview.self ? 1 : 0,
+        held,
+        leaseMs,
+        report.residentBytes,
+        processors,
+        report.heartLoopGapMs,
+      ],
+    ],
+  ])
   if (isCutOff) return samples
   const now = overview.traffic.at(-1)
   if (now !== undefined) samples.set('cluster', trafficOf(now))
   for (const listener of overview.listeners) samples.set(`listener/${listener.name}`, trafficOf(listener))
   for (const { name, requestsPerSecond, active, latency, members } of overview.pools) {
     const errors = members.reduce((sum, member) => sum + member.errorsPerSecond, 0)
-    samples.set(`pool/${name}`, [requestsPerSecond, errors, active, latency?.p50Ms ?? NaN, latency?.p90Ms ?? NaN, latency?.p99Ms ?? NaN])
+    samples.set(`pool/${name}`, [
+      requestsPerSecond,
+      errors,
+      active,
+      latency?.p50Ms ?? NaN,
+      latency?.p90Ms ?? NaN,
+      latency?.p99Ms ?? NaN,
+    ])
   }
   return samples
 }
@@ -79,7 +104,13 @@ interface Rates {
   readonly connections: number
 }
 
-function trafficOf({ requestsPerSecond, errorsPerSecond, bytesInPerSecond, bytesOutPerSecond, connections }: Rates): Sample {
+function trafficOf({
+  requestsPerSecond,
+  errorsPerSecond,
+  bytesInPerSecond,
+  bytesOutPerSecond,
+  connections,
+}: Rates): Sample {
   return [requestsPerSecond, errorsPerSecond, bytesInPerSecond, bytesOutPerSecond, connections]
 }
 

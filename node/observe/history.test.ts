@@ -25,10 +25,15 @@ async function opened(directory: string, nowEpochMs: number, options: Partial<Hi
 }
 
 /** One sample a second, from `start` on; then everything is on the disk. */
-async function recorded(directory: string, seconds: number, sampleOf: (second: number) => ReadonlyMap<string, Sample>): Promise<void> {
+async function recorded(
+  directory: string,
+  seconds: number,
+  sampleOf: (second: number) => ReadonlyMap<string, Sample>,
+): Promise<void> {
   for (let from = 0; from < seconds; from += 60) {
     const history = await opened(directory, start)
-    for (let second = from; second < Math.min(seconds, from + 60); second++) history.add(start + second * 1000, sampleOf(second))
+    for (let second = from; second < Math.min(seconds, from + 60); second++)
+      history.add(start + second * 1000, sampleOf(second))
     await history.close()
   }
 }
@@ -42,26 +47,69 @@ test('seconds are there after a restart, and what was not recorded is a gap', as
   for (let second = 15; second < 20; second++) later.add(start + second * 1000, cluster(traffic(second)))
   const { values, stepMs, fromEpochMs, sinceEpochMs } = await later.read('cluster', 20_000, undefined, start + 19_500)
   t.deepEqual([stepMs, fromEpochMs, sinceEpochMs], [1000, start, start])
-  t.deepEqual(values['requestsPerSecond'], [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, null, null, null, null, null, 15, 16, 17, 18, 19])
+  t.deepEqual(values['requestsPerSecond'], [
+    0,
+    1,
+    2,
+    3,
+    4,
+    5,
+    6,
+    7,
+    8,
+    9,
+    null,
+    null,
+    null,
+    null,
+    null,
+    15,
+    16,
+    17,
+    18,
+    19,
+  ])
   await later.close()
   const last = await opened(directory, start + 30_000)
   const again = await last.read('cluster', 20_000, start + 20_000, start + 30_000)
-  t.deepEqual(again.values['requestsPerSecond'], values['requestsPerSecond'], 'both parts of the minute are in its block')
+  t.deepEqual(
+    again.values['requestsPerSecond'],
+    values['requestsPerSecond'],
+    'both parts of the minute are in its block',
+  )
 })
 
 test('minutes: rates are averages, connections the maximum; a latency that is not known is a gap', async (t) => {
   const directory = directoryOf(t)
-  await recorded(directory, 120, (second) => new Map<string, Sample>([
-    ['cluster', traffic(second < 60 ? 10 : second % 2 === 0 ? 0 : 40, second)],
-    ['pool/web', [5, 1, 2, NaN, NaN, second < 60 ? NaN : second]],
-  ]))
+  await recorded(
+    directory,
+    120,
+    (second) =>
+      new Map<string, Sample>([
+        ['cluster', traffic(second < 60 ? 10 : second % 2 === 0 ? 0 : 40, second)],
+        ['pool/web', [5, 1, 2, NaN, NaN, second < 60 ? NaN : second]],
+      ]),
+  )
   const now = start + 2 * 3600_000
   const history = await opened(directory, now)
   const whole = await history.read('cluster', 2 * minuteMs, start + 2 * minuteMs, now)
   t.is(whole.stepMs, minuteMs)
-  t.deepEqual([whole.values['requestsPerSecond'], whole.values['connections']], [[10, 20], [59, 119]])
+  t.deepEqual(
+    [whole.values['requestsPerSecond'], whole.values['connections']],
+    [
+      [10, 20],
+      [59, 119],
+    ],
+  )
   const pool = await history.read('pool/web', 2 * minuteMs, start + 2 * minuteMs, now)
-  t.deepEqual([pool.values['p50Ms'], pool.values['p99Ms'], pool.values['errorsPerSecond']], [[null, null], [null, 119], [1, 1]])
+  t.deepEqual(
+    [pool.values['p50Ms'], pool.values['p99Ms'], pool.values['errorsPerSecond']],
+    [
+      [null, null],
+      [null, 119],
+      [1, 1],
+    ],
+  )
 })
 
 test('30 days are at most 3,601 points, and the newest minute is among them', async (t) => {
@@ -79,7 +127,16 @@ test('30 days are at most 3,601 points, and the newest minute is among them', as
 
 test('a block or file that was cut off, and bytes that are wrong, are gaps; the rest is there', async (t) => {
   const directory = directoryOf(t)
-  await recorded(directory, 180, () => new Map([['cluster', traffic(3)], ['listener/web', traffic(3)], ['pool/web', [3, 0, 1]]]))
+  await recorded(
+    directory,
+    180,
+    () =>
+      new Map([
+        ['cluster', traffic(3)],
+        ['listener/web', traffic(3)],
+        ['pool/web', [3, 0, 1]],
+      ]),
+  )
   const path = join(directory, 'cluster.ring')
   const bytes = readFileSync(path)
   const slot = (Math.floor(start / minuteMs) + 1) % 64
@@ -91,7 +148,15 @@ test('a block or file that was cut off, and bytes that are wrong, are gaps; the 
   const { values } = await history.read('cluster', 180_000, start + 180_000, start + 180_000)
   const expected = Array.from({ length: 180 }, (_, second) => (second >= 60 && second < 120 ? null : 3))
   t.deepEqual(values['requestsPerSecond'], expected)
-  t.notThrows(() => history.add(start + 180_000, new Map([['listener/web', traffic(4)], ['pool/web', [3, 0, 1]]])))
+  t.notThrows(() =>
+    history.add(
+      start + 180_000,
+      new Map([
+        ['listener/web', traffic(4)],
+        ['pool/web', [3, 0, 1]],
+      ]),
+    ),
+  )
   const cut = await history.read('listener/web', 10_000, undefined, start + 181_000)
   t.is(cut.values['requestsPerSecond']!.at(-1), 4)
   await history.close()
@@ -111,15 +176,26 @@ test('the size is bounded: files do not grow, and only so many series have one',
   const directory = directoryOf(t)
   let history = await opened(directory, start, { maxSeries: 4 })
   const sampled = (busy: readonly string[], idle: readonly string[] = []) =>
-    new Map<string, Sample>([...busy.map((name): [string, Sample] => [name, traffic(1)]), ...idle.map((name): [string, Sample] => [name, traffic(0, 0)]), ['cluster', traffic(1)], ['node', [1, 1, 1, 1, 1, 1]]])
+    new Map<string, Sample>([
+      ...busy.map((name): [string, Sample] => [name, traffic(1)]),
+      ...idle.map((name): [string, Sample] => [name, traffic(0, 0)]),
+      ['cluster', traffic(1)],
+      ['node', [1, 1, 1, 1, 1, 1]],
+    ])
   history.add(start, sampled(['listener/a', 'listener/b', 'listener/c'], ['listener/idle']))
-  t.deepEqual(['a', 'b', 'c', 'idle'].map((name) => history.has(`listener/${name}`)), [true, true, false, false])
+  t.deepEqual(
+    ['a', 'b', 'c', 'idle'].map((name) => history.has(`listener/${name}`)),
+    [true, true, false, false],
+  )
   await history.close()
   history = await opened(directory, start, { maxSeries: 4 })
   history.add(start + dayMs - 60_000, sampled(['listener/a', 'listener/c'], ['listener/b']))
   t.false(history.has('listener/c'), 'who has traffic, or had some today, keeps its place')
   history.add(start + dayMs + 60_000, sampled(['listener/a', 'listener/c'], ['listener/b']))
-  t.deepEqual(['a', 'b', 'c'].map((name) => history.has(`listener/${name}`)), [true, false, true])
+  t.deepEqual(
+    ['a', 'b', 'c'].map((name) => history.has(`listener/${name}`)),
+    [true, false, true],
+  )
   // The same place of the ring again, 30 days later.
   history.add(start + 31 * dayMs, sampled(['listener/a']))
   await history.close()
@@ -129,8 +205,20 @@ test('the size is bounded: files do not grow, and only so many series have one',
 
 test('when many listeners have traffic at once, the busiest get the places', async (t) => {
   const history = await opened(directoryOf(t), start, { maxSeries: 4 })
-  history.add(start, new Map([['listener/quiet', traffic(1)], ['listener/busy', traffic(90)], ['pool/web', [80, 0, 1]], ['cluster', traffic(171)], ['node', [1, 1, 1, 1, 1, 1]]]))
-  t.deepEqual(['cluster', 'node', 'listener/busy', 'pool/web', 'listener/quiet'].map((name) => history.has(name)), [true, true, true, true, false])
+  history.add(
+    start,
+    new Map([
+      ['listener/quiet', traffic(1)],
+      ['listener/busy', traffic(90)],
+      ['pool/web', [80, 0, 1]],
+      ['cluster', traffic(171)],
+      ['node', [1, 1, 1, 1, 1, 1]],
+    ]),
+  )
+  t.deepEqual(
+    ['cluster', 'node', 'listener/busy', 'pool/web', 'listener/quiet'].map((name) => history.has(name)),
+    [true, true, true, true, false],
+  )
   await history.close()
 })
 

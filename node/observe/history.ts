@@ -9,7 +9,16 @@ import { mkdir, open, readdir, rm, statfs, type FileHandle } from 'node:fs/promi
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
-import { isBusy, kindOf, minutesKeptMs, Points, quantities, sampleValues, stepFor, type Sample } from './history-series.ts'
+import {
+  isBusy,
+  kindOf,
+  minutesKeptMs,
+  Points,
+  quantities,
+  sampleValues,
+  stepFor,
+  type Sample,
+} from './history-series.ts'
 
 /** Series that have a file. With 1.41 MiB each they take 255 MiB, whatever the configuration. */
 export const maxSeries = 180
@@ -170,13 +179,20 @@ export class History {
   #place(name: string): Series | undefined {
     if (this.#series.size >= this.#maxSeries) {
       let idlest: Series | undefined
-      for (const series of this.#series.values()) if (series.name.includes('/') && (idlest === undefined || series.busyAt < idlest.busyAt)) idlest = series
+      for (const series of this.#series.values())
+        if (series.name.includes('/') && (idlest === undefined || series.busyAt < idlest.busyAt)) idlest = series
       this.#fullUntil = (idlest?.busyAt ?? 0) + idleMs
       if (idlest === undefined || this.#second * 1000 < this.#fullUntil) return undefined
       this.#series.delete(idlest.name)
       this.#leaving.add(idlest.name)
     }
-    const series: Series = { name, since: this.#minute, busyAt: this.#second * 1000, current: undefined, finished: undefined }
+    const series: Series = {
+      name,
+      since: this.#minute,
+      busyAt: this.#second * 1000,
+      current: undefined,
+      finished: undefined,
+    }
     this.#series.set(name, series)
     return series
   }
@@ -240,7 +256,8 @@ export class History {
         for (let i = 0; i < samples.length; i++) if (Number.isNaN(samples[i])) samples[i] = known[i]!
       }
       const head = Buffer.alloc(recordBytes)
-      if ((await file.read(head, 0, recordBytes, 0)).bytesRead === 0) await file.write(sealed(head, since), 0, recordBytes, 0)
+      if ((await file.read(head, 0, recordBytes, 0)).bytesRead === 0)
+        await file.write(sealed(head, since), 0, recordBytes, 0)
       await file.write(sealed(data, minute), 0, blockBytes, place)
       const record = Buffer.from(new ArrayBuffer(recordBytes))
       rollUp(name, samples, new Float32Array(record.buffer, 8))
@@ -259,9 +276,17 @@ export class History {
    * A series between two instants, in the finest steps that there are data for: at most 3,600 of them.
    * @param untilEpochMs undefined: until the newest sample
    */
-  async read(name: string, rangeMs: number, untilEpochMs: number | undefined, nowEpochMs: number): Promise<HistoryRange> {
+  async read(
+    name: string,
+    rangeMs: number,
+    untilEpochMs: number | undefined,
+    nowEpochMs: number,
+  ): Promise<HistoryRange> {
     const newest = (this.#second + 1) * 1000
-    const until = Math.min(untilEpochMs ?? (Math.abs(nowEpochMs - newest) < 3000 ? newest : nowEpochMs), nowEpochMs + 1000)
+    const until = Math.min(
+      untilEpochMs ?? (Math.abs(nowEpochMs - newest) < 3000 ? newest : nowEpochMs),
+      nowEpochMs + 1000,
+    )
     const stepMs = stepFor(until - rangeMs, until, nowEpochMs)
     const first = Math.floor((until - rangeMs) / stepMs)
     const points = new Points(kindOf(name), Math.ceil(until / stepMs) - first)
@@ -269,7 +294,8 @@ export class History {
     if (series !== undefined) {
       await this.#readFile(name, stepMs, first, Math.ceil(until / stepMs), points)
       // A minute that is in the file already counts twice for a moment, with the same values.
-      for (const block of [series.finished, series.current]) if (block !== undefined) addBlock(name, block.minute, block.samples, stepMs, first, points)
+      for (const block of [series.finished, series.current])
+        if (block !== undefined) addBlock(name, block.minute, block.samples, stepMs, first, points)
     }
     const since = series === undefined ? null : Math.max(series.since * minuteMs, nowEpochMs - minutesKeptMs)
     return { sinceEpochMs: since, fromEpochMs: first * stepMs, stepMs, values: points.columns() }
@@ -309,19 +335,39 @@ function keep(series: Series, second: number, sample: Sample): void {
   series.current.samples.set(sample, (second % 60) * sampleValues)
 }
 
-async function readBlocks(file: FileHandle, name: string, stepMs: number, first: number, points: Points): Promise<void> {
+async function readBlocks(
+  file: FileHandle,
+  name: string,
+  stepMs: number,
+  first: number,
+  points: Points,
+): Promise<void> {
   const data = Buffer.from(new ArrayBuffer(blocksKept * blockStride))
   const { bytesRead } = await file.read(data, 0, data.length, blocksAt)
   for (let at = 0; at + blockBytes <= bytesRead; at += blockStride) {
-    if (isWhole(data, at, blockBytes)) addBlock(name, data.readUInt32LE(at + 4), new Float32Array(data.buffer, at + 8, 60 * sampleValues), stepMs, first, points)
+    if (isWhole(data, at, blockBytes))
+      addBlock(
+        name,
+        data.readUInt32LE(at + 4),
+        new Float32Array(data.buffer, at + 8, 60 * sampleValues),
+        stepMs,
+        first,
+        points,
+      )
   }
 }
 
-async function readMinutes(file: FileHandle, stepMs: number, first: number, end: number, points: Points): Promise<void> {
+async function readMinutes(
+  file: FileHandle,
+  stepMs: number,
+  first: number,
+  end: number,
+  points: Points,
+): Promise<void> {
   const perPoint = stepMs / minuteMs
   const data = Buffer.from(new ArrayBuffer(recordsAtOnce * recordBytes))
   const samples = new Float32Array(data.buffer)
-  for (let minute = first * perPoint; minute < end * perPoint; ) {
+  for (let minute = first * perPoint; minute < end * perPoint;) {
     const slot = minute % minutesKept
     const count = Math.min(end * perPoint - minute, minutesKept - slot, recordsAtOnce)
     const { bytesRead } = await file.read(data, 0, count * recordBytes, minutesAt + slot * recordBytes)
@@ -335,7 +381,14 @@ async function readMinutes(file: FileHandle, stepMs: number, first: number, end:
 }
 
 /** Adds a minute's seconds; to points of minutes and more as one sample, as they come from the file. */
-function addBlock(name: string, minute: number, seconds: Float32Array, stepMs: number, first: number, points: Points): void {
+function addBlock(
+  name: string,
+  minute: number,
+  seconds: Float32Array,
+  stepMs: number,
+  first: number,
+  points: Points,
+): void {
   if (stepMs >= minuteMs) {
     const whole = new Float32Array(sampleValues)
     rollUp(name, seconds, whole)

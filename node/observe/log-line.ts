@@ -34,14 +34,31 @@ export function readLogLine(json: string): LogLine | undefined {
   const { time, level, name, msg, pid: _pid, ...more } = value
   const known = levels.find((one) => one === level)
   if (known === undefined) return undefined
-  const fields = Object.entries(more).map(([field, item]) => `${field}=${JSON.stringify(item)}`).join(' ')
-  return { atEpochMs: Date.parse(String(time)) || null, level: known, component: String(name), text: String(msg ?? ''), fields }
+  const fields = Object.entries(more)
+    .map(([field, item]) => `${field}=${JSON.stringify(item)}`)
+    .join(' ')
+  return {
+    atEpochMs: Date.parse(String(time)) || null,
+    level: known,
+    component: String(name),
+    text: String(msg ?? ''),
+    fields,
+  }
 }
 
-export const accessLine = (text: string): LogLine => ({ atEpochMs: null, level: null, component: 'access', text, fields: '' })
+export const accessLine = (text: string): LogLine => ({
+  atEpochMs: null,
+  level: null,
+  component: 'access',
+  text,
+  fields: '',
+})
 
 export function logMatcher({ level, component, text = '' }: LogFilter): (line: LogLine) => boolean {
-  const words = text.toLowerCase().split(/\s+/).filter((word) => word !== '')
+  const words = text
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '')
   const least = level === undefined ? 0 : levels.indexOf(level)
   return (line) => {
     if (line.level !== null && levels.indexOf(line.level) < least) return false

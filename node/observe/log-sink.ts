@@ -86,7 +86,7 @@ export class LogSink {
     const { descriptor } = this.#target
     if (descriptor === undefined || performance.now() - this.#progressMs > stuckMs) return
     try {
-      for (let data = Buffer.from(this.#buffered); data.length > 0; ) data = data.subarray(writeSync(descriptor, data))
+      for (let data = Buffer.from(this.#buffered); data.length > 0;) data = data.subarray(writeSync(descriptor, data))
     } catch {
       // The pipe or the disk is full, and the process is ending.
     }

@@ -48,7 +48,13 @@ const report: NodeReport = {
 }
 
 test('a page is valid exposition text: one HELP and TYPE for each family, before its samples, and no family twice', (t) => {
-  const sessionTable = { pools: [{ pool: 'p', entries: 4 }], evictedTotal: 1, fullTotal: 2, busyTotal: 3, notReplicatedTotal: 5 }
+  const sessionTable = {
+    pools: [{ pool: 'p', entries: 4 }],
+    evictedTotal: 1,
+    fullTotal: 2,
+    busyTotal: 3,
+    notReplicatedTotal: 5,
+  }
   const text = metricsText({ report, heart: undefined, revision: 8, sessionTable })
   t.true(text.includes('haechi_session_table_entries{pool="p"} 4\n'))
   t.true(text.includes('haechi_session_dropped_updates_total{reason="pool-full"} 2\n'))
@@ -116,7 +122,10 @@ test('label values are escaped', (t) => {
 })
 
 test('certificates tell the time that they have left, which is negative once they have expired', (t) => {
-  const certificates = [{ name: 'www', kind: 'key-pair', notAfterEpochMs: 90_500 }, { name: 'old', kind: 'authority', notAfterEpochMs: -1000 }]
+  const certificates = [
+    { name: 'www', kind: 'key-pair', notAfterEpochMs: 90_500 },
+    { name: 'old', kind: 'authority', notAfterEpochMs: -1000 },
+  ]
   const text = metricsText({ report, heart: undefined, certificates })
   t.true(text.includes('haechi_certificate_expiry_seconds{name="www",kind="key-pair"} 90.5\n'))
   t.true(text.includes('haechi_certificate_expiry_seconds{name="old",kind="authority"} -1\n'))

@@ -12,11 +12,20 @@ import type { ListenerCounters, MemberCounters, PoolCircuit } from './counters.t
 export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8'
 
 /** What the page needs of a node's report. `haechi run` has no log, and so no `appliedIndex`. */
-type MetricsReport = Partial<NodeReport> & Pick<
-  NodeReport,
-  | 'id' | 'version' | 'atEpochMs' | 'startedEpochMs' | 'residentBytes' | 'degraded' | 'revisionInForce'
-  | 'listeners' | 'members' | 'vips'
->
+type MetricsReport = Partial<NodeReport> &
+  Pick<
+    NodeReport,
+    | 'id'
+    | 'version'
+    | 'atEpochMs'
+    | 'startedEpochMs'
+    | 'residentBytes'
+    | 'degraded'
+    | 'revisionInForce'
+    | 'listeners'
+    | 'members'
+    | 'vips'
+  >
 
 export interface MetricsInput {
   /** What this node reports about itself. */
@@ -81,7 +90,10 @@ export function metricsText(input: MetricsInput): string {
   page.gauge(
     'haechi_certificate_expiry_seconds',
     'Time until the certificate expires (a chain: its first link); negative once it has.',
-    certificates.map(({ name, kind, notAfterEpochMs }): Sample => [{ name, kind }, (notAfterEpochMs - report.atEpochMs) / 1000]),
+    certificates.map(({ name, kind, notAfterEpochMs }): Sample => [
+      { name, kind },
+      (notAfterEpochMs - report.atEpochMs) / 1000,
+    ]),
   )
   if (heart !== undefined) heartMetrics(page, heart, report.vips)
   if (heart !== undefined) storageMetrics(page, report.id, heart)
@@ -100,20 +112,26 @@ function storageMetrics(page: Page, self: string, { consensus, storage = {} }: H
     'haechi_storage_fault',
     '1 when the storage of a cluster member is in this state (stalled; failing: full or in error), else 0.',
     [{ id: self }, ...consensus.peers.map(({ peer }) => peer)].flatMap(({ id }) =>
-      ['stalled', 'failing'].map((state): Sample => [{ node: id, state }, Number(storage[id]?.state === state)])),
+      ['stalled', 'failing'].map((state): Sample => [{ node: id, state }, Number(storage[id]?.state === state)]),
+    ),
   )
 }
 
 function discoveryMetrics(page: Page, discovery: NonNullable<MetricsInput['discovery']>): void {
   const each = (value: (view: DiscoveryView) => number): Sample[] =>
     [...discovery].flatMap(([pool, views]) =>
-      views.map((view): Sample => [{ pool, member: view.member, name: view.name }, value(view)]))
+      views.map((view): Sample => [{ pool, member: view.member, name: view.name }, value(view)]),
+    )
   page.gauge(
     'haechi_discovery_failing',
     '1 when the DNS name of a member failed to resolve or an address was dropped, else 0.',
     each(({ state }) => Number(state === 'failing')),
   )
-  page.gauge('haechi_discovery_members', 'Members that a DNS name expands to.', each(({ members }) => members))
+  page.gauge(
+    'haechi_discovery_members',
+    'Members that a DNS name expands to.',
+    each(({ members }) => members),
+  )
 }
 
 function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): void {
@@ -170,14 +188,24 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
     'haechi_listener_retries_total',
     'Further members tried for a request, by whether the budget of the route allowed it.',
     listeners.flatMap(({ name, routing }): Sample[] =>
-      routing === undefined ? [] : [[{ listener: name, result: 'sent' }, routing.retriesTotal], [{ listener: name, result: 'refused' }, routing.retriesRefusedTotal]],
+      routing === undefined
+        ? []
+        : [
+            [{ listener: name, result: 'sent' }, routing.retriesTotal],
+            [{ listener: name, result: 'refused' }, routing.retriesRefusedTotal],
+          ],
     ),
   )
   page.counter(
     'haechi_listener_copies_total',
     'Copies of requests for shadow pools, sent or left out.',
     listeners.flatMap(({ name, routing }): Sample[] =>
-      routing === undefined ? [] : [[{ listener: name, result: 'sent' }, routing.copiesTotal], [{ listener: name, result: 'skipped' }, routing.copiesSkippedTotal]],
+      routing === undefined
+        ? []
+        : [
+            [{ listener: name, result: 'sent' }, routing.copiesTotal],
+            [{ listener: name, result: 'skipped' }, routing.copiesSkippedTotal],
+          ],
     ),
   )
 }
@@ -208,12 +236,16 @@ function memberMetrics(page: Page, members: readonly MemberCounters[]): void {
   page.counter(
     'haechi_member_ejections_total',
     'How often live traffic had the member ejected.',
-    members.flatMap(({ pool, member, ejectionsTotal }): Sample[] => (ejectionsTotal === undefined ? [] : [[{ pool, member }, ejectionsTotal]])),
+    members.flatMap(({ pool, member, ejectionsTotal }): Sample[] =>
+      ejectionsTotal === undefined ? [] : [[{ pool, member }, ejectionsTotal]],
+    ),
   )
   page.gauge(
     'haechi_member_weight_factor',
     'What the member has of its weight now, 0 to 1: less in a slow start, or by dynamic weights.',
-    members.flatMap(({ pool, member, weightFactor }): Sample[] => (weightFactor === undefined ? [] : [[{ pool, member }, weightFactor]])),
+    members.flatMap(({ pool, member, weightFactor }): Sample[] =>
+      weightFactor === undefined ? [] : [[{ pool, member }, weightFactor]],
+    ),
   )
   page.gauge(
     'haechi_member_health',
@@ -233,30 +265,53 @@ function sessionMetrics(page: Page, table: ClusterSessionCounters): void {
     'Clients that the pool keeps on members, in the session table of this node.',
     table.pools.map(({ pool, entries }): Sample => [{ pool }, entries]),
   )
-  page.counter('haechi_session_evictions_total', 'Live entries that gave way to others because their places in the table were full.', [
-    [{}, table.evictedTotal],
-  ])
-  page.counter('haechi_session_dropped_updates_total', 'Clients that were served and not remembered, or not on the other nodes, by reason.', [
-    [{ reason: 'pool-full' }, table.fullTotal],
-    [{ reason: 'busy' }, table.busyTotal],
-    [{ reason: 'not-replicated' }, table.notReplicatedTotal],
-  ])
+  page.counter(
+    'haechi_session_evictions_total',
+    'Live entries that gave way to others because their places in the table were full.',
+    [[{}, table.evictedTotal]],
+  )
+  page.counter(
+    'haechi_session_dropped_updates_total',
+    'Clients that were served and not remembered, or not on the other nodes, by reason.',
+    [
+      [{ reason: 'pool-full' }, table.fullTotal],
+      [{ reason: 'busy' }, table.busyTotal],
+      [{ reason: 'not-replicated' }, table.notReplicatedTotal],
+    ],
+  )
 }
 
 function circuitMetrics(page: Page, circuits: readonly PoolCircuit[]): void {
   page.gauge(
     'haechi_pool_circuit',
     '1 for the state that the circuit breaker of the pool is in, 0 for the others.',
-    circuits.flatMap(({ pool, state: now }) => circuitStates.map((state): Sample => [{ pool, state }, now === state ? 1 : 0])),
+    circuits.flatMap(({ pool, state: now }) =>
+      circuitStates.map((state): Sample => [{ pool, state }, now === state ? 1 : 0]),
+    ),
   )
 }
 
 function bgpMetrics(page: Page, { routers, announced }: BgpReport): void {
-  const each = (value: (router: BgpReport['routers'][number]) => number): Sample[] => routers.map((router) => [{ router: router.name }, value(router)])
-  page.gauge('haechi_bgp_session_up', '1 when the BGP session with the router is established, else 0.', each(({ state }) => (state === 'established' ? 1 : 0)))
-  page.gauge('haechi_bgp_bfd_up', '1 when BFD with the router is up; 0: it is down, or the router has none.', each(({ bfd }) => (bfd === 'up' ? 1 : 0)))
-  page.gauge('haechi_bgp_routes', 'VIP routes that the router has been given.', each(({ routes }) => routes))
-  page.gauge('haechi_bgp_announced_vips', 'Active-active VIPs that this node tells routers the way to.', [[{}, announced.length]])
+  const each = (value: (router: BgpReport['routers'][number]) => number): Sample[] =>
+    routers.map((router) => [{ router: router.name }, value(router)])
+  page.gauge(
+    'haechi_bgp_session_up',
+    '1 when the BGP session with the router is established, else 0.',
+    each(({ state }) => (state === 'established' ? 1 : 0)),
+  )
+  page.gauge(
+    'haechi_bgp_bfd_up',
+    '1 when BFD with the router is up; 0: it is down, or the router has none.',
+    each(({ bfd }) => (bfd === 'up' ? 1 : 0)),
+  )
+  page.gauge(
+    'haechi_bgp_routes',
+    'VIP routes that the router has been given.',
+    each(({ routes }) => routes),
+  )
+  page.gauge('haechi_bgp_announced_vips', 'Active-active VIPs that this node tells routers the way to.', [
+    [{}, announced.length],
+  ])
 }
 
 /** `reported`: VIPs of the whole node, active-active ones included, of which the heart knows nothing. */
@@ -273,10 +328,14 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
   page.gauge(
     'haechi_dynamic_quorum',
     '1 for the current state: normal, anchored, alone (the anchor node has no majority) or blocked (it is unreachable).',
-    ['normal', 'anchored', 'alone', 'blocked']
-      .map((state): Sample => [{ state }, state === (consensus.quorum?.state ?? 'normal') ? 1 : 0]),
+    ['normal', 'anchored', 'alone', 'blocked'].map((state): Sample => [
+      { state },
+      state === (consensus.quorum?.state ?? 'normal') ? 1 : 0,
+    ]),
   )
-  page.gauge('haechi_pair_alone', '1 when this node answers for the VIPs without a majority (failover.pair), else 0.', [[{}, heart.pair?.state === 'alone' ? 1 : 0]])
+  page.gauge('haechi_pair_alone', '1 when this node answers for the VIPs without a majority (failover.pair), else 0.', [
+    [{}, heart.pair?.state === 'alone' ? 1 : 0],
+  ])
   page.gauge('haechi_consensus_commit_index', 'Highest index known to be committed.', [[{}, consensus.commitIndex]])
   page.gauge('haechi_consensus_last_index', 'Last index of the log.', [[{}, consensus.lastIndex]])
   page.gauge('haechi_consensus_snapshot_index', 'Index of the newest snapshot.', [[{}, consensus.snapshotIndex]])
@@ -284,10 +343,20 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
     [{}, consensus.leaseRemainingMs / 1000],
   ])
   const paths = consensus.peers.flatMap(({ peer, paths: ways = [] }) => ways.map((way) => ({ ...way, peer: peer.id })))
-  page.gauge('haechi_path_up', '1 when heartbeats come back over this network, else 0.', paths.map(({ peer, name, up }): Sample => [{ peer, path: name }, up ? 1 : 0]))
-  page.gauge('haechi_path_round_trip_seconds', 'Round trip of the last probe that was answered.', paths.map(({ peer, name, roundTripMs }): Sample => [{ peer, path: name }, roundTripMs / 1000]))
+  page.gauge(
+    'haechi_path_up',
+    '1 when heartbeats come back over this network, else 0.',
+    paths.map(({ peer, name, up }): Sample => [{ peer, path: name }, up ? 1 : 0]),
+  )
+  page.gauge(
+    'haechi_path_round_trip_seconds',
+    'Round trip of the last probe that was answered.',
+    paths.map(({ peer, name, roundTripMs }): Sample => [{ peer, path: name }, roundTripMs / 1000]),
+  )
   const { profile, leaseMs } = consensus.timing
-  page.gauge('haechi_consensus_lease_seconds', 'Length of a lease, by the timing profile in force.', [[{ profile }, leaseMs / 1000]])
+  page.gauge('haechi_consensus_lease_seconds', 'Length of a lease, by the timing profile in force.', [
+    [{ profile }, leaseMs / 1000],
+  ])
   page.gauge(
     'haechi_consensus_peer_connected',
     '1 when the log stream to the peer is connected, else 0.',
@@ -336,11 +405,9 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
     'Announcements of the VIP sent (gratuitous ARP, unsolicited NA).',
     heart.vips.map((vip): Sample => [{ vip: vip.name, address: vip.address }, vip.announcements]),
   )
-  page.counter(
-    'haechi_fence_repairs_total',
-    'Repairs of the nftables fence after another program changed it.',
-    [[{}, heart.vips[0]?.fenceRepairs ?? 0]],
-  )
+  page.counter('haechi_fence_repairs_total', 'Repairs of the nftables fence after another program changed it.', [
+    [{}, heart.vips[0]?.fenceRepairs ?? 0],
+  ])
 }
 
 export type Sample = readonly [Labels, number]
@@ -371,7 +438,8 @@ export class Page {
     this.#head('histogram', name, help)
     for (const { labels, buckets, count, sumSeconds } of series) {
       const text = labelText(labels)
-      for (const [bound, below] of buckets) this.#lines.push(`${name}_bucket{${text}${text === '' ? '' : ','}le="${bound}"} ${below}`)
+      for (const [bound, below] of buckets)
+        this.#lines.push(`${name}_bucket{${text}${text === '' ? '' : ','}le="${bound}"} ${below}`)
       this.#lines.push(`${name}_bucket{${text}${text === '' ? '' : ','}le="+Inf"} ${count}`)
       const braces = text === '' ? '' : `{${text}}`
       this.#lines.push(`${name}_sum${braces} ${number(sumSeconds)}`, `${name}_count${braces} ${count}`)

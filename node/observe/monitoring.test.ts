@@ -16,27 +16,82 @@ function page(): string {
   const heart = node.heart()
   const sizes = { codes: ['member-timeout'], listeners: 1, routes: 1, pools: 1, members: 1 }
   const traffic = new Traffic(allocateTraffic(1, sizes), sizes, 0)
-  for (const kind of ['listeners', 'routes', 'pools', 'members'] as const) traffic.add(traffic.row(kind, 0), 504, 0, 1, 1, 1, 1, 1, 1)
+  for (const kind of ['listeners', 'routes', 'pools', 'members'] as const)
+    traffic.add(traffic.row(kind, 0), 504, 0, 1, 1, 1, 1, 1, 1)
   const counted = (kind: 'listeners' | 'routes' | 'pools' | 'members') => traffic.read(kind, 0)
   return metricsText({
     report: {
       ...node.report(),
-      listeners: [{
-        name: 'front', connections: 1, connectionsTotal: 1, requestsTotal: 1, responsesTotal: [0, 1, 0, 0, 0], bytesInTotal: 1, bytesOutTotal: 1, errorsTotal: { 'member-timeout': 1 }, error: '',
-        routing: { retriesTotal: 1, retriesRefusedTotal: 1, copiesTotal: 1, copiesSkippedTotal: 1 },
-      }],
-      members: [{ pool: 'web', member: 'a', active: 1, requestsTotal: 1, connectFailuresTotal: 1, errorsTotal: 1, health: 'up', healthSinceEpochMs: 1, ejectionsTotal: 1, weightFactor: 1, lastProbe: '' }],
+      listeners: [
+        {
+          name: 'front',
+          connections: 1,
+          connectionsTotal: 1,
+          requestsTotal: 1,
+          responsesTotal: [0, 1, 0, 0, 0],
+          bytesInTotal: 1,
+          bytesOutTotal: 1,
+          errorsTotal: { 'member-timeout': 1 },
+          error: '',
+          routing: { retriesTotal: 1, retriesRefusedTotal: 1, copiesTotal: 1, copiesSkippedTotal: 1 },
+        },
+      ],
+      members: [
+        {
+          pool: 'web',
+          member: 'a',
+          active: 1,
+          requestsTotal: 1,
+          connectFailuresTotal: 1,
+          errorsTotal: 1,
+          health: 'up',
+          healthSinceEpochMs: 1,
+          ejectionsTotal: 1,
+          weightFactor: 1,
+          lastProbe: '',
+        },
+      ],
       circuits: [{ pool: 'web', state: 'closed' }],
-      bgp: { state: 'running', error: '', draining: false, takesStrayAt: [], announced: [], routers: [{ name: 'r1', address: '', state: 'established', bfd: 'up', routes: 1, error: '' }] },
+      bgp: {
+        state: 'running',
+        error: '',
+        draining: false,
+        takesStrayAt: [],
+        announced: [],
+        routers: [{ name: 'r1', address: '', state: 'established', bfd: 'up', routes: 1, error: '' }],
+      },
     },
     heart: {
       ...heart,
-      vips: [{ name: 'public', address: '192.0.2.100', state: 'held', sinceEpochMs: 1, fenceRemainingMs: 100, announcements: 1, error: '', obstructed: false }],
-      consensus: { ...heart.consensus, peers: heart.consensus.peers.map((peer) => ({ ...peer, paths: [{ name: 'main', address: '', up: true, lastHeardAgoMs: 1, roundTripMs: 1 }] })) },
+      vips: [
+        {
+          name: 'public',
+          address: '192.0.2.100',
+          state: 'held',
+          sinceEpochMs: 1,
+          fenceRemainingMs: 100,
+          announcements: 1,
+          error: '',
+          obstructed: false,
+        },
+      ],
+      consensus: {
+        ...heart.consensus,
+        peers: heart.consensus.peers.map((peer) => ({
+          ...peer,
+          paths: [{ name: 'main', address: '', up: true, lastHeardAgoMs: 1, roundTripMs: 1 }],
+        })),
+      },
     },
     revision: 1,
     sessions: 1,
-    sessionTable: { pools: [{ pool: 'web', entries: 1 }], evictedTotal: 0, fullTotal: 0, busyTotal: 0, notReplicatedTotal: 0 },
+    sessionTable: {
+      pools: [{ pool: 'web', entries: 1 }],
+      evictedTotal: 0,
+      fullTotal: 0,
+      busyTotal: 0,
+      notReplicatedTotal: 0,
+    },
     certificates: [{ name: 'www', kind: 'key-pair', notAfterEpochMs: 1 }],
     traffic: {
       listeners: [{ listener: 'front', counters: counted('listeners') }],
@@ -53,9 +108,15 @@ const metrics = new Map<string, Map<string, Set<string>>>()
 for (const line of page().split('\n')) {
   const [, name, labels = ''] = /^(haechi_\w+)(?:\{(.*)\})? /.exec(line) ?? []
   if (name === undefined) continue
-  const known = metrics.get(name) ?? new Map([['job', new Set<string>()], ['instance', new Set<string>()]])
+  const known =
+    metrics.get(name) ??
+    new Map([
+      ['job', new Set<string>()],
+      ['instance', new Set<string>()],
+    ])
   metrics.set(name, known)
-  for (const [, label, value] of labels.matchAll(/(\w+)="([^"]*)"/g)) known.set(label!, (known.get(label!) ?? new Set()).add(value!))
+  for (const [, label, value] of labels.matchAll(/(\w+)="([^"]*)"/g))
+    known.set(label!, (known.get(label!) ?? new Set()).add(value!))
 }
 
 /** What an expression asks for and a page does not have. */
@@ -68,12 +129,14 @@ function missing(expression: string): string[] {
       if (values === undefined) faults.push(`${name} has no label ${label}`)
       // States and classes are fixed; what begins with $ is chosen in the dashboard.
       else if (['state', 'class', 'result', 'process'].includes(label!)) {
-        for (const wanted of operator === '=' ? [value!] : value!.split('|')) if (!values.has(wanted)) faults.push(`${name} is never ${label} ${wanted}`)
+        for (const wanted of operator === '=' ? [value!] : value!.split('|'))
+          if (!values.has(wanted)) faults.push(`${name} is never ${label} ${wanted}`)
       }
     }
   }
   for (const [, labels] of expression.matchAll(/\bby \(([^)]*)\)/g)) {
-    for (const label of labels!.split(', ')) if (!names.some((name) => metrics.get(name)?.has(label))) faults.push(`nothing in it has the label ${label}`)
+    for (const label of labels!.split(', '))
+      if (!names.some((name) => metrics.get(name)?.has(label))) faults.push(`nothing in it has the label ${label}`)
   }
   return faults.map((fault) => `${fault}: ${expression}`)
 }
@@ -89,25 +152,45 @@ interface Dashboard {
 }
 
 test('the dashboard asks for what there is', (t) => {
-  const { panels, annotations, templating } = JSON.parse(readFileSync(join(directory, 'grafana-dashboard.json'), 'utf8')) as Dashboard
+  const { panels, annotations, templating } = JSON.parse(
+    readFileSync(join(directory, 'grafana-dashboard.json'), 'utf8'),
+  ) as Dashboard
   const targets = panels.flatMap(({ targets = [] }) => targets)
   t.true(targets.length > 20)
   t.is(new Set(panels.map(({ id }) => id)).size, panels.length)
-  const expressions = [...targets.map(({ expr }) => expr), ...annotations.list.map(({ expr }) => expr), ...templating.list.flatMap(({ definition = [] }) => definition)]
+  const expressions = [
+    ...targets.map(({ expr }) => expr),
+    ...annotations.list.map(({ expr }) => expr),
+    ...templating.list.flatMap(({ definition = [] }) => definition),
+  ]
   t.deepEqual(expressions.flatMap(missing), [])
   const variables = new Set([...templating.list.map(({ name }) => name), '__rate_interval'])
-  t.deepEqual(expressions.flatMap((text) => [...text.matchAll(/\$(\w+)/g)].map(([, name]) => name!)).filter((name) => !variables.has(name)), [])
+  t.deepEqual(
+    expressions
+      .flatMap((text) => [...text.matchAll(/\$(\w+)/g)].map(([, name]) => name!))
+      .filter((name) => !variables.has(name)),
+    [],
+  )
   for (const { expr, legendFormat } of targets) {
     const names = [...expr.matchAll(/haechi_\w+/g)].map(([name]) => name)
-    for (const [, label] of legendFormat.matchAll(/\{\{(\w+)\}\}/g)) t.true(names.some((name) => metrics.get(name)?.has(label!)), `${legendFormat}: ${expr}`)
+    for (const [, label] of legendFormat.matchAll(/\{\{(\w+)\}\}/g))
+      t.true(
+        names.some((name) => metrics.get(name)?.has(label!)),
+        `${legendFormat}: ${expr}`,
+      )
   }
 })
 
 test('the alerts ask for what there is', (t) => {
-  const { groups } = parse(readFileSync(join(directory, 'prometheus-rules.yaml'), 'utf8')) as { groups: { rules: { alert: string; expr: string }[] }[] }
+  const { groups } = parse(readFileSync(join(directory, 'prometheus-rules.yaml'), 'utf8')) as {
+    groups: { rules: { alert: string; expr: string }[] }[]
+  }
   const rules = groups.flatMap(({ rules }) => rules)
   t.true(rules.length > 10)
-  t.deepEqual(rules.flatMap(({ expr }) => missing(expr)), [])
+  t.deepEqual(
+    rules.flatMap(({ expr }) => missing(expr)),
+    [],
+  )
   t.is(new Set(rules.map(({ alert }) => alert)).size, rules.length)
 })
 

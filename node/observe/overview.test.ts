@@ -197,17 +197,41 @@ test('before the heart has spoken there is no quorum and no node', (t) => {
 })
 
 test('certificates that expire are in the overview, the most urgent fifty', (t) => {
-  const input = { self: 'n1', clusterId: 'c', atEpochMs: 0, revision: 1, document, heart: heart('n1', 'n1', {}), reports: new Map(), rates: new Rates(), history: false }
+  const input = {
+    self: 'n1',
+    clusterId: 'c',
+    atEpochMs: 0,
+    revision: 1,
+    document,
+    heart: heart('n1', 'n1', {}),
+    reports: new Map(),
+    rates: new Rates(),
+    history: false,
+  }
   t.false('expiring' in buildOverview({ ...input, expiring: [] }))
-  const expiring = Array.from({ length: 60 }, (_, i) => ({ name: `c${i}`, kind: 'key-pair', state: 'soon', notAfterEpochMs: i, what: 'CN=x' }) as const)
+  const expiring = Array.from(
+    { length: 60 },
+    (_, i) => ({ name: `c${i}`, kind: 'key-pair', state: 'soon', notAfterEpochMs: i, what: 'CN=x' }) as const,
+  )
   t.deepEqual(buildOverview({ ...input, expiring }).expiring, expiring.slice(0, 50))
 })
 
 test('listeners have their errors by code, summed; what each node counted can be left out', (t) => {
   const front = (count: number) => ({
-    name: 'front', connections: 1, connectionsTotal: 1, requestsTotal: 1, responsesTotal: [0, 1, 0, 0, 0] as const, bytesInTotal: 0, bytesOutTotal: 0, errorsTotal: { 'no-route': count }, error: '',
+    name: 'front',
+    connections: 1,
+    connectionsTotal: 1,
+    requestsTotal: 1,
+    responsesTotal: [0, 1, 0, 0, 0] as const,
+    bytesInTotal: 0,
+    bytesOutTotal: 0,
+    errorsTotal: { 'no-route': count },
+    error: '',
   })
-  const all = overview('n1', heart('n1', 'n1', {}), [report('n1', { listeners: [front(2)], members: [member('up', 1)] }), report('n2', { listeners: [front(3)] })])
+  const all = overview('n1', heart('n1', 'n1', {}), [
+    report('n1', { listeners: [front(2)], members: [member('up', 1)] }),
+    report('n2', { listeners: [front(3)] }),
+  ])
   t.deepEqual(all.listeners[0]!.errorsTotal, { 'no-route': 5 })
   t.false('routes' in all.listeners[0]!, 'it has none')
   const short = withoutCounters(all)

@@ -53,7 +53,10 @@ const maxExpiring = 50
 export function buildOverview(input: OverviewInput): ClusterOverview {
   const { heart, document, rates, expiring = [] } = input
   const fresh = [...input.reports.values()]
-  const vips = document.vips.map(({ name, address, mode, group }) => ({ ...vipView(name, address, mode, fresh), ...(group === undefined ? {} : { group }) }))
+  const vips = document.vips.map(({ name, address, mode, group }) => ({
+    ...vipView(name, address, mode, fresh),
+    ...(group === undefined ? {} : { group }),
+  }))
   // The node whose word on a member's health counts is the one that takes the traffic, else the leader, else this one.
   const holder = vips.find((vip) => vip.holder !== '')?.holder ?? ''
   const order = [holder, heart?.consensus.leader ?? '', input.self]
@@ -69,7 +72,9 @@ export function buildOverview(input: OverviewInput): ClusterOverview {
     quorum: (heart?.consensus.leader ?? '') !== '' && dynamicQuorum?.state !== 'alone',
     ...(dynamicQuorum === undefined ? {} : { dynamicQuorum }),
     ...(heart === undefined ? {} : { timing: heart.consensus.timing }),
-    ...(heart?.pair === undefined || (heart.pair.state === 'together' && heart.pair.obstacle === '') ? {} : { pair: heart.pair }),
+    ...(heart?.pair === undefined || (heart.pair.state === 'together' && heart.pair.obstacle === '')
+      ? {}
+      : { pair: heart.pair }),
     nodes: nodeViews(input),
     vips,
     listeners: listenerViews(document.listeners, document, byWord, rates),
@@ -192,7 +197,8 @@ function listenerViews(
 /** Since the start of each node, summed over the nodes; nothing when there were none. */
 function errorsOf(counters: readonly Found<ListenerCounters>[]): Pick<ListenerView, 'errorsTotal'> {
   const sums: Record<string, number> = {}
-  for (const { item } of counters) for (const [code, count] of Object.entries(item.errorsTotal)) sums[code] = (sums[code] ?? 0) + count
+  for (const { item } of counters)
+    for (const [code, count] of Object.entries(item.errorsTotal)) sums[code] = (sums[code] ?? 0) + count
   return Object.keys(sums).length === 0 ? {} : { errorsTotal: sums }
 }
 
@@ -208,7 +214,9 @@ function routeViews(listener: Listener, rates: Rates): RouteView[] {
  * this is most of the bytes.
  */
 export function withoutCounters(overview: ClusterOverview): ClusterOverview {
-  const nodes = overview.nodes.map((node) => (node.report === null ? node : { ...node, report: { ...node.report, listeners: [], members: [] } }))
+  const nodes = overview.nodes.map((node) =>
+    node.report === null ? node : { ...node, report: { ...node.report, listeners: [], members: [] } },
+  )
   return { ...overview, nodes }
 }
 

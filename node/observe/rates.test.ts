@@ -126,7 +126,13 @@ test('routes have rates while they are taken, summed over the nodes', (t) => {
   const rates = new Rates()
   const taken = (id: string, atEpochMs: number, requestsTotal: number | undefined): NodeReport => {
     const { listeners, ...rest } = report(id, atEpochMs, 0)
-    return { ...rest, listeners: listeners.map((listener) => ({ ...listener, routes: requestsTotal === undefined ? [] : [{ name: 'api', requestsTotal, errorsTotal: requestsTotal / 10 }] })) }
+    return {
+      ...rest,
+      listeners: listeners.map((listener) => ({
+        ...listener,
+        routes: requestsTotal === undefined ? [] : [{ name: 'api', requestsTotal, errorsTotal: requestsTotal / 10 }],
+      })),
+    }
   }
   rates.add(1000, all(taken('n1', 1000, 500), taken('n2', 1000, undefined)))
   t.is(rates.route('web', 'api').requestsPerSecond, 0)

@@ -104,7 +104,14 @@ export class Rates {
     const known = this.#nodes.get(id)
     if (known === undefined) {
       const first: NodeRates = {
-        report, seenMs: nowMs, listeners: new Map(), members: new Map(), routes: new Map(), listenerTotals: new Map(), memberTotals: new Map(), routeTotals: new Map(),
+        report,
+        seenMs: nowMs,
+        listeners: new Map(),
+        members: new Map(),
+        routes: new Map(),
+        listenerTotals: new Map(),
+        memberTotals: new Map(),
+        routeTotals: new Map(),
         hasDroppedMembers: false,
       }
       remember(first, report, nowMs)
@@ -142,7 +149,11 @@ export class Rates {
         const key = `${listener.name}/${route.name}`
         const before = known.routeTotals.get(key)
         const requests = increase(before?.requestsTotal, route.requestsTotal)
-        if (requests > 0) routes.set(key, { requestsPerSecond: requests / seconds, errorsPerSecond: increase(before?.errorsTotal, route.errorsTotal) / seconds })
+        if (requests > 0)
+          routes.set(key, {
+            requestsPerSecond: requests / seconds,
+            errorsPerSecond: increase(before?.errorsTotal, route.errorsTotal) / seconds,
+          })
       }
     }
     const members = new Map<string, MemberRates>()

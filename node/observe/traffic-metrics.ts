@@ -18,22 +18,41 @@ interface Row {
 const maxHistograms = 500
 
 /** Bounds on the page, seconds as text, and the number of the bucket: 1, 2 and 5 of the six in each decade. */
-const shown = boundsMs.flatMap((bound, i): [string, number][] => (i % 2 === 1 ? [] : [[String(Number((bound / 1000).toPrecision(3))), i]]))
+const shown = boundsMs.flatMap((bound, i): [string, number][] =>
+  i % 2 === 1 ? [] : [[String(Number((bound / 1000).toPrecision(3))), i]],
+)
 
 export function trafficMetrics(page: Page, traffic: TrafficReport): void {
   const listeners = traffic.listeners.map(({ listener, counters }) => ({ labels: { listener }, counters }))
   histograms(page, 'listener', 'of the listener', listeners.filter(isUsed).slice(0, maxHistograms))
-  family(page, 'route', 'of the route', traffic.routes.map(({ listener, route, counters }) => ({ labels: { listener, route }, counters })))
-  family(page, 'pool', 'of the pool', traffic.pools.map(({ pool, counters }) => ({ labels: { pool }, counters })))
-  family(page, 'member', 'of the member', traffic.members.map(({ pool, member, counters }) => ({ labels: { pool, member }, counters })))
+  family(
+    page,
+    'route',
+    'of the route',
+    traffic.routes.map(({ listener, route, counters }) => ({ labels: { listener, route }, counters })),
+  )
+  family(
+    page,
+    'pool',
+    'of the pool',
+    traffic.pools.map(({ pool, counters }) => ({ labels: { pool }, counters })),
+  )
+  family(
+    page,
+    'member',
+    'of the member',
+    traffic.members.map(({ pool, member, counters }) => ({ labels: { pool, member }, counters })),
+  )
   page.gauge(
     'haechi_pool_waiting',
     'Requests and connections that wait in the queue of the pool.',
     traffic.pools.map(({ pool, waiting }): Sample => [{ pool }, waiting]),
   )
-  page.counter('haechi_access_log_dropped_total', 'Lines of the access log that were dropped because writing was slower than the traffic.', [
-    [{}, traffic.logLinesDroppedTotal],
-  ])
+  page.counter(
+    'haechi_access_log_dropped_total',
+    'Lines of the access log that were dropped because writing was slower than the traffic.',
+    [[{}, traffic.logLinesDroppedTotal]],
+  )
 }
 
 function family(page: Page, kind: string, of: string, all: readonly Row[]): void {
@@ -41,12 +60,16 @@ function family(page: Page, kind: string, of: string, all: readonly Row[]): void
   page.counter(
     `haechi_${kind}_responses_total`,
     `Answers to requests ${of} by status class.`,
-    rows.flatMap(({ labels, counters }) => counters.responsesTotal.map((count, i): Sample => [{ ...labels, class: `${i + 1}xx` }, count])),
+    rows.flatMap(({ labels, counters }) =>
+      counters.responsesTotal.map((count, i): Sample => [{ ...labels, class: `${i + 1}xx` }, count]),
+    ),
   )
   page.counter(
     `haechi_${kind}_failures_total`,
     `Requests and sessions ${of} that failed, by error code.`,
-    rows.flatMap(({ labels, counters }) => Object.entries(counters.failuresTotal).map(([code, count]): Sample => [{ ...labels, code }, count])),
+    rows.flatMap(({ labels, counters }) =>
+      Object.entries(counters.failuresTotal).map(([code, count]): Sample => [{ ...labels, code }, count]),
+    ),
   )
   page.counter(
     `haechi_${kind}_received_bytes_total`,
@@ -69,7 +92,9 @@ function histograms(page: Page, kind: string, of: string, rows: readonly Row[]):
   page.histogram(
     `haechi_${kind}_first_byte_seconds`,
     `Time from the head of a request ${of} to the head of its answer.`,
-    rows.filter(({ counters }) => countOf(counters.firstByte) > 0).map(({ labels, counters }) => seriesOf(labels, counters.firstByte)),
+    rows
+      .filter(({ counters }) => countOf(counters.firstByte) > 0)
+      .map(({ labels, counters }) => seriesOf(labels, counters.firstByte)),
   )
   page.histogram(
     `haechi_${kind}_duration_seconds`,

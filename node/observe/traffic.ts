@@ -17,7 +17,14 @@ export interface TrafficSizes {
 export type TrafficKind = 'listeners' | 'routes' | 'pools' | 'members'
 
 /** Fields of a row: counts by status class; bytes; two histograms, of the time to the first byte of an answer and of the whole; failures by code. */
-const Field = { class1: 0, bytesIn: 5, bytesOut: 6, firstByte: 7, duration: 7 + histogramStride, failures: 7 + 2 * histogramStride } as const
+const Field = {
+  class1: 0,
+  bytesIn: 5,
+  bytesOut: 6,
+  firstByte: 7,
+  duration: 7 + histogramStride,
+  failures: 7 + 2 * histogramStride,
+} as const
 
 /** Running totals of a listener, route, pool or member on one node (since its child's start). */
 export interface TrafficCounters {
@@ -90,7 +97,17 @@ export class Traffic {
    * @param failure number of the code of its failure; -1: none
    * @param firstByteMs negative: there was no answer
    */
-  add(row: number, status: number, failure: number, bytesIn: number, bytesOut: number, firstByteMs: number, firstByteBucket: number, totalMs: number, totalBucket: number): void {
+  add(
+    row: number,
+    status: number,
+    failure: number,
+    bytesIn: number,
+    bytesOut: number,
+    firstByteMs: number,
+    firstByteBucket: number,
+    totalMs: number,
+    totalBucket: number,
+  ): void {
     const rows = this.#rows
     if (status >= 100) rows[row + statusClass(status)]! += 1
     if (failure >= 0) rows[row + Field.failures + failure]! += 1
@@ -110,10 +127,19 @@ export class Traffic {
     const sums = this.#sums(kind, slot)
     const base = this.#base.get(this.#first[kind] + slot)
     if (base !== undefined) for (let i = 0; i < sums.length; i++) sums[i]! -= base[i]!
-    const histogram = (at: number): Histogram => ({ counts: Array.from(sums.subarray(at, at + bucketCount)), sumMs: sums[at + bucketCount]! })
+    const histogram = (at: number): Histogram => ({
+      counts: Array.from(sums.subarray(at, at + bucketCount)),
+      sumMs: sums[at + bucketCount]!,
+    })
     return {
-      responsesTotal: Array.from(sums.subarray(Field.class1, Field.class1 + 5)) as unknown as TrafficCounters['responsesTotal'],
-      failuresTotal: Object.fromEntries(this.#codes.map((code, i): [string, number] => [code, sums[Field.failures + i]!]).filter(([, count]) => count > 0)),
+      responsesTotal: Array.from(
+        sums.subarray(Field.class1, Field.class1 + 5),
+      ) as unknown as TrafficCounters['responsesTotal'],
+      failuresTotal: Object.fromEntries(
+        this.#codes
+          .map((code, i): [string, number] => [code, sums[Field.failures + i]!])
+          .filter(([, count]) => count > 0),
+      ),
       bytesInTotal: sums[Field.bytesIn]!,
       bytesOutTotal: sums[Field.bytesOut]!,
       firstByte: histogram(Field.firstByte),
@@ -128,7 +154,8 @@ export class Traffic {
     const sum = (from: number, count: number): number => {
       let total = 0
       for (let field = from; field < from + count; field++) {
-        for (let worker = 0; worker < this.#workers; worker++) total += this.#rows[worker * this.#perWorker + place * this.#stride + field]!
+        for (let worker = 0; worker < this.#workers; worker++)
+          total += this.#rows[worker * this.#perWorker + place * this.#stride + field]!
         if (base !== undefined) total -= base[field]!
       }
       return total
@@ -152,7 +179,6 @@ export class Traffic {
     return sums
   }
 }
-
 
 /** 0 for 1xx up to 4 for 5xx. A status above 599 counts as a server error (RFC 9110 §15). */
 export function statusClass(status: number): number {

@@ -7,7 +7,9 @@ for (const protocol of ['http', 'tcp']) {
   test(`bug: ${protocol}: a client that broke off before it was accepted ended the worker, where members get a PROXY header`, async (t) => {
     const backend = await Backend.answering('ok')
     const failures: string[] = []
-    const proxy = await TestProxy.start(1, { log: (level, message) => void (level === 'error' && failures.push(message)) })
+    const proxy = await TestProxy.start(1, {
+      log: (level, message) => void (level === 'error' && failures.push(message)),
+    })
     try {
       await proxy.apply(proxy.document([backend.port], { pool: { sendProxyProtocol: 'v1' }, listener: { protocol } }))
       // Whether a reset is sooner than the worker is chance, for each of them.

@@ -14,7 +14,12 @@ import { Backend, Client, freePort, until } from './test-proxy.ts'
 import type { Connection } from './transport/transport.ts'
 
 test('some are left for everything else, and some for members of clients that are there', (t) => {
-  for (const [soft, workers] of [[1024, 2], [4096, 16], [20_000, 4], [1_048_576, 64]] as const) {
+  for (const [soft, workers] of [
+    [1024, 2],
+    [4096, 16],
+    [20_000, 4],
+    [1_048_576, 64],
+  ] as const) {
     const { accept, connect } = descriptorLimits(soft, workers)
     t.true(accept < connect && connect < soft)
     t.true(soft - connect >= 40 + 8 * workers)
@@ -51,18 +56,31 @@ test('at the limit new clients are refused and counted, requests on connections 
   const backend = await Backend.answering('ok')
   const [port, other] = [await freePort('127.15.3.1'), await freePort('127.15.3.1')]
   const file = join(folder, 'limits.yaml')
-  await writeFile(file, JSON.stringify({
-    haechi: 1,
-    pools: [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'm', address: '127.0.0.1', port: backend.port }] }],
-    listeners: [
-      { name: 'web', address: '127.15.3.1', port, pool: 'web' },
-      { name: 'raw', address: '127.15.3.1', port: other, pool: 'web', protocol: 'tcp' },
-    ],
-  }))
+  await writeFile(
+    file,
+    JSON.stringify({
+      haechi: 1,
+      pools: [
+        {
+          name: 'web',
+          healthCheck: { type: 'none' },
+          members: [{ name: 'm', address: '127.0.0.1', port: backend.port }],
+        },
+      ],
+      listeners: [
+        { name: 'web', address: '127.15.3.1', port, pool: 'web' },
+        { name: 'raw', address: '127.15.3.1', port: other, pool: 'web', protocol: 'tcp' },
+      ],
+    }),
+  )
   let log = ''
   const main = join(import.meta.dirname, '../cli/main.ts')
   // The shell sets both limits, so that Node cannot raise its own.
-  const child = spawn('sh', ['-c', `ulimit -n 300 && exec "${process.execPath}" "${main}" run --config "${file}" --workers 1`], { stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = spawn(
+    'sh',
+    ['-c', `ulimit -n 300 && exec "${process.execPath}" "${main}" run --config "${file}" --workers 1`],
+    { stdio: ['ignore', 'pipe', 'pipe'] },
+  )
   child.stdout.on('data', (data: Buffer) => (log += data.toString()))
   child.stderr.on('data', (data: Buffer) => (log += data.toString()))
   const clients: Client[] = []
@@ -112,7 +130,12 @@ test('bug: a thread whose transport had no place left closed its clients without
       return Promise.resolve({ close: () => undefined })
     },
   })
-  const listening = new Listening(listener.plan, listener.pools, runtime, members, { bind: () => Promise.reject(new Error('no UDP')), connect: () => { throw new Error('no UDP') } })
+  const listening = new Listening(listener.plan, listener.pools, runtime, members, {
+    bind: () => Promise.reject(new Error('no UDP')),
+    connect: () => {
+      throw new Error('no UDP')
+    },
+  })
   t.is(await listening.listen(listener.plan), '')
   const [served, refused, later] = [new FakeConnection(), new FakeConnection(), new FakeConnection()]
   accept(served)
@@ -120,7 +143,10 @@ test('bug: a thread whose transport had no place left closed its clients without
   accept(refused)
   transport.isCrowded = false
   accept(later)
-  t.deepEqual([served, refused, later].map(({ isClosed }) => isClosed), [false, true, false])
+  t.deepEqual(
+    [served, refused, later].map(({ isClosed }) => isClosed),
+    [false, true, false],
+  )
   t.deepEqual(proxy.errors(), { 'descriptor-limit': 1 })
 })
 

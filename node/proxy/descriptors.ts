@@ -73,8 +73,9 @@ export class DescriptorAlarm {
     const { accept } = this.#limits
     const atLimit = used > accept || exhausted
     const each = this.eachWorker === Infinity ? '' : `, and ${this.eachWorker} on each worker`
-    this.problem = atLimit || nowMs - this.#refusedAtMs < alarmMs
-      ? `descriptor limit: new clients ${atLimit ? 'are' : 'were'} refused (${used} descriptors in use, new clients get up to ${accept}${each}); raise LimitNOFILE or lower maxConnections`
-      : ''
+    this.problem =
+      atLimit || nowMs - this.#refusedAtMs < alarmMs
+        ? `descriptor limit: new clients ${atLimit ? 'are' : 'were'} refused (${used} descriptors in use, new clients get up to ${accept}${each}); raise LimitNOFILE or lower maxConnections`
+        : ''
   }
 }

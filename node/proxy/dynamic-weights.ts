@@ -33,7 +33,10 @@ export class DynamicWeights {
         watched.set(slot, { totals, measure })
         return measure
       })
-      const factors = dynamicFactors(measures, members.map(({ slot }) => this.#shared.factor(slot, Factor.dynamic)))
+      const factors = dynamicFactors(
+        measures,
+        members.map(({ slot }) => this.#shared.factor(slot, Factor.dynamic)),
+      )
       members.forEach(({ slot }, member) => this.#shared.setFactor(slot, Factor.dynamic, factors[member]!))
     }
     // What is not measured any more has its whole weight again.

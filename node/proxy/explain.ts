@@ -13,10 +13,24 @@ import { Matcher, noRoute, refusedPath } from './route/matcher.ts'
 import { routePlanOf, type RoutePlan } from './route/plan.ts'
 import { ServerNames } from './route/server-names.ts'
 
-const nothing: RouteExplanation = { outcome: 'malformed', route: '', action: 'none', pools: [], status: 400, location: '', target: '', memberHost: '', routes: [] }
+const nothing: RouteExplanation = {
+  outcome: 'malformed',
+  route: '',
+  action: 'none',
+  pools: [],
+  status: 400,
+  location: '',
+  target: '',
+  memberHost: '',
+  routes: [],
+}
 
 /** `listener`: one of the document's, of protocol http, https or tls-passthrough: that one looks at nothing but the name in `host`. */
-export function explainRoute(document: ConfigurationDocument, listener: Listener, question: RouteQuestion): RouteExplanation {
+export function explainRoute(
+  document: ConfigurationDocument,
+  listener: Listener,
+  question: RouteQuestion,
+): RouteExplanation {
   if (listener.protocol === 'tls-passthrough') return explainName(listener, question.host)
   const head = new Head()
   const buffer = requestOf(question)
@@ -25,26 +39,61 @@ export function explainRoute(document: ConfigurationDocument, listener: Listener
   const poolIndex = new Map(document.pools.map((pool, index) => [pool.name, index]))
   const plans = listener.routes.map((route) => routePlanOf(route, 0, poolIndex))
   const normalizePath = listener.normalizePath ?? 'match'
-  const takes = (plan: RoutePlan): boolean => new Matcher({ routes: [plan], normalizePath }, ascii).match(head, buffer, source) === 0
-  const routes = plans.map((plan) => ({ name: plan.name, matches: takes(plan), fails: kinds.filter((kind) => !takes(only(plan, kind))) }))
+  const takes = (plan: RoutePlan): boolean =>
+    new Matcher({ routes: [plan], normalizePath }, ascii).match(head, buffer, source) === 0
+  const routes = plans.map((plan) => ({
+    name: plan.name,
+    matches: takes(plan),
+    fails: kinds.filter((kind) => !takes(only(plan, kind))),
+  }))
   const matcher = new Matcher({ routes: plans, normalizePath }, ascii)
   const index = matcher.match(head, buffer, source)
   if (index === refusedPath) return { ...nothing, outcome: 'refused', routes }
   const secure = listener.protocol !== 'http'
-  const locationOf = (redirection: Redirection): string => /\r\nLocation: ([^\r]*)/.exec(redirection.answer(head, buffer, matcher, false).toString('latin1'))?.[1] ?? ''
-  const common = { ...nothing, outcome: index === noRoute ? ('default' as const) : ('route' as const), route: index === noRoute ? '' : plans[index]!.name, status: 0, routes }
+  const locationOf = (redirection: Redirection): string =>
+    /\r\nLocation: ([^\r]*)/.exec(redirection.answer(head, buffer, matcher, false).toString('latin1'))?.[1] ?? ''
+  const common = {
+    ...nothing,
+    outcome: index === noRoute ? ('default' as const) : ('route' as const),
+    route: index === noRoute ? '' : plans[index]!.name,
+    status: 0,
+    routes,
+  }
   if (listener.redirectToHttps !== undefined) {
-    const plan = { status: 308, scheme: 'https' as const, host: undefined, port: listener.redirectToHttps, path: undefined, prefix: undefined, keepQuery: true }
+    const plan = {
+      status: 308,
+      scheme: 'https' as const,
+      host: undefined,
+      port: listener.redirectToHttps,
+      path: undefined,
+      prefix: undefined,
+      keepQuery: true,
+    }
     return { ...common, action: 'redirect', status: 308, location: locationOf(new Redirection(plan, secure)) }
   }
   if (index === noRoute) {
     if (listener.pool === undefined) return { ...nothing, outcome: 'none', status: 404, routes }
-    const target = matcher.pathChanged && normalizePath === 'forward' ? normalTarget(head, buffer, matcher).toString('latin1') : question.target
-    return { ...common, action: 'pools', pools: [{ pool: listener.pool, weight: 1 }], target, memberHost: question.host }
+    const target =
+      matcher.pathChanged && normalizePath === 'forward'
+        ? normalTarget(head, buffer, matcher).toString('latin1')
+        : question.target
+    return {
+      ...common,
+      action: 'pools',
+      pools: [{ pool: listener.pool, weight: 1 }],
+      target,
+      memberHost: question.host,
+    }
   }
   const plan = plans[index]!
   const route = listener.routes[index]!
-  if (plan.redirect !== undefined) return { ...common, action: 'redirect', status: plan.redirect.status, location: locationOf(new Redirection(plan.redirect, secure)) }
+  if (plan.redirect !== undefined)
+    return {
+      ...common,
+      action: 'redirect',
+      status: plan.redirect.status,
+      location: locationOf(new Redirection(plan.redirect, secure)),
+    }
   if (plan.respond !== undefined) return { ...common, action: 'respond', status: plan.respond.status }
   const { rewrite } = plan
   const rewrites = rewrite !== undefined && (rewrite.prefix !== undefined || rewrite.regex !== '')
@@ -53,9 +102,16 @@ export function explainRoute(document: ConfigurationDocument, listener: Listener
     const changed = new Rewriting(rewrite).target(head, buffer, matcher)
     if (changed === null) return { ...common, action: 'none', status: 414 }
     target = changed?.toString('latin1') ?? target
-  } else if (normalizePath === 'forward' && matcher.pathChanged) target = normalTarget(head, buffer, matcher).toString('latin1')
+  } else if (normalizePath === 'forward' && matcher.pathChanged)
+    target = normalTarget(head, buffer, matcher).toString('latin1')
   const pools = route.pools?.map(({ pool, weight }) => ({ pool, weight })) ?? [{ pool: route.pool ?? '', weight: 1 }]
-  return { ...common, action: 'pools', pools, target, memberHost: rewrite === undefined || rewrite.host === '' ? question.host : rewrite.host }
+  return {
+    ...common,
+    action: 'pools',
+    pools,
+    target,
+    memberHost: rewrite === undefined || rewrite.host === '' ? question.host : rewrite.host,
+  }
 }
 
 /** The route of a TLS connection that is passed on unopened. */
@@ -71,7 +127,15 @@ function explainName(listener: Listener, host: string): RouteExplanation {
   const index = new ServerNames(plans).find(name)
   const pool = index === noRoute ? listener.pool : listener.routes[index]!.pool
   if (pool === undefined) return { ...unanswered, outcome: 'none', routes }
-  return { ...unanswered, outcome: index === noRoute ? 'default' : 'route', route: plans[index]?.name ?? '', action: 'pools', pools: [{ pool, weight: 1 }], memberHost: name, routes }
+  return {
+    ...unanswered,
+    outcome: index === noRoute ? 'default' : 'route',
+    route: plans[index]?.name ?? '',
+    action: 'pools',
+    pools: [{ pool, weight: 1 }],
+    memberHost: name,
+    routes,
+  }
 }
 
 /** What a client asks for that is told to connect to this host: for an address, no name (RFC 6066 §3). @returns undefined: there is no such name */
@@ -86,14 +150,32 @@ const kinds: readonly RouteRuleKind[] = ['hosts', 'paths', 'methods', 'headers',
 
 /** The route with its rules of one kind alone. */
 function only(plan: RoutePlan, kind: RouteRuleKind): RoutePlan {
-  const none: RoutePlan = { ...plan, exactHosts: [], hostSuffixes: [], hostRegex: '', paths: [], exactPaths: [], pathRegex: '', methods: [], headers: [], cookies: [], query: [], sources: [] }
-  if (kind === 'hosts') return { ...none, exactHosts: plan.exactHosts, hostSuffixes: plan.hostSuffixes, hostRegex: plan.hostRegex }
+  const none: RoutePlan = {
+    ...plan,
+    exactHosts: [],
+    hostSuffixes: [],
+    hostRegex: '',
+    paths: [],
+    exactPaths: [],
+    pathRegex: '',
+    methods: [],
+    headers: [],
+    cookies: [],
+    query: [],
+    sources: [],
+  }
+  if (kind === 'hosts')
+    return { ...none, exactHosts: plan.exactHosts, hostSuffixes: plan.hostSuffixes, hostRegex: plan.hostRegex }
   if (kind === 'paths') return { ...none, paths: plan.paths, exactPaths: plan.exactPaths, pathRegex: plan.pathRegex }
   return { ...none, [kind]: plan[kind] }
 }
 
 function requestOf({ method, target, host, headers }: RouteQuestion): Buffer | undefined {
-  const lines = [`${method} ${target} HTTP/1.1`, `Host: ${host}`, ...headers.map(({ name, value }) => `${name}: ${value}`)]
+  const lines = [
+    `${method} ${target} HTTP/1.1`,
+    `Host: ${host}`,
+    ...headers.map(({ name, value }) => `${name}: ${value}`),
+  ]
   // A line end inside of one would make other fields.
   if (lines.some((line) => /[\r\n]/.test(line))) return undefined
   return ascii(`${lines.join('\r\n')}\r\n\r\n`)

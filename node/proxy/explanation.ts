@@ -33,5 +33,9 @@ export interface RouteExplanation {
   readonly target: string
   readonly memberHost: string
   /** Every route in order: whether it would take the request, and if not, which of its rules do not hold. */
-  readonly routes: readonly { readonly name: string; readonly matches: boolean; readonly fails: readonly RouteRuleKind[] }[]
+  readonly routes: readonly {
+    readonly name: string
+    readonly matches: boolean
+    readonly fails: readonly RouteRuleKind[]
+  }[]
 }

@@ -121,7 +121,12 @@ export class FakeProxy {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
     let next = 0
-    const table = compileTable(1, checked.document, { listener: () => 0, route: () => 0, pool: () => 0, member: () => next++ }, new KeptFilterMemory())
+    const table = compileTable(
+      1,
+      checked.document,
+      { listener: () => 0, route: () => 0, pool: () => 0, member: () => next++ },
+      new KeptFilterMemory(),
+    )
     this.table = table
     // Only the rows that the table uses: the full set takes 100 MB, and randomized tests make thousands of fakes.
     const trafficSizes = { codes: errorCodes, listeners: 1, routes: 1, pools: 1, members: next }
@@ -153,7 +158,11 @@ export class FakeProxy {
         {
           name: 'web',
           healthCheck: { type: 'none' },
-          members: Array.from({ length: members }, (_, i) => ({ name: `m${i}`, address: `192.0.2.${10 + i}`, port: 80 })),
+          members: Array.from({ length: members }, (_, i) => ({
+            name: `m${i}`,
+            address: `192.0.2.${10 + i}`,
+            port: 80,
+          })),
           ...pool,
         },
       ],
@@ -180,7 +189,10 @@ export class FakeProxy {
   }
 
   errors(): Partial<Record<ErrorCode, number>> {
-    const counted = errorCodes.map((code, i): [string, number] => [code, this.shared.listenerTotal(0, ListenerField.errors + i)])
+    const counted = errorCodes.map((code, i): [string, number] => [
+      code,
+      this.shared.listenerTotal(0, ListenerField.errors + i),
+    ])
     return Object.fromEntries(counted.filter(([, count]) => count > 0))
   }
 

@@ -6,7 +6,9 @@ const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'
 
 test('before a hand-over requests under way are answered, idle connections closed, and new clients served', async (t) => {
   const answers: (() => void)[] = []
-  const backend = await Backend.start((socket) => void answers.push(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')))
+  const backend = await Backend.start(
+    (socket) => void answers.push(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')),
+  )
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
   const document = proxy.document([backend.port], { listener: { address: undefined, vip: 'front' } }) as object

@@ -29,7 +29,16 @@ export class KeptSessions {
     const pools = table.pools.flatMap(({ name, slot, members, persistence }): KeptPool[] =>
       persistence === undefined || persistence.type === 'cookie'
         ? []
-        : [{ name, slot, members, type: persistence.type, ttlMs: persistence.ttlMs, maxEntries: persistence.maxEntries }],
+        : [
+            {
+              name,
+              slot,
+              members,
+              type: persistence.type,
+              ttlMs: persistence.ttlMs,
+              maxEntries: persistence.maxEntries,
+            },
+          ],
     )
     if (pools.length > 0 && this.keeper === undefined) this.#make(made)
     if (this.keeper?.configure(pools) === true) this.#options.sessionsWanted?.()

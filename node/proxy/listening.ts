@@ -44,7 +44,13 @@ export class Listening {
   #deadlineMs = Infinity
   readonly #words = new Uint32Array(4)
 
-  constructor(plan: ListenerPlan, pools: readonly PoolRuntime[], worker: Runtime, members: MemberPool, datagrams: DatagramTransport) {
+  constructor(
+    plan: ListenerPlan,
+    pools: readonly PoolRuntime[],
+    worker: Runtime,
+    members: MemberPool,
+    datagrams: DatagramTransport,
+  ) {
     this.runtime = new ListenerRuntime(plan, pools, worker)
     this.#worker = worker
     this.#members = members
@@ -89,7 +95,9 @@ export class Listening {
   }
 
   #listen(plan: ListenerPlan, port: number): Promise<Acceptor> {
-    return this.#worker.transport.listen({ host: plan.address, port, backlog }, (connection) => this.#accept(port, connection))
+    return this.#worker.transport.listen({ host: plan.address, port, backlog }, (connection) =>
+      this.#accept(port, connection),
+    )
   }
 
   async #bind(plan: ListenerPlan, port: number): Promise<Acceptor> {
@@ -164,7 +172,9 @@ export class Listening {
     const { slot } = this.runtime.plan
     let entry = noEntry
     const reader = new ProxyHeaderReader(
-      this.#worker, this.runtime, connection,
+      this.#worker,
+      this.runtime,
+      connection,
       (rest) => {
         entry.remove()
         const place = this.#enter(connection)
@@ -196,7 +206,10 @@ export class Listening {
     // One that is refused is over before it is known here.
     let entry = noEntry
     const handshake = new TlsHandshake(
-      this.#worker, this.runtime, connection, rest,
+      this.#worker,
+      this.runtime,
+      connection,
+      rest,
       (secured) => {
         entry.remove()
         this.#begin(port, secured, place, undefined)
@@ -219,11 +232,12 @@ export class Listening {
       this.#worker.shared.sources.close(place)
       entry.remove()
     }
-    const client: Client = runtime.plan.protocol === 'http'
-      ? new HttpClient(this.#worker, runtime, this.#members, connection, port, gone)
-      : runtime.plan.protocol === 'tls-passthrough'
-        ? new Passthrough(this.#worker, runtime, connection, port, gone)
-        : new TcpSession(this.#worker, runtime, connection, port, gone)
+    const client: Client =
+      runtime.plan.protocol === 'http'
+        ? new HttpClient(this.#worker, runtime, this.#members, connection, port, gone)
+        : runtime.plan.protocol === 'tls-passthrough'
+          ? new Passthrough(this.#worker, runtime, connection, port, gone)
+          : new TcpSession(this.#worker, runtime, connection, port, gone)
     // Without a member a session is over before it is known here.
     if (over) return
     entry = this.#clients.add(client)
@@ -250,7 +264,8 @@ export class Listening {
   /** Clients end when they have what they asked for; said first `sinceMs` ago. @returns whether some will have it in a moment */
   finish(sinceMs: number): boolean {
     let busy = false
-    for (const client of this.#clients) if (client instanceof TlsHandshake || client.finish?.(sinceMs) === true) busy = true
+    for (const client of this.#clients)
+      if (client instanceof TlsHandshake || client.finish?.(sinceMs) === true) busy = true
     return busy
   }
 

@@ -20,7 +20,19 @@ import { KeptSessions } from './kept-sessions.ts'
 import type { ApplyReport, Proxy, ProxyOptions } from './proxy.ts'
 import { rehearsalTable } from './rehearsal-table.ts'
 import { compileTable, type RouteTable } from './route/table.ts'
-import { allocate, errorCodes, Factor, ListenerField, maxListeners, maxMembers, maxPools, maxRoutes, MemberField, Shared, type SharedBuffers } from './shared.ts'
+import {
+  allocate,
+  errorCodes,
+  Factor,
+  ListenerField,
+  maxListeners,
+  maxMembers,
+  maxPools,
+  maxRoutes,
+  MemberField,
+  Shared,
+  type SharedBuffers,
+} from './shared.ts'
 import { NamedSlots } from './slots.ts'
 import { transportWanted } from './transport/choose.ts'
 import type { TransportName } from './transport/names.ts'
@@ -96,7 +108,12 @@ class Manager implements Proxy {
     const workers = options.workers ?? availableParallelism()
     this.#buffers = allocate(workers, descriptorLimits(softLimit(), workers))
     const shared = new Shared(this.#buffers, 0)
-    this.#accessLog = new AccessLog({ file: this.#buffers.logToFile, stdout: this.#buffers.logToStdout, path: options.accessLogPath ?? 'access.log', log: options.log })
+    this.#accessLog = new AccessLog({
+      file: this.#buffers.logToFile,
+      stdout: this.#buffers.logToStdout,
+      path: options.accessLogPath ?? 'access.log',
+      log: options.log,
+    })
     this.#shared = shared
     this.#sessions = new KeptSessions(options, shared, this.#buffers.workers)
     this.#dynamicWeights = new DynamicWeights(shared)
@@ -107,25 +124,38 @@ class Manager implements Proxy {
     this.#slots = new NamedSlots(
       { listeners: maxListeners, routes: maxRoutes, pools: maxPools, members: maxMembers },
       {
-        listeners: { idle: (slot) => shared.connections(slot) === 0, renew: (slot) => (shared.renewListener(slot), shared.traffic.renew('listeners', slot)) },
+        listeners: {
+          idle: (slot) => shared.connections(slot) === 0,
+          renew: (slot) => (shared.renewListener(slot), shared.traffic.renew('listeners', slot)),
+        },
         routes: { idle: () => true, renew: (slot) => shared.traffic.renew('routes', slot) },
         pools: { idle: (slot) => shared.poolActive(slot) === 0, renew: (slot) => shared.traffic.renew('pools', slot) },
-        members: { idle: (slot) => shared.active(slot) === 0, renew: (slot) => (shared.renewMember(slot), memberWatch.forget(slot), shared.traffic.renew('members', slot)) },
+        members: {
+          idle: (slot) => shared.active(slot) === 0,
+          renew: (slot) => (shared.renewMember(slot), memberWatch.forget(slot), shared.traffic.renew('members', slot)),
+        },
       },
     )
   }
 
   async start(): Promise<void> {
-    for (let index = 0; index < this.#buffers.workers; index++) this.#threads.push(this.#spawn(index, index === 0 ? this.#options.sentinelDescriptor : undefined))
+    for (let index = 0; index < this.#buffers.workers; index++)
+      this.#threads.push(this.#spawn(index, index === 0 ? this.#options.sentinelDescriptor : undefined))
     await Promise.all(this.#threads.map((thread) => this.#tell(thread)))
     this.#watch = setInterval(() => {
       this.#watchWorkers()
       this.#retryListeners()
       this.#dynamicWeights.update(this.#table)
       const before = this.#descriptorAlarm.problem
-      this.#descriptorAlarm.look(this.#shared.descriptors(), this.#refusedForDescriptors(), noneLeft(), performance.now())
+      this.#descriptorAlarm.look(
+        this.#shared.descriptors(),
+        this.#refusedForDescriptors(),
+        noneLeft(),
+        performance.now(),
+      )
       const { problem } = this.#descriptorAlarm
-      if ((problem === '') !== (before === '')) this.#options.log('warn', problem === '' ? 'new clients are served again: there are descriptors' : problem)
+      if ((problem === '') !== (before === ''))
+        this.#options.log('warn', problem === '' ? 'new clients are served again: there are descriptors' : problem)
     }, checkEveryMs)
     this.#watch.unref()
     this.#look = setInterval(() => this.#memberWatch.look(performance.now()), lookEveryMs)
@@ -154,14 +184,20 @@ class Manager implements Proxy {
       if (before.length === 0 || this.#stopping) return
       const { failures } = await this.#tellAll()
       const still = new Set(failures.map((failure) => failure.listener))
-      for (const { listener } of before) if (!still.has(listener)) this.#options.log('info', `listener ${listener} listens now`)
+      for (const { listener } of before)
+        if (!still.has(listener)) this.#options.log('info', `listener ${listener} listens now`)
     })
   }
 
   #spawn(index: number, sentinelDescriptor?: number): Thread {
     const workerData: WorkerData = {
-      buffers: this.#buffers, worker: index, nodeId: this.#options.nodeId, transport: this.#transport,
-      persistenceSecret: this.#sessions.secret, sessions: this.#sessions.buffer, sentinelDescriptor,
+      buffers: this.#buffers,
+      worker: index,
+      nodeId: this.#options.nodeId,
+      transport: this.#transport,
+      persistenceSecret: this.#sessions.secret,
+      sessions: this.#sessions.buffer,
+      sentinelDescriptor,
     }
     const worker = new Worker(new URL('./worker.ts', import.meta.url), { workerData, name: `proxy-${index}` })
     const thread: Thread = { worker, index, waiting: new Map(), turns: -1, silence: 0, dead: false }
@@ -173,7 +209,9 @@ class Manager implements Proxy {
       thread.waiting.get(message.id)?.(message.type === 'applied' ? message.failures : [])
       thread.waiting.delete(message.id)
     })
-    worker.on('error', (error: Error) => this.#options.log('error', `proxy worker ${index} failed: ${error.message}`, { stack: error.stack }))
+    worker.on('error', (error: Error) =>
+      this.#options.log('error', `proxy worker ${index} failed: ${error.message}`, { stack: error.stack }),
+    )
     worker.on('exit', (code) => this.#exited(thread, code))
     worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
     worker.postMessage({ type: 'rehearse', table: rehearsalTable() } satisfies ToWorker)
@@ -186,7 +224,11 @@ class Manager implements Proxy {
     this.#toldTransport = true
     if (name === 'io_uring') this.#descriptorAlarm.eachWorker = maxCrowd
     if (reason === '') this.#options.log('info', `the data plane reaches the kernel by ${name}`)
-    else this.#options.log(this.#transport === 'io_uring' ? 'warn' : 'info', `the data plane uses node:net, not io_uring: ${reason}`)
+    else
+      this.#options.log(
+        this.#transport === 'io_uring' ? 'warn' : 'info',
+        `the data plane uses node:net, not io_uring: ${reason}`,
+      )
   }
 
   #exited(thread: Thread, code: number): void {
@@ -246,7 +288,8 @@ class Manager implements Proxy {
       this.#table = compileTable(revision, document, this.#slots, this.#filterMemory)
       this.#slots.settle()
       this.#sessions.configure(this.#table, (buffer) => {
-        for (const { worker, dead } of this.#threads) if (!dead) worker.postMessage({ type: 'sessions', buffer } satisfies ToWorker)
+        for (const { worker, dead } of this.#threads)
+          if (!dead) worker.postMessage({ type: 'sessions', buffer } satisfies ToWorker)
       })
       this.#memberWatch.configure(this.#table, performance.now())
       this.#filterMemory.settle()
@@ -258,7 +301,8 @@ class Manager implements Proxy {
             const before = this.#shared.health(slot)
             // An address that returns to a DNS name must not start with the health it had when it left.
             const isDiscovered = (member as ExpandedMember).hostName !== undefined && !known.has(slot)
-            if (before === 'draining' || before === 'disabled' || isDiscovered) this.setMemberHealth(pool.name, member.name, 'checking')
+            if (before === 'draining' || before === 'disabled' || isDiscovered)
+              this.setMemberHealth(pool.name, member.name, 'checking')
           } else this.setMemberHealth(pool.name, member.name, member.state === 'drain' ? 'draining' : 'disabled')
         }
       }
@@ -282,7 +326,8 @@ class Manager implements Proxy {
   setTlsMaterial(material: TlsMaterial): Promise<void> {
     const work = this.#working.then(async () => {
       this.#tls = { ...material, ticketKeys: material.ticketKeys ?? this.#ownTicketKeys }
-      for (const { worker, dead } of this.#threads) if (!dead) worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
+      for (const { worker, dead } of this.#threads)
+        if (!dead) worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
       // The same table again: a listener that lacked its certificate may have it by now.
       await this.#tellAll()
     })
@@ -305,8 +350,12 @@ class Manager implements Proxy {
       const taken = routes.length === 0 || routesTold >= maxRoutesTold ? undefined : this.#routesTaken(routes)
       routesTold += taken?.length ?? 0
       const total = (field: number): number => this.#shared.listenerTotal(slot, field)
-      const classes = [0, 1, 2, 3, 4].map((status) => total(ListenerField.status1 + status)) as unknown as ListenerCounters['responsesTotal']
-      const counted = errorCodes.map((code, i): [string, number] => [code, total(ListenerField.errors + i)]).filter(([, count]) => count > 0)
+      const classes = [0, 1, 2, 3, 4].map((status) =>
+        total(ListenerField.status1 + status),
+      ) as unknown as ListenerCounters['responsesTotal']
+      const counted = errorCodes
+        .map((code, i): [string, number] => [code, total(ListenerField.errors + i)])
+        .filter(([, count]) => count > 0)
       return {
         name,
         connections: this.#shared.connections(slot),
@@ -336,7 +385,11 @@ class Manager implements Proxy {
   }
 
   poolTraffic(): TrafficReport['pools'] {
-    return this.#table.pools.map(({ name, slot }) => ({ pool: name, waiting: this.#shared.waiting(slot), counters: this.#shared.traffic.read('pools', slot) }))
+    return this.#table.pools.map(({ name, slot }) => ({
+      pool: name,
+      waiting: this.#shared.waiting(slot),
+      counters: this.#shared.traffic.read('pools', slot),
+    }))
   }
 
   traffic(): TrafficReport {
@@ -344,9 +397,17 @@ class Manager implements Proxy {
     const { listeners, pools } = this.#table
     return {
       listeners: listeners.map(({ name, slot }) => ({ listener: name, counters: traffic.read('listeners', slot) })),
-      routes: listeners.flatMap(({ name, routes }) => routes.map((route) => ({ listener: name, route: route.name, counters: traffic.read('routes', route.slot) }))),
+      routes: listeners.flatMap(({ name, routes }) =>
+        routes.map((route) => ({ listener: name, route: route.name, counters: traffic.read('routes', route.slot) })),
+      ),
       pools: this.poolTraffic(),
-      members: pools.flatMap((pool) => pool.members.map(({ name, slot }) => ({ pool: pool.name, member: name, counters: traffic.read('members', slot) }))),
+      members: pools.flatMap((pool) =>
+        pool.members.map(({ name, slot }) => ({
+          pool: pool.name,
+          member: name,
+          counters: traffic.read('members', slot),
+        })),
+      ),
       logLinesDroppedTotal: this.#accessLog.dropped,
     }
   }
@@ -367,7 +428,9 @@ class Manager implements Proxy {
         health: this.#shared.health(slot),
         healthSinceEpochMs: this.#memberWatch.ejection(slot).sinceEpochMs,
         ejectionsTotal: this.#memberWatch.ejection(slot).total,
-        weightFactor: (this.#shared.factor(slot, Factor.slowStart) * this.#shared.factor(slot, Factor.dynamic)) / (sixteenths * sixteenths),
+        weightFactor:
+          (this.#shared.factor(slot, Factor.slowStart) * this.#shared.factor(slot, Factor.dynamic)) /
+          (sixteenths * sixteenths),
         lastProbe: '',
       })),
     )
@@ -393,14 +456,16 @@ class Manager implements Proxy {
   }
 
   async finish(limitMs: number, addresses?: readonly string[]): Promise<void> {
-    await Promise.all(this.#threads.map((thread) => {
-      if (thread.dead) return undefined
-      const id = this.#nextId++
-      return new Promise<unknown>((resolve) => {
-        thread.waiting.set(id, resolve)
-        thread.worker.postMessage({ type: 'finish', id, limitMs, addresses } satisfies ToWorker)
-      })
-    }))
+    await Promise.all(
+      this.#threads.map((thread) => {
+        if (thread.dead) return undefined
+        const id = this.#nextId++
+        return new Promise<unknown>((resolve) => {
+          thread.waiting.set(id, resolve)
+          thread.worker.postMessage({ type: 'finish', id, limitMs, addresses } satisfies ToWorker)
+        })
+      }),
+    )
   }
 
   async stop(drainMs: number): Promise<void> {

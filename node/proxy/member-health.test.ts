@@ -10,7 +10,10 @@ test('workers count together, the manager ejects, and reports it', async (t) => 
   const good = await Backend.answering('fine')
   const proxy = await TestProxy.start(2)
   t.teardown(() => Promise.all([proxy.stop(), bad.close(), good.close()]))
-  const document = (passive: boolean): unknown => proxy.document([bad.port, good.port], { pool: passive ? { passiveHealth: { failures: 6, ejectionTime: '1h', maxEjectionTime: '2h' } } : {} })
+  const document = (passive: boolean): unknown =>
+    proxy.document([bad.port, good.port], {
+      pool: passive ? { passiveHealth: { failures: 6, ejectionTime: '1h', maxEjectionTime: '2h' } } : {},
+    })
   await proxy.apply(document(true))
   await until('m1 is ejected', async () => {
     await proxy.once(request)
@@ -49,7 +52,10 @@ test('drain: under way ends after the deadline, kept connections too; the other 
   const proxy = await TestProxy.start(1)
   t.teardown(() => Promise.all([proxy.stop(), slow.close(), other.close()]))
   const document = (state: string): unknown =>
-    proxy.document([slow.port, other.port], { pool: { balance: 'first-available', drainTimeout: '300ms' }, member: (i) => (i === 0 ? { state } : {}) })
+    proxy.document([slow.port, other.port], {
+      pool: { balance: 'first-available', drainTimeout: '300ms' },
+      member: (i) => (i === 0 ? { state } : {}),
+    })
   await proxy.apply(document('enabled'))
   t.regex(await proxy.once(request), /slow/)
   const waiting = proxy.client()

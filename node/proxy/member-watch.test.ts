@@ -91,11 +91,12 @@ test('failures in a row eject a member, of whatever kind they are; then it gets 
   t.deepEqual(bench.logged, ['warn member web/m0 is ejected'])
   t.is(bench.watch.ejection(0).total, 1)
   t.true(bench.watch.ejection(0).sinceEpochMs > 0)
-  for (let i = 0; i < 4; i++) bench.ask((member) => {
-    t.is(member.address, '192.0.2.11:80')
-    member.connects()
-    member.receives(answer(200))
-  })
+  for (let i = 0; i < 4; i++)
+    bench.ask((member) => {
+      t.is(member.address, '192.0.2.11:80')
+      member.connects()
+      member.receives(answer(200))
+    })
   bench.passes(10_000)
   t.is(bench.health, 'uu')
   t.is(bench.watch.ejection(0).sinceEpochMs, 0)
@@ -103,7 +104,11 @@ test('failures in a row eject a member, of whatever kind they are; then it gets 
 
 test('what breaks off or makes no sense counts, too', (t) => {
   const bench = new Bench(2, { ...passive, retries: 0 })
-  for (const bad of [(member: FakeConnection) => member.breaks('ECONNRESET'), (member: FakeConnection) => member.receives('garbage\r\n\r\n'), (member: FakeConnection) => member.peerEnds()]) {
+  for (const bad of [
+    (member: FakeConnection) => member.breaks('ECONNRESET'),
+    (member: FakeConnection) => member.receives('garbage\r\n\r\n'),
+    (member: FakeConnection) => member.peerEnds(),
+  ]) {
     for (let i = 0; i < 2; i++) {
       bench.ask((member) => {
         member.connects()
@@ -127,7 +132,11 @@ test('a success between failures, and a status that is none, do not let it come 
 })
 
 test('only the statuses that are configured count', (t) => {
-  const bench = new Bench(2, { ...base, balance: 'first-available', passiveHealth: { failures: 2, statuses: '429,502-504' } })
+  const bench = new Bench(2, {
+    ...base,
+    balance: 'first-available',
+    passiveHealth: { failures: 2, statuses: '429,502-504' },
+  })
   for (const status of [500, 500, 503, 500, 502, 501]) bench.answers(status)
   bench.passes(250)
   t.is(bench.health, 'uu')
@@ -138,7 +147,11 @@ test('only the statuses that are configured count', (t) => {
 })
 
 test('a member that fails too often is ejected, though never in a row', (t) => {
-  const bench = new Bench(2, { ...base, balance: 'first-available', passiveHealth: { failures: 100, errorRate: 50, window: '10s', minimumRequests: 10 } })
+  const bench = new Bench(2, {
+    ...base,
+    balance: 'first-available',
+    passiveHealth: { failures: 100, errorRate: 50, window: '10s', minimumRequests: 10 },
+  })
   bench.passes(250)
   for (let i = 0; i < 4; i++) [500, 200].map((status) => bench.answers(status))
   bench.passes(10_000)
@@ -209,11 +222,12 @@ test('panic: when most members are down, all are used', (t) => {
   const bench = new Bench(4, { ...base, panicThreshold: 50, healthCheck: { type: 'tcp' } })
   const used = (): Set<string> => {
     const members = new Set<string>()
-    for (let i = 0; i < 8; i++) bench.ask((member) => {
-      members.add(member.address)
-      member.connects()
-      member.receives(answer(200))
-    })
+    for (let i = 0; i < 8; i++)
+      bench.ask((member) => {
+        members.add(member.address)
+        member.connects()
+        member.receives(answer(200))
+      })
     return members
   }
   bench.watch.setHealth(0, 'down', 1)
@@ -237,11 +251,12 @@ test('a member that comes up gets an eighth at first, and the whole after the ti
   bench.watch.setHealth(1, 'up', bench.nowMs)
   t.deepEqual(factors(), [16, 2], 'before the first look already')
   const shares = { first: 0, second: 0 }
-  for (let i = 0; i < 180; i++) bench.ask((member) => {
-    shares[member.address === '192.0.2.10:80' ? 'first' : 'second']++
-    member.connects()
-    member.receives(answer(200))
-  })
+  for (let i = 0; i < 180; i++)
+    bench.ask((member) => {
+      shares[member.address === '192.0.2.10:80' ? 'first' : 'second']++
+      member.connects()
+      member.receives(answer(200))
+    })
   t.deepEqual(shares, { first: 160, second: 20 })
   bench.passes(8000)
   t.deepEqual(factors(), [16, 8])
@@ -251,7 +266,10 @@ test('a member that comes up gets an eighth at first, and the whole after the ti
 
 test('members that come up together share at once; a configuration without slow start ends it', (t) => {
   const bench = new Bench(2, { ...base, slowStart: '16s' })
-  t.deepEqual([0, 1].map((slot) => bench.proxy.shared.factor(slot, Factor.slowStart)), [16, 16])
+  t.deepEqual(
+    [0, 1].map((slot) => bench.proxy.shared.factor(slot, Factor.slowStart)),
+    [16, 16],
+  )
   bench.passes(20_000)
   bench.watch.setHealth(0, 'down', bench.nowMs)
   bench.watch.setHealth(0, 'up', bench.nowMs)
@@ -333,7 +351,10 @@ test('drain: what goes on ends after the deadline, with an answer when none has 
 })
 
 test('drain: tunnels end, too; without a deadline they go on', async (t) => {
-  for (const [drainTimeout, ends] of [['10s', true], ['0s', false]] as const) {
+  for (const [drainTimeout, ends] of [
+    ['10s', true],
+    ['0s', false],
+  ] as const) {
     const bench = new Bench(1, { ...base, drainTimeout }, { protocol: 'tcp' })
     const { proxy } = bench
     const client = bench.tcpClient()
@@ -503,7 +524,11 @@ test('an open circuit answers at once, trials close it', (t) => {
   t.is(bench.watch.circuit(proxy.table.pools[0]!), 'closed')
   t.regex(bench.answers(200), / 200 /)
   t.deepEqual(proxy.errors(), { 'circuit-open': 1 })
-  t.deepEqual(bench.logged, ['warn the circuit of pool web is open', 'info the circuit of pool web is half-open', 'info the circuit of pool web is closed'])
+  t.deepEqual(bench.logged, [
+    'warn the circuit of pool web is open',
+    'info the circuit of pool web is half-open',
+    'info the circuit of pool web is closed',
+  ])
 })
 
 // — maintenance —
@@ -515,7 +540,10 @@ test('maintenance: every request gets the page, keep-alive goes on, HEAD gets no
   const client = bench.proxy.client()
   client.receives(request)
   const body = Buffer.from(page.body).toString('latin1')
-  t.is(client.sent, `HTTP/1.1 503 Service Unavailable\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 20\r\nX-Haechi-Error: maintenance\r\nRetry-After: 120\r\nCache-Control: no-store\r\n\r\n${body}`)
+  t.is(
+    client.sent,
+    `HTTP/1.1 503 Service Unavailable\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 20\r\nX-Haechi-Error: maintenance\r\nRetry-After: 120\r\nCache-Control: no-store\r\n\r\n${body}`,
+  )
   const before = client.sent.length
   client.receives('HEAD / HTTP/1.1\r\nHost: a\r\n\r\n')
   t.is(client.sent.slice(before), client.sent.slice(0, before - body.length))

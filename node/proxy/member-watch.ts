@@ -86,7 +86,8 @@ export class MemberWatch {
       for (const { slot } of members) {
         this.#leaving.delete(slot)
         // Also one that was cut off when it left, and had nothing any more since then.
-        if (!this.#draining.has(slot)) this.#shared.cut(slot, health.closeOnDown && this.#members.get(slot)?.base === 'down')
+        if (!this.#draining.has(slot))
+          this.#shared.cut(slot, health.closeOnDown && this.#members.get(slot)?.base === 'down')
       }
     }
     const before = new Map(this.#pools.map((pool) => [pool.slot, pool]))
@@ -112,7 +113,11 @@ export class MemberWatch {
         const one = this.#members.get(slot)
         const was = known.get(slot)
         // Switched off, or another server: what live traffic said is over.
-        if (one !== undefined && one.ejection !== neverEjected && (health.ejection === undefined || (was !== undefined && !sameMember(was, member)))) {
+        if (
+          one !== undefined &&
+          one.ejection !== neverEjected &&
+          (health.ejection === undefined || (was !== undefined && !sameMember(was, member)))
+        ) {
           one.ejection = neverEjected
           Atomics.store(this.#shared.failures, slot, 0)
           this.#show(slot, one)
@@ -176,7 +181,10 @@ export class MemberWatch {
   /** Since when it is ejected (0: it is not), epoch milliseconds; and how often it was, in all. */
   ejection(slot: number): { readonly sinceEpochMs: number; readonly total: number } {
     const one = this.#members.get(slot)
-    return { sinceEpochMs: one !== undefined && this.#shared.health(slot) === 'ejected' ? one.ejectedSinceEpochMs : 0, total: one?.ejections ?? 0 }
+    return {
+      sinceEpochMs: one !== undefined && this.#shared.health(slot) === 'ejected' ? one.ejectedSinceEpochMs : 0,
+      total: one?.ejections ?? 0,
+    }
   }
 
   /** Undefined: the pool has no circuit breaker. */
@@ -187,7 +195,14 @@ export class MemberWatch {
   #watched(slot: number): Watched {
     let one = this.#members.get(slot)
     if (one === undefined) {
-      one = { base: 'checking', upMs: undefined, drainingMs: undefined, ejection: neverEjected, ejectedSinceEpochMs: 0, ejections: 0 }
+      one = {
+        base: 'checking',
+        upMs: undefined,
+        drainingMs: undefined,
+        ejection: neverEjected,
+        ejectedSinceEpochMs: 0,
+        ejections: 0,
+      }
       this.#members.set(slot, one)
     }
     return one
@@ -205,13 +220,22 @@ export class MemberWatch {
     const { failures } = this.#shared
     const failing = this.#failing(pool, nowMs)
     // Mostly there is nothing to decide.
-    if (failing.size === 0 && !this.#ejecting.has(pool.slot) && !pool.members.some(({ slot }) => Atomics.load(failures, slot) >= policy.failures)) return
+    if (
+      failing.size === 0 &&
+      !this.#ejecting.has(pool.slot) &&
+      !pool.members.some(({ slot }) => Atomics.load(failures, slot) >= policy.failures)
+    )
+      return
     const watched = pool.members.map(({ slot }) => this.#watched(slot))
     const after = ejectMembers(
       watched.map((one) => one.ejection),
       pool.members.map(({ slot, weight }, at) => {
         const { base } = watched[at]!
-        return { candidate: weight > 0 && (base === 'up' || base === 'checking'), failures: Atomics.load(failures, slot), failing: failing.has(slot) }
+        return {
+          candidate: weight > 0 && (base === 'up' || base === 'checking'),
+          failures: Atomics.load(failures, slot),
+          failing: failing.has(slot),
+        }
       }),
       policy,
       nowMs,
@@ -233,11 +257,13 @@ export class MemberWatch {
     const counted = new Map<number, readonly [number, number]>()
     const failing = new Set<number>()
     for (const { slot } of members) {
-      const requests = shared.memberTotal(slot, MemberField.requests) + shared.memberTotal(slot, MemberField.connectFailures)
+      const requests =
+        shared.memberTotal(slot, MemberField.requests) + shared.memberTotal(slot, MemberField.connectFailures)
       const failures = Atomics.load(shared.failuresTotal, slot)
       counted.set(slot, [requests, failures])
       const before = window?.counted.get(slot)
-      if (before !== undefined && failsTooOften(requests - before[0], (failures - before[1]) | 0, errorRate)) failing.add(slot)
+      if (before !== undefined && failsTooOften(requests - before[0], (failures - before[1]) | 0, errorRate))
+        failing.add(slot)
     }
     this.#windows.set(poolSlot, { sinceMs: nowMs, counted })
     return failing
@@ -252,7 +278,11 @@ export class MemberWatch {
     if (after.untilMs > 0) {
       one.ejections++
       one.ejectedSinceEpochMs = Date.now()
-      this.#log('warn', `member ${pool.name}/${name} is ejected`, { failures: count, forMs: after.untilMs - nowMs, times: after.times })
+      this.#log('warn', `member ${pool.name}/${name} is ejected`, {
+        failures: count,
+        forMs: after.untilMs - nowMs,
+        times: after.times,
+      })
     } else {
       if (one.base === 'up') one.upMs = nowMs
       this.#comesUp(pool, slot, one, nowMs)

@@ -18,7 +18,11 @@ interface Setup {
 }
 
 /** Three members that answer with their names, `m1` to `m3`, and what `answer` adds to their heads. */
-async function setup(t: ExecutionContext, persistence: object, options: { workers?: number; answer?: (member: string, request: string) => string; pool?: object } = {}): Promise<Setup> {
+async function setup(
+  t: ExecutionContext,
+  persistence: object,
+  options: { workers?: number; answer?: (member: string, request: string) => string; pool?: object } = {},
+): Promise<Setup> {
   const backends = await Promise.all(
     ['m1', 'm2', 'm3'].map((name) =>
       Backend.start((socket, data) => {
@@ -35,7 +39,9 @@ async function setup(t: ExecutionContext, persistence: object, options: { worker
   })
   const ports = backends.map((backend) => backend.port)
   const apply = async (more: object = {}): Promise<void> => {
-    await proxy.apply(proxy.document(ports, { pool: { persistence, ...options.pool, ...more }, listener: { address: '0.0.0.0' } }))
+    await proxy.apply(
+      proxy.document(ports, { pool: { persistence, ...options.pool, ...more }, listener: { address: '0.0.0.0' } }),
+    )
   }
   await apply()
   const ask = async (headers = '', host = '127.0.0.1'): Promise<{ member: string; text: string }> => {
@@ -84,7 +90,11 @@ test('cookie: members do not see it, and get the others whole', async (t) => {
   ] as const) {
     const before = backends.map(({ received }) => received.length)
     await ask(`Cookie: ${sent}\r\nX-After: yes\r\n`)
-    const request = backends.flatMap(({ received }, i) => received.slice(Math.max(0, before[i]! - 1))).filter((text) => text.includes('X-After')).map((text) => text.split('\r\n\r\n').at(-2)!).at(-1)!
+    const request = backends
+      .flatMap(({ received }, i) => received.slice(Math.max(0, before[i]! - 1)))
+      .filter((text) => text.includes('X-After'))
+      .map((text) => text.split('\r\n\r\n').at(-2)!)
+      .at(-1)!
     t.is(/\r\nCookie:(.*)\r\n/.exec(request)?.[1]?.trim(), seen, sent)
     t.regex(request, /\r\nX-After: yes\r\n/)
   }
@@ -103,7 +113,15 @@ test('cookie: one that was tampered with, or of another pool or cluster, means n
   const cookie = cookieOf((await ask()).text)
   const foreign = cookieOf((await other.ask()).text)
   const last = cookie.at(-1) === 'A' ? 'B' : 'A'
-  for (const bad of [cookie.slice(0, -1) + last, foreign, 'haechi-web=', 'haechi-web=m1', `${cookie}x`, 'haechi-web="', `haechi-web=${'é'.repeat(24)}`]) {
+  for (const bad of [
+    cookie.slice(0, -1) + last,
+    foreign,
+    'haechi-web=',
+    'haechi-web=m1',
+    `${cookie}x`,
+    'haechi-web="',
+    `haechi-web=${'é'.repeat(24)}`,
+  ]) {
     const { text } = await ask(`Cookie: ${bad}\r\n`)
     t.regex(cookieOf(text), /^haechi-web=[\w-]{24}$/, bad)
   }
@@ -113,9 +131,14 @@ test('cookie: one that was tampered with, or of another pool or cluster, means n
 
 test('cookie: attributes are as configured', async (t) => {
   const { ask } = await setup(t, {
-    type: 'cookie', cookieName: 'route', cookie: { path: '/shop', domain: 'example.com', maxAge: '1h', secure: 'always', httpOnly: false, sameSite: 'none' },
+    type: 'cookie',
+    cookieName: 'route',
+    cookie: { path: '/shop', domain: 'example.com', maxAge: '1h', secure: 'always', httpOnly: false, sameSite: 'none' },
   })
-  t.regex((await ask()).text, /\r\nSet-Cookie: route=[\w-]{24}; Path=\/shop; Domain=example\.com; Max-Age=3600; SameSite=None; Secure\r\n/)
+  t.regex(
+    (await ask()).text,
+    /\r\nSet-Cookie: route=[\w-]{24}; Path=\/shop; Domain=example\.com; Max-Age=3600; SameSite=None; Secure\r\n/,
+  )
 })
 
 test('cookie: when the member is down another is chosen and named; when it drains it keeps its clients', async (t) => {
@@ -147,7 +170,13 @@ test('cookie: a member that refuses the connection is left, and the new one is n
 test('a member at its limit keeps its client though another serves it meanwhile', async (t) => {
   const { ask, proxy, backends } = await setup(t, { type: 'cookie' })
   const ports = backends.map(({ port }) => port)
-  await proxy.apply(proxy.document(ports, { pool: { persistence: { type: 'cookie' } }, listener: { address: '0.0.0.0' }, member: () => ({ maxConnections: 1 }) }))
+  await proxy.apply(
+    proxy.document(ports, {
+      pool: { persistence: { type: 'cookie' } },
+      listener: { address: '0.0.0.0' },
+      member: () => ({ maxConnections: 1 }),
+    }),
+  )
   const first = await ask()
   const cookie = cookieOf(first.text)
   // Takes the member's only place and keeps it: there is no answer.
@@ -164,7 +193,10 @@ test('a member at its limit keeps its client though another serves it meanwhile'
 
 /** Waits until the main thread has as many entries. */
 async function entries(proxy: TestProxy, count: number): Promise<void> {
-  await until(`${count} entries`, () => proxy.proxy.sessions!.counters.pools.reduce((sum, pool) => sum + pool.entries, 0) === count)
+  await until(
+    `${count} entries`,
+    () => proxy.proxy.sessions!.counters.pools.reduce((sum, pool) => sum + pool.entries, 0) === count,
+  )
 }
 
 test('header: the same value goes to the same member, on every worker', async (t) => {
@@ -228,10 +260,17 @@ test('source: clients are told apart by address, and the entry is readable', asy
 
 test('app-cookie: what a member sets is learnt, and its client comes back to it', async (t) => {
   let sessions = 0
-  const { ask, proxy } = await setup(t, { type: 'app-cookie', cookieName: 'JSESSIONID' }, {
-    workers: 2,
-    answer: (member, request) => (request.includes('JSESSIONID=') ? '' : `Set-Cookie: other=1\r\nSet-Cookie: JSESSIONID=${member}-${++sessions}; Path=/\r\n`),
-  })
+  const { ask, proxy } = await setup(
+    t,
+    { type: 'app-cookie', cookieName: 'JSESSIONID' },
+    {
+      workers: 2,
+      answer: (member, request) =>
+        request.includes('JSESSIONID=')
+          ? ''
+          : `Set-Cookie: other=1\r\nSet-Cookie: JSESSIONID=${member}-${++sessions}; Path=/\r\n`,
+    },
+  )
   const clients = new Map<string, string>()
   for (let i = 0; i < 6; i++) {
     const { member, text } = await ask()
@@ -295,7 +334,10 @@ test('tcp: source keeps a client on its member', async (t) => {
     await proxy.stop()
     await Promise.all(backends.map((backend) => backend.close()))
   })
-  const document = proxy.document(backends.map(({ port }) => port), { pool: { persistence: { type: 'source' } }, listener: { protocol: 'tcp' } })
+  const document = proxy.document(
+    backends.map(({ port }) => port),
+    { pool: { persistence: { type: 'source' } }, listener: { protocol: 'tcp' } },
+  )
   await proxy.apply(document)
   const ask = async (): Promise<string> => {
     const client = proxy.client()
@@ -329,21 +371,27 @@ test('a pool may begin and end to have persistence while it serves', async (t) =
   t.is(members.size, 3)
 })
 
-
 test('udp: source keeps a client on its member over its ports', async (t) => {
-  const members = await Promise.all(['m1', 'm2', 'm3'].map(async (name) => {
-    const socket = createSocket('udp4')
-    socket.on('message', (_data, { address, port }) => socket.send(name, port, address))
-    await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve))
-    return socket
-  }))
+  const members = await Promise.all(
+    ['m1', 'm2', 'm3'].map(async (name) => {
+      const socket = createSocket('udp4')
+      socket.on('message', (_data, { address, port }) => socket.send(name, port, address))
+      await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve))
+      return socket
+    }),
+  )
   const proxy = await TestProxy.start(1)
   const clients: Socket[] = []
   t.teardown(async () => {
     await proxy.stop()
     for (const socket of [...members, ...clients]) socket.close()
   })
-  await proxy.apply(proxy.document(members.map((socket) => socket.address().port), { pool: { persistence: { type: 'source' } }, listener: { protocol: 'udp', address: '127.16.6.1' } }))
+  await proxy.apply(
+    proxy.document(
+      members.map((socket) => socket.address().port),
+      { pool: { persistence: { type: 'source' } }, listener: { protocol: 'udp', address: '127.16.6.1' } },
+    ),
+  )
   const ask = async (from: string): Promise<string> => {
     const socket = createSocket('udp4')
     clients.push(socket)
@@ -366,8 +414,17 @@ test('cookie: Secure where the client speaks TLS', async (t) => {
     await proxy.stop()
     await backend.close()
   })
-  await proxy.proxy.setTlsMaterial({ keyPairs: [await authority.issue('one', ['one.test'])], authorities: [], ticketKeys: new Uint8Array(48) })
-  await proxy.apply(proxy.document([backend.port], { pool: { persistence: { type: 'cookie' } }, listener: { protocol: 'https', tls: { certificates: ['one'] } } }))
+  await proxy.proxy.setTlsMaterial({
+    keyPairs: [await authority.issue('one', ['one.test'])],
+    authorities: [],
+    ticketKeys: new Uint8Array(48),
+  })
+  await proxy.apply(
+    proxy.document([backend.port], {
+      pool: { persistence: { type: 'cookie' } },
+      listener: { protocol: 'https', tls: { certificates: ['one'] } },
+    }),
+  )
   const socket = connectTls({ port: proxy.port, host: '127.0.0.1', servername: 'one.test', ca: authority.pem })
   t.teardown(() => socket.destroy())
   socket.write('GET / HTTP/1.1\r\nHost: one.test\r\nConnection: close\r\n\r\n')
@@ -385,7 +442,10 @@ withIpv6('source: IPv6 clients of one network count as one, and no longer than a
     await proxy.stop()
     await Promise.all(backends.map((backend) => backend.close()))
   })
-  const document = proxy.document(backends.map(({ port }) => port), { pool: { persistence: { type: 'source', ipv6PrefixLength: 56 } }, listener: { address: '::1' } })
+  const document = proxy.document(
+    backends.map(({ port }) => port),
+    { pool: { persistence: { type: 'source', ipv6PrefixLength: 56 } }, listener: { address: '::1' } },
+  )
   await proxy.apply(document)
   const ask = async (): Promise<string> => {
     const client = new Client(proxy.port, '::1')

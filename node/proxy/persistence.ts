@@ -63,14 +63,28 @@ export interface PoolPersistence {
    * @param head of the answer, in `buffer`. @param secure the client speaks TLS
    * @returns the new length
    */
-  answered(stick: Stick, index: number, head: Head, buffer: Buffer, target: Buffer, length: number, secure: boolean): number
+  answered(
+    stick: Stick,
+    index: number,
+    head: Head,
+    buffer: Buffer,
+    target: Buffer,
+    length: number,
+    secure: boolean,
+  ): number
 }
 
 /**
  * Chooses a member of the pool for who was `read` into the stick: the one that the client belongs to, else by the balance.
  * @returns as `PoolRuntime.pick`
  */
-export function choose(persistence: PoolPersistence, stick: Stick, pool: PoolRuntime, tried: readonly number[], key: number): number {
+export function choose(
+  persistence: PoolPersistence,
+  stick: Stick,
+  pool: PoolRuntime,
+  tried: readonly number[],
+  key: number,
+): number {
   const { named } = stick
   if (named >= 0 && !tried.includes(named)) {
     if (pool.take(named)) {
@@ -85,7 +99,13 @@ export function choose(persistence: PoolPersistence, stick: Stick, pool: PoolRun
 }
 
 /** The same for a connection. `stick`: undefined at the first choice. `address`: of the client, as text. */
-export function chooseFor(address: string, stick: Stick | undefined, pool: PoolRuntime, tried: readonly number[], key: number): [number, Stick | undefined] {
+export function chooseFor(
+  address: string,
+  stick: Stick | undefined,
+  pool: PoolRuntime,
+  tried: readonly number[],
+  key: number,
+): [number, Stick | undefined] {
   const { persistence } = pool
   if (persistence === undefined) return [pool.pick(tried, key), undefined]
   const used = stick ?? new Stick()
@@ -122,7 +142,8 @@ export class WorkerPersistence {
   #of(plan: PoolPlan): PoolPersistence | undefined {
     if (plan.persistence === undefined) return undefined
     if (plan.persistence.type === 'cookie') return new InsertedCookie(plan, this.#secret)
-    if (this.#table === undefined || this.#updates === undefined) throw new Error(`pool ${plan.name} has entries, and there is no session table`)
+    if (this.#table === undefined || this.#updates === undefined)
+      throw new Error(`pool ${plan.name} has entries, and there is no session table`)
     return new Entries(plan, this.#secret, this.#table, this.#updates)
   }
 
@@ -146,7 +167,11 @@ function findCookie(head: Head, buffer: Buffer, name: Uint8Array, field: number,
   const { fields, count } = head
   for (let i = field; i < count; i++) {
     const base = i * fieldStride
-    if (fields[base + 1]! - fields[base]! !== 6 || !equalsIgnoreCase(buffer, fields[base]!, fields[base + 1]!, cookieField)) continue
+    if (
+      fields[base + 1]! - fields[base]! !== 6 ||
+      !equalsIgnoreCase(buffer, fields[base]!, fields[base + 1]!, cookieField)
+    )
+      continue
     const end = fields[base + 3]!
     for (let at = Math.max(i === field ? from : 0, fields[base + 2]!); at < end; at++) {
       while (at < end && (buffer[at] === SPACE || buffer[at] === TAB)) at++
@@ -249,7 +274,9 @@ class InsertedCookie implements PoolPersistence {
         to += until - from
       } while (found && pair.field === field)
       // With the last one the separator in front goes, too.
-      if (last) while (to > valueStart && (buffer[to - 1] === SPACE || buffer[to - 1] === TAB || buffer[to - 1] === SEMICOLON)) to--
+      if (last)
+        while (to > valueStart && (buffer[to - 1] === SPACE || buffer[to - 1] === TAB || buffer[to - 1] === SEMICOLON))
+          to--
       buffer.fill(SPACE, to, valueEnd)
       fields[base + 3] = to
       if (to === valueStart) head.kinds[field] = FieldKind.hopByHop
@@ -272,9 +299,18 @@ class InsertedCookie implements PoolPersistence {
     // The answer says it.
   }
 
-  answered(stick: Stick, index: number, _head: Head, _buffer: Buffer, target: Buffer, length: number, secure: boolean): number {
+  answered(
+    stick: Stick,
+    index: number,
+    _head: Head,
+    _buffer: Buffer,
+    target: Buffer,
+    length: number,
+    secure: boolean,
+  ): number {
     if (index === stick.named || stick.stays || index < 0) return length
-    const line = this.#secure === 'always' || (this.#secure === 'auto' && secure) ? this.#secureLines[index]! : this.#lines[index]!
+    const line =
+      this.#secure === 'always' || (this.#secure === 'auto' && secure) ? this.#secureLines[index]! : this.#lines[index]!
     // In front of the empty line that ends the head.
     const at = length - 2
     target.set(line, at)
@@ -340,7 +376,11 @@ class Entries implements PoolPersistence {
       const { fields, count } = head
       const { length } = this.#name
       for (let base = 0; base < count * fieldStride; base += fieldStride) {
-        if (fields[base + 1]! - fields[base]! !== length || !equalsIgnoreCase(buffer, fields[base]!, fields[base + 1]!, this.#name)) continue
+        if (
+          fields[base + 1]! - fields[base]! !== length ||
+          !equalsIgnoreCase(buffer, fields[base]!, fields[base + 1]!, this.#name)
+        )
+          continue
         this.#look(stick, buffer, fields[base + 2]!, fields[base + 3]!)
         return
       }
@@ -397,11 +437,16 @@ class Entries implements PoolPersistence {
     if (this.#type !== 'app-cookie' || index < 0) return length
     const { fields, count } = head
     for (let base = 0; base < count * fieldStride; base += fieldStride) {
-      if (fields[base + 1]! - fields[base]! !== 10 || !equalsIgnoreCase(buffer, fields[base]!, fields[base + 1]!, setCookieField)) continue
+      if (
+        fields[base + 1]! - fields[base]! !== 10 ||
+        !equalsIgnoreCase(buffer, fields[base]!, fields[base + 1]!, setCookieField)
+      )
+        continue
       const start = fields[base + 2]!
       let end = start
       while (end < fields[base + 3]! && buffer[end] !== SEMICOLON) end++
-      if (startsWithPair(buffer, start, end, this.#name)) this.#learn(buffer, start + this.#name.length + 1, end, this.#slots[index]!)
+      if (startsWithPair(buffer, start, end, this.#name))
+        this.#learn(buffer, start + this.#name.length + 1, end, this.#slots[index]!)
     }
     return length
   }
@@ -426,7 +471,9 @@ const words = new Uint32Array(4)
 /** A client's address as it stands in an entry: of IPv6 only the prefix. Never longer than `maxTextBytes`. */
 function sourceText(address: Uint8Array, ipv6PrefixLength: number): Uint8Array {
   if (!address.includes(0x3a) || ipv6PrefixLength === 128) return address.subarray(0, maxTextBytes)
-  const text = Buffer.from(address.buffer, address.byteOffset, address.byteLength).toString('latin1').replace(/%.*$/, '')
+  const text = Buffer.from(address.buffer, address.byteOffset, address.byteLength)
+    .toString('latin1')
+    .replace(/%.*$/, '')
   if (parseAddress(text, words) !== 6) return address.subarray(0, maxTextBytes)
   const groups: string[] = []
   for (let bit = 0; bit < ipv6PrefixLength; bit += 16) {

@@ -7,10 +7,20 @@ import { PoolRuntime } from './pool.ts'
 import { allocate, Factor, Shared } from './shared.ts'
 
 /** A pool of so many members, all up, and its memory. */
-function poolOf(members: readonly object[], options: object = {}): { pool: PoolRuntime; shared: Shared; slot: (member: number) => number } {
+function poolOf(
+  members: readonly object[],
+  options: object = {},
+): { pool: PoolRuntime; shared: Shared; slot: (member: number) => number } {
   const proxy = new FakeProxy({
     haechi: 1,
-    pools: [{ name: 'p', healthCheck: { type: 'none' }, members: members.map((member, i) => ({ name: `m${i}`, address: `192.0.2.${1 + i}`, port: 80, ...member })), ...options }],
+    pools: [
+      {
+        name: 'p',
+        healthCheck: { type: 'none' },
+        members: members.map((member, i) => ({ name: `m${i}`, address: `192.0.2.${1 + i}`, port: 80, ...member })),
+        ...options,
+      },
+    ],
     listeners: [{ name: 'l', address: '127.0.0.1', port: 80, pool: 'p' }],
   })
   const pool = proxy.listener.pools[0]!
@@ -18,36 +28,64 @@ function poolOf(members: readonly object[], options: object = {}): { pool: PoolR
 }
 
 function head(target: string, ...fields: string[]): [Head, Buffer] {
-  const buffer = Buffer.from(`GET ${target} HTTP/1.1\r\nHost: a\r\n${fields.map((field) => `${field}\r\n`).join('')}\r\n`, 'latin1')
+  const buffer = Buffer.from(
+    `GET ${target} HTTP/1.1\r\nHost: a\r\n${fields.map((field) => `${field}\r\n`).join('')}\r\n`,
+    'latin1',
+  )
   const parsed = new Head()
   if (parsed.parseRequest(buffer, 0, buffer.length, 100) !== 0) throw new Error('not parsed')
   return [parsed, buffer]
 }
 
 const address = (text: string): Buffer => ascii(text)
-const balances = ['round-robin', 'least-connections', 'random-two-choices', 'least-response-time', 'hash', 'first-available'] as const
+const balances = [
+  'round-robin',
+  'least-connections',
+  'random-two-choices',
+  'least-response-time',
+  'hash',
+  'first-available',
+] as const
 
 for (const balance of balances) {
   test(`${balance}: what is picked is counted; excluded, ineligible and full members never are; nobody is refused while one is left`, (t) => {
-    const one = fc.record({ weight: fc.nat(4), health: fc.constantFrom('up', 'up', 'up', 'down', 'draining', 'disabled'), maxConnections: fc.nat(3) })
+    const one = fc.record({
+      weight: fc.nat(4),
+      health: fc.constantFrom('up', 'up', 'up', 'down', 'draining', 'disabled'),
+      maxConnections: fc.nat(3),
+    })
     const members = fc.array(one, { minLength: 1, maxLength: 6 })
     fc.assert(
-      fc.property(members, fc.array(fc.nat(5), { maxLength: 4 }), fc.nat(), fc.boolean(), (given, excluded, key, bounded) => {
-        const { pool, shared, slot } = poolOf(
-          given.map(({ weight, maxConnections }) => ({ weight, maxConnections })),
-          { balance, ...(balance === 'hash' && bounded ? { hash: { balanceFactor: 120 } } : {}) },
-        )
-        given.forEach(({ health }, member) => shared.setHealth(slot(member), health))
-        for (let i = 0; i < 12; i++) {
-          const active = given.map((_, member) => shared.active(slot(member)))
-          const usable = given.map(({ weight, health, maxConnections }, member) =>
-            weight > 0 && health === 'up' && !excluded.includes(member) && (maxConnections === 0 || active[member]! < maxConnections))
-          const picked = pool.pick(excluded, key + i)
-          if (picked < 0 ? usable.includes(true) : !usable[picked]!) return false
-          if (given.some((_, member) => shared.active(slot(member)) !== active[member]! + (member === picked ? 1 : 0))) return false
-        }
-        return true
-      }),
+      fc.property(
+        members,
+        fc.array(fc.nat(5), { maxLength: 4 }),
+        fc.nat(),
+        fc.boolean(),
+        (given, excluded, key, bounded) => {
+          const { pool, shared, slot } = poolOf(
+            given.map(({ weight, maxConnections }) => ({ weight, maxConnections })),
+            { balance, ...(balance === 'hash' && bounded ? { hash: { balanceFactor: 120 } } : {}) },
+          )
+          given.forEach(({ health }, member) => shared.setHealth(slot(member), health))
+          for (let i = 0; i < 12; i++) {
+            const active = given.map((_, member) => shared.active(slot(member)))
+            const usable = given.map(
+              ({ weight, health, maxConnections }, member) =>
+                weight > 0 &&
+                health === 'up' &&
+                !excluded.includes(member) &&
+                (maxConnections === 0 || active[member]! < maxConnections),
+            )
+            const picked = pool.pick(excluded, key + i)
+            if (picked < 0 ? usable.includes(true) : !usable[picked]!) return false
+            if (
+              given.some((_, member) => shared.active(slot(member)) !== active[member]! + (member === picked ? 1 : 0))
+            )
+              return false
+          }
+          return true
+        },
+      ),
       { numRuns: 60 },
     )
     t.pass()
@@ -71,12 +109,22 @@ for (const balance of ['round-robin', 'least-connections'] as const) {
       }
       return [first, again]
     }
-    t.deepEqual(send([{}, {}], 100), [[50, 50], [0, 50]])
+    t.deepEqual(send([{}, {}], 100), [
+      [50, 50],
+      [0, 50],
+    ])
     const [first, again] = send([{}, {}, {}, {}], 120)
     t.deepEqual(first, [30, 30, 30, 30])
     if (balance !== 'round-robin') return
     t.deepEqual(again, [0, 10, 10, 10], 'what the failing one leaves is spread')
-    t.deepEqual(send([{}, { weight: 3 }, {}], 500), [[100, 300, 100], [0, 75, 25]], 'by weight')
+    t.deepEqual(
+      send([{}, { weight: 3 }, {}], 500),
+      [
+        [100, 300, 100],
+        [0, 75, 25],
+      ],
+      'by weight',
+    )
   })
 }
 
@@ -86,7 +134,10 @@ test('a limit holds over all workers', (t) => {
   const workers = [0, 1].map((worker) => new Shared(buffers, worker))
   workers[0]!.setHealth(pool.plan.members[0]!.slot, 'up')
   const pools = workers.map((shared) => new PoolRuntime(pool.plan, shared))
-  t.deepEqual([0, 1, 0, 1, 0].map((worker) => pools[worker]!.pick([], 0)), [0, 0, 0, -1, -1])
+  t.deepEqual(
+    [0, 1, 0, 1, 0].map((worker) => pools[worker]!.pick([], 0)),
+    [0, 0, 0, -1, -1],
+  )
   t.true(pools[0]!.full)
   pools[1]!.release(0)
   t.is(pools[0]!.pick([], 0), 0)
@@ -126,7 +177,9 @@ test('a choice that fails leaves no place of the pool taken', (t) => {
 })
 
 test('full: there are members, but none has a place; without members there is nothing to wait for', (t) => {
-  const { pool, shared, slot } = poolOf([{ maxConnections: 1 }, { maxConnections: 1 }], { balance: 'least-connections' })
+  const { pool, shared, slot } = poolOf([{ maxConnections: 1 }, { maxConnections: 1 }], {
+    balance: 'least-connections',
+  })
   t.deepEqual([pool.pick([], 0), pool.pick([], 0)].toSorted(), [0, 1])
   t.is(pool.pick([], 0), -1)
   t.true(pool.full)
@@ -153,7 +206,8 @@ test('take: a client’s own member is used also while it drains, has weight 0 o
 
 test('backups get traffic only while no other member is available; they are tried for a request that all others have failed', (t) => {
   const { pool, shared, slot } = poolOf([{}, { backup: true }, {}])
-  const picks = (excluded: number[] = []): number[] => [...new Set(Array.from({ length: 20 }, () => pool.pick(excluded, 0)))].toSorted((a, b) => a - b)
+  const picks = (excluded: number[] = []): number[] =>
+    [...new Set(Array.from({ length: 20 }, () => pool.pick(excluded, 0)))].toSorted((a, b) => a - b)
   t.deepEqual(picks(), [0, 2])
   t.deepEqual(picks([0]), [2])
   t.deepEqual(picks([0, 2]), [1])
@@ -167,8 +221,11 @@ test('backups get traffic only while no other member is available; they are trie
 })
 
 test('a priority group joins in while those before have fewer members than the minimum', (t) => {
-  const { pool, shared, slot } = poolOf([{ priority: 1 }, { priority: 1 }, { priority: 5 }, {}, {}], { minimumMembers: 2 })
-  const picks = (): number[] => [...new Set(Array.from({ length: 40 }, () => pool.pick([], 0)))].toSorted((a, b) => a - b)
+  const { pool, shared, slot } = poolOf([{ priority: 1 }, { priority: 1 }, { priority: 5 }, {}, {}], {
+    minimumMembers: 2,
+  })
+  const picks = (): number[] =>
+    [...new Set(Array.from({ length: 40 }, () => pool.pick([], 0)))].toSorted((a, b) => a - b)
   t.deepEqual(picks(), [3, 4])
   shared.setHealth(slot(3), 'down')
   t.deepEqual(picks(), [0, 1, 4])
@@ -214,28 +271,46 @@ test('hash: a client’s address decides, for requests and for connections alike
 test('hash: URI, path, header and cookie decide; a request without them is spread', (t) => {
   const from = address('198.51.100.1')
   const pickers = (hash: object): ((target: string, ...fields: string[]) => number) => {
-    const { pool } = poolOf(Array.from({ length: 8 }, () => ({})), { balance: 'hash', hash })
+    const { pool } = poolOf(
+      Array.from({ length: 8 }, () => ({})),
+      { balance: 'hash', hash },
+    )
     return (target, ...fields) => pool.pick([], pool.keyOf(...head(target, ...fields), from))
   }
   const distinct = (pick: (i: number) => number): number => new Set(Array.from({ length: 64 }, (_, i) => pick(i))).size
   const uri = pickers({ on: 'uri' })
-  t.is(distinct(() => uri('/a?b')), 1)
+  t.is(
+    distinct(() => uri('/a?b')),
+    1,
+  )
   t.true(distinct((i) => uri(`/a?b=${i}`)) >= 7)
   const path = pickers({ on: 'path' })
-  t.is(distinct((i) => path(`/a?b=${i}`)), 1)
+  t.is(
+    distinct((i) => path(`/a?b=${i}`)),
+    1,
+  )
   t.true(distinct((i) => path(`/a/${i}`)) >= 7)
   const header = pickers({ on: 'header', name: 'X-Tenant' })
-  t.is(distinct((i) => header(`/${i}`, 'x-tenant: blue')), 1)
+  t.is(
+    distinct((i) => header(`/${i}`, 'x-tenant: blue')),
+    1,
+  )
   t.true(distinct((i) => header('/', `X-TENANT: t${i}`)) >= 7)
   t.true(distinct(() => header('/')) >= 7, 'nothing to hash')
   const cookie = pickers({ on: 'cookie', name: 'sid' })
-  t.is(distinct((i) => cookie('/', `Cookie: x=${i}; sid=abc`)), 1)
+  t.is(
+    distinct((i) => cookie('/', `Cookie: x=${i}; sid=abc`)),
+    1,
+  )
   t.true(distinct((i) => cookie('/', `Cookie: sid=${i}`)) >= 7)
   t.true(distinct(() => cookie('/', 'Cookie: SID=abc')) >= 7, 'names of cookies have case')
 })
 
 test('hash: a bound spreads a hot key as soon as its member has more than its share', (t) => {
-  const { pool, shared, slot } = poolOf(Array.from({ length: 4 }, () => ({})), { balance: 'hash', hash: { on: 'uri', balanceFactor: 150 } })
+  const { pool, shared, slot } = poolOf(
+    Array.from({ length: 4 }, () => ({})),
+    { balance: 'hash', hash: { on: 'uri', balanceFactor: 150 } },
+  )
   const key = pool.keyOf(...head('/hot'), address('198.51.100.1'))
   const home = pool.pick([], key)
   for (let i = 1; i < 40; i++) pool.pick([], key)
@@ -247,17 +322,25 @@ test('hash: a bound spreads a hot key as soon as its member has more than its sh
 })
 
 test('hash: a member that goes down moves its own keys only, at once, and gets them back', (t) => {
-  const { pool, shared, slot } = poolOf(Array.from({ length: 5 }, () => ({})), { balance: 'hash' })
+  const { pool, shared, slot } = poolOf(
+    Array.from({ length: 5 }, () => ({})),
+    { balance: 'hash' },
+  )
   const keys = Array.from({ length: 300 }, (_, i) => i * 7919)
   const picks = (): number[] => keys.map((key) => pool.pick([], key))
   const before = picks()
   shared.setHealth(slot(2), 'down')
   const without = picks()
-  t.deepEqual(without.map((member, i) => (before[i] === 2 ? before[i] : member)), before)
+  t.deepEqual(
+    without.map((member, i) => (before[i] === 2 ? before[i] : member)),
+    before,
+  )
   t.false(without.includes(2))
   shared.setFactor(slot(2), Factor.slowStart, 4)
   shared.setHealth(slot(2), 'up')
-  const part = picks().filter((member, i) => member === 2 && before[i] === 2).length / before.filter((member) => member === 2).length
+  const part =
+    picks().filter((member, i) => member === 2 && before[i] === 2).length /
+    before.filter((member) => member === 2).length
   t.true(part > 0.1 && part < 0.45, `a quarter of its keys: ${part}`)
   shared.setFactor(slot(2), Factor.slowStart, 16)
   t.deepEqual(picks(), before)
@@ -269,7 +352,10 @@ test('hash: a table is taken over when the members stay, and made anew when they
   const picks = (runtime: PoolRuntime): number[] => keys.map((key) => runtime.pick([], key))
   const before = picks(pool)
   t.deepEqual(picks(new PoolRuntime({ ...pool.plan, retries: 9 }, shared, pool)), before)
-  const moved = { ...pool.plan, members: pool.plan.members.map((member, i) => (i === 0 ? { ...member, weight: 5 } : member)) }
+  const moved = {
+    ...pool.plan,
+    members: pool.plan.members.map((member, i) => (i === 0 ? { ...member, weight: 5 } : member)),
+  }
   const after = picks(new PoolRuntime(moved, shared, pool))
   t.true(after.filter((member) => member === 0).length > 1.5 * before.filter((member) => member === 0).length)
 })
@@ -305,7 +391,10 @@ test('bug: a member of weight 0 that is up does not keep those from being tried 
 })
 
 test('bug: a storm of changes in a large pool does not make every choice begin anew', async (t) => {
-  const { pool, shared, slot } = poolOf(Array.from({ length: 1000 }, (_, i) => ({ address: `10.0.${i >> 8}.${i & 255}`, weight: 1 + (i % 256) })), { balance: 'first-available' })
+  const { pool, shared, slot } = poolOf(
+    Array.from({ length: 1000 }, (_, i) => ({ address: `10.0.${i >> 8}.${i & 255}`, weight: 1 + (i % 256) })),
+    { balance: 'first-available' },
+  )
   pool.pick([], 0)
   let seen = 0
   for (let i = 0; i < 300; i++) {

@@ -8,7 +8,13 @@ import type { PoolPlan } from './route/table.ts'
 import type { ErrorCode, Shared } from './shared.ts'
 
 /** Failures for which a pool may have an answer of its own: no member got the request. */
-const ownCodes: readonly ErrorCode[] = ['maintenance', 'no-member-available', 'circuit-open', 'queue-full', 'queue-timeout']
+const ownCodes: readonly ErrorCode[] = [
+  'maintenance',
+  'no-member-available',
+  'circuit-open',
+  'queue-full',
+  'queue-timeout',
+]
 
 export class PoolHealth {
   /** Whether results are wanted: `answered`, `succeeded` and `failed` are called only then. */
@@ -32,7 +38,10 @@ export class PoolHealth {
     this.#closed = maintenance?.enabled === true
     this.counts = this.#ejects || circuit !== undefined
     this.gated = this.#closed || circuit !== undefined
-    this.#answers = maintenance === undefined ? undefined : new Map(ownCodes.map((code) => [code, maintenanceAnswer(maintenance, code)]))
+    this.#answers =
+      maintenance === undefined
+        ? undefined
+        : new Map(ownCodes.map((code) => [code, maintenanceAnswer(maintenance, code)]))
   }
 
   /** The pool's own answer to a failure, if it has one. */

@@ -22,7 +22,10 @@ test('bug: two workers that chose at the same moment both took the same member',
   for (const member of plan.members) shared.setHealth(member.slot, 'up')
   const index = new PoolRuntime(plan, shared).pick([], 0)
   t.is(index, 1)
-  t.deepEqual(plan.members.map((member) => other.active(member.slot)), [1, 1])
+  t.deepEqual(
+    plan.members.map((member) => other.active(member.slot)),
+    [1, 1],
+  )
 })
 
 test('members that are still checked are used only while none is up; draining, disabled and down ones never', (t) => {

@@ -90,9 +90,12 @@ export class PoolRuntime {
     }
     this.#takeBounded = (member) => {
       const active = shared.active(members[member]!.slot)
-      return hasCapacity(active, this.#weights[member]!, this.#totalWeight, this.#total, loadFactor) && this.#take(member)
+      return (
+        hasCapacity(active, this.#weights[member]!, this.#totalWeight, this.#total, loadFactor) && this.#take(member)
+      )
     }
-    this.#tableKey = plan.balance === 'hash' ? members.map(({ address, port, weight }) => `${address} ${port} ${weight}`).join() : ''
+    this.#tableKey =
+      plan.balance === 'hash' ? members.map(({ address, port, weight }) => `${address} ${port} ${weight}`).join() : ''
     if (before !== undefined && before.#tableKey === this.#tableKey) this.#table = before.#table
   }
 
@@ -108,7 +111,8 @@ export class PoolRuntime {
     const { slot, maxConnections } = this.plan
     if (!this.#shared.claimPool(slot, maxConnections)) return -1
     let index = this.#choose(excluded, key)
-    if (index < 0 && excluded.length > 0 && this.#spares.length > 0) index = firstAvailable(this.#spares, 0, excluded, this.#take)
+    if (index < 0 && excluded.length > 0 && this.#spares.length > 0)
+      index = firstAvailable(this.#spares, 0, excluded, this.#take)
     if (index < 0) this.#shared.releasePool(slot)
     return index
   }
@@ -182,18 +186,27 @@ export class PoolRuntime {
         return roundRobin(this.#order, this.#weights, this.#shared.nextCursor(slot), excluded, this.#take)
       case 'least-connections':
       case 'least-response-time': {
-        const cursor = (excluded.length > 0 ? this.#again++ : this.#shared.nextCursor(slot)) % Math.max(1, members.length)
+        const cursor =
+          (excluded.length > 0 ? this.#again++ : this.#shared.nextCursor(slot)) % Math.max(1, members.length)
         for (;;) {
-          const index = balance === 'least-connections'
-            ? leastConnections(this.#weights, this.#look, cursor, excluded)
-            : leastResponseTime(this.#weights, this.#look, this.#latency, cursor, excluded)
+          const index =
+            balance === 'least-connections'
+              ? leastConnections(this.#weights, this.#look, cursor, excluded)
+              : leastResponseTime(this.#weights, this.#look, this.#latency, cursor, excluded)
           if (index < 0) return -1
           // Another worker was faster: its choice counts, so choose anew.
           if (this.#shared.claim(members[index]!.slot, this.#seen[index]!)) return index
         }
       }
       case 'random-two-choices':
-        return randomTwoChoices(this.#order, this.#weights, this.#shared.nextCursor(slot), this.#look, excluded, this.#take)
+        return randomTwoChoices(
+          this.#order,
+          this.#weights,
+          this.#shared.nextCursor(slot),
+          this.#look,
+          excluded,
+          this.#take,
+        )
       case 'hash':
         return this.#byHash(excluded, key)
       case 'first-available':
@@ -229,7 +242,11 @@ export class PoolRuntime {
     const { members } = this.plan
     if (this.#table.length === 0) {
       const weights = members.map((member) => member.weight)
-      this.#table = maglevTable(members.map(({ address, port }) => `${address} ${port}`), weights, tableSize(weights))
+      this.#table = maglevTable(
+        members.map(({ address, port }) => `${address} ${port}`),
+        weights,
+        tableSize(weights),
+      )
     }
     // What the effective weight is of the configured one: that share of its keys a member keeps.
     const factors = members.map(({ weight }, member) => (weight === 0 ? 0 : Math.ceil(this.#weights[member]! / weight)))
@@ -268,7 +285,11 @@ export class PoolRuntime {
     this.#spares = eligible.map((may, member) => (may && now[member] === 0 ? 1 : 0))
     const weights = members.map(({ weight, slot }, member) => {
       if (now[member] === 0) return 0
-      return effectiveWeight(weight, this.#shared.factor(slot, Factor.slowStart), this.#shared.factor(slot, Factor.dynamic))
+      return effectiveWeight(
+        weight,
+        this.#shared.factor(slot, Factor.slowStart),
+        this.#shared.factor(slot, Factor.dynamic),
+      )
     })
     const before = this.#weights
     if (before.length === weights.length && weights.every((weight, member) => weight === before[member])) return

@@ -5,7 +5,10 @@ import { Backend, Client, freePort, TestProxy, until } from './test-proxy.ts'
 const test = ava.serial
 
 /** Runs with a proxy and backends that are closed whatever happens. */
-async function withProxy(use: (proxy: TestProxy, started: (backend: Promise<Backend>) => Promise<Backend>) => Promise<void>, workers = 1): Promise<void> {
+async function withProxy(
+  use: (proxy: TestProxy, started: (backend: Promise<Backend>) => Promise<Backend>) => Promise<void>,
+  workers = 1,
+): Promise<void> {
   const proxy = await TestProxy.start(workers)
   const backends: Backend[] = []
   try {
@@ -58,11 +61,16 @@ test('connections are kept on both sides, and pipelined requests are answered in
     )
     await proxy.apply(proxy.document([backend.port]))
     const client = proxy.client()
-    client.send('GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.1\r\nHost: a\r\n\r\nGET /3 HTTP/1.1\r\nHost: a\r\n\r\n')
+    client.send(
+      'GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.1\r\nHost: a\r\n\r\nGET /3 HTTP/1.1\r\nHost: a\r\n\r\n',
+    )
     await client.gets('/3')
     client.send('GET /4 HTTP/1.1\r\nHost: a\r\n\r\n')
     await client.gets('/4')
-    t.deepEqual([...client.text.matchAll(/\r\n\r\n(\/\d)/g)].map((found) => found[1]), ['/1', '/2', '/3', '/4'])
+    t.deepEqual(
+      [...client.text.matchAll(/\r\n\r\n(\/\d)/g)].map((found) => found[1]),
+      ['/1', '/2', '/3', '/4'],
+    )
     t.is(backend.accepted, 1)
     t.is(proxy.proxy.listeners()[0]!.requestsTotal, 4)
     t.is(proxy.proxy.members()[0]!.active, 0)
@@ -138,7 +146,8 @@ test('chunked bodies both ways, with trailers and extensions', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(
       Backend.start((socket, _data, whole) => {
-        if (whole.endsWith('0\r\nX-Sum: 1\r\n\r\n')) socket.write('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3;a=b\r\nabc\r\n0\r\n\r\n')
+        if (whole.endsWith('0\r\nX-Sum: 1\r\n\r\n'))
+          socket.write('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3;a=b\r\nabc\r\n0\r\n\r\n')
       }),
     )
     await proxy.apply(proxy.document([backend.port]))
@@ -154,7 +163,9 @@ test('chunked bodies both ways, with trailers and extensions', async (t) => {
 test('HTTP/1.0 clients get a body that they can read, and keep-alive only when they ask', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(
-      Backend.start((socket) => socket.write('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n')),
+      Backend.start((socket) =>
+        socket.write('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n'),
+      ),
     )
     await proxy.apply(proxy.document([backend.port]))
     const answer = await proxy.once('GET / HTTP/1.0\r\n\r\n')
@@ -191,7 +202,9 @@ test('HEAD, 204 and 304 have no body, whatever their length says', async (t) => 
     )
     await proxy.apply(proxy.document([backend.port]))
     const client = proxy.client()
-    client.send('HEAD / HTTP/1.1\r\nHost: a\r\n\r\nGET /204 HTTP/1.1\r\nHost: a\r\n\r\nGET /304 HTTP/1.1\r\nHost: a\r\n\r\n')
+    client.send(
+      'HEAD / HTTP/1.1\r\nHost: a\r\n\r\nGET /204 HTTP/1.1\r\nHost: a\r\n\r\nGET /304 HTTP/1.1\r\nHost: a\r\n\r\n',
+    )
     await client.gets('304 Not Modified')
     t.regex(client.text, /Content-Length: 5000\r\n[^]*204 No Content\r\n\r\n/)
     t.is(backend.accepted, 1)
@@ -222,7 +235,8 @@ test('Upgrade becomes a tunnel that half-closes, and is not a kept connection af
   await withProxy(async (proxy, started) => {
     const backend = await started(
       Backend.start((socket, data) => {
-        if (data.toString().includes('Upgrade: websocket')) socket.write('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\nfirst')
+        if (data.toString().includes('Upgrade: websocket'))
+          socket.write('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\nfirst')
         else socket.write(`echo:${data.toString()}`)
       }),
     )
@@ -257,7 +271,10 @@ test('tcp: bytes both ways, and each side ends on its own', async (t) => {
     await client.ends()
     t.is(client.text, 'got all my bytes')
     client.close()
-    await until('places are given back', () => proxy.proxy.members()[0]!.active === 0 && proxy.proxy.listeners()[0]!.connections === 0)
+    await until(
+      'places are given back',
+      () => proxy.proxy.members()[0]!.active === 0 && proxy.proxy.listeners()[0]!.connections === 0,
+    )
   })
 })
 
@@ -323,7 +340,10 @@ test('deadlines: request head, silent member, idle client', async (t) => {
   await withProxy(async (proxy, started) => {
     const silent = await started(Backend.start(() => undefined))
     await proxy.apply(
-      proxy.document([silent.port], { listener: { requestHeadTimeout: '300ms', clientKeepAlive: '400ms', clientIdleTimeout: '300ms' }, pool: { serverIdleTimeout: '300ms' } }),
+      proxy.document([silent.port], {
+        listener: { requestHeadTimeout: '300ms', clientKeepAlive: '400ms', clientIdleTimeout: '300ms' },
+        pool: { serverIdleTimeout: '300ms' },
+      }),
     )
     const slow = proxy.client()
     slow.send('GET / HT')
@@ -346,7 +366,8 @@ test('an early answer reaches a client that is still sending', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(
       Backend.start((socket, _data, whole) => {
-        if (whole.split('413').length === 1 && socket.writable && socket.bytesWritten === 0) socket.write('HTTP/1.1 413 Content Too Large\r\nContent-Length: 3\r\n\r\nbig')
+        if (whole.split('413').length === 1 && socket.writable && socket.bytesWritten === 0)
+          socket.write('HTTP/1.1 413 Content Too Large\r\nContent-Length: 3\r\n\r\nbig')
       }),
     )
     await proxy.apply(proxy.document([backend.port]))
@@ -362,7 +383,11 @@ test('an early answer reaches a client that is still sending', async (t) => {
 
 test('round robin is exact across workers; draining, disabled and down members get nothing new', async (t) => {
   await withProxy(async (proxy, started) => {
-    const backends = [await started(Backend.answering('1')), await started(Backend.answering('2')), await started(Backend.answering('3'))]
+    const backends = [
+      await started(Backend.answering('1')),
+      await started(Backend.answering('2')),
+      await started(Backend.answering('3')),
+    ]
     const ports = backends.map((backend) => backend.port)
     await proxy.apply(proxy.document(ports, { member: (i) => ({ weight: i === 0 ? 2 : 1 }) }))
     const count = async (n: number): Promise<Record<string, number>> => {
@@ -374,7 +399,9 @@ test('round robin is exact across workers; draining, disabled and down members g
       return counts
     }
     t.deepEqual(await count(16), { 1: 8, 2: 4, 3: 4 })
-    await proxy.apply(proxy.document(ports, { member: (i) => (i === 0 ? { state: 'drain' } : i === 1 ? { state: 'disabled' } : {}) }))
+    await proxy.apply(
+      proxy.document(ports, { member: (i) => (i === 0 ? { state: 'drain' } : i === 1 ? { state: 'disabled' } : {}) }),
+    )
     t.deepEqual(await count(6), { 3: 6 })
     proxy.proxy.setMemberHealth('web', 'm3', 'down')
     t.regex(await proxy.once(), /^HTTP\/1\.1 503 [^]*no-member-available/)
@@ -384,9 +411,19 @@ test('round robin is exact across workers; draining, disabled and down members g
 test('least connections is exact across workers', async (t) => {
   await withProxy(async (proxy, started) => {
     const held: (() => void)[] = []
-    const handler = (socket: import('node:net').Socket): void => void held.push(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'))
-    const backends = [await started(Backend.start(handler)), await started(Backend.start(handler)), await started(Backend.start(handler))]
-    await proxy.apply(proxy.document(backends.map((backend) => backend.port), { pool: { balance: 'least-connections' } }))
+    const handler = (socket: import('node:net').Socket): void =>
+      void held.push(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'))
+    const backends = [
+      await started(Backend.start(handler)),
+      await started(Backend.start(handler)),
+      await started(Backend.start(handler)),
+    ]
+    await proxy.apply(
+      proxy.document(
+        backends.map((backend) => backend.port),
+        { pool: { balance: 'least-connections' } },
+      ),
+    )
     const clients = []
     for (let i = 1; i <= 30; i++) {
       const client = proxy.client()
@@ -394,7 +431,10 @@ test('least connections is exact across workers', async (t) => {
       client.send(get)
       await until('the request arrived', () => held.length === i)
     }
-    t.deepEqual(proxy.proxy.members().map((member) => member.active), [10, 10, 10])
+    t.deepEqual(
+      proxy.proxy.members().map((member) => member.active),
+      [10, 10, 10],
+    )
     for (const answer of held) answer()
     await until('all are answered', () => proxy.proxy.members().every((member) => member.active === 0))
     for (const client of clients) client.close()
@@ -408,10 +448,16 @@ test('routes: hosts without case and port, wildcards, paths by whole segments, i
     for (const name of names) backends.push(await started(Backend.answering(name)))
     await proxy.apply({
       haechi: 1,
-      pools: names.map((name, i) => ({ name, healthCheck: { type: 'none' }, members: [{ name: 'm', address: '127.0.0.1', port: backends[i]!.port }] })),
+      pools: names.map((name, i) => ({
+        name,
+        healthCheck: { type: 'none' },
+        members: [{ name: 'm', address: '127.0.0.1', port: backends[i]!.port }],
+      })),
       listeners: [
         {
-          name: 'web', address: '127.0.0.1', port: proxy.port,
+          name: 'web',
+          address: '127.0.0.1',
+          port: proxy.port,
           routes: [
             { name: 'api', hosts: ['shop.example'], paths: ['/api/'], pool: 'api' },
             { name: 'shop', hosts: ['shop.example'], pool: 'shop' },
@@ -436,7 +482,9 @@ test('routes: hosts without case and port, wildcards, paths by whole segments, i
 test('a hundred changes while requests are in flight fail none of them', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(
-      Backend.start((socket) => void setTimeout(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ndone'), 15)),
+      Backend.start(
+        (socket) => void setTimeout(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ndone'), 15),
+      ),
     )
     const other = await started(Backend.answering('done'))
     await proxy.apply(proxy.document([backend.port]))
@@ -453,7 +501,12 @@ test('a hundred changes while requests are in flight fail none of them', async (
     const long = proxy.client()
     long.send(get)
     for (let i = 0; i < 100; i++) {
-      await proxy.apply(proxy.document(i % 2 === 0 ? [backend.port, other.port] : [backend.port], { pool: { retries: i % 3 }, listener: { maxHeaders: 50 + (i % 10) } }))
+      await proxy.apply(
+        proxy.document(i % 2 === 0 ? [backend.port, other.port] : [backend.port], {
+          pool: { retries: i % 3 },
+          listener: { maxHeaders: 50 + (i % 10) },
+        }),
+      )
     }
     running = false
     await Promise.all(loops)
@@ -470,14 +523,25 @@ test('a listener is removed and added live; one that stays keeps its connections
     const ports = [await freePort(), await freePort()] as const
     const document = (listeners: readonly { name: string; port: number }[]): unknown => ({
       haechi: 1,
-      pools: [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'm', address: '127.0.0.1', port: backend.port }] }],
+      pools: [
+        {
+          name: 'web',
+          healthCheck: { type: 'none' },
+          members: [{ name: 'm', address: '127.0.0.1', port: backend.port }],
+        },
+      ],
       listeners: listeners.map((listener) => ({ ...listener, address: '127.0.0.1', protocol: 'tcp', pool: 'web' })),
     })
     await proxy.apply(document([{ name: 'stays', port: proxy.port }]))
     const client = proxy.client()
     client.send('before')
     await client.gets('before')
-    await proxy.apply(document([{ name: 'stays', port: proxy.port }, { name: 'comes', port: ports[0] }]))
+    await proxy.apply(
+      document([
+        { name: 'stays', port: proxy.port },
+        { name: 'comes', port: ports[0] },
+      ]),
+    )
     const second = new Client(ports[0])
     second.send('second')
     await second.gets('second')
@@ -490,7 +554,12 @@ test('a listener is removed and added live; one that stays keeps its connections
     await until('refused', () => refused.closed)
     t.is(refused.error, 'ECONNREFUSED')
     const taken = await started(Backend.answering('not a proxy'))
-    await proxy.apply(document([{ name: 'stays', port: proxy.port }, { name: 'taken', port: taken.port }]))
+    await proxy.apply(
+      document([
+        { name: 'stays', port: proxy.port },
+        { name: 'taken', port: taken.port },
+      ]),
+    )
     t.regex(proxy.proxy.listeners()[1]!.error, /in use by another program/)
     client.send('!')
     await client.gets('before after!')
@@ -507,7 +576,13 @@ test('held addresses: a VIP is listened on only while held', async (t) => {
     await proxy.apply({
       haechi: 1,
       vips: [{ name: 'v', address: '127.0.0.77' }],
-      pools: [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'm', address: '127.0.0.1', port: backend.port }] }],
+      pools: [
+        {
+          name: 'web',
+          healthCheck: { type: 'none' },
+          members: [{ name: 'm', address: '127.0.0.1', port: backend.port }],
+        },
+      ],
       listeners: [{ name: 'web', vip: 'v', port, pool: 'web' }],
     })
     const refused = new Client(port, '127.0.0.77')
@@ -546,10 +621,16 @@ test('a client that goes away takes its member connection with it', async (t) =>
     await proxy.apply(proxy.document([backend.port]))
     const client = proxy.client()
     client.send(get)
-    await until('the request arrived', () => backend.received[0] !== undefined && backend.received[0].endsWith('\r\n\r\n'))
+    await until(
+      'the request arrived',
+      () => backend.received[0] !== undefined && backend.received[0].endsWith('\r\n\r\n'),
+    )
     client.socket.resetAndDestroy()
     await until('the member connection is closed', () => backend.sockets.size === 0)
-    await until('places are given back', () => proxy.proxy.members()[0]!.active === 0 && proxy.proxy.listeners()[0]!.connections === 0)
+    await until(
+      'places are given back',
+      () => proxy.proxy.members()[0]!.active === 0 && proxy.proxy.listeners()[0]!.connections === 0,
+    )
     t.is(proxy.proxy.listeners()[0]!.errorsTotal['client-closed'], 1)
   })
 })

@@ -47,7 +47,13 @@ export class PoolQueue {
   }
 
   /** `priority`: of the request's route. `head`: of the request, where there is one. @returns undefined: the queue is full */
-  join(waiter: Waiter, priority: number | undefined, head: Head | undefined, buffer: Buffer | undefined, runtime: Runtime): Ticket<Waiter> | undefined {
+  join(
+    waiter: Waiter,
+    priority: number | undefined,
+    head: Head | undefined,
+    buffer: Buffer | undefined,
+    runtime: Runtime,
+  ): Ticket<Waiter> | undefined {
     let own = priority ?? Priority.normal
     if (this.#header.length > 0 && head !== undefined && buffer !== undefined) own = this.#named(head, buffer) ?? own
     return runtime.queues.join(this, waiter, own, runtime.nowMs)
@@ -56,7 +62,9 @@ export class PoolQueue {
   #named(head: Head, buffer: Buffer): number | undefined {
     const field = fieldNamed(head, buffer, this.#header)
     if (field < 0) return undefined
-    const value = buffer.toString('latin1', head.fields[field * fieldStride + 2]!, head.fields[field * fieldStride + 3]!).toLowerCase()
+    const value = buffer
+      .toString('latin1', head.fields[field * fieldStride + 2]!, head.fields[field * fieldStride + 3]!)
+      .toLowerCase()
     return value === 'high' || value === 'normal' || value === 'low' ? Priority[value] : undefined
   }
 

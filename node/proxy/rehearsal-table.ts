@@ -13,5 +13,10 @@ export function rehearsalTable(): RouteTable {
   })
   if (!checked.ok) throw new Error(checked.problems[0]?.message)
   const first = () => 0
-  return compileTable(0, checked.document, { listener: first, route: first, pool: first, member: first }, new KeptFilterMemory())
+  return compileTable(
+    0,
+    checked.document,
+    { listener: first, route: first, pool: first, member: first },
+    new KeptFilterMemory(),
+  )
 }

@@ -48,7 +48,11 @@ async function play({ revision, listeners, pools }: RouteTable, transport: Trans
     const [memberPort, port] = [await portOf(member), await portOf(free)]
     await new Promise((resolve) => free.close(resolve))
     const plan = { ...listeners[0]!, port, portEnd: port }
-    const real = { revision, listeners: [plan], pools: pools.map((pool) => ({ ...pool, members: pool.members.map((one) => ({ ...one, port: memberPort })) })) }
+    const real = {
+      revision,
+      listeners: [plan],
+      pools: pools.map((pool) => ({ ...pool, members: pool.members.map((one) => ({ ...one, port: memberPort })) })),
+    }
     listening = new Listening(plan, poolsOf(real, shared), runtime, members, datagrams)
     await listening.listen(plan)
     answered = await ask(port, kept)
@@ -66,19 +70,26 @@ async function play({ revision, listeners, pools }: RouteTable, transport: Trans
 }
 
 function portOf(server: ReturnType<typeof createServer>): Promise<number> {
-  return new Promise((resolve, reject) => server.once('error', reject).listen(0, host, () => resolve((server.address() as AddressInfo).port)))
+  return new Promise((resolve, reject) =>
+    server.once('error', reject).listen(0, host, () => resolve((server.address() as AddressInfo).port)),
+  )
 }
 
 /** So many requests after each other on one connection. @returns how many were answered */
 function ask(port: number, requests: number): Promise<number> {
-  const request = Buffer.from(`GET / HTTP/1.1\r\nHost: rehearsal\r\n${requests === 1 ? 'Connection: close\r\n' : ''}\r\n`)
+  const request = Buffer.from(
+    `GET / HTTP/1.1\r\nHost: rehearsal\r\n${requests === 1 ? 'Connection: close\r\n' : ''}\r\n`,
+  )
   return new Promise((resolve) => {
     let answered = 0
     const socket = connect({ port, host, noDelay: true }, () => socket.write(request))
     socket.setTimeout(limitMs, () => socket.destroy())
-    socket.on('error', () => undefined).on('close', () => resolve(answered)).on('data', () => {
-      if (++answered === requests) socket.resetAndDestroy()
-      else socket.write(request)
-    })
+    socket
+      .on('error', () => undefined)
+      .on('close', () => resolve(answered))
+      .on('data', () => {
+        if (++answered === requests) socket.resetAndDestroy()
+        else socket.write(request)
+      })
   })
 }

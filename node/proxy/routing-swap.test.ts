@@ -12,11 +12,37 @@ test('blue and green are exchanged in one step, and the connections of clients g
   })
   const apply = (weights: readonly [number, number]) =>
     proxy.apply({
-      pools: [{ name: 'blue', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.0.0.1', port: blue.port }] }, { name: 'green', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.0.0.1', port: green.port }] }],
-      listeners: [{
-        name: 'front', address: '127.0.0.1', port: proxy.port,
-        routes: [{ name: 'all', match: { pathRegex: '^/shop(/|$)' }, pools: [{ pool: 'blue', weight: weights[0] }, { pool: 'green', weight: weights[1] }], retries: {} }, { name: 'rest', respond: { status: 404, body: 'nothing here' } }],
-      }],
+      pools: [
+        {
+          name: 'blue',
+          healthCheck: { type: 'none' },
+          members: [{ name: 'a', address: '127.0.0.1', port: blue.port }],
+        },
+        {
+          name: 'green',
+          healthCheck: { type: 'none' },
+          members: [{ name: 'a', address: '127.0.0.1', port: green.port }],
+        },
+      ],
+      listeners: [
+        {
+          name: 'front',
+          address: '127.0.0.1',
+          port: proxy.port,
+          routes: [
+            {
+              name: 'all',
+              match: { pathRegex: '^/shop(/|$)' },
+              pools: [
+                { pool: 'blue', weight: weights[0] },
+                { pool: 'green', weight: weights[1] },
+              ],
+              retries: {},
+            },
+            { name: 'rest', respond: { status: 404, body: 'nothing here' } },
+          ],
+        },
+      ],
     })
   await apply([100, 0])
   const clients = Array.from({ length: 6 }, () => proxy.client())

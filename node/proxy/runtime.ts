@@ -202,7 +202,7 @@ export class Runtime {
   forward(connection: Connection, buffer: Buffer, start: number, end: number): boolean {
     if (connection.writePart !== undefined) return connection.writePart(buffer, start, end)
     let ok = true
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const to = Math.min(end, at + scratchBytes)
       buffer.copy(this.scratch, 0, at, to)
       ok = this.writeScratch(connection, to - at)

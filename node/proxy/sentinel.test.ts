@@ -15,12 +15,17 @@ const script = `
 const withSetpriv = skipIf(test, spawnSync('setpriv', ['--version']).status === 0 ? '' : 'not installed: setpriv')
 
 withSetpriv('the pipe that only the sentinel holds ends with the process, and not before', async (t) => {
-  const child = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: ['ignore', 'pipe', 'inherit', 'pipe', 'pipe'] })
+  const child = spawn(process.execPath, ['--input-type=module', '-e', script], {
+    stdio: ['ignore', 'pipe', 'inherit', 'pipe', 'pipe'],
+  })
   t.teardown(() => child.kill('SIGKILL'))
   const ended = once((child.stdio[sentinelDescriptor] as Socket).resume(), 'close')
   await once(child.stdout!, 'data')
   t.false(await dies(child.pid!, () => true))
-  t.is(await Promise.race([ended.then(() => 'ended'), new Promise((resolve) => setImmediate(() => resolve('open')))]), 'open')
+  t.is(
+    await Promise.race([ended.then(() => 'ended'), new Promise((resolve) => setImmediate(() => resolve('open')))]),
+    'open',
+  )
   child.kill('SIGKILL')
   await ended
   t.true(await dies(child.pid!, () => true))

@@ -14,7 +14,10 @@ export const sentinelDescriptor = 4
 /** Whoever calls it closes `descriptor` afterwards. Without `setpriv` (util-linux) nothing is lost but time. */
 export function postSentinel(descriptor: number): void {
   // `cat` ends by itself if the child dies before the kernel has been told.
-  const sentinel = spawn('setpriv', ['--pdeathsig', 'KILL', 'cat'], { stdio: ['pipe', 'ignore', 'ignore', descriptor], env: { PATH: process.env['PATH'] ?? '' } })
+  const sentinel = spawn('setpriv', ['--pdeathsig', 'KILL', 'cat'], {
+    stdio: ['pipe', 'ignore', 'ignore', descriptor],
+    env: { PATH: process.env['PATH'] ?? '' },
+  })
   sentinel.on('error', () => undefined).unref()
   sentinel.stdin!.on('error', () => undefined)
   ;(sentinel.stdin as unknown as { unref(): void }).unref()
@@ -28,7 +31,8 @@ const patienceMs = 50
  * @param matters false: nobody wants to know any more
  */
 export async function dies(pid: number, matters: () => boolean): Promise<boolean> {
-  for (const beganMs = performance.now(); matters() && performance.now() - beganMs < patienceMs; await sleep(1)) if (isDying(pid)) return true
+  for (const beganMs = performance.now(); matters() && performance.now() - beganMs < patienceMs; await sleep(1))
+    if (isDying(pid)) return true
   return false
 }
 

@@ -20,27 +20,76 @@ export const maxPools = 8192
 export const maxRoutes = 40_960
 
 /** Fields of a listener's row, in this order; error counts follow. */
-export const ListenerField = { connectionsTotal: 0, requests: 1, status1: 2, bytesIn: 7, bytesOut: 8, retries: 9, retriesRefused: 10, copies: 11, copiesSkipped: 12, errors: 13 } as const
+export const ListenerField = {
+  connectionsTotal: 0,
+  requests: 1,
+  status1: 2,
+  bytesIn: 7,
+  bytesOut: 8,
+  retries: 9,
+  retriesRefused: 10,
+  copies: 11,
+  copiesSkipped: 12,
+  errors: 13,
+} as const
 /** `answers`, `latencyUs`: only where the pool's balancing asks for them (`PoolRuntime.measures`). */
 export const MemberField = { requests: 0, connectFailures: 1, errors: 2, answers: 3, latencyUs: 4 } as const
 
 /** Stable codes of answers that Haechi itself made and of connections that it ended. Appended to, never reordered. */
 export const errorCodes = [
-  'bad-request', 'head-too-large', 'target-too-long', 'request-timeout', 'no-route', 'no-member-available', 'member-connect-failed',
-  'member-connect-timeout', 'member-timeout', 'member-closed', 'bad-member-response', 'not-implemented', 'version-not-supported',
-  'client-closed', 'client-timeout', 'connection-limit', 'expectation-failed', 'tunnel-timeout', 'body-malformed',
-  'udp-session-limit', 'udp-dropped', 'proxy-header-invalid', 'proxy-header-timeout', 'drain-timeout', 'descriptor-limit', 'client-reset',
+  'bad-request',
+  'head-too-large',
+  'target-too-long',
+  'request-timeout',
+  'no-route',
+  'no-member-available',
+  'member-connect-failed',
+  'member-connect-timeout',
+  'member-timeout',
+  'member-closed',
+  'bad-member-response',
+  'not-implemented',
+  'version-not-supported',
+  'client-closed',
+  'client-timeout',
+  'connection-limit',
+  'expectation-failed',
+  'tunnel-timeout',
+  'body-malformed',
+  'udp-session-limit',
+  'udp-dropped',
+  'proxy-header-invalid',
+  'proxy-header-timeout',
+  'drain-timeout',
+  'descriptor-limit',
+  'client-reset',
   'member-reset',
-  'address-denied', 'rate-limited', 'source-connection-limit', 'queue-full', 'queue-timeout',
-  'circuit-open', 'maintenance', 'member-drained',
+  'address-denied',
+  'rate-limited',
+  'source-connection-limit',
+  'queue-full',
+  'queue-timeout',
+  'circuit-open',
+  'maintenance',
+  'member-drained',
   'route-timeout',
-  'tls-handshake-failed', 'tls-handshake-timeout', 'tls-handshake-limit', 'tls-name-refused', 'tls-certificate-refused', 'tls-hello-invalid', 'member-tls-failed',
+  'tls-handshake-failed',
+  'tls-handshake-timeout',
+  'tls-handshake-limit',
+  'tls-name-refused',
+  'tls-certificate-refused',
+  'tls-hello-invalid',
+  'member-tls-failed',
   'body-too-large',
   'member-down',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {
-  codes: errorCodes, listeners: maxListeners, routes: maxRoutes, pools: maxPools, members: maxMembers,
+  codes: errorCodes,
+  listeners: maxListeners,
+  routes: maxRoutes,
+  pools: maxPools,
+  members: maxMembers,
 }
 
 const listenerStride = ListenerField.errors + errorCodes.length
@@ -233,22 +282,30 @@ export class Shared {
   }
   listenerTotal(slot: number, field: number): number {
     let sum = 0
-    for (let worker = 0; worker < this.#workers; worker++) sum += this.#listeners[(worker * maxListeners + slot) * listenerStride + field]!
+    for (let worker = 0; worker < this.#workers; worker++)
+      sum += this.#listeners[(worker * maxListeners + slot) * listenerStride + field]!
     return sum - (this.#listenerBase.get(slot)?.[field] ?? 0)
   }
   memberTotal(slot: number, field: number): number {
     let sum = 0
-    for (let worker = 0; worker < this.#workers; worker++) sum += this.#members[(worker * maxMembers + slot) * memberStride + field]!
+    for (let worker = 0; worker < this.#workers; worker++)
+      sum += this.#members[(worker * maxMembers + slot) * memberStride + field]!
     return sum - (this.#memberBase.get(slot)?.[field] ?? 0)
   }
   /** Totals of this place begin at zero again. The rows stay as they are: each has one writer, and that is a worker. */
   renewListener(slot: number): void {
     const base = this.#listenerBase.get(slot)
-    this.#listenerBase.set(slot, Array.from({ length: listenerStride }, (_, field) => this.listenerTotal(slot, field) + (base?.[field] ?? 0)))
+    this.#listenerBase.set(
+      slot,
+      Array.from({ length: listenerStride }, (_, field) => this.listenerTotal(slot, field) + (base?.[field] ?? 0)),
+    )
   }
   renewMember(slot: number): void {
     const base = this.#memberBase.get(slot)
-    this.#memberBase.set(slot, Array.from({ length: memberStride }, (_, field) => this.memberTotal(slot, field) + (base?.[field] ?? 0)))
+    this.#memberBase.set(
+      slot,
+      Array.from({ length: memberStride }, (_, field) => this.memberTotal(slot, field) + (base?.[field] ?? 0)),
+    )
     this.#latencies[2 * slot] = 0
     this.setFactor(slot, Factor.slowStart, sixteenths)
     this.setFactor(slot, Factor.dynamic, sixteenths)

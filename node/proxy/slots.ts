@@ -62,7 +62,8 @@ class Places {
 
   /** The names asked for since `begin` are those in force; all others are gone. */
   settle(): void {
-    for (const [name, slot] of this.#byName) if (!this.#current.has(name) && !this.#gone.has(name)) this.#gone.set(name, slot)
+    for (const [name, slot] of this.#byName)
+      if (!this.#current.has(name) && !this.#gone.has(name)) this.#gone.set(name, slot)
     this.#current = new Set()
   }
 }
@@ -80,7 +81,10 @@ export class NamedSlots implements Slots {
   readonly #pools: Places
   readonly #members: Places
 
-  constructor(limits: SlotLimits, use: { readonly listeners: SlotUse; readonly routes: SlotUse; readonly pools: SlotUse; readonly members: SlotUse }) {
+  constructor(
+    limits: SlotLimits,
+    use: { readonly listeners: SlotUse; readonly routes: SlotUse; readonly pools: SlotUse; readonly members: SlotUse },
+  ) {
     this.#listeners = new Places(limits.listeners, use.listeners)
     this.#routes = new Places(limits.routes, use.routes)
     this.#pools = new Places(limits.pools, use.pools)

@@ -15,7 +15,9 @@ export async function freePort(host = '127.0.0.1'): Promise<number> {
   for (;;) {
     const port = 22_000 + randomInt(10_000)
     const server = createServer()
-    const free = await new Promise<boolean>((resolve) => server.once('error', () => resolve(false)).listen(port, host, () => resolve(true)))
+    const free = await new Promise<boolean>((resolve) =>
+      server.once('error', () => resolve(false)).listen(port, host, () => resolve(true)),
+    )
     if (!free) continue
     await new Promise((resolve) => server.close(resolve))
     return port
@@ -25,13 +27,19 @@ export async function freePort(host = '127.0.0.1'): Promise<number> {
 /** The kernel has a socket there that listens, over IPv4. */
 export function isOpen(protocol: 'tcp' | 'udp', port: number): boolean {
   const listens = protocol === 'tcp' ? '0A' : '07'
-  return readFileSync(`/proc/self/net/${protocol}`, 'latin1').split('\n').some((line) => {
-    const [, local, , state] = line.trim().split(/\s+/)
-    return state === listens && Number.parseInt(local!.split(':')[1]!, 16) === port
-  })
+  return readFileSync(`/proc/self/net/${protocol}`, 'latin1')
+    .split('\n')
+    .some((line) => {
+      const [, local, , state] = line.trim().split(/\s+/)
+      return state === listens && Number.parseInt(local!.split(':')[1]!, 16) === port
+    })
 }
 
-export async function until(what: string, condition: () => boolean | Promise<boolean>, limitMs = 60_000): Promise<void> {
+export async function until(
+  what: string,
+  condition: () => boolean | Promise<boolean>,
+  limitMs = 60_000,
+): Promise<void> {
   const started = performance.now()
   while (!(await condition())) {
     if (performance.now() - started > limitMs) throw new Error(`not within ${limitMs} ms: ${what}`)
@@ -129,7 +137,13 @@ export class TestProxy {
 
   private constructor(workers: number, port: number, more: Partial<ProxyOptions>) {
     this.port = port
-    this.proxy = createProxy({ workers, nodeId: 'test', log: () => undefined, failed: (reason) => (this.failedReason = reason), ...more })
+    this.proxy = createProxy({
+      workers,
+      nodeId: 'test',
+      log: () => undefined,
+      failed: (reason) => (this.failedReason = reason),
+      ...more,
+    })
   }
 
   static async start(workers = 1, more: Partial<ProxyOptions> = {}): Promise<TestProxy> {
@@ -143,12 +157,17 @@ export class TestProxy {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
     await this.proxy.apply(++this.#revision, checked.document)
-    for (const pool of checked.document.pools) for (const member of pool.members) if (member.state === 'enabled') this.proxy.setMemberHealth(pool.name, member.name, 'up')
+    for (const pool of checked.document.pools)
+      for (const member of pool.members)
+        if (member.state === 'enabled') this.proxy.setMemberHealth(pool.name, member.name, 'up')
     return checked.document
   }
 
   /** One http listener on one pool of these ports. */
-  document(ports: readonly number[], options: { pool?: object; listener?: object; member?: (index: number) => object } = {}): unknown {
+  document(
+    ports: readonly number[],
+    options: { pool?: object; listener?: object; member?: (index: number) => object } = {},
+  ): unknown {
     return {
       haechi: 1,
       pools: [

@@ -11,7 +11,8 @@ rootTest('a raised thread is before those that V8 works with (needs root)', asyn
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: ['ignore', 'pipe', 'inherit'] })
   t.teardown(() => child.kill('SIGKILL'))
   await once(child.stdout, 'data')
-  const niceOf = (tid: string) => Number(readFileSync(`/proc/${child.pid}/task/${tid}/stat`, 'utf8').split(') ')[1]!.split(' ')[16])
+  const niceOf = (tid: string) =>
+    Number(readFileSync(`/proc/${child.pid}/task/${tid}/stat`, 'utf8').split(') ')[1]!.split(' ')[16])
   const others = readdirSync(`/proc/${child.pid}/task`).filter((tid) => Number(tid) !== child.pid)
   t.true(others.length > 0)
   const before = getPriority()
@@ -25,6 +26,6 @@ rootTest('a thread that works long gives up the place that it has inherited (nee
   const script = `const { raiseThisThread } = await import(${module}); raiseThisThread(); new (await import('node:worker_threads')).Worker(${JSON.stringify(inner)}, { eval: true })`
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: ['ignore', 'pipe', 'inherit'] })
   t.teardown(() => child.kill('SIGKILL'))
-  const [said] = await once(child.stdout, 'data') as [Buffer]
+  const [said] = (await once(child.stdout, 'data')) as [Buffer]
   t.is(said.toString(), '-10 0\n')
 })

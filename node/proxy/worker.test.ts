@@ -25,12 +25,20 @@ test('a worker that dies is replaced, its counts are given back, and its listene
     await until('its clients are cut off', () => clients.some((client) => client.closed || client.ended))
     await until('another is there', () => workers.length === 3)
     const cutOff = (): number => clients.filter((client) => client.closed || client.ended).length
-    await until('its counts are given back', () => proxy.proxy.members()[0]!.active === 12 - cutOff() && proxy.proxy.listeners()[0]!.connections === 12 - cutOff())
+    await until(
+      'its counts are given back',
+      () =>
+        proxy.proxy.members()[0]!.active === 12 - cutOff() && proxy.proxy.listeners()[0]!.connections === 12 - cutOff(),
+    )
     t.true(cutOff() > 0 && cutOff() < 12, 'the clients of the other worker go on')
     for (const client of clients) client.socket.resetAndDestroy()
-    await until('all is given back', () => proxy.proxy.members()[0]!.active === 0 && proxy.proxy.listeners()[0]!.connections === 0)
+    await until(
+      'all is given back',
+      () => proxy.proxy.members()[0]!.active === 0 && proxy.proxy.listeners()[0]!.connections === 0,
+    )
     // Both listen: of many connections, each gets some; every one is answered.
-    for (let i = 0; i < 20; i++) t.regex(await proxy.once(`GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n`), /ok$/)
+    for (let i = 0; i < 20; i++)
+      t.regex(await proxy.once(`GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n`), /ok$/)
     t.is(proxy.failedReason, '')
   } finally {
     process.off('worker', note)
@@ -163,7 +171,9 @@ test('bug: after tcp clients had been refused for want of a member, a stop waite
 test('a stop lets exchanges finish, refuses new connections, and cuts off what is left at its deadline', async (t) => {
   const proxy = await TestProxy.start(2)
   const answers: (() => void)[] = []
-  const backend = await Backend.start((socket) => void answers.push(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')))
+  const backend = await Backend.start(
+    (socket) => void answers.push(() => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')),
+  )
   try {
     await proxy.apply(proxy.document([backend.port]))
     const [finishes, hangs] = [proxy.client(), proxy.client()]

@@ -31,18 +31,32 @@ export interface WorkerData {
 }
 /** To the worker. `held`: VIP addresses that may be listened on; undefined: all. */
 export type ToWorker =
-  | { readonly type: 'apply'; readonly id: number; readonly table: RouteTable; readonly held: readonly string[] | undefined }
+  | {
+      readonly type: 'apply'
+      readonly id: number
+      readonly table: RouteTable
+      readonly held: readonly string[] | undefined
+    }
   /** Certificates and keys; comes before the first table, and again when they change, with a table behind it. */
   | { readonly type: 'tls'; readonly material: TlsMaterial }
   /** The session table has been made; comes before the first table that needs it. */
   | { readonly type: 'sessions'; readonly buffer: SharedArrayBuffer }
-  | { readonly type: 'finish'; readonly id: number; readonly limitMs: number; readonly addresses: readonly string[] | undefined }
+  | {
+      readonly type: 'finish'
+      readonly id: number
+      readonly limitMs: number
+      readonly addresses: readonly string[] | undefined
+    }
   /** Plays requests by this table, so that the first clients find everything compiled. */
   | { readonly type: 'rehearse'; readonly table: RouteTable }
   | { readonly type: 'stop'; readonly drainMs: number }
 /** From the worker. */
 export type FromWorker =
-  | { readonly type: 'applied'; readonly id: number; readonly failures: readonly { readonly listener: string; readonly error: string }[] }
+  | {
+      readonly type: 'applied'
+      readonly id: number
+      readonly failures: readonly { readonly listener: string; readonly error: string }[]
+    }
   /** Entries of the session table that this worker has set (`sessions/updates.ts`). */
   | { readonly type: 'session-updates'; readonly batch: Uint8Array }
   | { readonly type: 'finished'; readonly id: number }
@@ -74,9 +88,17 @@ class ProxyWorker {
     post({ type: 'transport', name, reason })
     this.#transport = name
     this.#datagrams = datagrams
-    this.#runtime = new Runtime(transport, shared, data.nodeId, performance.now(), memberQuestion(data.persistenceSecret))
+    this.#runtime = new Runtime(
+      transport,
+      shared,
+      data.nodeId,
+      performance.now(),
+      memberQuestion(data.persistenceSecret),
+    )
     this.#members = new MemberPool(this.#runtime)
-    this.#persistence = new WorkerPersistence(data.persistenceSecret, data.worker, (batch) => post({ type: 'session-updates', batch }))
+    this.#persistence = new WorkerPersistence(data.persistenceSecret, data.worker, (batch) =>
+      post({ type: 'session-updates', batch }),
+    )
     if (data.sessions !== undefined) this.#persistence.useTable(data.sessions)
     this.#timer = setInterval(() => this.#sweep(performance.now()), sweepEveryMs)
   }
@@ -150,7 +172,9 @@ class ProxyWorker {
     for (const { members } of table.pools) for (const member of members) this.#runtime.memberTls(member)
     this.#runtime.tls.settle()
     this.#clearLeaving()
-    const members = new Map<number, MemberPlan>(table.pools.flatMap((pool) => pool.members.map((member): [number, MemberPlan] => [member.slot, member])))
+    const members = new Map<number, MemberPlan>(
+      table.pools.flatMap((pool) => pool.members.map((member): [number, MemberPlan] => [member.slot, member])),
+    )
     this.#members.keepOnly((member) => {
       const now = members.get(member.slot)
       return now !== undefined && sameMember(now, member)
@@ -168,7 +192,8 @@ class ProxyWorker {
   #clearLeaving(): void {
     for (const listening of [...this.#leaving, ...this.#listeners.values()]) {
       if (!listening.drainsDatagrams) continue
-      for (const { runtime } of this.#listeners.values()) if (runtime.plan.protocol === 'udp') listening.yieldTo(runtime.plan)
+      for (const { runtime } of this.#listeners.values())
+        if (runtime.plan.protocol === 'udp') listening.yieldTo(runtime.plan)
     }
   }
 
@@ -193,7 +218,8 @@ class ProxyWorker {
     // A client may be known only after the first look.
     for (let quiet = 0, sinceMs = 0; quiet < 2 && sinceMs < limitMs; sinceMs = performance.now() - beganMs) {
       let busy = false
-      for (const listening of this.#listeners.values()) if (isLeaving(listening.runtime.plan) && listening.finish(sinceMs)) busy = true
+      for (const listening of this.#listeners.values())
+        if (isLeaving(listening.runtime.plan) && listening.finish(sinceMs)) busy = true
       quiet = busy ? 0 : quiet + 1
       await new Promise((resolve) => setTimeout(resolve, 1))
     }
@@ -204,7 +230,8 @@ class ProxyWorker {
     await this.#applying
     for (const [key, listening] of this.#listeners) this.#remove(key, listening, false)
     const deadline = performance.now() + drainMs
-    while ([...this.#leaving].some((listening) => !listening.over) && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, 20))
+    while ([...this.#leaving].some((listening) => !listening.over) && performance.now() < deadline)
+      await new Promise((resolve) => setTimeout(resolve, 20))
     for (const listening of this.#leaving) listening.closeAll()
     this.#members.closeAll()
     this.#persistence.stop()

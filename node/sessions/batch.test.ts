@@ -71,7 +71,13 @@ test('what waits is bounded: the oldest are dropped and counted', (t) => {
 test('the default batch fits into an entry for bulk data', (t) => {
   const batch = new SessionBatch()
   for (let i = 0; i < 20_000; i++) batch.add(update(`${i}`.padEnd(256, '한'), 3600_000, 'pool/member'), 0)
-  const data = encodeCommand({ kind: 'sessions', id: 'x'.repeat(36), actor: { name: 'system', from: '', node: 'n'.repeat(63) }, atEpochMs: Date.now(), entries: batch.take(0) })
+  const data = encodeCommand({
+    kind: 'sessions',
+    id: 'x'.repeat(36),
+    actor: { name: 'system', from: '', node: 'n'.repeat(63) },
+    atEpochMs: Date.now(),
+    entries: batch.take(0),
+  })
   t.true(data.length < 256 * 1024)
   t.true(data.length > 128 * 1024, 'and makes use of it')
 })

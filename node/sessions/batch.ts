@@ -98,7 +98,9 @@ export class SessionBatch {
 
 /** What has waited out its lifetime is deleted (0). */
 function aged(update: SessionUpdate, waitedMs: number): SessionUpdate {
-  return update.ttlMs === 0 ? update : { ...update, ttlMs: Math.max(0, Math.floor(update.ttlMs - Math.max(0, waitedMs))) }
+  return update.ttlMs === 0
+    ? update
+    : { ...update, ttlMs: Math.max(0, Math.floor(update.ttlMs - Math.max(0, waitedMs))) }
 }
 
 /** As if no member were named twice. */

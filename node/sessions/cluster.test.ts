@@ -17,12 +17,38 @@ async function until(what: string, condition: () => boolean): Promise<void> {
 function stateOf(pools: readonly string[]): ClusterState {
   const state = ClusterState.empty()
   const document = {
-    haechi: 1, vips: [], listeners: [],
-    pools: pools.map((name) => ({ name, members: [{ name: 'a', address: '192.0.2.1', port: 80 }], persistence: { type: 'source' } })),
+    haechi: 1,
+    vips: [],
+    listeners: [],
+    pools: pools.map((name) => ({
+      name,
+      members: [{ name: 'a', address: '192.0.2.1', port: 80 }],
+      persistence: { type: 'source' },
+    })),
   } as never
-  const user = { name: 'anna', role: 'administrator', passwordHash: 'x', generation: 1, mustChangePassword: false } as never
+  const user = {
+    name: 'anna',
+    role: 'administrator',
+    passwordHash: 'x',
+    generation: 1,
+    mustChangePassword: false,
+  } as never
   const actor = { name: 'anna', from: '', node: 'n1' }
-  const outcome = state.apply({ index: 1, term: 1, type: 'command', data: encodeCommand({ kind: 'init', id: 'init', actor, atEpochMs: 1, clusterId: 'c', user, secrets: { sessionKey: 'k' }, document }) })
+  const outcome = state.apply({
+    index: 1,
+    term: 1,
+    type: 'command',
+    data: encodeCommand({
+      kind: 'init',
+      id: 'init',
+      actor,
+      atEpochMs: 1,
+      clusterId: 'c',
+      user,
+      secrets: { sessionKey: 'k' },
+      document,
+    }),
+  })
   if (outcome?.code !== 'ok') throw new Error(JSON.stringify(outcome))
   return state
 }
@@ -40,14 +66,27 @@ function setup() {
     },
     /** An entry of the log. */
     apply(id: string, entries: readonly SessionUpdate[]): void {
-      node.state.apply({ index: ++index, term: 1, type: 'command', data: encodeCommand({ kind: 'sessions', id, actor, atEpochMs: 1, entries }) })
+      node.state.apply({
+        index: ++index,
+        term: 1,
+        type: 'command',
+        data: encodeCommand({ kind: 'sessions', id, actor, atEpochMs: 1, entries }),
+      })
     },
     makeKeeper(): SessionKeeper {
       keeper = new SessionKeeper(
-        { buffer: allocateSessions(20_000, 1), workers: 1, secret: new Uint8Array(32), usable: () => true, replicate: (update) => sessions.replicate(update) },
+        {
+          buffer: allocateSessions(20_000, 1),
+          workers: 1,
+          secret: new Uint8Array(32),
+          usable: () => true,
+          replicate: (update) => sessions.replicate(update),
+        },
         0,
       )
-      keeper.configure([{ name: 'web', slot: 1, type: 'source', ttlMs: 10_000, maxEntries: 20_000, members: [{ name: 'a', slot: 1 }] }])
+      keeper.configure([
+        { name: 'web', slot: 1, type: 'source', ttlMs: 10_000, maxEntries: 20_000, members: [{ name: 'a', slot: 1 }] },
+      ])
       return keeper
     },
   }
@@ -70,7 +109,10 @@ const entry = (i: number): SessionUpdate => ({ key: key(i), member: 'web/a', ttl
 test('entries that were agreed on before there was a table are written into it, and later ones at once', async (t) => {
   const { node, sessions } = setup()
   t.teardown(() => sessions.stop())
-  node.apply('1', Array.from({ length: 5000 }, (_, i) => entry(i)))
+  node.apply(
+    '1',
+    Array.from({ length: 5000 }, (_, i) => entry(i)),
+  )
   t.is(sessions.counters, undefined)
   const keeper = node.makeKeeper()
   sessions.refill()
@@ -84,7 +126,10 @@ test('after a snapshot the table holds what the snapshot holds', async (t) => {
   const { node, sessions } = setup()
   t.teardown(() => sessions.stop())
   const keeper = node.makeKeeper()
-  node.apply('1', Array.from({ length: 100 }, (_, i) => entry(i)))
+  node.apply(
+    '1',
+    Array.from({ length: 100 }, (_, i) => entry(i)),
+  )
   const snapshot = [...node.state.snapshot()]
   node.apply('2', [entry(500), entry(501)])
   t.true(keeper.remainingMs(key(500)) > 0)
@@ -99,7 +144,10 @@ test('who leads takes expired entries out of the state, and no others', async (t
   const { node, sessions } = setup()
   t.teardown(() => sessions.stop())
   const keeper = node.makeKeeper()
-  node.apply('1', Array.from({ length: 3000 }, (_, i) => entry(i)))
+  node.apply(
+    '1',
+    Array.from({ length: 3000 }, (_, i) => entry(i)),
+  )
   node.apply('2', [{ key: 'other/source/10.9.9.9', member: 'other/a', ttlMs: 10_000 }])
   sessions.everySecond()
   keeper.tick(9000)
@@ -125,7 +173,11 @@ test('bug: entries of a pool that was removed, or is of another type now, stayed
   const { node, sessions } = setup()
   t.teardown(() => sessions.stop())
   node.makeKeeper()
-  node.apply('1', [entry(1), { key: 'gone/source/10.9.9.9', member: 'gone/a', ttlMs: 10_000 }, { key: 'web/header/0123456789abcdef', member: 'web/a', ttlMs: 10_000 }])
+  node.apply('1', [
+    entry(1),
+    { key: 'gone/source/10.9.9.9', member: 'gone/a', ttlMs: 10_000 },
+    { key: 'web/header/0123456789abcdef', member: 'web/a', ttlMs: 10_000 },
+  ])
   node.leads = false
   sessions.everySecond()
   await new Promise((resolve) => setImmediate(resolve))

@@ -79,7 +79,9 @@ export class ClusterSessions {
     if (keeper === undefined || this.#refill !== 0 || !this.#options.leads()) return
     const state = this.#options.state()
     // Of the state, not of the keeper: whoever set an entry did not know a newer document than the state it is in.
-    const types = new Map<string, string>(state.document.pools.map(({ name, persistence }) => [name, persistence?.type ?? 'none']))
+    const types = new Map<string, string>(
+      state.document.pools.map(({ name, persistence }) => [name, persistence?.type ?? 'none']),
+    )
     const orphaned = (key: string): boolean => {
       const parsed = parseEntryKey(key)
       return parsed === undefined || types.get(parsed.pool) !== parsed.type

@@ -5,7 +5,10 @@ import { allocateSessions, SessionTable } from './table.ts'
 import { maxTextBytes, readUpdates, SessionUpdates, wasNone, wasTold, type SessionUpdateRecord } from './updates.ts'
 
 const secret = persistenceSecret('a secret', 'cluster')
-const members = [{ name: 'a', slot: 11 }, { name: 'b', slot: 12 }]
+const members = [
+  { name: 'a', slot: 11 },
+  { name: 'b', slot: 12 },
+]
 const web: KeptPool = { name: 'web', slot: 1, type: 'source', ttlMs: 10_000, maxEntries: 3, members }
 
 function setup(more: { readonly usable?: (member: number) => boolean; readonly pools?: readonly KeptPool[] } = {}) {
@@ -103,8 +106,17 @@ test('entries of the cluster are written, moved and removed; those of unknown po
   t.is(table.member, 12)
   keeper.restore({ key, member: 'web/a', ttlMs: 9000 })
   t.is(keeper.remainingMs(key), 5000, 'a live entry knows better')
-  for (const other of ['web/c', 'other/a', 'a', '']) keeper.apply({ key: 'web/source/192.0.2.2', member: other, ttlMs: 5000 })
-  for (const odd of ['other/source/192.0.2.2', 'web/header/0123456789abcdef', 'web/source/', 'web', '', 'web/app-cookie/xyz']) keeper.apply({ key: odd, member: 'web/a', ttlMs: 5000 })
+  for (const other of ['web/c', 'other/a', 'a', ''])
+    keeper.apply({ key: 'web/source/192.0.2.2', member: other, ttlMs: 5000 })
+  for (const odd of [
+    'other/source/192.0.2.2',
+    'web/header/0123456789abcdef',
+    'web/source/',
+    'web',
+    '',
+    'web/app-cookie/xyz',
+  ])
+    keeper.apply({ key: odd, member: 'web/a', ttlMs: 5000 })
   t.is(keeper.counters.pools[0]!.entries, 1)
   keeper.apply({ key, member: '', ttlMs: 0 })
   t.false(table.find(hash[0]!, hash[1]!))
@@ -124,14 +136,32 @@ test('configure says whether entries of the cluster have to be written that were
 test('names of entries are read strictly; hashes and cookies depend on secret, pool and kind', (t) => {
   t.deepEqual(parseEntryKey('web/source/2001:db8::/64'), { pool: 'web', type: 'source', text: '2001:db8::/64' })
   t.deepEqual(parseEntryKey('web/header/0123456789abcdef'), { pool: 'web', type: 'header', text: '0123456789abcdef' })
-  for (const odd of ['web/cookie/a', 'web/header/012', 'web/header/0123456789ABCDEF', '/source/a', 'web/source', 'key 7']) t.is(parseEntryKey(odd), undefined, odd)
+  for (const odd of [
+    'web/cookie/a',
+    'web/header/012',
+    'web/header/0123456789ABCDEF',
+    '/source/a',
+    'web/source',
+    'key 7',
+  ])
+    t.is(parseEntryKey(odd), undefined, odd)
   const hash = new Int32Array(2)
   hashOfText('header', 'fedcba9876543210', new Int32Array(4), hash)
   t.is(hashText(hash[0]!, hash[1]!), 'fedcba9876543210')
   const other = persistenceSecret('another secret', 'cluster')
-  const keys = [hashKey(secret, 'web', 'source'), hashKey(secret, 'web', 'header'), hashKey(secret, 'app', 'source'), hashKey(other, 'web', 'source')]
+  const keys = [
+    hashKey(secret, 'web', 'source'),
+    hashKey(secret, 'web', 'header'),
+    hashKey(secret, 'app', 'source'),
+    hashKey(other, 'web', 'source'),
+  ]
   t.is(new Set(keys.map((key) => key.join())).size, 4)
-  const cookies = [cookieValue(secret, 'web', 'a'), cookieValue(secret, 'web', 'b'), cookieValue(secret, 'app', 'a'), cookieValue(other, 'web', 'a')]
+  const cookies = [
+    cookieValue(secret, 'web', 'a'),
+    cookieValue(secret, 'web', 'b'),
+    cookieValue(secret, 'app', 'a'),
+    cookieValue(other, 'web', 'a'),
+  ]
   t.is(new Set(cookies).size, 4)
   t.true(cookies.every((cookie) => /^[\w-]{24}$/.test(cookie)))
 })

@@ -159,7 +159,9 @@ export class SessionKeeper {
   remainingMs(key: string): number {
     const pool = this.#locate(key)
     if (pool === undefined) return 0
-    return this.#table.find(this.#hash[0]!, this.#hash[1]!) && this.#table.pool === pool.slot ? this.#table.remaining * tickMs : 0
+    return this.#table.find(this.#hash[0]!, this.#hash[1]!) && this.#table.pool === pool.slot
+      ? this.#table.remaining * tickMs
+      : 0
   }
 
   /** Whether this is an entry of a pool that has entries, and not live any more. */

@@ -30,7 +30,11 @@ export function hashKey(secret: Uint8Array, pool: string, type: EntryType): Int3
  * be made without it, and that of one pool means nothing to another.
  */
 export function cookieValue(secret: Uint8Array, pool: string, member: string): string {
-  return createHmac('sha256', secret).update(`cookie\0${pool}\0${member}`).digest().subarray(0, 18).toString('base64url')
+  return createHmac('sha256', secret)
+    .update(`cookie\0${pool}\0${member}`)
+    .digest()
+    .subarray(0, 18)
+    .toString('base64url')
 }
 
 /** The value of `X-Haechi-Who-Answers` with which a node of the cluster asks another one's proxy which member has answered. */
@@ -44,7 +48,9 @@ export function hashText(low: number, high: number): string {
 }
 
 /** An entry's name in its parts; undefined when it is none. */
-export function parseEntryKey(key: string): { readonly pool: string; readonly type: EntryType; readonly text: string } | undefined {
+export function parseEntryKey(
+  key: string,
+): { readonly pool: string; readonly type: EntryType; readonly text: string } | undefined {
   const first = key.indexOf('/')
   const second = key.indexOf('/', first + 1)
   if (first < 1 || second < 0 || second + 1 === key.length) return undefined

@@ -6,7 +6,11 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setTimeout(resolve, 2))
 }
 
-const entry = (i: number, ttlMs = 60_000): SessionUpdate => ({ key: `web/source/10.0.${i >> 8}.${i & 255}`, member: 'web/a', ttlMs })
+const entry = (i: number, ttlMs = 60_000): SessionUpdate => ({
+  key: `web/source/10.0.${i >> 8}.${i & 255}`,
+  member: 'web/a',
+  ttlMs,
+})
 
 test('many updates become few batches, each update in one', async (t) => {
   const batches: SessionUpdate[][] = []
@@ -37,7 +41,14 @@ test('a batch that was not taken is proposed again under its id, with what is le
   now = 100
   await until(() => seen.length === 3)
   t.is(new Set(seen.map(([id]) => id)).size, 1)
-  t.deepEqual(seen.map(([, entries]) => entries.map(({ ttlMs }) => ttlMs)), [[59_900, 5900], [54_900, 900], [49_900, 0]])
+  t.deepEqual(
+    seen.map(([, entries]) => entries.map(({ ttlMs }) => ttlMs)),
+    [
+      [59_900, 5900],
+      [54_900, 900],
+      [49_900, 0],
+    ],
+  )
   t.is(replication.dropped, 0)
 })
 

@@ -86,5 +86,7 @@ export class SessionReplication {
 
 /** Remaining lifetimes after so long; what has waited out its own is deleted. */
 function aged(entries: readonly SessionUpdate[], waitedMs: number): SessionUpdate[] {
-  return entries.map((entry) => (entry.ttlMs === 0 ? entry : { ...entry, ttlMs: Math.max(0, Math.floor(entry.ttlMs - waitedMs)) }))
+  return entries.map((entry) =>
+    entry.ttlMs === 0 ? entry : { ...entry, ttlMs: Math.max(0, Math.floor(entry.ttlMs - waitedMs)) },
+  )
 }

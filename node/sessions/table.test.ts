@@ -11,7 +11,11 @@ type Step =
 
 const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({
-    kind: fc.constant('put' as const), key: fc.nat(60), pool: fc.nat(3), member: fc.nat(65_535), ttl: fc.integer({ min: 1, max: 50 }),
+    kind: fc.constant('put' as const),
+    key: fc.nat(60),
+    pool: fc.nat(3),
+    member: fc.nat(65_535),
+    ttl: fc.integer({ min: 1, max: 50 }),
   }),
   fc.record({ kind: fc.constant('remove' as const), key: fc.nat(60) }),
   fc.record({ kind: fc.constant('wait' as const), ticks: fc.nat(30) }),
@@ -45,12 +49,22 @@ test('the table does what a map with expiry does', (t) => {
           const live = expected !== undefined && expected.expiry > now
           const found = reader.find(...halves(key))
           if (found !== live) return false
-          if (live && (reader.pool !== expected.pool || reader.member !== expected.member || reader.remaining !== expected.expiry - now)) return false
+          if (
+            live &&
+            (reader.pool !== expected.pool ||
+              reader.member !== expected.member ||
+              reader.remaining !== expected.expiry - now)
+          )
+            return false
         }
       }
       writer.sweep(writer.places)
       const live = [...model.values()].filter(({ expiry }) => expiry > now)
-      return writer.size === live.length && [0, 1, 2, 3].every((pool) => writer.entriesOf(pool) === live.filter((one) => one.pool === pool).length) && writer.evicted === 0
+      return (
+        writer.size === live.length &&
+        [0, 1, 2, 3].every((pool) => writer.entriesOf(pool) === live.filter((one) => one.pool === pool).length) &&
+        writer.evicted === 0
+      )
     }),
     { numRuns: 200 },
   )
@@ -126,14 +140,18 @@ test('a thread that reads while another writes never sees a torn entry', async (
       }
       parentPort.postMessage({ found, torn })
     })`
-  const worker = new Worker(source, { eval: true, workerData: { buffer, url: new URL('./table.ts', import.meta.url).href } })
+  const worker = new Worker(source, {
+    eval: true,
+    workerData: { buffer, url: new URL('./table.ts', import.meta.url).href },
+  })
   t.teardown(() => worker.terminate())
   const messages: unknown[] = []
-  const arrived = (count: number) => new Promise<void>((resolve, reject) => {
-    worker.on('error', reject)
-    const look = (): void => (messages.length >= count ? resolve() : void setImmediate(look))
-    look()
-  })
+  const arrived = (count: number) =>
+    new Promise<void>((resolve, reject) => {
+      worker.on('error', reject)
+      const look = (): void => (messages.length >= count ? resolve() : void setImmediate(look))
+      look()
+    })
   worker.on('message', (message) => messages.push(message))
   await arrived(1)
   for (let round = 0; round < 60_000 || writer.dropped(0) === 0; round++) {

@@ -186,7 +186,8 @@ export class SessionTableWriter extends SessionTable {
   }
 
   clear(): void {
-    for (let at = this.first; at < this.words.length; at += placeWords) if (this.words[at + Word.expiry] !== 0) this.#clear(at)
+    for (let at = this.first; at < this.words.length; at += placeWords)
+      if (this.words[at + Word.expiry] !== 0) this.#clear(at)
   }
 
   /** All entries of a pool. */

@@ -120,7 +120,7 @@ function keyOf(low: number, high: number): number {
 /** Calls `each` for every update of a batch, in order. */
 export function readUpdates(batch: Uint8Array, each: (update: SessionUpdateRecord) => void): void {
   const data = Buffer.from(batch.buffer, batch.byteOffset, batch.byteLength)
-  for (let at = 0; at + headBytes <= data.length; ) {
+  for (let at = 0; at + headBytes <= data.length;) {
     const length = data.readUInt8(at + 16)
     const end = at + headBytes + length
     each({

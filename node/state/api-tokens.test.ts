@@ -7,7 +7,13 @@ import type { Command, Outcome, StoredUser, UserRole } from './types.ts'
 
 const actor = { name: 'anna', from: '192.0.2.7', node: 'n1' }
 const peer = { id: 'n1', role: 'node', address: 'n1:1', apiAddress: '' } as const
-const user = (name: string, role: UserRole): StoredUser => ({ name, role, passwordHash: 'x', mustChangePassword: false, generation: 1 })
+const user = (name: string, role: UserRole): StoredUser => ({
+  name,
+  role,
+  passwordHash: 'x',
+  mustChangePassword: false,
+  generation: 1,
+})
 const hash = 'ab'.repeat(32)
 
 type Body = Command extends infer C ? (C extends Command ? Omit<C, 'id' | 'actor' | 'atEpochMs'> : never) : never
@@ -18,9 +24,19 @@ class Cluster {
 
   constructor(level = 2) {
     this.state = ClusterState.empty(2)
-    this.state.apply({ index: 1, term: 1, type: 'membership', data: new TextEncoder().encode(JSON.stringify({ voters: [peer], learners: [] })) })
-    if (level > 1) this.run({ kind: 'raise-level', to: level, support: [{ id: 'n1', commandLevel: level, version: '' }] })
-    for (const [name, role] of [['anna', 'administrator'], ['kim', 'operator']] as const) this.run({ kind: 'user-put', user: user(name, role) })
+    this.state.apply({
+      index: 1,
+      term: 1,
+      type: 'membership',
+      data: new TextEncoder().encode(JSON.stringify({ voters: [peer], learners: [] })),
+    })
+    if (level > 1)
+      this.run({ kind: 'raise-level', to: level, support: [{ id: 'n1', commandLevel: level, version: '' }] })
+    for (const [name, role] of [
+      ['anna', 'administrator'],
+      ['kim', 'operator'],
+    ] as const)
+      this.run({ kind: 'user-put', user: user(name, role) })
   }
 
   run(body: Body): Outcome {
@@ -29,7 +45,17 @@ class Cluster {
   }
 
   create(id: string, owner: string, role: UserRole, more: object = {}): Outcome {
-    const token = { id, secretHash: hash, owner, name: id, role, readOnly: false, topics: [], expiresEpochMs: 0, ...more }
+    const token = {
+      id,
+      secretHash: hash,
+      owner,
+      name: id,
+      role,
+      readOnly: false,
+      topics: [],
+      expiresEpochMs: 0,
+      ...more,
+    }
     return this.run({ kind: 'api-token-create', level: 2, token })
   }
 }
@@ -37,10 +63,22 @@ class Cluster {
 test('a token has an owner and at most the role of the owner', (t) => {
   const cluster = new Cluster()
   t.like(cluster.create('a', 'nobody', 'viewer'), { code: 'not-found' })
-  t.like(cluster.create('a', 'kim', 'administrator'), { code: 'invalid', detail: 'kim is operator: a token cannot be administrator' })
+  t.like(cluster.create('a', 'kim', 'administrator'), {
+    code: 'invalid',
+    detail: 'kim is operator: a token cannot be administrator',
+  })
   t.is(cluster.create('a', 'kim', 'operator', { topics: ['metrics'], expiresEpochMs: 86_400_000 }).code, 'ok')
-  t.like(cluster.state.apiToken('a'), { owner: 'kim', role: 'operator', createdBy: 'anna', usedEpochMs: 0, topics: ['metrics'] })
-  t.like(cluster.state.audit(undefined, 1)[0], { action: 'api-token.create', detail: 'kim/a: operator, only metrics, until 1970-01-02' })
+  t.like(cluster.state.apiToken('a'), {
+    owner: 'kim',
+    role: 'operator',
+    createdBy: 'anna',
+    usedEpochMs: 0,
+    topics: ['metrics'],
+  })
+  t.like(cluster.state.audit(undefined, 1)[0], {
+    action: 'api-token.create',
+    detail: 'kim/a: operator, only metrics, until 1970-01-02',
+  })
   t.like(cluster.create('b', 'kim', 'viewer', { name: 'a' }), { code: 'invalid', detail: 'kim has a token a already' })
   t.is(cluster.create('b', 'anna', 'viewer', { name: 'a' }).code, 'ok', 'names are for each owner')
 })
@@ -51,7 +89,13 @@ test('who is demoted takes the tokens down for good; who is deleted takes them a
   cluster.create('b', 'kim', 'viewer')
   cluster.run({ kind: 'user-put', user: user('kim', 'viewer') })
   cluster.run({ kind: 'user-put', user: user('kim', 'administrator') })
-  t.deepEqual(cluster.state.apiTokens.map(({ id, role }) => [id, role]), [['a', 'viewer'], ['b', 'viewer']])
+  t.deepEqual(
+    cluster.state.apiTokens.map(({ id, role }) => [id, role]),
+    [
+      ['a', 'viewer'],
+      ['b', 'viewer'],
+    ],
+  )
   cluster.run({ kind: 'user-delete', name: 'kim' })
   cluster.run({ kind: 'user-put', user: user('kim', 'operator') })
   t.deepEqual(cluster.state.apiTokens, [])
@@ -76,7 +120,10 @@ test('a use is noted without an audit entry and without a difference between nod
 test('the tokens of a user are bounded', (t) => {
   const cluster = new Cluster()
   for (let at = 0; at < stateLimits.apiTokensOfUser; at++) t.is(cluster.create(`t${at}`, 'kim', 'viewer').code, 'ok')
-  t.like(cluster.create('more', 'kim', 'viewer'), { code: 'invalid', detail: 'kim has 100 tokens already: revoke some first' })
+  t.like(cluster.create('more', 'kim', 'viewer'), {
+    code: 'invalid',
+    detail: 'kim has 100 tokens already: revoke some first',
+  })
   t.is(cluster.create('more', 'anna', 'viewer').code, 'ok')
 })
 
@@ -89,10 +136,37 @@ test('a snapshot carries them; what is no token is refused', (t) => {
   t.deepEqual(back.apiTokens, cluster.state.apiTokens)
   t.true(Buffer.concat([...back.snapshot()]).equals(bytes))
   t.is(back.hash(), cluster.state.hash())
-  const token = { id: 'b', secretHash: hash, owner: 'kim', name: 'b', role: 'viewer', readOnly: false, topics: [], expiresEpochMs: 0 }
-  for (const wrong of [{ secretHash: 'ab' }, { role: 'king' }, { topics: [7] }, { topics: 'all' }, { expiresEpochMs: -1 }, { name: '' }]) {
-    const data = encode({ id: `x${JSON.stringify(wrong)}`, actor, atEpochMs: 1, level: 2, kind: 'api-token-create', token: { ...token, ...wrong } })
-    t.like(back.apply({ index: back.appliedIndex + 1, term: 1, type: 'command', data }), { code: 'invalid' }, JSON.stringify(wrong))
+  const token = {
+    id: 'b',
+    secretHash: hash,
+    owner: 'kim',
+    name: 'b',
+    role: 'viewer',
+    readOnly: false,
+    topics: [],
+    expiresEpochMs: 0,
+  }
+  for (const wrong of [
+    { secretHash: 'ab' },
+    { role: 'king' },
+    { topics: [7] },
+    { topics: 'all' },
+    { expiresEpochMs: -1 },
+    { name: '' },
+  ]) {
+    const data = encode({
+      id: `x${JSON.stringify(wrong)}`,
+      actor,
+      atEpochMs: 1,
+      level: 2,
+      kind: 'api-token-create',
+      token: { ...token, ...wrong },
+    })
+    t.like(
+      back.apply({ index: back.appliedIndex + 1, term: 1, type: 'command', data }),
+      { code: 'invalid' },
+      JSON.stringify(wrong),
+    )
   }
 })
 

@@ -72,13 +72,21 @@ export function applyApiTokenCommand({ apiTokens, users }: Parts, command: ApiTo
     const { token } = command
     const owner = users.get(token.owner)
     if (owner === undefined) return { code: 'not-found', detail: `there is no user ${token.owner}` }
-    if (roleRanks[token.role] > roleRanks[owner.role]) return { code: 'invalid', detail: `${owner.name} is ${owner.role}: a token cannot be ${token.role}` }
+    if (roleRanks[token.role] > roleRanks[owner.role])
+      return { code: 'invalid', detail: `${owner.name} is ${owner.role}: a token cannot be ${token.role}` }
     const own = apiTokens.list.filter((known) => known.owner === token.owner)
-    if (apiTokens.get(token.id) !== undefined || own.some((known) => known.name === token.name)) return { code: 'invalid', detail: `${owner.name} has a token ${token.name} already` }
-    if (own.length >= stateLimits.apiTokensOfUser) return { code: 'invalid', detail: `${owner.name} has ${own.length} tokens already: revoke some first` }
-    if (apiTokens.size >= stateLimits.apiTokens) return { code: 'invalid', detail: `there are ${apiTokens.size} tokens already: revoke some first` }
+    if (apiTokens.get(token.id) !== undefined || own.some((known) => known.name === token.name))
+      return { code: 'invalid', detail: `${owner.name} has a token ${token.name} already` }
+    if (own.length >= stateLimits.apiTokensOfUser)
+      return { code: 'invalid', detail: `${owner.name} has ${own.length} tokens already: revoke some first` }
+    if (apiTokens.size >= stateLimits.apiTokens)
+      return { code: 'invalid', detail: `there are ${apiTokens.size} tokens already: revoke some first` }
     apiTokens.put({ ...token, createdBy: command.actor.name, createdEpochMs: command.atEpochMs, usedEpochMs: 0 })
-    return { code: 'ok', detail: '', audit: { action: 'api-token.create', detail: `${token.owner}/${token.name}: ${scopeText(token)}` } }
+    return {
+      code: 'ok',
+      detail: '',
+      audit: { action: 'api-token.create', detail: `${token.owner}/${token.name}: ${scopeText(token)}` },
+    }
   }
   const token = apiTokens.get(command.token)
   if (token === undefined) return { code: 'not-found', detail: `there is no token ${command.token}` }
@@ -92,7 +100,12 @@ export function applyApiTokenCommand({ apiTokens, users }: Parts, command: ApiTo
 
 function scopeText({ role, readOnly, topics, expiresEpochMs }: ApiTokenContent): string {
   const until = expiresEpochMs === 0 ? 'without an end' : `until ${new Date(expiresEpochMs).toISOString().slice(0, 10)}`
-  return [role, ...(readOnly ? ['reads only'] : []), ...(topics.length === 0 ? [] : [`only ${topics.join(', ')}`]), until].join(', ')
+  return [
+    role,
+    ...(readOnly ? ['reads only'] : []),
+    ...(topics.length === 0 ? [] : [`only ${topics.join(', ')}`]),
+    until,
+  ].join(', ')
 }
 
 type ApiTokenContent = Extract<Command, { kind: 'api-token-create' }>['token']
@@ -109,12 +122,19 @@ export function readApiToken(fields: Fields): ApiTokenContent {
     name: fields.text('name', 63, 1),
     role: fields.choice('role', ['viewer', 'operator', 'administrator']),
     readOnly: fields.flag('readOnly'),
-    topics: fields.list('topics', maxTopics).map((_, at, topics) => new Fields({ topic: topics[at] }, 'topics').text('topic', 63, 1)),
+    topics: fields
+      .list('topics', maxTopics)
+      .map((_, at, topics) => new Fields({ topic: topics[at] }, 'topics').text('topic', 63, 1)),
     expiresEpochMs: Math.min(maxEpochMs, fields.number('expiresEpochMs')),
   }
 }
 
 /** Of a snapshot. Throws `FormatError`. */
 export function readStoredApiToken(fields: Fields): StoredApiToken {
-  return { ...readApiToken(fields), createdBy: fields.text('createdBy', 128), createdEpochMs: fields.number('createdEpochMs'), usedEpochMs: fields.number('usedEpochMs') }
+  return {
+    ...readApiToken(fields),
+    createdBy: fields.text('createdBy', 128),
+    createdEpochMs: fields.number('createdEpochMs'),
+    usedEpochMs: fields.number('usedEpochMs'),
+  }
 }

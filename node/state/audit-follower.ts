@@ -18,7 +18,7 @@ export class AuditFollower {
   take(state: AuditReader): AuditEntry[] {
     if (state.auditTotal === this.#total) return []
     const fresh: AuditEntry[] = []
-    for (let page: readonly AuditEntry[] | undefined; page === undefined || page.length === pageSize; ) {
+    for (let page: readonly AuditEntry[] | undefined; page === undefined || page.length === pageSize;) {
       page = state.audit(fresh.at(-1)?.index, pageSize).filter(({ index }) => index > this.#newest)
       fresh.push(...page)
     }

@@ -5,14 +5,21 @@ import { csvLine, searchAudit, type AuditFilter } from './audit-search.ts'
 import type { AuditEntry } from './types.ts'
 
 const entry = (index: number, more: Partial<AuditEntry> = {}): AuditEntry => ({
-  index, atEpochMs: 1000 * index, actor: { name: 'kim', from: '192.0.2.7', node: 'n1' }, action: 'config.apply', detail: 'pool web: member b added', revision: index, ...more,
+  index,
+  atEpochMs: 1000 * index,
+  actor: { name: 'kim', from: '192.0.2.7', node: 'n1' },
+  action: 'config.apply',
+  detail: 'pool web: member b added',
+  revision: index,
+  ...more,
 })
 const logOf = (entries: readonly AuditEntry[]) => {
   const log = new AuditLog()
   for (const one of entries) log.add(one)
   return { auditTotal: log.total, audit: (before: number | undefined, limit: number) => log.page(before, limit) }
 }
-const found = (log: ReturnType<typeof logOf>, filter: AuditFilter, before?: number) => [...searchAudit(log, filter, before)].flat().map(({ index }) => index)
+const found = (log: ReturnType<typeof logOf>, filter: AuditFilter, before?: number) =>
+  [...searchAudit(log, filter, before)].flat().map(({ index }) => index)
 
 test('by user, action or its first part, words in any order and case, and time', (t) => {
   const log = logOf([
@@ -35,8 +42,14 @@ test('nothing is missed or doubled between pieces', (t) => {
   const log = logOf(Array.from({ length: 2500 }, (_, at) => entry(at + 1, { detail: `entry ${at + 1}` })))
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 3000 }), fc.integer({ min: 0, max: 9 }), (before, digit) => {
-      const expected = Array.from({ length: 2500 }, (_, at) => 2500 - at).filter((index) => index < before && String(index).includes(String(digit)))
-      return found(log, { text: String(digit), since: 0 }, before).filter((index) => String(index).includes(String(digit))).join() === expected.join()
+      const expected = Array.from({ length: 2500 }, (_, at) => 2500 - at).filter(
+        (index) => index < before && String(index).includes(String(digit)),
+      )
+      return (
+        found(log, { text: String(digit), since: 0 }, before)
+          .filter((index) => String(index).includes(String(digit)))
+          .join() === expected.join()
+      )
     }),
     { numRuns: 30 },
   )
@@ -44,6 +57,13 @@ test('nothing is missed or doubled between pieces', (t) => {
 })
 
 test('a line of CSV keeps its cells together, and is no formula', (t) => {
-  const line = csvLine(entry(7, { atEpochMs: 0, detail: 'say "hi",\nthen go', revision: null, actor: { name: '=cmd()', from: '', node: 'n1' } }))
+  const line = csvLine(
+    entry(7, {
+      atEpochMs: 0,
+      detail: 'say "hi",\nthen go',
+      revision: null,
+      actor: { name: '=cmd()', from: '', node: 'n1' },
+    }),
+  )
   t.is(line, `1970-01-01T00:00:00.000Z,'=cmd(),,n1,config.apply,"say ""hi"",\nthen go",,7\r\n`)
 })

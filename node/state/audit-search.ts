@@ -17,14 +17,24 @@ export interface AuditFilter {
 }
 
 /** Entries as people read them. */
-export function auditMatcher({ who, action, text = '', since = 0, until = Infinity }: AuditFilter): (entry: AuditEntry) => boolean {
-  const words = text.toLowerCase().split(/\s+/).filter((word) => word !== '')
+export function auditMatcher({
+  who,
+  action,
+  text = '',
+  since = 0,
+  until = Infinity,
+}: AuditFilter): (entry: AuditEntry) => boolean {
+  const words = text
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '')
   return (entry) => {
     if (entry.atEpochMs < since || entry.atEpochMs >= until) return false
     if (who !== undefined && entry.actor.name !== who) return false
     if (action !== undefined && entry.action !== action && !entry.action.startsWith(`${action}.`)) return false
     if (words.length === 0) return true
-    const all = `${entry.action} ${entry.actor.name} ${entry.actor.from} ${entry.actor.node} ${entry.detail}`.toLowerCase()
+    const all =
+      `${entry.action} ${entry.actor.name} ${entry.actor.from} ${entry.actor.node} ${entry.detail}`.toLowerCase()
     return words.every((word) => all.includes(word))
   }
 }
@@ -35,9 +45,13 @@ const pageSize = 1000
  * All matching entries, newest first, in pieces that may be empty: between two of them the caller can do something else.
  * @param before only those with a smaller index
  */
-export function* searchAudit(state: AuditReader, filter: AuditFilter, before?: number): Generator<readonly AuditEntry[]> {
+export function* searchAudit(
+  state: AuditReader,
+  filter: AuditFilter,
+  before?: number,
+): Generator<readonly AuditEntry[]> {
   const matches = auditMatcher(filter)
-  for (let from = before; ; ) {
+  for (let from = before; ;) {
     const page = state.audit(from, pageSize)
     yield page.map(inWords).filter(matches)
     if (page.length < pageSize) return
@@ -51,7 +65,16 @@ export const csvHead = `${columns.join(',')}\r\n`
 
 /** RFC 4180. */
 export function csvLine({ atEpochMs, actor, action, detail, revision, index }: AuditEntry): string {
-  const cells = [new Date(atEpochMs).toISOString(), actor.name, actor.from, actor.node, action, detail, revision ?? '', index]
+  const cells = [
+    new Date(atEpochMs).toISOString(),
+    actor.name,
+    actor.from,
+    actor.node,
+    action,
+    detail,
+    revision ?? '',
+    index,
+  ]
   return `${cells.map(cell).join(',')}\r\n`
 }
 

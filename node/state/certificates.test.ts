@@ -19,11 +19,18 @@ class Cluster {
     this.state = ClusterState.empty(understood)
     const membership = new TextEncoder().encode(JSON.stringify({ voters: [peer], learners: [] }))
     this.state.apply({ index: 1, term: 1, type: 'membership', data: membership })
-    if (level > 1) this.run({ kind: 'raise-level', to: level, support: [{ id: 'n1', commandLevel: level, version: '' }] }, 1)
+    if (level > 1)
+      this.run({ kind: 'raise-level', to: level, support: [{ id: 'n1', commandLevel: level, version: '' }] }, 1)
   }
 
   run(body: Body, level: 1 | 2 | 3 = 2): Outcome {
-    const data = encodeCommand({ id: `c${++this.#next}`, actor, atEpochMs: 1000 + this.#next, ...(level === 1 ? {} : { level }), ...body } as Command)
+    const data = encodeCommand({
+      id: `c${++this.#next}`,
+      actor,
+      atEpochMs: 1000 + this.#next,
+      ...(level === 1 ? {} : { level }),
+      ...body,
+    } as Command)
     return this.state.apply({ index: this.state.appliedIndex + 1, term: 1, type: 'command', data })!
   }
 
@@ -33,19 +40,39 @@ class Cluster {
 }
 
 const sealed = (text = 'sealed'): Uint8Array => new TextEncoder().encode(text)
-const pair = (name: string, chain = 'PEM'): CertificateContent => ({ kind: 'key-pair', name, chain, sealedKey: sealed('ciphertext of a key'), ocspResponse: new Uint8Array(), ocspFetch: true })
-const authority = (name: string, certificates = 'PEM'): CertificateContent => ({ kind: 'authority', name, certificates, revocations: '' })
+const pair = (name: string, chain = 'PEM'): CertificateContent => ({
+  kind: 'key-pair',
+  name,
+  chain,
+  sealedKey: sealed('ciphertext of a key'),
+  ocspResponse: new Uint8Array(),
+  ocspFetch: true,
+})
+const authority = (name: string, certificates = 'PEM'): CertificateContent => ({
+  kind: 'authority',
+  name,
+  certificates,
+  revocations: '',
+})
 
 test('a certificate is put, replaced and removed, and the audit log says so without its key', (t) => {
   const own = new Cluster()
   t.like(own.put(pair('web'), { summary: 'CN=web, until 2027-01-01' }), { code: 'ok' })
   t.like(own.state.certificate('web'), { ...pair('web'), index: 3, atEpochMs: 1002 })
-  t.like(own.state.audit(undefined, 1)[0], { action: 'certificate.put', actor, detail: 'key pair web added\nCN=web, until 2027-01-01', revision: null })
+  t.like(own.state.audit(undefined, 1)[0], {
+    action: 'certificate.put',
+    actor,
+    detail: 'key pair web added\nCN=web, until 2027-01-01',
+    revision: null,
+  })
   own.put(pair('web', 'PEM 2'))
   t.like(own.state.certificate('web'), { chain: 'PEM 2', index: 4 })
   t.like(own.state.audit(undefined, 1)[0], { detail: 'key pair web replaced' })
   own.put(authority('partners'))
-  t.deepEqual(own.state.certificates.map(({ name }) => name), ['partners', 'web'])
+  t.deepEqual(
+    own.state.certificates.map(({ name }) => name),
+    ['partners', 'web'],
+  )
   t.is(own.run({ kind: 'certificate-remove', name: 'web' }).code, 'ok')
   t.like(own.state.audit(undefined, 1)[0], { action: 'certificate.remove', detail: 'key pair web removed' })
   t.is(own.state.certificate('web'), undefined)
@@ -68,7 +95,10 @@ test('who expects another certificate than there is changes nothing', (t) => {
 test('a name keeps its kind', (t) => {
   const cluster = new Cluster()
   cluster.put(pair('web'))
-  t.like(cluster.put(authority('web')), { code: 'invalid', detail: 'web is of the kind key pair; remove it first to make it one of the kind authority' })
+  t.like(cluster.put(authority('web')), {
+    code: 'invalid',
+    detail: 'web is of the kind key pair; remove it first to make it one of the kind authority',
+  })
   t.is(cluster.state.certificate('web')!.kind, 'key-pair')
 })
 
@@ -85,8 +115,15 @@ test('a fresh OCSP response belongs to one version of a key pair, and is not aud
   t.not(cluster.state.hash(), before)
   t.not(cluster.state.certificates, list, 'who keeps the list sees the change')
   t.is(cluster.state.auditTotal, audited)
-  t.is(cluster.run({ kind: 'ocsp-put', name: 'web', expect: index + 1, response: sealed() }).code, 'certificate-changed')
-  t.is(cluster.run({ kind: 'ocsp-put', name: 'ca', expect: cluster.state.certificate('ca')!.index, response: sealed() }).code, 'invalid')
+  t.is(
+    cluster.run({ kind: 'ocsp-put', name: 'web', expect: index + 1, response: sealed() }).code,
+    'certificate-changed',
+  )
+  t.is(
+    cluster.run({ kind: 'ocsp-put', name: 'ca', expect: cluster.state.certificate('ca')!.index, response: sealed() })
+      .code,
+    'invalid',
+  )
   t.is(cluster.run({ kind: 'ocsp-put', name: 'gone', expect: 0, response: sealed() }).code, 'not-found')
 })
 
@@ -99,14 +136,21 @@ test('ticket keys have generations: of two leaders that make the next one, one w
   t.like(cluster.state.ticketKeys, { generation: 1, sealed: sealed('one') })
   t.is(cluster.run({ kind: 'ticket-keys', expectGeneration: 1, sealed: sealed('two') }).code, 'ok')
   t.like(cluster.state.ticketKeys, { generation: 2, sealed: sealed('two') })
-  t.like(cluster.state.audit(undefined, 1)[0], { action: 'tls.ticket-keys', detail: 'keys of session tickets, generation 2' })
+  t.like(cluster.state.audit(undefined, 1)[0], {
+    action: 'tls.ticket-keys',
+    detail: 'keys of session tickets, generation 2',
+  })
 })
 
 test('number and size are bounded', (t) => {
   const cluster = new Cluster()
-  t.regex(cluster.put(pair('large', 'x'.repeat(stateLimits.certificateBytes))).detail, /it has \d+ bytes; at most 262144 are taken/)
+  t.regex(
+    cluster.put(pair('large', 'x'.repeat(stateLimits.certificateBytes))).detail,
+    /it has \d+ bytes; at most 262144 are taken/,
+  )
   const large = 'x'.repeat(stateLimits.certificateBytes)
-  for (let i = 0; i < stateLimits.certificatesBytes / stateLimits.certificateBytes; i++) t.is(cluster.put(authority(`a${i}`, large)).code, 'ok')
+  for (let i = 0; i < stateLimits.certificatesBytes / stateLimits.certificateBytes; i++)
+    t.is(cluster.put(authority(`a${i}`, large)).code, 'ok')
   t.regex(cluster.put(authority('more')).detail, /all certificates together/)
   t.is(cluster.put(authority('a0', 'x')).code, 'ok', 'what it replaces does not count')
   t.is(cluster.put(authority('more')).code, 'ok')
@@ -121,12 +165,25 @@ test('what is no certificate is refused without a trace', (t) => {
   const before = cluster.state.hash()
   const base = { id: 'i', actor, atEpochMs: 1, level: 2, kind: 'certificate-put', summary: '' }
   for (const certificate of [
-    undefined, null, 'x', { ...pair('web'), name: 'Web' }, { ...pair('web'), name: '-' }, { ...pair('web'), chain: '한' }, { ...pair('web'), chain: '' },
-    { ...pair('web'), sealedKey: 'text' }, { ...pair('web'), sealedKey: new Uint8Array() }, { ...pair('web'), sealedKey: new Uint8Array(40_000) },
-    { ...pair('web'), kind: 'other' }, { ...authority('ca'), revocations: 7 },
+    undefined,
+    null,
+    'x',
+    { ...pair('web'), name: 'Web' },
+    { ...pair('web'), name: '-' },
+    { ...pair('web'), chain: '한' },
+    { ...pair('web'), chain: '' },
+    { ...pair('web'), sealedKey: 'text' },
+    { ...pair('web'), sealedKey: new Uint8Array() },
+    { ...pair('web'), sealedKey: new Uint8Array(40_000) },
+    { ...pair('web'), kind: 'other' },
+    { ...authority('ca'), revocations: 7 },
   ]) {
     const index = cluster.state.appliedIndex + 1
-    t.like(cluster.state.apply({ index, term: 1, type: 'command', data: encode({ ...base, certificate }) }), { code: 'invalid', id: '' }, JSON.stringify(certificate))
+    t.like(
+      cluster.state.apply({ index, term: 1, type: 'command', data: encode({ ...base, certificate }) }),
+      { code: 'invalid', id: '' },
+      JSON.stringify(certificate),
+    )
   }
   t.is(cluster.state.hash(), before)
 })
@@ -135,7 +192,10 @@ test('below their level there are no certificates: such commands are refused, an
   const cluster = new Cluster(1)
   t.is(cluster.put(pair('web')).code, 'not-supported')
   // The older version does not know the kind, and passes it over as no command at all; so does this one.
-  t.like(cluster.run({ kind: 'certificate-put', certificate: pair('web'), summary: '' }, 1), { code: 'invalid', id: '' })
+  t.like(cluster.run({ kind: 'certificate-put', certificate: pair('web'), summary: '' }, 1), {
+    code: 'invalid',
+    id: '',
+  })
   t.like(cluster.run({ kind: 'ticket-keys', expectGeneration: 0, sealed: sealed() }, 1), { code: 'invalid', id: '' })
   t.deepEqual(cluster.state.certificates, [])
   t.is(ClusterState.restore([...cluster.state.snapshot()], 1).hash(), cluster.state.hash())
@@ -145,7 +205,12 @@ test('a snapshot carries certificates and ticket keys, byte for byte', (t) => {
   const cluster = new Cluster()
   cluster.put(pair('web'))
   cluster.put(authority('ca'))
-  cluster.run({ kind: 'ocsp-put', name: 'web', expect: cluster.state.certificate('web')!.index, response: sealed('response') })
+  cluster.run({
+    kind: 'ocsp-put',
+    name: 'web',
+    expect: cluster.state.certificate('web')!.index,
+    response: sealed('response'),
+  })
   cluster.run({ kind: 'ticket-keys', expectGeneration: 0, sealed: sealed('one') })
   const bytes = Buffer.concat([...cluster.state.snapshot()])
   const back = ClusterState.restore([bytes])
@@ -153,14 +218,18 @@ test('a snapshot carries certificates and ticket keys, byte for byte', (t) => {
   t.deepEqual(back.ticketKeys, cluster.state.ticketKeys)
   t.true(Buffer.concat([...back.snapshot()]).equals(bytes))
   t.is(back.hash(), cluster.state.hash())
-  t.is(back.hash((data) => createHash('sha256').update(data).digest('hex')), cluster.state.hash())
+  t.is(
+    back.hash((data) => createHash('sha256').update(data).digest('hex')),
+    cluster.state.hash(),
+  )
 })
 
 const newest = (): Cluster => new Cluster(3, 3)
 
 test('what a certificate has replaced is kept, once, and put back as it was: the two change places', (t) => {
   const cluster = newest()
-  const rollBack = (expect: number, summary = ''): Outcome => cluster.run({ kind: 'certificate-rollback', name: 'web', expect, summary }, 3)
+  const rollBack = (expect: number, summary = ''): Outcome =>
+    cluster.run({ kind: 'certificate-rollback', name: 'web', expect, summary }, 3)
   const version = (): number => cluster.state.certificate('web')!.index
   t.like(rollBack(0), { code: 'not-found', detail: 'there is no certificate web' })
   cluster.put(pair('web', 'first'))
@@ -173,10 +242,18 @@ test('what a certificate has replaced is kept, once, and put back as it was: the
   t.is(rollBack(first.index).code, 'certificate-changed')
   const before = cluster.state.hash()
   t.is(rollBack(second.index, 'CN=web').code, 'ok')
-  t.deepEqual(cluster.state.certificate('web'), { ...first, index: cluster.state.appliedIndex, atEpochMs: cluster.state.certificate('web')!.atEpochMs })
+  t.deepEqual(cluster.state.certificate('web'), {
+    ...first,
+    index: cluster.state.appliedIndex,
+    atEpochMs: cluster.state.certificate('web')!.atEpochMs,
+  })
   t.is(cluster.state.replacedCertificate('web'), second)
   t.not(cluster.state.hash(), before)
-  t.like(cluster.state.audit(undefined, 1)[0], { action: 'certificate.rollback', actor, detail: 'key pair web back to the version before\nCN=web' })
+  t.like(cluster.state.audit(undefined, 1)[0], {
+    action: 'certificate.rollback',
+    actor,
+    detail: 'key pair web back to the version before\nCN=web',
+  })
   t.is(rollBack(second.index).code, 'certificate-changed', 'sent twice, it is done once')
   t.is(rollBack(version()).code, 'ok')
   t.like(cluster.state.certificate('web'), { chain: 'second', sealedKey: sealed('another key') })
@@ -193,8 +270,17 @@ test('the same certificate once more, and other stapling, leave what it has repl
   const cluster = newest()
   cluster.put(pair('web', 'first'))
   cluster.put(pair('web', 'second'))
-  cluster.put({ ...pair('web', 'second'), sealedKey: sealed('the same key, sealed anew'), ocspFetch: false } as CertificateContent)
-  cluster.run({ kind: 'ocsp-put', name: 'web', expect: cluster.state.certificate('web')!.index, response: sealed('response') })
+  cluster.put({
+    ...pair('web', 'second'),
+    sealedKey: sealed('the same key, sealed anew'),
+    ocspFetch: false,
+  } as CertificateContent)
+  cluster.run({
+    kind: 'ocsp-put',
+    name: 'web',
+    expect: cluster.state.certificate('web')!.index,
+    response: sealed('response'),
+  })
   t.like(cluster.state.replacedCertificate('web'), { chain: 'first' })
 })
 
@@ -211,7 +297,10 @@ test('replaced versions are bounded: the oldest go, and no replacement is refuse
   // What is put back has to fit like any other.
   for (let i = 0; i < most - 1; i++) t.is(cluster.put(authority(`b${i}`, large)).code, 'ok')
   const expect = cluster.state.certificate('a1')!.index
-  t.regex(cluster.run({ kind: 'certificate-rollback', name: 'a1', expect, summary: '' }, 3).detail, /all certificates together/)
+  t.regex(
+    cluster.run({ kind: 'certificate-rollback', name: 'a1', expect, summary: '' }, 3).detail,
+    /all certificates together/,
+  )
   t.like(cluster.state.certificate('a1'), { certificates: 'small', index: expect })
 })
 
@@ -219,11 +308,30 @@ test('replaced versions are in snapshots, in their order, and a restored backup 
   const cluster = newest()
   for (const name of ['web', 'api']) for (const chain of ['old', 'new']) cluster.put(pair(name, chain))
   const document = { haechi: 1, pools: [] } as never
-  const restore = { kind: 'restore', expectRevision: 0, document, comment: '', summary: '', users: [], secondFactors: [], provider: null } as const
-  t.is(cluster.run({ ...restore, certificates: [{ ...pair('web', 'backup'), expect: cluster.state.certificate('web')!.index }] }).code, 'ok')
+  const restore = {
+    kind: 'restore',
+    expectRevision: 0,
+    document,
+    comment: '',
+    summary: '',
+    users: [],
+    secondFactors: [],
+    provider: null,
+  } as const
+  t.is(
+    cluster.run({
+      ...restore,
+      certificates: [{ ...pair('web', 'backup'), expect: cluster.state.certificate('web')!.index }],
+    }).code,
+    'ok',
+  )
   const bytes = Buffer.concat([...cluster.state.snapshot()])
   const back = ClusterState.restore([bytes])
-  for (const state of [cluster.state, back]) t.deepEqual(['web', 'api'].map((name) => (state.replacedCertificate(name) as { chain: string }).chain), ['new', 'old'])
+  for (const state of [cluster.state, back])
+    t.deepEqual(
+      ['web', 'api'].map((name) => (state.replacedCertificate(name) as { chain: string }).chain),
+      ['new', 'old'],
+    )
   t.true(Buffer.concat([...back.snapshot()]).equals(bytes))
   t.is(back.hash(), cluster.state.hash())
 })
@@ -242,27 +350,77 @@ test('below its level nothing that was replaced is kept: older members would not
 
 test('a restore is one change: document, certificates and users, or nothing of it', (t) => {
   const cluster = new Cluster()
-  const user = (name: string) => ({ name, role: 'operator' as const, passwordHash: 'argon2id$x', mustChangePassword: false, generation: 1 })
+  const user = (name: string) => ({
+    name,
+    role: 'operator' as const,
+    passwordHash: 'argon2id$x',
+    mustChangePassword: false,
+    generation: 1,
+  })
   const document = { haechi: 1, pools: [{ name: 'web', members: [] }] } as never
   const restore = (more: object = {}) =>
-    cluster.run({ kind: 'restore', expectRevision: 0, document, comment: 'after the fire', summary: 'backup of c-0', certificates: [{ ...pair('web'), expect: 0 }, { ...authority('partners'), expect: 0 }], users: [user('kim'), user('lee')], secondFactors: [factor('kim'), factor('lee')], provider: null, ...more })
+    cluster.run({
+      kind: 'restore',
+      expectRevision: 0,
+      document,
+      comment: 'after the fire',
+      summary: 'backup of c-0',
+      certificates: [
+        { ...pair('web'), expect: 0 },
+        { ...authority('partners'), expect: 0 },
+      ],
+      users: [user('kim'), user('lee')],
+      secondFactors: [factor('kim'), factor('lee')],
+      provider: null,
+      ...more,
+    })
   const factor = (user: string) => ({ user, sealedSecret: sealed(), recoveryHashes: [], usedStep: 7, sinceEpochMs: 1 })
   const before = cluster.state.hash()
   t.is(restore({ expectRevision: 3 }).code, 'revision-conflict')
   t.is(restore({ document: { haechi: 2 } }).code, 'invalid')
-  t.is(restore({ certificates: [{ ...pair('web'), expect: 0 }, { ...authority('partners'), expect: 9 }] }).code, 'certificate-changed')
+  t.is(
+    restore({
+      certificates: [
+        { ...pair('web'), expect: 0 },
+        { ...authority('partners'), expect: 9 },
+      ],
+    }).code,
+    'certificate-changed',
+  )
   const large = 'x'.repeat(stateLimits.certificateBytes)
-  t.is(restore({ certificates: [{ ...pair('web'), expect: 0 }, { ...pair('site', large), expect: 0 }] }).code, 'invalid')
+  t.is(
+    restore({
+      certificates: [
+        { ...pair('web'), expect: 0 },
+        { ...pair('site', large), expect: 0 },
+      ],
+    }).code,
+    'invalid',
+  )
   t.is(cluster.state.hash(), before, 'what is refused changes nothing')
 
   cluster.run({ kind: 'user-put', user: { ...user('lee'), role: 'viewer' } })
   t.like(restore(), { code: 'ok', revision: 1 })
-  t.deepEqual(cluster.state.certificates.map(({ name }) => name), ['partners', 'web'])
-  t.deepEqual(cluster.state.users.map(({ name, role }) => `${name} ${role}`), ['lee viewer', 'kim operator'])
+  t.deepEqual(
+    cluster.state.certificates.map(({ name }) => name),
+    ['partners', 'web'],
+  )
+  t.deepEqual(
+    cluster.state.users.map(({ name, role }) => `${name} ${role}`),
+    ['lee viewer', 'kim operator'],
+  )
   t.is(cluster.state.document.pools[0]!.name, 'web')
   t.like(cluster.state.secondFactor('kim'), factor('kim'))
   t.is(cluster.state.secondFactor('lee'), undefined, 'who is there stays as is')
-  t.like(cluster.state.audit(undefined, 1)[0], { action: 'cluster.restore', revision: 1, detail: 'backup of c-0\n“after the fire”\ncertificates: web, partners\nusers: kim\npool web added' })
+  t.like(cluster.state.audit(undefined, 1)[0], {
+    action: 'cluster.restore',
+    revision: 1,
+    detail: 'backup of c-0\n“after the fire”\ncertificates: web, partners\nusers: kim\npool web added',
+  })
   t.is(ClusterState.restore(cluster.state.snapshot()).hash(), cluster.state.hash())
-  t.like(restore({ expectRevision: 1, certificates: [], users: [user('kim')] }), { code: 'ok', detail: 'identical to what is there', revision: 1 })
+  t.like(restore({ expectRevision: 1, certificates: [], users: [user('kim')] }), {
+    code: 'ok',
+    detail: 'identical to what is there',
+    revision: 1,
+  })
 })

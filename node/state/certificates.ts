@@ -64,12 +64,15 @@ export class CertificateStore {
   refusal(content: CertificateContent): string | undefined {
     const bytes = bytesOf(content)
     const known = this.#entries.get(content.name)
-    if (known !== undefined && known.kind !== content.kind) return `${content.name} is of the kind ${words[known.kind]}; remove it first to make it one of the kind ${words[content.kind]}`
-    if (known === undefined && this.#entries.size >= stateLimits.certificates) return `there are ${stateLimits.certificates} certificates already`
+    if (known !== undefined && known.kind !== content.kind)
+      return `${content.name} is of the kind ${words[known.kind]}; remove it first to make it one of the kind ${words[content.kind]}`
+    if (known === undefined && this.#entries.size >= stateLimits.certificates)
+      return `there are ${stateLimits.certificates} certificates already`
     const misfit = misfitOf(content)
     if (misfit !== undefined) return misfit
     const total = this.#bytes - (known === undefined ? 0 : bytesOf(known)) + bytes
-    if (total > stateLimits.certificatesBytes) return `all certificates together would have ${total} bytes; at most ${stateLimits.certificatesBytes} are taken`
+    if (total > stateLimits.certificatesBytes)
+      return `all certificates together would have ${total} bytes; at most ${stateLimits.certificatesBytes} are taken`
     return undefined
   }
 
@@ -116,14 +119,21 @@ export class CertificateStore {
     return [...this.list, ...this.#replaced.values()].map((stored) => {
       const known = this.#digests.get(stored)
       if (known !== undefined) return known
-      const digest = sha256(new TextEncoder().encode(JSON.stringify(stored, (_key, value: unknown) => (value instanceof Uint8Array ? hex(value) : value))))
+      const digest = sha256(
+        new TextEncoder().encode(
+          JSON.stringify(stored, (_key, value: unknown) => (value instanceof Uint8Array ? hex(value) : value)),
+        ),
+      )
       this.#digests.set(stored, digest)
       return digest
     })
   }
 }
 
-type CertificateCommand = Extract<Command, { kind: 'certificate-put' | 'certificate-remove' | 'certificate-rollback' | 'ocsp-put' | 'ticket-keys' }>
+type CertificateCommand = Extract<
+  Command,
+  { kind: 'certificate-put' | 'certificate-remove' | 'certificate-rollback' | 'ocsp-put' | 'ticket-keys' }
+>
 interface Parts {
   readonly level: number
   readonly certificates: CertificateStore
@@ -141,20 +151,28 @@ export function applyCertificateCommand(parts: Parts, command: CertificateComman
   const { certificates, ticketKeys } = parts
   if (command.kind === 'ticket-keys') {
     const generation = ticketKeys?.generation ?? 0
-    if (command.expectGeneration !== generation) return changed(`the ticket keys are of generation ${generation}, not ${command.expectGeneration}`)
+    if (command.expectGeneration !== generation)
+      return changed(`the ticket keys are of generation ${generation}, not ${command.expectGeneration}`)
     parts.ticketKeys = { generation: generation + 1, sealed: command.sealed, index, atEpochMs: command.atEpochMs }
     return done('tls.ticket-keys', `keys of session tickets, generation ${generation + 1}`)
   }
   const name = command.kind === 'certificate-put' ? command.certificate.name : command.name
   const known = certificates.get(name)
   if (command.expect !== undefined && command.expect !== (known?.index ?? 0)) {
-    return changed(known === undefined ? `there is no certificate ${name} any more` : `the certificate ${name} has been replaced meanwhile`)
+    return changed(
+      known === undefined
+        ? `there is no certificate ${name} any more`
+        : `the certificate ${name} has been replaced meanwhile`,
+    )
   }
   if (command.kind === 'certificate-put') {
     const refusal = certificates.refusal(command.certificate)
     if (refusal !== undefined) return { code: 'invalid', detail: refusal }
     certificates.replace({ ...command.certificate, index, atEpochMs: command.atEpochMs }, parts.level)
-    return done('certificate.put', `${words[command.certificate.kind]} ${name} ${known === undefined ? 'added' : 'replaced'}${command.summary === '' ? '' : `\n${command.summary}`}`)
+    return done(
+      'certificate.put',
+      `${words[command.certificate.kind]} ${name} ${known === undefined ? 'added' : 'replaced'}${command.summary === '' ? '' : `\n${command.summary}`}`,
+    )
   }
   if (known === undefined) return { code: 'not-found', detail: `there is no certificate ${name}` }
   if (command.kind === 'certificate-remove') {
@@ -163,11 +181,15 @@ export function applyCertificateCommand(parts: Parts, command: CertificateComman
   }
   if (command.kind === 'certificate-rollback') {
     const before = certificates.replaced(name)
-    if (before === undefined) return { code: 'not-found', detail: `no earlier version of the certificate ${name} is kept` }
+    if (before === undefined)
+      return { code: 'not-found', detail: `no earlier version of the certificate ${name} is kept` }
     const refusal = certificates.refusal(before)
     if (refusal !== undefined) return { code: 'invalid', detail: refusal }
     certificates.replace({ ...before, index, atEpochMs: command.atEpochMs }, parts.level)
-    return done('certificate.rollback', `${words[known.kind]} ${name} back to the version before${command.summary === '' ? '' : `\n${command.summary}`}`)
+    return done(
+      'certificate.rollback',
+      `${words[known.kind]} ${name} back to the version before${command.summary === '' ? '' : `\n${command.summary}`}`,
+    )
   }
   if (known.kind !== 'key-pair') return { code: 'invalid', detail: `${name} is of the kind ${words[known.kind]}` }
   const fresh = { ...known, ocspResponse: command.response }
@@ -208,8 +230,10 @@ export function isSameCertificate(one: CertificateContent, other: CertificateCon
 /** Why it is too large for any store, or undefined. To be asked before it is proposed: a command with it might not even be read. */
 export function misfitOf(content: CertificateContent): string | undefined {
   const bytes = bytesOf(content)
-  if (bytes > stateLimits.certificateBytes) return `it has ${bytes} bytes; at most ${stateLimits.certificateBytes} are taken`
-  if (content.kind === 'key-pair' && content.sealedKey.length > maxSealedBytes) return `its key has ${content.sealedKey.length} bytes; at most ${maxSealedBytes} are taken`
+  if (bytes > stateLimits.certificateBytes)
+    return `it has ${bytes} bytes; at most ${stateLimits.certificateBytes} are taken`
+  if (content.kind === 'key-pair' && content.sealedKey.length > maxSealedBytes)
+    return `its key has ${content.sealedKey.length} bytes; at most ${maxSealedBytes} are taken`
   return undefined
 }
 
@@ -224,7 +248,8 @@ export function readCertificate(fields: Fields): CertificateContent {
     return text
   }
   const kind = fields.choice('kind', ['key-pair', 'authority'])
-  if (kind === 'authority') return { kind, name, certificates: pem('certificates', 1), revocations: pem('revocations', 0) }
+  if (kind === 'authority')
+    return { kind, name, certificates: pem('certificates', 1), revocations: pem('revocations', 0) }
   return {
     kind,
     name,
@@ -247,7 +272,12 @@ export function readSealed(fields: Fields): Uint8Array {
 
 /** Of a snapshot. Throws `FormatError`. */
 export function readStoredTicketKeys(fields: Fields): StoredTicketKeys {
-  return { generation: fields.number('generation'), sealed: readSealed(fields), index: fields.number('index'), atEpochMs: fields.number('atEpochMs') }
+  return {
+    generation: fields.number('generation'),
+    sealed: readSealed(fields),
+    index: fields.number('index'),
+    atEpochMs: fields.number('atEpochMs'),
+  }
 }
 
 /** Absent: whatever is there. */

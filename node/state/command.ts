@@ -40,7 +40,10 @@ export const newUserLevel = 4
 
 /** Of the sessions of one command. */
 export const sessionLimits: SessionBlockLimits = {
-  updates: commandLimits.sessionEntries, keyLength: commandLimits.sessionKey, memberLength: commandLimits.name, ttlMs: commandLimits.sessionTtlMs,
+  updates: commandLimits.sessionEntries,
+  keyLength: commandLimits.sessionKey,
+  memberLength: commandLimits.name,
+  ttlMs: commandLimits.sessionTtlMs,
 }
 
 /** The log's bytes of a command. */
@@ -83,7 +86,9 @@ function repaired(value: unknown): unknown {
 
 /** A command whose document has not been validated. */
 export type ReadCommand = Unvalidated<Command>
-type Unvalidated<C> = C extends { readonly document: unknown } ? Omit<C, 'document'> & { readonly document: unknown } : C
+type Unvalidated<C> = C extends { readonly document: unknown }
+  ? Omit<C, 'document'> & { readonly document: unknown }
+  : C
 
 export type DecodeResult =
   | { readonly ok: true; readonly command: ReadCommand }
@@ -137,7 +142,11 @@ function readCommand(fields: Fields, level: number): ReadCommand {
         ...base,
         kind,
         expectRevision: fields.number('expectRevision'),
-        splice: { keepStart: splice.number('keepStart'), keepEnd: splice.number('keepEnd'), insert: splice.text('insert', documentLimits.bytes) },
+        splice: {
+          keepStart: splice.number('keepStart'),
+          keepEnd: splice.number('keepEnd'),
+          insert: splice.text('insert', documentLimits.bytes),
+        },
         comment: fields.prose('comment'),
       }
     }
@@ -151,8 +160,15 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       }
     case 'user-put': {
       const hasGeneration = level >= providerLevel && (fields.any('expectGeneration') ?? undefined) !== undefined
-      const isNew = level >= newUserLevel && (fields.any('expectNone') ?? undefined) !== undefined && fields.flag('expectNone')
-      return { ...base, kind, user: readUser(fields.fields('user'), level), ...(hasGeneration ? { expectGeneration: fields.number('expectGeneration') } : {}), ...(isNew ? { expectNone: true } : {}) }
+      const isNew =
+        level >= newUserLevel && (fields.any('expectNone') ?? undefined) !== undefined && fields.flag('expectNone')
+      return {
+        ...base,
+        kind,
+        user: readUser(fields.fields('user'), level),
+        ...(hasGeneration ? { expectGeneration: fields.number('expectGeneration') } : {}),
+        ...(isNew ? { expectNone: true } : {}),
+      }
     }
     case 'user-delete':
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
@@ -185,16 +201,34 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       return { ...base, kind, updates: fields.list('updates', maxDiscoveryUpdates).map(readDiscoveryUpdate) }
     case 'certificate-put':
       needs(level, certificateLevel)
-      return { ...base, kind, certificate: readCertificate(fields.fields('certificate')), summary: fields.prose('summary'), ...readExpectation(fields) }
+      return {
+        ...base,
+        kind,
+        certificate: readCertificate(fields.fields('certificate')),
+        summary: fields.prose('summary'),
+        ...readExpectation(fields),
+      }
     case 'certificate-remove':
       needs(level, certificateLevel)
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1), ...readExpectation(fields) }
     case 'certificate-rollback':
       needs(level, replacedLevel)
-      return { ...base, kind, name: fields.text('name', commandLimits.name, 1), expect: fields.number('expect'), summary: fields.prose('summary') }
+      return {
+        ...base,
+        kind,
+        name: fields.text('name', commandLimits.name, 1),
+        expect: fields.number('expect'),
+        summary: fields.prose('summary'),
+      }
     case 'ocsp-put':
       needs(level, certificateLevel)
-      return { ...base, kind, name: fields.text('name', commandLimits.name, 1), expect: fields.number('expect'), response: fields.bytes('response', stateLimits.certificateBytes) }
+      return {
+        ...base,
+        kind,
+        name: fields.text('name', commandLimits.name, 1),
+        expect: fields.number('expect'),
+        response: fields.bytes('response', stateLimits.certificateBytes),
+      }
     case 'ticket-keys':
       needs(level, certificateLevel)
       return { ...base, kind, expectGeneration: fields.number('expectGeneration'), sealed: readSealed(fields) }
@@ -211,7 +245,9 @@ function readCommand(fields: Fields, level: number): ReadCommand {
         ...base,
         kind,
         provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
-        ...((fields.any('expect') ?? undefined) === undefined ? {} : { expect: fields.text('expect', commandLimits.id, 1) }),
+        ...((fields.any('expect') ?? undefined) === undefined
+          ? {}
+          : { expect: fields.text('expect', commandLimits.id, 1) }),
         ...((fields.any('summary') ?? undefined) === undefined ? {} : { summary: fields.prose('summary') }),
       }
     case 'second-factor-put':
@@ -226,11 +262,23 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'schedule-put':
       needs(level, scheduleLevel)
       return {
-        ...base, kind, scheduleId: readScheduleId(fields), dueEpochMs: readDue(fields), expectRevision: fields.number('expectRevision'), document: fields.any('document'), comment: fields.prose('comment'),
+        ...base,
+        kind,
+        scheduleId: readScheduleId(fields),
+        dueEpochMs: readDue(fields),
+        expectRevision: fields.number('expectRevision'),
+        document: fields.any('document'),
+        comment: fields.prose('comment'),
       }
     case 'schedule-apply':
       needs(level, scheduleLevel)
-      return { ...base, kind, scheduleId: readScheduleId(fields), expectRevision: fields.number('expectRevision'), document: fields.any('document') }
+      return {
+        ...base,
+        kind,
+        scheduleId: readScheduleId(fields),
+        expectRevision: fields.number('expectRevision'),
+        document: fields.any('document'),
+      }
     case 'schedule-refuse':
       needs(level, scheduleLevel)
       return { ...base, kind, scheduleId: readScheduleId(fields), reason: fields.prose('reason') }
@@ -259,7 +307,9 @@ function readCommand(fields: Fields, level: number): ReadCommand {
           return { ...readCertificate(one), expect: one.number('expect') }
         }),
         users: fields.list('users', stateLimits.users).map((item) => readUser(new Fields(item, 'user'), level)),
-        secondFactors: fields.list('secondFactors', stateLimits.users).map((item) => readSecondFactor(new Fields(item, 'secondFactor'))),
+        secondFactors: fields
+          .list('secondFactors', stateLimits.users)
+          .map((item) => readSecondFactor(new Fields(item, 'secondFactor'))),
         provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
         summary: fields.prose('summary'),
       }
@@ -296,7 +346,10 @@ export function readUser(fields: Fields, level: number): StoredUser {
 
 /** Of a command or a snapshot. Throws `FormatError`. */
 export function readProvider(fields: Fields): StoredProvider {
-  return { settings: fields.text('settings', commandLimits.settings, 1), sealedSecret: fields.bytes('sealedSecret', commandLimits.settings) }
+  return {
+    settings: fields.text('settings', commandLimits.settings, 1),
+    sealedSecret: fields.bytes('sealedSecret', commandLimits.settings),
+  }
 }
 
 export function readSecrets(fields: Fields): ClusterSecrets {
@@ -314,7 +367,11 @@ export function readPeer(fields: Fields): Peer {
 
 function readSupport(value: unknown): Support {
   const fields = new Fields(value, 'support')
-  return { id: fields.text('id', 63, 1), commandLevel: fields.number('commandLevel'), version: fields.text('version', commandLimits.name) }
+  return {
+    id: fields.text('id', 63, 1),
+    commandLevel: fields.number('commandLevel'),
+    version: fields.text('version', commandLimits.name),
+  }
 }
 
 function readSessions(block: unknown): SessionUpdate[] {

@@ -12,12 +12,13 @@ function run(state: ClusterState, body: object): Outcome {
   const command = { id: `c${index}`, actor: { name: 'system', from: '', node: 'n1' }, atEpochMs: index, ...body }
   return state.apply({ index, term: 1, type: 'command', data: encodeCommand(command as Command) })!
 }
-const configure = (state: ClusterState, address: string): Outcome => run(state, {
-  kind: 'config-apply',
-  expectRevision: state.revision,
-  comment: '',
-  document: { pools: [{ name: 'web', members: [{ name: 'app', address, port: 80 }] }] },
-})
+const configure = (state: ClusterState, address: string): Outcome =>
+  run(state, {
+    kind: 'config-apply',
+    expectRevision: state.revision,
+    comment: '',
+    document: { pools: [{ name: 'web', members: [{ name: 'app', address, port: 80 }] }] },
+  })
 const publish = (state: ClusterState, ...updates: DiscoveryUpdate[]): Outcome =>
   run(state, { kind: 'discovery', level: 5, updates })
 

@@ -10,26 +10,55 @@ import type { Command, Outcome } from './types.ts'
 const base = { actor: { name: 'kim', from: '', node: 'n1' }, atEpochMs: 5 }
 const sha256 = (data: Uint8Array): string => createHash('sha256').update(data).digest('hex')
 type Change = Omit<Extract<Command, { kind: 'config-apply' }>, 'id' | 'atEpochMs'>
-const change = (document: unknown, expectRevision: number, comment = ''): Change => ({ actor: base.actor, kind: 'config-apply', expectRevision, document: document as ConfigurationDocument, comment })
+const change = (document: unknown, expectRevision: number, comment = ''): Change => ({
+  actor: base.actor,
+  kind: 'config-apply',
+  expectRevision,
+  document: document as ConfigurationDocument,
+  comment,
+})
 
 function apply(state: ClusterState, body: object, id: string): Outcome {
-  return state.apply({ index: state.appliedIndex + 1, term: 1, type: 'command', data: encodeCommand({ ...base, ...body, id } as Command) })!
+  return state.apply({
+    index: state.appliedIndex + 1,
+    term: 1,
+    type: 'command',
+    data: encodeCommand({ ...base, ...body, id } as Command),
+  })!
 }
 
 /** At the level that has edits. */
 function started(): ClusterState {
   const state = ClusterState.empty()
   const peer = { id: 'n1', role: 'node', address: 'a:1', apiAddress: '' }
-  state.apply({ index: 1, term: 1, type: 'membership', data: new TextEncoder().encode(JSON.stringify({ voters: [peer], learners: [] })) })
+  state.apply({
+    index: 1,
+    term: 1,
+    type: 'membership',
+    data: new TextEncoder().encode(JSON.stringify({ voters: [peer], learners: [] })),
+  })
   apply(state, { kind: 'raise-level', to: 2, support: [{ id: 'n1', commandLevel: 2, version: '1' }] }, 'raise')
   return state
 }
 
 const bytesOf = (state: ClusterState): string => Buffer.concat([...state.snapshot()]).toString('hex')
-const pool = (name: string, retries: number) => ({ name, retries, members: [{ name: 'a', address: '10.0.0.1', port: 80 }] })
+const pool = (name: string, retries: number) => ({
+  name,
+  retries,
+  members: [{ name: 'a', address: '10.0.0.1', port: 80 }],
+})
 const page = (body: string) => ({
-  haechi: 1, pools: [pool('web', 1)],
-  listeners: [{ name: 'web', address: '0.0.0.0', port: 80, pool: 'web', routes: [{ name: 'sorry', paths: ['/sorry'], respond: { status: 200, body } }] }],
+  haechi: 1,
+  pools: [pool('web', 1)],
+  listeners: [
+    {
+      name: 'web',
+      address: '0.0.0.0',
+      port: 80,
+      pool: 'web',
+      routes: [{ name: 'sorry', paths: ['/sorry'], respond: { status: 200, body } }],
+    },
+  ],
 })
 
 test('whole, as an edit, and as an edit that was foreseen: the same bytes', (t) => {
@@ -40,7 +69,10 @@ test('whole, as an edit, and as an edit that was foreseen: the same bytes', (t) 
       for (const [at, [next, isSmall]] of steps.entries()) {
         // A part of the changes is small: that of one pool.
         const { document } = foreseeing
-        const value = isSmall && document.pools.length > 0 ? { ...document, pools: document.pools.map((one, n) => (n === 0 ? { ...one, retries: at % 5 } : one)) } : next
+        const value =
+          isSmall && document.pools.length > 0
+            ? { ...document, pools: document.pools.map((one, n) => (n === 0 ? { ...one, retries: at % 5 } : one)) }
+            : next
         const checked = foreseeing.check(value)
         if (!checked.ok) return false
         const body = change(checked.document, foreseeing.revision, `step ${at}`)
@@ -49,7 +81,11 @@ test('whole, as an edit, and as an edit that was foreseen: the same bytes', (t) 
           edits++
           foreseeing.foresee(short, checked.document, sha256)
         }
-        const outcomes = [apply(whole, body, `c${at}`), apply(edited, short, `c${at}`), apply(foreseeing, short, `c${at}`)].map((outcome) => JSON.stringify(outcome))
+        const outcomes = [
+          apply(whole, body, `c${at}`),
+          apply(edited, short, `c${at}`),
+          apply(foreseeing, short, `c${at}`),
+        ].map((outcome) => JSON.stringify(outcome))
         if (new Set(outcomes).size !== 1) return false
       }
       return whole.hash() === edited.hash() && new Set([whole, edited, foreseeing].map(bytesOf)).size === 1
@@ -68,7 +104,10 @@ test('a small change of a large document is a small command', (t) => {
   t.is(short.kind, 'config-edit')
   t.true(encodeCommand({ ...base, ...short, id: 'two' } as Command).length < 400)
   t.is(apply(state, short, 'two').code, 'ok')
-  t.deepEqual(state.document.pools.map(({ retries }) => retries).filter((retries) => retries !== 1), [4])
+  t.deepEqual(
+    state.document.pools.map(({ retries }) => retries).filter((retries) => retries !== 1),
+    [4],
+  )
   t.deepEqual(state.summary(2), ['pool p250: retries 1 → 4'])
 })
 
@@ -91,8 +130,16 @@ test('an edit that fits nothing changes nothing', (t) => {
   const state = started()
   apply(state, change(page('one'), 0), 'a')
   const before = state.hash()
-  for (const [n, splice] of [{ keepStart: 9, keepEnd: 9, insert: '' }, { keepStart: 1e9, keepEnd: 1e9, insert: 'x' }, { keepStart: 0, keepEnd: 0, insert: '{"__proto__":1}' }, { keepStart: 0, keepEnd: 0, insert: '['.repeat(100_000) }].entries()) {
-    t.is(apply(state, { kind: 'config-edit', level: 2, expectRevision: 1, splice, comment: '' }, `x${n}`).code, 'invalid')
+  for (const [n, splice] of [
+    { keepStart: 9, keepEnd: 9, insert: '' },
+    { keepStart: 1e9, keepEnd: 1e9, insert: 'x' },
+    { keepStart: 0, keepEnd: 0, insert: '{"__proto__":1}' },
+    { keepStart: 0, keepEnd: 0, insert: '['.repeat(100_000) },
+  ].entries()) {
+    t.is(
+      apply(state, { kind: 'config-edit', level: 2, expectRevision: 1, splice, comment: '' }, `x${n}`).code,
+      'invalid',
+    )
   }
   t.is(state.hash(), before)
 })

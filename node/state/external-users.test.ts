@@ -5,17 +5,42 @@ import { ClusterState, encodeCommand } from './state.ts'
 import type { Command, Outcome, StoredUser, UserRole } from './types.ts'
 
 const peer = { id: 'n1', role: 'node', address: 'n1:1', apiAddress: '' } as const
-const local = (name: string, role: UserRole): StoredUser => ({ name, role, passwordHash: 'x', mustChangePassword: false, generation: 1 })
-const external = (name: string, role: UserRole, subject = 'https://id.example.com u-1'): StoredUser => ({ ...local(name, role), passwordHash: '', external: subject })
+const local = (name: string, role: UserRole): StoredUser => ({
+  name,
+  role,
+  passwordHash: 'x',
+  mustChangePassword: false,
+  generation: 1,
+})
+const external = (name: string, role: UserRole, subject = 'https://id.example.com u-1'): StoredUser => ({
+  ...local(name, role),
+  passwordHash: '',
+  external: subject,
+})
 
 type Body = Command extends infer C ? (C extends Command ? Omit<C, 'id' | 'actor' | 'atEpochMs'> : never) : never
 
 function cluster() {
   const state = ClusterState.empty(2)
-  state.apply({ index: 1, term: 1, type: 'membership', data: new TextEncoder().encode(JSON.stringify({ voters: [peer], learners: [] })) })
+  state.apply({
+    index: 1,
+    term: 1,
+    type: 'membership',
+    data: new TextEncoder().encode(JSON.stringify({ voters: [peer], learners: [] })),
+  })
   const run = (body: Body): Outcome => {
     const index = state.appliedIndex + 1
-    return state.apply({ index, term: 1, type: 'command', data: encodeCommand({ id: `c${index}`, actor: { name: 'anna', from: '', node: 'n1' }, atEpochMs: 1000, ...body } as Command) })!
+    return state.apply({
+      index,
+      term: 1,
+      type: 'command',
+      data: encodeCommand({
+        id: `c${index}`,
+        actor: { name: 'anna', from: '', node: 'n1' },
+        atEpochMs: 1000,
+        ...body,
+      } as Command),
+    })!
   }
   run({ kind: 'raise-level', to: 2, support: [{ id: 'n1', commandLevel: 2, version: '' }] })
   run({ kind: 'user-put', user: local('anna', 'administrator') })
@@ -58,8 +83,12 @@ test('a snapshot carries them and the provider', (t) => {
 
 test('the provider is replaced only by who has seen it, and as old logs have it without a word of that', (t) => {
   const { state, run } = cluster()
-  const provider = (label: string, ...secret: number[]) => ({ settings: JSON.stringify({ label }), sealedSecret: new Uint8Array(secret) })
-  const put = (next: ReturnType<typeof provider> | null, expect: string, summary = '') => run({ kind: 'provider-put', level: 2, provider: next, expect, summary }).code
+  const provider = (label: string, ...secret: number[]) => ({
+    settings: JSON.stringify({ label }),
+    sealedSecret: new Uint8Array(secret),
+  })
+  const put = (next: ReturnType<typeof provider> | null, expect: string, summary = '') =>
+    run({ kind: 'provider-put', level: 2, provider: next, expect, summary }).code
   t.is(put(provider('a', 1), 'none', 'label: "" → "a"'), 'ok')
   t.like(state.audit(undefined, 1)[0], { action: 'provider.put', detail: 'label: "" → "a"' })
   const first = providerVersion(state.provider)

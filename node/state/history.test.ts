@@ -9,16 +9,19 @@ const roomy = { revisions: 1000, bytes: 1_000_000, groupSize: 4 }
 test('every revision comes back as it was, also after a restore', (t) => {
   t.plan(1)
   fc.assert(
-    fc.property(fc.array(fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 12 }), { minLength: 1, maxLength: 30 }), (texts) => {
-      const history = new DocumentHistory(roomy)
-      for (const text of texts) history.add(text)
-      const restored = DocumentHistory.from(history.groups(), roomy)
-      return (
-        restored.bytes === history.bytes &&
-        texts.every((text, index) => history.text(index + 1) === text && restored.text(index + 1) === text) &&
-        [0, -1, 1.5, texts.length + 1, NaN].every((revision) => history.text(revision) === undefined)
-      )
-    }),
+    fc.property(
+      fc.array(fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 12 }), { minLength: 1, maxLength: 30 }),
+      (texts) => {
+        const history = new DocumentHistory(roomy)
+        for (const text of texts) history.add(text)
+        const restored = DocumentHistory.from(history.groups(), roomy)
+        return (
+          restored.bytes === history.bytes &&
+          texts.every((text, index) => history.text(index + 1) === text && restored.text(index + 1) === text) &&
+          [0, -1, 1.5, texts.length + 1, NaN].every((revision) => history.text(revision) === undefined)
+        )
+      },
+    ),
     randomness(t, 300),
   )
   t.pass()
@@ -28,7 +31,10 @@ test('two characters of which half is the same are told apart', (t) => {
   const history = new DocumentHistory()
   const texts = ['😀', '😁', '🄀', 'x😁', '😁😀'].map((text) => `{"body":"${'a'.repeat(99)}${text}"}`)
   for (const text of texts) history.add(text)
-  t.deepEqual(texts.map((_, at) => history.text(at + 1)), texts)
+  t.deepEqual(
+    texts.map((_, at) => history.text(at + 1)),
+    texts,
+  )
   t.is(DocumentHistory.from(history.groups()).newestText, texts.at(-1)!)
 })
 
@@ -70,6 +76,15 @@ test('groups do not change after they were taken', (t) => {
 })
 
 test('groups that do not fit together are refused', (t) => {
-  t.throws(() => DocumentHistory.from([{ first: 1, base: 'a', splices: [] }, { first: 3, base: 'b', splices: [] }]), { instanceOf: RangeError })
-  t.throws(() => DocumentHistory.from([{ first: 1, base: 'a', splices: [{ keepStart: 1, keepEnd: 1, insert: '' }] }]), { instanceOf: RangeError })
+  t.throws(
+    () =>
+      DocumentHistory.from([
+        { first: 1, base: 'a', splices: [] },
+        { first: 3, base: 'b', splices: [] },
+      ]),
+    { instanceOf: RangeError },
+  )
+  t.throws(() => DocumentHistory.from([{ first: 1, base: 'a', splices: [{ keepStart: 1, keepEnd: 1, insert: '' }] }]), {
+    instanceOf: RangeError,
+  })
 })

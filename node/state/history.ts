@@ -133,7 +133,8 @@ export class DocumentHistory {
       history.#newest = first
       history.#newestText = base
       for (const splice of splices) {
-        if (splice.keepStart + splice.keepEnd > history.#newestText.length) throw new RangeError('a splice does not fit')
+        if (splice.keepStart + splice.keepEnd > history.#newestText.length)
+          throw new RangeError('a splice does not fit')
         history.#append(group, splice)
         history.#newest++
         history.#newestText = applySplice(history.#newestText, splice)

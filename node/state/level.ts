@@ -60,7 +60,9 @@ export function lacking(membership: Members, support: readonly Support[], to: nu
 
 /** For the audit log: who said what. */
 export function supportText(support: readonly Support[]): string {
-  return support.map(({ id, commandLevel: level, version }) => `${id}: level ${level} (${versionText(version)})`).join('\n')
+  return support
+    .map(({ id, commandLevel: level, version }) => `${id}: level ${level} (${versionText(version)})`)
+    .join('\n')
 }
 
 function versionText(version: string): string {

@@ -24,7 +24,10 @@ export function readMembership(data: Uint8Array): Membership | undefined {
  * What changed, as one audit entry: `node.add`, `node.remove`, `node.promote`, or `node.change` when it was several things
  * at once; undefined when nothing did.
  */
-export function membershipChange(before: Membership, after: Membership): { readonly action: string; readonly detail: string } | undefined {
+export function membershipChange(
+  before: Membership,
+  after: Membership,
+): { readonly action: string; readonly detail: string } | undefined {
   const was = byId(before)
   const is = byId(after)
   const actions = new Set<string>()
@@ -38,7 +41,8 @@ export function membershipChange(before: Membership, after: Membership): { reado
     if (old === undefined) note('node.add', `${id} (${peer.role}) at ${peer.address} added${voter ? '' : asLearner}`)
     else if (voter && !old.voter) note('node.promote', `${id} (${peer.role}) votes now`)
     else if (!voter && old.voter) note('node.change', `${id} (${peer.role}) votes no more`)
-    else if (JSON.stringify(peer) !== JSON.stringify(old.peer)) note('node.change', `${id}: ${old.peer.address} → ${peer.address}`)
+    else if (JSON.stringify(peer) !== JSON.stringify(old.peer))
+      note('node.change', `${id}: ${old.peer.address} → ${peer.address}`)
   }
   for (const [id, { peer }] of was) if (!is.has(id)) note('node.remove', `${id} (${peer.role}) removed`)
   if (lines.length === 0) return undefined
@@ -49,10 +53,16 @@ export function membershipChange(before: Membership, after: Membership): { reado
 /** Whether the learner `id` has ever had a vote, by the audit log; also true when that does not reach back to when it was added. */
 export function hasVoted(id: string, log: AuditReader): boolean {
   const pageSize = 1000
-  for (let before: number | undefined, page = log.audit(before, pageSize); page.length > 0; page = log.audit(before, pageSize)) {
+  for (
+    let before: number | undefined, page = log.audit(before, pageSize);
+    page.length > 0;
+    page = log.audit(before, pageSize)
+  ) {
     for (const { action, detail } of page) {
       // What was last said of its place: whoever has a vote, or lost it, was added before that.
-      const line = /^node\.(?:add|promote|remove|change)$/.test(action) ? detail.split('\n').find((text) => text.startsWith(`${id} (`)) : undefined
+      const line = /^node\.(?:add|promote|remove|change)$/.test(action)
+        ? detail.split('\n').find((text) => text.startsWith(`${id} (`))
+        : undefined
       if (line !== undefined) return !line.endsWith(asLearner)
     }
     before = page.at(-1)!.index
@@ -66,6 +76,9 @@ interface Seat {
 }
 
 function byId({ voters, learners }: Membership): Map<string, Seat> {
-  const seats = [...learners.map((peer): Seat => ({ peer, voter: false })), ...voters.map((peer): Seat => ({ peer, voter: true }))]
+  const seats = [
+    ...learners.map((peer): Seat => ({ peer, voter: false })),
+    ...voters.map((peer): Seat => ({ peer, voter: true })),
+  ]
   return new Map(seats.map((seat) => [seat.peer.id, seat]))
 }

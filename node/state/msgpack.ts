@@ -44,30 +44,54 @@ class Reader {
     if (type <= 0x9f) return this.#array(type & 0x0f, depth)
     if (type <= 0xbf) return this.#text(type & 0x1f)
     switch (type) {
-      case 0xc0: return null
-      case 0xc2: return false
-      case 0xc3: return true
-      case 0xc4: return this.#bytes(this.#uint(1))
-      case 0xc5: return this.#bytes(this.#uint(2))
-      case 0xc6: return this.#bytes(this.#uint(4))
-      case 0xca: return this.#view.getFloat32(this.#take(4))
-      case 0xcb: return this.#view.getFloat64(this.#take(8))
-      case 0xcc: return this.#uint(1)
-      case 0xcd: return this.#uint(2)
-      case 0xce: return this.#uint(4)
-      case 0xcf: return this.#safe(this.#view.getBigUint64(this.#take(8)))
-      case 0xd0: return this.#view.getInt8(this.#take(1))
-      case 0xd1: return this.#view.getInt16(this.#take(2))
-      case 0xd2: return this.#view.getInt32(this.#take(4))
-      case 0xd3: return this.#safe(this.#view.getBigInt64(this.#take(8)))
-      case 0xd9: return this.#text(this.#uint(1))
-      case 0xda: return this.#text(this.#uint(2))
-      case 0xdb: return this.#text(this.#uint(4))
-      case 0xdc: return this.#array(this.#uint(2), depth)
-      case 0xdd: return this.#array(this.#uint(4), depth)
-      case 0xde: return this.#map(this.#uint(2), depth)
-      case 0xdf: return this.#map(this.#uint(4), depth)
-      default: throw new FormatError(`type 0x${type.toString(16)} at byte ${at} is not used`)
+      case 0xc0:
+        return null
+      case 0xc2:
+        return false
+      case 0xc3:
+        return true
+      case 0xc4:
+        return this.#bytes(this.#uint(1))
+      case 0xc5:
+        return this.#bytes(this.#uint(2))
+      case 0xc6:
+        return this.#bytes(this.#uint(4))
+      case 0xca:
+        return this.#view.getFloat32(this.#take(4))
+      case 0xcb:
+        return this.#view.getFloat64(this.#take(8))
+      case 0xcc:
+        return this.#uint(1)
+      case 0xcd:
+        return this.#uint(2)
+      case 0xce:
+        return this.#uint(4)
+      case 0xcf:
+        return this.#safe(this.#view.getBigUint64(this.#take(8)))
+      case 0xd0:
+        return this.#view.getInt8(this.#take(1))
+      case 0xd1:
+        return this.#view.getInt16(this.#take(2))
+      case 0xd2:
+        return this.#view.getInt32(this.#take(4))
+      case 0xd3:
+        return this.#safe(this.#view.getBigInt64(this.#take(8)))
+      case 0xd9:
+        return this.#text(this.#uint(1))
+      case 0xda:
+        return this.#text(this.#uint(2))
+      case 0xdb:
+        return this.#text(this.#uint(4))
+      case 0xdc:
+        return this.#array(this.#uint(2), depth)
+      case 0xdd:
+        return this.#array(this.#uint(4), depth)
+      case 0xde:
+        return this.#map(this.#uint(2), depth)
+      case 0xdf:
+        return this.#map(this.#uint(4), depth)
+      default:
+        throw new FormatError(`type 0x${type.toString(16)} at byte ${at} is not used`)
     }
   }
 

@@ -29,8 +29,10 @@ export class Schedules {
   /** Why it cannot be taken, or undefined when it can. */
   refusal({ id, text }: Pick<Schedule, 'id' | 'text'>): string | undefined {
     if (this.#entries.has(id)) return `there is a scheduled change ${id} already`
-    if (this.#entries.size >= stateLimits.schedules) return `there are ${stateLimits.schedules} scheduled changes already; cancel some`
-    if (this.#characters + text.length > stateLimits.scheduleCharacters) return 'the scheduled changes would take too much room together; cancel some'
+    if (this.#entries.size >= stateLimits.schedules)
+      return `there are ${stateLimits.schedules} scheduled changes already; cancel some`
+    if (this.#characters + text.length > stateLimits.scheduleCharacters)
+      return 'the scheduled changes would take too much room together; cancel some'
     return undefined
   }
 
@@ -71,4 +73,5 @@ export function readSchedule(fields: Fields, readActor: (fields: Fields) => Acto
 }
 
 /** `2026-12-20 02:00:00Z` */
-export const instantText = (epochMs: number): string => `${new Date(epochMs).toISOString().slice(0, 19).replace('T', ' ')}Z`
+export const instantText = (epochMs: number): string =>
+  `${new Date(epochMs).toISOString().slice(0, 19).replace('T', ' ')}Z`

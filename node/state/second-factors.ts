@@ -10,7 +10,10 @@ export const secondFactorLevel = 2
 
 const maxRecoveryCodes = 20
 
-type SecondFactorCommand = Extract<Command, { kind: 'second-factor-put' | 'second-factor-remove' | 'second-factor-use' }>
+type SecondFactorCommand = Extract<
+  Command,
+  { kind: 'second-factor-put' | 'second-factor-remove' | 'second-factor-use' }
+>
 interface Parts {
   readonly secondFactors: Map<string, StoredSecondFactor>
   readonly users: ReadonlyMap<string, StoredUser>
@@ -40,7 +43,8 @@ export function applySecondFactorCommand({ secondFactors, users }: Parts, comman
   }
   if (command.recoveryHash !== undefined) {
     const recoveryHashes = known.recoveryHashes.filter((hash) => hash !== command.recoveryHash)
-    if (recoveryHashes.length === known.recoveryHashes.length) return { code: 'code-used', detail: 'this recovery code was used already' }
+    if (recoveryHashes.length === known.recoveryHashes.length)
+      return { code: 'code-used', detail: 'this recovery code was used already' }
     secondFactors.set(user, { ...known, recoveryHashes })
     return done('second-factor.recovery', `user ${user}: signed in with a recovery code, ${recoveryHashes.length} left`)
   }
@@ -58,7 +62,9 @@ export function readSecondFactor(fields: Fields): StoredSecondFactor {
   return {
     user: fields.text('user', 128, 1),
     sealedSecret: fields.bytes('sealedSecret', 256, 1),
-    recoveryHashes: fields.list('recoveryHashes', maxRecoveryCodes).map((hash) => new Fields({ hash }, 'recoveryHashes').text('hash', 64, 64)),
+    recoveryHashes: fields
+      .list('recoveryHashes', maxRecoveryCodes)
+      .map((hash) => new Fields({ hash }, 'recoveryHashes').text('hash', 64, 64)),
     usedStep: fields.number('usedStep'),
     sinceEpochMs: fields.number('sinceEpochMs'),
   }
@@ -67,5 +73,7 @@ export function readSecondFactor(fields: Fields): StoredSecondFactor {
 /** Of a command: one of the two. Throws `FormatError`. */
 export function readSecondFactorUse(fields: Fields): { readonly step: number; readonly recoveryHash?: string } {
   const step = fields.number('step')
-  return (fields.any('recoveryHash') ?? undefined) === undefined ? { step } : { step, recoveryHash: fields.text('recoveryHash', 64, 64) }
+  return (fields.any('recoveryHash') ?? undefined) === undefined
+    ? { step }
+    : { step, recoveryHash: fields.text('recoveryHash', 64, 64) }
 }

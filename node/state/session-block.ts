@@ -83,10 +83,15 @@ function writeText(out: Uint8Array, at: number, text: string): number {
  * Calls `each` for every update of a block, in order. Throws a `FormatError` when it is not one or goes beyond the limits;
  * then `each` may have been called for what came before. Bytes that are no UTF-8 become U+FFFD, on every node alike.
  */
-export function decodeSessions(block: Uint8Array, limits: SessionBlockLimits, each: (update: SessionUpdate) => void): void {
+export function decodeSessions(
+  block: Uint8Array,
+  limits: SessionBlockLimits,
+  each: (update: SessionUpdate) => void,
+): void {
   const reader = new Reader(block)
   const members: string[] = []
-  for (let left = reader.count(limits.updates, 'members'); left > 0; left--) members.push(reader.text(limits.memberLength, 0, 'member'))
+  for (let left = reader.count(limits.updates, 'members'); left > 0; left--)
+    members.push(reader.text(limits.memberLength, 0, 'member'))
   for (let left = reader.count(limits.updates, 'updates'); left > 0; left--) {
     const key = reader.text(limits.keyLength, 1, 'key')
     const member = members[reader.count(limits.updates, 'member')]
@@ -136,6 +141,7 @@ class Reader {
   }
 
   end(): void {
-    if (this.#at !== this.#data.length) throw new FormatError(`sessions: ${this.#data.length - this.#at} bytes too many`)
+    if (this.#at !== this.#data.length)
+      throw new FormatError(`sessions: ${this.#data.length - this.#at} bytes too many`)
   }
 }

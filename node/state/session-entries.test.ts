@@ -27,7 +27,10 @@ class Model {
 }
 
 const update = fc.record({
-  key: fc.oneof(fc.nat(30).map((n) => `key ${n}`), fc.string({ minLength: 1, maxLength: 20, unit: 'grapheme' })),
+  key: fc.oneof(
+    fc.nat(30).map((n) => `key ${n}`),
+    fc.string({ minLength: 1, maxLength: 20, unit: 'grapheme' }),
+  ),
   member: fc.constantFrom('web/a', 'web/b', 'web/c', '한/1', ''),
   ttlMs: fc.oneof(fc.constant(0), fc.nat(5), fc.integer({ min: 1, max: 2 ** 35 })),
 })
@@ -35,26 +38,36 @@ const update = fc.record({
 test('entries, order and bound are those of a plain map; snapshots on the way stay what they were', (t) => {
   t.plan(1)
   fc.assert(
-    fc.property(fc.array(update, { maxLength: 120, size: 'max' }), fc.integer({ min: 1, max: 25 }), fc.array(fc.nat(120), { maxLength: 4 }), (updates, limit, cuts) => {
-      const table = new SessionEntries(limit)
-      const model = new Model(limit)
-      const frozen: [Iterable<SessionUpdate>, string][] = []
-      for (const [at, one] of updates.entries()) {
-        if (cuts.includes(at)) frozen.push([table.freeze(), JSON.stringify([...model.entries.values()])])
-        table.apply(one)
-        model.apply(one)
-        if (table.size !== model.entries.size) return false
-      }
-      const expected = [...model.entries.values()]
-      if (JSON.stringify([...table]) !== JSON.stringify(expected)) return false
-      if (expected.some(({ key, member, ttlMs }) => table.get(key)?.member !== member || table.get(key)?.ttlMs !== ttlMs)) return false
-      if (updates.some(({ key }) => !model.entries.has(key) && table.get(key) !== undefined)) return false
-      // The hash is one of what is there, not of how it came to be.
-      const other = new SessionEntries(limit)
-      for (const one of expected.toReversed()) other.apply(one)
-      if (other.hash !== table.hash) return false
-      return frozen.every(([entries, json]) => JSON.stringify([...entries]) === json)
-    }),
+    fc.property(
+      fc.array(update, { maxLength: 120, size: 'max' }),
+      fc.integer({ min: 1, max: 25 }),
+      fc.array(fc.nat(120), { maxLength: 4 }),
+      (updates, limit, cuts) => {
+        const table = new SessionEntries(limit)
+        const model = new Model(limit)
+        const frozen: [Iterable<SessionUpdate>, string][] = []
+        for (const [at, one] of updates.entries()) {
+          if (cuts.includes(at)) frozen.push([table.freeze(), JSON.stringify([...model.entries.values()])])
+          table.apply(one)
+          model.apply(one)
+          if (table.size !== model.entries.size) return false
+        }
+        const expected = [...model.entries.values()]
+        if (JSON.stringify([...table]) !== JSON.stringify(expected)) return false
+        if (
+          expected.some(
+            ({ key, member, ttlMs }) => table.get(key)?.member !== member || table.get(key)?.ttlMs !== ttlMs,
+          )
+        )
+          return false
+        if (updates.some(({ key }) => !model.entries.has(key) && table.get(key) !== undefined)) return false
+        // The hash is one of what is there, not of how it came to be.
+        const other = new SessionEntries(limit)
+        for (const one of expected.toReversed()) other.apply(one)
+        if (other.hash !== table.hash) return false
+        return frozen.every(([entries, json]) => JSON.stringify([...entries]) === json)
+      },
+    ),
     randomness(t, 300),
   )
   t.pass()
@@ -67,7 +80,12 @@ test('the hash tells key, member and lifetime apart', (t) => {
     return table.hash
   }
   const one = { key: 'k1', member: 'web/a', ttlMs: 1000 }
-  const others = [{ ...one, key: 'k2' }, { ...one, member: 'web/b' }, { ...one, ttlMs: 1001 }, { ...one, ttlMs: 1000 + 2 ** 32 }]
+  const others = [
+    { ...one, key: 'k2' },
+    { ...one, member: 'web/b' },
+    { ...one, ttlMs: 1001 },
+    { ...one, ttlMs: 1000 + 2 ** 32 },
+  ]
   t.is(new Set([hashOf(), hashOf(one), ...others.map((other) => hashOf(other)), hashOf(one, others[0]!)]).size, 7)
   t.is(hashOf(one, { ...one, ttlMs: 0 }), hashOf())
 })
@@ -83,7 +101,10 @@ test('across many slabs: deleted slots are used again, the oldest go beyond the 
   t.is(table.size, 10_000)
   for (let at = 0; at < 10_000; at++) table.apply({ key: `again ${at}`, member: 'web/x', ttlMs: 1 })
   t.is(table.size, 20_000)
-  t.deepEqual([...frozen].map(({ key }) => key), Array.from({ length: 20_000 }, (_, at) => `session ${at + 10_000}`))
+  t.deepEqual(
+    [...frozen].map(({ key }) => key),
+    Array.from({ length: 20_000 }, (_, at) => `session ${at + 10_000}`),
+  )
   const [first] = table
   t.deepEqual(first, { key: 'session 10001', member: `web/${10_001 % 7}`, ttlMs: 10_002 })
 })
@@ -104,20 +125,28 @@ test('blocks come back as they were, and the same updates are the same bytes', (
 
 test('bytes that are no block give an error and nothing else', (t) => {
   t.plan(1)
-  const block = encodeSessions([{ key: 'k1', member: 'web/a', ttlMs: 300 }, { key: '한', member: 'web/b', ttlMs: 0 }, { key: 'k3', member: 'web/a', ttlMs: 2 ** 34 }])
+  const block = encodeSessions([
+    { key: 'k1', member: 'web/a', ttlMs: 300 },
+    { key: '한', member: 'web/b', ttlMs: 0 },
+    { key: 'k3', member: 'web/a', ttlMs: 2 ** 34 },
+  ])
   fc.assert(
-    fc.property(fc.array(fc.record({ at: fc.nat(block.length - 1), byte: fc.nat(255) }), { maxLength: 3 }), fc.nat(block.length), (changes, length) => {
-      const data = block.slice(0, length)
-      for (const { at, byte } of changes) if (at < length) data[at] = byte
-      try {
-        decodeSessions(data, limits, ({ key, ttlMs }) => {
-          if (key === '' || ttlMs > limits.ttlMs) throw new Error('beyond the limits')
-        })
-      } catch (error) {
-        if (!(error instanceof FormatError)) throw error
-      }
-      return true
-    }),
+    fc.property(
+      fc.array(fc.record({ at: fc.nat(block.length - 1), byte: fc.nat(255) }), { maxLength: 3 }),
+      fc.nat(block.length),
+      (changes, length) => {
+        const data = block.slice(0, length)
+        for (const { at, byte } of changes) if (at < length) data[at] = byte
+        try {
+          decodeSessions(data, limits, ({ key, ttlMs }) => {
+            if (key === '' || ttlMs > limits.ttlMs) throw new Error('beyond the limits')
+          })
+        } catch (error) {
+          if (!(error instanceof FormatError)) throw error
+        }
+        return true
+      },
+    ),
     randomness(t, 2000),
   )
   t.pass()
@@ -137,26 +166,34 @@ const wrong: [string, number[], RegExp][] = [
 ]
 for (const [what, bytes, message] of wrong) {
   test(`refused: ${what}`, (t) => {
-    t.throws(() => decodeSessions(Uint8Array.from(bytes), limits, () => undefined), { instanceOf: FormatError, message })
+    t.throws(() => decodeSessions(Uint8Array.from(bytes), limits, () => undefined), {
+      instanceOf: FormatError,
+      message,
+    })
   })
 }
 
 test('a scan in pieces meets every entry once, and can be ended anywhere', (t) => {
   fc.assert(
-    fc.property(fc.array(update, { maxLength: 60 }), fc.integer({ min: 1, max: 30 }), fc.integer({ min: 1, max: 5 }), (updates, slots, most) => {
-      const table = new SessionEntries(1000)
-      for (const one of updates) table.apply(one)
-      const met: string[] = []
-      for (let from = 0; from >= 0; ) {
-        let now = 0
-        from = table.scan(from, slots, ({ key, member, ttlMs }) => {
-          met.push(`${key} ${member} ${ttlMs}`)
-          return ++now < most
-        })
-      }
-      const all = [...table].map(({ key, member, ttlMs }) => `${key} ${member} ${ttlMs}`)
-      return met.length === all.length && [...met].sort().join('\n') === [...all].sort().join('\n')
-    }),
+    fc.property(
+      fc.array(update, { maxLength: 60 }),
+      fc.integer({ min: 1, max: 30 }),
+      fc.integer({ min: 1, max: 5 }),
+      (updates, slots, most) => {
+        const table = new SessionEntries(1000)
+        for (const one of updates) table.apply(one)
+        const met: string[] = []
+        for (let from = 0; from >= 0;) {
+          let now = 0
+          from = table.scan(from, slots, ({ key, member, ttlMs }) => {
+            met.push(`${key} ${member} ${ttlMs}`)
+            return ++now < most
+          })
+        }
+        const all = [...table].map(({ key, member, ttlMs }) => `${key} ${member} ${ttlMs}`)
+        return met.length === all.length && [...met].sort().join('\n') === [...all].sort().join('\n')
+      },
+    ),
   )
   t.pass()
 })

@@ -114,7 +114,8 @@ export class SessionEntries {
       const at = slot & slotMask
       const key = slab.keys[at]
       if (key === undefined || key === '') continue
-      if (each({ key, member: this.#members.name(slab.members[at]!), ttlMs: slab.ttlsMs[at]! }) === false) return slot + 1
+      if (each({ key, member: this.#members.name(slab.members[at]!), ttlMs: slab.ttlsMs[at]! }) === false)
+        return slot + 1
     }
     return to < end ? to : -1
   }
@@ -132,7 +133,8 @@ export class SessionEntries {
 
   #shard(key: string): Map<string, number> {
     let hash = 0
-    for (let at = Math.max(0, key.length - 12); at < key.length; at++) hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0
+    for (let at = Math.max(0, key.length - 12); at < key.length; at++)
+      hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0
     return this.#slots[(hash ^ (hash >>> 8) ^ (hash >>> 16)) & (shards - 1)]!
   }
 
@@ -141,8 +143,12 @@ export class SessionEntries {
     const slab = this.#slabs[number]!
     if (slab.round === this.#round) return slab
     const copy: Slab = {
-      round: this.#round, keys: [...slab.keys], members: slab.members.slice(), ttlsMs: slab.ttlsMs.slice(),
-      next: slab.next.slice(), previous: slab.previous.slice(),
+      round: this.#round,
+      keys: [...slab.keys],
+      members: slab.members.slice(),
+      ttlsMs: slab.ttlsMs.slice(),
+      next: slab.next.slice(),
+      previous: slab.previous.slice(),
     }
     this.#slabs[number] = copy
     return copy
@@ -162,8 +168,12 @@ export class SessionEntries {
       return ((this.#slabs.length - 1) << slabBits) + slab.keys.length - 1
     }
     this.#slabs.push({
-      round: this.#round, keys: [''], members: new Uint32Array(slabSlots), ttlsMs: new Float64Array(slabSlots),
-      next: new Int32Array(slabSlots), previous: new Int32Array(slabSlots),
+      round: this.#round,
+      keys: [''],
+      members: new Uint32Array(slabSlots),
+      ttlsMs: new Float64Array(slabSlots),
+      next: new Int32Array(slabSlots),
+      previous: new Int32Array(slabSlots),
     })
     return (this.#slabs.length - 1) << slabBits
   }
@@ -228,7 +238,7 @@ export class SessionEntries {
 }
 
 function* entriesOf(slabs: readonly Slab[], oldest: number, names: readonly string[]): Generator<SessionUpdate> {
-  for (let slot = oldest; slot !== none; ) {
+  for (let slot = oldest; slot !== none;) {
     const slab = slabs[slot >> slabBits]!
     const at = slot & slotMask
     yield { key: slab.keys[at]!, member: names[slab.members[at]!]!, ttlMs: slab.ttlsMs[at]! }

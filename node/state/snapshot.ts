@@ -18,7 +18,15 @@ import { readSchedule, Schedules } from './schedules.ts'
 import { decodeSessions, encodeSessions } from './session-block.ts'
 import { SessionEntries } from './session-entries.ts'
 import { readUpdateJob, type UpdateJob } from './update-job.ts'
-import type { AuditEntry, ClusterSecrets, OutcomeCode, StoredProvider, StoredSecondFactor, StoredTicketKeys, StoredUser } from './types.ts'
+import type {
+  AuditEntry,
+  ClusterSecrets,
+  OutcomeCode,
+  StoredProvider,
+  StoredSecondFactor,
+  StoredTicketKeys,
+  StoredUser,
+} from './types.ts'
 
 /** Largest chunk of a snapshot, bytes. */
 export const maxChunkBytes = 256 * 1024
@@ -150,7 +158,8 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
     for (const revision of revisions) yield ['revision', revision]
     for (const entry of entries) yield ['audit', entry]
     for (const batch of batches(ids)) yield ['ids', batch.map(([id, { index, code }]) => [id, index, code])]
-    for (const batch of batches(sessionIds)) yield ['session-ids', batch.map(([id, { index, code }]) => [id, index, code])]
+    for (const batch of batches(sessionIds))
+      yield ['session-ids', batch.map(([id, { index, code }]) => [id, index, code])]
     for (const batch of batches(sessions)) yield ['sessions', encodeSessions(batch)]
     // Below their level there are none of what follows: older versions read what is written then.
     for (const certificate of certificates) yield ['certificate', certificate]
@@ -182,7 +191,7 @@ function* chunks(records: Iterable<unknown[]>): Generator<Uint8Array> {
   let used = 0
   let count = 0
   function* write(data: Uint8Array): Generator<Uint8Array> {
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       const taken = Math.min(data.length - at, maxChunkBytes - used)
       chunk.set(data.subarray(at, at + taken), used)
       used += taken
@@ -304,7 +313,9 @@ class Restorer {
         this.#groups.push({ first: record[1] as number, base: record[2] as string, splices: [] })
         break
       case 'splice':
-        this.#groups.at(-1)!.splices.push({ keepStart: record[1] as number, keepEnd: record[2] as number, insert: record[3] as string })
+        this.#groups
+          .at(-1)!
+          .splices.push({ keepStart: record[1] as number, keepEnd: record[2] as number, insert: record[3] as string })
         break
       case 'revision':
         parts.revisions.push(record[1] as RevisionMeta)
@@ -313,10 +324,12 @@ class Restorer {
         parts.audit.restore(record[1] as AuditEntry)
         break
       case 'ids':
-        for (const [id, index, code] of record[1] as [string, number, OutcomeCode][]) parts.commandIds.add(id, fate(index, code))
+        for (const [id, index, code] of record[1] as [string, number, OutcomeCode][])
+          parts.commandIds.add(id, fate(index, code))
         break
       case 'session-ids':
-        for (const [id, index, code] of record[1] as [string, number, OutcomeCode][]) parts.sessionCommandIds.add(id, fate(index, code))
+        for (const [id, index, code] of record[1] as [string, number, OutcomeCode][])
+          parts.sessionCommandIds.add(id, fate(index, code))
         break
       case 'sessions':
         if (!(record[1] instanceof Uint8Array)) throw new FormatError('the sessions of the snapshot are not bytes')
@@ -354,7 +367,8 @@ class Restorer {
         break
       }
       case 'end':
-        if (record[1] !== this.#records) throw new FormatError(`the snapshot has ${this.#records} records instead of ${String(record[1])}`)
+        if (record[1] !== this.#records)
+          throw new FormatError(`the snapshot has ${this.#records} records instead of ${String(record[1])}`)
         this.#ended = true
         break
       default:
@@ -366,7 +380,8 @@ class Restorer {
   #meta(fields: Fields): void {
     // Before the format: a newer one may look different in everything but this.
     const level = fields.any('level') === undefined ? 1 : fields.number('level')
-    if (fields.any('format') === 'haechi-state' && level > this.#understood) throw new LevelError('the snapshot', level, this.#understood)
+    if (fields.any('format') === 'haechi-state' && level > this.#understood)
+      throw new LevelError('the snapshot', level, this.#understood)
     if (fields.any('format') !== 'haechi-state' || fields.any('version') !== formatVersion) {
       const found = `${String(fields.any('format'))} ${String(fields.any('version'))}`
       throw new FormatError(`a snapshot of format ${found}; expected haechi-state ${formatVersion}`)

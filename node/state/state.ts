@@ -24,9 +24,31 @@ import { frozen, StoredRevision } from './revision.ts'
 import { applySecondFactorCommand } from './second-factors.ts'
 import { instantText } from './schedules.ts'
 import type { SessionEntry } from './session-entries.ts'
-import { emptyParts, SnapshotReader, writeSnapshot, type Parts, type RevisionMeta, type StoredToken } from './snapshot.ts'
+import {
+  emptyParts,
+  SnapshotReader,
+  writeSnapshot,
+  type Parts,
+  type RevisionMeta,
+  type StoredToken,
+} from './snapshot.ts'
 import { applyUpdateCommand, type UpdateJob } from './update-job.ts'
-import type { Actor, AuditEntry, ClusterSecrets, Outcome, OutcomeCode, Revision, Schedule, SessionUpdate, StoredApiToken, StoredCertificate, StoredProvider, StoredSecondFactor, StoredTicketKeys, StoredUser } from './types.ts'
+import type {
+  Actor,
+  AuditEntry,
+  ClusterSecrets,
+  Outcome,
+  OutcomeCode,
+  Revision,
+  Schedule,
+  SessionUpdate,
+  StoredApiToken,
+  StoredCertificate,
+  StoredProvider,
+  StoredSecondFactor,
+  StoredTicketKeys,
+  StoredUser,
+} from './types.ts'
 
 export { encodeCommand } from './command.ts'
 
@@ -118,7 +140,8 @@ export class ClusterState {
   apply(entry: Entry): Outcome | undefined {
     const parts = this.#parts
     if (entry.index <= parts.appliedIndex) return undefined
-    if (entry.index !== parts.appliedIndex + 1) throw new Error(`entry ${entry.index} after ${parts.appliedIndex}: entries are missing`)
+    if (entry.index !== parts.appliedIndex + 1)
+      throw new Error(`entry ${entry.index} after ${parts.appliedIndex}: entries are missing`)
     const decoded = entry.type === 'command' ? decodeCommand(entry.data, this.#understood) : undefined
     if (decoded !== undefined) this.#assertUnderstood(entry.index, decoded)
     parts.appliedIndex = entry.index
@@ -142,7 +165,11 @@ export class ClusterState {
   shortened(change: Parameters<typeof editOf>[0]): ReturnType<typeof editOf> {
     if (this.level < editLevel || change.expectRevision !== this.revision) return change
     const { document } = change
-    return editOf(change, this.#parts.history.newestText, document === this.#checked?.document ? this.#checked.text : canonicalText(document))
+    return editOf(
+      change,
+      this.#parts.history.newestText,
+      document === this.#checked?.document ? this.#checked.text : canonicalText(document),
+    )
   }
 
   /**
@@ -150,17 +177,28 @@ export class ClusterState {
    * @param document what the edit was made of
    * @param sha256 hex
    */
-  foresee({ expectRevision, splice }: { readonly expectRevision: number; readonly splice: Splice }, document: ConfigurationDocument, sha256: (data: Uint8Array) => string): void {
+  foresee(
+    { expectRevision, splice }: { readonly expectRevision: number; readonly splice: Splice },
+    document: ConfigurationDocument,
+    sha256: (data: Uint8Array) => string,
+  ): void {
     if (expectRevision !== this.revision) return
     const checked = this.#checked
     this.#checked = undefined
-    const result = document === checked?.document ? checked : edited(this.#parts.history.newestText, splice, this.#document)
-    this.#foreseen = { document: this.#document, splice, result, hash: result.ok ? sha256(new TextEncoder().encode(result.text)) : '' }
+    const result =
+      document === checked?.document ? checked : edited(this.#parts.history.newestText, splice, this.#document)
+    this.#foreseen = {
+      document: this.#document,
+      splice,
+      result,
+      hash: result.ok ? sha256(new TextEncoder().encode(result.text)) : '',
+    }
   }
 
   #assertUnderstood(index: number, decoded: DecodeResult): void {
     if (!decoded.ok) {
-      if (decoded.level !== undefined) throw new LevelError(`entry ${index} of the log`, decoded.level, this.#understood)
+      if (decoded.level !== undefined)
+        throw new LevelError(`entry ${index} of the log`, decoded.level, this.#understood)
       return
     }
     const { command } = decoded
@@ -224,7 +262,10 @@ export class ClusterState {
     const oldest = revisions[0]?.revision ?? 0
     const end = before === undefined ? revisions.length : Math.max(0, Math.min(revisions.length, before - oldest))
     const start = Math.max(0, end - Math.min(limit, maxPage))
-    return revisions.slice(start, end).toReversed().map((meta) => this.#stored(meta))
+    return revisions
+      .slice(start, end)
+      .toReversed()
+      .map((meta) => this.#stored(meta))
   }
 
   /** At most `limit` audit entries, newest first; only those with an index below `before` when it is given. */
@@ -346,9 +387,31 @@ export class ClusterState {
    */
   hash(sha256: (data: Uint8Array) => string = sha256Hex): string {
     if (this.#hash !== undefined) return this.#hash
-    const { clusterId, revisions, membership, users, tokens, audit, certificates, ticketKeys, apiTokens, secondFactors, provider, level } = this.#parts
+    const {
+      clusterId,
+      revisions,
+      membership,
+      users,
+      tokens,
+      audit,
+      certificates,
+      ticketKeys,
+      apiTokens,
+      secondFactors,
+      provider,
+      level,
+    } = this.#parts
     // Nodes of a version that knows no certificates come to the same hash as long as there can be none.
-    const later: unknown[] = level < certificateLevel ? [] : [certificates.digest(sha256), ticketKeys?.index ?? 0, apiTokens.agreed(), [...secondFactors.keys()], provider?.settings ?? '']
+    const later: unknown[] =
+      level < certificateLevel
+        ? []
+        : [
+            certificates.digest(sha256),
+            ticketKeys?.index ?? 0,
+            apiTokens.agreed(),
+            [...secondFactors.keys()],
+            provider?.settings ?? '',
+          ]
     const scheduled = this.schedules.flatMap(({ id, hash, refusal }) => [id, hash, refusal])
     if (scheduled.length > 0) later.push(scheduled)
     const { update } = this.#parts
@@ -356,8 +419,16 @@ export class ClusterState {
     this.#hash = sha256(
       new TextEncoder().encode(
         JSON.stringify([
-          'haechi-state-1', clusterId, this.revision, revisions.at(-1)?.hash ?? '', membership, [...users.values()], [...tokens.keys()],
-          audit.total, audit.digest, ...later,
+          'haechi-state-1',
+          clusterId,
+          this.revision,
+          revisions.at(-1)?.hash ?? '',
+          membership,
+          [...users.values()],
+          [...tokens.keys()],
+          audit.total,
+          audit.digest,
+          ...later,
         ]),
       ),
     )
@@ -377,14 +448,18 @@ export class ClusterState {
     const change = membershipChange(this.#parts.membership, membership)
     this.#parts.membership = membership
     this.#hash = undefined
-    if (change !== undefined) this.#record(entry.index, this.#parts.lastEpochMs, system, change.action, change.detail, null)
+    if (change !== undefined)
+      this.#record(entry.index, this.#parts.lastEpochMs, system, change.action, change.detail, null)
   }
 
   #applyCommand(index: number, decoded: DecodeResult): Outcome {
     if (!decoded.ok) return { id: '', index, code: 'invalid', detail: decoded.detail, revision: this.revision }
     const { command } = decoded
     // Frequent automatic commands must not push the ids of users' commands out of their window.
-    const ids = command.kind === 'sessions' || command.kind === 'discovery' ? this.#parts.sessionCommandIds : this.#parts.commandIds
+    const ids =
+      command.kind === 'sessions' || command.kind === 'discovery'
+        ? this.#parts.sessionCommandIds
+        : this.#parts.commandIds
     const before = ids.get(command.id)
     if (before !== undefined) {
       const code = before.code === 'ok' ? 'duplicate' : before.code
@@ -399,7 +474,10 @@ export class ClusterState {
 
   #execute(command: ReadCommand, index: number): Verdict {
     if (command.level !== undefined && command.level > this.#parts.level) {
-      return { code: 'not-supported', detail: `it is of level ${command.level}, and the cluster's commands are of levels up to ${this.#parts.level} so far` }
+      return {
+        code: 'not-supported',
+        detail: `it is of level ${command.level}, and the cluster's commands are of levels up to ${this.#parts.level} so far`,
+      }
     }
     switch (command.kind) {
       case 'init':
@@ -454,8 +532,13 @@ export class ClusterState {
         return audit === undefined ? { code, detail } : this.#change(command, index, audit.action, audit.detail)
       }
       case 'provider-put': {
-        const { provider, expect, summary = provider === null ? 'identity provider removed' : 'identity provider set' } = command
-        if (expect !== undefined && expect !== providerVersion(this.#parts.provider)) return { code: 'provider-changed', detail: 'the identity provider has been changed meanwhile' }
+        const {
+          provider,
+          expect,
+          summary = provider === null ? 'identity provider removed' : 'identity provider set',
+        } = command
+        if (expect !== undefined && expect !== providerVersion(this.#parts.provider))
+          return { code: 'provider-changed', detail: 'the identity provider has been changed meanwhile' }
         this.#parts.provider = provider ?? undefined
         return this.#change(command, index, 'provider.put', summary)
       }
@@ -481,20 +564,35 @@ export class ClusterState {
   }
 
   /** Writes the audit entry of a change that has been made. */
-  #change(command: ReadCommand, index: number, action: string, detail: string, revision: number | null = null): Verdict {
+  #change(
+    command: ReadCommand,
+    index: number,
+    action: string,
+    detail: string,
+    revision: number | null = null,
+  ): Verdict {
     this.#record(index, command.atEpochMs, command.actor, action, detail, revision)
     return ok
   }
 
-  #record(index: number, atEpochMs: number, actor: Actor, action: string, detail: string, revision: number | null): void {
+  #record(
+    index: number,
+    atEpochMs: number,
+    actor: Actor,
+    action: string,
+    detail: string,
+    revision: number | null,
+  ): void {
     this.#parts.audit.add({ index, atEpochMs, actor, action, detail, revision })
     this.#hash = undefined
   }
 
   #init(command: CommandOf<'init'>, index: number): Verdict {
     const parts = this.#parts
-    if (parts.clusterId !== '') return { code: 'already-initialised', detail: `this is cluster ${parts.clusterId} already` }
-    if (command.user.role !== 'administrator') return { code: 'invalid', detail: 'the first user must be an administrator' }
+    if (parts.clusterId !== '')
+      return { code: 'already-initialised', detail: `this is cluster ${parts.clusterId} already` }
+    if (command.user.role !== 'administrator')
+      return { code: 'invalid', detail: 'the first user must be an administrator' }
     // Of any level: a cluster begins with all that its first node's version has, and is raised to that next.
     const result = validateDocument(command.document)
     if (!result.ok) return invalidDocument(result)
@@ -502,7 +600,13 @@ export class ClusterState {
     parts.secrets = command.secrets
     parts.users.set(command.user.name, command.user)
     this.#addRevision(result.document, command, 'first configuration', null)
-    return this.#change(command, index, 'cluster.init', `cluster ${command.clusterId}, administrator ${command.user.name}`, this.revision)
+    return this.#change(
+      command,
+      index,
+      'cluster.init',
+      `cluster ${command.clusterId}, administrator ${command.user.name}`,
+      this.revision,
+    )
   }
 
   // — the level —
@@ -519,7 +623,12 @@ export class ClusterState {
     const verdict = this.#raiseVerdict(command)
     if (verdict.code !== 'ok' || command.to <= level) return verdict
     this.#parts.level = command.to
-    return this.#change(command, index, 'cluster.raise-level', `level ${level} → ${command.to}\n${supportText(command.support)}`)
+    return this.#change(
+      command,
+      index,
+      'cluster.raise-level',
+      `level ${level} → ${command.to}\n${supportText(command.support)}`,
+    )
   }
 
   // — configuration —
@@ -536,8 +645,11 @@ export class ClusterState {
     const conflict = this.#conflict(command.expectRevision)
     if (conflict !== undefined) return conflict
     const foreseen = this.#foreseen
-    const isForeseen = foreseen !== undefined && foreseen.document === this.#document && sameSplice(foreseen.splice, command.splice)
-    const checked = isForeseen ? foreseen.result : edited(this.#parts.history.newestText, command.splice, this.#document)
+    const isForeseen =
+      foreseen !== undefined && foreseen.document === this.#document && sameSplice(foreseen.splice, command.splice)
+    const checked = isForeseen
+      ? foreseen.result
+      : edited(this.#parts.history.newestText, command.splice, this.#document)
     this.#foreseen = undefined
     const result = this.#allowed(checked)
     if (!result.ok) return invalidDocument(result)
@@ -566,19 +678,26 @@ export class ClusterState {
     const certificates = parts.certificates.copy()
     for (const { expect, ...certificate } of command.certificates) {
       const { name } = certificate
-      if (expect !== (certificates.get(name)?.index ?? 0)) return { code: 'certificate-changed', detail: `the certificate ${name} has been changed meanwhile` }
+      if (expect !== (certificates.get(name)?.index ?? 0))
+        return { code: 'certificate-changed', detail: `the certificate ${name} has been changed meanwhile` }
       const refusal = certificates.refusal(certificate)
       if (refusal !== undefined) return { code: 'invalid', detail: `certificate ${name}: ${refusal}` }
       certificates.replace({ ...certificate, index, atEpochMs: command.atEpochMs }, parts.level)
     }
-    const users = command.users.filter(({ name }, at, all) => !parts.users.has(name) && all.findIndex((other) => other.name === name) === at)
-    if (parts.users.size + users.length > stateLimits.users) return { code: 'invalid', detail: `there would be more than ${stateLimits.users} users` }
+    const users = command.users.filter(
+      ({ name }, at, all) => !parts.users.has(name) && all.findIndex((other) => other.name === name) === at,
+    )
+    if (parts.users.size + users.length > stateLimits.users)
+      return { code: 'invalid', detail: `there would be more than ${stateLimits.users} users` }
     const changes = diffDocuments(this.#document, result.document, maxDetailLines)
-    if (changes.length + users.length + command.certificates.length === 0 && command.provider === null) return { code: 'ok', detail: 'identical to what is there' }
+    if (changes.length + users.length + command.certificates.length === 0 && command.provider === null)
+      return { code: 'ok', detail: 'identical to what is there' }
     // From here on nothing is refused any more.
     parts.certificates = certificates
-    for (const user of users) parts.users.set(user.name, { ...user, generation: Math.max(user.generation, this.#lowestGenerationOfNew) })
-    for (const factor of command.secondFactors) if (users.some(({ name }) => name === factor.user)) parts.secondFactors.set(factor.user, factor)
+    for (const user of users)
+      parts.users.set(user.name, { ...user, generation: Math.max(user.generation, this.#lowestGenerationOfNew) })
+    for (const factor of command.secondFactors)
+      if (users.some(({ name }) => name === factor.user)) parts.secondFactors.set(factor.user, factor)
     if (command.provider !== null) parts.provider = command.provider
     if (changes.length > 0) this.#addRevision(result.document, command, command.comment, null)
     const detail = [
@@ -589,7 +708,13 @@ export class ClusterState {
       command.provider === null ? '' : 'identity provider',
       ...changes.map((change) => change.text),
     ]
-    return this.#change(command, index, 'cluster.restore', detail.filter((line) => line !== '').join('\n'), changes.length === 0 ? null : this.revision)
+    return this.#change(
+      command,
+      index,
+      'cluster.restore',
+      detail.filter((line) => line !== '').join('\n'),
+      changes.length === 0 ? null : this.revision,
+    )
   }
 
   /** A field that older members do not have is refused here as it is by them, with the same code. */
@@ -600,12 +725,21 @@ export class ClusterState {
   #allowed(result: ValidationResult): ValidationResult {
     const newer = result.ok ? newerFields(result.document, this.#parts.level, this.#fieldLevels) : []
     if (newer.length === 0) return result
-    return { ok: false, problems: newer.map(({ field, level }) => ({ field, message: `needs command level ${level}, the cluster is at ${this.#parts.level}` })) }
+    return {
+      ok: false,
+      problems: newer.map(({ field, level }) => ({
+        field,
+        message: `needs command level ${level}, the cluster is at ${this.#parts.level}`,
+      })),
+    }
   }
 
   #conflict(expectRevision: number): Verdict | undefined {
     if (expectRevision === this.revision) return undefined
-    return { code: 'revision-conflict', detail: `expected revision ${expectRevision}, the current one is ${this.revision}` }
+    return {
+      code: 'revision-conflict',
+      detail: `expected revision ${expectRevision}, the current one is ${this.revision}`,
+    }
   }
 
   #replaceDocument(
@@ -620,14 +754,23 @@ export class ClusterState {
     const changes = diffDocuments(this.#document, document, maxDetailLines)
     if (changes.length === 0) return { code: 'ok', detail: 'identical to the current revision' }
     this.#addRevision(document, command, command.comment, rolledBackTo, known)
-    this.#summaries.set(this.revision, changes.map((change) => change.text))
+    this.#summaries.set(
+      this.revision,
+      changes.map((change) => change.text),
+    )
     if (this.#summaries.size > maxSummaries) this.#summaries.delete(this.#summaries.keys().next().value!)
     const comment = command.comment === '' ? '' : `“${command.comment}”`
     const detail = [lead, comment, ...changes.map((change) => change.text)].filter((line) => line !== '').join('\n')
     return this.#change(command, index, action, detail, this.revision)
   }
 
-  #addRevision(document: ConfigurationDocument, command: ReadCommand, comment: string, rolledBackTo: number | null, known?: KnownText): void {
+  #addRevision(
+    document: ConfigurationDocument,
+    command: ReadCommand,
+    comment: string,
+    rolledBackTo: number | null,
+    known?: KnownText,
+  ): void {
     const parts = this.#parts
     const text = known?.text ?? canonicalText(document)
     const hash = known?.hash ?? sha256Hex(new TextEncoder().encode(text))
@@ -662,8 +805,22 @@ export class ClusterState {
     const text = canonicalText(result.document)
     const refusal = schedules.refusal({ id, text })
     if (refusal !== undefined) return { code: 'invalid', detail: refusal }
-    schedules.put({ id, actor, atEpochMs, dueEpochMs, comment, baseRevision, text, hash: sha256Hex(new TextEncoder().encode(text)), refusal: '' })
-    const detail = [`${id} for ${instantText(dueEpochMs)}`, comment === '' ? '' : `“${comment}”`, ...changes.map((change) => change.text)]
+    schedules.put({
+      id,
+      actor,
+      atEpochMs,
+      dueEpochMs,
+      comment,
+      baseRevision,
+      text,
+      hash: sha256Hex(new TextEncoder().encode(text)),
+      refusal: '',
+    })
+    const detail = [
+      `${id} for ${instantText(dueEpochMs)}`,
+      comment === '' ? '' : `“${comment}”`,
+      ...changes.map((change) => change.text),
+    ]
     return this.#change(command, index, 'schedule.put', detail.filter((line) => line !== '').join('\n'))
   }
 
@@ -680,20 +837,40 @@ export class ClusterState {
     const { actor, comment, id, dueEpochMs } = schedule
     const lead = `scheduled as ${id} for ${instantText(dueEpochMs)}`
     const before = this.revision
-    const verdict = this.#replaceDocument(result.document, { ...command, kind: 'config-apply', actor, comment }, index, 'config.apply', lead, null)
-    return this.revision === before ? this.#change(command, index, 'schedule.needless', `${lead}: somebody had made the same change already`) : verdict
+    const verdict = this.#replaceDocument(
+      result.document,
+      { ...command, kind: 'config-apply', actor, comment },
+      index,
+      'config.apply',
+      lead,
+      null,
+    )
+    return this.revision === before
+      ? this.#change(command, index, 'schedule.needless', `${lead}: somebody had made the same change already`)
+      : verdict
   }
 
   #scheduleEnd(command: CommandOf<'schedule-refuse'> | CommandOf<'schedule-cancel'>, index: number): Verdict {
     const { schedules } = this.#parts
     const schedule = schedules.get(command.scheduleId)
-    if (schedule === undefined || (command.kind === 'schedule-refuse' && schedule.refusal !== '')) return noSchedule(command.scheduleId)
+    if (schedule === undefined || (command.kind === 'schedule-refuse' && schedule.refusal !== ''))
+      return noSchedule(command.scheduleId)
     if (command.kind === 'schedule-cancel') {
       schedules.remove(schedule.id)
-      return this.#change(command, index, 'schedule.cancel', `${schedule.id} of ${schedule.actor.name}, for ${instantText(schedule.dueEpochMs)}`)
+      return this.#change(
+        command,
+        index,
+        'schedule.cancel',
+        `${schedule.id} of ${schedule.actor.name}, for ${instantText(schedule.dueEpochMs)}`,
+      )
     }
     schedules.put({ ...schedule, refusal: command.reason })
-    return this.#change(command, index, 'schedule.refuse', `${schedule.id} of ${schedule.actor.name}, for ${instantText(schedule.dueEpochMs)}: ${command.reason}`)
+    return this.#change(
+      command,
+      index,
+      'schedule.refuse',
+      `${schedule.id} of ${schedule.actor.name}, for ${instantText(schedule.dueEpochMs)}: ${command.reason}`,
+    )
   }
 
   // — users —
@@ -702,10 +879,14 @@ export class ClusterState {
     const { users } = this.#parts
     const { user } = command
     const known = users.get(user.name)
-    if (command.expectGeneration !== undefined && known?.generation !== command.expectGeneration) return { code: 'not-found', detail: `${user.name} was changed or removed meanwhile: nothing was changed` }
-    if (command.expectNone === true && known !== undefined) return { code: 'user-exists', detail: `somebody else has added a user ${user.name} meanwhile` }
-    if (known === undefined && users.size >= stateLimits.users) return { code: 'invalid', detail: `there are ${stateLimits.users} users already` }
-    if (known !== undefined && known.external !== user.external) return { code: 'invalid', detail: `${user.name} is another user` }
+    if (command.expectGeneration !== undefined && known?.generation !== command.expectGeneration)
+      return { code: 'not-found', detail: `${user.name} was changed or removed meanwhile: nothing was changed` }
+    if (command.expectNone === true && known !== undefined)
+      return { code: 'user-exists', detail: `somebody else has added a user ${user.name} meanwhile` }
+    if (known === undefined && users.size >= stateLimits.users)
+      return { code: 'invalid', detail: `there are ${stateLimits.users} users already` }
+    if (known !== undefined && known.external !== user.external)
+      return { code: 'invalid', detail: `${user.name} is another user` }
     if (known?.role === 'administrator' && user.role !== 'administrator' && this.#lastAdministrator(user.name)) {
       return { code: 'last-administrator', detail: `${user.name} is the last administrator` }
     }
@@ -715,7 +896,8 @@ export class ClusterState {
     const lowest = known === undefined ? this.#lowestGenerationOfNew : known.generation + (credentials ? 1 : 0)
     users.set(user.name, { ...user, generation: Math.max(user.generation, lowest) })
     this.#parts.apiTokens.ownerIs(user.name, user.role)
-    const what = known === undefined ? `added as ${user.role}` : known.role !== user.role ? `${known.role} → ${user.role}` : ''
+    const what =
+      known === undefined ? `added as ${user.role}` : known.role !== user.role ? `${known.role} → ${user.role}` : ''
     const password = known !== undefined && known.passwordHash !== user.passwordHash ? 'password changed' : ''
     const ended = known !== undefined && user.generation > known.generation ? 'all sessions ended' : 'unchanged'
     const changes = [what, password].filter((text) => text !== '').join(', ')
@@ -745,7 +927,9 @@ export class ClusterState {
   /** Whether no other administrator has a password: who comes through the identity provider stands outside when that fails. */
   #lastAdministrator(name: string): boolean {
     if (this.user(name)?.external !== undefined) return false
-    return !this.users.some((user) => user.role === 'administrator' && user.name !== name && user.external === undefined)
+    return !this.users.some(
+      (user) => user.role === 'administrator' && user.name !== name && user.external === undefined,
+    )
   }
 
   // — join tokens —
@@ -762,11 +946,16 @@ export class ClusterState {
   /** Why a machine may not join with its token, whatever its name; undefined: it may. */
   joinProblem({ secretHash, peer, nowEpochMs, commandLevel: understood = 1 }: JoinClaim): Verdict | undefined {
     const token = this.#parts.tokens.get(secretHash)
-    if (token === undefined) return { code: 'token-invalid', detail: 'the join token is not known here, or was used already' }
+    if (token === undefined)
+      return { code: 'token-invalid', detail: 'the join token is not known here, or was used already' }
     if (nowEpochMs >= token.expiresEpochMs) return { code: 'token-invalid', detail: 'the join token has expired' }
-    if (token.role !== peer.role) return { code: 'token-invalid', detail: `the join token is for a ${token.role}, not for a ${peer.role}` }
+    if (token.role !== peer.role)
+      return { code: 'token-invalid', detail: `the join token is for a ${token.role}, not for a ${peer.role}` }
     if (understood < this.#parts.level) {
-      return { code: 'not-supported', detail: `the version of ${peer.id} is too old: it understands command levels up to ${understood}, the cluster is at ${this.#parts.level}; install the cluster's version` }
+      return {
+        code: 'not-supported',
+        detail: `the version of ${peer.id} is too old: it understands command levels up to ${understood}, the cluster is at ${this.#parts.level}; install the cluster's version`,
+      }
     }
     return undefined
   }
@@ -799,7 +988,9 @@ function noSchedule(id: string): Verdict {
 /** One line with names, for the audit log. */
 function listed(what: string, items: readonly { readonly name: string }[]): string[] {
   const names = items.slice(0, maxDetailLines).map(({ name }) => name)
-  return items.length === 0 ? [] : [`${what}: ${names.join(', ')}${items.length > names.length ? ` and ${items.length - names.length} more` : ''}`]
+  return items.length === 0
+    ? []
+    : [`${what}: ${names.join(', ')}${items.length > names.length ? ` and ${items.length - names.length} more` : ''}`]
 }
 
 function invalidDocument(result: Extract<ValidationResult, { ok: false }>): Verdict {

@@ -34,14 +34,46 @@ interface Base {
 
 export type Command = Base &
   (
-    | { readonly kind: 'init'; readonly clusterId: string; readonly user: StoredUser; readonly secrets: ClusterSecrets; readonly document: ConfigurationDocument }
-    | { readonly kind: 'config-apply'; readonly expectRevision: number; readonly document: ConfigurationDocument; readonly comment: string }
+    | {
+        readonly kind: 'init'
+        readonly clusterId: string
+        readonly user: StoredUser
+        readonly secrets: ClusterSecrets
+        readonly document: ConfigurationDocument
+      }
+    | {
+        readonly kind: 'config-apply'
+        readonly expectRevision: number
+        readonly document: ConfigurationDocument
+        readonly comment: string
+      }
     /** The same for a few characters of the document's canonical text (`edit.ts`). Level 2. */
-    | { readonly kind: 'config-edit'; readonly expectRevision: number; readonly splice: Splice; readonly comment: string }
-    | { readonly kind: 'config-rollback'; readonly expectRevision: number; readonly toRevision: number; readonly comment: string }
-    | { readonly kind: 'user-put'; readonly user: StoredUser; /** Generation of the record that the new one was made from. Level 2. */ readonly expectGeneration?: number; /** There is no such user yet. Level 4. */ readonly expectNone?: true }
+    | {
+        readonly kind: 'config-edit'
+        readonly expectRevision: number
+        readonly splice: Splice
+        readonly comment: string
+      }
+    | {
+        readonly kind: 'config-rollback'
+        readonly expectRevision: number
+        readonly toRevision: number
+        readonly comment: string
+      }
+    | {
+        readonly kind: 'user-put'
+        readonly user: StoredUser
+        /** Generation of the record that the new one was made from. Level 2. */ readonly expectGeneration?: number
+        /** There is no such user yet. Level 4. */ readonly expectNone?: true
+      }
     | { readonly kind: 'user-delete'; readonly name: string }
-    | { readonly kind: 'token-create'; readonly tokenId: string; readonly secretHash: string; readonly role: 'node' | 'witness'; readonly expiresEpochMs: number }
+    | {
+        readonly kind: 'token-create'
+        readonly tokenId: string
+        readonly secretHash: string
+        readonly role: 'node' | 'witness'
+        readonly expiresEpochMs: number
+      }
     /** One-time: succeeds for the first caller only. `nowEpochMs` is the leader-side clock of the checking node. */
     | {
         readonly kind: 'token-consume'
@@ -59,16 +91,29 @@ export type Command = Base &
     | { readonly kind: 'discovery'; readonly updates: readonly DiscoveryUpdate[] }
     /** Adds or replaces. `expect`: index of the entry that it replaces, 0: there is none yet; absent: whatever is there.
      *  `summary`: for the audit log; never anything of a key. Level 2, like all that follow unless they say otherwise. */
-    | { readonly kind: 'certificate-put'; readonly certificate: CertificateContent; readonly summary: string; readonly expect?: number }
+    | {
+        readonly kind: 'certificate-put'
+        readonly certificate: CertificateContent
+        readonly summary: string
+        readonly expect?: number
+      }
     | { readonly kind: 'certificate-remove'; readonly name: string; readonly expect?: number }
     /** Puts back the version that the one at index `expect` has replaced; the two change places. Level 3. */
-    | { readonly kind: 'certificate-rollback'; readonly name: string; readonly expect: number; readonly summary: string }
+    | {
+        readonly kind: 'certificate-rollback'
+        readonly name: string
+        readonly expect: number
+        readonly summary: string
+      }
     /** A fresh OCSP response of the key pair that was put at index `expect`. Made by itself every few hours: not in the audit log. */
     | { readonly kind: 'ocsp-put'; readonly name: string; readonly expect: number; readonly response: Uint8Array }
     /** The next key of TLS session tickets, sealed; its generation is `expectGeneration` + 1. */
     | { readonly kind: 'ticket-keys'; readonly expectGeneration: number; readonly sealed: Uint8Array }
     /** Level 2, like the two that follow. */
-    | { readonly kind: 'api-token-create'; readonly token: Omit<StoredApiToken, 'createdBy' | 'createdEpochMs' | 'usedEpochMs'> }
+    | {
+        readonly kind: 'api-token-create'
+        readonly token: Omit<StoredApiToken, 'createdBy' | 'createdEpochMs' | 'usedEpochMs'>
+      }
     | { readonly kind: 'api-token-revoke'; readonly token: string }
     /** At `atEpochMs`, for people. Sent now and then only, and not in the audit log. */
     | { readonly kind: 'api-token-used'; readonly token: string }
@@ -77,13 +122,35 @@ export type Command = Base &
     | { readonly kind: 'second-factor-remove'; readonly user: string }
     /** How users sign in through an identity provider; `null`: they do not. `expect`: version of what it replaces (`provider.ts`); absent: whatever is there.
      *  `summary`: for the audit log; never anything of the secret. Level 2. */
-    | { readonly kind: 'provider-put'; readonly provider: StoredProvider | null; readonly expect?: string; readonly summary?: string }
+    | {
+        readonly kind: 'provider-put'
+        readonly provider: StoredProvider | null
+        readonly expect?: string
+        readonly summary?: string
+      }
     /** A code is used up: that of a time step, and all before it, or a recovery code (`step` is 0 then). `code-used`: it was before. */
-    | { readonly kind: 'second-factor-use'; readonly user: string; readonly step: number; readonly recoveryHash?: string }
+    | {
+        readonly kind: 'second-factor-use'
+        readonly user: string
+        readonly step: number
+        readonly recoveryHash?: string
+      }
     /** A change that waits for its time (`schedules.ts`); the document is based on `expectRevision`. Level 2, like all that follow. */
-    | { readonly kind: 'schedule-put'; readonly scheduleId: string; readonly dueEpochMs: number; readonly expectRevision: number; readonly document: ConfigurationDocument; readonly comment: string }
+    | {
+        readonly kind: 'schedule-put'
+        readonly scheduleId: string
+        readonly dueEpochMs: number
+        readonly expectRevision: number
+        readonly document: ConfigurationDocument
+        readonly comment: string
+      }
     /** Its time has come: `document` is what is applied, in the name of who scheduled it. */
-    | { readonly kind: 'schedule-apply'; readonly scheduleId: string; readonly expectRevision: number; readonly document: ConfigurationDocument }
+    | {
+        readonly kind: 'schedule-apply'
+        readonly scheduleId: string
+        readonly expectRevision: number
+        readonly document: ConfigurationDocument
+      }
     /** Its time has come, and it cannot be applied. It stays, with the reason, until somebody takes it away. */
     | { readonly kind: 'schedule-refuse'; readonly scheduleId: string; readonly reason: string }
     | { readonly kind: 'schedule-cancel'; readonly scheduleId: string }
@@ -99,7 +166,14 @@ export type Command = Base &
         readonly machines: readonly Pick<UpdateMachine, 'id' | 'role' | 'version'>[]
       }
     /** How far a machine is. Refused where it would begin its turn while another one has it. */
-    | { readonly kind: 'update-step'; readonly updateId: string; readonly machine: string; readonly step: UpdateStep; readonly percent: number; readonly text: string }
+    | {
+        readonly kind: 'update-step'
+        readonly updateId: string
+        readonly machine: string
+        readonly step: UpdateStep
+        readonly percent: number
+        readonly text: string
+      }
     | { readonly kind: 'update-cancel'; readonly updateId: string }
     /** What a backup brings, all of it or nothing. `expect` as in `certificate-put`. Users who are there already stay as they are.
      *  `summary`: where it comes from, for the audit log. */
@@ -269,7 +343,14 @@ export interface AuditEntry {
 }
 
 export type OutcomeCode =
-  | 'ok' | 'revision-conflict' | 'not-found' | 'invalid' | 'token-invalid' | 'already-initialised' | 'last-administrator' | 'duplicate'
+  | 'ok'
+  | 'revision-conflict'
+  | 'not-found'
+  | 'invalid'
+  | 'token-invalid'
+  | 'already-initialised'
+  | 'last-administrator'
+  | 'duplicate'
   /** Some member's version does not understand it. */
   | 'not-supported'
   /** The certificate is not the one that was expected. */

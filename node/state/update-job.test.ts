@@ -5,15 +5,35 @@ import { ClusterState, encodeCommand } from './state.ts'
 import { updateLevel, type UpdateStep } from './update-job.ts'
 
 const actor = { name: 'olga', from: '', node: 'n1' }
-const members = { voters: ['n1', 'n2', 'w'].map((id) => ({ id, role: id === 'w' ? 'witness' : 'node', address: `${id}:1`, apiAddress: '' })), learners: [] }
+const members = {
+  voters: ['n1', 'n2', 'w'].map((id) => ({
+    id,
+    role: id === 'w' ? 'witness' : 'node',
+    address: `${id}:1`,
+    apiAddress: '',
+  })),
+  learners: [],
+}
 
 class Log {
   readonly state = ClusterState.empty()
   #index = 0
 
   constructor() {
-    this.state.apply({ index: ++this.#index, term: 1, type: 'membership', data: new TextEncoder().encode(JSON.stringify(members)) })
-    this.run({ kind: 'raise-level', to: updateLevel, support: members.voters.map(({ id }) => ({ id, commandLevel: updateLevel, version: '' })) }, 1)
+    this.state.apply({
+      index: ++this.#index,
+      term: 1,
+      type: 'membership',
+      data: new TextEncoder().encode(JSON.stringify(members)),
+    })
+    this.run(
+      {
+        kind: 'raise-level',
+        to: updateLevel,
+        support: members.voters.map(({ id }) => ({ id, commandLevel: updateLevel, version: '' })),
+      },
+      1,
+    )
   }
 
   run(body: object, level = updateLevel): Outcome {
@@ -23,7 +43,17 @@ class Log {
 
   start(updateId: string, by = 'olga'): Outcome {
     const machines = members.voters.map(({ id, role }) => ({ id, role, version: '0.1.0' }))
-    return this.run({ kind: 'update-start', actor: { ...actor, name: by }, updateId, version: '0.2.0', sha256: 'a'.repeat(64), bytes: 10, allowDowngrade: false, allowInterruption: false, machines })
+    return this.run({
+      kind: 'update-start',
+      actor: { ...actor, name: by },
+      updateId,
+      version: '0.2.0',
+      sha256: 'a'.repeat(64),
+      bytes: 10,
+      allowDowngrade: false,
+      allowInterruption: false,
+      machines,
+    })
   }
 
   step(machine: string, step: UpdateStep, text = ''): Outcome {
@@ -48,7 +78,8 @@ test('one machine at a time has its turn, and the update ends with the last one'
   t.like(log.step('n1', 'leaving'), { code: 'invalid', detail: 'w has its turn' })
   for (const step of ['installing', 'restarting', 'done'] as const) log.step('w', step)
   t.like(log.step('w', 'ready'), { code: 'invalid' }, 'it has come to its end')
-  for (const id of ['n2', 'n1']) for (const step of ['leaving', 'installing', 'restarting', 'done'] as const) t.is(log.step(id, step).code, 'ok')
+  for (const id of ['n2', 'n1'])
+    for (const step of ['leaving', 'installing', 'restarting', 'done'] as const) t.is(log.step(id, step).code, 'ok')
   t.like(log.state.update, { state: 'done', reason: '' })
   t.is(log.start('u3').code, 'ok', 'the next one may begin')
 })
@@ -84,8 +115,23 @@ test('bug: a machine that never came back and was removed stood in the way of ev
   for (const id of ['n1', 'n2', 'w']) log.step(id, 'ready')
   log.step('w', 'restarting')
   log.run({ kind: 'update-cancel', updateId: 'u1' })
-  const machines = [{ id: 'n1', role: 'node', version: '0.1.0' }, { id: 'n2', role: 'node', version: '0.1.0' }]
-  t.is(log.run({ kind: 'update-start', updateId: 'u2', version: '0.2.0', sha256: 'a'.repeat(64), bytes: 10, allowDowngrade: false, allowInterruption: false, machines }).code, 'ok')
+  const machines = [
+    { id: 'n1', role: 'node', version: '0.1.0' },
+    { id: 'n2', role: 'node', version: '0.1.0' },
+  ]
+  t.is(
+    log.run({
+      kind: 'update-start',
+      updateId: 'u2',
+      version: '0.2.0',
+      sha256: 'a'.repeat(64),
+      bytes: 10,
+      allowDowngrade: false,
+      allowInterruption: false,
+      machines,
+    }).code,
+    'ok',
+  )
 })
 
 test('a snapshot brings the update back, byte for byte', (t) => {
@@ -95,5 +141,9 @@ test('a snapshot brings the update back, byte for byte', (t) => {
   const restored = ClusterState.restore([...log.state.snapshot()])
   t.deepEqual(restored.update, log.state.update)
   t.is(restored.hash(), log.state.hash())
-  t.is(log.run({ kind: 'update-cancel', updateId: 'u1' }, 1).code, 'invalid', 'an older version does not know the command')
+  t.is(
+    log.run({ kind: 'update-cancel', updateId: 'u1' }, 1).code,
+    'invalid',
+    'an older version does not know the command',
+  )
 })

@@ -13,7 +13,17 @@ export const updateLevel = 2
  * `waiting`: it has not looked yet. `fetching`: gets the release from another machine. `ready`: has it, and could install it. Then its turn:
  * `leaving` hands over what it holds, `installing`, `restarting` until the new release has proved fit. `done`, `failed` and `rolled-back` are ends.
  */
-export const updateSteps = ['waiting', 'fetching', 'ready', 'leaving', 'installing', 'restarting', 'done', 'failed', 'rolled-back'] as const
+export const updateSteps = [
+  'waiting',
+  'fetching',
+  'ready',
+  'leaving',
+  'installing',
+  'restarting',
+  'done',
+  'failed',
+  'rolled-back',
+] as const
 export type UpdateStep = (typeof updateSteps)[number]
 
 /** Steps of which one machine at a time may have one. */
@@ -72,31 +82,67 @@ export function applyUpdateCommand(job: UpdateJob | undefined, command: UpdateCo
     case 'update-step':
       return step(job, command)
     case 'update-cancel': {
-      if (job === undefined || job.id !== command.updateId || job.state !== 'running') return { code: 'not-found', detail: 'no update is under way' }
+      if (job === undefined || job.id !== command.updateId || job.state !== 'running')
+        return { code: 'not-found', detail: 'no update is under way' }
       const reason = `cancelled by ${command.actor.name}`
-      return { code: 'ok', detail: '', job: { ...job, state: 'cancelled', reason, endedEpochMs: command.atEpochMs }, audit: { action: 'update.cancel', detail: `update to ${job.version}` } }
+      return {
+        code: 'ok',
+        detail: '',
+        job: { ...job, state: 'cancelled', reason, endedEpochMs: command.atEpochMs },
+        audit: { action: 'update.cancel', detail: `update to ${job.version}` },
+      }
     }
   }
 }
 
 function start(job: UpdateJob | undefined, command: Extract<UpdateCommand, { kind: 'update-start' }>): Verdict {
-  if (job?.state === 'running') return { code: 'invalid', detail: `${job.actor.name} has started an update to ${job.version}, and it is under way` }
+  if (job?.state === 'running')
+    return { code: 'invalid', detail: `${job.actor.name} has started an update to ${job.version}, and it is under way` }
   // Of one that was cancelled or stopped a machine may still be on its way; one that was lost and removed from the cluster is not waited for.
   const busy = job?.machines.find((machine) => hasTurn(machine) && command.machines.some(({ id }) => id === machine.id))
   if (busy !== undefined) return { code: 'invalid', detail: `${busy.id} still has to end its turn of the last update` }
-  const { updateId: id, version, sha256, bytes, allowDowngrade, allowInterruption, machines, actor, atEpochMs } = command
+  const {
+    updateId: id,
+    version,
+    sha256,
+    bytes,
+    allowDowngrade,
+    allowInterruption,
+    machines,
+    actor,
+    atEpochMs,
+  } = command
   if (machines.length === 0) return { code: 'invalid', detail: 'there is no machine to update' }
   const next: UpdateJob = {
-    id, version, sha256, bytes, allowDowngrade, allowInterruption, actor, atEpochMs, state: 'running', reason: '', endedEpochMs: 0,
+    id,
+    version,
+    sha256,
+    bytes,
+    allowDowngrade,
+    allowInterruption,
+    actor,
+    atEpochMs,
+    state: 'running',
+    reason: '',
+    endedEpochMs: 0,
     machines: machines.map((machine) => ({ ...machine, step: 'waiting', percent: 0, text: '', atEpochMs })),
   }
-  return { code: 'ok', detail: '', job: next, audit: { action: 'update.start', detail: `release ${version} for ${machines.map((machine) => machine.id).join(', ')}\nSHA-256 ${sha256}` } }
+  return {
+    code: 'ok',
+    detail: '',
+    job: next,
+    audit: {
+      action: 'update.start',
+      detail: `release ${version} for ${machines.map((machine) => machine.id).join(', ')}\nSHA-256 ${sha256}`,
+    },
+  }
 }
 
 function step(job: UpdateJob | undefined, command: Extract<UpdateCommand, { kind: 'update-step' }>): Verdict {
   const { updateId, machine: id, step: next, percent, text, atEpochMs } = command
   const machine = job?.machines.find((one) => one.id === id)
-  if (job === undefined || job.id !== updateId || machine === undefined) return { code: 'not-found', detail: 'there is no such update any more' }
+  if (job === undefined || job.id !== updateId || machine === undefined)
+    return { code: 'not-found', detail: 'there is no such update any more' }
   if (isAtEnd(machine)) return { code: 'invalid', detail: `${id} has come to its end already: ${machine.step}` }
   const isTurn = turnSteps.has(next)
   // Whoever has its turn ends it, whatever has become of the update; nobody else begins one.
@@ -106,8 +152,16 @@ function step(job: UpdateJob | undefined, command: Extract<UpdateCommand, { kind
   if (isTurn && machine.step !== 'ready' && !hasTurn(machine)) return { code: 'invalid', detail: `${id} is not ready` }
   const machines = job.machines.map((one) => (one.id === id ? { ...one, step: next, percent, text, atEpochMs } : one))
   const moved = { ...job, machines }
-  const audit = next !== machine.step && (isTurn || endSteps.has(next)) ? { action: 'update.step', detail: `${id}: ${next}${text === '' ? '' : `, ${text}`}` } : undefined
-  return { code: 'ok', detail: '', job: job.state === 'running' ? judged(moved, atEpochMs) : moved, ...(audit === undefined ? {} : { audit }) }
+  const audit =
+    next !== machine.step && (isTurn || endSteps.has(next))
+      ? { action: 'update.step', detail: `${id}: ${next}${text === '' ? '' : `, ${text}`}` }
+      : undefined
+  return {
+    code: 'ok',
+    detail: '',
+    job: job.state === 'running' ? judged(moved, atEpochMs) : moved,
+    ...(audit === undefined ? {} : { audit }),
+  }
 }
 
 /** The first machine that does not take the release ends the update: the others keep what they have. */
@@ -128,27 +182,51 @@ export const readUpdateId = (fields: Fields): string => fields.text('updateId', 
 
 function readMachine(value: unknown): Pick<UpdateMachine, 'id' | 'role' | 'version'> {
   const fields = new Fields(value, 'machine')
-  return { id: fields.text('id', 63, 1), role: fields.choice('role', ['node', 'witness']), version: fields.text('version', 128) }
+  return {
+    id: fields.text('id', 63, 1),
+    role: fields.choice('role', ['node', 'witness']),
+    version: fields.text('version', 128),
+  }
 }
 
 function readRelease(fields: Fields) {
   return {
-    version: fields.text('version', 128, 1), sha256: fields.text('sha256', 64, 64), bytes: fields.number('bytes'),
-    allowDowngrade: fields.flag('allowDowngrade'), allowInterruption: fields.flag('allowInterruption'),
+    version: fields.text('version', 128, 1),
+    sha256: fields.text('sha256', 64, 64),
+    bytes: fields.number('bytes'),
+    allowDowngrade: fields.flag('allowDowngrade'),
+    allowInterruption: fields.flag('allowInterruption'),
   }
 }
 
-export const readUpdateStart = (fields: Fields) => ({ updateId: readUpdateId(fields), ...readRelease(fields), machines: fields.list('machines', maxMachines).map(readMachine) })
+export const readUpdateStart = (fields: Fields) => ({
+  updateId: readUpdateId(fields),
+  ...readRelease(fields),
+  machines: fields.list('machines', maxMachines).map(readMachine),
+})
 
-const readStep = (fields: Fields) => ({ step: fields.choice('step', updateSteps), percent: Math.min(fields.number('percent'), 100), text: fields.prose('text') })
+const readStep = (fields: Fields) => ({
+  step: fields.choice('step', updateSteps),
+  percent: Math.min(fields.number('percent'), 100),
+  text: fields.prose('text'),
+})
 
-export const readUpdateStep = (fields: Fields) => ({ updateId: readUpdateId(fields), machine: fields.text('machine', 63, 1), ...readStep(fields) })
+export const readUpdateStep = (fields: Fields) => ({
+  updateId: readUpdateId(fields),
+  machine: fields.text('machine', 63, 1),
+  ...readStep(fields),
+})
 
 /** Of a snapshot. Throws `FormatError`. */
 export function readUpdateJob(fields: Fields, readActor: (fields: Fields) => Actor): UpdateJob {
   return {
-    id: fields.text('id', 64, 1), ...readRelease(fields), actor: readActor(fields.fields('actor')), atEpochMs: fields.number('atEpochMs'),
-    state: fields.choice('state', ['running', 'done', 'stopped', 'cancelled']), reason: fields.prose('reason'), endedEpochMs: fields.number('endedEpochMs'),
+    id: fields.text('id', 64, 1),
+    ...readRelease(fields),
+    actor: readActor(fields.fields('actor')),
+    atEpochMs: fields.number('atEpochMs'),
+    state: fields.choice('state', ['running', 'done', 'stopped', 'cancelled']),
+    reason: fields.prose('reason'),
+    endedEpochMs: fields.number('endedEpochMs'),
     machines: fields.list('machines', maxMachines).map((value) => {
       const machine = new Fields(value, 'machine')
       return { ...readMachine(value), ...readStep(machine), atEpochMs: machine.number('atEpochMs') }

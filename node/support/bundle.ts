@@ -79,7 +79,9 @@ async function fill(tar: Pack, context: NodeContext, failed: (reason: string) =>
 /** Resolves when the reader has taken it, but for what its buffers hold. */
 function add(tar: Pack, name: string, data: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
-    const entry = tar.entry({ name, size: data.length, mode: 0o600 }, (error) => (error === null || error === undefined ? resolve() : reject(error)))
+    const entry = tar.entry({ name, size: data.length, mode: 0o600 }, (error) =>
+      error === null || error === undefined ? resolve() : reject(error),
+    )
     entry.on('error', reject)
     entry.end(data)
   })
@@ -88,24 +90,59 @@ function add(tar: Pack, name: string, data: Buffer): Promise<void> {
 function partsOf(context: NodeContext, configuration: unknown): readonly Part[] {
   const state = context.state()
   const json = (value: unknown): string => `${JSON.stringify(value, null, 1)}\n`
-  const history = async (series: string): Promise<string> => JSON.stringify(await context.history.read(series, dayMs, undefined, Date.now()))
+  const history = async (series: string): Promise<string> =>
+    JSON.stringify(await context.history.read(series, dayMs, undefined, Date.now()))
   const log = join(context.directory, 'node.log')
   return [
     ['README.txt', () => readme(context)],
     ['cluster/status.json', () => json(context.overview(true))],
-    ['cluster/raft.json', () => json({ heart: context.heart(), state: { appliedIndex: state.appliedIndex, level: state.level, hash: state.hash(), sessions: state.sessionCount, sessionsHash: state.sessionsHash, membership: state.membership } })],
+    [
+      'cluster/raft.json',
+      () =>
+        json({
+          heart: context.heart(),
+          state: {
+            appliedIndex: state.appliedIndex,
+            level: state.level,
+            hash: state.hash(),
+            sessions: state.sessionCount,
+            sessionsHash: state.sessionsHash,
+            membership: state.membership,
+          },
+        }),
+    ],
     ['cluster/alarms.json', () => json(context.alarms())],
     ['cluster/configuration.yaml', () => stringify(configuration)],
     ['cluster/revisions.json', async () => json(await revisionsOf(context))],
-    ['cluster/certificates.json', () => json(state.certificates.map((stored) => certificateOf(stored, state.replacedCertificate(stored.name))))],
-    ['cluster/users.json', () => json(state.users.map(({ name, role, mustChangePassword }) => ({ name, role, mustChangePassword })))],
+    [
+      'cluster/certificates.json',
+      () => json(state.certificates.map((stored) => certificateOf(stored, state.replacedCertificate(stored.name)))),
+    ],
+    [
+      'cluster/users.json',
+      () => json(state.users.map(({ name, role, mustChangePassword }) => ({ name, role, mustChangePassword }))),
+    ],
     // What a change of the configuration was is in revisions.json, without values.
-    ['cluster/audit.jsonl', () => state.audit(undefined, auditEntries).map((entry) => `${JSON.stringify({ ...inWords(entry), ...(entry.revision === null ? {} : { detail: '' }) })}\n`).join('')],
+    [
+      'cluster/audit.jsonl',
+      () =>
+        state
+          .audit(undefined, auditEntries)
+          .map(
+            (entry) => `${JSON.stringify({ ...inWords(entry), ...(entry.revision === null ? {} : { detail: '' }) })}\n`,
+          )
+          .join(''),
+    ],
     ['node/metrics.txt', () => context.metrics()],
     ['node/history-cluster.json', () => history('cluster')],
     ['node/history-node.json', () => history('node')],
     // Both files, so that what was before a crash is there.
-    ['node/node.log', () => tailOf(`${log}.1`, maxPartLength / 2).text + tailOf(log, maxPartLength / 2).text || context.logs.lines.map((line) => `${line}\n`).join('')],
+    [
+      'node/node.log',
+      () =>
+        tailOf(`${log}.1`, maxPartLength / 2).text + tailOf(log, maxPartLength / 2).text ||
+        context.logs.lines.map((line) => `${line}\n`).join(''),
+    ],
     ['node/access.log', () => withoutQueries(context.logs.accessTail())],
     ['node/files.txt', () => diskFacts(context.directory)],
     ['machine/kernel.txt', kernelFacts],
@@ -115,7 +152,12 @@ function partsOf(context: NodeContext, configuration: unknown): readonly Part[] 
 }
 
 function certificateOf(stored: StoredCertificate, replaced: StoredCertificate | undefined): object {
-  const facts = { name: stored.name, kind: stored.kind, since: new Date(stored.atEpochMs).toISOString(), ...describe(stored) }
+  const facts = {
+    name: stored.name,
+    kind: stored.kind,
+    since: new Date(stored.atEpochMs).toISOString(),
+    ...describe(stored),
+  }
   return replaced === undefined ? facts : { ...facts, replaced: describe(replaced) }
 }
 
@@ -126,7 +168,8 @@ async function revisionsOf(context: NodeContext): Promise<object[]> {
   // Each document is read once, from the oldest on, and with a turn for others after it: there may be megabytes of it.
   let before: ConfigurationDocument | undefined
   for (const { revision, author, atEpochMs, comment, rolledBackTo, document } of revisions.toReversed()) {
-    const changes = before === undefined ? [] : diffDocuments(before, document, 200).map(({ kind, path }) => `${kind} ${path}`)
+    const changes =
+      before === undefined ? [] : diffDocuments(before, document, 200).map(({ kind, path }) => `${kind} ${path}`)
     shown.unshift({ revision, author, at: new Date(atEpochMs).toISOString(), comment, rolledBackTo, changes })
     before = document
     await turn()

@@ -10,8 +10,14 @@ test('known secrets go in every spelling, and what looks like one goes, too', (t
   t.is(clean('part-of-it-all'), '[removed]')
   t.is(clean('a short word'), 'a short word')
   t.is(clean('-----BEGIN EC PRIVATE KEY-----\nMHc\n-----END EC PRIVATE KEY-----\nnext'), '[removed]\nnext')
-  t.is(clean('password: hunter22, api_key="k123", token=abc&x=1'), 'password: [removed], api_key="[removed]", token=[removed]&x=1')
-  t.is(clean('https://kim:pass@example.org/ Authorization: Bearer abcdef.ghi'), 'https://kim:[removed]@example.org/ Authorization: [removed] [removed]')
+  t.is(
+    clean('password: hunter22, api_key="k123", token=abc&x=1'),
+    'password: [removed], api_key="[removed]", token=[removed]&x=1',
+  )
+  t.is(
+    clean('https://kim:pass@example.org/ Authorization: Bearer abcdef.ghi'),
+    'https://kim:[removed]@example.org/ Authorization: [removed] [removed]',
+  )
   t.is(clean('listener front does not listen: EADDRINUSE'), 'listener front does not listen: EADDRINUSE')
 })
 
@@ -26,7 +32,11 @@ test('pieces are the whole text, in whole lines, and no key is divided', (t) => 
     fc.property(fc.integer({ min: 0, max: 6000 }), fc.integer({ min: 0, max: 12_000 }), (before, after) => {
       const text = 'x'.repeat(60).concat('\n').repeat(before) + key + 'a line\n'.repeat(after)
       const pieces = [...piecesOf(text)]
-      return pieces.join('') === text && pieces.some((piece) => piece.includes(key)) && pieces.slice(0, -1).every((piece) => piece.endsWith('\n'))
+      return (
+        pieces.join('') === text &&
+        pieces.some((piece) => piece.includes(key)) &&
+        pieces.slice(0, -1).every((piece) => piece.endsWith('\n'))
+      )
     }),
     { numRuns: 50 },
   )

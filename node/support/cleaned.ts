@@ -58,7 +58,10 @@ const patterns: readonly (readonly [RegExp, string])[] = [
   [/\bsealed:[\w-]+/g, removed],
   [/\b(bearer|basic)\s+[\w.~+/=-]{6,}/gi, `$1 ${removed}`],
   [/(\/\/[^\s/:@"']*):[^\s/@"']+@/g, `$1:${removed}@`],
-  [/((?:pass(?:word|wd|phrase)?|secret|token|api[_-]?key|authorization|cookie)[\w-]*\\?["']?\s*[:=]\s*\\?["']?)[^\s"'\\&,;}\]]+/gi, `$1${removed}`],
+  [
+    /((?:pass(?:word|wd|phrase)?|secret|token|api[_-]?key|authorization|cookie)[\w-]*\\?["']?\s*[:=]\s*\\?["']?)[^\s"'\\&,;}\]]+/gi,
+    `$1${removed}`,
+  ],
 ]
 
 /** Makes a function that takes these secrets, and whatever looks like one, out of a text. */
@@ -66,10 +69,13 @@ export function cleaner(secrets: Iterable<string>): (text: string) => string {
   const spellings = new Set<string>()
   for (const secret of secrets) {
     if (secret.length < shortestSecret || secret === removed) continue
-    for (const spelling of [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret.toWellFormed())]) spellings.add(spelling)
+    for (const spelling of [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret.toWellFormed())])
+      spellings.add(spelling)
   }
   // The longest first: one may be a part of another.
-  const known = [...spellings].toSorted((a, b) => b.length - a.length).map((one) => one.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`))
+  const known = [...spellings]
+    .toSorted((a, b) => b.length - a.length)
+    .map((one) => one.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`))
   const knownPattern = known.length === 0 ? undefined : new RegExp(known.join('|'), 'g')
   return (text) => {
     let clean = knownPattern === undefined ? text : text.replace(knownPattern, removed)
@@ -82,7 +88,7 @@ const pieceLength = 256 * 1024
 
 /** A long text in pieces of whole lines that can be cleaned one by one: between them the caller can do something else. A key is never divided. */
 export function* piecesOf(text: string): Generator<string> {
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     let end = lineEnd(text, at + pieceLength)
     const key = text.lastIndexOf('-----BEGIN', end)
     if (key >= at && !text.slice(key, end).includes('-----END')) {

@@ -12,8 +12,14 @@ const maxEntries = 5000
 function outputOf(command: string, args: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     const env = { PATH: '/usr/sbin:/sbin:/usr/bin:/bin', LANG: 'C' }
-    execFile(command, args, { env, timeout: limitMs, maxBuffer: maxOutputBytes, encoding: 'utf8' }, (error, output, errors) =>
-      resolve(`# ${[command, ...args].join(' ')}\n${output}${error === null ? '' : `${errors || error.message}\n`}\n`),
+    execFile(
+      command,
+      args,
+      { env, timeout: limitMs, maxBuffer: maxOutputBytes, encoding: 'utf8' },
+      (error, output, errors) =>
+        resolve(
+          `# ${[command, ...args].join(' ')}\n${output}${error === null ? '' : `${errors || error.message}\n`}\n`,
+        ),
     )
   })
 }
@@ -26,19 +32,49 @@ async function all(commands: readonly (readonly string[])[]): Promise<string> {
 
 /** Addresses, routes and neighbours. */
 export const networkFacts = (): Promise<string> =>
-  all([['ip', '-details', 'address'], ['ip', '-statistics', 'link'], ['ip', 'rule'], ['ip', 'route', 'show', 'table', 'all'], ['ip', '-6', 'route', 'show', 'table', 'all'], ['ip', 'neighbour']])
+  all([
+    ['ip', '-details', 'address'],
+    ['ip', '-statistics', 'link'],
+    ['ip', 'rule'],
+    ['ip', 'route', 'show', 'table', 'all'],
+    ['ip', '-6', 'route', 'show', 'table', 'all'],
+    ['ip', 'neighbour'],
+  ])
 
 /** The tables of Haechi alone: others are nobody's business here. */
 export async function fenceFacts(): Promise<string> {
   const tables = [...(await outputOf('nft', ['list', 'tables'])).matchAll(/^table (\w+) (haechi[\w-]*)$/gm)]
-  return tables.length === 0 ? all([['nft', '--version'], ['nft', 'list', 'table', 'inet', 'haechi']]) : all(tables.map(([, family = '', name = '']) => ['nft', 'list', 'table', family, name]))
+  return tables.length === 0
+    ? all([
+        ['nft', '--version'],
+        ['nft', 'list', 'table', 'inet', 'haechi'],
+      ])
+    : all(tables.map(([, family = '', name = '']) => ['nft', 'list', 'table', family, name]))
 }
 
 /** Kernel, load, memory, sockets. */
 export async function kernelFacts(): Promise<string> {
-  const head = `kernel ${release()} ${arch()}\n${version()}\nnode ${process.version}\nup ${Math.round(uptime())} s, load ${loadavg().map((load) => load.toFixed(2)).join(' ')}\n\n`
-  const files = ['/etc/os-release', '/proc/meminfo', '/proc/pressure/cpu', '/proc/pressure/io', '/proc/pressure/memory', '/proc/net/sockstat', '/proc/net/sockstat6', '/proc/net/snmp', '/proc/net/netstat', '/proc/self/status', '/proc/self/limits']
-  const texts = await Promise.all(files.map(async (file) => `# ${file}\n${await readFile(file, 'utf8').catch((error: Error) => `${error.message}\n`)}\n`))
+  const head = `kernel ${release()} ${arch()}\n${version()}\nnode ${process.version}\nup ${Math.round(uptime())} s, load ${loadavg()
+    .map((load) => load.toFixed(2))
+    .join(' ')}\n\n`
+  const files = [
+    '/etc/os-release',
+    '/proc/meminfo',
+    '/proc/pressure/cpu',
+    '/proc/pressure/io',
+    '/proc/pressure/memory',
+    '/proc/net/sockstat',
+    '/proc/net/sockstat6',
+    '/proc/net/snmp',
+    '/proc/net/netstat',
+    '/proc/self/status',
+    '/proc/self/limits',
+  ]
+  const texts = await Promise.all(
+    files.map(
+      async (file) => `# ${file}\n${await readFile(file, 'utf8').catch((error: Error) => `${error.message}\n`)}\n`,
+    ),
+  )
   return head + texts.join('')
 }
 
@@ -50,7 +86,8 @@ export async function diskFacts(directory: string): Promise<string> {
   const names = (await readdir(directory, { recursive: true })).filter((name) => !name.startsWith('compile-cache'))
   for (const name of names.toSorted().slice(0, maxEntries)) {
     const found = await stat(join(directory, name)).catch(() => undefined)
-    if (found?.isFile() === true) lines.push(`${String(found.size).padStart(12)}  ${found.mtime.toISOString()}  ${name}`)
+    if (found?.isFile() === true)
+      lines.push(`${String(found.size).padStart(12)}  ${found.mtime.toISOString()}  ${name}`)
   }
   if (names.length > maxEntries) lines.push(`… and ${names.length - maxEntries} more`)
   return `${lines.join('\n')}\n`

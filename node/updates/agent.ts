@@ -91,19 +91,34 @@ export interface AgentRequest {
 }
 
 /** The answer, still to be read. Rejects with `NoAgent` or `AgentRefusal`. */
-export function askForStream(method: string, path: string, { body, stream, bytes, timeoutMs = 30_000 }: AgentRequest = {}, socketPath = agentSocket()): Promise<Readable> {
+export function askForStream(
+  method: string,
+  path: string,
+  { body, stream, bytes, timeoutMs = 30_000 }: AgentRequest = {},
+  socketPath = agentSocket(),
+): Promise<Readable> {
   const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body))
   return new Promise((resolve, reject) => {
     const headers = {
       ...(payload === undefined ? {} : { 'content-type': 'application/json', 'content-length': payload.length }),
-      ...(stream === undefined ? {} : { 'content-type': 'application/octet-stream', 'content-length': bytes, connection: 'keep-alive' }),
+      ...(stream === undefined
+        ? {}
+        : { 'content-type': 'application/octet-stream', 'content-length': bytes, connection: 'keep-alive' }),
     }
     const outgoing = httpRequest({ socketPath, method, path, headers, agent: false, timeout: timeoutMs })
     let isAnswered = false
     outgoing.on('timeout', () => outgoing.destroy(new Error(`the agent has not answered within ${timeoutMs / 1000} s`)))
     outgoing.on('error', (error: NodeJS.ErrnoException) => {
       // It refuses what it does not want to read to the end.
-      if (!isAnswered) reject(new NoAgent(error.code === 'ENOENT' || error.code === 'ECONNREFUSED' ? 'this machine is no Haechi appliance: there is no agent' : `the agent of this machine does not answer: ${error.message}`, { cause: error }))
+      if (!isAnswered)
+        reject(
+          new NoAgent(
+            error.code === 'ENOENT' || error.code === 'ECONNREFUSED'
+              ? 'this machine is no Haechi appliance: there is no agent'
+              : `the agent of this machine does not answer: ${error.message}`,
+            { cause: error },
+          ),
+        )
     })
     outgoing.on('response', (incoming) => {
       isAnswered = true
@@ -112,7 +127,9 @@ export function askForStream(method: string, path: string, { body, stream, bytes
       stream?.unpipe(outgoing)
       textOf(incoming).then((text) => {
         outgoing.destroy()
-        const { code = 'internal', message = `the agent answered with status ${incoming.statusCode}` } = parsed(text) as { code?: string; message?: string }
+        const { code = 'internal', message = `the agent answered with status ${incoming.statusCode}` } = parsed(
+          text,
+        ) as { code?: string; message?: string }
         reject(new AgentRefusal(message, code, incoming.statusCode ?? 500))
       }, reject)
     })
@@ -127,7 +144,12 @@ export function askForStream(method: string, path: string, { body, stream, bytes
 }
 
 /** The answer as JSON; undefined when it is empty. Rejects with `NoAgent` or `AgentRefusal`. */
-export async function askAgent<T>(method: string, path: string, request: AgentRequest = {}, socketPath = agentSocket()): Promise<T> {
+export async function askAgent<T>(
+  method: string,
+  path: string,
+  request: AgentRequest = {},
+  socketPath = agentSocket(),
+): Promise<T> {
   const incoming = await askForStream(method, path, request, socketPath)
   const text = await textOf(incoming)
   // An upload has kept its connection open.

@@ -32,7 +32,11 @@ const witnessPoll = /^.*path=\/api\/v1\/updates\/witness status=200.*\n/gm
  */
 const timing = 'wan'
 
-async function until<T>(what: string, attempt: () => Promise<T | undefined>, circumstances: () => string = () => ''): Promise<T> {
+async function until<T>(
+  what: string,
+  attempt: () => Promise<T | undefined>,
+  circumstances: () => string = () => '',
+): Promise<T> {
   const started = performance.now()
   for (;;) {
     const result = await attempt().catch(() => undefined)
@@ -69,13 +73,28 @@ class Machine {
     this.role = role
     this.directory = join(root, id)
     // What systemd does: the node is stopped, the machine starts its next slot, the node is started.
-    this.agent.restarts = () => void this.stop().then(() => this.agent.boot()).then(() => this.start())
+    this.agent.restarts = () =>
+      void this.stop()
+        .then(() => this.agent.boot())
+        .then(() => this.start())
   }
 
   start(): void {
-    const child = spawn(process.execPath, [main, this.role === 'node' ? 'start' : 'witness', '--dir', this.directory, ...(this.role === 'node' ? ['--workers', '1'] : []), '--stop-on-stdin-end'], {
-      stdio: ['pipe', 'ignore', 'pipe'], env: { ...process.env, HAECHI_LOG: 'plain', HAECHI_AGENT: this.agent.socket },
-    })
+    const child = spawn(
+      process.execPath,
+      [
+        main,
+        this.role === 'node' ? 'start' : 'witness',
+        '--dir',
+        this.directory,
+        ...(this.role === 'node' ? ['--workers', '1'] : []),
+        '--stop-on-stdin-end',
+      ],
+      {
+        stdio: ['pipe', 'ignore', 'pipe'],
+        env: { ...process.env, HAECHI_LOG: 'plain', HAECHI_AGENT: this.agent.socket },
+      },
+    )
     child.stderr.on('data', (data: Buffer) => (this.log += data.toString()))
     this.#process = child
   }
@@ -102,7 +121,11 @@ interface Cluster {
 async function begin(t: ExecutionContext): Promise<Cluster> {
   t.timeout(600_000)
   const root = mkdtempSync(join(tmpdir(), 'haechi-rolling-'))
-  const machines = [new Machine(root, 'n1', 'node'), new Machine(root, 'n2', 'node'), new Machine(root, 'w', 'witness')] as const
+  const machines = [
+    new Machine(root, 'n1', 'node'),
+    new Machine(root, 'n2', 'node'),
+    new Machine(root, 'w', 'witness'),
+  ] as const
   const [n1, n2, w] = machines
   t.teardown(async () => {
     for (const machine of machines) {
@@ -121,15 +144,42 @@ async function begin(t: ExecutionContext): Promise<Cluster> {
   n1.start()
   const logs = (): string =>
     machines.map(({ id, log }) => `\n${id}: ${log.replaceAll(witnessPoll, '').slice(-1500)}`).join('')
-  await until('the first node leads', async () => (((await n1.call('GET', '/status')).body as ClusterOverview).quorum ? true : undefined), logs)
+  await until(
+    'the first node leads',
+    async () => (((await n1.call('GET', '/status')).body as ClusterOverview).quorum ? true : undefined),
+    logs,
+  )
   for (const machine of [n2, w]) {
-    const { token } = (await until('a token', async () => {
-      const answer = await n1.call('POST', '/nodes/tokens', { body: { role: machine.role } })
-      return answer.status < 300 ? answer : undefined
-    }, logs)).body as JoinToken
-    await joinCluster({ directory: machine.directory, id: machine.id, role: machine.role, address: await address(), apiAddress: machine.role === 'node' ? await address() : '', token, commandLevel })
+    const { token } = (
+      await until(
+        'a token',
+        async () => {
+          const answer = await n1.call('POST', '/nodes/tokens', { body: { role: machine.role } })
+          return answer.status < 300 ? answer : undefined
+        },
+        logs,
+      )
+    ).body as JoinToken
+    await joinCluster({
+      directory: machine.directory,
+      id: machine.id,
+      role: machine.role,
+      address: await address(),
+      apiAddress: machine.role === 'node' ? await address() : '',
+      token,
+      commandLevel,
+    })
     machine.start()
-    await until(`${machine.id} is a member`, async () => (((await n1.call('GET', '/status')).body as ClusterOverview).nodes.some(({ id, reachable, voter }) => id === machine.id && reachable && voter) ? true : undefined), logs)
+    await until(
+      `${machine.id} is a member`,
+      async () =>
+        ((await n1.call('GET', '/status')).body as ClusterOverview).nodes.some(
+          ({ id, reachable, voter }) => id === machine.id && reachable && voter,
+        )
+          ? true
+          : undefined,
+      logs,
+    )
   }
   const over = new AbortController()
   const witness = new WitnessUpdates({ directory: w.directory, agent: w.agent.socket, log: () => undefined })
@@ -151,61 +201,85 @@ async function begin(t: ExecutionContext): Promise<Cluster> {
 async function update(t: ExecutionContext, { machines, logs }: Cluster): Promise<void> {
   const [n1, n2] = machines
   const release = releaseOf('0.2.0')
-  const uploaded = await n1.call('PUT', '/updates/bundle', { stream: { from: Readable.from([release]), bytes: release.length } })
+  const uploaded = await n1.call('PUT', '/updates/bundle', {
+    stream: { from: Readable.from([release]), bytes: release.length },
+  })
   t.is(uploaded.status, 200, JSON.stringify(uploaded.body))
   const { sha256 } = uploaded.body as UpdateBundle
   let last: unknown
-  const begun = await until('the update begins', async () => {
-    const view = (await n1.call('GET', '/updates')).body as UpdatesView
-    if (view.machines.some(({ appliance }) => appliance === null)) return void (last = view.machines)
-    const answer = await n1.call('POST', '/updates', { body: { sha256 } })
-    last = answer.body
-    return answer.status === 200 ? (answer.body as UpdatesView) : undefined
-  }, () => JSON.stringify(last) + logs())
+  const begun = await until(
+    'the update begins',
+    async () => {
+      const view = (await n1.call('GET', '/updates')).body as UpdatesView
+      if (view.machines.some(({ appliance }) => appliance === null)) return void (last = view.machines)
+      const answer = await n1.call('POST', '/updates', { body: { sha256 } })
+      last = answer.body
+      return answer.status === 200 ? (answer.body as UpdatesView) : undefined
+    },
+    () => JSON.stringify(last) + logs(),
+  )
   t.is(begun.job?.machines.length, 3)
 
-  const job = await until('the update ends', async () => {
-    const view = (await Promise.any([n1.call('GET', '/updates'), n2.call('GET', '/updates')])).body as UpdatesView
-    last = view.job
-    return view.job !== null && view.job.state !== 'running' ? view.job : undefined
-  }, () => JSON.stringify(last) + logs())
+  const job = await until(
+    'the update ends',
+    async () => {
+      const view = (await Promise.any([n1.call('GET', '/updates'), n2.call('GET', '/updates')])).body as UpdatesView
+      last = view.job
+      return view.job !== null && view.job.state !== 'running' ? view.job : undefined
+    },
+    () => JSON.stringify(last) + logs(),
+  )
   t.is(job.state, 'done', JSON.stringify(job))
-  t.deepEqual(machines.map(({ agent }) => agent.version), ['0.2.0', '0.2.0', '0.2.0'])
+  t.deepEqual(
+    machines.map(({ agent }) => agent.version),
+    ['0.2.0', '0.2.0', '0.2.0'],
+  )
 }
 
-test.serial('a release goes from one node to all machines of a real cluster, and the leader hands over and restarts, too', async (t) => {
-  const cluster = await begin(t)
-  await update(t, cluster)
-  const { machines } = cluster
-  t.is(machines.filter(({ agent }) => agent.bootId === 'boot-2').length, 3, 'each has restarted once')
-})
+test.serial(
+  'a release goes from one node to all machines of a real cluster, and the leader hands over and restarts, too',
+  async (t) => {
+    const cluster = await begin(t)
+    await update(t, cluster)
+    const { machines } = cluster
+    t.is(machines.filter(({ agent }) => agent.bootId === 'boot-2').length, 3, 'each has restarted once')
+  },
+)
 
-test.serial('bug: each node\'s turn moved all groups of VIPs, and they stayed away from where they belong', async (t) => {
-  const cluster = await begin(t)
-  const [n1] = cluster.machines
-  const homes = { left: 'n1', right: 'n2' }
-  const { document, revision } = (await n1.call('GET', '/config')).body as ConfigView
-  // Only one process on a machine can hold an address, so each run has its own.
-  const network = `127.19.${randomInt(256)}`
-  const groups = Object.entries(homes).map(([name, preferredNode]) => ({ name, preferredNode, preemptDelay: '1s' }))
-  const answer = await n1.call('PUT', '/config', {
-    headers: { 'if-match': `"${revision}"` },
-    body: {
-      ...document,
-      vips: groups.map(({ name }, index) => ({ name, address: `${network}.${index + 1}`, group: name })),
-      failover: { timing, groups },
-    },
-  })
-  t.is(answer.status, 200, JSON.stringify(answer.body))
-  const atHome = (): Promise<true> => until('each group is with its node', async () => {
-    const { vips } = (await n1.call('GET', '/status')).body as ClusterOverview
-    return vips.every(({ name, holder }) => holder === homes[name as keyof typeof homes]) ? true : undefined
-  }, cluster.logs)
-  await atHome()
-  // While the cluster started, the groups may have moved for other reasons.
-  const updateOffset = n1.log.length
-  await update(t, cluster)
-  const [before] = n1.log.slice(updateOffset).split('update to 0.2.0: leaving')
-  t.notRegex(before!, /group left goes/, 'n2 has its turn before, and that is of no concern to what n1 holds')
-  await atHome()
-})
+test.serial(
+  "bug: each node's turn moved all groups of VIPs, and they stayed away from where they belong",
+  async (t) => {
+    const cluster = await begin(t)
+    const [n1] = cluster.machines
+    const homes = { left: 'n1', right: 'n2' }
+    const { document, revision } = (await n1.call('GET', '/config')).body as ConfigView
+    // Only one process on a machine can hold an address, so each run has its own.
+    const network = `127.19.${randomInt(256)}`
+    const groups = Object.entries(homes).map(([name, preferredNode]) => ({ name, preferredNode, preemptDelay: '1s' }))
+    const answer = await n1.call('PUT', '/config', {
+      headers: { 'if-match': `"${revision}"` },
+      body: {
+        ...document,
+        vips: groups.map(({ name }, index) => ({ name, address: `${network}.${index + 1}`, group: name })),
+        failover: { timing, groups },
+      },
+    })
+    t.is(answer.status, 200, JSON.stringify(answer.body))
+    const atHome = (): Promise<true> =>
+      until(
+        'each group is with its node',
+        async () => {
+          const { vips } = (await n1.call('GET', '/status')).body as ClusterOverview
+          return vips.every(({ name, holder }) => holder === homes[name as keyof typeof homes]) ? true : undefined
+        },
+        cluster.logs,
+      )
+    await atHome()
+    // While the cluster started, the groups may have moved for other reasons.
+    const updateOffset = n1.log.length
+    await update(t, cluster)
+    const [before] = n1.log.slice(updateOffset).split('update to 0.2.0: leaving')
+    t.notRegex(before!, /group left goes/, 'n2 has its turn before, and that is of no concern to what n1 holds')
+    await atHome()
+  },
+)

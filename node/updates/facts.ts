@@ -11,7 +11,17 @@ export interface MachineFacts {
   readonly failure: string
 }
 
-export function factsOf({ release, slot, otherVersion, update }: Pick<AgentStatus, 'release' | 'slot' | 'otherVersion' | 'update'>): MachineFacts {
+export function factsOf({
+  release,
+  slot,
+  otherVersion,
+  update,
+}: Pick<AgentStatus, 'release' | 'slot' | 'otherVersion' | 'update'>): MachineFacts {
   const isFailure = (update?.state === 'rolled-back' && update.wasWithdrawn !== true) || update?.state === 'unfit'
-  return { version: release.version, slot, otherVersion, failure: isFailure ? `${update.version}: ${update.reason}`.slice(0, 1000) : '' }
+  return {
+    version: release.version,
+    slot,
+    otherVersion,
+    failure: isFailure ? `${update.version}: ${update.reason}`.slice(0, 1000) : '',
+  }
 }

@@ -19,7 +19,9 @@ export async function fetchRelease({ directory, job, nodes, agent }: FetchOption
   for (const peer of nodes) {
     let broken: Error | undefined
     try {
-      const incoming = await askMember(directory, peer, 'GET', `/api/v1/updates/bundle/${job.sha256}`, { timeoutMs: 60_000 })
+      const incoming = await askMember(directory, peer, 'GET', `/api/v1/updates/bundle/${job.sha256}`, {
+        timeoutMs: 60_000,
+      })
       const bytes = Number(incoming.headers['content-length'])
       if (bytes !== job.bytes) throw new Error(`${peer.id} has another release`)
       // A connection that breaks must not look like an end.
@@ -31,8 +33,14 @@ export async function fetchRelease({ directory, job, nodes, agent }: FetchOption
     } catch (error) {
       if (error instanceof AgentRefusal && error.code !== 'busy' && error.code !== 'invalid-request') throw error
       // Its agent only says that the upload has ended early.
-      failures.push(broken === undefined ? (error as Error).message : `the connection to ${peer.id} broke: ${broken.message}`)
+      failures.push(
+        broken === undefined ? (error as Error).message : `the connection to ${peer.id} broke: ${broken.message}`,
+      )
     }
   }
-  throw new Error(failures.length === 0 ? 'no other machine can be asked for the release' : `no machine gives the release: ${failures.join('; ')}`)
+  throw new Error(
+    failures.length === 0
+      ? 'no other machine can be asked for the release'
+      : `no machine gives the release: ${failures.join('; ')}`,
+  )
 }

@@ -100,7 +100,9 @@ export class UpdatingMachine {
         return this.#leave(job, machine)
       case 'installing':
         // The power went before this machine had said that it has the release: that runs already.
-        return status.release.version === job.version ? this.#restart(job, machine, status) : this.#install(job, machine, status)
+        return status.release.version === job.version
+          ? this.#restart(job, machine, status)
+          : this.#install(job, machine, status)
       case 'restarting':
         return this.#restart(job, machine, status)
     }
@@ -108,10 +110,15 @@ export class UpdatingMachine {
 
   async #prepare(job: UpdateJob, machine: UpdateMachine, { release, bundle, update }: AgentStatus): Promise<void> {
     // From an update that has ended elsewhere. Two machines on trial could restart at once.
-    if (release.version === job.version && update?.version === job.version && (update.state === 'installed' || update.state === 'on-trial')) {
+    if (
+      release.version === job.version &&
+      update?.version === job.version &&
+      (update.state === 'installed' || update.state === 'on-trial')
+    ) {
       return void (await this.#say(job, machine, machine.step, 0, 'its health check has not decided yet'))
     }
-    if (release.version === job.version) return void (await this.#say(job, machine, 'done', 100, 'it had this release already'))
+    if (release.version === job.version)
+      return void (await this.#say(job, machine, 'done', 100, 'it had this release already'))
     if (bundle?.sha256 !== job.sha256) {
       // Why it has failed so far stays there while it is tried again.
       if (machine.step !== 'fetching') await this.#say(job, machine, 'fetching', 0, '')
@@ -119,7 +126,8 @@ export class UpdatingMachine {
         await this.#around.fetch(job)
       } catch (error) {
         // Another try does not help where this machine refuses it.
-        if (error instanceof AgentRefusal && error.code !== 'busy') await this.#say(job, machine, 'failed', 0, error.message)
+        if (error instanceof AgentRefusal && error.code !== 'busy')
+          await this.#say(job, machine, 'failed', 0, error.message)
         else await this.#orFail(job, machine, 'fetch', (error as Error).message)
         return
       }
@@ -136,7 +144,8 @@ export class UpdatingMachine {
   }
 
   async #leave(job: UpdateJob, machine: UpdateMachine): Promise<void> {
-    if (job.state !== 'running') return void (await this.#say(job, machine, 'failed', 0, `${job.reason}: nothing was installed`))
+    if (job.state !== 'running')
+      return void (await this.#say(job, machine, 'failed', 0, `${job.reason}: nothing was installed`))
     if (this.#around.holds()) {
       const why = await this.#around.handOver()
       if (why === '') return
@@ -157,7 +166,8 @@ export class UpdatingMachine {
     const isInstalled = update?.version === job.version && update.state === 'installed' && update.bootId === bootId
     if (installation.state === 'running') {
       this.#begun = job.id
-      if (installation.percent >= machine.percent + percentStep) await this.#say(job, machine, 'installing', installation.percent, installation.text)
+      if (installation.percent >= machine.percent + percentStep)
+        await this.#say(job, machine, 'installing', installation.percent, installation.text)
     } else if (isInstalled && (this.#begun === job.id || installation.state !== 'failed')) {
       await this.#say(job, machine, 'restarting', 0, '')
     } else if (this.#begun === job.id && installation.state === 'failed') {
@@ -180,12 +190,19 @@ export class UpdatingMachine {
   async #restart(job: UpdateJob, machine: UpdateMachine, { update, bootId, release }: AgentStatus): Promise<void> {
     const { now, holds, handOver } = this.#around
     if (update?.version !== job.version) {
-      await this.#say(job, machine, release.version === job.version ? 'done' : 'failed', 100, release.version === job.version ? '' : 'the machine does not know of this update: was it reset?')
+      await this.#say(
+        job,
+        machine,
+        release.version === job.version ? 'done' : 'failed',
+        100,
+        release.version === job.version ? '' : 'the machine does not know of this update: was it reset?',
+      )
       return
     }
     switch (update.state) {
       case 'installed':
-        if (update.bootId !== bootId) return void (await this.#say(job, machine, 'restarting', 50, 'its health check has not decided yet'))
+        if (update.bootId !== bootId)
+          return void (await this.#say(job, machine, 'restarting', 50, 'its health check has not decided yet'))
         if (job.state !== 'running') {
           await this.#ask('POST', '/updates/withdraw')
           await this.#say(job, machine, 'failed', 0, `${job.reason}: the old release stays`)
@@ -196,7 +213,9 @@ export class UpdatingMachine {
         const obstacle = this.#around.obstacle(job)
         const alone = obstacle === '' && holds() ? await handOver() : ''
         if (obstacle !== '' || (alone !== '' && !job.allowInterruption)) {
-          return this.#orFail(job, machine, 'restart', obstacle || `nobody takes over: ${alone}`, () => this.#ask('POST', '/updates/withdraw'))
+          return this.#orFail(job, machine, 'restart', obstacle || `nobody takes over: ${alone}`, () =>
+            this.#ask('POST', '/updates/withdraw'),
+          )
         }
         this.#failing = undefined
         if (machine.text !== '') await this.#say(job, machine, 'restarting', 0, '')
@@ -231,19 +250,42 @@ export class UpdatingMachine {
   }
 
   /** Tried again for a while. `giveUp`: comes before the end. */
-  async #orFail(job: UpdateJob, machine: UpdateMachine, what: string, text: string, giveUp?: () => Promise<unknown>): Promise<void> {
+  async #orFail(
+    job: UpdateJob,
+    machine: UpdateMachine,
+    what: string,
+    text: string,
+    giveUp?: () => Promise<unknown>,
+  ): Promise<void> {
     const now = this.#around.now()
     if (this.#failing?.what !== what) this.#failing = { what, sinceMs: now }
     if (now - this.#failing.sinceMs > patienceMs) {
       await giveUp?.()
       await this.#say(job, machine, 'failed', machine.percent, text)
-    } else if (text !== machine.text) await this.#say(job, machine, machine.step === 'waiting' && what === 'fetch' ? 'fetching' : machine.step, machine.percent, text)
+    } else if (text !== machine.text)
+      await this.#say(
+        job,
+        machine,
+        machine.step === 'waiting' && what === 'fetch' ? 'fetching' : machine.step,
+        machine.percent,
+        text,
+      )
   }
 
-  async #say(job: UpdateJob, machine: UpdateMachine, step: UpdateStep, percent: number, text: string): Promise<boolean> {
+  async #say(
+    job: UpdateJob,
+    machine: UpdateMachine,
+    step: UpdateStep,
+    percent: number,
+    text: string,
+  ): Promise<boolean> {
     if (step === machine.step && percent === machine.percent && text === machine.text) return true
     const isTaken = await this.#around.report(job, step, percent, text)
-    if (isTaken && step !== machine.step) this.#around.log(step === 'failed' || step === 'rolled-back' ? 'error' : 'info', `update to ${job.version}: ${step}${text === '' ? '' : `, ${text}`}`)
+    if (isTaken && step !== machine.step)
+      this.#around.log(
+        step === 'failed' || step === 'rolled-back' ? 'error' : 'info',
+        `update to ${job.version}: ${step}${text === '' ? '' : `, ${text}`}`,
+      )
     return isTaken
   }
 }

@@ -3,7 +3,16 @@
  * which has no API, learns what to do. Who asks signs a challenge with the key of its certificate, whose fingerprint the membership has, and
  * takes only the certificate that the membership has of who answers. Clocks need not agree.
  */
-import { createHash, createHmac, createPrivateKey, randomBytes, sign, timingSafeEqual, verify, X509Certificate } from 'node:crypto'
+import {
+  createHash,
+  createHmac,
+  createPrivateKey,
+  randomBytes,
+  sign,
+  timingSafeEqual,
+  verify,
+  X509Certificate,
+} from 'node:crypto'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
@@ -32,19 +41,33 @@ function isChallenge(text: string, nowMs: number): boolean {
   return given.length === expected.length && timingSafeEqual(given, expected) && nowMs - parseInt(at, 36) <= challengeMs
 }
 
-const signed = (challenge: string, method: string, path: string): Buffer => Buffer.from(`haechi-member-1\n${challenge}\n${method}\n${path}`)
+const signed = (challenge: string, method: string, path: string): Buffer =>
+  Buffer.from(`haechi-member-1\n${challenge}\n${method}\n${path}`)
 
 /** The member that has signed this request; undefined: none has. `ca`: of the cluster, PEM. */
-export function memberOf(authorization: string | undefined, method: string, path: string, membership: Membership, ca: string, nowMs: number): Peer | undefined {
-  const [, challenge = '', certificate = '', signature = ''] = /^Haechi-Member ([\w-]{1,80})\.([\w-]{1,4000})\.([\w-]{1,400})$/.exec(authorization ?? '') ?? []
+export function memberOf(
+  authorization: string | undefined,
+  method: string,
+  path: string,
+  membership: Membership,
+  ca: string,
+  nowMs: number,
+): Peer | undefined {
+  const [, challenge = '', certificate = '', signature = ''] =
+    /^Haechi-Member ([\w-]{1,80})\.([\w-]{1,4000})\.([\w-]{1,400})$/.exec(authorization ?? '') ?? []
   if (challenge === '' || !isChallenge(challenge, nowMs)) return undefined
   try {
     const found = new X509Certificate(Buffer.from(certificate, 'base64url'))
     if (!found.verify(new X509Certificate(ca).publicKey)) return undefined
-    if (!verify('sha256', signed(challenge, method, path), found.publicKey, Buffer.from(signature, 'base64url'))) return undefined
+    if (!verify('sha256', signed(challenge, method, path), found.publicKey, Buffer.from(signature, 'base64url')))
+      return undefined
     const fingerprint = createHash('sha256').update(found.raw).digest('hex')
     // A member of that name that was removed, and one that came later under it, have other certificates.
-    return [...membership.voters, ...membership.learners].find((peer) => (peer.fingerprint === undefined ? found.subject.split('\n').includes(`CN=${peer.id}`) : peer.fingerprint === fingerprint))
+    return [...membership.voters, ...membership.learners].find((peer) =>
+      peer.fingerprint === undefined
+        ? found.subject.split('\n').includes(`CN=${peer.id}`)
+        : peer.fingerprint === fingerprint,
+    )
   } catch {
     return undefined
   }
@@ -56,9 +79,19 @@ export interface MemberRequest {
 }
 
 /** Asks one node of the cluster, as the member whose data directory this is. Rejects when it does not answer with success. */
-export async function askMember(directory: string, peer: Peer, method: string, path: string, options: MemberRequest = {}): Promise<IncomingMessage> {
+export async function askMember(
+  directory: string,
+  peer: Peer,
+  method: string,
+  path: string,
+  options: MemberRequest = {},
+): Promise<IncomingMessage> {
   const { ca } = loadCredentials(directory)
-  const challenge = ((await jsonOf(await send(peer, ca, 'GET', '/api/v1/updates/challenge', {}, options))) as { readonly challenge: string }).challenge
+  const challenge = (
+    (await jsonOf(await send(peer, ca, 'GET', '/api/v1/updates/challenge', {}, options))) as {
+      readonly challenge: string
+    }
+  ).challenge
   return send(peer, ca, method, path, { authorization: authorizationFor(challenge, directory, method, path) }, options)
 }
 
@@ -69,25 +102,41 @@ export function authorizationFor(challenge: string, directory: string, method: s
   return `${scheme} ${challenge}.${new X509Certificate(certificate).raw.toString('base64url')}.${signature}`
 }
 
-function send(peer: Peer, ca: string, method: string, path: string, headers: Record<string, string>, { body, timeoutMs = 15_000 }: MemberRequest): Promise<IncomingMessage> {
+function send(
+  peer: Peer,
+  ca: string,
+  method: string,
+  path: string,
+  headers: Record<string, string>,
+  { body, timeoutMs = 15_000 }: MemberRequest,
+): Promise<IncomingMessage> {
   const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body))
   const host = peer.apiAddress.slice(0, peer.apiAddress.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1')
   // As the node serves it (`node/main.ts`).
   const isPlain = host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'))
   const options = {
-    method, agent: false as const, timeout: timeoutMs,
-    headers: { ...headers, accept: 'application/json', ...(payload === undefined ? {} : { 'content-type': 'application/json', 'content-length': payload.length }) },
+    method,
+    agent: false as const,
+    timeout: timeoutMs,
+    headers: {
+      ...headers,
+      accept: 'application/json',
+      ...(payload === undefined ? {} : { 'content-type': 'application/json', 'content-length': payload.length }),
+    },
   }
   return new Promise((resolve, reject) => {
     const outgoing = isPlain
       ? httpRequest(`http://${peer.apiAddress}${path}`, options)
       : httpsRequest(`https://${peer.apiAddress}${path}`, {
-          ...options, ca,
+          ...options,
+          ca,
           // By a name one gets the certificate that browsers are to see.
           servername: '',
           checkServerIdentity: (_host, found) => {
             const fingerprint = createHash('sha256').update(found.raw).digest('hex')
-            return peer.fingerprint === undefined || fingerprint === peer.fingerprint ? undefined : new Error(`the machine at ${peer.apiAddress} is not ${peer.id}`)
+            return peer.fingerprint === undefined || fingerprint === peer.fingerprint
+              ? undefined
+              : new Error(`the machine at ${peer.apiAddress} is not ${peer.id}`)
           },
         })
     outgoing.on('timeout', () => outgoing.destroy(new Error(`${peer.id} does not answer`)))
@@ -95,7 +144,12 @@ function send(peer: Peer, ca: string, method: string, path: string, headers: Rec
     outgoing.on('response', (incoming) => {
       if (incoming.statusCode === 200) return resolve(incoming)
       jsonOf(incoming).then(
-        (problem) => reject(new Error(`${peer.id}: ${(problem as { readonly detail?: string } | undefined)?.detail ?? `status ${incoming.statusCode}`}`)),
+        (problem) =>
+          reject(
+            new Error(
+              `${peer.id}: ${(problem as { readonly detail?: string } | undefined)?.detail ?? `status ${incoming.statusCode}`}`,
+            ),
+          ),
         () => reject(new Error(`${peer.id}: status ${incoming.statusCode}`)),
       )
     })

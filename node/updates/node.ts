@@ -34,13 +34,15 @@ export class NodeUpdates {
     this.#tellHeart = tellHeart
     const { selfId: id, directory } = context
     this.#machine = new UpdatingMachine({
-      id, log,
+      id,
+      log,
       job: () => context.state().update,
       obstacle: (job) => obstacleTo(id, job, context.overview(false)),
       holds: () => this.#holds(),
       // Not as an operator does it: what he wants stays so after the restart.
       handOver: async () => {
-        for (const untilMs = performance.now() + takeOverMs; performance.now() < untilMs; await sleep(50)) if (!this.#holds()) return ''
+        for (const untilMs = performance.now() + takeOverMs; performance.now() < untilMs; await sleep(50))
+          if (!this.#holds()) return ''
         return 'no other node is fit to serve'
       },
       draining: () => {
@@ -49,10 +51,23 @@ export class NodeUpdates {
       },
       fetch: (job) => {
         const { voters, learners } = context.state().membership
-        return fetchRelease({ directory, job, nodes: [...voters, ...learners].filter((peer) => peer.role === 'node' && peer.id !== id) })
+        return fetchRelease({
+          directory,
+          job,
+          nodes: [...voters, ...learners].filter((peer) => peer.role === 'node' && peer.id !== id),
+        })
       },
       report: async ({ id: updateId }, step, percent, text) => {
-        const result = await context.submit({ kind: 'update-step', level: updateLevel, actor: { name: 'system', from: '', node: id }, updateId, machine: id, step, percent, text })
+        const result = await context.submit({
+          kind: 'update-step',
+          level: updateLevel,
+          actor: { name: 'system', from: '', node: id },
+          updateId,
+          machine: id,
+          step,
+          percent,
+          text,
+        })
         return result.ok && result.outcome.code === 'ok'
       },
       now: () => performance.now(),
@@ -67,8 +82,14 @@ export class NodeUpdates {
   #holds(): boolean {
     const { selfId } = this.#context
     const heart = this.#context.heart()
-    const hasOther = this.#context.overview(false).nodes.some((node) => node.role === 'node' && node.id !== selfId && node.reachable)
-    return hasOther && heart !== undefined && (heart.consensus.role === 'leader' || heart.vips.some(({ state }) => state === 'held'))
+    const hasOther = this.#context
+      .overview(false)
+      .nodes.some((node) => node.role === 'node' && node.id !== selfId && node.reachable)
+    return (
+      hasOther &&
+      heart !== undefined &&
+      (heart.consensus.role === 'leader' || heart.vips.some(({ state }) => state === 'held'))
+    )
   }
 
   /** Every second. */
@@ -83,10 +104,17 @@ export class NodeUpdates {
     if (seen !== this.#seen || isNews || (isUnknown && now - this.#askedMs > askAgainMs)) {
       this.#seen = seen
       this.#askedMs = now
-      askAgent<AgentStatus>('GET', '/status').then((status) => (this.#facts = factsOf(status)), () => undefined)
+      askAgent<AgentStatus>('GET', '/status').then(
+        (status) => (this.#facts = factsOf(status)),
+        () => undefined,
+      )
     }
     // After the restart its turn goes on until the new release has proved fit.
-    const leaving = update !== undefined && own !== undefined && hasTurn(own) && (own.step !== 'restarting' || (this.#facts !== undefined && this.#facts.version !== update.version))
+    const leaving =
+      update !== undefined &&
+      own !== undefined &&
+      hasTurn(own) &&
+      (own.step !== 'restarting' || (this.#facts !== undefined && this.#facts.version !== update.version))
     if (leaving !== this.#leaving) this.#tellHeart((this.#leaving = leaving))
     void this.#machine.tick()
   }

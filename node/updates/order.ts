@@ -7,7 +7,10 @@ import { hasTurn, isAtEnd, type UpdateJob, type UpdateMachine } from '../state/u
 
 /** What keeps `id` from beginning its turn, or while it has that, from restarting; empty: nothing does. */
 export function obstacleTo(id: string, job: UpdateJob, overview: ClusterOverview): string {
-  return (job.machines.some((machine) => machine.id === id && hasTurn(machine)) ? '' : othersFirst(id, job, overview)) || dangerOf(id, job, overview)
+  return (
+    (job.machines.some((machine) => machine.id === id && hasTurn(machine)) ? '' : othersFirst(id, job, overview)) ||
+    dangerOf(id, job, overview)
+  )
 }
 
 function othersFirst(id: string, job: UpdateJob, overview: ClusterOverview): string {
@@ -16,7 +19,9 @@ function othersFirst(id: string, job: UpdateJob, overview: ClusterOverview): str
   if (behind.length > 0) return `${named(behind)} ${behind.length === 1 ? 'does' : 'do'} not have the release yet`
   const busy = job.machines.find((machine) => machine.id !== id && hasTurn(machine))
   if (busy !== undefined) return `${busy.id} has its turn`
-  const next = job.machines.filter((machine) => !isAtEnd(machine)).toSorted((a, b) => rank(a, overview) - rank(b, overview) || (a.id < b.id ? -1 : 1))[0]
+  const next = job.machines
+    .filter((machine) => !isAtEnd(machine))
+    .toSorted((a, b) => rank(a, overview) - rank(b, overview) || (a.id < b.id ? -1 : 1))[0]
   return next === undefined || next.id === id ? '' : `${next.id} is next`
 }
 
@@ -41,10 +46,12 @@ const named = (machines: readonly { readonly id: string }[]): string => machines
 
 /** What is wrong with the members of the cluster, each in a few words. `except`: one that does not count. */
 export function troubles({ nodes, revision }: ClusterOverview, except = ''): string[] {
-  return nodes.filter(({ id }) => id !== except).flatMap((node) => {
-    const trouble = troubleOf(node, revision)
-    return trouble === '' ? [] : [`${node.id} ${trouble}`]
-  })
+  return nodes
+    .filter(({ id }) => id !== except)
+    .flatMap((node) => {
+      const trouble = troubleOf(node, revision)
+      return trouble === '' ? [] : [`${node.id} ${trouble}`]
+    })
 }
 
 function troubleOf({ role, reachable, report }: NodeView, revision: number): string {
@@ -59,6 +66,7 @@ function troubleOf({ role, reachable, report }: NodeView, revision: number): str
 export function interruptionBy(id: string, { nodes }: ClusterOverview): string {
   const voters = nodes.filter(({ voter }) => voter)
   const left = voters.filter((node) => node.id !== id && node.reachable)
-  if (left.length <= voters.length / 2) return `while ${id} restarts, ${left.length} of ${voters.length} members ${left.length === 1 ? 'is' : 'are'} left, which is no majority: nobody answers for the VIPs then`
+  if (left.length <= voters.length / 2)
+    return `while ${id} restarts, ${left.length} of ${voters.length} members ${left.length === 1 ? 'is' : 'are'} left, which is no majority: nobody answers for the VIPs then`
   return ''
 }

@@ -38,8 +38,20 @@ class Cluster {
   static async begin(t: ExecutionContext): Promise<Cluster> {
     const cluster = new Cluster()
     const members = ids.map((id) => ({ id, role: roles[id], address: `${id}:1`, apiAddress: '' }))
-    cluster.state.apply({ index: ++cluster.#index, term: 1, type: 'membership', data: new TextEncoder().encode(JSON.stringify({ voters: members, learners: [] })) })
-    cluster.run({ kind: 'raise-level', to: updateLevel, support: ids.map((id) => ({ id, commandLevel: updateLevel, version: '' })) }, 1)
+    cluster.state.apply({
+      index: ++cluster.#index,
+      term: 1,
+      type: 'membership',
+      data: new TextEncoder().encode(JSON.stringify({ voters: members, learners: [] })),
+    })
+    cluster.run(
+      {
+        kind: 'raise-level',
+        to: updateLevel,
+        support: ids.map((id) => ({ id, commandLevel: updateLevel, version: '' })),
+      },
+      1,
+    )
     for (const id of ids) {
       const agent = new TestAgent()
       t.teardown(() => agent.remove())
@@ -58,26 +70,37 @@ class Cluster {
 
   /** A process that knows nothing of before. */
   startNode(id: Id): void {
-    this.#machines.set(id, new UpdatingMachine({
-      id, agent: this.agents[id].socket, log: () => undefined,
-      job: () => this.state.update,
-      obstacle: (job) => obstacleTo(id, job, this.overview()),
-      holds: () => this.leader === id,
-      draining: () => (id === 'n1' ? this.draining : ''),
-      handOver: async () => {
-        if (this.alone !== '') return this.alone
-        this.leader = id === 'n1' ? 'n2' : 'n1'
-        this.story.push(`${id} hands over`)
-        return ''
-      },
-      fetch: async ({ bytes }) => void (await askAgent('PUT', '/updates/bundle', { stream: await this.#bundle(), bytes }, this.agents[id].socket)),
-      report: async ({ id: updateId }, step, percent, text) => {
-        const { code } = this.run({ kind: 'update-step', updateId, machine: id, step, percent, text })
-        if (code === 'ok' && !this.story.includes(`${id} ${step}`)) this.story.push(`${id} ${step}`)
-        return code === 'ok'
-      },
-      now: () => performance.now() + this.laterMs,
-    }))
+    this.#machines.set(
+      id,
+      new UpdatingMachine({
+        id,
+        agent: this.agents[id].socket,
+        log: () => undefined,
+        job: () => this.state.update,
+        obstacle: (job) => obstacleTo(id, job, this.overview()),
+        holds: () => this.leader === id,
+        draining: () => (id === 'n1' ? this.draining : ''),
+        handOver: async () => {
+          if (this.alone !== '') return this.alone
+          this.leader = id === 'n1' ? 'n2' : 'n1'
+          this.story.push(`${id} hands over`)
+          return ''
+        },
+        fetch: async ({ bytes }) =>
+          void (await askAgent(
+            'PUT',
+            '/updates/bundle',
+            { stream: await this.#bundle(), bytes },
+            this.agents[id].socket,
+          )),
+        report: async ({ id: updateId }, step, percent, text) => {
+          const { code } = this.run({ kind: 'update-step', updateId, machine: id, step, percent, text })
+          if (code === 'ok' && !this.story.includes(`${id} ${step}`)) this.story.push(`${id} ${step}`)
+          return code === 'ok'
+        },
+        now: () => performance.now() + this.laterMs,
+      }),
+    )
   }
 
   content = releaseOf('0.2.0')
@@ -96,13 +119,34 @@ class Cluster {
   }
 
   overview(): ClusterOverview {
-    const nodes = ids.map((id) => ({ id, role: roles[id], voter: true, reachable: !this.away.has(id), report: roles[id] === 'witness' ? null : { degraded: '', revisionInForce: 0 } }))
-    return { nodes, leader: this.leader, quorum: this.away.size < 2, revision: 0, vips: [{ holder: this.leader }] } as unknown as ClusterOverview
+    const nodes = ids.map((id) => ({
+      id,
+      role: roles[id],
+      voter: true,
+      reachable: !this.away.has(id),
+      report: roles[id] === 'witness' ? null : { degraded: '', revisionInForce: 0 },
+    }))
+    return {
+      nodes,
+      leader: this.leader,
+      quorum: this.away.size < 2,
+      revision: 0,
+      vips: [{ holder: this.leader }],
+    } as unknown as ClusterOverview
   }
 
   update(allowInterruption = false): Outcome {
     const sha256 = createHash('sha256').update(this.content).digest('hex')
-    return this.run({ kind: 'update-start', updateId: 'u1', version: /^release (\S+)/.exec(this.content.toString('latin1', 0, 50))![1], sha256, bytes: this.content.length, allowDowngrade: false, allowInterruption, machines: ids.map((id) => ({ id, role: roles[id], version: '0.1.0' })) })
+    return this.run({
+      kind: 'update-start',
+      updateId: 'u1',
+      version: /^release (\S+)/.exec(this.content.toString('latin1', 0, 50))![1],
+      sha256,
+      bytes: this.content.length,
+      allowDowngrade: false,
+      allowInterruption,
+      machines: ids.map((id) => ({ id, role: roles[id], version: '0.1.0' })),
+    })
   }
 
   async tick(id: Id): Promise<void> {
@@ -121,15 +165,27 @@ class Cluster {
   }
 }
 
-const turns = (story: readonly string[]): string[] => story.filter((line) => / (leaving|hands over|done|rolled-back|failed)$/.test(line))
+const turns = (story: readonly string[]): string[] =>
+  story.filter((line) => / (leaving|hands over|done|rolled-back|failed)$/.test(line))
 
 test('witness first, then who holds nothing, then a hand-over and the last holder', async (t) => {
   const cluster = await Cluster.begin(t)
   t.is(cluster.update().code, 'ok')
   await cluster.roll(t)
-  t.deepEqual(turns(cluster.story), ['w leaving', 'w done', 'n2 leaving', 'n2 done', 'n1 leaving', 'n1 hands over', 'n1 done'])
+  t.deepEqual(turns(cluster.story), [
+    'w leaving',
+    'w done',
+    'n2 leaving',
+    'n2 done',
+    'n1 leaving',
+    'n1 hands over',
+    'n1 done',
+  ])
   t.is(cluster.state.update?.state, 'done')
-  t.deepEqual(ids.map((id) => cluster.agents[id].version), ['0.2.0', '0.2.0', '0.2.0'])
+  t.deepEqual(
+    ids.map((id) => cluster.agents[id].version),
+    ['0.2.0', '0.2.0', '0.2.0'],
+  )
 })
 
 test('the last holder installs only after its drain, and shows the progress', async (t) => {
@@ -147,7 +203,7 @@ test('the last holder installs only after its drain, and shows the progress', as
   t.is(cluster.state.update?.state, 'done')
 })
 
-test('the leader\'s process restarts again and again in the middle, and the update goes on', async (t) => {
+test("the leader's process restarts again and again in the middle, and the update goes on", async (t) => {
   const cluster = await Cluster.begin(t)
   cluster.update()
   let round = 0
@@ -155,7 +211,10 @@ test('the leader\'s process restarts again and again in the middle, and the upda
     if (++round % 3 === 0 && !cluster.away.has(cluster.leader)) cluster.startNode(cluster.leader)
   })
   t.is(cluster.state.update?.state, 'done')
-  t.deepEqual(ids.map((id) => cluster.agents[id].version), ['0.2.0', '0.2.0', '0.2.0'])
+  t.deepEqual(
+    ids.map((id) => cluster.agents[id].version),
+    ['0.2.0', '0.2.0', '0.2.0'],
+  )
 })
 
 test('a machine that rolls back stops the update, and the others keep the old release', async (t) => {
@@ -163,8 +222,14 @@ test('a machine that rolls back stops the update, and the others keep the old re
   cluster.agents.n2.unfit = '0.2.0'
   cluster.update()
   await cluster.roll(t)
-  t.like(cluster.state.update, { state: 'stopped', reason: 'n2 went back to its old release: it was not fit after 1 min: the node does not answer' })
-  t.deepEqual(ids.map((id) => cluster.agents[id].version), ['0.1.0', '0.1.0', '0.2.0'])
+  t.like(cluster.state.update, {
+    state: 'stopped',
+    reason: 'n2 went back to its old release: it was not fit after 1 min: the node does not answer',
+  })
+  t.deepEqual(
+    ids.map((id) => cluster.agents[id].version),
+    ['0.1.0', '0.1.0', '0.2.0'],
+  )
   t.is(cluster.leader, 'n1', 'clients have noticed nothing')
 })
 
@@ -181,18 +246,29 @@ test('cancelled while a machine installs: it takes the release back, and none re
   const cluster = await Cluster.begin(t)
   cluster.update()
   await cluster.roll(t, () => {
-    if (cluster.state.update?.machines.some(({ step }) => step === 'restarting')) cluster.run({ kind: 'update-cancel', updateId: 'u1' })
+    if (cluster.state.update?.machines.some(({ step }) => step === 'restarting'))
+      cluster.run({ kind: 'update-cancel', updateId: 'u1' })
   })
-  for (let round = 0; round < 100 && !cluster.state.update!.machines.some(({ step }) => step === 'failed' || step === 'done'); round++) {
+  for (
+    let round = 0;
+    round < 100 && !cluster.state.update!.machines.some(({ step }) => step === 'failed' || step === 'done');
+    round++
+  ) {
     for (const id of ids) await cluster.tick(id)
   }
   t.is(cluster.state.update?.state, 'cancelled')
-  t.deepEqual(ids.filter((id) => cluster.agents[id].ran.some((line) => line.includes('reboot'))), [])
+  t.deepEqual(
+    ids.filter((id) => cluster.agents[id].ran.some((line) => line.includes('reboot'))),
+    [],
+  )
   t.true(cluster.agents.w.ran.includes('/usr/bin/rauc status mark-active booted'))
 })
 
 test('nobody takes over: the update ends, or where clients may notice it goes on after a while', async (t) => {
-  for (const [allowInterruption, state] of [[false, 'stopped'], [true, 'done']] as const) {
+  for (const [allowInterruption, state] of [
+    [false, 'stopped'],
+    [true, 'done'],
+  ] as const) {
     const cluster = await Cluster.begin(t)
     cluster.alone = 'no other node is fit to serve'
     cluster.update(allowInterruption)
@@ -206,7 +282,10 @@ test('nobody takes over: the update ends, or where clients may notice it goes on
 
 test('of two members neither can restart without the clients noticing', (t) => {
   const node = (id: string) => ({ id, role: 'node', voter: true, reachable: true })
-  t.regex(interruptionBy('n1', { nodes: [node('n1'), node('n2')] } as unknown as ClusterOverview), /1 of 2 members is left, which is no majority/)
+  t.regex(
+    interruptionBy('n1', { nodes: [node('n1'), node('n2')] } as unknown as ClusterOverview),
+    /1 of 2 members is left, which is no majority/,
+  )
   t.is(interruptionBy('n1', { nodes: [node('n1'), node('n2'), node('n3')] } as unknown as ClusterOverview), '')
 })
 
@@ -234,7 +313,10 @@ test('bug: the last good machine restarted although the one before it had failed
   })
   t.like(cluster.state.update, { state: 'stopped', reason: 'n1 could not take the release: n2 cannot be reached' })
   t.is(cluster.agents.n1.version, '0.1.0')
-  t.true(cluster.agents.n1.ran.includes('/usr/bin/rauc status mark-active booted'), 'nor does it begin with the next power cut')
+  t.true(
+    cluster.agents.n1.ran.includes('/usr/bin/rauc status mark-active booted'),
+    'nor does it begin with the next power cut',
+  )
 })
 
 test('bug: another release that was sent to a machine meanwhile ended the update at its turn', async (t) => {
@@ -245,7 +327,12 @@ test('bug: another release that was sent to a machine meanwhile ended the update
   await cluster.roll(t, () => {
     if (isSent || cluster.state.update!.machines.find(({ id }) => id === 'n2')!.step !== 'ready') return
     isSent = true
-    void askAgent('PUT', '/updates/bundle', { stream: Readable.from([other]), bytes: other.length }, cluster.agents.n2.socket)
+    void askAgent(
+      'PUT',
+      '/updates/bundle',
+      { stream: Readable.from([other]), bytes: other.length },
+      cluster.agents.n2.socket,
+    )
   })
   t.is(cluster.state.update?.state, 'done', cluster.state.update?.reason)
   t.is(cluster.agents.n2.version, '0.2.0')

@@ -18,7 +18,12 @@ import { askMember, jsonOf } from './member.ts'
 export interface WitnessWord {
   readonly machine: MachineFacts
   /** How far it is, when that is news. */
-  readonly step?: { readonly updateId: string; readonly step: UpdateStep; readonly percent: number; readonly text: string }
+  readonly step?: {
+    readonly updateId: string
+    readonly step: UpdateStep
+    readonly percent: number
+    readonly text: string
+  }
 }
 
 /** What a node answers. */
@@ -47,7 +52,8 @@ export function nodesOf(directory: string): Peer[] {
 
 /** Tells every node, and takes the answer of the one that knows most. Rejects when none answers. */
 export async function askNodes(directory: string, word: WitnessWord): Promise<Instructions> {
-  const ask = async (peer: Peer): Promise<Instructions> => (await jsonOf(await askMember(directory, peer, 'POST', '/api/v1/updates/witness', { body: word }))) as Instructions
+  const ask = async (peer: Peer): Promise<Instructions> =>
+    (await jsonOf(await askMember(directory, peer, 'POST', '/api/v1/updates/witness', { body: word }))) as Instructions
   const peers = nodesOf(directory)
   if (word.step !== undefined) {
     // One is enough: it tells the others by the log.
@@ -62,7 +68,9 @@ export async function askNodes(directory: string, word: WitnessWord): Promise<In
     throw failure
   }
   const answers = await Promise.allSettled(peers.map(ask))
-  const best = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])).toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0]
+  const best = answers
+    .flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
+    .toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0]
   if (best !== undefined) return best
   const failed = answers.find((answer) => answer.status === 'rejected')
   throw failed === undefined ? new Error('there is no node to ask') : (failed.reason as Error)
@@ -92,9 +100,13 @@ export class WitnessUpdates {
       // It holds no VIP, and who leads hands over when it is stopped.
       holds: () => false,
       handOver: async () => '',
-      fetch: (job) => fetchRelease({ directory, job, nodes: nodesOf(directory), ...(agent === undefined ? {} : { agent }) }),
+      fetch: (job) =>
+        fetchRelease({ directory, job, nodes: nodesOf(directory), ...(agent === undefined ? {} : { agent }) }),
       report: async ({ id: updateId }, step, percent, text) => {
-        this.#last = await askNodes(directory, { machine: await this.#machineFacts(), step: { updateId, step, percent, text } })
+        this.#last = await askNodes(directory, {
+          machine: await this.#machineFacts(),
+          step: { updateId, step, percent, text },
+        })
         return this.#last.isTaken
       },
       now: () => performance.now(),
@@ -104,7 +116,8 @@ export class WitnessUpdates {
   async #machineFacts(): Promise<MachineFacts> {
     const { agent } = this.#options
     // A machine that has just started may not know its slot yet.
-    if (this.#facts === undefined || this.#facts.slot === '') this.#facts = factsOf(await askAgent<AgentStatus>('GET', '/status', {}, agent))
+    if (this.#facts === undefined || this.#facts.slot === '')
+      this.#facts = factsOf(await askAgent<AgentStatus>('GET', '/status', {}, agent))
     return this.#facts
   }
 

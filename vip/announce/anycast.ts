@@ -10,7 +10,10 @@ import { interfaceIndex, SyscallError } from '../syscalls.ts'
 /** Longer than any pause that the process may make without being ended for it. */
 const lifetimeS = 30
 const renewMs = 5000
-const arpSettings = [['arp_ignore', 1], ['arp_announce', 2]] as const
+const arpSettings = [
+  ['arp_ignore', 1],
+  ['arp_announce', 2],
+] as const
 
 export class AnycastAddresses {
   #kernel: Addresses | undefined
@@ -25,7 +28,8 @@ export class AnycastAddresses {
       this.#kernel ??= new Addresses()
     } catch (error) {
       if (!(error instanceof SyscallError)) throw error
-      for (const address of addresses) errors.set(address, `no permission for the kernel's network settings (${error.message})`)
+      for (const address of addresses)
+        errors.set(address, `no permission for the kernel's network settings (${error.message})`)
       return errors
     }
     for (const address of this.#present.keys()) if (!addresses.includes(address)) this.#remove(this.#kernel, address)
@@ -35,11 +39,16 @@ export class AnycastAddresses {
     const loopback = interfaceIndex('lo')
     const elsewhere = this.#kernel.present()
     for (const address of due) {
-      const found = elsewhere.find((one) => one.address === address && (one.origin !== 'haechi' || one.index !== loopback))
+      const found = elsewhere.find(
+        (one) => one.address === address && (one.origin !== 'haechi' || one.index !== loopback),
+      )
       // Somebody put it on the loopback interface, which serves as well.
-      const error = found === undefined ? quiet || this.#kernel.put(address, bits(address), 'lo', lifetimeS)
-        : found.index === loopback ? quiet
-        : `${address} is on another interface of this node: take it out of the network configuration there, the loopback interface gets it`
+      const error =
+        found === undefined
+          ? quiet || this.#kernel.put(address, bits(address), 'lo', lifetimeS)
+          : found.index === loopback
+            ? quiet
+            : `${address} is on another interface of this node: take it out of the network configuration there, the loopback interface gets it`
       if (error !== '') errors.set(address, error)
       else this.#present.set(address, nowMs)
     }
@@ -57,7 +66,8 @@ export class AnycastAddresses {
   #remove(kernel: Addresses, address: string): void {
     this.#present.delete(address)
     const loopback = interfaceIndex('lo')
-    if (kernel.present().some((one) => one.address === address && one.index === loopback && one.origin === 'haechi')) kernel.remove(address, bits(address), 'lo')
+    if (kernel.present().some((one) => one.address === address && one.index === loopback && one.origin === 'haechi'))
+      kernel.remove(address, bits(address), 'lo')
   }
 }
 

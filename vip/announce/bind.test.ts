@@ -30,7 +30,11 @@ interface Node {
   state(address?: string): VipState | undefined
 }
 
-async function node(t: ExecutionContext, specs: readonly VipSpec[], options: Partial<VipManagerOptions> & { readonly bindLockPort: number }): Promise<Node> {
+async function node(
+  t: ExecutionContext,
+  specs: readonly VipSpec[],
+  options: Partial<VipManagerOptions> & { readonly bindLockPort: number },
+): Promise<Node> {
   const told: string[] = []
   const manager = createVipManager({
     log: () => undefined,
@@ -43,7 +47,11 @@ async function node(t: ExecutionContext, specs: readonly VipSpec[], options: Par
   t.teardown(() => manager.stop())
   await manager.configure(specs)
   manager.setFit(true)
-  return { manager, told, state: (address) => manager.status().find((vip) => address === undefined || vip.address === address)?.state }
+  return {
+    manager,
+    told,
+    state: (address) => manager.status().find((vip) => address === undefined || vip.address === address)?.state,
+  }
 }
 
 function lease(manager: VipManager, term: number, forMs = 60_000): void {
@@ -77,7 +85,9 @@ test('holds with a lease: first the lock, then the listeners', async (t) => {
       if (addresses.length > 0) {
         const probe = createSocket('udp4')
         probe.bind({ address, port: bindLockPort, exclusive: true })
-        lockedWhenTold = await new Promise<boolean>((resolve) => probe.once('error', () => resolve(true)).once('listening', () => resolve(false)))
+        lockedWhenTold = await new Promise<boolean>((resolve) =>
+          probe.once('error', () => resolve(true)).once('listening', () => resolve(false)),
+        )
         probe.close()
       }
       return ''
@@ -107,13 +117,14 @@ test('of two nodes with a lease only one holds, and the other gets its turn when
   t.is(one.state(), 'released')
 })
 
-test('close() resolves when the listeners\' owner has confirmed, and only then is the lock free', async (t) => {
+test("close() resolves when the listeners' owner has confirmed, and only then is the lock free", async (t) => {
   const address = '127.77.0.3'
   const bindLockPort = await freePort(address)
   let confirm: (() => void) | undefined
   const one = await node(t, [spec(address)], {
     bindLockPort,
-    listenChange: (addresses) => (addresses.length > 0 ? Promise.resolve('') : new Promise((resolve) => (confirm = () => resolve('')))),
+    listenChange: (addresses) =>
+      addresses.length > 0 ? Promise.resolve('') : new Promise((resolve) => (confirm = () => resolve(''))),
   })
   const two = await node(t, [spec(address)], { bindLockPort })
   lease(one.manager, 1)
@@ -171,7 +182,10 @@ test('a lease that runs out, or is lost, ends the listening; one of the same ter
 test('an owner that cannot listen makes the VIP failed, and is asked again', async (t) => {
   const address = '127.77.0.6'
   let answer = 'port 8080 is in use'
-  const { manager, state } = await node(t, [spec(address)], { bindLockPort: await freePort(address), listenChange: () => Promise.resolve(answer) })
+  const { manager, state } = await node(t, [spec(address)], {
+    bindLockPort: await freePort(address),
+    listenChange: () => Promise.resolve(answer),
+  })
   lease(manager, 1)
   await until('failed', () => state() === 'failed')
   t.regex(manager.status()[0]!.error, /port 8080 is in use/)
@@ -190,7 +204,10 @@ test('several VIPs: one that is added or removed does not disturb the other', as
   await manager.configure([spec(first), spec(second)])
   await until('both held', () => state(first) === 'held' && state(second) === 'held')
   await manager.configure([spec(first)])
-  t.true(changes.every((one) => one.startsWith('held')), changes.join(', '))
+  t.true(
+    changes.every((one) => one.startsWith('held')),
+    changes.join(', '),
+  )
   t.deepEqual(told, [first, `${first} ${second}`, first])
   t.is(manager.status().length, 1)
 })

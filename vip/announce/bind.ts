@@ -101,7 +101,8 @@ export class BindAnnouncer {
       claim.socket = socket
       if (socket !== undefined) continue
       missing = true
-      if (this.#options.clock() - claim.sinceMs >= patienceMs && this.#wanted.has(address)) this.#options.report(address, 'blocked', error)
+      if (this.#options.clock() - claim.sinceMs >= patienceMs && this.#wanted.has(address))
+        this.#options.report(address, 'blocked', error)
     }
     // While waiting for the locks the lease may have gone.
     if (this.#dirty) return
@@ -136,7 +137,10 @@ function bindExclusively(address: string, port: number): Promise<{ socket: Socke
     socket.once('error', (error) => {
       socket.close()
       const taken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
-      resolve({ socket: undefined, error: taken ? `another process holds ${address}` : `${address} cannot be locked: ${error.message}` })
+      resolve({
+        socket: undefined,
+        error: taken ? `another process holds ${address}` : `${address} cannot be locked: ${error.message}`,
+      })
     })
     socket.bind({ address, port, exclusive: true }, () => {
       socket.removeAllListeners('error').on('error', () => undefined)

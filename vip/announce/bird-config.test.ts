@@ -8,10 +8,24 @@ import * as fc from 'fast-check'
 import { birdConfig, type BirdNeighbor, type BirdPlan } from './bird-config.ts'
 import { skipIf, whyNoPrograms } from '../testing/prerequisites.ts'
 
-const router: BirdNeighbor = { name: 'tor1', address: '10.0.0.254', interface: undefined, remoteAs: 65000, password: undefined }
+const router: BirdNeighbor = {
+  name: 'tor1',
+  address: '10.0.0.254',
+  interface: undefined,
+  remoteAs: 65000,
+  password: undefined,
+}
 const plan: BirdPlan = {
-  routerId: '10.0.0.1', localAs: 65001, holdTimeS: 9, bfd: undefined, med: undefined, prepend: 0, leaving: false,
-  neighbors: [router], addresses: ['192.0.2.10'], peers: [],
+  routerId: '10.0.0.1',
+  localAs: 65001,
+  holdTimeS: 9,
+  bfd: undefined,
+  med: undefined,
+  prepend: 0,
+  leaving: false,
+  neighbors: [router],
+  addresses: ['192.0.2.10'],
+  peers: [],
 }
 
 /** What BIRD says of a configuration; empty: it takes it. */
@@ -20,7 +34,10 @@ function refusal(text: string): string {
   try {
     const file = join(folder, 'bird.conf')
     writeFileSync(file, text)
-    const result = spawnSync('bird', ['-p', '-c', file], { encoding: 'utf8', env: { PATH: `${process.env['PATH']}:/usr/sbin:/sbin` } })
+    const result = spawnSync('bird', ['-p', '-c', file], {
+      encoding: 'utf8',
+      env: { PATH: `${process.env['PATH']}:/usr/sbin:/sbin` },
+    })
     if (result.error !== undefined) return result.error.message
     return result.status === 0 ? '' : `${result.stdout}${result.stderr}` || `status ${result.status}`
   } finally {
@@ -31,7 +48,9 @@ function refusal(text: string): string {
 const withBird = skipIf(test, whyNoPrograms('bird'))
 
 test('one router, one VIP', (t) => {
-  t.is(birdConfig(plan), `# Written by Haechi at each change of its configuration.
+  t.is(
+    birdConfig(plan),
+    `# Written by Haechi at each change of its configuration.
 log stderr { warning, error, fatal, bug, auth, remote, trace };
 router id 10.0.0.1;
 timeformat protocol iso long ms;
@@ -49,7 +68,8 @@ protocol bgp router_1 {
   connect delay time 1; connect retry time 2; error wait time 1, 10;
   ipv4 { import none; export filter announce; next hop self; };
 }
-`)
+`,
+  )
 })
 
 const fullPlan: BirdPlan = {
@@ -69,7 +89,9 @@ const fullPlan: BirdPlan = {
 }
 
 test('everything at once: BFD, weights, the community of a leaving node, IPv6, unnumbered and link-local routers', (t) => {
-  t.is(birdConfig(fullPlan), `# Written by Haechi at each change of its configuration.
+  t.is(
+    birdConfig(fullPlan),
+    `# Written by Haechi at each change of its configuration.
 log stderr { warning, error, fatal, bug, auth, remote, trace };
 router id 10.0.0.1;
 timeformat protocol iso long ms;
@@ -125,7 +147,8 @@ protocol bgp router_4 {
   ipv6 { import none; export filter announce; next hop self; };
 }
 protocol radv { interface "eth0" { default lifetime 0; min ra interval 3; max ra interval 10; }; }
-`)
+`,
+  )
 })
 
 withBird('BIRD accepts both configurations', (t) => {
@@ -134,10 +157,20 @@ withBird('BIRD accepts both configurations', (t) => {
 
 test('nothing that is no value of its kind gets into the text', (t) => {
   const evil = ['"; }', 'a"b', 'a\nb', '', 'x'.repeat(81), '\\"', 'é']
-  for (const password of evil) if (password !== '\\"') t.throws(() => birdConfig({ ...plan, neighbors: [{ ...router, password }] }), undefined, JSON.stringify(password))
+  for (const password of evil)
+    if (password !== '\\"')
+      t.throws(() => birdConfig({ ...plan, neighbors: [{ ...router, password }] }), undefined, JSON.stringify(password))
   for (const name of ['eth0"; };', '*', 'eth*', 'a b', "a'", '']) {
-    t.throws(() => birdConfig({ ...plan, neighbors: [{ ...router, address: undefined, interface: name }] }), undefined, name)
-    t.throws(() => birdConfig({ ...plan, neighbors: [{ ...router, address: 'fe80::1', interface: name }] }), undefined, name)
+    t.throws(
+      () => birdConfig({ ...plan, neighbors: [{ ...router, address: undefined, interface: name }] }),
+      undefined,
+      name,
+    )
+    t.throws(
+      () => birdConfig({ ...plan, neighbors: [{ ...router, address: 'fe80::1', interface: name }] }),
+      undefined,
+      name,
+    )
   }
   t.throws(() => birdConfig({ ...plan, neighbors: [{ ...router, address: '10.0.0.1; }' }] }))
   t.throws(() => birdConfig({ ...plan, addresses: ['192.0.2.1/0'] }))
@@ -148,6 +181,8 @@ test('nothing that is no value of its kind gets into the text', (t) => {
 withBird('a password of any characters that are allowed stays one string', (t) => {
   const passwords = fc.stringMatching(/^[ !#-~]{1,80}$/)
   // One start of BIRD for all of them.
-  const neighbors = fc.sample(passwords, 200).map((password, index) => ({ ...router, address: `10.0.1.${index + 1}`, password }))
+  const neighbors = fc
+    .sample(passwords, 200)
+    .map((password, index) => ({ ...router, address: `10.0.1.${index + 1}`, password }))
   t.is(refusal(birdConfig({ ...plan, neighbors })), '')
 })

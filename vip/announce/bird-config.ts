@@ -52,9 +52,16 @@ export function birdConfig(plan: BirdPlan): string {
   ]
   if (bfd !== undefined) {
     const interval = `${whole(bfd.intervalMs)} ms`
-    lines.push('protocol bfd {', `  interface "*" { min rx interval ${interval}; min tx interval ${interval}; idle tx interval ${interval}; multiplier ${whole(bfd.multiplier)}; };`)
+    lines.push(
+      'protocol bfd {',
+      `  interface "*" { min rx interval ${interval}; min tx interval ${interval}; idle tx interval ${interval}; multiplier ${whole(bfd.multiplier)}; };`,
+    )
     // What it traces is how `Bird` hears at once that a node has gone.
-    lines.push(...plan.peers.map((one) => `  neighbor ${address(one.address)} dev "${device(one.interface)}";`), '  debug { events };', '}')
+    lines.push(
+      ...plan.peers.map((one) => `  neighbor ${address(one.address)} dev "${device(one.interface)}";`),
+      '  debug { events };',
+      '}',
+    )
   }
   for (const family of [4, 6] as const) {
     // No protocol takes these to the kernel: they are only there to be told.
@@ -69,7 +76,13 @@ export function birdConfig(plan: BirdPlan): string {
   const common = `graceful restart off; long lived graceful restart off; hold time ${whole(plan.holdTimeS)}; direct;`
   const retry = 'connect delay time 1; connect retry time 2; error wait time 1, 10;'
   for (const [index, neighbor] of neighbors.entries()) {
-    lines.push(`protocol bgp ${protocolName(index)} {`, `  local as ${whole(plan.localAs)};`, `  ${peer(neighbor, index)}`, `  ${common}`, `  ${retry}`)
+    lines.push(
+      `protocol bgp ${protocolName(index)} {`,
+      `  local as ${whole(plan.localAs)};`,
+      `  ${peer(neighbor, index)}`,
+      `  ${common}`,
+      `  ${retry}`,
+    )
     if (bfd !== undefined) lines.push('  bfd on;')
     if (neighbor.password !== undefined) lines.push(`  password ${quoted(neighbor.password)};`)
     const filter = skipsPrepend(neighbor) ? 'announce_internal' : 'announce'
@@ -80,9 +93,13 @@ export function birdConfig(plan: BirdPlan): string {
     lines.push('}')
   }
   // Routers find the other end of an unnumbered session by its advertisements. Lifetime 0: nobody's way to the internet.
-  const unnumbered = neighbors.flatMap((neighbor) => (neighbor.address === undefined ? [device(neighbor.interface)] : []))
+  const unnumbered = neighbors.flatMap((neighbor) =>
+    neighbor.address === undefined ? [device(neighbor.interface)] : [],
+  )
   if (unnumbered.length > 0) {
-    const each = [...new Set(unnumbered)].map((name) => ` interface "${name}" { default lifetime 0; min ra interval 3; max ra interval 10; };`)
+    const each = [...new Set(unnumbered)].map(
+      (name) => ` interface "${name}" { default lifetime 0; min ra interval 3; max ra interval 10; };`,
+    )
     lines.push(`protocol radv {${each.join('')} }`)
   }
   return `${lines.join('\n')}\n`
@@ -128,7 +145,8 @@ function ipv4(text: string): string {
 }
 
 function device(name: string | undefined): string {
-  if (name === undefined || !/^[A-Za-z0-9][A-Za-z0-9._-]{0,14}$/.test(name)) throw new Error(`${JSON.stringify(name)} is no name of an interface`)
+  if (name === undefined || !/^[A-Za-z0-9][A-Za-z0-9._-]{0,14}$/.test(name))
+    throw new Error(`${JSON.stringify(name)} is no name of an interface`)
   return name
 }
 

@@ -3,7 +3,13 @@ import test from 'ava'
 import type { BirdNeighbor } from './bird-config.ts'
 import { routerStates } from './bird-state.ts'
 
-const neighbor = (name: string, address?: string): BirdNeighbor => ({ name, address, interface: undefined, remoteAs: 65000, password: undefined })
+const neighbor = (name: string, address?: string): BirdNeighbor => ({
+  name,
+  address,
+  interface: undefined,
+  remoteAs: 65000,
+  password: undefined,
+})
 
 const shown = `2002-Name       Proto      Table      State  Since         Info
 1002-device1    Device     ---        up     2026-12-17 18:53:59.163  
@@ -44,11 +50,32 @@ const bfd = `1020-bfd1:
 `
 
 test('sessions, numbered and unnumbered, with their routes, BFD and errors', (t) => {
-  t.deepEqual(routerStates([neighbor('tor1', '10.0.0.254'), neighbor('leaf'), neighbor('tor2', '10.0.0.253'), neighbor('new', '10.0.0.9')], shown, bfd), [
-    { name: 'tor1', address: '10.0.0.254', state: 'established', bfd: 'up', routes: 1, error: '' },
-    { name: 'leaf', address: 'fe80::c44b:8ff:fe62:a5be%eth0', state: 'established', bfd: 'down', routes: 3, error: '' },
-    { name: 'tor2', address: '10.0.0.253', state: 'connect', bfd: 'none', routes: 0, error: 'Socket: Connection refused' },
-    { name: 'new', address: '10.0.0.9', state: 'down', bfd: 'none', routes: 0, error: '' },
-  ])
+  t.deepEqual(
+    routerStates(
+      [neighbor('tor1', '10.0.0.254'), neighbor('leaf'), neighbor('tor2', '10.0.0.253'), neighbor('new', '10.0.0.9')],
+      shown,
+      bfd,
+    ),
+    [
+      { name: 'tor1', address: '10.0.0.254', state: 'established', bfd: 'up', routes: 1, error: '' },
+      {
+        name: 'leaf',
+        address: 'fe80::c44b:8ff:fe62:a5be%eth0',
+        state: 'established',
+        bfd: 'down',
+        routes: 3,
+        error: '',
+      },
+      {
+        name: 'tor2',
+        address: '10.0.0.253',
+        state: 'connect',
+        bfd: 'none',
+        routes: 0,
+        error: 'Socket: Connection refused',
+      },
+      { name: 'new', address: '10.0.0.9', state: 'down', bfd: 'none', routes: 0, error: '' },
+    ],
+  )
   t.is(routerStates([neighbor('a', '10.0.0.1')], '', '')[0]?.state, 'down')
 })

@@ -34,7 +34,8 @@ function protocols(text: string): Protocol[] {
     const head = /^(router_\d+(?:_\d+)?)\s+BGP\s+\S+\s+\S+/.exec(line)
     const current = found.at(-1)
     if (head !== null) found.push({ name: head[1]!, state: '', fields: new Map(), routes: 0 })
-    else if (/^\S+\s+[A-Z]\S*\s+\S+\s+(up|down|start|stop|flush)\s/.test(line)) found.push({ name: '', state: '', fields: new Map(), routes: 0 })
+    else if (/^\S+\s+[A-Z]\S*\s+\S+\s+(up|down|start|stop|flush)\s/.test(line))
+      found.push({ name: '', state: '', fields: new Map(), routes: 0 })
     else if (current !== undefined) {
       const field = /^\s*([A-Z][A-Za-z ]*?):\s+(.*?)\s*$/.exec(line)
       if (field === null) continue

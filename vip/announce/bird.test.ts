@@ -18,7 +18,13 @@ const onHosts = skipIf(test.serial, impossible)
 
 const vip = '192.0.2.10'
 const plan: BirdPlan = {
-  routerId: '10.77.0.1', localAs: 65001, holdTimeS: 9, bfd: { intervalMs: 50, multiplier: 3 }, med: undefined, prepend: 0, leaving: false,
+  routerId: '10.77.0.1',
+  localAs: 65001,
+  holdTimeS: 9,
+  bfd: { intervalMs: 50, multiplier: 3 },
+  med: undefined,
+  prepend: 0,
+  leaving: false,
   neighbors: [{ name: 'tor', address: '10.77.0.3', interface: undefined, remoteAs: 65000, password: 'secret; }' }],
   addresses: [vip],
   peers: [],
@@ -42,10 +48,19 @@ test.afterEach.always(async (t) => {
   if (t.context.folder !== undefined) rmSync(t.context.folder, { recursive: true, force: true })
 })
 
-type Context = { readonly context: { readonly hosts: Hosts; readonly folder: string; readonly ends: (() => Promise<unknown>)[] } }
+type Context = {
+  readonly context: { readonly hosts: Hosts; readonly folder: string; readonly ends: (() => Promise<unknown>)[] }
+}
 
-function start({ context }: Context, host: 'a' | 'client', ...argv: readonly string[]): ChildProcessByStdio<Writable, Readable, null> {
-  const child = spawn('ip', ['netns', 'exec', context.hosts.namespace(host), ...argv], { stdio: ['pipe', 'pipe', 'inherit'], env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' } })
+function start(
+  { context }: Context,
+  host: 'a' | 'client',
+  ...argv: readonly string[]
+): ChildProcessByStdio<Writable, Readable, null> {
+  const child = spawn('ip', ['netns', 'exec', context.hosts.namespace(host), ...argv], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
+  })
   const ended = new Promise((resolve) => child.once('close', resolve))
   context.ends.push(() => {
     child.kill('SIGKILL')
@@ -55,9 +70,19 @@ function start({ context }: Context, host: 'a' | 'client', ...argv: readonly str
 }
 
 /** The process that announces, and the question how it does. */
-function announcer(t: Context): { readonly child: ChildProcessByStdio<Writable, Readable, null>; ask(line: string): Promise<BirdStatus> } {
+function announcer(t: Context): {
+  readonly child: ChildProcessByStdio<Writable, Readable, null>
+  ask(line: string): Promise<BirdStatus>
+} {
   const script = fileURLToPath(new URL('../testing/announcer.ts', import.meta.url))
-  const child = start(t, 'a', process.execPath, '--disable-warning=ExperimentalWarning', script, join(t.context.folder, 'node'))
+  const child = start(
+    t,
+    'a',
+    process.execPath,
+    '--disable-warning=ExperimentalWarning',
+    script,
+    join(t.context.folder, 'node'),
+  )
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   return {
     child,
@@ -74,17 +99,24 @@ function router(t: Context, config = routerConfig): void {
   start(t, 'client', 'bird', '-f', '-c', file, '-s', join(t.context.folder, 'router.ctl')).stdout.resume()
 }
 
-const hasRoute = async ({ context }: Context): Promise<boolean> => (await context.hosts.in('client', 'ip', 'route', 'show', vip)).output.includes('via 10.77.0.1')
+const hasRoute = async ({ context }: Context): Promise<boolean> =>
+  (await context.hosts.in('client', 'ip', 'route', 'show', vip)).output.includes('via 10.77.0.1')
 
 /** Process ids of those that work in the announcer's directory. */
 function birds({ context }: Context): number[] {
-  return readdirSync('/proc').filter((name) => /^\d+$/.test(name)).map(Number).filter((pid) => {
-    try {
-      return readlinkSync(`/proc/${pid}/cwd`).startsWith(join(context.folder, 'node')) && readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === 'bird'
-    } catch {
-      return false
-    }
-  })
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .map(Number)
+    .filter((pid) => {
+      try {
+        return (
+          readlinkSync(`/proc/${pid}/cwd`).startsWith(join(context.folder, 'node')) &&
+          readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === 'bird'
+        )
+      } catch {
+        return false
+      }
+    })
 }
 
 onHosts('the router has the way exactly while it is announced, and BIRD is started again when it dies', async (t) => {
@@ -96,7 +128,10 @@ onHosts('the router has the way exactly while it is announced, and BIRD is start
     const now = await node.ask('status')
     return now.routers[0]?.bfd === 'up' && now
   })
-  t.like(status, { state: 'running', routers: [{ name: 'tor', address: '10.77.0.3', state: 'established', routes: 1, error: '' }] })
+  t.like(status, {
+    state: 'running',
+    routers: [{ name: 'tor', address: '10.77.0.3', state: 'established', routes: 1, error: '' }],
+  })
   const [pid] = birds(t)
   t.notRegex(readFileSync(`/proc/${pid}/status`, 'utf8'), /^Uid:\s+0/m, 'it does not run as root where it has a user')
   await node.ask(JSON.stringify({ ...plan, addresses: [] }))
@@ -125,24 +160,45 @@ onHosts('who announces dies, and BIRD and the route with it at once', async (t) 
 
 onHosts('an unnumbered session carries IPv4 and IPv6 routes over link-local addresses', async (t) => {
   const { hosts, folder } = t.context
-  const addressOf = (host: 'a' | 'client') => until(`link-local address of ${host}`, async () =>
-    /inet6 (fe80\S+)\/64 scope link(?! tentative)/.exec((await hosts.in(host, 'ip', '-6', 'address', 'show', 'dev', 'eth0')).output)?.[1])
+  const addressOf = (host: 'a' | 'client') =>
+    until(
+      `link-local address of ${host}`,
+      async () =>
+        /inet6 (fe80\S+)\/64 scope link(?! tentative)/.exec(
+          (await hosts.in(host, 'ip', '-6', 'address', 'show', 'dev', 'eth0')).output,
+        )?.[1],
+    )
   const [own, others] = [await addressOf('a'), await addressOf('client')]
   const file = join(folder, 'router.conf')
-  writeFileSync(file, `router id 10.77.0.3;
+  writeFileSync(
+    file,
+    `router id 10.77.0.3;
 protocol device { scan time 2; }
 protocol kernel { ipv4 { import none; export all; }; }
 protocol kernel { ipv6 { import none; export all; }; }
 protocol bgp node { local as 65000; neighbor ${own}%'eth0' as 65001; connect delay time 1; connect retry time 1; error wait time 1, 1;
   ipv4 { import all; export none; extended next hop on; }; ipv6 { import all; export none; }; }
-`)
+`,
+  )
   start(t, 'client', 'bird', '-f', '-c', file, '-s', join(folder, 'router.ctl')).stdout.resume()
   const node = announcer(t)
   const leaf = { name: 'leaf', address: undefined, interface: 'eth0', remoteAs: 65000, password: undefined }
   await node.ask(JSON.stringify({ ...plan, bfd: undefined, neighbors: [leaf], addresses: [vip, '2001:db8::10'] }))
-  await until('the IPv4 route', async () => (await hosts.in('client', 'ip', 'route', 'show', vip)).output.includes(`via inet6 ${own}`), 20_000)
-  await until('the IPv6 route', async () => (await hosts.in('client', 'ip', '-6', 'route', 'show', '2001:db8::10')).output.includes(`via ${own}`))
-  t.like((await node.ask('status')).routers[0], { name: 'leaf', address: `${others}%eth0`, state: 'established', bfd: 'none', routes: 2 })
+  await until(
+    'the IPv4 route',
+    async () => (await hosts.in('client', 'ip', 'route', 'show', vip)).output.includes(`via inet6 ${own}`),
+    20_000,
+  )
+  await until('the IPv6 route', async () =>
+    (await hosts.in('client', 'ip', '-6', 'route', 'show', '2001:db8::10')).output.includes(`via ${own}`),
+  )
+  t.like((await node.ask('status')).routers[0], {
+    name: 'leaf',
+    address: `${others}%eth0`,
+    state: 'established',
+    bfd: 'none',
+    routes: 2,
+  })
 })
 
 test('bug: the passwords of the routers stayed on the disk when there was no BGP any more', async (t) => {
@@ -158,14 +214,22 @@ test('bug: the passwords of the routers stayed on the disk when there was no BGP
 test('bug: whoever connected to the port of BGP wrote a line into the log, as often as they liked', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-bgp-'))
   const logged: string[] = []
-  const bird = new Bird({ directory: join(folder, 'own'), log: (_level, message) => void logged.push(message), path: [folder] })
+  const bird = new Bird({
+    directory: join(folder, 'own'),
+    log: (_level, message) => void logged.push(message),
+    path: [folder],
+  })
   t.teardown(async () => {
     await bird.stop()
     rmSync(folder, { recursive: true, force: true })
   })
   // In the place of BIRD.
   writeFileSync(join(folder, 'bird'), '', { mode: 0o755 })
-  writeFileSync(join(folder, 'setpriv'), '#!/bin/sh\nfor i in $(seq 1000); do echo "now <WARN> BGP: Unexpected connect $i" >&2; done\nexec sleep 60\n', { mode: 0o755 })
+  writeFileSync(
+    join(folder, 'setpriv'),
+    '#!/bin/sh\nfor i in $(seq 1000); do echo "now <WARN> BGP: Unexpected connect $i" >&2; done\nexec sleep 60\n',
+    { mode: 0o755 },
+  )
   void bird.configure(plan)
   await until('the rest is counted', () => logged.some((line) => line.includes('more lines')))
   t.true(logged.length < 100, `${logged.length} lines`)

@@ -4,7 +4,18 @@
  * the routers with them take their routes back. It uses its own directory and control socket and knows nothing of a BIRD of the system.
  */
 import { spawn, type ChildProcess } from 'node:child_process'
-import { accessSync, chownSync, constants, mkdirSync, readdirSync, readFileSync, readlinkSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  accessSync,
+  chownSync,
+  constants,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { setPriority } from 'node:os'
 import { join } from 'node:path'
@@ -76,7 +87,8 @@ export class Bird {
     this.#plan = plan
     if (plan === undefined) return await this.#end()
     this.#looking ??= setInterval(() => {
-      if (this.#lines > maxLines) this.#options.log('warn', `BIRD: ${this.#lines - maxLines} more lines within a second`)
+      if (this.#lines > maxLines)
+        this.#options.log('warn', `BIRD: ${this.#lines - maxLines} more lines within a second`)
       this.#lines = 0
       void this.look()
     }, lookEveryMs).unref()
@@ -89,7 +101,8 @@ export class Bird {
   }
 
   status(): BirdStatus {
-    const state = this.#plan === undefined ? 'off' : this.#running ? 'running' : this.#error === '' ? 'starting' : 'failed'
+    const state =
+      this.#plan === undefined ? 'off' : this.#running ? 'running' : this.#error === '' ? 'starting' : 'failed'
     return { state, error: this.#error, routers: this.#plan === undefined ? [] : this.#routers }
   }
 
@@ -157,7 +170,11 @@ export class Bird {
     const bird = this.#find('bird')
     const setpriv = this.#find('setpriv')
     if (bird === undefined || setpriv === undefined) {
-      this.#fail(bird === undefined ? 'BIRD 2 is not installed on this node: active-active VIPs cannot be announced (Debian: apt-get install bird2)' : 'setpriv (util-linux) is not installed on this node: BIRD cannot be started')
+      this.#fail(
+        bird === undefined
+          ? 'BIRD 2 is not installed on this node: active-active VIPs cannot be announced (Debian: apt-get install bird2)'
+          : 'setpriv (util-linux) is not installed on this node: BIRD cannot be started',
+      )
       this.#again()
       return
     }
@@ -175,19 +192,33 @@ export class Bird {
       this.#again()
       return
     }
-    const dropped = user === undefined ? [] : [
-      '--reuid', String(user.uid), '--regid', String(user.gid), '--clear-groups', '--inh-caps', capabilities, '--ambient-caps', capabilities,
-    ]
+    const dropped =
+      user === undefined
+        ? []
+        : [
+            '--reuid',
+            String(user.uid),
+            '--regid',
+            String(user.gid),
+            '--clear-groups',
+            '--inh-caps',
+            capabilities,
+            '--ambient-caps',
+            capabilities,
+          ]
     // Relative names: the directories above are closed to its user.
     const child = spawn(setpriv, ['--pdeathsig', 'KILL', ...dropped, bird, '-f', '-c', 'bird.conf', '-s', 'bird.ctl'], {
-      cwd: directory, stdio: ['ignore', 'ignore', 'pipe'], env: { PATH: programPath.join(':'), LANG: 'C' },
+      cwd: directory,
+      stdio: ['ignore', 'ignore', 'pipe'],
+      env: { PATH: programPath.join(':'), LANG: 'C' },
     })
     this.#process = child
     this.#startedMs = performance.now()
     let lastLine = ''
     createInterface({ input: child.stderr! }).on('line', (line) => {
       const session = /Session to (\S+) changed state from (\S+) to (\S+)/.exec(line)
-      if (session !== null && (session[2] === 'Up' || session[3] === 'Up')) this.#options.onPeer?.(session[1]!, session[3] === 'Up')
+      if (session !== null && (session[2] === 'Up' || session[3] === 'Up'))
+        this.#options.onPeer?.(session[1]!, session[3] === 'Up')
       if (line.includes('<TRACE>')) return
       lastLine = line.replace(/^\S+ \S+ (?=<)/, '')
       if (++this.#lines <= maxLines) log(/<(FATAL|ERR|BUG|AUTH)>/.test(line) ? 'warn' : 'info', `BIRD: ${lastLine}`)
@@ -270,20 +301,25 @@ export class Bird {
   }
 
   #find(program: string): string | undefined {
-    return (this.#options.path ?? programPath).map((folder) => join(folder, program)).find((file) => {
-      try {
-        accessSync(file, constants.X_OK)
-        return true
-      } catch {
-        return false
-      }
-    })
+    return (this.#options.path ?? programPath)
+      .map((folder) => join(folder, program))
+      .find((file) => {
+        try {
+          accessSync(file, constants.X_OK)
+          return true
+        } catch {
+          return false
+        }
+      })
   }
 }
 
 /** The user that Debian's package makes for it; undefined: there is none, and BIRD stays root. */
 function birdUser(): { readonly uid: number; readonly gid: number } | undefined {
-  const fields = readFileSync('/etc/passwd', 'utf8').split('\n').map((line) => line.split(':')).find(([name]) => name === 'bird')
+  const fields = readFileSync('/etc/passwd', 'utf8')
+    .split('\n')
+    .map((line) => line.split(':'))
+    .find(([name]) => name === 'bird')
   return fields === undefined ? undefined : { uid: Number(fields[2]), gid: Number(fields[3]) }
 }
 

@@ -12,9 +12,16 @@ export const give = 0x06
 export const ethernet = 14
 
 /** Four bytes of an address. */
-export const wordAt = (address: string, at: number): number => Buffer.from(ipaddr.parse(address).toByteArray()).readUInt32BE(at)
+export const wordAt = (address: string, at: number): number =>
+  Buffer.from(ipaddr.parse(address).toByteArray()).readUInt32BE(at)
 /** Passes the first `bytes` of frames whose word that was loaded last is one of these; others go on. */
 export const passIfOneOf = (words: readonly number[], bytes: number): BpfInstruction[] =>
-  words.flatMap((word): BpfInstruction[] => [[jumpIfEqual, 0, 1, word], [give, 0, 0, bytes]])
+  words.flatMap((word): BpfInstruction[] => [
+    [jumpIfEqual, 0, 1, word],
+    [give, 0, 0, bytes],
+  ])
 /** The same, and drops the others. */
-export const oneOf = (words: readonly number[], bytes: number): BpfInstruction[] => [...passIfOneOf(words, bytes), [give, 0, 0, 0]]
+export const oneOf = (words: readonly number[], bytes: number): BpfInstruction[] => [
+  ...passIfOneOf(words, bytes),
+  [give, 0, 0, 0],
+]

@@ -6,9 +6,14 @@ import { checksum } from './frames.ts'
 
 const SYN = 0x02
 const ACK = 0x10
-const [mac, own, next] = ['020000000003', '020000000001', '020000000002'].map((text) => Buffer.from(text, 'hex')) as [Buffer, Buffer, Buffer]
+const [mac, own, next] = ['020000000003', '020000000001', '020000000002'].map((text) => Buffer.from(text, 'hex')) as [
+  Buffer,
+  Buffer,
+  Buffer,
+]
 const bytesOf = (address: string) => Buffer.from(ipaddr.parse(address).toByteArray())
-const pseudoOf = (from: string, to: string, bytes: number) => Buffer.concat([bytesOf(from), bytesOf(to), Buffer.from([0, 6, 0, bytes])])
+const pseudoOf = (from: string, to: string, bytes: number) =>
+  Buffer.concat([bytesOf(from), bytesOf(to), Buffer.from([0, 6, 0, bytes])])
 
 /** A TCP packet as a network card gives it, padded to the least length of a frame. `options`: bytes between the IPv4 header and TCP. */
 function packet(from: string, to: string, flags: number, { options = 0, fragment = 0, partial = false } = {}): Buffer {
@@ -42,11 +47,13 @@ test('only the first packets of connections to these addresses pass', (t) => {
     const first = packet('10.77.0.3', '10.77.0.100', SYN, { options })
     t.true(passes(filter, first) >= first.length)
     t.is(destinationOf(first), '10.77.0.100')
-    for (const flags of [ACK, SYN | ACK, SYN | 0x04, SYN | 0x01]) t.is(passes(filter, packet('10.77.0.3', '10.77.0.100', flags, { options })), 0, `flags ${flags}`)
+    for (const flags of [ACK, SYN | ACK, SYN | 0x04, SYN | 0x01])
+      t.is(passes(filter, packet('10.77.0.3', '10.77.0.100', flags, { options })), 0, `flags ${flags}`)
   }
   t.is(passes(filter, packet('10.77.0.3', '10.77.0.101', SYN)), 0)
   t.is(passes(filter, packet('10.77.0.100', '10.77.0.3', SYN)), 0)
-  for (const fragment of [0x2000, 0x0001]) t.is(passes(filter, packet('10.77.0.3', '10.77.0.100', SYN, { fragment })), 0)
+  for (const fragment of [0x2000, 0x0001])
+    t.is(passes(filter, packet('10.77.0.3', '10.77.0.100', SYN, { fragment })), 0)
 
   const first = packet('fd77::3', 'fd77::100', SYN)
   t.true(passes(firstPackets6(['fd77::100']), first) >= first.length)
@@ -56,7 +63,10 @@ test('only the first packets of connections to these addresses pass', (t) => {
 })
 
 test('passed on it is the same packet, whose checksum is whole, in a frame to the next holder', (t) => {
-  for (const [from, to] of [['10.77.0.3', '10.77.0.100'], ['fd77::3', 'fd77::100']] as const) {
+  for (const [from, to] of [
+    ['10.77.0.3', '10.77.0.100'],
+    ['fd77::3', 'fd77::100'],
+  ] as const) {
     const whole = packet(from, to, SYN)
     for (const partial of [false, true]) {
       const frame = passedOn(packet(from, to, SYN, { partial }), own, next)!

@@ -14,31 +14,56 @@ const jumpIfAny = 0x45
 
 const TCP = 6
 /** Of FIN, SYN, RST and ACK only SYN. */
-const begins: readonly BpfInstruction[] = [[and, 0, 0, 0x17], [jumpIfEqual, 1, 0, 0x02], [give, 0, 0, 0]]
+const begins: readonly BpfInstruction[] = [
+  [and, 0, 0, 0x17],
+  [jumpIfEqual, 1, 0, 0x02],
+  [give, 0, 0, 0],
+]
 
 export function firstPackets4(addresses: readonly string[]): BpfInstruction[] {
   return [
-    [loadByte, 0, 0, ethernet + 9], [jumpIfEqual, 1, 0, TCP], [give, 0, 0, 0],
+    [loadByte, 0, 0, ethernet + 9],
+    [jumpIfEqual, 1, 0, TCP],
+    [give, 0, 0, 0],
     // No fragments.
-    [loadHalf, 0, 0, ethernet + 6], [jumpIfAny, 0, 1, 0x3fff], [give, 0, 0, 0],
-    [takeHeaderLength, 0, 0, ethernet], [loadByteBehindHeader, 0, 0, ethernet + 13], ...begins,
-    [loadWord, 0, 0, ethernet + 16], ...oneOf(addresses.map((address) => wordAt(address, 0)), firstPacketBytes),
+    [loadHalf, 0, 0, ethernet + 6],
+    [jumpIfAny, 0, 1, 0x3fff],
+    [give, 0, 0, 0],
+    [takeHeaderLength, 0, 0, ethernet],
+    [loadByteBehindHeader, 0, 0, ethernet + 13],
+    ...begins,
+    [loadWord, 0, 0, ethernet + 16],
+    ...oneOf(
+      addresses.map((address) => wordAt(address, 0)),
+      firstPacketBytes,
+    ),
   ]
 }
 
 /** For one of these IPv6 addresses, or for one that ends like it. */
 export function firstPackets6(addresses: readonly string[]): BpfInstruction[] {
   return [
-    [loadByte, 0, 0, ethernet + 6], [jumpIfEqual, 1, 0, TCP], [give, 0, 0, 0],
-    [loadByte, 0, 0, ethernet + 40 + 13], ...begins,
-    [loadWord, 0, 0, ethernet + 36], ...oneOf(addresses.map((address) => wordAt(address, 12)), firstPacketBytes),
+    [loadByte, 0, 0, ethernet + 6],
+    [jumpIfEqual, 1, 0, TCP],
+    [give, 0, 0, 0],
+    [loadByte, 0, 0, ethernet + 40 + 13],
+    ...begins,
+    [loadWord, 0, 0, ethernet + 36],
+    ...oneOf(
+      addresses.map((address) => wordAt(address, 12)),
+      firstPacketBytes,
+    ),
   ]
 }
 
 /** To which address, in the spelling of `ipaddr.js`. Of a frame that passed the filter. */
 export function destinationOf(frame: Buffer): string {
   const isIpv4 = frame[ethernet]! >> 4 === 4
-  return ipaddr.fromByteArray([...(isIpv4 ? frame.subarray(ethernet + 16, ethernet + 20) : frame.subarray(ethernet + 24, ethernet + 40))]).toString()
+  return ipaddr
+    .fromByteArray([
+      ...(isIpv4 ? frame.subarray(ethernet + 16, ethernet + 20) : frame.subarray(ethernet + 24, ethernet + 40)),
+    ])
+    .toString()
 }
 
 /** The same packet in a frame to another link-layer address; undefined when a part of it is missing. */
@@ -50,7 +75,10 @@ export function passedOn(frame: Buffer, from: Buffer, to: Buffer): Buffer | unde
   const out = Buffer.from(frame.subarray(0, ethernet + bytes))
   to.copy(out, 0)
   from.copy(out, 6)
-  fillChecksum(out.subarray(ethernet + (isIpv4 ? 12 : 8), ethernet + (isIpv4 ? 20 : 40)), out.subarray(ethernet + headerBytes))
+  fillChecksum(
+    out.subarray(ethernet + (isIpv4 ? 12 : 8), ethernet + (isIpv4 ? 20 : 40)),
+    out.subarray(ethernet + headerBytes),
+  )
   return out
 }
 

@@ -42,7 +42,21 @@ test('unsolicited neighbour advertisement (RFC 4861 §4.4)', (t) => {
   t.is(hex(message.subarray(4, 8)), '20000000', 'override, neither solicited nor router')
   t.is(hex(message.subarray(8)), fields(`${address} 0201 02aabbccdd01`))
   // By hand: pseudo-header fd77+0100 + ff02+0001 + 0020 + 003a, message 8800+2000+fd77+0100+0201+02aa+bbcc+dd01.
-  let sum = 0xfd77 + 0x0100 + 0xff02 + 0x0001 + 0x0020 + 0x003a + 0x8800 + 0x2000 + 0xfd77 + 0x0100 + 0x0201 + 0x02aa + 0xbbcc + 0xdd01
+  let sum =
+    0xfd77 +
+    0x0100 +
+    0xff02 +
+    0x0001 +
+    0x0020 +
+    0x003a +
+    0x8800 +
+    0x2000 +
+    0xfd77 +
+    0x0100 +
+    0x0201 +
+    0x02aa +
+    0xbbcc +
+    0xdd01
   while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16)
   t.is(message.readUInt16BE(2), ~sum & 0xffff)
 })

@@ -42,7 +42,8 @@ export class Latecomers {
     // What was claimed before is no word of the next holder.
     this.#options.listen()
     const isNew = addresses.some((address) => !this.#left.has(address))
-    for (const address of addresses) this.#left.set(address, { untilMs: performance.now() + patienceMs, holder: undefined, claimedMs: Infinity })
+    for (const address of addresses)
+      this.#left.set(address, { untilMs: performance.now() + patienceMs, holder: undefined, claimedMs: Infinity })
     if (!isNew) return
     this.#timer ??= setInterval(() => this.#look(), lookEveryMs).unref()
     this.#close()
@@ -50,7 +51,8 @@ export class Latecomers {
     const v4 = all.filter((address) => !address.includes(':'))
     const v6 = all.filter((address) => address.includes(':'))
     if (v4.length > 0) this.#sockets = [new FilteredSocket(0x0800, firstPackets4(v4), firstPacketBytes)]
-    if (v6.length > 0) this.#sockets = [...this.#sockets, new FilteredSocket(0x86dd, firstPackets6(v6), firstPacketBytes)]
+    if (v6.length > 0)
+      this.#sockets = [...this.#sockets, new FilteredSocket(0x86dd, firstPackets6(v6), firstPacketBytes)]
   }
 
   /** This node has it again. */
@@ -67,7 +69,8 @@ export class Latecomers {
 
   /** Resolves when nobody needs this node any more for what it has let go of. */
   async settled(): Promise<void> {
-    while ([...this.#left.values()].some(({ claimedMs }) => performance.now() < claimedMs + settleMs)) await delay(lookEveryMs)
+    while ([...this.#left.values()].some(({ claimedMs }) => performance.now() < claimedMs + settleMs))
+      await delay(lookEveryMs)
   }
 
   stop(): void {
@@ -85,7 +88,8 @@ export class Latecomers {
     if (this.#left.size === 0) return this.stop()
     for (const frame of this.#sockets.flatMap((socket) => socket.receive(maxWaiting - this.#waiting.length))) {
       // What another node has passed on goes no further: there are no rounds.
-      if (!this.#options.isMember(macText(frame.subarray(6, 12)))) this.#waiting.push({ address: destinationOf(frame), frame })
+      if (!this.#options.isMember(macText(frame.subarray(6, 12))))
+        this.#waiting.push({ address: destinationOf(frame), frame })
     }
     this.#waiting = this.#waiting.filter(({ address, frame }) => {
       const left = this.#left.get(address)

@@ -22,7 +22,8 @@ export class Neighbours {
     this.#listeners = []
     this.#listened = wanted
     if (v4.length > 0) this.#listeners = [new FilteredSocket(0x0806, arpClaims(v4), claimBytes)]
-    if (v6.length > 0) this.#listeners = [...this.#listeners, new FilteredSocket(0x86dd, neighbourClaims(v6), claimBytes)]
+    if (v6.length > 0)
+      this.#listeners = [...this.#listeners, new FilteredSocket(0x86dd, neighbourClaims(v6), claimBytes)]
   }
 
   /** What has been claimed since the last call. */

@@ -36,14 +36,33 @@ const script = (vips: readonly string[], gateway: string, forMs: number) => `
 onHosts('gateway, other holders, and who goes first, by ARP and by neighbour discovery', async (t) => {
   const hosts = await Hosts.make()
   t.teardown(() => hosts.remove())
-  const ask = async (host: 'a' | 'b', vips: readonly string[], gateway: string, forMs = 300) => JSON.parse(await hosts.script(host, script(vips, gateway, forMs))) as unknown
-  for (const [vip, client, absent] of [['10.77.0.100', '10.77.0.3', '10.77.0.99'], ['fd77::100', 'fd77::3', 'fd77::99']] as const) {
+  const ask = async (host: 'a' | 'b', vips: readonly string[], gateway: string, forMs = 300) =>
+    JSON.parse(await hosts.script(host, script(vips, gateway, forMs))) as unknown
+  for (const [vip, client, absent] of [
+    ['10.77.0.100', '10.77.0.3', '10.77.0.99'],
+    ['fd77::100', 'fd77::3', 'fd77::99'],
+  ] as const) {
     t.deepEqual(await ask('a', [vip], client), { gateway: true, claimed: false, contested: false })
     t.deepEqual(await ask('a', [vip], absent), { gateway: false, claimed: false, contested: false })
-    const both = await Promise.all([ask('a', [vip], client, 3000), ask('b', [vip], client, 3000)]) as { contested: boolean }[]
+    const both = (await Promise.all([ask('a', [vip], client, 3000), ask('b', [vip], client, 3000)])) as {
+      contested: boolean
+    }[]
     const isFirst = (await hosts.mac('a')) < (await hosts.mac('b'))
-    t.deepEqual(both.map(({ contested }) => contested), [!isFirst, isFirst], 'one of two yields')
-    await hosts.in('b', 'ip', 'address', 'add', `${vip}/${vip.includes(':') ? 64 : 24}`, 'dev', 'eth0', ...(vip.includes(':') ? ['nodad'] : []))
+    t.deepEqual(
+      both.map(({ contested }) => contested),
+      [!isFirst, isFirst],
+      'one of two yields',
+    )
+    await hosts.in(
+      'b',
+      'ip',
+      'address',
+      'add',
+      `${vip}/${vip.includes(':') ? 64 : 24}`,
+      'dev',
+      'eth0',
+      ...(vip.includes(':') ? ['nodad'] : []),
+    )
     t.deepEqual(await ask('a', [vip], client), { gateway: true, claimed: true, contested: false })
   }
 })

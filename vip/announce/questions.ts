@@ -34,17 +34,33 @@ const drop: BpfInstruction = [give, 0, 0, 0]
 /** ARP packets sent by one of these addresses, or that ask for `first` without saying who asks. */
 function arpFilter(senders: readonly string[], first: string): BpfInstruction[] {
   return [
-    [loadWord, 0, 0, arpSender], ...passIfOneOf(senders.map((address) => wordAt(address, 0)), frameBytes), [jumpIfEqual, 1, 0, 0], drop,
-    [loadWord, 0, 0, arpTarget], ...oneOf(isV6(first) ? [] : [wordAt(first, 0)], frameBytes),
+    [loadWord, 0, 0, arpSender],
+    ...passIfOneOf(
+      senders.map((address) => wordAt(address, 0)),
+      frameBytes,
+    ),
+    [jumpIfEqual, 1, 0, 0],
+    drop,
+    [loadWord, 0, 0, arpTarget],
+    ...oneOf(isV6(first) ? [] : [wordAt(first, 0)], frameBytes),
   ]
 }
 
 /** Solicitations and advertisements for one of these addresses, or for one that ends like it. */
 function neighbourFilter(targets: readonly string[]): BpfInstruction[] {
   return [
-    [loadByte, 0, 0, ethernet + 6], [jumpIfEqual, 1, 0, 58], drop,
-    [loadByte, 0, 0, icmpv6], [jumpIfEqual, 2, 0, advertisement], [jumpIfEqual, 1, 0, solicitation], drop,
-    [loadWord, 0, 0, icmpv6 + 20], ...oneOf(targets.map((address) => wordAt(address, 12)), frameBytes),
+    [loadByte, 0, 0, ethernet + 6],
+    [jumpIfEqual, 1, 0, 58],
+    drop,
+    [loadByte, 0, 0, icmpv6],
+    [jumpIfEqual, 2, 0, advertisement],
+    [jumpIfEqual, 1, 0, solicitation],
+    drop,
+    [loadWord, 0, 0, icmpv6 + 20],
+    ...oneOf(
+      targets.map((address) => wordAt(address, 12)),
+      frameBytes,
+    ),
   ]
 }
 
@@ -77,27 +93,44 @@ export class Questions {
    */
   constructor(vips: readonly VipSpec[], gateway: string) {
     const interfaces = [...new Set(vips.map((vip) => vip.interface))].map((name) => ({
-      name, index: interfaceIndex(name), mac: Buffer.from(readFileSync(`/sys/class/net/${name}/address`, 'utf8').trim().replaceAll(':', ''), 'hex'),
+      name,
+      index: interfaceIndex(name),
+      mac: Buffer.from(readFileSync(`/sys/class/net/${name}/address`, 'utf8').trim().replaceAll(':', ''), 'hex'),
     }))
     const routes = gateway === '' ? defaultGateways(readFileSync('/proc/net/route', 'utf8')) : []
     const ask = (address: string, { index, mac }: (typeof interfaces)[number]): Question => ({
-      index, frame: isV6(address) ? neighbourProbe(address, mac) : Buffer.concat([arpProbe(address, mac), mark]),
+      index,
+      frame: isV6(address) ? neighbourProbe(address, mac) : Buffer.concat([arpProbe(address, mac), mark]),
     })
     const gateways = interfaces.flatMap((one) => {
-      const own = gateway === '' ? routes.filter((route) => route.interface === one.name).map(({ address }) => address) : [gateway]
+      const own =
+        gateway === ''
+          ? routes.filter((route) => route.interface === one.name).map(({ address }) => address)
+          : [gateway]
       return own.map((address) => ({ address, question: ask(address, one) }))
     })
     const addresses = vips.map(({ address }) => address)
     // One VIP decides who goes first: by several, on several networks, each of two nodes could think that the other does.
     const first = addresses.find((address) => !isV6(address)) ?? addresses[0]!
-    const questions = vips.map((vip) => ask(vip.address, interfaces.find(({ name }) => name === vip.interface)!))
+    const questions = vips.map((vip) =>
+      ask(
+        vip.address,
+        interfaces.find(({ name }) => name === vip.interface)!,
+      ),
+    )
     const { index, frame } = questions[addresses.indexOf(first)]!
-    this.#questions = [...gateways.map(({ question }) => question), ...questions, ...(isV6(first) ? [{ index, frame: toEverybody(frame) }] : [])]
+    this.#questions = [
+      ...gateways.map(({ question }) => question),
+      ...questions,
+      ...(isV6(first) ? [{ index, frame: toEverybody(frame) }] : []),
+    ]
     this.#vips = addresses.map(bytesOf)
     this.#first = bytesOf(first)
     this.#gateways = gateways.map(({ address }) => bytesOf(address))
     const interfaceOfFirst = vips.find(({ address }) => address === first)!.interface
-    this.#ownMacs = interfaces.toSorted((a, b) => Number(b.name === interfaceOfFirst) - Number(a.name === interfaceOfFirst)).map(({ mac }) => mac)
+    this.#ownMacs = interfaces
+      .toSorted((a, b) => Number(b.name === interfaceOfFirst) - Number(a.name === interfaceOfFirst))
+      .map(({ mac }) => mac)
     const heard = [...addresses, ...gateways.map(({ address }) => address)]
     const [v4, v6] = [heard.filter((address) => !isV6(address)), heard.filter(isV6)]
     this.#listeners = [
@@ -133,7 +166,8 @@ export class Questions {
     if (isQuestion) {
       const end = isArp ? arpTarget + 4 : icmpv6 + 24
       const isSurvivor = frame.subarray(end, end + mark.length).equals(mark)
-      if (isSurvivor && target.equals(this.#first) && Buffer.compare(mac, this.#ownMacs[0]!) < 0) answers.contested = true
+      if (isSurvivor && target.equals(this.#first) && Buffer.compare(mac, this.#ownMacs[0]!) < 0)
+        answers.contested = true
       return
     }
     const said = isArp ? sender : target
@@ -167,10 +201,13 @@ function toEverybody(solicitation: Buffer): Buffer {
 
 /** The gateways of the default routes in `/proc/net/route` (addresses in hexadecimal, least significant byte first). */
 export function defaultGateways(table: string): { readonly interface: string; readonly address: string }[] {
-  return table.split('\n').slice(1).flatMap((line) => {
-    const [name = '', destination, gateway = '', flags = '0', , , , mask] = line.trim().split(/\s+/)
-    // RTF_UP and RTF_GATEWAY.
-    if (destination !== '00000000' || mask !== '00000000' || (Number.parseInt(flags, 16) & 3) !== 3) return []
-    return [{ interface: name, address: [...Buffer.from(gateway, 'hex')].reverse().join('.') }]
-  })
+  return table
+    .split('\n')
+    .slice(1)
+    .flatMap((line) => {
+      const [name = '', destination, gateway = '', flags = '0', , , , mask] = line.trim().split(/\s+/)
+      // RTF_UP and RTF_GATEWAY.
+      if (destination !== '00000000' || mask !== '00000000' || (Number.parseInt(flags, 16) & 3) !== 3) return []
+      return [{ interface: name, address: [...Buffer.from(gateway, 'hex')].reverse().join('.') }]
+    })
 }

@@ -19,13 +19,26 @@ test.afterEach.always(async (t) => {
 
 test('all nodes make one ring, whoever is asked', (t) => {
   const nodes = ['b', 'a', 'c'].map((id) => ({ id }))
-  t.deepEqual(['a', 'b', 'c'].map((self) => nextInRing(self, nodes.filter(({ id }) => id !== self))?.id), ['b', 'c', 'a'])
+  t.deepEqual(
+    ['a', 'b', 'c'].map(
+      (self) =>
+        nextInRing(
+          self,
+          nodes.filter(({ id }) => id !== self),
+        )?.id,
+    ),
+    ['b', 'c', 'a'],
+  )
   t.is(nextInRing('a', []), undefined)
 })
 
 test('without VIPs or another node nothing is left', (t) => {
-  const clean = 'table ip haechi_stray\ndelete table ip haechi_stray\ntable ip6 haechi_stray\ndelete table ip6 haechi_stray\n'
-  t.is(strayScript({ addresses: [], nodes: 2, next: { 4: { address: '10.0.0.2', interface: 'eth0' }, 6: undefined } }), clean)
+  const clean =
+    'table ip haechi_stray\ndelete table ip haechi_stray\ntable ip6 haechi_stray\ndelete table ip6 haechi_stray\n'
+  t.is(
+    strayScript({ addresses: [], nodes: 2, next: { 4: { address: '10.0.0.2', interface: 'eth0' }, 6: undefined } }),
+    clean,
+  )
   t.is(strayScript({ addresses: ['192.0.2.1', '2001:db8::1'], nodes: 1, next: { 4: undefined, 6: undefined } }), clean)
 })
 
@@ -46,9 +59,11 @@ onHosts('a connection goes on when its packets come to the other node, and one t
   const { hosts } = t.context
   const ends: (() => void)[] = []
   const start = (host: 'a' | 'b' | 'client', source: string) => {
-    const child = spawn('ip', ['netns', 'exec', hosts.namespace(host), process.execPath, '--input-type=module', '-e', source], {
-      stdio: ['pipe', 'pipe', 'inherit'], env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
-    })
+    const child = spawn(
+      'ip',
+      ['netns', 'exec', hosts.namespace(host), process.execPath, '--input-type=module', '-e', source],
+      { stdio: ['pipe', 'pipe', 'inherit'], env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' } },
+    )
     ends.push(() => child.kill('SIGKILL'))
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
     return { child, line: async () => (await lines.next()).value as string | undefined }
@@ -62,7 +77,10 @@ onHosts('a connection goes on when its packets come to the other node, and one t
       const script = strayScript({
         addresses: ['192.0.2.9', '2001:db8::9'],
         nodes: 2,
-        next: { 4: { address: `10.77.0.${peer[host]}`, interface: 'eth0' }, 6: { address: `fd77::${peer[host]}`, interface: 'eth0' } },
+        next: {
+          4: { address: `10.77.0.${peer[host]}`, interface: 'eth0' },
+          6: { address: `fd77::${peer[host]}`, interface: 'eth0' },
+        },
       })
       const { code, output } = await hosts.in(host, 'sh', '-c', `nft -f - <<'END'\n${script}\nEND`)
       t.is(code, 0, output)
@@ -112,11 +130,15 @@ onHosts('a connection goes on when its packets come to the other node, and one t
 
 onHosts('bug: the rules of a process that had died stayed when its VIPs were removed meanwhile', async (t) => {
   const { hosts } = t.context
-  const apply = (addresses: readonly string[]) => hosts.script('a', `
+  const apply = (addresses: readonly string[]) =>
+    hosts.script(
+      'a',
+      `
     import { StrayPackets } from ${JSON.stringify(new URL('stray.ts', import.meta.url).href)}
     const next = { address: '10.77.0.2', interface: 'eth0' }
     console.log(await new StrayPackets().apply({ addresses: ${JSON.stringify(addresses)}, nodes: 2, next: { 4: next, 6: undefined } }))
-    process.exit(0)`)
+    process.exit(0)`,
+    )
   const tables = async () => (await hosts.in('a', 'nft', 'list', 'tables')).output
   t.is((await apply(['192.0.2.9'])).trim(), '')
   t.regex(await tables(), /haechi_stray/)

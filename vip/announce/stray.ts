@@ -57,11 +57,23 @@ export class StrayPackets {
 function nft(script: string): Promise<string> {
   return new Promise((resolve) => {
     // Of the system: npm puts node_modules/.bin first, where another program of that name lives.
-    const child = spawn('nft', ['-f', '-'], { stdio: ['pipe', 'ignore', 'pipe'], env: { PATH: '/usr/sbin:/sbin:/usr/bin:/bin', LANG: 'C' }, timeout: limitMs })
+    const child = spawn('nft', ['-f', '-'], {
+      stdio: ['pipe', 'ignore', 'pipe'],
+      env: { PATH: '/usr/sbin:/sbin:/usr/bin:/bin', LANG: 'C' },
+      timeout: limitMs,
+    })
     let output = ''
     child.stderr.on('data', (data: Buffer) => (output += data.toString()))
-    child.on('error', (error) => resolve((error as NodeJS.ErrnoException).code === 'ENOENT' ? 'nft is not installed (Debian: apt-get install nftables)' : error.message))
-    child.on('close', (code) => resolve(code === 0 ? '' : `nft: ${output.trim().split('\n')[0] || `exit code ${code}`}`))
+    child.on('error', (error) =>
+      resolve(
+        (error as NodeJS.ErrnoException).code === 'ENOENT'
+          ? 'nft is not installed (Debian: apt-get install nftables)'
+          : error.message,
+      ),
+    )
+    child.on('close', (code) =>
+      resolve(code === 0 ? '' : `nft: ${output.trim().split('\n')[0] || `exit code ${code}`}`),
+    )
     child.stdin.on('error', () => undefined)
     child.stdin.end(script)
   })

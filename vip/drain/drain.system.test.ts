@@ -35,11 +35,17 @@ async function setUp(t: ExecutionContext, virtualMac?: number) {
   t.teardown(() => hosts.remove())
   const vips = addresses.map((address) => ({ ...vip(address), ...(virtualMac === undefined ? {} : { virtualMac }) }))
   const [a, b, client] = await Promise.all([
-    hosts.holder('a', { vips }), hosts.holder('b', { vips }),
-    startPeer(hosts, 'client'), startPeer(hosts, 'a'), startPeer(hosts, 'b'),
+    hosts.holder('a', { vips }),
+    hosts.holder('b', { vips }),
+    startPeer(hosts, 'client'),
+    startPeer(hosts, 'a'),
+    startPeer(hosts, 'b'),
   ])
   const heard = new Set<string>()
-  for (const [name, from, to] of [['a', a, b], ['b', b, a]] as const) {
+  for (const [name, from, to] of [
+    ['a', a, b],
+    ['b', b, a],
+  ] as const) {
     from.onGossip = (data) => {
       heard.add(name)
       to.gossip(name, data)
@@ -119,24 +125,27 @@ onHosts('idle clients get a reset at the deadline', async (t) => {
   t.deepEqual(await client({ type: 'look', set: 'old' }), both('ECONNRESET'))
 })
 
-onHosts('the relay passes by a reused port, can be saved and loaded, and ends when the draining node dies', async (t) => {
-  const { hosts, a, client, handOver } = await setUp(t)
-  // More than one part of an offer, and they keep the drain going.
-  const many = [...Array.from({ length: 1100 }, () => addresses[0]!), addresses[1]!]
-  await client({ type: 'open', set: 'many', addresses: many })
-  await handOver(a, 600_000)
-  t.deepEqual(new Set(await client({ type: 'ask', set: 'many' })), new Set(['a']))
-  await client({ type: 'reset', set: 'old' })
-  t.deepEqual(await client({ type: 'open', set: 'reused', addresses, localPort: 20_000 }), both('b'))
+onHosts(
+  'the relay passes by a reused port, can be saved and loaded, and ends when the draining node dies',
+  async (t) => {
+    const { hosts, a, client, handOver } = await setUp(t)
+    // More than one part of an offer, and they keep the drain going.
+    const many = [...Array.from({ length: 1100 }, () => addresses[0]!), addresses[1]!]
+    await client({ type: 'open', set: 'many', addresses: many })
+    await handOver(a, 600_000)
+    t.deepEqual(new Set(await client({ type: 'ask', set: 'many' })), new Set(['a']))
+    await client({ type: 'reset', set: 'old' })
+    t.deepEqual(await client({ type: 'open', set: 'reused', addresses, localPort: 20_000 }), both('b'))
 
-  const tables = (await hosts.in('b', 'nft', 'list', 'ruleset')).output.match(/^table netdev haechi_relay.*?^}/gms)!
-  const load = 'ip link add eth0 type veth peer name other && nft -f -'
-  t.deepEqual(await run(['unshare', '--net', 'sh', '-c', load], `${tables.join('\n')}\n`), { code: 0, output: '' })
+    const tables = (await hosts.in('b', 'nft', 'list', 'ruleset')).output.match(/^table netdev haechi_relay.*?^}/gms)!
+    const load = 'ip link add eth0 type veth peer name other && nft -f -'
+    t.deepEqual(await run(['unshare', '--net', 'sh', '-c', load], `${tables.join('\n')}\n`), { code: 0, output: '' })
 
-  await a.kill()
-  await until('the relay ends', async () => !(await hasRelay(hosts, 'b')))
-  t.deepEqual(new Set(await client({ type: 'ask', set: 'many' })), new Set(['ECONNRESET']))
-})
+    await a.kill()
+    await until('the relay ends', async () => !(await hasRelay(hosts, 'b')))
+    t.deepEqual(new Set(await client({ type: 'ask', set: 'many' })), new Set(['ECONNRESET']))
+  },
+)
 
 onHosts('nothing drains when a peer cannot relay', async (t) => {
   const { a, client, handOver } = await setUp(t)

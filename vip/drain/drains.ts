@@ -196,7 +196,10 @@ export class Drains {
   }
 
   async #offer(drain: Drain): Promise<void> {
-    const { id, spec: { address } } = drain
+    const {
+      id,
+      spec: { address },
+    } = drain
     const mac = this.#options.linkOf(address)?.mac.toString('hex')
     if (drain.offering || mac === undefined) return
     drain.offering = true
@@ -237,7 +240,7 @@ export class Drains {
 
   /** Counts connections and ends drains, until none is left. */
   async #watch(): Promise<void> {
-    for (let pauseMs = countPauseMs; this.#drains.size > 0; ) {
+    for (let pauseMs = countPauseMs; this.#drains.size > 0;) {
       await delay(pauseMs)
       const beganMs = performance.now()
       const drains = [...this.#drains.values()]

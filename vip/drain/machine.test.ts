@@ -10,7 +10,11 @@ const deadlines = ({ drains }: Desired): (number | undefined)[] => drains.map(({
 
 function after(...events: readonly VipEvent[]): VipMachine {
   const machine = new VipMachine()
-  const start = [{ type: 'configure', vips: [spec] }, { type: 'guarded', name }, { type: 'fit', fit: true }] as const
+  const start = [
+    { type: 'configure', vips: [spec] },
+    { type: 'guarded', name },
+    { type: 'fit', fit: true },
+  ] as const
   for (const event of [...start, lease(1), { type: 'acquired', name } as const, ...events]) machine.step(event, 0)
   return machine
 }

@@ -3,14 +3,35 @@ import test from 'ava'
 import { decodeMessage, encodeMessage, type Offer } from './messages.ts'
 
 const flows = (bytes: number): string => Buffer.alloc(bytes).toString('base64')
-const offer: Offer = { type: 'offer', id: 'a', address: '192.0.2.1', mac: '020000000001', part: 0, last: true, flows: flows(32) }
+const offer: Offer = {
+  type: 'offer',
+  id: 'a',
+  address: '192.0.2.1',
+  mac: '020000000001',
+  part: 0,
+  last: true,
+  flows: flows(32),
+}
 
 test('an offer is decoded as it was sent', (t) => {
   t.deepEqual(decodeMessage(encodeMessage(offer)), offer)
 })
 
 test('malformed and unknown messages are ignored', (t) => {
-  const changes = [{ type: 'later' }, { address: 'x' }, { address: '2001:db8::1' }, { mac: '02' }, { flows: '' }, { flows: flows(16_016) }]
-  const texts = ['', 'null', '7', '{"type":"status"}', ...changes.map((change) => JSON.stringify({ ...offer, ...change }))]
+  const changes = [
+    { type: 'later' },
+    { address: 'x' },
+    { address: '2001:db8::1' },
+    { mac: '02' },
+    { flows: '' },
+    { flows: flows(16_016) },
+  ]
+  const texts = [
+    '',
+    'null',
+    '7',
+    '{"type":"status"}',
+    ...changes.map((change) => JSON.stringify({ ...offer, ...change })),
+  ]
   for (const text of texts) t.is(decodeMessage(Buffer.from(text)), undefined, text.slice(0, 100))
 })

@@ -42,6 +42,13 @@ function isMessage({ type, id, ids, address, mac, part, last, flows }: Readonly<
   if (type !== 'offer') return type === 'relaying' || type === 'missing' || type === 'end'
   if (typeof address !== 'string' || isIP(address) === 0 || typeof flows !== 'string') return false
   const count = Buffer.byteLength(flows, 'base64') / flowKeyBytes(address)
-  return typeof mac === 'string' && /^[\da-f]{12}$/.test(mac) && typeof last === 'boolean'
-    && Number.isInteger(part) && Number.isInteger(count) && count > 0 && count <= flowsPerMessage
+  return (
+    typeof mac === 'string' &&
+    /^[\da-f]{12}$/.test(mac) &&
+    typeof last === 'boolean' &&
+    Number.isInteger(part) &&
+    Number.isInteger(count) &&
+    count > 0 &&
+    count <= flowsPerMessage
+  )
 }

@@ -17,8 +17,27 @@
  *     FLOW @flows: ether daddr set DRAINING_NODE, ether saddr set THIS_NODE, fwd to the same device } }
  */
 import {
-  addElements, deleteElements, expression, flushSet, ifEqual, ifInSet, ifMeta, ipv4Only, ipv6Only, keepBits, load, make,
-  nest, newChain, newRule, newSet, text, u32, write, type Family, type NftMessage,
+  addElements,
+  deleteElements,
+  expression,
+  flushSet,
+  ifEqual,
+  ifInSet,
+  ifMeta,
+  ipv4Only,
+  ipv6Only,
+  keepBits,
+  load,
+  make,
+  nest,
+  newChain,
+  newRule,
+  newSet,
+  text,
+  u32,
+  write,
+  type Family,
+  type NftMessage,
 } from '../fence/nftables.ts'
 import { attribute, NLM_F_CREATE } from '../syscalls.ts'
 
@@ -61,7 +80,11 @@ function versionOf(address: string): Version {
 }
 
 const tcp = ifMeta('transportProtocol', Buffer.of(6))
-const ifSyn = (isSet: boolean): Buffer[] => [load('transport', 13, 1), keepBits(SYN), ifEqual(Buffer.of(isSet ? SYN : 0))]
+const ifSyn = (isSet: boolean): Buffer[] => [
+  load('transport', 13, 1),
+  keepBits(SYN),
+  ifEqual(Buffer.of(isSet ? SYN : 0)),
+]
 const accept = expression('immediate', attribute(1, u32(0)), nest(2, nest(2, attribute(1, u32(1)))))
 const constant = (register: number, value: Buffer): Buffer =>
   expression('immediate', attribute(1, u32(register)), nest(2, attribute(1, value)))
@@ -69,8 +92,14 @@ const constant = (register: number, value: Buffer): Buffer =>
 /** Loads the key of the packet's connection into consecutive registers. */
 function loadFlow(version: Version, from: 'client' | 'vip'): Buffer[] {
   const { bytes, source, destination } = layout[version]
-  const sender = [[1, source, bytes], [2, 0, 2]] as const
-  const receiver = [[1, destination, bytes], [2, 2, 2]] as const
+  const sender = [
+    [1, source, bytes],
+    [2, 0, 2],
+  ] as const
+  const receiver = [
+    [1, destination, bytes],
+    [2, 2, 2],
+  ] as const
   let register = NFT_REG32_00
   return (from === 'client' ? [...sender, ...receiver] : [...receiver, ...sender]).map(([header, offset, length]) => {
     const fields = [register, header, offset, length].map((value, index) => attribute(index + 1, u32(value)))
@@ -83,14 +112,25 @@ function newFlowSet(in_: Family, table: string, set: string, version: Version, f
   const { bytes, type } = layout[version]
   const keyType = [type, portType, type, portType].reduce((all: number, one) => (all << 6) | one, 0)
   return make(
-    'newSet', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(2, text(set)), attribute(3, u32(flags)),
-    attribute(4, u32(keyType)), attribute(5, u32(2 * bytes + 8)), attribute(10, u32(300 + version)),
+    'newSet',
+    NLM_F_CREATE,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(set)),
+    attribute(3, u32(flags)),
+    attribute(4, u32(keyType)),
+    attribute(5, u32(2 * bytes + 8)),
+    attribute(10, u32(300 + version)),
   )
 }
 
 /** As `addElements` and `deleteElements`, without an allocation for each key. */
 function flowElements(
-  kind: 'newElements' | 'deleteElements', in_: Family, table: string, set: string, keys: readonly Buffer[],
+  kind: 'newElements' | 'deleteElements',
+  in_: Family,
+  table: string,
+  set: string,
+  keys: readonly Buffer[],
 ): NftMessage {
   const element = nest(1, nest(1, attribute(1, keys[0]!)))
   const list = Buffer.alloc(keys.length * element.length, element)
@@ -113,9 +153,14 @@ export function drainRules(table: string, chain: 'prerouting' | 'output'): NftMe
     const { bytes, source, destination, only } = layout[version]
     const isInbound = chain === 'prerouting'
     return newRule('inet', table, chain, [
-      ...only, load('network', isInbound ? destination : source, bytes), ifInSet(`drain${version}`, true), ...tcp,
-      ...(isInbound ? ifSyn(false) : []), ...loadFlow(version, isInbound ? 'client' : 'vip'),
-      ifInSet(`flows${version}`, true), accept,
+      ...only,
+      load('network', isInbound ? destination : source, bytes),
+      ifInSet(`drain${version}`, true),
+      ...tcp,
+      ...(isInbound ? ifSyn(false) : []),
+      ...loadFlow(version, isInbound ? 'client' : 'vip'),
+      ifInSet(`flows${version}`, true),
+      accept,
     ])
   })
 }
@@ -161,11 +206,16 @@ export function relayTable(table: string, { address, device, index, from, to, me
   const version = versionOf(address)
   const rule = (...expressions: readonly Buffer[]): NftMessage => newRule('netdev', table, 'relay', expressions)
   const match = [
-    expression('meta', attribute(1, u32(1)), attribute(2, u32(NFT_META_PKTTYPE))), ifEqual(Buffer.of(0)),
-    ...ifMeta('etherType', Buffer.from(layout[version].etherType, 'hex')), ...tcp,
+    expression('meta', attribute(1, u32(1)), attribute(2, u32(NFT_META_PKTTYPE))),
+    ifEqual(Buffer.of(0)),
+    ...ifMeta('etherType', Buffer.from(layout[version].etherType, 'hex')),
+    ...tcp,
   ]
   const forget = expression(
-    'dynset', attribute(1, text('flows')), attribute(3, u32(NFT_DYNSET_OP_DELETE)), attribute(4, u32(NFT_REG32_00)),
+    'dynset',
+    attribute(1, text('flows')),
+    attribute(3, u32(NFT_DYNSET_OP_DELETE)),
+    attribute(4, u32(NFT_REG32_00)),
   )
   const deviceIndex = Buffer.alloc(4)
   deviceIndex.writeUInt32LE(index)
@@ -177,9 +227,15 @@ export function relayTable(table: string, { address, device, index, from, to, me
     ...members.map((mac) => rule(load('link', 6, 6), ifEqual(mac), accept)),
     rule(...match, ...ifSyn(true), ...loadFlow(version, 'client'), forget, accept),
     rule(
-      ...match, ...loadFlow(version, 'client'), ifInSet('flows', true),
-      constant(2, to), write('link', 0, 6), constant(2, from), write('link', 6, 6),
-      constant(1, deviceIndex), expression('fwd', attribute(1, u32(1))),
+      ...match,
+      ...loadFlow(version, 'client'),
+      ifInSet('flows', true),
+      constant(2, to),
+      write('link', 0, 6),
+      constant(2, from),
+      write('link', 6, 6),
+      constant(1, deviceIndex),
+      expression('fwd', attribute(1, u32(1))),
     ),
   ]
 }

@@ -7,7 +7,9 @@ export function tableExists(in_: Family, table: string): boolean {
   try {
     const netlink = new Netlink(NETLINK_NETFILTER)
     const { kind, body } = getTable(in_, table)
-    const refused = netlink.send(netlinkMessage(typeOf(kind), NLM_F_REQUEST, 1, body)) !== '' || refusalIn(netlink.receive()) !== undefined
+    const refused =
+      netlink.send(netlinkMessage(typeOf(kind), NLM_F_REQUEST, 1, body)) !== '' ||
+      refusalIn(netlink.receive()) !== undefined
     netlink.close()
     return !refused
   } catch {

@@ -6,12 +6,45 @@
  * process was paused, or another program held the kernel's nf_tables lock), and the kernel counts from its own moment. So each
  * attempt asks for a little less than the rest of the lease and is good only if it took no longer than that.
  */
-import { acknowledged, interfaceIndex, Netlink, NETLINK_NETFILTER, netlinkMessage, NLM_F_DUMP, NLM_F_REQUEST, refusalIn, SyscallError } from '../syscalls.ts'
-import { addElements, batch, deleteTable, getElements, getTable, newSet, parseElements, typeOf, type Family, type NftMessage } from './nftables.ts'
+import {
+  acknowledged,
+  interfaceIndex,
+  Netlink,
+  NETLINK_NETFILTER,
+  netlinkMessage,
+  NLM_F_DUMP,
+  NLM_F_REQUEST,
+  refusalIn,
+  SyscallError,
+} from '../syscalls.ts'
+import {
+  addElements,
+  batch,
+  deleteTable,
+  getElements,
+  getTable,
+  newSet,
+  parseElements,
+  typeOf,
+  type Family,
+  type NftMessage,
+} from './nftables.ts'
 import { forOwnedCopy, newTable } from './nftables.ts'
 import { TableMonitor, type ForeignChange } from './monitor.ts'
 import { macChains, macsOf } from './virtual-mac.ts'
-import { addressOf, allFamilies, closeAll, defaultTable, egressChain, guard, keyOf, lease, leave, tables, unguard } from './ruleset.ts'
+import {
+  addressOf,
+  allFamilies,
+  closeAll,
+  defaultTable,
+  egressChain,
+  guard,
+  keyOf,
+  lease,
+  leave,
+  tables,
+  unguard,
+} from './ruleset.ts'
 
 /** What each attempt holds back of the lease, milliseconds: what it may take. */
 const attemptMs = [1, 5, 20]
@@ -130,7 +163,9 @@ export class Fence {
     if (unmonitored !== '') return this.#explain({ code: unmonitored, atBegin: true })
     const withoutEgress = allFamilies.filter((in_) => in_ !== 'netdev')
     let error = ''
-    const choices = [allFamilies, withoutEgress].flatMap((families) => this.#protections.map((one) => [families, one] as const))
+    const choices = [allFamilies, withoutEgress].flatMap((families) =>
+      this.#protections.map((one) => [families, one] as const),
+    )
     for (const [families, protection] of choices) {
       const create = this.#withCopy(tables(this.#table, families, guarded, protection === 'owner'), protection)
       const result = this.#send([...remove, ...create])
@@ -176,7 +211,8 @@ export class Fence {
       ...tables(table, this.#families, [...this.#guarded], this.#protection === 'owner'),
       ...(this.#dressed.size === 0 ? [] : macsOf(table, this.#macs)),
       ...[...this.#devices].flatMap(([index, device]) => [
-        ...egressChain(table, device, index), ...(this.#dressed.has(index) ? macChains(table, device, index) : []),
+        ...egressChain(table, device, index),
+        ...(this.#dressed.has(index) ? macChains(table, device, index) : []),
       ]),
     ]
     const structure = [...absent.map((in_) => newTable(in_, table, false)), ...this.#withCopy(messages)]
@@ -232,7 +268,10 @@ export class Fence {
     const fresh = [...devices].filter(([index]) => !this.#dressed.has(index))
     const needed = 'a virtual MAC address needs nftables hooks that this kernel does not have (Linux 5.16)'
     if (fresh.some(([index]) => !this.#devices.has(index))) return needed
-    const { code } = this.#transact([...macsOf(this.#table, macs), ...fresh.flatMap(([index, device]) => macChains(this.#table, device, index))])
+    const { code } = this.#transact([
+      ...macsOf(this.#table, macs),
+      ...fresh.flatMap(([index, device]) => macChains(this.#table, device, index)),
+    ])
     if (code !== '') return `${needed}: ${code}`
     this.#macs = macs
     for (const [index] of fresh) this.#dressed.add(index)
@@ -245,7 +284,8 @@ export class Fence {
    * On failure everything is closed as far as the kernel could be reached.
    */
   open(addresses: readonly string[], untilMs: number): string {
-    const same = addresses.length === this.#open.length && addresses.every((address, index) => address === this.#open[index])
+    const same =
+      addresses.length === this.#open.length && addresses.every((address, index) => address === this.#open[index])
     if (same && untilMs === this.#untilMs && this.#clock() < untilMs) return ''
     if (!same) this.#forget()
     const inPlace = this.#restartInPlace && same
@@ -323,7 +363,8 @@ export class Fence {
   leased(): Map<string, number> {
     const found = new Map<string, number>()
     for (const set of ['lease4', 'lease6']) {
-      for (const { key, expiresMs } of this.#elements(set)) if (expiresMs !== undefined) found.set(addressOf(key), expiresMs)
+      for (const { key, expiresMs } of this.#elements(set))
+        if (expiresMs !== undefined) found.set(addressOf(key), expiresMs)
     }
     return found
   }
@@ -346,7 +387,9 @@ export class Fence {
   }
 
   #withCopy(messages: readonly NftMessage[], protection = this.#protection): readonly NftMessage[] {
-    return protection === 'copy' ? [...messages, ...messages.map((message) => forOwnedCopy(message, this.#copy))] : messages
+    return protection === 'copy'
+      ? [...messages, ...messages.map((message) => forOwnedCopy(message, this.#copy))]
+      : messages
   }
 
   #forget(): void {
@@ -358,7 +401,8 @@ export class Fence {
   /** Whether an element that is there starts anew when it is added again (Linux ≥ 6.12): found out by trying. */
   #probeRestart(): boolean {
     const set = 'probe'
-    const element = (timeoutMs: number): NftMessage => addElements('inet', this.#table, set, [{ key: keyOf('192.0.2.1'), timeoutMs, restart: true }])
+    const element = (timeoutMs: number): NftMessage =>
+      addElements('inet', this.#table, set, [{ key: keyOf('192.0.2.1'), timeoutMs, restart: true }])
     if (this.#transact([newSet('inet', this.#table, set, 4, true, 1)]).code !== '') return false
     this.#transact([element(100_000)])
     this.#transact([element(200_000)])
@@ -373,8 +417,12 @@ export class Fence {
 
   #elements(set: string): ReturnType<typeof parseElements> {
     const { kind, body } = getElements('inet', this.#table, set)
-    if (this.#netlink.send(netlinkMessage(typeOf(kind), NLM_F_REQUEST | NLM_F_DUMP, this.#sequence++, body)) !== '') return []
-    return this.#netlink.receive().filter(({ type }) => type === typeOf('newElements')).flatMap((answer) => parseElements(answer.body))
+    if (this.#netlink.send(netlinkMessage(typeOf(kind), NLM_F_REQUEST | NLM_F_DUMP, this.#sequence++, body)) !== '')
+      return []
+    return this.#netlink
+      .receive()
+      .filter(({ type }) => type === typeOf('newElements'))
+      .flatMap((answer) => parseElements(answer.body))
   }
 
   /** A question that is no transaction. Returns the error code, or empty. */

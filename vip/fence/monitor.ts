@@ -16,8 +16,16 @@ const maxDatagrams = 128
 const families: Readonly<Record<number, string>> = { 1: 'inet', 3: 'arp', 5: 'netdev' }
 /** By `enum nf_tables_msg_types`. */
 const actions: Readonly<Record<number, string>> = {
-  0: 'table added or changed', 2: 'table deleted', 3: 'chain added or changed', 5: 'chain deleted', 6: 'rule added',
-  8: 'rule deleted', 9: 'set added', 11: 'set deleted', 12: 'set element added', 14: 'set element deleted',
+  0: 'table added or changed',
+  2: 'table deleted',
+  3: 'chain added or changed',
+  5: 'chain deleted',
+  6: 'rule added',
+  8: 'rule deleted',
+  9: 'set added',
+  11: 'set deleted',
+  12: 'set element added',
+  14: 'set element deleted',
 }
 
 export interface ForeignChange {
@@ -89,7 +97,10 @@ export class TableMonitor {
 
 function authorOf(generation: Buffer): string {
   const attributes = new Map(attributesOf(generation, 4))
-  const name = attributes.get(NFTA_GEN_PROC_NAME)?.toString().replaceAll(/[^ -~]/g, '')
+  const name = attributes
+    .get(NFTA_GEN_PROC_NAME)
+    ?.toString()
+    .replaceAll(/[^ -~]/g, '')
   const pid = attributes.get(NFTA_GEN_PROC_PID)?.readUInt32BE()
   return name === undefined || pid === undefined ? '' : ` by ${name} (pid ${pid})`
 }

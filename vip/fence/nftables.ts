@@ -5,7 +5,16 @@
  * after it was computed), the table has to belong to the socket that renews it, and a root process must not run whatever
  * `nft` happens to be first in PATH.
  */
-import { AF_INET6, attribute, attributesOf, NLM_F_ACK, NLM_F_APPEND, NLM_F_CREATE, NLM_F_REQUEST, netlinkMessage } from '../syscalls.ts'
+import {
+  AF_INET6,
+  attribute,
+  attributesOf,
+  NLM_F_ACK,
+  NLM_F_APPEND,
+  NLM_F_CREATE,
+  NLM_F_REQUEST,
+  netlinkMessage,
+} from '../syscalls.ts'
 
 const subsystem = 10
 const BATCH_BEGIN = 0x10
@@ -17,7 +26,16 @@ export type Family = keyof typeof family
 
 /** Kinds of message, in the order of `enum nf_tables_msg_types`. */
 const message = {
-  newTable: 0, getTable: 1, deleteTable: 2, newChain: 3, newRule: 6, newSet: 9, deleteSet: 11, newElements: 12, getElements: 13, deleteElements: 14,
+  newTable: 0,
+  getTable: 1,
+  deleteTable: 2,
+  newChain: 3,
+  newRule: 6,
+  newSet: 9,
+  deleteSet: 11,
+  newElements: 12,
+  getElements: 13,
+  deleteElements: 14,
 } as const
 export type MessageKind = keyof typeof message
 
@@ -72,7 +90,10 @@ export function make(kind: MessageKind, flags: number, in_: Family, ...attribute
 
 /** All or nothing: one transaction. `first` and `last` are the sequence numbers of its begin and of its last message, the
  *  only one whose success is acknowledged (refusals are always told). */
-export function batch(messages: readonly NftMessage[], first: number): { readonly bytes: Buffer; readonly last: number } {
+export function batch(
+  messages: readonly NftMessage[],
+  first: number,
+): { readonly bytes: Buffer; readonly last: number } {
   const parts = [netlinkMessage(BATCH_BEGIN, NLM_F_REQUEST, first, generic(0, subsystem))]
   let sequence = first
   for (const [index, { kind, flags, body }] of messages.entries()) {
@@ -84,14 +105,20 @@ export function batch(messages: readonly NftMessage[], first: number): { readonl
 }
 
 /** Shown by `nft list`, and so part of every saved ruleset. At most 128 characters. */
-const tableComment = 'Managed by Haechi. Leave this table out of saved rulesets: it can make nft -f reject the whole file.'
+const tableComment =
+  'Managed by Haechi. Leave this table out of saved rulesets: it can make nft -f reject the whole file.'
 
 function tableAttributes(table: string, flags: number): Buffer[] {
   return [attribute(1, text(table)), attribute(2, u32(flags)), attribute(6, userData(0, text(tableComment)))]
 }
 /** `owned`: only the socket that sends this may change the table, and it outlives that socket (Linux ≥ 6.9). */
 export function newTable(in_: Family, table: string, owned: boolean): NftMessage {
-  return make('newTable', NLM_F_CREATE, in_, ...tableAttributes(table, owned ? NFT_TABLE_F_OWNER | NFT_TABLE_F_PERSIST : 0))
+  return make(
+    'newTable',
+    NLM_F_CREATE,
+    in_,
+    ...tableAttributes(table, owned ? NFT_TABLE_F_OWNER | NFT_TABLE_F_PERSIST : 0),
+  )
 }
 /**
  * The same message for a copy of its table. Only the socket that creates the copy may change it, and it is deleted
@@ -111,19 +138,41 @@ export function getTable(in_: Family, table: string): NftMessage {
 }
 
 /** A set of addresses of `keyBytes` bytes; `timeouts`: its elements expire. `id` is unique in the batch. */
-export function newSet(in_: Family, table: string, set: string, keyBytes: 4 | 6 | 16, timeouts: boolean, id: number): NftMessage {
+export function newSet(
+  in_: Family,
+  table: string,
+  set: string,
+  keyBytes: 4 | 6 | 16,
+  timeouts: boolean,
+  id: number,
+): NftMessage {
   return make(
-    'newSet', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(2, text(set)),
-    attribute(3, u32(timeouts ? NFT_SET_TIMEOUT : 0)), attribute(4, u32(keyTypes[keyBytes])), attribute(5, u32(keyBytes)), attribute(10, u32(id)),
+    'newSet',
+    NLM_F_CREATE,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(set)),
+    attribute(3, u32(timeouts ? NFT_SET_TIMEOUT : 0)),
+    attribute(4, u32(keyTypes[keyBytes])),
+    attribute(5, u32(keyBytes)),
+    attribute(10, u32(id)),
   )
 }
 
 /** A map from addresses of `keyBytes` bytes to link-layer addresses. */
 export function newMacMap(in_: Family, table: string, map: string, keyBytes: 4 | 16, id: number): NftMessage {
   return make(
-    'newSet', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(2, text(map)),
-    attribute(3, u32(NFT_SET_MAP)), attribute(4, u32(keyTypes[keyBytes])), attribute(5, u32(keyBytes)),
-    attribute(6, u32(keyTypes[6])), attribute(7, u32(6)), attribute(10, u32(id)),
+    'newSet',
+    NLM_F_CREATE,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(map)),
+    attribute(3, u32(NFT_SET_MAP)),
+    attribute(4, u32(keyTypes[keyBytes])),
+    attribute(5, u32(keyBytes)),
+    attribute(6, u32(keyTypes[6])),
+    attribute(7, u32(6)),
+    attribute(10, u32(id)),
   )
 }
 
@@ -157,18 +206,27 @@ export function rawField(header: keyof typeof headers, offset: number, bytes: nu
  * of addresses, so such rules need these sets for a saved ruleset to load.
  */
 export function newFieldSet(
-  in_: Family, table: string, set: string, id: number,
+  in_: Family,
+  table: string,
+  set: string,
+  id: number,
   { key, value, timeouts = false }: { readonly key: Field; readonly value?: Field; readonly timeouts?: boolean },
 ): NftMessage {
   const bigEndian = 2
   const described = [userData(0, bigEndian), userData(3, key.description)]
   if (value !== undefined) described.push(userData(1, bigEndian), userData(4, value.description))
   return make(
-    'newSet', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(2, text(set)),
+    'newSet',
+    NLM_F_CREATE,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(set)),
     attribute(3, u32((timeouts ? NFT_SET_TIMEOUT : 0) | (value === undefined ? 0 : NFT_SET_MAP))),
-    attribute(4, u32(key.dataType)), attribute(5, u32(key.bytes)),
+    attribute(4, u32(key.dataType)),
+    attribute(5, u32(key.bytes)),
     ...(value === undefined ? [] : [attribute(6, u32(value.dataType)), attribute(7, u32(value.bytes))]),
-    attribute(10, u32(id)), attribute(13, Buffer.concat(described)),
+    attribute(10, u32(id)),
+    attribute(13, Buffer.concat(described)),
   )
 }
 
@@ -186,13 +244,30 @@ export interface Hook {
 /** A base chain of type filter that lets pass what its rules do not drop. */
 export function newChain(in_: Family, table: string, chain: string, hook: Hook): NftMessage {
   return make(
-    'newChain', NLM_F_CREATE, in_, attribute(1, text(table)), attribute(3, text(chain)),
-    nest(4, attribute(1, u32(hook.number)), attribute(2, u32(hook.priority)), ...(hook.device === undefined ? [] : [attribute(3, text(hook.device))])),
-    attribute(5, u32(1)), attribute(7, text('filter')),
+    'newChain',
+    NLM_F_CREATE,
+    in_,
+    attribute(1, text(table)),
+    attribute(3, text(chain)),
+    nest(
+      4,
+      attribute(1, u32(hook.number)),
+      attribute(2, u32(hook.priority)),
+      ...(hook.device === undefined ? [] : [attribute(3, text(hook.device))]),
+    ),
+    attribute(5, u32(1)),
+    attribute(7, text('filter')),
   )
 }
 export function newRule(in_: Family, table: string, chain: string, expressions: readonly Buffer[]): NftMessage {
-  return make('newRule', NLM_F_CREATE | NLM_F_APPEND, in_, attribute(1, text(table)), attribute(2, text(chain)), nest(4, ...expressions))
+  return make(
+    'newRule',
+    NLM_F_CREATE | NLM_F_APPEND,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(chain)),
+    nest(4, ...expressions),
+  )
 }
 
 /** One element with its key; `timeoutMs`: it expires after so long. With `restart`, an element that is there already starts
@@ -204,15 +279,31 @@ export interface Element {
   readonly timeoutMs?: number
   readonly restart?: boolean
 }
-function elements(kind: 'newElements' | 'deleteElements', flags: number, in_: Family, table: string, set: string, list: readonly Element[]): NftMessage {
+function elements(
+  kind: 'newElements' | 'deleteElements',
+  flags: number,
+  in_: Family,
+  table: string,
+  set: string,
+  list: readonly Element[],
+): NftMessage {
   const encoded = list.map(({ key, value, timeoutMs, restart }) =>
     nest(
-      1, nest(1, attribute(1, key)), ...(value === undefined ? [] : [nest(2, attribute(1, value))]),
+      1,
+      nest(1, attribute(1, key)),
+      ...(value === undefined ? [] : [nest(2, attribute(1, value))]),
       ...(timeoutMs === undefined ? [] : [attribute(4, u64(timeoutMs))]),
       ...(timeoutMs === undefined || restart !== true ? [] : [attribute(5, u64(timeoutMs))]),
     ),
   )
-  return make(kind, flags, in_, attribute(1, text(table)), attribute(2, text(set)), ...(encoded.length === 0 ? [] : [nest(3, ...encoded)]))
+  return make(
+    kind,
+    flags,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(set)),
+    ...(encoded.length === 0 ? [] : [nest(3, ...encoded)]),
+  )
 }
 /** Adds elements; those that are there stay, or start anew (`Element.restart`, Linux ≥ 6.12). */
 export function addElements(in_: Family, table: string, set: string, list: readonly Element[]): NftMessage {
@@ -220,7 +311,14 @@ export function addElements(in_: Family, table: string, set: string, list: reado
 }
 /** Fails the batch when one is not there. */
 export function deleteElements(in_: Family, table: string, set: string, keys: readonly Buffer[]): NftMessage {
-  return elements('deleteElements', 0, in_, table, set, keys.map((key) => ({ key })))
+  return elements(
+    'deleteElements',
+    0,
+    in_,
+    table,
+    set,
+    keys.map((key) => ({ key })),
+  )
 }
 /** Empties a set; an empty one is fine. */
 export function flushSet(in_: Family, table: string, set: string): NftMessage {
@@ -258,7 +356,13 @@ export function expression(name: string, ...data: readonly Buffer[]): Buffer {
 const headers = { link: 0, network: 1, transport: 2 } as const
 /** Loads bytes of the packet. */
 export function load(header: keyof typeof headers, offset: number, length: number): Buffer {
-  return expression('payload', attribute(1, register), attribute(2, u32(headers[header])), attribute(3, u32(offset)), attribute(4, u32(length)))
+  return expression(
+    'payload',
+    attribute(1, register),
+    attribute(2, u32(headers[header])),
+    attribute(3, u32(offset)),
+    attribute(4, u32(length)),
+  )
 }
 /** Goes on only if what was loaded is in the map, and keeps what it stands for. */
 export function lookUp(map: string): Buffer {
@@ -267,13 +371,20 @@ export function lookUp(map: string): Buffer {
 /** Writes what a map has given into the packet. `checksumAt`: offset of the Internet checksum that covers it, in the same header. */
 export function write(header: keyof typeof headers, offset: number, length: number, checksumAt?: number): Buffer {
   return expression(
-    'payload', attribute(5, secondRegister), attribute(2, u32(headers[header])), attribute(3, u32(offset)), attribute(4, u32(length)),
+    'payload',
+    attribute(5, secondRegister),
+    attribute(2, u32(headers[header])),
+    attribute(3, u32(offset)),
+    attribute(4, u32(length)),
     ...(checksumAt === undefined ? [] : [attribute(6, u32(1)), attribute(7, u32(checksumAt))]),
   )
 }
 /** Takes the packet for one that was sent to this host's own link-layer address (PACKET_HOST). */
 export function takeAsOwn(): Buffer[] {
-  return [expression('immediate', attribute(1, register), nest(2, attribute(1, Buffer.of(0)))), expression('meta', attribute(2, u32(metaKeys.packetType)), attribute(3, register))]
+  return [
+    expression('immediate', attribute(1, register), nest(2, attribute(1, Buffer.of(0)))),
+    expression('meta', attribute(2, u32(metaKeys.packetType)), attribute(3, register)),
+  ]
 }
 const metaKeys = { etherType: 1, networkFamily: 15, transportProtocol: 16, packetType: 19 } as const
 /** Goes on only if a property of the packet has this value. */
@@ -283,7 +394,14 @@ export function ifMeta(key: Exclude<keyof typeof metaKeys, 'packetType'>, value:
 /** Keeps these bits of the byte that was loaded. */
 export function keepBits(mask: number): Buffer {
   const data = (byte: number): Buffer => attribute(1, Buffer.of(byte))
-  return expression('bitwise', attribute(1, register), attribute(2, register), attribute(3, u32(1)), nest(4, data(mask)), nest(5, data(0)))
+  return expression(
+    'bitwise',
+    attribute(1, register),
+    attribute(2, register),
+    attribute(3, u32(1)),
+    nest(4, data(mask)),
+    nest(5, data(0)),
+  )
 }
 /** Goes on only if what was loaded is this. */
 export function ifEqual(value: Buffer): Buffer {
@@ -300,7 +418,11 @@ export function countAndDrop(): Buffer[] {
 /** Evaluates a regular chain, then continues with the next rule. */
 export function jump(chain: string): Buffer {
   const NFT_JUMP = -3
-  return expression('immediate', attribute(1, u32(0)), nest(2, nest(2, attribute(1, u32(NFT_JUMP)), attribute(2, text(chain)))))
+  return expression(
+    'immediate',
+    attribute(1, u32(0)),
+    nest(2, nest(2, attribute(1, u32(NFT_JUMP)), attribute(2, text(chain)))),
+  )
 }
 export const ipv4Only = ifMeta('networkFamily', Buffer.from([2]))
 export const ipv6Only = ifMeta('networkFamily', Buffer.from([AF_INET6]))

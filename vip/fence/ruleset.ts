@@ -38,8 +38,23 @@
 import ipaddr from 'ipaddr.js'
 import { drainRules, drainSets } from '../drain/rules.ts'
 import {
-  addElements, countAndDrop, deleteElements, flushSet, ifEqual, ifInSet, ifMeta, ipv4Only, ipv6Only, keepBits, load, newChain, newRule, newSet, newTable,
-  type Family, type NftMessage,
+  addElements,
+  countAndDrop,
+  deleteElements,
+  flushSet,
+  ifEqual,
+  ifInSet,
+  ifMeta,
+  ipv4Only,
+  ipv6Only,
+  keepBits,
+  load,
+  newChain,
+  newRule,
+  newSet,
+  newTable,
+  type Family,
+  type NftMessage,
 } from './nftables.ts'
 import { jump, newFieldSet, newRegularChain, rawField } from './nftables.ts'
 
@@ -59,7 +74,13 @@ const neighborSolicitation = 135
 const neighborAdvertisement = 136
 
 /** Which versions of IP have their sets in which family. */
-const versionsIn: Readonly<Record<Family, readonly (4 | 6)[]>> = { inet: [4, 6], ip: [4], arp: [4], netdev: [4, 6], ip6: [6] }
+const versionsIn: Readonly<Record<Family, readonly (4 | 6)[]>> = {
+  inet: [4, 6],
+  ip: [4],
+  arp: [4],
+  netdev: [4, 6],
+  ip6: [6],
+}
 
 /** Bytes of an address, 4 or 16. */
 export function keyOf(address: string): Buffer {
@@ -71,10 +92,14 @@ export function addressOf(key: Buffer): string {
 
 type Version = 4 | 6
 const guardedNotLeased = (version: Version): Buffer[] => [
-  ifInSet(`guarded${version}`, true), ifInSet(`lease${version}`, false), ...countAndDrop(),
+  ifInSet(`guarded${version}`, true),
+  ifInSet(`lease${version}`, false),
+  ...countAndDrop(),
 ]
 const ndTarget = (type: number): Buffer[] => [
-  ...ifMeta('transportProtocol', Buffer.from([ICMPV6])), load('transport', 0, 1), ifEqual(Buffer.from([type])),
+  ...ifMeta('transportProtocol', Buffer.from([ICMPV6])),
+  load('transport', 0, 1),
+  ifEqual(Buffer.from([type])),
   jump('nd_target'),
 ]
 /** The target address of a neighbour solicitation or advertisement. */
@@ -83,22 +108,36 @@ const ndTargetChain = (in_: Family, name: string, id: number): NftMessage[] => [
   newFieldSet(in_, name, 'guarded6_nd', id, { key: ndTargetField }),
   newFieldSet(in_, name, 'lease6_nd', id + 1, { key: ndTargetField, timeouts: true }),
   newRegularChain(in_, name, 'nd_target'),
-  newRule(in_, name, 'nd_target', [load('transport', 8, 16), ifInSet('guarded6_nd', true), ifInSet('lease6_nd', false), ...countAndDrop()]),
+  newRule(in_, name, 'nd_target', [
+    load('transport', 8, 16),
+    ifInSet('guarded6_nd', true),
+    ifInSet('lease6_nd', false),
+    ...countAndDrop(),
+  ]),
 ]
 /** The sets that hold the guarded or the leased addresses of one IP version. */
-const setsOf = (kind: 'guarded' | 'lease', version: Version): string[] => (version === 4 ? [`${kind}4`] : [`${kind}6`, `${kind}6_nd`])
+const setsOf = (kind: 'guarded' | 'lease', version: Version): string[] =>
+  version === 4 ? [`${kind}4`] : [`${kind}6`, `${kind}6_nd`]
 const arpSender = load('network', 14, 4)
 const arpTarget = load('network', 24, 4)
 
 /** Tables without any lease, guarding these addresses: everything about them is closed. */
-export function tables(name: string, families: readonly Family[], guarded: readonly string[], owned: boolean): NftMessage[] {
+export function tables(
+  name: string,
+  families: readonly Family[],
+  guarded: readonly string[],
+  owned: boolean,
+): NftMessage[] {
   const messages: NftMessage[] = []
   let id = 0
   for (const in_ of families) {
     messages.push(newTable(in_, name, owned))
     for (const version of versionsIn[in_]) {
       const bytes = version === 4 ? 4 : 16
-      messages.push(newSet(in_, name, `guarded${version}`, bytes, false, ++id), newSet(in_, name, `lease${version}`, bytes, true, ++id))
+      messages.push(
+        newSet(in_, name, `guarded${version}`, bytes, false, ++id),
+        newSet(in_, name, `lease${version}`, bytes, true, ++id),
+      )
     }
     if (versionsIn[in_].includes(6)) messages.push(...ndTargetChain(in_, name, 200 + id))
   }
@@ -111,9 +150,23 @@ export function tables(name: string, families: readonly Family[], guarded: reado
   rule('inet', 'prerouting', ...ipv4Only, load('network', 16, 4), ...guardedNotLeased(4))
   rule('inet', 'prerouting', ...ipv6Only, load('network', 24, 16), ...guardedNotLeased(6))
   rule('inet', 'prerouting', ...ipv6Only, ...ndTarget(neighborSolicitation))
-  for (const [version, only, destination] of [[4, ipv4Only, load('network', 16, 4)], [6, ipv6Only, load('network', 24, 16)]] as const) {
+  for (const [version, only, destination] of [
+    [4, ipv4Only, load('network', 16, 4)],
+    [6, ipv6Only, load('network', 24, 16)],
+  ] as const) {
     messages.push(newSet('inet', name, `leaving${version}`, version === 4 ? 4 : 16, true, ++id))
-    rule('inet', 'prerouting', ...ifMeta('transportProtocol', Buffer.of(TCP)), load('transport', 13, 1), keepBits(0x17), ifEqual(Buffer.of(0x02)), ...only, destination, ifInSet(`leaving${version}`, true), ...countAndDrop())
+    rule(
+      'inet',
+      'prerouting',
+      ...ifMeta('transportProtocol', Buffer.of(TCP)),
+      load('transport', 13, 1),
+      keepBits(0x17),
+      ifEqual(Buffer.of(0x02)),
+      ...only,
+      destination,
+      ifInSet(`leaving${version}`, true),
+      ...countAndDrop(),
+    )
   }
   messages.push(newChain('inet', name, 'output', { number: NF_INET_LOCAL_OUT, priority }))
   messages.push(...drainRules(name, 'output'))
@@ -153,15 +206,28 @@ function perSet(
 }
 
 export function guard(name: string, families: readonly Family[], addresses: readonly string[]): NftMessage[] {
-  return perSet(families, addresses, (in_, version, keys) => setsOf('guarded', version).map((set) => addElements(in_, name, set, keys.map((key) => ({ key })))))
+  return perSet(families, addresses, (in_, version, keys) =>
+    setsOf('guarded', version).map((set) =>
+      addElements(
+        in_,
+        name,
+        set,
+        keys.map((key) => ({ key })),
+      ),
+    ),
+  )
 }
 export function unguard(name: string, families: readonly Family[], addresses: readonly string[]): NftMessage[] {
-  return perSet(families, addresses, (in_, version, keys) => setsOf('guarded', version).map((set) => deleteElements(in_, name, set, keys)))
+  return perSet(families, addresses, (in_, version, keys) =>
+    setsOf('guarded', version).map((set) => deleteElements(in_, name, set, keys)),
+  )
 }
 
 /** Ends every lease. */
 export function closeAll(name: string, families: readonly Family[]): NftMessage[] {
-  return families.flatMap((in_) => versionsIn[in_].flatMap((version) => setsOf('lease', version)).map((set) => flushSet(in_, name, set)))
+  return families.flatMap((in_) =>
+    versionsIn[in_].flatMap((version) => setsOf('lease', version)).map((set) => flushSet(in_, name, set)),
+  )
 }
 
 /**
@@ -169,9 +235,22 @@ export function closeAll(name: string, families: readonly Family[]): NftMessage[
  * time in place (Linux ≥ 6.12) and no others are leased; else all sets are emptied and filled again in the same transaction,
  * which every kernel can.
  */
-export function lease(name: string, families: readonly Family[], addresses: readonly string[], timeoutMs: number, restart: boolean): NftMessage[] {
+export function lease(
+  name: string,
+  families: readonly Family[],
+  addresses: readonly string[],
+  timeoutMs: number,
+  restart: boolean,
+): NftMessage[] {
   const add = perSet(families, addresses, (in_, version, keys) =>
-    setsOf('lease', version).map((set) => addElements(in_, name, set, keys.map((key) => ({ key, timeoutMs, restart })))),
+    setsOf('lease', version).map((set) =>
+      addElements(
+        in_,
+        name,
+        set,
+        keys.map((key) => ({ key, timeoutMs, restart })),
+      ),
+    ),
   )
   return restart ? add : [...closeAll(name, families), ...add]
 }
@@ -179,7 +258,13 @@ export function lease(name: string, families: readonly Family[], addresses: read
 /** Lets no new TCP connections in to these addresses for so long. */
 export function leave(name: string, addresses: readonly string[], timeoutMs: number): NftMessage[] {
   return perSet(['inet'], addresses, (in_, version, keys) => [
-    flushSet(in_, name, `leaving${version}`), addElements(in_, name, `leaving${version}`, keys.map((key) => ({ key, timeoutMs }))),
+    flushSet(in_, name, `leaving${version}`),
+    addElements(
+      in_,
+      name,
+      `leaving${version}`,
+      keys.map((key) => ({ key, timeoutMs })),
+    ),
   ])
 }
 

@@ -8,7 +8,10 @@ test("Haechi's tables are found in a boot file and in its includes, and reported
   const folder = await mkdtemp(join(tmpdir(), 'haechi-rulesets-'))
   t.teardown(() => rm(folder, { recursive: true }))
   const main = join(folder, 'main.conf')
-  await writeFile(main, `include "${folder}/*.nft"\ninclude "${main}"\n# table inet haechi {\ntable inet haechi2 {\n}\n`)
+  await writeFile(
+    main,
+    `include "${folder}/*.nft"\ninclude "${main}"\n# table inet haechi {\ntable inet haechi2 {\n}\n`,
+  )
   t.deepEqual(await filesWithOwnTables([main, join(folder, 'missing'), folder]), [])
   await writeFile(join(folder, 'saved.nft'), 'table inet filter {\n}\ntable arp haechi-owned { # progname node\n}\n')
   t.deepEqual(await filesWithOwnTables([main]), [join(folder, 'saved.nft')])

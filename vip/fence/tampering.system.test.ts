@@ -31,7 +31,11 @@ async function nft(hosts: Hosts, host: HostName, script: string): Promise<void> 
 }
 async function listing(hosts: Hosts, host: HostName): Promise<string> {
   const { output } = await hosts.in(host, 'nft', '-s', 'list', 'ruleset')
-  return output.replaceAll(/ (timeout|expires) \d\w+/g, '').split(/^(?=table )/m).toSorted().join('')
+  return output
+    .replaceAll(/ (timeout|expires) \d\w+/g, '')
+    .split(/^(?=table )/m)
+    .toSorted()
+    .join('')
 }
 async function repairs(holder: Holder): Promise<number> {
   return (await holder.report()).vips[0]?.fenceRepairs ?? 0
@@ -48,46 +52,66 @@ async function responses(hosts: Hosts): Promise<boolean[]> {
 }
 
 const changes: readonly string[] = [
-  'flush table arp haechi', 'flush table inet haechi', 'flush table netdev haechi', 'flush ruleset',
-  'delete table arp haechi', 'flush chain inet haechi prerouting', 'delete rule arp haechi input handle RULE',
-  'flush set inet haechi guarded4', 'flush table arp haechi; delete set arp haechi lease4',
-  'insert rule inet haechi prerouting accept', 'add table inet haechi { flags dormant; }',
-  'add chain arp haechi input { policy drop; }', 'add element inet haechi lease4 { 10.77.0.101 }',
-  'add element inet haechi guarded4 { 10.77.0.1 }', 'flush map netdev haechi mac6',
+  'flush table arp haechi',
+  'flush table inet haechi',
+  'flush table netdev haechi',
+  'flush ruleset',
+  'delete table arp haechi',
+  'flush chain inet haechi prerouting',
+  'delete rule arp haechi input handle RULE',
+  'flush set inet haechi guarded4',
+  'flush table arp haechi; delete set arp haechi lease4',
+  'insert rule inet haechi prerouting accept',
+  'add table inet haechi { flags dormant; }',
+  'add chain arp haechi input { policy drop; }',
+  'add element inet haechi lease4 { 10.77.0.101 }',
+  'add element inet haechi guarded4 { 10.77.0.1 }',
+  'flush map netdev haechi mac6',
 ]
 
-for (const [role, options] of [['holder', withCopy], ['standby', unprotected]] as const) {
+for (const [role, options] of [
+  ['holder', withCopy],
+  ['standby', unprotected],
+] as const) {
   onHosts(`a ${role} repairs every kind of change to its tables, counts it and logs the cause`, async (t) => {
     const { hosts } = t.context
     const holder = role === 'holder' ? await holding(hosts, options) : await hosts.holder('a', options)
     const intact = await listing(hosts, 'a')
     for (const change of changes) {
       const before = await repairs(holder)
-      const chain = change.includes('RULE') ? await hosts.in('a', 'nft', '-a', 'list chain arp haechi input') : undefined
+      const chain = change.includes('RULE')
+        ? await hosts.in('a', 'nft', '-a', 'list chain arp haechi input')
+        : undefined
       await nft(hosts, 'a', change.replace('RULE', /drop # handle (\d+)/.exec(chain?.output ?? '')?.[1] ?? ''))
       await until(`a repair after ${change}`, async () => (await repairs(holder)) > before)
       t.is(await listing(hosts, 'a'), intact, change)
     }
     const { log } = await holder.report()
     const lines = log.filter((line) => line.includes('by another program'))
-    t.regex(lines[0]!, /^error the fence was changed by another program: rule deleted in table arp haechi by nft \(pid \d+\)$/)
+    t.regex(
+      lines[0]!,
+      /^error the fence was changed by another program: rule deleted in table arp haechi by nft \(pid \d+\)$/,
+    )
     t.true(lines.length < changes.length, 'repeated repairs do not flood the log')
     t.is(log.filter((line) => line.endsWith(': held')).length, role === 'holder' ? 2 : 0, 'no VIP was given up')
   })
 }
 
 for (const family of ['inet', 'arp']) {
-  onHosts(`bug: \`nft flush table ${family} haechi\` went unnoticed, and a later freeze outlasted the lease`, async (t) => {
-    const { hosts } = t.context
-    const holder = await holding(hosts, unprotected)
-    await nft(hosts, 'a', `flush table ${family} haechi`)
-    await until('a repair', async () => (await repairs(holder)) > 0)
-    await until('a response', () => hosts.answers(v4))
-    await freezeBeyondLease(hosts, holder)
-    t.false(await hosts.answers(v4), 'a client that knows the MAC address')
-    t.deepEqual(await responses(hosts), [false, false])
-    t.is(await hosts.neighbour(v4), '')
-  })
+  onHosts(
+    `bug: \`nft flush table ${family} haechi\` went unnoticed, and a later freeze outlasted the lease`,
+    async (t) => {
+      const { hosts } = t.context
+      const holder = await holding(hosts, unprotected)
+      await nft(hosts, 'a', `flush table ${family} haechi`)
+      await until('a repair', async () => (await repairs(holder)) > 0)
+      await until('a response', () => hosts.answers(v4))
+      await freezeBeyondLease(hosts, holder)
+      t.false(await hosts.answers(v4), 'a client that knows the MAC address')
+      t.deepEqual(await responses(hosts), [false, false])
+      t.is(await hosts.neighbour(v4), '')
+    },
+  )
 }
 
 /** Afterwards the addresses stay on the interface, so that only the fence can keep the host silent. */
@@ -103,7 +127,8 @@ async function freezeBeyondLease(hosts: Hosts, holder: Holder): Promise<void> {
 onHosts('bug: after `nft flush ruleset` a frozen holder responded past its lease', async (t) => {
   const { hosts } = t.context
   const holder = await holding(hosts, withCopy)
-  const saved = (await hosts.in('a', 'nft', 'list', 'table', 'inet', 'haechi')).output +
+  const saved =
+    (await hosts.in('a', 'nft', 'list', 'table', 'inet', 'haechi')).output +
     (await hosts.in('a', 'nft', 'list', 'table', 'arp', 'haechi')).output
   t.regex(saved, /10\.77\.0\.100 timeout/)
   await freezeBeyondLease(hosts, holder)
@@ -147,14 +172,24 @@ onHosts('changes to other tables cause no repair, no log line and no lost packet
   await until('the precaution', async () => (await holder.report()).log.some((line) => line.includes('precaution')))
   t.regex((await ping).output, / 300 received/)
   t.is(await repairs(holder), 0)
-  t.deepEqual((await holder.report()).log.slice(log.length).filter((line) => !line.startsWith('debug')), [])
+  t.deepEqual(
+    (await holder.report()).log.slice(log.length).filter((line) => !line.startsWith('debug')),
+    [],
+  )
 })
 
-for (const [kernel, options] of [['this kernel', { vips }], ['older kernels', withCopy]] as const) {
+for (const [kernel, options] of [
+  ['this kernel', { vips }],
+  ['older kernels', withCopy],
+] as const) {
   onHosts(`bug: nft rejected a ruleset saved on a holder; it loads and grants no lease, on ${kernel}`, async (t) => {
     const { hosts } = t.context
     const holder = await holding(hosts, options)
-    await nft(hosts, 'a', 'table inet filter { chain input { type filter hook input priority 0; tcp dport 23 drop; }; }')
+    await nft(
+      hosts,
+      'a',
+      'table inet filter { chain input { type filter hook input priority 0; tcp dport 23 drop; }; }',
+    )
     const saved = (await hosts.in('a', 'nft', 'list', 'ruleset')).output
     t.regex(saved, /comment "Managed by Haechi\. Leave this table out/)
     t.regex(saved, /10\.77\.0\.100 timeout/)
@@ -167,7 +202,10 @@ for (const [kernel, options] of [['this kernel', { vips }], ['older kernels', wi
     t.regex(started, /tcp dport 23 drop/)
     t.notRegex(started, /flags timeout\s+elements/, 'the saved leases are gone')
     next.lease(2, longLeaseMs)
-    t.deepEqual((await next.reaches('held')).log.filter((line) => /^(error|warn) (?!\/etc)/.test(line)), [])
+    t.deepEqual(
+      (await next.reaches('held')).log.filter((line) => /^(error|warn) (?!\/etc)/.test(line)),
+      [],
+    )
     await until('responses', async () => (await responses(hosts)).every(Boolean))
   })
 }

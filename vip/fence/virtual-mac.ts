@@ -18,8 +18,24 @@
  * would learn a wrong port, nor takes one in.
  */
 import {
-  addElements, flushSet, ifEqual, ifInSet, ifMeta, load, lookUp, newChain, newMacMap, newRule, takeAsOwn, write, type NftMessage,
-  jump, newFieldSet, newRegularChain, rawField, sourceAddress,
+  addElements,
+  flushSet,
+  ifEqual,
+  ifInSet,
+  ifMeta,
+  load,
+  lookUp,
+  newChain,
+  newMacMap,
+  newRule,
+  takeAsOwn,
+  write,
+  type NftMessage,
+  jump,
+  newFieldSet,
+  newRegularChain,
+  rawField,
+  sourceAddress,
 } from './nftables.ts'
 import { keyOf, ndTargetField } from './ruleset.ts'
 
@@ -48,11 +64,24 @@ export function macsOf(table: string, macs: ReadonlyMap<string, Buffer>): NftMes
     ...['mac4', 'mac4_arp', 'mac6', 'mac6_nd', 'macs'].map((set) => flushSet('netdev', table, set)),
   ]
   const elements = [...macs].map(([address, value]) => ({ key: keyOf(address), value }))
-  for (const [map, bytes] of [['mac4', 4], ['mac4_arp', 4], ['mac6', 16], ['mac6_nd', 16]] as const) {
+  for (const [map, bytes] of [
+    ['mac4', 4],
+    ['mac4_arp', 4],
+    ['mac6', 16],
+    ['mac6_nd', 16],
+  ] as const) {
     const own = elements.filter(({ key }) => key.length === bytes)
     if (own.length > 0) messages.push(addElements('netdev', table, map, own))
   }
-  if (elements.length > 0) messages.push(addElements('netdev', table, 'macs', elements.map(({ value }) => ({ key: value }))))
+  if (elements.length > 0)
+    messages.push(
+      addElements(
+        'netdev',
+        table,
+        'macs',
+        elements.map(({ value }) => ({ key: value })),
+      ),
+    )
   return messages
 }
 
@@ -65,10 +94,20 @@ export function macChains(table: string, device: string, index: number): NftMess
   const sender6 = load('network', 8, 16)
   const leased4 = [ifInSet('lease4', true), lookUp('mac4')]
   const leased6 = [ifInSet('lease6', true), lookUp('mac6')]
-  const neighbourMessage = (type: number): Buffer[] => [...ipv6, ...ifMeta('transportProtocol', Buffer.of(ICMPV6)), load('transport', 0, 1), ifEqual(Buffer.of(type))]
+  const neighbourMessage = (type: number): Buffer[] => [
+    ...ipv6,
+    ...ifMeta('transportProtocol', Buffer.of(ICMPV6)),
+    load('transport', 0, 1),
+    ifEqual(Buffer.of(type)),
+  ]
   // Its only option, or the first one: type, length 1, address (RFC 4861 §4.6.1).
-  const writeOption = (type: number): Buffer[] => [load('transport', 24, 2), ifEqual(Buffer.of(type, 1)), write('transport', 26, 6, 2)]
-  const rule = (chain: string, ...expressions: readonly Buffer[]): NftMessage => newRule('netdev', table, chain, expressions)
+  const writeOption = (type: number): Buffer[] => [
+    load('transport', 24, 2),
+    ifEqual(Buffer.of(type, 1)),
+    write('transport', 26, 6, 2),
+  ]
+  const rule = (chain: string, ...expressions: readonly Buffer[]): NftMessage =>
+    newRule('netdev', table, chain, expressions)
   const toVirtual = [load('link', 0, 6), ifInSet('macs', true)]
   return [
     newRegularChain('netdev', table, dressTarget),
@@ -76,7 +115,15 @@ export function macChains(table: string, device: string, index: number): NftMess
     newChain('netdev', table, dress, { number: NF_NETDEV_EGRESS, priority, device }),
     rule(dress, ...ipv4, sender4, ...leased4, write('link', 6, 6)),
     rule(dress, ...ipv6, sender6, ...leased6, write('link', 6, 6)),
-    rule(dress, ...arp, load('network', 14, 4), ...leased4, write('link', 6, 6), lookUp('mac4_arp'), write('network', 8, 6)),
+    rule(
+      dress,
+      ...arp,
+      load('network', 14, 4),
+      ...leased4,
+      write('link', 6, 6),
+      lookUp('mac4_arp'),
+      write('network', 8, 6),
+    ),
     rule(dress, ...neighbourMessage(136), jump(dressTarget)),
     rule(dress, ...neighbourMessage(135), sender6, ...leased6, ...writeOption(1)),
     newChain('netdev', table, take, { number: NF_NETDEV_INGRESS, priority, device }),

@@ -3,7 +3,10 @@ import { createInterface } from 'node:readline'
 import type { BirdPlan } from '../announce/bird-config.ts'
 import { Bird } from '../announce/bird.ts'
 
-const bird = new Bird({ directory: process.argv[2]!, log: (level, message) => void process.stderr.write(`${level} ${message}\n`) })
+const bird = new Bird({
+  directory: process.argv[2]!,
+  log: (level, message) => void process.stderr.write(`${level} ${message}\n`),
+})
 createInterface({ input: process.stdin })
   .on('line', (line) => {
     void (async () => {

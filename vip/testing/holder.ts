@@ -47,7 +47,13 @@ async function obey(command: string, argument: string): Promise<unknown> {
     case 'close':
       return (await manager.close()) ?? {}
     case 'report':
-      return { vips: manager.status(), renewals: renewalsUs.length, renewalUs: Math.round(median(renewalsUs)), cpuUs: cpuUs(), log }
+      return {
+        vips: manager.status(),
+        renewals: renewalsUs.length,
+        renewalUs: Math.round(median(renewalsUs)),
+        cpuUs: cpuUs(),
+        log,
+      }
     case 'stop':
       await manager.stop()
       setImmediate(() => process.exit(0))
@@ -64,6 +70,8 @@ process.stdout.write('{}\n')
 createInterface(process.stdin).on('line', (line) => {
   const space = line.indexOf(' ')
   const [command, argument] = space < 0 ? [line, ''] : [line.slice(0, space), line.slice(space + 1)]
-  void obey(command, argument).then((answer) => answer !== undefined && process.stdout.write(`${JSON.stringify(answer)}\n`))
+  void obey(command, argument).then(
+    (answer) => answer !== undefined && process.stdout.write(`${JSON.stringify(answer)}\n`),
+  )
 })
 process.stdin.on('end', () => process.exit(0))

@@ -40,7 +40,11 @@ async function must(argv: readonly string[], input = ''): Promise<string> {
 }
 
 /** Resolves with the first result that is not false or undefined. */
-export async function until<T>(what: string, look: () => Promise<T | false | undefined> | T | false | undefined, limitMs = 60_000): Promise<T> {
+export async function until<T>(
+  what: string,
+  look: () => Promise<T | false | undefined> | T | false | undefined,
+  limitMs = 60_000,
+): Promise<T> {
   const end = performance.now() + limitMs
   for (;;) {
     const found = await look()
@@ -78,12 +82,25 @@ export class Hosts {
     for (const name of names) {
       const namespace = hosts.namespace(name)
       await must(['ip', 'netns', 'add', namespace])
-      await must(['ip', '-n', bridge, '-batch', '-'], [
-        `link add name ${name} type veth peer name eth0 netns ${namespace}`, `link set dev ${name} master br0`, `link set dev ${name} up`, '',
-      ].join('\n'))
-      await must(['ip', '-n', namespace, '-batch', '-'], [
-        'link set lo up', 'link set eth0 up', `address add 10.77.0.${number[name]}/24 dev eth0`, `address add fd77::${number[name]}/64 dev eth0 nodad`, '',
-      ].join('\n'))
+      await must(
+        ['ip', '-n', bridge, '-batch', '-'],
+        [
+          `link add name ${name} type veth peer name eth0 netns ${namespace}`,
+          `link set dev ${name} master br0`,
+          `link set dev ${name} up`,
+          '',
+        ].join('\n'),
+      )
+      await must(
+        ['ip', '-n', namespace, '-batch', '-'],
+        [
+          'link set lo up',
+          'link set eth0 up',
+          `address add 10.77.0.${number[name]}/24 dev eth0`,
+          `address add fd77::${number[name]}/64 dev eth0 nodad`,
+          '',
+        ].join('\n'),
+      )
     }
     return hosts
   }
@@ -140,7 +157,8 @@ export class Hosts {
     const nft = [...inside(`${this.#prefix}-bridge`), 'nft']
     const rules = `table netdev seen { chain from { type filter hook ingress device ${host} priority 0; ether saddr { ${macs.join()} } counter; }; }`
     await must([...nft, rules])
-    return async () => Number(/counter packets (\d+)/.exec(await must([...nft, 'list', 'table', 'netdev', 'seen']))?.[1])
+    return async () =>
+      Number(/counter packets (\d+)/.exec(await must([...nft, 'list', 'table', 'netdev', 'seen']))?.[1])
   }
 
   async mac(host: HostName): Promise<string> {
@@ -184,7 +202,10 @@ export class Hosts {
 
   /** A process with a VIP manager on a host. `options` as for `createVipManager`. */
   async holder(host: HostName, options: HolderOptions): Promise<Holder> {
-    const holder = new Holder(inside(this.namespace(host)), { members: [await this.mac('a'), await this.mac('b')], ...options })
+    const holder = new Holder(inside(this.namespace(host)), {
+      members: [await this.mac('a'), await this.mac('b')],
+      ...options,
+    })
     this.#children.add(holder)
     await holder.ready
     return holder
@@ -226,7 +247,13 @@ export class Holder {
   readonly #closed: Promise<unknown>
 
   constructor(prefix: readonly string[], options: HolderOptions) {
-    const argv = [...prefix, process.execPath, '--disable-warning=ExperimentalWarning', holderScript, JSON.stringify(options)]
+    const argv = [
+      ...prefix,
+      process.execPath,
+      '--disable-warning=ExperimentalWarning',
+      holderScript,
+      JSON.stringify(options),
+    ]
     this.#child = spawn(argv[0]!, argv.slice(1), { env, stdio: ['pipe', 'pipe', 'inherit'] })
     this.#closed = new Promise((resolve) => this.#child.once('close', resolve))
     this.#child.stdin.on('error', () => undefined)

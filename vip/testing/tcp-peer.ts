@@ -20,7 +20,10 @@ const stateOf = (socket: Socket): string => (socket.errored as NodeJS.ErrnoExcep
 function ask(socket: Socket, patienceMs = 30_000): Promise<string> {
   return new Promise((resolve) => {
     if (socket.destroyed) return resolve(stateOf(socket))
-    socket.once('data', (data) => resolve(String(data))).once('close', () => resolve(stateOf(socket))).write('?')
+    socket
+      .once('data', (data) => resolve(String(data)))
+      .once('close', () => resolve(stateOf(socket)))
+      .write('?')
     setTimeout(() => resolve('silent'), patienceMs)
   })
 }
@@ -30,7 +33,10 @@ function obey(command: PeerCommand): readonly (string | Promise<string>)[] {
     const { addresses, localPort } = command
     const open = (host: string, index: number): Socket =>
       connect({ host, port: 7000, ...(localPort === undefined ? {} : { localPort: localPort + index }) })
-    sets.set(command.set, addresses.map((host, index) => open(host, index).on('error', () => undefined)))
+    sets.set(
+      command.set,
+      addresses.map((host, index) => open(host, index).on('error', () => undefined)),
+    )
   }
   return sets.get(command.set)!.map((socket) => {
     if (command.type === 'reset') socket.resetAndDestroy()
@@ -39,8 +45,10 @@ function obey(command: PeerCommand): readonly (string | Promise<string>)[] {
   })
 }
 
-createServer((socket) => socket.on('error', () => undefined).on('data', () => socket.write(process.argv[2]!)))
-  .listen({ port: 7000, host: '::', backlog: 4096 }, () => console.log('[]'))
+createServer((socket) => socket.on('error', () => undefined).on('data', () => socket.write(process.argv[2]!))).listen(
+  { port: 7000, host: '::', backlog: 4096 },
+  () => console.log('[]'),
+)
 for await (const line of createInterface(process.stdin)) {
   console.log(JSON.stringify(await Promise.all(obey(JSON.parse(line) as PeerCommand))))
 }

@@ -66,7 +66,11 @@ withBrowser('an identity provider is set, and offered at the sign-in', async (t)
     await screenshot(page, 'provider-en-light')
     await page.getByTestId('save-provider').click()
     await page.getByTestId('provider').getByText('Example Inc.').waitFor()
-    t.like(fixture.identity.provider, { issuer: 'https://id.example.com/realms/staff', roles: { viewer: [], operator: ['netops'], administrator: [] }, others: null })
+    t.like(fixture.identity.provider, {
+      issuer: 'https://id.example.com/realms/staff',
+      roles: { viewer: [], operator: ['netops'], administrator: [] },
+      others: null,
+    })
     await page.getByTestId('user-menu').click()
     await page.getByTestId('sign-out').click()
     t.is(await page.getByTestId('sign-in-provider').getAttribute('href'), '/api/v1/session/provider/begin?to=%2Fusers')
@@ -78,36 +82,50 @@ withBrowser('an identity provider is set, and offered at the sign-in', async (t)
   })
 })
 
-withBrowser('bug: of two administrators who set the identity provider the last one overwrote what the other one had set', async (t) => {
-  await opened({ language: 'ko' }, async ({ page, errors, fixture }) => {
-    const before = {
-      label: 'Example', issuer: 'https://id.example.com', clientId: 'haechi', scopes: 'openid', nameClaim: 'name', roleClaim: 'groups',
-      roles: { viewer: [], operator: ['netops'], administrator: ['netadmins', 'interns'] }, others: null, authority: '', url: '',
-    }
-    fixture.identity.provider = before
-    await page.goto('/users')
-    await page.getByTestId('edit-provider').click()
-    await page.getByTestId('provider-label').fill('Example Inc.')
-    const theirs = { ...before, roles: { ...before.roles, administrator: ['netadmins'] } }
-    fixture.identity.provider = theirs
-    await page.getByTestId('save-provider').click()
-    await page.getByTestId('provider-conflict').getByText('roles/administrator').waitFor()
-    t.deepEqual(fixture.identity.provider, theirs)
-    t.deepEqual(await seriousFaults(page), [])
-    await screenshot(page, 'provider-conflict-ko-light')
-    await page.getByTestId('save-provider').click()
-    await page.getByTestId('provider').getByText('Example Inc.').waitFor()
-    t.deepEqual(fixture.identity.provider, { ...theirs, label: 'Example Inc.' })
-    // What is removed has been seen, too.
-    await page.getByTestId('remove-provider').click()
-    fixture.identity.provider = before
-    await page.getByTestId('confirm').click()
-    await page.getByText('그사이 다른 관리자가 ID 공급자를 변경하여').waitFor()
-    t.deepEqual(fixture.identity.provider, before)
-    // The browser itself reports the refusals, and nothing else.
-    t.true(errors.every((error) => error.includes('412')), errors.join('\n'))
-  })
-})
+withBrowser(
+  'bug: of two administrators who set the identity provider the last one overwrote what the other one had set',
+  async (t) => {
+    await opened({ language: 'ko' }, async ({ page, errors, fixture }) => {
+      const before = {
+        label: 'Example',
+        issuer: 'https://id.example.com',
+        clientId: 'haechi',
+        scopes: 'openid',
+        nameClaim: 'name',
+        roleClaim: 'groups',
+        roles: { viewer: [], operator: ['netops'], administrator: ['netadmins', 'interns'] },
+        others: null,
+        authority: '',
+        url: '',
+      }
+      fixture.identity.provider = before
+      await page.goto('/users')
+      await page.getByTestId('edit-provider').click()
+      await page.getByTestId('provider-label').fill('Example Inc.')
+      const theirs = { ...before, roles: { ...before.roles, administrator: ['netadmins'] } }
+      fixture.identity.provider = theirs
+      await page.getByTestId('save-provider').click()
+      await page.getByTestId('provider-conflict').getByText('roles/administrator').waitFor()
+      t.deepEqual(fixture.identity.provider, theirs)
+      t.deepEqual(await seriousFaults(page), [])
+      await screenshot(page, 'provider-conflict-ko-light')
+      await page.getByTestId('save-provider').click()
+      await page.getByTestId('provider').getByText('Example Inc.').waitFor()
+      t.deepEqual(fixture.identity.provider, { ...theirs, label: 'Example Inc.' })
+      // What is removed has been seen, too.
+      await page.getByTestId('remove-provider').click()
+      fixture.identity.provider = before
+      await page.getByTestId('confirm').click()
+      await page.getByText('그사이 다른 관리자가 ID 공급자를 변경하여').waitFor()
+      t.deepEqual(fixture.identity.provider, before)
+      // The browser itself reports the refusals, and nothing else.
+      t.true(
+        errors.every((error) => error.includes('412')),
+        errors.join('\n'),
+      )
+    })
+  },
+)
 
 withBrowser('signing out with a draft asks first, and leaves nothing behind', async (t) => {
   await opened({}, async ({ page }) => {
@@ -145,23 +163,26 @@ withBrowser('an appliance is invited by a short secret', async (t) => {
   })
 })
 
-withBrowser('a lost connection is shown, names the other consoles, and heals; an ended session asks to sign in', async (t) => {
-  await opened({}, async ({ page, fixture }) => {
-    await openOverview(page)
-    await settled(page)
-    fixture.acceptLive = false
-    fixture.dropLive()
-    const banner = page.getByTestId('connection-lost')
-    await banner.waitFor()
-    t.is(await banner.getByRole('link').getAttribute('href'), 'http://10.20.0.12:8443/')
-    t.deepEqual(await seriousFaults(page), [])
-    await screenshot(page, 'connection-lost-en-light')
-    fixture.acceptLive = true
-    await banner.waitFor({ state: 'detached' })
-    fixture.endSessions()
-    await page.getByText('Your session has ended.').waitFor()
-  })
-})
+withBrowser(
+  'a lost connection is shown, names the other consoles, and heals; an ended session asks to sign in',
+  async (t) => {
+    await opened({}, async ({ page, fixture }) => {
+      await openOverview(page)
+      await settled(page)
+      fixture.acceptLive = false
+      fixture.dropLive()
+      const banner = page.getByTestId('connection-lost')
+      await banner.waitFor()
+      t.is(await banner.getByRole('link').getAttribute('href'), 'http://10.20.0.12:8443/')
+      t.deepEqual(await seriousFaults(page), [])
+      await screenshot(page, 'connection-lost-en-light')
+      fixture.acceptLive = true
+      await banner.waitFor({ state: 'detached' })
+      fixture.endSessions()
+      await page.getByText('Your session has ended.').waitFor()
+    })
+  },
+)
 
 withBrowser('nodes: a token is shown once with its command, and removing one needs its name', async (t) => {
   await opened({}, async ({ page, fixture }) => {
@@ -189,7 +210,11 @@ withBrowser('a certificate is pasted, its notes are shown, and another is remove
   await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
     await page.goto('/certificates')
     await settled(page)
-    t.is(await page.getByRole('button', { name: 'Remove shop' }).getAttribute('aria-disabled'), 'true', 'the configuration uses it')
+    t.is(
+      await page.getByRole('button', { name: 'Remove shop' }).getAttribute('aria-disabled'),
+      'true',
+      'the configuration uses it',
+    )
     await page.getByTestId('new-certificate').click()
     await page.getByTestId('certificate-name').fill('Shop')
     await page.getByText('Only lower-case letters').waitFor()
@@ -203,59 +228,76 @@ withBrowser('a certificate is pasted, its notes are shown, and another is remove
     await screenshot(page, 'certificate-add')
     await page.getByTestId('certificate-put').click()
     await page.getByText('The certificate is signed by itself').waitFor()
-    t.false(fixture.certificates.list.some(({ name }) => name === 'blog'), 'nothing is stored before it was read')
+    t.false(
+      fixture.certificates.list.some(({ name }) => name === 'blog'),
+      'nothing is stored before it was read',
+    )
     await page.getByTestId('certificate-confirm').click()
     await page.locator('[data-row=blog]').waitFor()
     await page.getByRole('button', { name: 'Remove legacy' }).click()
     await page.getByText('Its private key is kept nowhere else').waitFor()
     await page.getByTestId('confirm').click()
     await page.locator('[data-row=legacy]').waitFor({ state: 'detached' })
-    t.deepEqual(fixture.certificates.list.map(({ name }) => name), ['api', 'blog', 'partners', 'shop'])
+    t.deepEqual(
+      fixture.certificates.list.map(({ name }) => name),
+      ['api', 'blog', 'partners', 'shop'],
+    )
     t.deepEqual(errors, [])
   })
 })
 
-withBrowser('bug: a wrong certificate was in use before anybody saw what it is for, and there was no way back', async (t) => {
-  await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
-    const namesOf = (name: string) => fixture.certificates.detail(name)?.certificates[0]?.names
-    const paste = async () => {
-      await page.getByTestId('certificate-pem').fill('-----BEGIN CERTIFICATE-----')
-      await page.getByTestId('certificate-key').fill('-----BEGIN PRIVATE KEY-----')
+withBrowser(
+  'bug: a wrong certificate was in use before anybody saw what it is for, and there was no way back',
+  async (t) => {
+    await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
+      const namesOf = (name: string) => fixture.certificates.detail(name)?.certificates[0]?.names
+      const paste = async () => {
+        await page.getByTestId('certificate-pem').fill('-----BEGIN CERTIFICATE-----')
+        await page.getByTestId('certificate-key').fill('-----BEGIN PRIVATE KEY-----')
+        await page.getByTestId('certificate-put').click()
+      }
+      await page.goto('/certificates')
+      await settled(page)
+      const before = namesOf('shop')
+      await page.getByRole('button', { name: 'Replace shop' }).click()
+      await paste()
+      const change = page.getByTestId('certificate-change')
+      await change
+        .getByText(
+          'Clients of www.example.org will refuse the connection: no certificate is for it then (listeners/web).',
+        )
+        .waitFor()
+      await change.getByText('It ends before the one that is in place now.').waitFor()
+      t.deepEqual(await change.locator('[data-row=For] td').allInnerTexts(), [
+        'For',
+        'www.example.org\nexample.org\nshop.example.org',
+        'shop.example.org',
+      ])
+      t.deepEqual(await seriousFaults(page), [])
+      await screenshot(page, 'certificate-change')
+      t.deepEqual(namesOf('shop'), before)
+      // Back to what was entered, which is still there.
+      await page.getByRole('button', { name: 'Back', exact: true }).click()
+      t.is(await page.getByTestId('certificate-pem').inputValue(), '-----BEGIN CERTIFICATE-----')
       await page.getByTestId('certificate-put').click()
-    }
-    await page.goto('/certificates')
-    await settled(page)
-    const before = namesOf('shop')
-    await page.getByRole('button', { name: 'Replace shop' }).click()
-    await paste()
-    const change = page.getByTestId('certificate-change')
-    await change.getByText('Clients of www.example.org will refuse the connection: no certificate is for it then (listeners/web).').waitFor()
-    await change.getByText('It ends before the one that is in place now.').waitFor()
-    t.deepEqual(await change.locator('[data-row=For] td').allInnerTexts(), ['For', 'www.example.org\nexample.org\nshop.example.org', 'shop.example.org'])
-    t.deepEqual(await seriousFaults(page), [])
-    await screenshot(page, 'certificate-change')
-    t.deepEqual(namesOf('shop'), before)
-    // Back to what was entered, which is still there.
-    await page.getByRole('button', { name: 'Back', exact: true }).click()
-    t.is(await page.getByTestId('certificate-pem').inputValue(), '-----BEGIN CERTIFICATE-----')
-    await page.getByTestId('certificate-put').click()
-    await page.getByTestId('certificate-confirm').click()
-    await change.waitFor({ state: 'detached' })
-    t.deepEqual(namesOf('shop'), ['shop.example.org'])
-    await page.getByRole('button', { name: 'Chain of shop' }).click()
-    await page.getByTestId('certificate-replaced-shop').getByText('www.example.org, example.org').waitFor()
-    await page.getByRole('button', { name: 'Roll back shop' }).click()
-    await change.getByText('www.example.org').waitFor()
-    t.deepEqual(await seriousFaults(page), [])
-    await screenshot(page, 'certificate-roll-back')
-    await page.getByTestId('confirm').click()
-    await change.waitFor({ state: 'detached' })
-    t.deepEqual(namesOf('shop'), before)
-    // A new one about which there is nothing to say needs no look.
-    await page.getByTestId('new-certificate').click()
-    await page.getByTestId('certificate-name').fill('fresh')
-    await paste()
-    await page.locator('[data-row=fresh]').waitFor()
-    t.deepEqual(errors, [])
-  })
-})
+      await page.getByTestId('certificate-confirm').click()
+      await change.waitFor({ state: 'detached' })
+      t.deepEqual(namesOf('shop'), ['shop.example.org'])
+      await page.getByRole('button', { name: 'Chain of shop' }).click()
+      await page.getByTestId('certificate-replaced-shop').getByText('www.example.org, example.org').waitFor()
+      await page.getByRole('button', { name: 'Roll back shop' }).click()
+      await change.getByText('www.example.org').waitFor()
+      t.deepEqual(await seriousFaults(page), [])
+      await screenshot(page, 'certificate-roll-back')
+      await page.getByTestId('confirm').click()
+      await change.waitFor({ state: 'detached' })
+      t.deepEqual(namesOf('shop'), before)
+      // A new one about which there is nothing to say needs no look.
+      await page.getByTestId('new-certificate').click()
+      await page.getByTestId('certificate-name').fill('fresh')
+      await paste()
+      await page.locator('[data-row=fresh]').waitFor()
+      t.deepEqual(errors, [])
+    })
+  },
+)

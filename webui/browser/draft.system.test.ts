@@ -76,7 +76,14 @@ withBrowser('a conflict shows the other change and rebases without losing either
     await page.getByLabel('Weight of shop-1').fill('5')
     await page.getByLabel('Port of shop-2').fill('8081')
     fixture.otherApplies(
-      (d) => ({ ...d, pools: d.pools.map((p) => (p.name === 'shop' ? { ...p, retries: 7, members: p.members.map((m) => (m.name === 'shop-2' ? { ...m, port: 8099 } : m)) } : p)) }),
+      (d) => ({
+        ...d,
+        pools: d.pools.map((p) =>
+          p.name === 'shop'
+            ? { ...p, retries: 7, members: p.members.map((m) => (m.name === 'shop-2' ? { ...m, port: 8099 } : m)) }
+            : p,
+        ),
+      }),
       'another change',
     )
     await page.getByText(`Based on revision ${before}, but ${before + 1} is in force now`).waitFor()
@@ -100,7 +107,10 @@ withBrowser('a conflict shows the other change and rebases without losing either
 withBrowser('who else is there is shown, what they are changing, and on the page of the same object', async (t) => {
   await opened({ language: 'ko', scheme: 'dark' }, async ({ page, fixture, errors }) => {
     await openOverview(page)
-    fixture.people.set({}, { user: 'kim', window: '0a1b2c3d', draft: { revision: 6, changes: 2, parts: ['pools/shop'] } })
+    fixture.people.set(
+      {},
+      { user: 'kim', window: '0a1b2c3d', draft: { revision: 6, changes: 2, parts: ['pools/shop'] } },
+    )
     fixture.people.set({}, { user: 'park', window: '4e5f6071', draft: null })
     await page.getByTestId('people').click()
     await page.getByText('pools/shop 편집 중').waitFor()
@@ -116,7 +126,10 @@ withBrowser('who else is there is shown, what they are changing, and on the page
     // What is changed here the others are told.
     await page.getByLabel('shop-1 가중치').fill('9')
     await page.waitForFunction(() => document.querySelector('[data-testid=draft-count]') !== null)
-    while (![...fixture.people.values()].some(({ user, draft }) => user === 'admin' && draft?.parts[0] === 'pools/shop')) await page.waitForTimeout(20)
+    while (
+      ![...fixture.people.values()].some(({ user, draft }) => user === 'admin' && draft?.parts[0] === 'pools/shop')
+    )
+      await page.waitForTimeout(20)
     t.deepEqual(errors, [])
   })
 })
@@ -128,7 +141,11 @@ withBrowser('a change says what it does to the traffic, is scheduled, and cancel
     await page.getByTestId('remove').click()
     await page.getByTestId('confirm').click()
     await page.getByTestId('draft-review').click()
-    await page.getByText(/^Listener web is closed\. \d+ connections will end after what is under way, at the latest after 1 h\.$/).waitFor()
+    await page
+      .getByText(
+        /^Listener web is closed\. \d+ connections will end after what is under way, at the latest after 1 h\.$/,
+      )
+      .waitFor()
     await page.getByText('Side by side').click()
     await page.getByTestId('side-by-side').waitFor()
     await page.getByText('At a time').click()
@@ -172,7 +189,10 @@ withBrowser('bug: the work of a scheduled change that was refused or cancelled w
     t.is(fixture.schedules.length, 2)
     await page.getByTestId('confirm').click()
     await row('CHG-2318').waitFor({ state: 'detached' })
-    t.deepEqual(fixture.schedules.map(({ id }) => id), ['5f0c22ab'])
+    t.deepEqual(
+      fixture.schedules.map(({ id }) => id),
+      ['5f0c22ab'],
+    )
     await page.getByTestId('draft-review').click()
     await page.getByTestId('apply').click()
     await page.getByTestId('applied').waitFor()
@@ -237,43 +257,56 @@ withBrowser('YAML is edited as text and becomes the draft', async (t) => {
   })
 })
 
-withBrowser('bug: YAML that was begun before a colleague’s revision reverted it unseen, and was lost when another page was opened', async (t) => {
-  await opened({}, async ({ page, fixture }) => {
-    await page.goto('/configuration')
-    await page.getByTestId('edit-yaml').click()
-    const text = await page.getByTestId('yaml-text').inputValue()
-    await page.getByTestId('yaml-text').fill(text.replace('port: 5432', 'port: 5433'))
-    fixture.otherApplies((d) => ({ ...d, pools: d.pools.map((pool) => ({ ...pool, retries: 7 })) }), 'more retries')
-    await page.getByRole('link', { name: 'Pools', exact: true }).click()
-    await page.getByTestId('pool-list').waitFor()
-    await page.getByRole('link', { name: 'Configuration', exact: true }).click()
-    await page.getByTestId('yaml-text').waitFor()
-    t.regex(await page.getByTestId('yaml-text').inputValue(), /port: 5433/)
-    await page.getByTestId('take-over').and(page.locator(':enabled')).click()
-    await page.getByTestId('draft-review').click()
-    await page.getByTestId('conflict').waitFor()
-    await page.getByTestId('rebase').click()
-    await page.getByTestId('apply').and(page.locator(':enabled')).click()
-    await page.getByTestId('applied').waitFor()
-    t.true(fixture.current.document.pools.every(({ retries }) => retries === 7), 'the colleague’s change is still there')
-    t.true(fixture.current.document.listeners.some(({ port }) => port === 5433))
-  })
-})
+withBrowser(
+  'bug: YAML that was begun before a colleague’s revision reverted it unseen, and was lost when another page was opened',
+  async (t) => {
+    await opened({}, async ({ page, fixture }) => {
+      await page.goto('/configuration')
+      await page.getByTestId('edit-yaml').click()
+      const text = await page.getByTestId('yaml-text').inputValue()
+      await page.getByTestId('yaml-text').fill(text.replace('port: 5432', 'port: 5433'))
+      fixture.otherApplies((d) => ({ ...d, pools: d.pools.map((pool) => ({ ...pool, retries: 7 })) }), 'more retries')
+      await page.getByRole('link', { name: 'Pools', exact: true }).click()
+      await page.getByTestId('pool-list').waitFor()
+      await page.getByRole('link', { name: 'Configuration', exact: true }).click()
+      await page.getByTestId('yaml-text').waitFor()
+      t.regex(await page.getByTestId('yaml-text').inputValue(), /port: 5433/)
+      await page.getByTestId('take-over').and(page.locator(':enabled')).click()
+      await page.getByTestId('draft-review').click()
+      await page.getByTestId('conflict').waitFor()
+      await page.getByTestId('rebase').click()
+      await page.getByTestId('apply').and(page.locator(':enabled')).click()
+      await page.getByTestId('applied').waitFor()
+      t.true(
+        fixture.current.document.pools.every(({ retries }) => retries === 7),
+        'the colleague’s change is still there',
+      )
+      t.true(fixture.current.document.listeners.some(({ port }) => port === 5433))
+    })
+  },
+)
 
-withBrowser('who reads Korean is told in Korean what nodes say, also what only they find wrong with a draft', async (t) => {
-  await opened({ language: 'ko', scene: 'troubled' }, async ({ page, errors }) => {
-    await openOverview(page)
-    await page.getByTestId('attention').getByText('다른 프로그램이 10.20.0.100:8080을 사용하고 있습니다.').first().waitFor()
-    await page.goto('/configuration')
-    await page.getByTestId('edit-yaml').click()
-    const text = await page.getByTestId('yaml-text').inputValue()
-    await page.getByTestId('yaml-text').fill(text.replace(/^( +)pool: api$/m, '$1pool: api\n$1split: source'))
-    await page.getByText('`pools` 없이는 의미가 없습니다.').waitFor()
-    await page.getByTestId('yaml-text').fill(`${text}\n  - [`)
-    await page.getByText('대괄호가 닫히지 않았').waitFor()
-    t.deepEqual(errors, [])
-  })
-})
+withBrowser(
+  'who reads Korean is told in Korean what nodes say, also what only they find wrong with a draft',
+  async (t) => {
+    await opened({ language: 'ko', scene: 'troubled' }, async ({ page, errors }) => {
+      await openOverview(page)
+      await page
+        .getByTestId('attention')
+        .getByText('다른 프로그램이 10.20.0.100:8080을 사용하고 있습니다.')
+        .first()
+        .waitFor()
+      await page.goto('/configuration')
+      await page.getByTestId('edit-yaml').click()
+      const text = await page.getByTestId('yaml-text').inputValue()
+      await page.getByTestId('yaml-text').fill(text.replace(/^( +)pool: api$/m, '$1pool: api\n$1split: source'))
+      await page.getByText('`pools` 없이는 의미가 없습니다.').waitFor()
+      await page.getByTestId('yaml-text').fill(`${text}\n  - [`)
+      await page.getByText('대괄호가 닫히지 않았').waitFor()
+      t.deepEqual(errors, [])
+    })
+  },
+)
 
 withBrowser('a haproxy.cfg is converted, its notes are shown, and it joins what is there as text', async (t) => {
   await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {

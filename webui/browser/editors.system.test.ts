@@ -1,6 +1,13 @@
 /** The console in a browser: the editors of VIPs, pools, listeners and routes. */
 import {
-  opened, overflow, screenshot, seriousFaults, settled, unfold, wholePage, withBrowser,
+  opened,
+  overflow,
+  screenshot,
+  seriousFaults,
+  settled,
+  unfold,
+  wholePage,
+  withBrowser,
 } from '../fixture/browser.ts'
 
 withBrowser('a VIP becomes active-active: a router is added, and a node drained', async (t) => {
@@ -20,7 +27,11 @@ withBrowser('a VIP becomes active-active: a router is added, and a node drained'
     await page.getByTestId('bgp-address-0').fill('10.20.0.1')
     await page.getByTestId('bgp-as-0').fill('65000')
     await apply()
-    t.deepEqual(fixture.current.document.bgp, { localAs: 65001, neighbors: [{ name: 'router-1', address: '10.20.0.1', remoteAs: 65000 }], holdTime: '9s' })
+    t.deepEqual(fixture.current.document.bgp, {
+      localAs: 65001,
+      neighbors: [{ name: 'router-1', address: '10.20.0.1', remoteAs: 65000 }],
+      holdTime: '9s',
+    })
     await page.getByTestId('bgp-sessions').getByText('haechi-2').waitFor()
     await page.getByText('haechi-1, haechi-2').waitFor()
     t.deepEqual(await seriousFaults(page), [])
@@ -33,50 +44,69 @@ withBrowser('a VIP becomes active-active: a router is added, and a node drained'
   })
 })
 
-withBrowser('the balancing of a pool is edited: a hash with its options, limits and order of the members', async (t) => {
-  await opened({}, async ({ page, fixture, errors }) => {
-    const choose = async (label: string, option: string) => {
-      await page.getByLabel(label, { exact: true }).and(page.locator('input')).click()
-      await page.getByRole('option', { name: option, exact: true }).click()
-    }
-    const apply = async () => {
-      await page.getByTestId('draft-review').click()
-      await page.getByTestId('changes').waitFor()
-      await page.getByTestId('apply').click()
-      await page.getByTestId('applied').waitFor()
-      await page.getByTestId('applied-close').click()
-      return fixture.current.document.pools.find((pool) => pool.name === 'shop')!
-    }
-    await page.goto('/pools/shop')
-    await settled(page)
-    await unfold(page)
-    await page.getByRole('switch', { name: 'Dynamic weights' }).press('Space')
-    await choose('Balancing', 'Hash')
-    await page.getByRole('switch', { name: 'Dynamic weights' }).waitFor({ state: 'detached' })
-    await choose('Key', 'Header')
-    await page.getByText('Required.').waitFor()
-    await page.getByLabel('Header name').fill('X-Tenant')
-    await page.getByLabel('Balance factor').fill('125')
-    await page.getByLabel('Minimum members').fill('2')
-    await page.getByLabel('Most connections of shop-1').fill('50')
-    await page.getByLabel('Priority of shop-2').fill('1')
-    await page.getByText('Backup', { exact: true }).waitFor()
-    await page.getByRole('switch', { name: 'shop-2 is a backup' }).press('Space')
-    const hashed = await apply()
-    t.like(hashed, { balance: 'hash', hash: { on: 'header', name: 'X-Tenant', balanceFactor: 125 }, minimumMembers: 2, dynamicWeights: undefined })
-    t.like(hashed.members.find(({ name }) => name === 'shop-1'), { maxConnections: 50, backup: undefined })
-    t.like(hashed.members.find(({ name }) => name === 'shop-2'), { priority: 1, backup: true })
+withBrowser(
+  'the balancing of a pool is edited: a hash with its options, limits and order of the members',
+  async (t) => {
+    await opened({}, async ({ page, fixture, errors }) => {
+      const choose = async (label: string, option: string) => {
+        await page.getByLabel(label, { exact: true }).and(page.locator('input')).click()
+        await page.getByRole('option', { name: option, exact: true }).click()
+      }
+      const apply = async () => {
+        await page.getByTestId('draft-review').click()
+        await page.getByTestId('changes').waitFor()
+        await page.getByTestId('apply').click()
+        await page.getByTestId('applied').waitFor()
+        await page.getByTestId('applied-close').click()
+        return fixture.current.document.pools.find((pool) => pool.name === 'shop')!
+      }
+      await page.goto('/pools/shop')
+      await settled(page)
+      await unfold(page)
+      await page.getByRole('switch', { name: 'Dynamic weights' }).press('Space')
+      await choose('Balancing', 'Hash')
+      await page.getByRole('switch', { name: 'Dynamic weights' }).waitFor({ state: 'detached' })
+      await choose('Key', 'Header')
+      await page.getByText('Required.').waitFor()
+      await page.getByLabel('Header name').fill('X-Tenant')
+      await page.getByLabel('Balance factor').fill('125')
+      await page.getByLabel('Minimum members').fill('2')
+      await page.getByLabel('Most connections of shop-1').fill('50')
+      await page.getByLabel('Priority of shop-2').fill('1')
+      await page.getByText('Backup', { exact: true }).waitFor()
+      await page.getByRole('switch', { name: 'shop-2 is a backup' }).press('Space')
+      const hashed = await apply()
+      t.like(hashed, {
+        balance: 'hash',
+        hash: { on: 'header', name: 'X-Tenant', balanceFactor: 125 },
+        minimumMembers: 2,
+        dynamicWeights: undefined,
+      })
+      t.like(
+        hashed.members.find(({ name }) => name === 'shop-1'),
+        { maxConnections: 50, backup: undefined },
+      )
+      t.like(
+        hashed.members.find(({ name }) => name === 'shop-2'),
+        { priority: 1, backup: true },
+      )
 
-    await choose('Balancing', 'Least response time')
-    await page.getByRole('switch', { name: 'Dynamic weights' }).press('Space')
-    await page.getByLabel('Minimum members').fill('1')
-    await page.getByRole('switch', { name: 'shop-2 is a backup' }).press('Space')
-    const measured = await apply()
-    t.like(measured, { balance: 'least-response-time', hash: undefined, minimumMembers: undefined, dynamicWeights: true })
-    t.false('backup' in measured.members.find(({ name }) => name === 'shop-2')!)
-    t.deepEqual(errors, [])
-  })
-})
+      await choose('Balancing', 'Least response time')
+      await page.getByRole('switch', { name: 'Dynamic weights' }).press('Space')
+      await page.getByLabel('Minimum members').fill('1')
+      await page.getByRole('switch', { name: 'shop-2 is a backup' }).press('Space')
+      const measured = await apply()
+      t.like(measured, {
+        balance: 'least-response-time',
+        hash: undefined,
+        minimumMembers: undefined,
+        dynamicWeights: true,
+      })
+      t.false('backup' in measured.members.find(({ name }) => name === 'shop-2')!)
+      t.deepEqual(errors, [])
+    })
+  },
+)
 
 withBrowser('the persistence of a pool is edited; clients are found and forgotten', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {
@@ -99,13 +129,23 @@ withBrowser('the persistence of a pool is edited; clients are found and forgotte
     await page.getByLabel('Cookie name').fill('SHOP')
     await page.getByLabel('Max-Age').fill('8h')
     await choose('SameSite', 'Strict')
-    t.like((await apply()).persistence, { type: 'cookie', cookieName: 'SHOP', cookie: { path: '/', maxAge: '8h', secure: 'auto', httpOnly: true, sameSite: 'strict', toMember: false } })
+    t.like((await apply()).persistence, {
+      type: 'cookie',
+      cookieName: 'SHOP',
+      cookie: { path: '/', maxAge: '8h', secure: 'auto', httpOnly: true, sameSite: 'strict', toMember: false },
+    })
 
     await choose('Kept by', 'Header field')
     await page.getByText('Required.').waitFor()
     await page.getByLabel('Header name').fill('X-Tenant')
     await page.getByLabel('Most clients').fill('5000')
-    t.like((await apply()).persistence, { type: 'header', header: 'X-Tenant', cookieName: undefined, maxEntries: 5000, ttl: '30m' })
+    t.like((await apply()).persistence, {
+      type: 'header',
+      header: 'X-Tenant',
+      cookieName: undefined,
+      maxEntries: 5000,
+      ttl: '30m',
+    })
 
     await page.getByRole('link', { name: 'Clients that are kept' }).click()
     await settled(page)
@@ -165,8 +205,20 @@ withBrowser('the health of a pool is edited: check, passive health, circuit brea
     t.deepEqual(await seriousFaults(page), [])
     const edited = await apply()
     t.like(edited, {
-      healthCheck: { expectBody: 'all is well', headers: [{ name: 'X-Probe', value: 'haechi' }, { name: 'X-Other', value: 'a b' }], downInterval: '10s', port: 8081 },
-      passiveHealth: { failures: 7, maxEjected: 50 }, panicThreshold: 30, slowStart: '1m', drainTimeout: '5m', circuitBreaker: { failures: 20 },
+      healthCheck: {
+        expectBody: 'all is well',
+        headers: [
+          { name: 'X-Probe', value: 'haechi' },
+          { name: 'X-Other', value: 'a b' },
+        ],
+        downInterval: '10s',
+        port: 8081,
+      },
+      passiveHealth: { failures: 7, maxEjected: 50 },
+      panicThreshold: 30,
+      slowStart: '1m',
+      drainTimeout: '5m',
+      circuitBreaker: { failures: 20 },
       maintenance: { enabled: false, status: 503, body: '<p>Back soon</p>\n' },
     })
 
@@ -177,7 +229,8 @@ withBrowser('the health of a pool is edited: check, passive health, circuit brea
     await flip('Maintenance now')
     const after = await apply()
     t.true(after.maintenance!.enabled)
-    for (const field of ['passiveHealth', 'circuitBreaker', 'panicThreshold', 'slowStart']) t.false(field in after, field)
+    for (const field of ['passiveHealth', 'circuitBreaker', 'panicThreshold', 'slowStart'])
+      t.false(field in after, field)
     t.deepEqual(errors, [])
   })
 })
@@ -206,7 +259,10 @@ withBrowser('a preferred node is chosen, and nobody again; a node that is not th
     await page.getByTestId('failover-preferred').click()
     await page.getByRole('option', { name: 'nobody' }).click()
     t.is(await applied(), undefined)
-    fixture.otherApplies((d) => ({ ...d, failover: { preferredNode: 'gone', preempt: false, preemptDelay: '30s' } }), 'a node that left')
+    fixture.otherApplies(
+      (d) => ({ ...d, failover: { preferredNode: 'gone', preempt: false, preemptDelay: '30s' } }),
+      'a node that left',
+    )
     await page.reload()
     await page.getByTestId('failover-preferred').and(page.locator('[value="gone: no such node"]')).waitFor()
   })
@@ -264,67 +320,88 @@ withBrowser('what holds only defaults is folded away, says what it holds, and op
   })
 })
 
-withBrowser('a route is edited: further rules, weighted pools, rewrites, retries, a redirect; and what the listener does with all requests', async (t) => {
-  await opened({}, async ({ page, fixture, errors }) => {
-    const choose = async (label: string, option: string) => {
-      await page.getByLabel(label, { exact: true }).and(page.locator('input')).click()
-      await page.getByRole('option', { name: option, exact: true }).click()
-    }
-    const tag = async (label: string, text: string) => {
-      await page.getByLabel(label, { exact: true }).and(page.locator('input')).fill(text)
-      await page.keyboard.press('Enter')
-    }
-    const apply = async () => {
-      await page.getByTestId('draft-review').click()
-      await page.getByTestId('changes').waitFor()
-      await page.getByTestId('apply').click()
-      await page.getByTestId('applied').waitFor()
-      await page.getByTestId('applied-close').click()
-      return fixture.current.document.listeners.find((listener) => listener.name === 'web')!
-    }
-    await page.goto('/listeners/web')
-    await settled(page)
-    await page.getByTestId('add-route').first().click()
-    await page.getByTestId('route-open').last().click()
-    await unfold(page)
-    await tag('Methods', 'get')
-    await page.getByTestId('route-path-regex').fill('^/v[0-9]+/')
-    await page.getByLabel('Cookies').pressSequentially('group = beta\n!old')
-    await choose('Action', 'To several pools')
-    await unfold(page)
-    await page.getByTestId('route-add-pool').click()
-    await page.getByLabel(/^Weight of/).last().fill('5')
-    await page.getByTestId('route-details').getByText('4.8 %').waitFor()
-    await page.getByLabel('Replacement').waitFor()
-    await page.getByLabel('Path, regular expression').last().fill('^/v([0-9]+)')
-    await page.getByLabel('Replacement').fill('/version/$1')
-    await page.getByLabel('Whole exchange').fill('20s')
-    await page.getByTestId('route-retries').press('Space')
-    await tag('After statuses', '503')
-    await page.getByLabel('Set in requests').first().fill('X-Version: new')
-    const route = (await apply()).routes.at(-1)!
-    t.like(route, {
-      pool: undefined,
-      match: { methods: ['GET'], pathRegex: '^/v[0-9]+/', cookies: [{ name: 'group', equals: 'beta', not: false }, { name: 'old', not: true }] },
-      rewrite: { regex: '^/v([0-9]+)', replacement: '/version/$1' },
-      timeouts: { request: '20s' },
-      retries: { attempts: 1, statuses: [503], budgetPercent: 20 },
-      headers: { setRequest: [{ name: 'X-Version', value: 'new' }] },
-    })
-    t.deepEqual(route.pools?.map(({ weight }) => weight), [100, 5])
-    t.deepEqual(await seriousFaults(page), [])
+withBrowser(
+  'a route is edited: further rules, weighted pools, rewrites, retries, a redirect; and what the listener does with all requests',
+  async (t) => {
+    await opened({}, async ({ page, fixture, errors }) => {
+      const choose = async (label: string, option: string) => {
+        await page.getByLabel(label, { exact: true }).and(page.locator('input')).click()
+        await page.getByRole('option', { name: option, exact: true }).click()
+      }
+      const tag = async (label: string, text: string) => {
+        await page.getByLabel(label, { exact: true }).and(page.locator('input')).fill(text)
+        await page.keyboard.press('Enter')
+      }
+      const apply = async () => {
+        await page.getByTestId('draft-review').click()
+        await page.getByTestId('changes').waitFor()
+        await page.getByTestId('apply').click()
+        await page.getByTestId('applied').waitFor()
+        await page.getByTestId('applied-close').click()
+        return fixture.current.document.listeners.find((listener) => listener.name === 'web')!
+      }
+      await page.goto('/listeners/web')
+      await settled(page)
+      await page.getByTestId('add-route').first().click()
+      await page.getByTestId('route-open').last().click()
+      await unfold(page)
+      await tag('Methods', 'get')
+      await page.getByTestId('route-path-regex').fill('^/v[0-9]+/')
+      await page.getByLabel('Cookies').pressSequentially('group = beta\n!old')
+      await choose('Action', 'To several pools')
+      await unfold(page)
+      await page.getByTestId('route-add-pool').click()
+      await page
+        .getByLabel(/^Weight of/)
+        .last()
+        .fill('5')
+      await page.getByTestId('route-details').getByText('4.8 %').waitFor()
+      await page.getByLabel('Replacement').waitFor()
+      await page.getByLabel('Path, regular expression').last().fill('^/v([0-9]+)')
+      await page.getByLabel('Replacement').fill('/version/$1')
+      await page.getByLabel('Whole exchange').fill('20s')
+      await page.getByTestId('route-retries').press('Space')
+      await tag('After statuses', '503')
+      await page.getByLabel('Set in requests').first().fill('X-Version: new')
+      const route = (await apply()).routes.at(-1)!
+      t.like(route, {
+        pool: undefined,
+        match: {
+          methods: ['GET'],
+          pathRegex: '^/v[0-9]+/',
+          cookies: [
+            { name: 'group', equals: 'beta', not: false },
+            { name: 'old', not: true },
+          ],
+        },
+        rewrite: { regex: '^/v([0-9]+)', replacement: '/version/$1' },
+        timeouts: { request: '20s' },
+        retries: { attempts: 1, statuses: [503], budgetPercent: 20 },
+        headers: { setRequest: [{ name: 'X-Version', value: 'new' }] },
+      })
+      t.deepEqual(
+        route.pools?.map(({ weight }) => weight),
+        [100, 5],
+      )
+      t.deepEqual(await seriousFaults(page), [])
 
-    await choose('Action', 'Redirect')
-    await choose('Scheme', 'https')
-    await page.getByTestId('listener-redirect-to-https').fill('443')
-    await choose('Ambiguous paths', 'Rewritten')
-    const listener = await apply()
-    t.like(listener, { redirectToHttps: 443, normalizePath: 'forward' })
-    const redirected = listener.routes.at(-1)!
-    t.like(redirected, { redirect: { status: 302, scheme: 'https', keepQuery: true }, pools: undefined, retries: undefined, rewrite: undefined })
-    t.deepEqual(errors, [])
-  })
-})
+      await choose('Action', 'Redirect')
+      await choose('Scheme', 'https')
+      await page.getByTestId('listener-redirect-to-https').fill('443')
+      await choose('Ambiguous paths', 'Rewritten')
+      const listener = await apply()
+      t.like(listener, { redirectToHttps: 443, normalizePath: 'forward' })
+      const redirected = listener.routes.at(-1)!
+      t.like(redirected, {
+        redirect: { status: 302, scheme: 'https', keepQuery: true },
+        pools: undefined,
+        retries: undefined,
+        rewrite: undefined,
+      })
+      t.deepEqual(errors, [])
+    })
+  },
+)
 
 withBrowser('a listener gets Via, a body limit, header variables, rewrites and an error page', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {
@@ -344,13 +421,16 @@ withBrowser('a listener gets Via, a body limit, header variables, rewrites and a
     await page.getByTestId('changes').waitFor()
     await page.getByTestId('apply').click()
     await page.getByTestId('applied').waitFor()
-    t.like(fixture.current.document.listeners.find(({ name }) => name === 'web'), {
-      via: true,
-      maxRequestBodyBytes: 10_485_760,
-      headers: { setRequest: [{ name: 'X-Real-IP', value: '$client_ip', variables: true }] },
-      rewriteResponse: { location: [{ from: 'http://app:8080/', to: '/' }] },
-      errorPages: [{ statuses: [502, 503, 504], body: '<h1>Back soon</h1>' }],
-    })
+    t.like(
+      fixture.current.document.listeners.find(({ name }) => name === 'web'),
+      {
+        via: true,
+        maxRequestBodyBytes: 10_485_760,
+        headers: { setRequest: [{ name: 'X-Real-IP', value: '$client_ip', variables: true }] },
+        rewriteResponse: { location: [{ from: 'http://app:8080/', to: '/' }] },
+        errorPages: [{ statuses: [502, 503, 504], body: '<h1>Back soon</h1>' }],
+      },
+    )
     t.deepEqual(errors, [])
   })
 })
@@ -370,7 +450,14 @@ withBrowser('which route a request would take is asked of what is in force, then
     await page.getByTestId('route-test-headers').fill('Cookie: group=beta')
     const sent = page.waitForRequest('**/api/v1/route-test')
     await page.getByTestId('route-test-run').click()
-    t.deepEqual((await sent).postDataJSON(), { listener: 'web', method: 'GET', host: 'www.example.com', target: '/assets/a.css?v=1', headers: [{ name: 'Cookie', value: 'group=beta' }], source: '10.0.0.7' })
+    t.deepEqual((await sent).postDataJSON(), {
+      listener: 'web',
+      method: 'GET',
+      host: 'www.example.com',
+      target: '/assets/a.css?v=1',
+      headers: [{ name: 'Cookie', value: 'group=beta' }],
+      source: '10.0.0.7',
+    })
     await answer.getByText('Route assets').waitFor()
     await answer.getByText('does not fit: host name').waitFor()
     await answer.getByRole('link', { name: 'static' }).waitFor()
@@ -389,47 +476,76 @@ withBrowser('which route a request would take is asked of what is in force, then
   })
 })
 
-withBrowser('a change of protocol takes along what the new one does not know, says so, and is undone in one step', async (t) => {
-  await opened({}, async ({ page, fixture, errors }) => {
-    fixture.otherApplies((d) => ({ ...d, listeners: d.listeners.map((l) => (l.name === 'web' ? { ...l, normalizePath: 'forward' as const, maxHeaders: 50 } : l)) }), 'fields of requests')
-    await page.goto('/listeners/web')
-    await settled(page)
-    const protocol = async (name: string) => {
-      await page.getByTestId('listener-protocol').click()
-      await page.getByRole('option', { name, exact: true }).click()
-    }
-    await protocol('TCP')
-    const lost = page.getByTestId('protocol-lost')
-    t.is(await lost.innerText(), 'TCP does not know these, so they went: Routes (api, assets), Ambiguous paths, Header fields. Undo brings them back.')
-    await page.getByTestId('route-editor').waitFor({ state: 'detached' })
-    await page.getByRole('button', { name: 'Undo' }).click()
-    await page.getByTestId('route-editor').waitFor()
-    await lost.waitFor({ state: 'detached' })
+withBrowser(
+  'a change of protocol takes along what the new one does not know, says so, and is undone in one step',
+  async (t) => {
+    await opened({}, async ({ page, fixture, errors }) => {
+      fixture.otherApplies(
+        (d) => ({
+          ...d,
+          listeners: d.listeners.map((l) =>
+            l.name === 'web' ? { ...l, normalizePath: 'forward' as const, maxHeaders: 50 } : l,
+          ),
+        }),
+        'fields of requests',
+      )
+      await page.goto('/listeners/web')
+      await settled(page)
+      const protocol = async (name: string) => {
+        await page.getByTestId('listener-protocol').click()
+        await page.getByRole('option', { name, exact: true }).click()
+      }
+      await protocol('TCP')
+      const lost = page.getByTestId('protocol-lost')
+      t.is(
+        await lost.innerText(),
+        'TCP does not know these, so they went: Routes (api, assets), Ambiguous paths, Header fields. Undo brings them back.',
+      )
+      await page.getByTestId('route-editor').waitFor({ state: 'detached' })
+      await page.getByRole('button', { name: 'Undo' }).click()
+      await page.getByTestId('route-editor').waitFor()
+      await lost.waitFor({ state: 'detached' })
 
-    await protocol('TLS-PASSTHROUGH')
-    t.regex(await lost.innerText(), /Routes \(assets\)/)
-    await page.getByTestId('route-open').click()
-    // By the name alone: there are no paths, methods or header fields to edit.
-    await page.getByTestId('route-details').getByLabel('Tunnel silence').waitFor()
-    t.is(await page.getByTestId('route-details').getByLabel('Whole exchange').count(), 0)
-    await page.getByTestId('route-test-url').fill('api.example.com')
-    await page.getByTestId('route-test-run').click()
-    await page.getByTestId('route-test-answer').getByText('Route api').waitFor()
-    t.deepEqual(await seriousFaults(page), [])
-    await page.getByTestId('draft-review').click()
-    await page.getByTestId('apply').and(page.locator(':enabled')).click()
-    await page.getByTestId('applied').waitFor()
-    const after = fixture.current.document.listeners.find(({ name }) => name === 'web')!
-    t.like(after, { protocol: 'tls-passthrough', maxHeaders: 100, routes: [{ name: 'api', hosts: ['api.example.com'], paths: [], pool: 'api' }] })
-    t.false('normalizePath' in after)
-    t.deepEqual(errors, [])
-  })
-})
+      await protocol('TLS-PASSTHROUGH')
+      t.regex(await lost.innerText(), /Routes \(assets\)/)
+      await page.getByTestId('route-open').click()
+      // By the name alone: there are no paths, methods or header fields to edit.
+      await page.getByTestId('route-details').getByLabel('Tunnel silence').waitFor()
+      t.is(await page.getByTestId('route-details').getByLabel('Whole exchange').count(), 0)
+      await page.getByTestId('route-test-url').fill('api.example.com')
+      await page.getByTestId('route-test-run').click()
+      await page.getByTestId('route-test-answer').getByText('Route api').waitFor()
+      t.deepEqual(await seriousFaults(page), [])
+      await page.getByTestId('draft-review').click()
+      await page.getByTestId('apply').and(page.locator(':enabled')).click()
+      await page.getByTestId('applied').waitFor()
+      const after = fixture.current.document.listeners.find(({ name }) => name === 'web')!
+      t.like(after, {
+        protocol: 'tls-passthrough',
+        maxHeaders: 100,
+        routes: [{ name: 'api', hosts: ['api.example.com'], paths: [], pool: 'api' }],
+      })
+      t.false('normalizePath' in after)
+      t.deepEqual(errors, [])
+    })
+  },
+)
 
 withBrowser('all traffic of a route goes from one pool to another in one step', async (t) => {
   await opened({ user: 'kim' }, async ({ page, fixture }) => {
-    const pools = [{ pool: 'shop', weight: 100 }, { pool: 'static', weight: 0 }]
-    fixture.otherApplies((d) => ({ ...d, listeners: d.listeners.map((l) => (l.name === 'web' ? { ...l, routes: [{ name: 'release', hosts: [], paths: [], pools }] } : l)) }), 'blue and green')
+    const pools = [
+      { pool: 'shop', weight: 100 },
+      { pool: 'static', weight: 0 },
+    ]
+    fixture.otherApplies(
+      (d) => ({
+        ...d,
+        listeners: d.listeners.map((l) =>
+          l.name === 'web' ? { ...l, routes: [{ name: 'release', hosts: [], paths: [], pools }] } : l,
+        ),
+      }),
+      'blue and green',
+    )
     await page.goto('/listeners/web')
     await settled(page)
     await page.getByText('shop 100 %, static 0 %').waitFor()
@@ -438,14 +554,28 @@ withBrowser('all traffic of a route goes from one pool to another in one step', 
     await page.getByRole('button', { name: 'Send all here: static' }).click()
     await page.getByTestId('apply').and(page.locator(':enabled')).click()
     await page.getByTestId('applied').waitFor()
-    t.deepEqual(fixture.current.document.listeners[0]?.routes[0]?.pools, [{ pool: 'shop', weight: 0 }, { pool: 'static', weight: 100 }])
+    t.deepEqual(fixture.current.document.listeners[0]?.routes[0]?.pools, [
+      { pool: 'shop', weight: 0 },
+      { pool: 'static', weight: 100 },
+    ])
   })
 })
 
 withBrowser('a canary gets its traffic in steps, and there is a way back to what was before', async (t) => {
   await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
-    const pools = [{ pool: 'shop', weight: 100 }, { pool: 'static', weight: 0 }]
-    fixture.otherApplies((d) => ({ ...d, listeners: d.listeners.map((l) => (l.name === 'web' ? { ...l, routes: [{ name: 'release', hosts: [], paths: [], pools }] } : l)) }), 'a canary')
+    const pools = [
+      { pool: 'shop', weight: 100 },
+      { pool: 'static', weight: 0 },
+    ]
+    fixture.otherApplies(
+      (d) => ({
+        ...d,
+        listeners: d.listeners.map((l) =>
+          l.name === 'web' ? { ...l, routes: [{ name: 'release', hosts: [], paths: [], pools }] } : l,
+        ),
+      }),
+      'a canary',
+    )
     const weights = () => fixture.current.document.listeners[0]?.routes[0]?.pools?.map(({ weight }) => weight)
     const apply = async () => {
       await page.getByTestId('apply').and(page.locator(':enabled')).click()
@@ -473,28 +603,31 @@ withBrowser('a canary gets its traffic in steps, and there is a way back to what
   })
 })
 
-withBrowser('a member is drained from the list of pools: first it is said what that means, and a draft goes on', async (t) => {
-  await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
-    const member = () => fixture.current.document.pools[0]?.members[0]
-    await page.goto('/pools/api')
-    await page.getByLabel('Weight of api-1').fill('7')
-    await page.getByRole('link', { name: 'Pools' }).first().click()
-    await page.getByTestId('open-shop').click()
-    await page.getByTestId('drain-shop-1').click()
-    await page.getByText('8 connections will drain').waitFor()
-    await page.getByText('2 other members take new requests.').waitFor()
-    t.deepEqual(await seriousFaults(page), [])
-    await screenshot(page, 'member-drain-en-light')
-    await page.getByTestId('confirm').click()
-    await page.getByTestId('enable-shop-1').waitFor()
-    t.is(member()?.state, 'drain')
-    t.is(fixture.current.document.pools[1]?.members[0]?.weight, 1, 'the draft is not applied with it')
-    await page.getByText(`Based on revision ${fixture.current.revision}`, { exact: true }).waitFor()
-    t.is(await page.getByTestId('draft-count').innerText(), '1 change not applied')
-    await page.getByTestId('enable-shop-1').click()
-    await page.getByTestId('confirm').click()
-    await page.getByTestId('drain-shop-1').waitFor()
-    t.is(member()?.state, 'enabled')
-    t.deepEqual(errors, [])
-  })
-})
+withBrowser(
+  'a member is drained from the list of pools: first it is said what that means, and a draft goes on',
+  async (t) => {
+    await opened({ user: 'kim' }, async ({ page, fixture, errors }) => {
+      const member = () => fixture.current.document.pools[0]?.members[0]
+      await page.goto('/pools/api')
+      await page.getByLabel('Weight of api-1').fill('7')
+      await page.getByRole('link', { name: 'Pools' }).first().click()
+      await page.getByTestId('open-shop').click()
+      await page.getByTestId('drain-shop-1').click()
+      await page.getByText('8 connections will drain').waitFor()
+      await page.getByText('2 other members take new requests.').waitFor()
+      t.deepEqual(await seriousFaults(page), [])
+      await screenshot(page, 'member-drain-en-light')
+      await page.getByTestId('confirm').click()
+      await page.getByTestId('enable-shop-1').waitFor()
+      t.is(member()?.state, 'drain')
+      t.is(fixture.current.document.pools[1]?.members[0]?.weight, 1, 'the draft is not applied with it')
+      await page.getByText(`Based on revision ${fixture.current.revision}`, { exact: true }).waitFor()
+      t.is(await page.getByTestId('draft-count').innerText(), '1 change not applied')
+      await page.getByTestId('enable-shop-1').click()
+      await page.getByTestId('confirm').click()
+      await page.getByTestId('drain-shop-1').waitFor()
+      t.is(member()?.state, 'enabled')
+      t.deepEqual(errors, [])
+    })
+  },
+)

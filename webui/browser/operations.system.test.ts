@@ -46,71 +46,88 @@ withBrowser('bug: after a reload the traffic of the last minutes was missing fro
   })
 })
 
-withBrowser('plots show a range that is in the URL; a mark across one looks closer, and there is a way back', async (t) => {
-  await opened({}, async ({ page, errors }) => {
-    await openOverview(page)
-    const plots = page.getByTestId('traffic').getByRole('img')
-    const range = page.getByTestId('traffic-range')
-    await plots.first().waitFor()
-    await range.getByText('24 h').click()
-    await page.waitForURL('**/?range=24h')
-    await page.getByRole('img', { name: /^Requests, 24 h\./ }).waitFor()
-    await page.getByText(/recorded by haechi-1 since \d{4}-/).waitFor()
-    await wholePage(page, 'history-24h')
+withBrowser(
+  'plots show a range that is in the URL; a mark across one looks closer, and there is a way back',
+  async (t) => {
+    await opened({}, async ({ page, errors }) => {
+      await openOverview(page)
+      const plots = page.getByTestId('traffic').getByRole('img')
+      const range = page.getByTestId('traffic-range')
+      await plots.first().waitFor()
+      await range.getByText('24 h').click()
+      await page.waitForURL('**/?range=24h')
+      await page.getByRole('img', { name: /^Requests, 24 h\./ }).waitFor()
+      await page.getByText(/recorded by haechi-1 since \d{4}-/).waitFor()
+      await wholePage(page, 'history-24h')
 
-    const box = (await plots.nth(1).boundingBox())!
-    await page.mouse.move(box.x + box.width * 0.5, box.y + 60)
-    await page.mouse.down()
-    await page.mouse.move(box.x + box.width * 0.7, box.y + 60, { steps: 4 })
-    await page.mouse.up()
-    await page.waitForURL(/\?range=\d+s&until=\d{13}$/)
-    const seconds = Number(/range=(\d+)s/.exec(page.url())![1])
-    t.true(seconds > 3 * 3600 && seconds < 8 * 3600, `${seconds} s`)
-    await page.reload()
-    await page.getByRole('img', { name: /^Requests, \d+ h/ }).waitFor()
-    await wholePage(page, 'history-zoom')
-    await page.getByTestId('zoom-out').click()
-    await page.waitForURL('**/?range=24h')
-    t.is(await page.getByTestId('zoom-out').count(), 0)
-    await page.getByTestId('hand-over').click()
-    await page.getByRole('dialog').waitFor()
-    await page.keyboard.press('Escape')
-    await page.waitForURL('**/?range=24h')
-    await range.getByText('5 min').click()
-    await page.waitForURL((url) => url.search === '')
+      const box = (await plots.nth(1).boundingBox())!
+      await page.mouse.move(box.x + box.width * 0.5, box.y + 60)
+      await page.mouse.down()
+      await page.mouse.move(box.x + box.width * 0.7, box.y + 60, { steps: 4 })
+      await page.mouse.up()
+      await page.waitForURL(/\?range=\d+s&until=\d{13}$/)
+      const seconds = Number(/range=(\d+)s/.exec(page.url())![1])
+      t.true(seconds > 3 * 3600 && seconds < 8 * 3600, `${seconds} s`)
+      await page.reload()
+      await page.getByRole('img', { name: /^Requests, \d+ h/ }).waitFor()
+      await wholePage(page, 'history-zoom')
+      await page.getByTestId('zoom-out').click()
+      await page.waitForURL('**/?range=24h')
+      t.is(await page.getByTestId('zoom-out').count(), 0)
+      await page.getByTestId('hand-over').click()
+      await page.getByRole('dialog').waitFor()
+      await page.keyboard.press('Escape')
+      await page.waitForURL('**/?range=24h')
+      await range.getByText('5 min').click()
+      await page.waitForURL((url) => url.search === '')
 
-    for (const [path, last] of [['/listeners/web?range=30d', 'Throughput'], ['/pools/shop?range=7d', 'Time to first byte'], ['/nodes?range=7d', 'Held']] as const) {
-      await page.goto(path)
-      await page.getByRole('img', { name: new RegExp(`^${last}, (30|7) d\\.`) }).waitFor()
-      await wholePage(page, `history-${last.toLowerCase().replaceAll(' ', '-')}`)
-    }
-    t.deepEqual(errors, [])
-  })
-})
+      for (const [path, last] of [
+        ['/listeners/web?range=30d', 'Throughput'],
+        ['/pools/shop?range=7d', 'Time to first byte'],
+        ['/nodes?range=7d', 'Held'],
+      ] as const) {
+        await page.goto(path)
+        await page.getByRole('img', { name: new RegExp(`^${last}, (30|7) d\\.`) }).waitFor()
+        await wholePage(page, `history-${last.toLowerCase().replaceAll(' ', '-')}`)
+      }
+      t.deepEqual(errors, [])
+    })
+  },
+)
 
-withBrowser('the topology leads to its objects, shows what belongs to one of them, and keeps that in the URL', async (t) => {
-  await opened({}, async ({ page, errors }) => {
-    await page.goto('/topology')
-    await settled(page)
-    const parts = page.locator('[data-part]')
-    await parts.first().waitFor()
-    const all = await parts.count()
-    // By keyboard alone: the button beside the link.
-    await page.getByRole('button', { name: 'Show only what belongs to static', exact: true }).focus()
-    await page.keyboard.press('Enter')
-    await page.waitForURL('**/topology?focus=pool%2Fstatic')
-    await page.waitForFunction((before) => document.querySelectorAll('[data-part]').length < before, all)
-    t.deepEqual(await parts.evaluateAll((found) => found.map((one) => one.getAttribute('data-part')).toSorted()), ['listener/web', 'member/static/static-1', 'member/static/static-2', 'pool/static', 'route/web/assets', 'vip/public'])
-    await page.reload()
-    await page.getByTestId('topology-all').click()
-    await page.getByTestId('topology-filter').fill('pgb')
-    await page.waitForFunction(() => document.querySelectorAll('[data-part]').length === 5)
-    t.is(await page.getByTestId('topology-ways').locator('tbody tr').count(), 1)
-    await page.getByTestId('topology-picture').getByRole('link', { name: 'orders-db' }).last().click()
-    await page.waitForURL('**/pools/orders-db')
-    t.deepEqual(errors, [])
-  })
-})
+withBrowser(
+  'the topology leads to its objects, shows what belongs to one of them, and keeps that in the URL',
+  async (t) => {
+    await opened({}, async ({ page, errors }) => {
+      await page.goto('/topology')
+      await settled(page)
+      const parts = page.locator('[data-part]')
+      await parts.first().waitFor()
+      const all = await parts.count()
+      // By keyboard alone: the button beside the link.
+      await page.getByRole('button', { name: 'Show only what belongs to static', exact: true }).focus()
+      await page.keyboard.press('Enter')
+      await page.waitForURL('**/topology?focus=pool%2Fstatic')
+      await page.waitForFunction((before) => document.querySelectorAll('[data-part]').length < before, all)
+      t.deepEqual(await parts.evaluateAll((found) => found.map((one) => one.getAttribute('data-part')).toSorted()), [
+        'listener/web',
+        'member/static/static-1',
+        'member/static/static-2',
+        'pool/static',
+        'route/web/assets',
+        'vip/public',
+      ])
+      await page.reload()
+      await page.getByTestId('topology-all').click()
+      await page.getByTestId('topology-filter').fill('pgb')
+      await page.waitForFunction(() => document.querySelectorAll('[data-part]').length === 5)
+      t.is(await page.getByTestId('topology-ways').locator('tbody tr').count(), 1)
+      await page.getByTestId('topology-picture').getByRole('link', { name: 'orders-db' }).last().click()
+      await page.waitForURL('**/pools/orders-db')
+      t.deepEqual(errors, [])
+    })
+  },
+)
 
 withBrowser('a configuration too large for one picture asks where to begin', async (t) => {
   await opened({ scene: 'large' }, async ({ page, errors }) => {
@@ -186,7 +203,13 @@ withBrowser('who is no administrator sees drills and cannot begin one', async (t
 withBrowser('a release is uploaded, started and cancelled; the page shows each machine', async (t) => {
   await opened({}, async ({ page, errors }) => {
     await page.goto('/updates')
-    await page.locator('input[type=file]').setInputFiles({ name: 'haechi-0.2.0.raucb', mimeType: 'application/octet-stream', buffer: Buffer.from('a release') })
+    await page
+      .locator('input[type=file]')
+      .setInputFiles({
+        name: 'haechi-0.2.0.raucb',
+        mimeType: 'application/octet-stream',
+        buffer: Buffer.from('a release'),
+      })
     await page.getByTestId('update-bundle').getByText('Release 0.2.0 is there').waitFor()
     await page.getByTestId('update-start').click()
     await page.getByTestId('confirm').click()
@@ -227,29 +250,32 @@ withBrowser('where the nodes are no appliances the page of updates says what to 
   })
 })
 
-withBrowser('an operator looks after an alarm and silences another; the badge counts what is left, and destinations are not theirs', async (t) => {
-  await opened({ user: 'kim' }, async ({ page, errors }) => {
-    await openOverview(page)
-    const badge = page.getByTestId('alarm-badge')
-    await badge.getByText('3').waitFor()
-    await page.goto('/alarms')
-    await page.getByTestId('acknowledge-member-down').click()
-    await page.getByTestId('alarm-comment').fill('new disk')
-    await page.getByTestId('confirm').click()
-    await page.getByTestId('alarm-list').getByText('kim looks after it: new disk').waitFor()
-    await page.getByTestId('silence-pool-empty').click()
-    t.deepEqual(await seriousFaults(page), [])
-    await page.getByTestId('confirm').click()
-    await page.getByTestId('silence-list').waitFor()
-    await badge.getByText('1').waitFor()
-    await page.getByTestId('end-silence').click()
-    await page.getByTestId('confirm').click()
-    await badge.getByText('2').waitFor()
-    t.is(await page.getByTestId('webhook-url-0').getAttribute('readonly'), '')
-    t.is(await page.getByTestId('test-chat').getAttribute('aria-disabled'), 'true')
-    t.deepEqual(errors, [])
-  })
-})
+withBrowser(
+  'an operator looks after an alarm and silences another; the badge counts what is left, and destinations are not theirs',
+  async (t) => {
+    await opened({ user: 'kim' }, async ({ page, errors }) => {
+      await openOverview(page)
+      const badge = page.getByTestId('alarm-badge')
+      await badge.getByText('3').waitFor()
+      await page.goto('/alarms')
+      await page.getByTestId('acknowledge-member-down').click()
+      await page.getByTestId('alarm-comment').fill('new disk')
+      await page.getByTestId('confirm').click()
+      await page.getByTestId('alarm-list').getByText('kim looks after it: new disk').waitFor()
+      await page.getByTestId('silence-pool-empty').click()
+      t.deepEqual(await seriousFaults(page), [])
+      await page.getByTestId('confirm').click()
+      await page.getByTestId('silence-list').waitFor()
+      await badge.getByText('1').waitFor()
+      await page.getByTestId('end-silence').click()
+      await page.getByTestId('confirm').click()
+      await badge.getByText('2').waitFor()
+      t.is(await page.getByTestId('webhook-url-0').getAttribute('readonly'), '')
+      t.is(await page.getByTestId('test-chat').getAttribute('aria-disabled'), 'true')
+      t.deepEqual(errors, [])
+    })
+  },
+)
 
 withBrowser('an administrator adds a destination, sends tests, and sees what the other side answers', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {
@@ -264,7 +290,10 @@ withBrowser('an administrator adds a destination, sends tests, and sees what the
     await page.getByTestId('draft-review').click()
     await page.getByTestId('apply').click()
     await page.getByTestId('applied').waitFor()
-    t.deepEqual(fixture.current.document.alarms?.webhooks.map(({ name, url }) => `${name} ${url}`), ['chat https://hooks.example.com/haechi', 'webhook https://alerts.example.com/'])
+    t.deepEqual(
+      fixture.current.document.alarms?.webhooks.map(({ name, url }) => `${name} ${url}`),
+      ['chat https://hooks.example.com/haechi', 'webhook https://alerts.example.com/'],
+    )
     t.deepEqual(errors, [])
   })
 })
@@ -283,7 +312,10 @@ withBrowser('a backup is downloaded, and restored after its changes were shown',
     const [bundle] = await Promise.all([page.waitForEvent('download'), page.getByTestId('support-make').click()])
     t.is(bundle.suggestedFilename(), 'haechi-support-haechi-1.tar.gz')
 
-    await page.getByTestId('restore').locator('input[type=file]').setInputFiles({ name: 'x.backup', mimeType: 'application/octet-stream', buffer: Buffer.from('x') })
+    await page
+      .getByTestId('restore')
+      .locator('input[type=file]')
+      .setInputFiles({ name: 'x.backup', mimeType: 'application/octet-stream', buffer: Buffer.from('x') })
     await page.getByTestId('restore-passphrase').fill('wrong')
     await page.getByTestId('restore-look').click()
     await page.getByRole('alert').getByText('The passphrase is not the one').waitFor()
@@ -297,7 +329,10 @@ withBrowser('a backup is downloaded, and restored after its changes were shown',
     await page.getByTestId('restore-apply').click()
     await page.getByText(`Revision ${before + 1} is in force.`).waitFor()
     // Chromium reports the refused request by itself.
-    t.deepEqual(errors.filter((text) => !text.includes('422')), [])
+    t.deepEqual(
+      errors.filter((text) => !text.includes('422')),
+      [],
+    )
   })
   await opened({ user: 'kim' }, async ({ page }) => {
     await page.goto('/backup')
@@ -311,7 +346,10 @@ withBrowser('the audit log is searched by what the URL says, and logs come live'
     await settled(page)
     t.is(await page.getByTestId('audit-list').locator('tbody tr').count(), 1)
     t.is(await page.getByTestId('audit-who').inputValue(), 'kim')
-    t.regex((await page.getByTestId('audit-csv').getAttribute('href'))!, /^\/api\/v1\/audit\/export\?format=csv&who=kim&text=haechi-1$/)
+    t.regex(
+      (await page.getByTestId('audit-csv').getAttribute('href'))!,
+      /^\/api\/v1\/audit\/export\?format=csv&who=kim&text=haechi-1$/,
+    )
     await page.getByTestId('audit-text').fill('')
     await page.waitForURL('**/audit?who=kim')
     await page.getByTestId('audit-action').click()
@@ -332,23 +370,26 @@ withBrowser('the audit log is searched by what the URL says, and logs come live'
   })
 })
 
-withBrowser('the anchor node is shown with its price, and a lost one is overridden after its name is typed', async (t) => {
-  await opened({}, async ({ page, fixture, errors }) => {
-    const banner = page.getByTestId('anchor-banner')
-    fixture.dynamicQuorum = { state: 'anchored', anchor: 'haechi-2' }
-    await openOverview(page)
-    await banner.getByText('there is no automatic failover').waitFor()
-    await screenshot(page, 'anchored-en-light')
-    fixture.dynamicQuorum = { state: 'blocked', anchor: 'haechi-2' }
-    await page.getByTestId('quorum-override').waitFor()
-    t.deepEqual(await seriousFaults(page), [])
-    await screenshot(page, 'blocked-en-light')
-    await page.getByTestId('quorum-override').click()
-    t.true(await page.getByTestId('confirm').isDisabled())
-    await page.getByRole('dialog').getByRole('textbox').fill('haechi-2')
-    await screenshot(page, 'override-en-light')
-    await page.getByTestId('confirm').click()
-    await banner.waitFor({ state: 'detached' })
-    t.deepEqual(errors, [])
-  })
-})
+withBrowser(
+  'the anchor node is shown with its price, and a lost one is overridden after its name is typed',
+  async (t) => {
+    await opened({}, async ({ page, fixture, errors }) => {
+      const banner = page.getByTestId('anchor-banner')
+      fixture.dynamicQuorum = { state: 'anchored', anchor: 'haechi-2' }
+      await openOverview(page)
+      await banner.getByText('there is no automatic failover').waitFor()
+      await screenshot(page, 'anchored-en-light')
+      fixture.dynamicQuorum = { state: 'blocked', anchor: 'haechi-2' }
+      await page.getByTestId('quorum-override').waitFor()
+      t.deepEqual(await seriousFaults(page), [])
+      await screenshot(page, 'blocked-en-light')
+      await page.getByTestId('quorum-override').click()
+      t.true(await page.getByTestId('confirm').isDisabled())
+      await page.getByRole('dialog').getByRole('textbox').fill('haechi-2')
+      await screenshot(page, 'override-en-light')
+      await page.getByTestId('confirm').click()
+      await banner.waitFor({ state: 'detached' })
+      t.deepEqual(errors, [])
+    })
+  },
+)

@@ -3,7 +3,16 @@ import { readFile, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import {
-  consoleDirectory, opened, openOverview, overflow, screenshot, seriousFaults, settled, signIn, wholePage, withBrowser,
+  consoleDirectory,
+  opened,
+  openOverview,
+  overflow,
+  screenshot,
+  seriousFaults,
+  settled,
+  signIn,
+  wholePage,
+  withBrowser,
 } from '../fixture/browser.ts'
 import { pages, testPages } from '../fixture/localized-tests.ts'
 
@@ -49,8 +58,18 @@ withBrowser('1280 pixels are enough for every page', async (t) => {
       await page.goto(path)
       await settled(page)
       t.true((await overflow(page)) <= 0, name)
-      t.true(['overview', 'listeners', 'nodes'].includes(name) ? (await page.locator('.mantine-TableScrollContainer-scrollContainer').count()) > 0 : true, `${name} has its tables`)
-      const scrolled = await page.evaluate(() => [...document.querySelectorAll('.mantine-TableScrollContainer-scrollContainer')].filter((box) => box.scrollWidth > box.clientWidth + 1).length)
+      t.true(
+        ['overview', 'listeners', 'nodes'].includes(name)
+          ? (await page.locator('.mantine-TableScrollContainer-scrollContainer').count()) > 0
+          : true,
+        `${name} has its tables`,
+      )
+      const scrolled = await page.evaluate(
+        () =>
+          [...document.querySelectorAll('.mantine-TableScrollContainer-scrollContainer')].filter(
+            (box) => box.scrollWidth > box.clientWidth + 1,
+          ).length,
+      )
       t.is(scrolled, 0, `${name} has a table that is cut off`)
       if (name === 'nodes') await screenshot(page, 'nodes-1280')
     }
@@ -63,7 +82,10 @@ withBrowser('the first load is small and asks nobody else', async (t) => {
     page.on('request', (request) => asked.push(request.url()))
     await signIn(page, 'admin')
     await settled(page)
-    t.deepEqual(asked.filter((url) => !url.startsWith(origin) && !url.startsWith('data:') && !url.startsWith('blob:')), [])
+    t.deepEqual(
+      asked.filter((url) => !url.startsWith(origin) && !url.startsWith('data:') && !url.startsWith('blob:')),
+      [],
+    )
     let bytes = 0
     for (const url of new Set(asked)) {
       const path = new URL(url).pathname
@@ -71,7 +93,9 @@ withBrowser('the first load is small and asks nobody else', async (t) => {
       bytes += gzipSync(await readFile(join(consoleDirectory, path))).length
     }
     const fonts = asked.filter((url) => url.endsWith('.woff2'))
-    t.log(`first load: ${(bytes / 1024).toFixed(0)} KiB compressed in ${asked.length} requests, and ${fonts.length} font files`)
+    t.log(
+      `first load: ${(bytes / 1024).toFixed(0)} KiB compressed in ${asked.length} requests, and ${fonts.length} font files`,
+    )
     t.true(bytes <= firstLoadLimit, `${bytes} bytes`)
     t.true((await readdir(consoleDirectory)).includes('index.html'))
   })
@@ -84,6 +108,9 @@ withBrowser('the accessibility check finds faults, also when it runs a second ti
     t.deepEqual(await seriousFaults(page), [])
     const faulty = '<button></button><p style="color: #eee; background: #fff">pale text</p>'
     await page.locator('main').evaluate((main, html) => main.insertAdjacentHTML('afterbegin', html), faulty)
-    t.deepEqual((await seriousFaults(page)).map((fault) => fault.split(':')[0]), ['button-name', 'color-contrast'])
+    t.deepEqual(
+      (await seriousFaults(page)).map((fault) => fault.split(':')[0]),
+      ['button-name', 'color-contrast'],
+    )
   })
 })

@@ -43,6 +43,11 @@ export function App() {
     )
   }
   if (session.phase === 'signed-out') return <SignIn ended={session.ended} />
-  if (session.info.user.mustChangePassword) return <Suspense fallback={null}><ChangePassword name={session.info.user.name} /></Suspense>
+  if (session.info.user.mustChangePassword)
+    return (
+      <Suspense fallback={null}>
+        <ChangePassword name={session.info.user.name} />
+      </Suspense>
+    )
   return <Shell />
 }

@@ -2,16 +2,52 @@
 import { createTheme, type CSSVariablesResolver, type MantineColorsTuple } from '@mantine/core'
 
 const steel: MantineColorsTuple = [
-  '#eef4fb', '#dae6f4', '#b3cce8', '#88b0dc', '#6398d1', '#4a88ca', '#3b7dc4', '#2565a8', '#1d5593', '#12447c',
+  '#eef4fb',
+  '#dae6f4',
+  '#b3cce8',
+  '#88b0dc',
+  '#6398d1',
+  '#4a88ca',
+  '#3b7dc4',
+  '#2565a8',
+  '#1d5593',
+  '#12447c',
 ]
 const gray: MantineColorsTuple = [
-  '#f6f8fa', '#eef1f4', '#e1e6eb', '#d2d9e0', '#b9c2cc', '#8c97a4', '#6b7683', '#4c5865', '#2f3a46', '#18222d',
+  '#f6f8fa',
+  '#eef1f4',
+  '#e1e6eb',
+  '#d2d9e0',
+  '#b9c2cc',
+  '#8c97a4',
+  '#6b7683',
+  '#4c5865',
+  '#2f3a46',
+  '#18222d',
 ]
 const dark: MantineColorsTuple = [
-  '#dbe1e8', '#b9c3ce', '#98a4b1', '#66727f', '#3a4652', '#2b3641', '#1f2831', '#161d25', '#0f151b', '#0a0f14',
+  '#dbe1e8',
+  '#b9c3ce',
+  '#98a4b1',
+  '#66727f',
+  '#3a4652',
+  '#2b3641',
+  '#1f2831',
+  '#161d25',
+  '#0f151b',
+  '#0a0f14',
 ]
 const red: MantineColorsTuple = [
-  '#fdeeee', '#fadadb', '#f2b1b3', '#eb8589', '#e56065', '#e1484e', '#d5383f', '#b8252c', '#a31d24', '#8c131a',
+  '#fdeeee',
+  '#fadadb',
+  '#f2b1b3',
+  '#eb8589',
+  '#e56065',
+  '#e1484e',
+  '#d5383f',
+  '#b8252c',
+  '#a31d24',
+  '#8c131a',
 ]
 
 export const theme = createTheme({
@@ -19,7 +55,8 @@ export const theme = createTheme({
   primaryColor: 'steel',
   primaryShade: { light: 7, dark: 7 },
   black: '#18222d',
-  fontFamily: "'Pretendard Variable', Pretendard, -apple-system, 'Segoe UI', 'Apple SD Gothic Neo', 'Malgun Gothic', sans-serif",
+  fontFamily:
+    "'Pretendard Variable', Pretendard, -apple-system, 'Segoe UI', 'Apple SD Gothic Neo', 'Malgun Gothic', sans-serif",
   fontFamilyMonospace: "ui-monospace, SFMono-Regular, 'Cascadia Mono', 'DejaVu Sans Mono', Menlo, Consolas, monospace",
   fontSizes: { xs: '0.75rem', sm: '0.8125rem', md: '0.875rem', lg: '1rem', xl: '1.25rem' },
   spacing: { xs: '0.5rem', sm: '0.75rem', md: '1rem', lg: '1.25rem', xl: '1.75rem' },
@@ -40,18 +77,30 @@ export const theme = createTheme({
     Alert: { defaultProps: { radius: 'sm' } },
     Button: { defaultProps: { size: 'xs' } },
     Checkbox: { defaultProps: { size: 'sm' } },
-    Modal: { defaultProps: { centered: true, transitionProps: { duration: 120 }, overlayProps: { backgroundOpacity: 0.45 } } },
+    Modal: {
+      defaultProps: { centered: true, transitionProps: { duration: 120 }, overlayProps: { backgroundOpacity: 0.45 } },
+    },
     NativeSelect: { defaultProps: { size: 'sm' } },
     NumberInput: { defaultProps: { size: 'sm', hideControls: true } },
     PasswordInput: { defaultProps: { size: 'sm' } },
     SegmentedControl: { defaultProps: { size: 'xs' } },
-    Select: { defaultProps: { size: 'sm', allowDeselect: false, comboboxProps: { transitionProps: { duration: 80 } } } },
+    Select: {
+      defaultProps: { size: 'sm', allowDeselect: false, comboboxProps: { transitionProps: { duration: 80 } } },
+    },
     Table: { defaultProps: { verticalSpacing: 6, horizontalSpacing: 'sm' } },
     TagsInput: { defaultProps: { size: 'sm' } },
     Text: { defaultProps: { size: 'sm' } },
     Textarea: { defaultProps: { size: 'sm' } },
     TextInput: { defaultProps: { size: 'sm' } },
-    Tooltip: { defaultProps: { withArrow: true, multiline: true, maw: 340, openDelay: 250, events: { hover: true, focus: true, touch: true } } },
+    Tooltip: {
+      defaultProps: {
+        withArrow: true,
+        multiline: true,
+        maw: 340,
+        openDelay: 250,
+        events: { hover: true, focus: true, touch: true },
+      },
+    },
   },
 })
 

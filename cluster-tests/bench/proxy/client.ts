@@ -48,44 +48,48 @@ const bulkBytes = 1_000_000
 
 async function sockets(message: Buffer, count: number): Promise<void> {
   const untilMs = performance.now() + seconds * 1000
-  await Promise.all(Array.from({ length: count }, async () => {
-    const socket = await opened()
-    await new Promise<void>((resolve) => {
-      let switched = false
-      let pending = 0
-      let sentMs = 0
-      const send = (): void => {
-        sentMs = performance.now()
-        if (sentMs >= untilMs) {
-          socket.destroy()
-          return resolve()
-        }
-        pending = message.length
-        socket.write(message)
-      }
-      socket.on('data', (data: Buffer) => {
-        if (!switched) {
-          if (!data.includes('\r\n\r\n')) return
-          switched = data.toString('latin1').startsWith('HTTP/1.1 101')
-          if (!switched) {
-            failed += 1
+  await Promise.all(
+    Array.from({ length: count }, async () => {
+      const socket = await opened()
+      await new Promise<void>((resolve) => {
+        let switched = false
+        let pending = 0
+        let sentMs = 0
+        const send = (): void => {
+          sentMs = performance.now()
+          if (sentMs >= untilMs) {
             socket.destroy()
             return resolve()
           }
-          return send()
+          pending = message.length
+          socket.write(message)
         }
-        pending -= data.length
-        if (pending > 0) return
-        record(performance.now() - sentMs)
-        send()
+        socket.on('data', (data: Buffer) => {
+          if (!switched) {
+            if (!data.includes('\r\n\r\n')) return
+            switched = data.toString('latin1').startsWith('HTTP/1.1 101')
+            if (!switched) {
+              failed += 1
+              socket.destroy()
+              return resolve()
+            }
+            return send()
+          }
+          pending -= data.length
+          if (pending > 0) return
+          record(performance.now() - sentMs)
+          send()
+        })
+        socket.on('close', () => {
+          if (performance.now() < untilMs) failed += 1
+          resolve()
+        })
+        socket.write(
+          'GET /socket HTTP/1.1\r\nHost: bench.example\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n',
+        )
       })
-      socket.on('close', () => {
-        if (performance.now() < untilMs) failed += 1
-        resolve()
-      })
-      socket.write('GET /socket HTTP/1.1\r\nHost: bench.example\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n')
-    })
-  }))
+    }),
+  )
 }
 
 const perSecond = 1000
@@ -129,5 +133,11 @@ async function paced(): Promise<void> {
 
 const startedMs = performance.now()
 await (kind === 'socket' ? sockets(frame(), 64) : kind === 'bulk' ? sockets(Buffer.alloc(bulkBytes, 0x61), 8) : paced())
-const load: Load = { done, failed, perSecond: done / ((performance.now() - startedMs) / 1000), p50Ms: quantile(0.5), p99Ms: quantile(0.99) }
+const load: Load = {
+  done,
+  failed,
+  perSecond: done / ((performance.now() - startedMs) / 1000),
+  p50Ms: quantile(0.5),
+  p99Ms: quantile(0.99),
+}
 process.stdout.write(JSON.stringify(load), () => process.exit())

@@ -37,7 +37,8 @@ export function cpuUs(pid: number): { user: number; system: number } {
 /** Starts a program on one core. */
 export function onCore(core: number, argv: readonly string[], stdio: 'quiet' | 'read'): ChildProcess {
   return spawn('taskset', ['-c', String(core), ...argv], {
-    stdio: ['ignore', stdio === 'read' ? 'pipe' : 'ignore', 'inherit'], env: { ...process.env, HAECHI_LOG: 'error' },
+    stdio: ['ignore', stdio === 'read' ? 'pipe' : 'ignore', 'inherit'],
+    env: { ...process.env, HAECHI_LOG: 'error' },
   })
 }
 
@@ -57,7 +58,13 @@ function wrkMs(text: string | undefined): number {
 }
 
 async function wrk(url: string, seconds: number, extra: readonly string[] = []): Promise<Load> {
-  const text = await output(onCore(1, ['wrk', '-t1', `-c${connections}`, `-d${seconds}s`, '--latency', '-H', 'Host: bench.example', ...extra, url], 'read'))
+  const text = await output(
+    onCore(
+      1,
+      ['wrk', '-t1', `-c${connections}`, `-d${seconds}s`, '--latency', '-H', 'Host: bench.example', ...extra, url],
+      'read',
+    ),
+  )
   const done = Number(/(\d+) requests in/.exec(text)?.[1] ?? 0)
   const socket = (kind: string): number => Number(new RegExp(`Socket errors: .*${kind} (\\d+)`).exec(text)?.[1] ?? 0)
   if (done === 0) throw new Error(`wrk got no answer:\n${text}`)
@@ -71,26 +78,93 @@ async function wrk(url: string, seconds: number, extra: readonly string[] = []):
   }
 }
 
-async function ownClient(kind: 'socket' | 'bulk' | 'paced', host: string, port: number, seconds: number): Promise<Load> {
+async function ownClient(
+  kind: 'socket' | 'bulk' | 'paced',
+  host: string,
+  port: number,
+  seconds: number,
+): Promise<Load> {
   // The paced one never sleeps: the server, which shares its core, must not wait for a turn.
-  const argv = [...(kind === 'paced' ? ['chrt', '--idle', '0'] : []), process.execPath, '--disable-warning=ExperimentalWarning', join(import.meta.dirname, 'client.ts'), kind, String(port), String(seconds), host]
+  const argv = [
+    ...(kind === 'paced' ? ['chrt', '--idle', '0'] : []),
+    process.execPath,
+    '--disable-warning=ExperimentalWarning',
+    join(import.meta.dirname, 'client.ts'),
+    kind,
+    String(port),
+    String(seconds),
+    host,
+  ]
   return JSON.parse(await output(onCore(1, argv, 'read'))) as Load
 }
 
 const path = '/some/path?and=query'
 
 export const cases: readonly Case[] = [
-  { name: 'small', text: '96-byte body, kept connections', limit: 1.45, ringLimit: 0.85, nginx: true, load: (host, s) => wrk(`http://${host}:${ports.http}${path}`, s) },
-  { name: 'large', text: '100 KB body, kept connections', limit: 1.4, ringLimit: 0.9, nginx: true, load: (host, s) => wrk(`http://${host}:${ports.http}/large`, s) },
-  { name: 'tls', text: '96-byte body over TLS, kept connections', limit: 1.7, ringLimit: 0.9, nginx: true, load: (host, s) => wrk(`https://${host}:${ports.tls}${path}`, s) },
-  { name: 'tcp', text: '96-byte answers through a tunnel, kept connections', limit: 1.5, ringLimit: 0.9, nginx: false, load: (host, s) => wrk(`http://${host}:${ports.tcp}${path}`, s) },
-  { name: 'stream', text: '100 KB answers through a tunnel, kept connections', limit: 1.5, ringLimit: 0.9, nginx: false, load: (host, s) => wrk(`http://${host}:${ports.tcp}/large`, s) },
   {
-    name: 'connect', text: 'a new connection for each request', limit: 1.8, ringLimit: 1, nginx: true,
+    name: 'small',
+    text: '96-byte body, kept connections',
+    limit: 1.45,
+    ringLimit: 0.85,
+    nginx: true,
+    load: (host, s) => wrk(`http://${host}:${ports.http}${path}`, s),
+  },
+  {
+    name: 'large',
+    text: '100 KB body, kept connections',
+    limit: 1.4,
+    ringLimit: 0.9,
+    nginx: true,
+    load: (host, s) => wrk(`http://${host}:${ports.http}/large`, s),
+  },
+  {
+    name: 'tls',
+    text: '96-byte body over TLS, kept connections',
+    limit: 1.7,
+    ringLimit: 0.9,
+    nginx: true,
+    load: (host, s) => wrk(`https://${host}:${ports.tls}${path}`, s),
+  },
+  {
+    name: 'tcp',
+    text: '96-byte answers through a tunnel, kept connections',
+    limit: 1.5,
+    ringLimit: 0.9,
+    nginx: false,
+    load: (host, s) => wrk(`http://${host}:${ports.tcp}${path}`, s),
+  },
+  {
+    name: 'stream',
+    text: '100 KB answers through a tunnel, kept connections',
+    limit: 1.5,
+    ringLimit: 0.9,
+    nginx: false,
+    load: (host, s) => wrk(`http://${host}:${ports.tcp}/large`, s),
+  },
+  {
+    name: 'connect',
+    text: 'a new connection for each request',
+    limit: 1.8,
+    ringLimit: 1,
+    nginx: true,
     load: (host, s) => wrk(`http://${host}:${ports.http}${path}`, s, ['-H', 'Connection: close']),
   },
-  { name: 'socket', text: 'WebSocket messages of 100 bytes, 64 sockets', limit: 1.4, ringLimit: 1, nginx: true, load: (host, s) => ownClient('socket', host, ports.socket, s) },
-  { name: 'bulk', text: '1 MB there and back through a tunnel, 8 at once', limit: 2, ringLimit: 0.9, nginx: true, load: (host, s) => ownClient('bulk', host, ports.socket, s) },
+  {
+    name: 'socket',
+    text: 'WebSocket messages of 100 bytes, 64 sockets',
+    limit: 1.4,
+    ringLimit: 1,
+    nginx: true,
+    load: (host, s) => ownClient('socket', host, ports.socket, s),
+  },
+  {
+    name: 'bulk',
+    text: '1 MB there and back through a tunnel, 8 at once',
+    limit: 2,
+    ringLimit: 0.9,
+    nginx: true,
+    load: (host, s) => ownClient('bulk', host, ports.socket, s),
+  },
 ]
 
 /** What a proxy can do at most, with small answers. */
@@ -101,16 +175,43 @@ export function saturated(host: string, seconds: number): Promise<Load> {
 /** So many requests a second in all, whatever the answers take. `file` takes a line for each request. */
 export async function atRate(host: string, perSecond: number, seconds: number, file: string): Promise<Load> {
   rmSync(file, { force: true })
-  await output(onCore(1, ['h2load', '--h1', '-t1', `-c${connections}`, `--duration=${seconds}`, '--warm-up-time=1', `--rps=${Math.round(perSecond / connections)}`, `--log-file=${file}`,
-    `http://${host}:${ports.http}${path}`], 'read'))
+  await output(
+    onCore(
+      1,
+      [
+        'h2load',
+        '--h1',
+        '-t1',
+        `-c${connections}`,
+        `--duration=${seconds}`,
+        '--warm-up-time=1',
+        `--rps=${Math.round(perSecond / connections)}`,
+        `--log-file=${file}`,
+        `http://${host}:${ports.http}${path}`,
+      ],
+      'read',
+    ),
+  )
   // Begin (µs), status, duration (µs).
-  const lines = readFileSync(file, 'latin1').split('\n').filter((line) => line !== '').map((line) => line.split('\t').map(Number) as [number, number, number])
+  const lines = readFileSync(file, 'latin1')
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => line.split('\t').map(Number) as [number, number, number])
   const durations = lines.map(([, , us]) => us / 1000).sort((a, b) => a - b)
   const at = (share: number): number => durations[Math.floor(durations.length * share)] ?? Number.NaN
-  return { done: lines.length, failed: lines.filter(([, status]) => status !== 200).length, perSecond: lines.length / seconds, p50Ms: at(0.5), p99Ms: at(0.99) }
+  return {
+    done: lines.length,
+    failed: lines.filter(([, status]) => status !== 200).length,
+    perSecond: lines.length / seconds,
+    p50Ms: at(0.5),
+    p99Ms: at(0.99),
+  }
 }
 
 /** 1,000 requests a second at even intervals, over 20 connections: through the proxy, and straight to the server. */
 export async function addedLatency(seconds: number): Promise<{ readonly direct: Load; readonly through: Load }> {
-  return { direct: await ownClient('paced', '127.0.0.1', backendPort, seconds), through: await ownClient('paced', hosts.haechi, ports.http, seconds) }
+  return {
+    direct: await ownClient('paced', '127.0.0.1', backendPort, seconds),
+    through: await ownClient('paced', hosts.haechi, ports.http, seconds),
+  }
 }

@@ -14,7 +14,12 @@ export const backendPort = 21_080
 export const echoPort = 21_082
 export const ports = { http: 21_081, tls: 21_083, tcp: 21_084, socket: 21_085 } as const
 /** Each listens on an address of its own, so that all can run and take turns. */
-export const hosts = { haechi: '127.0.0.1', haproxy: '127.0.0.11', nginx: '127.0.0.12', baseline: '127.0.0.13' } as const
+export const hosts = {
+  haechi: '127.0.0.1',
+  haproxy: '127.0.0.11',
+  nginx: '127.0.0.12',
+  baseline: '127.0.0.13',
+} as const
 export const smallBody = 'x'.repeat(96)
 export const largeBytes = 100_000
 
@@ -29,8 +34,23 @@ function makeCertificate(folder: string): void {
   const crt = join(folder, 'site.crt')
   const key = join(folder, 'site.key')
   const made = spawnSync('openssl', [
-    'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '30', '-subj', '/CN=bench.example',
-    '-addext', 'subjectAltName=DNS:bench.example', '-keyout', key, '-out', crt,
+    'req',
+    '-x509',
+    '-newkey',
+    'ec',
+    '-pkeyopt',
+    'ec_paramgen_curve:prime256v1',
+    '-nodes',
+    '-days',
+    '30',
+    '-subj',
+    '/CN=bench.example',
+    '-addext',
+    'subjectAltName=DNS:bench.example',
+    '-keyout',
+    key,
+    '-out',
+    crt,
   ])
   if (made.status !== 0) throw new Error(`openssl: ${made.stderr.toString()}`)
   spawnSync('sh', ['-c', `cat ${crt} ${key} > ${join(folder, 'site.pem')}`])
@@ -41,7 +61,9 @@ export function backendConfiguration(folder: string): string {
   const file = join(folder, 'backend.cfg')
   const large = join(folder, 'large')
   writeFileSync(large, 'y'.repeat(largeBytes))
-  writeFileSync(file, `global
+  writeFileSync(
+    file,
+    `global
   nbthread 1
   maxconn 8000
   tune.bufsize 131072
@@ -56,7 +78,8 @@ frontend backend
   bind 127.0.0.2:${backendPort}
   http-request return status 200 content-type application/octet-stream file ${large} if { path /large }
   http-request return status 200 content-type text/plain string ${smallBody}
-`)
+`,
+  )
   return file
 }
 
@@ -82,15 +105,17 @@ export function systems(folder: string, features: Features, baseline?: string): 
 function haproxy(folder: string, pem: string, features: Features): System {
   const all = features === 'all'
   const file = join(folder, 'haproxy.cfg')
-  const limits = (rated: boolean): string => all
-    ? `  stick-table type ip size 100k expire 30s store conn_cur${rated ? ',conn_rate(1s)' : ''}
+  const limits = (rated: boolean): string =>
+    all
+      ? `  stick-table type ip size 100k expire 30s store conn_cur${rated ? ',conn_rate(1s)' : ''}
   tcp-request connection reject if { src -f ${join(folder, 'denied.txt')} }
   tcp-request connection track-sc0 src
   tcp-request connection reject if { sc_conn_cur(0) gt 100000 }
 ${rated ? '  tcp-request connection reject if { sc_conn_rate(0) gt 1000000 }\n' : ''}`
-    : ''
+      : ''
   const rules = `${limits(false)}  http-request set-header X-Forwarded-Proto http
-${all
+${
+  all
     ? `  unique-id-format %[uuid]
   unique-id-header X-Request-Id
   http-request track-sc1 src table rates
@@ -98,11 +123,14 @@ ${all
   http-request set-header traceparent 00-%[uuid]-%[rand]-01 unless { req.hdr(traceparent) -m found }
   http-response set-header X-Served-By bench
 `
-    : ''}  use_backend other if { hdr(host) -i other.example }
+    : ''
+}  use_backend other if { hdr(host) -i other.example }
   use_backend other if { path_beg /other }
   use_backend other if { hdr_end(host) -i .other.example } { path_beg /deep }
   default_backend web`
-  writeFileSync(file, `global
+  writeFileSync(
+    file,
+    `global
   nbthread 1
   maxconn 8000
   ssl-default-bind-options ssl-min-ver TLSv1.2
@@ -127,9 +155,13 @@ frontend secure
 ${rules}
 frontend socket
   bind ${hosts.haproxy}:${ports.socket}
-${all ? `${limits(false)}  unique-id-format %[uuid]
+${
+  all
+    ? `${limits(false)}  unique-id-format %[uuid]
   unique-id-header X-Request-Id
-` : ''}  default_backend echo
+`
+    : ''
+}  default_backend echo
 frontend plain
   mode tcp
 ${all ? '  option tcplog\n' : ''}  bind ${hosts.haproxy}:${ports.tcp}
@@ -148,7 +180,8 @@ backend plain
   balance roundrobin
   server a 127.0.0.1:${backendPort} check inter 2s
   server b 127.0.0.2:${backendPort} check inter 2s
-`)
+`,
+  )
   return { name: 'haproxy', argv: ['sh', '-c', `exec haproxy -db -f ${file} > ${join(folder, 'haproxy.log')}`] }
 }
 
@@ -156,29 +189,37 @@ function nginx(folder: string, features: Features): System {
   const all = features === 'all'
   const file = join(folder, 'nginx.conf')
   const certificates = join(folder, 'certificates')
-  const limits = all ? `    limit_req zone=rates burst=1000000 nodelay;
+  const limits = all
+    ? `    limit_req zone=rates burst=1000000 nodelay;
     limit_conn connections 60000;
     if ($denied) { return 403; }
     add_header X-Served-By bench;
-` : ''
+`
+    : ''
   const rules = `${limits}    location / { proxy_pass http://web; }
     location /other { proxy_pass http://other; }`
-  writeFileSync(file, `daemon off;
+  writeFileSync(
+    file,
+    `daemon off;
 master_process off;
 pid ${join(folder, 'nginx.pid')};
 error_log ${join(folder, 'nginx.log')} error;
 include /etc/nginx/modules-enabled/*.conf;
 events { worker_connections 8000; }
 http {
-${all
+${
+  all
     ? `  access_log ${join(folder, 'nginx-access.log')} combined;
   limit_req_zone $binary_remote_addr zone=rates:10m rate=1000000r/s;
   limit_conn_zone $binary_remote_addr zone=connections:10m;
-  geo $denied { default 0; ${deniedPrefixes().map((prefix) => `${prefix} 1;`).join(' ')} }
+  geo $denied { default 0; ${deniedPrefixes()
+    .map((prefix) => `${prefix} 1;`)
+    .join(' ')} }
   proxy_set_header X-Request-Id $request_id;
   proxy_set_header traceparent 00-$request_id-0000000000000001-01;
 `
-    : '  access_log off;\n'}  client_body_temp_path ${join(folder, 'n1')};
+    : '  access_log off;\n'
+}  client_body_temp_path ${join(folder, 'n1')};
   proxy_temp_path ${join(folder, 'n2')};
   fastcgi_temp_path ${join(folder, 'n3')};
   uwsgi_temp_path ${join(folder, 'n4')};
@@ -212,7 +253,8 @@ ${rules}
     }
   }
 }
-`)
+`,
+  )
   return { name: 'nginx', argv: ['nginx', '-c', file] }
 }
 
@@ -239,7 +281,9 @@ function haechi(name: 'haechi' | 'baseline', source: string, folder: string, fea
       - {name: by-path, paths: [/other], pool: other}
       - {name: by-both, hosts: ['*.other.example'], paths: [/deep], pool: other}
     pool: web${connections}${requests}`
-  writeFileSync(file, `haechi: 1
+  writeFileSync(
+    file,
+    `haechi: 1
 ${all ? `accessLists: [{name: denied, prefixes: [${deniedPrefixes().join(', ')}]}]\n` : ''}pools:
   - name: web
     members: [${a}, ${b}]
@@ -273,10 +317,21 @@ ${routes}
     port: ${ports.tcp}
     protocol: tcp
     pool: plain${connections}
-`)
+`,
+  )
   const argv = [
-    process.execPath, '--disable-warning=ExperimentalWarning', join(source, 'node/cli/main.ts'), 'run', '--config', file, '--workers', '1', '--access-log', join(folder, `${name}-access.log`),
-    '--certificates', join(folder, 'certificates'),
+    process.execPath,
+    '--disable-warning=ExperimentalWarning',
+    join(source, 'node/cli/main.ts'),
+    'run',
+    '--config',
+    file,
+    '--workers',
+    '1',
+    '--access-log',
+    join(folder, `${name}-access.log`),
+    '--certificates',
+    join(folder, 'certificates'),
   ]
   return { name, argv }
 }

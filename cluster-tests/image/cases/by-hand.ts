@@ -35,16 +35,42 @@ export const byHand: Case = {
     await cluster.start(['node1'])
     await machine.start()
 
-    const ssh = (identity: string): ReturnType<typeof runCommand> => runCommand([
-      'ssh', '-F', 'none', '-i', identity, '-o', 'IdentitiesOnly=yes', '-o', 'BatchMode=yes', '-o', 'StrictHostKeyChecking=no', '-o', 'UserKnownHostsFile=/dev/null',
-      '-o', 'ConnectTimeout=60', '-o', 'LogLevel=ERROR', `root@${addressOf('node2')}`, 'hostname; id -un',
-    ], { timeoutMs: 120_000 })
-    await waitFor('ssh with the key of the seed', async () => {
-      const { code, stdout, stderr } = await ssh(own)
-      return code === 0 && stdout === 'node2\nroot\n' ? true : (stderr || stdout).trim()
-    }, { timeoutMs: 900_000, everyMs: 5000 })
+    const ssh = (identity: string): ReturnType<typeof runCommand> =>
+      runCommand(
+        [
+          'ssh',
+          '-F',
+          'none',
+          '-i',
+          identity,
+          '-o',
+          'IdentitiesOnly=yes',
+          '-o',
+          'BatchMode=yes',
+          '-o',
+          'StrictHostKeyChecking=no',
+          '-o',
+          'UserKnownHostsFile=/dev/null',
+          '-o',
+          'ConnectTimeout=60',
+          '-o',
+          'LogLevel=ERROR',
+          `root@${addressOf('node2')}`,
+          'hostname; id -un',
+        ],
+        { timeoutMs: 120_000 },
+      )
+    await waitFor(
+      'ssh with the key of the seed',
+      async () => {
+        const { code, stdout, stderr } = await ssh(own)
+        return code === 0 && stdout === 'node2\nroot\n' ? true : (stderr || stdout).trim()
+      },
+      { timeoutMs: 900_000, everyMs: 5000 },
+    )
     const refused = await ssh(other)
-    if (!/Permission denied \(publickey\)/.test(refused.stderr)) throw new Error(`ssh with another key: ${refused.code} ${refused.stdout}${refused.stderr}`)
+    if (!/Permission denied \(publickey\)/.test(refused.stderr))
+      throw new Error(`ssh with another key: ${refused.code} ${refused.stdout}${refused.stderr}`)
     log('ssh takes the key of the seed, and offers another one nothing but keys')
 
     // The first node says so itself before another one asks it.
@@ -56,11 +82,17 @@ export const byHand: Case = {
     await screen.press(`${addressOf('node1')}\r`, /10\.79\.0\.11/)
     await screen.press('\r', /Join/)
     machine.serial.type('\r')
-    await waitFor('node2 in the cluster of node1', async () => {
-      const { nodes } = await cluster.overview('node1')
-      const joined = nodes.find(({ id }) => id === 'node2')
-      return joined?.voter === true && joined.reachable ? true : `${nodes.map(({ id, voter, reachable }) => `${id}${voter ? '' : ', no voter'}${reachable ? '' : ', not reached'}`).join('; ')}\n${screen.text()}`
-    }, { timeoutMs: 900_000, everyMs: 2000 })
+    await waitFor(
+      'node2 in the cluster of node1',
+      async () => {
+        const { nodes } = await cluster.overview('node1')
+        const joined = nodes.find(({ id }) => id === 'node2')
+        return joined?.voter === true && joined.reachable
+          ? true
+          : `${nodes.map(({ id, voter, reachable }) => `${id}${voter ? '' : ', no voter'}${reachable ? '' : ', not reached'}`).join('; ')}\n${screen.text()}`
+      },
+      { timeoutMs: 900_000, everyMs: 2000 },
+    )
     log(`\n${await screen.shows(/in service|stands by/, 300_000)}\n`)
     return 'joined from the menu; ssh takes the key of the seed alone'
   },

@@ -19,12 +19,15 @@ const mebibyte = 1024 * 1024
 async function overwrite(machine: Machine, startBytes: number, lengthBytes: number): Promise<void> {
   const commands: string[] = []
   // One command of qemu-io takes at most 2 GiB; pieces keep its memory small.
-  for (let at = 0; at < lengthBytes; at += 64 * mebibyte) commands.push('-c', `write -q -P 0xa5 ${startBytes + at} ${Math.min(64 * mebibyte, lengthBytes - at)}`)
+  for (let at = 0; at < lengthBytes; at += 64 * mebibyte)
+    commands.push('-c', `write -q -P 0xa5 ${startBytes + at} ${Math.min(64 * mebibyte, lengthBytes - at)}`)
   const done = await runCommand(['qemu-io', '-f', 'qcow2', ...commands, machine.disk], { timeoutMs: 300_000 })
   if (done.code !== 0) throw new Error(`qemu-io: ${done.stderr.trim() || done.stdout.trim()}`)
 }
 
-async function servingMachine(context: Parameters<Case['run']>[0]): Promise<{ readonly machine: Machine; readonly cluster: ImageCluster }> {
+async function servingMachine(
+  context: Parameters<Case['run']>[0],
+): Promise<{ readonly machine: Machine; readonly cluster: ImageCluster }> {
   await startBackend()
   const cluster = new ImageCluster(context.lab)
   // A small disk is sooner full.
@@ -38,21 +41,33 @@ async function servingMachine(context: Parameters<Case['run']>[0]): Promise<{ re
 
 export const fullData: Case = {
   name: 'full-data',
-  about: 'a data partition without a free byte: traffic goes on, console and screen say so, and all is well once there is room',
+  about:
+    'a data partition without a free byte: traffic goes on, console and screen say so, and all is well once there is room',
   async run(context) {
     const { machine, cluster } = await servingMachine(context)
     const watch = await Watch.begin()
     await new Screen(machine.serial).shows(/Press a number/, 300_000)
     const shell = await Shell.open(machine.serial)
     // The second command takes what the first one left over.
-    await shell.run('dd if=/dev/zero of=/data/fill bs=1M 2>/dev/null; dd if=/dev/zero of=/data/fill-rest bs=4k 2>/dev/null; sync; df -h /data | tail -1', 600_000)
+    await shell.run(
+      'dd if=/dev/zero of=/data/fill bs=1M 2>/dev/null; dd if=/dev/zero of=/data/fill-rest bs=4k 2>/dev/null; sync; df -h /data | tail -1',
+      600_000,
+    )
     await shell.close()
     context.log('the data partition is full')
     await watch.steady(20, 120_000)
-    const alarm = await waitFor('an alarm about the disk', async () => {
-      const { present } = (await ask('node1', '/alarms', { headers: await cluster.administrator() })).body as AlarmsView
-      return present.find(({ condition }) => condition === 'disk-full') ?? `alarms: ${present.map(({ title }) => title).join('; ') || 'none'}`
-    }, { timeoutMs: 300_000, everyMs: 5000 })
+    const alarm = await waitFor(
+      'an alarm about the disk',
+      async () => {
+        const { present } = (await ask('node1', '/alarms', { headers: await cluster.administrator() }))
+          .body as AlarmsView
+        return (
+          present.find(({ condition }) => condition === 'disk-full') ??
+          `alarms: ${present.map(({ title }) => title).join('; ') || 'none'}`
+        )
+      },
+      { timeoutMs: 300_000, everyMs: 5000 },
+    )
     context.log(`\n${await new Screen(machine.serial).shows(/disk of node node1 is nearly full/, 120_000)}\n`)
 
     await machine.cutPower()
@@ -72,7 +87,8 @@ export const fullData: Case = {
 
 export const damagedData: Case = {
   name: 'damaged-data',
-  about: 'a data partition that is overwritten: the machine starts, its menu says what has happened, and a factory reset mends it',
+  about:
+    'a data partition that is overwritten: the machine starts, its menu says what has happened, and a factory reset mends it',
   async run(context) {
     const { machine } = await servingMachine(context)
     await machine.cutPower()

@@ -10,7 +10,8 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
 export const failover: Case = {
   name: 'failover',
-  about: 'three machines form a cluster by seeds alone; the holder of the VIP loses its power, and comes back by itself',
+  about:
+    'three machines form a cluster by seeds alone; the holder of the VIP loses its power, and comes back by itself',
   async run({ lab, log }) {
     const beganMs = monotonicMs()
     const since = (): string => seconds(monotonicMs() - beganMs)
@@ -37,7 +38,8 @@ export const failover: Case = {
     await watch.steady(10, 60_000)
     const seen = await watch.end(faultMs)
 
-    if (seen.dual.replies > 0) throw new Error(`two machines claimed the VIP at once, for ${seconds(seen.dual.dualMs)}: ${tenures(seen.claims)}`)
+    if (seen.dual.replies > 0)
+      throw new Error(`two machines claimed the VIP at once, for ${seconds(seen.dual.dualMs)}: ${tenures(seen.claims)}`)
     if (seen.blackout === undefined || seen.blackout.open) throw new Error('the service did not come back')
     return `blackout ${seconds(seen.blackout.blackoutMs)} (emulated machines, whose clocks go ${dilation} times slower), never two holders, ${seen.requests.length} requests; ${since()} in all`
   },

@@ -21,5 +21,8 @@ test('findings above low count, unless they are about who has signed a private c
     { id: 'cert_keySize', severity: 'MEDIUM', finding: 'RSA 1024 bits' },
     { id: 'heartbleed', severity: 'CRITICAL', finding: 'VULNERABLE' },
   ])
-  t.deepEqual(found.map(({ id }) => id), ['cert_keySize', 'heartbleed'])
+  t.deepEqual(
+    found.map(({ id }) => id),
+    ['cert_keySize', 'heartbleed'],
+  )
 })

@@ -32,7 +32,11 @@ export const hangs: Case = {
       return line
     }
 
-    const heart = await recovered('hung heart', 'kill -STOP $(systemctl show haechi --property=MainPID --value)', 'stays')
+    const heart = await recovered(
+      'hung heart',
+      'kill -STOP $(systemctl show haechi --property=MainPID --value)',
+      'stays',
+    )
     await new Screen(serial).shows(/in service/, 300_000)
     // After a fault of its own systemd stands still, for ever. The machine's timer is no longer set back.
     const system = await recovered('hung systemd', 'kill -SEGV 1', 'restarts')

@@ -8,9 +8,15 @@ const down = '\u001b[B'
 
 async function install({ lab, log, bundles }: CaseContext, uefi: boolean): Promise<void> {
   const beganMs = monotonicMs()
-  const say = (what: string): void => log(`${uefi ? 'UEFI, USB stick' : 'BIOS, CD'}: ${what} after ${Math.round((monotonicMs() - beganMs) / 1000)} s`)
+  const say = (what: string): void =>
+    log(`${uefi ? 'UEFI, USB stick' : 'BIOS, CD'}: ${what} after ${Math.round((monotonicMs() - beganMs) / 1000)} s`)
   const cluster = new ImageCluster(lab)
-  await cluster.start(['node1'], { isBlank: true, diskGiB: 6, uefi, medium: { file: bundles.installer!, drive: uefi ? 'usb' : 'cd' } })
+  await cluster.start(['node1'], {
+    isBlank: true,
+    diskGiB: 6,
+    uefi,
+    medium: { file: bundles.installer!, drive: uefi ? 'usb' : 'cd' },
+  })
   const { serial } = cluster.machine('node1')
   const after = async (wanted: RegExp, keys: string, timeoutMs = 300_000): Promise<void> => {
     await serial.waitFor(wanted, { timeoutMs })

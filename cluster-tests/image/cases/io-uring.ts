@@ -20,18 +20,41 @@ export const ioUring: Case = {
   name: 'io-uring',
   about: 'with `transport: io_uring` in its seed a machine carries HTTP, TLS, TCP and UDP, byte for byte',
   async run({ lab, log }) {
-    createServer((request, response) => void buffer(request).then((body) => response.end(body), () => response.destroy())).listen(ports.backend, addressOf('backend'))
-    const echo = createSocket('udp4', (data, from) => echo.send(data, from.port, from.address)).bind(ports.backend, addressOf('backend'))
+    createServer(
+      (request, response) =>
+        void buffer(request).then(
+          (body) => response.end(body),
+          () => response.destroy(),
+        ),
+    ).listen(ports.backend, addressOf('backend'))
+    const echo = createSocket('udp4', (data, from) => echo.send(data, from.port, from.address)).bind(
+      ports.backend,
+      addressOf('backend'),
+    )
     const cluster = new ImageCluster(lab, { transport: 'io_uring' })
     await cluster.start(['node1'])
     const { body: lines } = await ask('node1', '/logs?text=io_uring', { headers: await cluster.administrator() })
-    if (!JSON.stringify(lines).includes('reaches the kernel by io_uring')) throw new Error(`it does not use io_uring: ${JSON.stringify(lines)}`)
+    if (!JSON.stringify(lines).includes('reaches the kernel by io_uring'))
+      throw new Error(`it does not use io_uring: ${JSON.stringify(lines)}`)
     await cluster.apply({
       ...servedDocument,
       listeners: [
         ...servedDocument.listeners,
-        { name: 'https', vip: 'front', port: ports.secure, protocol: 'https', pool: 'web', tls: { certificates: [await storeCertificate(cluster, lab.directory)] } },
-        ...['tcp', 'udp'].map((protocol) => ({ name: protocol, vip: 'front', port: tunnelPort, protocol, pool: 'web' })),
+        {
+          name: 'https',
+          vip: 'front',
+          port: ports.secure,
+          protocol: 'https',
+          pool: 'web',
+          tls: { certificates: [await storeCertificate(cluster, lab.directory)] },
+        },
+        ...['tcp', 'udp'].map((protocol) => ({
+          name: protocol,
+          vip: 'front',
+          port: tunnelPort,
+          protocol,
+          pool: 'web',
+        })),
       ],
     })
     for (const port of [ports.listener, ports.secure, tunnelPort]) {
@@ -54,9 +77,20 @@ export const ioUring: Case = {
 /** Sends random bytes through the VIP. @throws Error unless the same come back. */
 async function echoed(port: number, size: number): Promise<true> {
   const sent = randomBytes(size)
-  const request = (port === ports.secure ? secureRequest : plainRequest)({ host: addressOf('vip'), port, method: 'POST', rejectUnauthorized: false, signal: AbortSignal.timeout(120_000) })
-  const response = await new Promise<IncomingMessage>((resolve, reject) => request.on('response', resolve).on('error', reject).end(sent))
+  const request = (port === ports.secure ? secureRequest : plainRequest)({
+    host: addressOf('vip'),
+    port,
+    method: 'POST',
+    rejectUnauthorized: false,
+    signal: AbortSignal.timeout(120_000),
+  })
+  const response = await new Promise<IncomingMessage>((resolve, reject) =>
+    request.on('response', resolve).on('error', reject).end(sent),
+  )
   const back = await buffer(response)
-  if (!back.equals(sent)) throw new Error(`port ${port}: ${size} bytes were sent, and status ${response.statusCode} came back with ${back.length} others`)
+  if (!back.equals(sent))
+    throw new Error(
+      `port ${port}: ${size} bytes were sent, and status ${response.statusCode} came back with ${back.length} others`,
+    )
   return true
 }

@@ -13,7 +13,8 @@ const oneTimePassword = /\b[a-z2-9]{5}(?:-[a-z2-9]{5}){3}\b/
 
 async function canSignIn(password: string): Promise<boolean> {
   const answer = await ask('node1', '/session', { method: 'POST', body: { name: 'admin', password } })
-  if (answer.status !== 200 && answer.status !== 401) throw new Error(`sign-in: ${answer.status} ${JSON.stringify(answer.body)}`)
+  if (answer.status !== 200 && answer.status !== 401)
+    throw new Error(`sign-in: ${answer.status} ${JSON.stringify(answer.body)}`)
   return answer.status === 200
 }
 
@@ -51,7 +52,11 @@ export const menu: Case = {
       await delay(3000)
     }
     show(await screen.shows(/Keep them\?/, 60_000))
-    await waitFor('the old address back', async () => (await ask('node1', '/health', { timeoutMs: 5000 })).status === 200, { timeoutMs: 240_000, everyMs: 2000 })
+    await waitFor(
+      'the old address back',
+      async () => (await ask('node1', '/health', { timeoutMs: 5000 })).status === 200,
+      { timeoutMs: 240_000, everyMs: 2000 },
+    )
     log(`${addressOf('node1')} is back by itself`)
 
     // The seed is still in the drive, and all that it says has been taken.

@@ -13,11 +13,22 @@ const documented = [`${ports.listener}/tcp`, `${ports.consensus}/tcp`, `${ports.
 /** Open ports of a list that nmap wrote for programs (`-oG`), such as `80/tcp`. Pure. */
 export function openPorts(list: string): string[] {
   const [, found = ''] = /\tPorts: ([^\t]*)/.exec(list) ?? []
-  return found.split(', ').filter((port) => port.split('/')[1] === 'open').map((port) => port.split('/').slice(0, 3).filter((_, at) => at !== 1).join('/'))
+  return found
+    .split(', ')
+    .filter((port) => port.split('/')[1] === 'open')
+    .map((port) =>
+      port
+        .split('/')
+        .slice(0, 3)
+        .filter((_, at) => at !== 1)
+        .join('/'),
+    )
 }
 
 async function scan(address: string, ...options: string[]): Promise<string[]> {
-  const result = await runCommand(['nmap', '-n', '-Pn', '--max-retries', '2', '-oG', '-', ...options, address], { timeoutMs: 1_800_000 })
+  const result = await runCommand(['nmap', '-n', '-Pn', '--max-retries', '2', '-oG', '-', ...options, address], {
+    timeoutMs: 1_800_000,
+  })
   if (result.code !== 0) throw new Error(`nmap: ${result.stderr.trim()}`)
   if (!/Status: Up/.test(result.stdout)) throw new Error(`${address} was not reached`)
   return openPorts(result.stdout)
@@ -28,7 +39,9 @@ const systemdItself = ['init', 'systemd-journald', 'systemd-udevd', 'systemd-log
 
 /** Units that have a process of root now, such as `haechi-shell@`. Threads of the kernel are in none. */
 async function unitsOfRoot(shell: Shell): Promise<string[]> {
-  const groups = await shell.run(`grep -ls '^Uid:.0' /proc/[0-9]*/status | sed s/status/cgroup/ | xargs grep -hs . | sort -u`)
+  const groups = await shell.run(
+    `grep -ls '^Uid:.0' /proc/[0-9]*/status | sed s/status/cgroup/ | xargs grep -hs . | sort -u`,
+  )
   const units = [...new Set([...groups.matchAll(/\/([\w-]+@?)\w*\.(?:service|scope)/g)].map(([, unit]) => unit!))]
   if (!units.includes('init')) throw new Error(`no list of processes: ${groups}`)
   return units
@@ -62,8 +75,11 @@ export const openPortsCase: Case = {
     if (missing.length > 0) throw new Error(`documented, but not open: ${missing.join(', ')}`)
     const ofRoot = await unitsOfRoot(await Shell.open(cluster.machine('node1').serial))
     const page = readFileSync(new URL('../../../docs/hardening.md', import.meta.url), 'utf8')
-    const unexplained = ofRoot.filter((unit) => !systemdItself.includes(unit) && !page.includes(`| \`${unit}\` | root |`))
-    if (unexplained.length > 0) throw new Error(`runs as root without a reason in docs/hardening.md: ${unexplained.join(', ')}`)
+    const unexplained = ofRoot.filter(
+      (unit) => !systemdItself.includes(unit) && !page.includes(`| \`${unit}\` | root |`),
+    )
+    if (unexplained.length > 0)
+      throw new Error(`runs as root without a reason in docs/hardening.md: ${unexplained.join(', ')}`)
     return `open: ${[...new Set(found)].join(', ')}; as root: ${ofRoot.join(', ')}`
   },
 }

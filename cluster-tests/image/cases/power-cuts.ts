@@ -59,7 +59,12 @@ export const powerCuts: Case = {
         // Reservoir sampling (Vitter 1985, algorithm R): the end of the update is cut as often as its beginning, however long it takes.
         const place = moment < runs ? moment : Math.floor(random() * (moment + 1))
         if (place >= runs) continue
-        const cut = { disk: join(lab.directory, `cut${place + 1}.qcow2`), moment, afterMs: monotonicMs() - beganMs, step }
+        const cut = {
+          disk: join(lab.directory, `cut${place + 1}.qcow2`),
+          moment,
+          afterMs: monotonicMs() - beganMs,
+          step,
+        }
         await machine.copyDisk(cut.disk)
         cuts[place] = cut
       }
@@ -67,7 +72,8 @@ export const powerCuts: Case = {
       if (state !== 'done') throw new Error(`the update ended as ${state}: ${reason}`)
       log(`an update takes ${Math.round((monotonicMs() - beganMs) / 1000)} s; ${cuts.length} cuts`)
     }
-    if (cuts.length < runs) throw new Error(`two updates had only ${cuts.length} moments to cut, and ${runs} are wanted`)
+    if (cuts.length < runs)
+      throw new Error(`two updates had only ${cuts.length} moments to cut, and ${runs} are wanted`)
 
     const versions: Record<string, number> = {}
     for (const [index, { disk, afterMs, step }] of cuts.toSorted((a, b) => a.moment - b.moment).entries()) {
@@ -88,11 +94,17 @@ export const powerCuts: Case = {
       }
     }
     // The update that was cut last goes on by itself, unless it had not begun. Then another one goes through.
-    await waitFor('end of the update that was cut', async () => ((await updates.view()).job?.state === 'running' ? 'it goes on' : true), { timeoutMs: hourMs, everyMs: 3000 })
+    await waitFor(
+      'end of the update that was cut',
+      async () => ((await updates.view()).job?.state === 'running' ? 'it goes on' : true),
+      { timeoutMs: hourMs, everyMs: 3000 },
+    )
     const other = (await updates.version('node1')) === releases.next ? 'later' : 'next'
     await updates.install(bundles[other]!, { allowInterruption: true, allowDowngrade: true })
     const last = await updates.end(hourMs, log)
     if (last.state !== 'done') throw new Error(`the update after the cuts ended as ${last.state}: ${last.reason}`)
-    return `${cuts.length} cuts, always a whole release with its data: ${Object.entries(versions).map(([version, count]) => `${version} ${count} times`).join(', ')}; then it was updated as usual`
+    return `${cuts.length} cuts, always a whole release with its data: ${Object.entries(versions)
+      .map(([version, count]) => `${version} ${count} times`)
+      .join(', ')}; then it was updated as usual`
   },
 }

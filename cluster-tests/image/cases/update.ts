@@ -30,12 +30,22 @@ export const brokenUpdate: Case = {
   needs: ['broken'],
   async run({ lab, log, bundles }) {
     const cluster = await serving(lab, log)
-    return await roll(cluster, bundles.broken!, { state: 'stopped', version: await new Updates(cluster).version('node1') }, log)
+    return await roll(
+      cluster,
+      bundles.broken!,
+      { state: 'stopped', version: await new Updates(cluster).version('node1') },
+      log,
+    )
   },
 }
 
 /** One update under traffic, and a line on what clients saw of it. `wanted`: how it ends, and what all machines run then. */
-async function roll(cluster: ImageCluster, file: string, wanted: { readonly state: 'done' | 'stopped'; readonly version: string }, log: (line: string) => void): Promise<string> {
+async function roll(
+  cluster: ImageCluster,
+  file: string,
+  wanted: { readonly state: 'done' | 'stopped'; readonly version: string },
+  log: (line: string) => void,
+): Promise<string> {
   const updates = new Updates(cluster)
   const { revision } = await cluster.overview('node1')
   const watch = await Watch.begin(log)
@@ -45,20 +55,28 @@ async function roll(cluster: ImageCluster, file: string, wanted: { readonly stat
   log(`update to ${version} begun`)
   const job = await updates.end(2 * hourMs, log)
   if (job.state !== wanted.state) throw new Error(`the update to ${version} ended as ${job.state}: ${job.reason}`)
-  if (job.state === 'stopped' && !job.machines.some(({ step }) => step === 'rolled-back')) throw new Error(`no machine has tried ${version}: ${job.reason}`)
+  if (job.state === 'stopped' && !job.machines.some(({ step }) => step === 'rolled-back'))
+    throw new Error(`no machine has tried ${version}: ${job.reason}`)
   await cluster.whole('node1', 900_000)
   await watch.steady(10, 120_000)
   const seen = await watch.end(beganMs)
   for (const line of silences(seen.requests)) log(line)
   refuseDualClaims(version, seen)
-  await waitFor(`${wanted.version} on all machines`, async () => {
-    const other = (await updates.view()).machines.find(({ appliance }) => appliance?.version !== wanted.version)
-    return other === undefined || `${other.id} runs ${other.appliance?.version}`
-  }, { timeoutMs: 300_000, everyMs: 3000 })
+  await waitFor(
+    `${wanted.version} on all machines`,
+    async () => {
+      const other = (await updates.view()).machines.find(({ appliance }) => appliance?.version !== wanted.version)
+      return other === undefined || `${other.id} runs ${other.appliance?.version}`
+    },
+    { timeoutMs: 300_000, everyMs: 3000 },
+  )
   // The administrator's sign-in is of before the update, too.
   for (const name of ['node1', 'node2'] as const) {
     const after = await cluster.overview(name)
-    if (after.revision !== revision) throw new Error(`the cluster had revision ${revision} of its configuration, and ${name} now has ${after.revision}`)
+    if (after.revision !== revision)
+      throw new Error(
+        `the cluster had revision ${revision} of its configuration, and ${name} now has ${after.revision}`,
+      )
   }
   const outcome = job.state === 'done' ? 'on all machines' : `went back (${job.reason})`
   return `${version} ${outcome}, ${seen.failed} of ${seen.requests.length} requests failed, the VIP moved ${seen.dual.changes} times`
@@ -79,7 +97,8 @@ export const fallback: Case = {
     if (bad.state !== 'stopped') throw new Error(`the update to ${releases.broken} ended as ${bad.state}`)
     const [after, running] = [await cluster.overview('node1'), await updates.version('node1')]
     if (running !== version) throw new Error(`${running} runs, and ${version} did`)
-    if (after.revision !== revision) throw new Error(`the cluster had revision ${revision} of its configuration, and now has ${after.revision}`)
+    if (after.revision !== revision)
+      throw new Error(`the cluster had revision ${revision} of its configuration, and now has ${after.revision}`)
     return `${releases.broken} went back to ${version}: ${bad.reason}`
   },
 }
@@ -98,12 +117,16 @@ async function serving(lab: Parameters<Case['run']>[0]['lab'], log: (line: strin
 
 /** @throws Error when two machines claimed the VIP at once */
 function refuseDualClaims(release: string, { dual, claims }: Seen): void {
-  if (dual.replies > 0) throw new Error(`two machines claimed the VIP at once, for ${dual.dualMs.toFixed(0)} ms, during the update to ${release}: ${tenures(claims)}`)
+  if (dual.replies > 0)
+    throw new Error(
+      `two machines claimed the VIP at once, for ${dual.dualMs.toFixed(0)} ms, during the update to ${release}: ${tenures(claims)}`,
+    )
 }
 
 export const refusedUpdates: Case = {
   name: 'refused-updates',
-  about: 'a bundle that was changed, one that somebody else signed and an older release are refused, each with its reason in the API and on the screen',
+  about:
+    'a bundle that was changed, one that somebody else signed and an older release are refused, each with its reason in the API and on the screen',
   needs: ['tampered', 'foreign', 'older'],
   async run({ lab, log, bundles }) {
     const cluster = new ImageCluster(lab)
@@ -112,7 +135,11 @@ export const refusedUpdates: Case = {
     const reasons: string[] = []
     const screen = new Screen(cluster.machine('node1').serial)
     await screen.shows(/\d Updates/, 600_000)
-    for (const [name, words] of [['foreign', /is not signed with the key/], ['older', /is older than/], ['tampered', /is not what was signed/]] as const) {
+    for (const [name, words] of [
+      ['foreign', /is not signed with the key/],
+      ['older', /is older than/],
+      ['tampered', /is not what was signed/],
+    ] as const) {
       const reason = await refusal(updates, bundles[name]!, log)
       if (!words.test(reason)) throw new Error(`${name} was refused for something else: ${reason}`)
       log(`${name}:\n${await screen.press(keyOf('updates'), words, 120_000)}\n`)

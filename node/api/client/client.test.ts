@@ -7,17 +7,26 @@ import { generatedTypes } from './generate.ts'
 import type { components } from './schema.ts'
 
 test('schema.ts is up to date (node node/api/client/generate.ts)', async (t) => {
-  t.true(readFileSync(new URL('./schema.ts', import.meta.url), 'utf8') === (await generatedTypes()), 'run: node node/api/client/generate.ts')
+  t.true(
+    readFileSync(new URL('./schema.ts', import.meta.url), 'utf8') === (await generatedTypes()),
+    'run: node node/api/client/generate.ts',
+  )
 })
 
 test('the typed client signs in, changes the configuration by what it has read, and gets problems as values', async (t) => {
   const { url } = t.context.api
-  const session = await haechiClient({ url }).POST('/api/v1/session', { body: { name: userNames.operator, password: passwords.operator } })
+  const session = await haechiClient({ url }).POST('/api/v1/session', {
+    body: { name: userNames.operator, password: passwords.operator },
+  })
   const api = haechiClient({ url, token: session.data!.token! })
   const read = await api.GET('/api/v1/config')
   t.is(read.data?.revision, 1)
   const header = { 'if-match': read.response.headers.get('etag')! }
-  const body: components['schemas']['ConfigurationInput'] = { ...read.data!.document, pools: [pool], listeners: [{ name: 'front', port: 80, pool: 'web', address: '127.0.0.1' }] }
+  const body: components['schemas']['ConfigurationInput'] = {
+    ...read.data!.document,
+    pools: [pool],
+    listeners: [{ name: 'front', port: 80, pool: 'web', address: '127.0.0.1' }],
+  }
   const change = { body, params: { header } }
   const planned = await api.PUT('/api/v1/config', { body, params: { header, query: { dryRun: true } } })
   t.is(planned.data?.plan?.add, 2)

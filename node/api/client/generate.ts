@@ -6,13 +6,16 @@ import { fileURLToPath } from 'node:url'
 import openapiTS, { astToString, type OpenAPI3 } from 'openapi-typescript'
 import { openApiDocument, TestNode } from '../test-node.ts'
 
-const head = '/** The API as types. Made from its OpenAPI document: do not edit, run `node node/api/client/generate.ts`. */\n\n'
+const head =
+  '/** The API as types. Made from its OpenAPI document: do not edit, run `node node/api/client/generate.ts`. */\n\n'
 
 export async function generatedTypes(): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-openapi-'))
   try {
     const document = await openApiDocument(new TestNode(directory))
-    return head + astToString(await openapiTS(document as unknown as OpenAPI3, { silent: true, defaultNonNullable: false }))
+    return (
+      head + astToString(await openapiTS(document as unknown as OpenAPI3, { silent: true, defaultNonNullable: false }))
+    )
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }

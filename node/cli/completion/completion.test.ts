@@ -10,14 +10,24 @@ import { completionScript } from './scripts.ts'
 import { places } from './tree.ts'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 
-const terminal = { out: () => undefined, err: () => undefined, colour: false, env: {}, interactive: false, cwd: '/' } as unknown as Terminal
+const terminal = {
+  out: () => undefined,
+  err: () => undefined,
+  colour: false,
+  env: {},
+  interactive: false,
+  cwd: '/',
+} as unknown as Terminal
 const tree = places(makeProgram(terminal))
 
 const directory = mkdtempSync(join(tmpdir(), 'haechi-completion-'))
 test.after.always(() => rmSync(directory, { recursive: true, force: true }))
 
 /** A `haechi` that tells what it was asked for. */
-writeFileSync(join(directory, 'haechi'), '#!/bin/sh\necho "$*" >> "$0.asked"\n[ "$3" = members ] && printf "web/a\\nweb/b\\nshop/a\\n"\n[ "$3" = nodes ] && printf "n1\\nn2\\n%s" "$MORE_NODES"\nexit 0\n')
+writeFileSync(
+  join(directory, 'haechi'),
+  '#!/bin/sh\necho "$*" >> "$0.asked"\n[ "$3" = members ] && printf "web/a\\nweb/b\\nshop/a\\n"\n[ "$3" = nodes ] && printf "n1\\nn2\\n%s" "$MORE_NODES"\nexit 0\n',
+)
 chmodSync(join(directory, 'haechi'), 0o755)
 writeFileSync(join(directory, 'my file.yaml'), '')
 const env = { ...process.env, PATH: `${directory}:${process.env['PATH']}` }
@@ -37,8 +47,14 @@ const questions: readonly (readonly [line: string, answer: readonly string[]])[]
 ]
 
 test('places: every command with its options and arguments', (t) => {
-  t.like(tree.find(({ path }) => path === ' vip hand-over'), { commands: [], arguments: [] })
-  t.deepEqual(tree.find(({ path }) => path === ' vip hand-over')!.options.find(({ word }) => word === '--to')!.values, { kind: 'names', of: 'nodes' })
+  t.like(
+    tree.find(({ path }) => path === ' vip hand-over'),
+    { commands: [], arguments: [] },
+  )
+  t.deepEqual(tree.find(({ path }) => path === ' vip hand-over')!.options.find(({ word }) => word === '--to')!.values, {
+    kind: 'names',
+    of: 'nodes',
+  })
 })
 
 const withBash = skipIf(test, whyNoPrograms('bash'))
@@ -48,8 +64,20 @@ withBash('bash: commands, options, choices, files, and names from the cluster', 
   writeFileSync(script, completionScript('bash', tree))
   for (const [line, answer] of questions) {
     const run = `source "$1"; COMP_LINE="$2" COMP_POINT=\${#2}; _haechi; printf '%s\\n' "\${COMPREPLY[@]}"`
-    const out = execFileSync('bash', ['-u', '-c', run, 'bash', script, line], { env, cwd: directory, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] })
-    t.deepEqual(out.split('\n').filter((text) => text !== '').sort(), answer, line)
+    const out = execFileSync('bash', ['-u', '-c', run, 'bash', script, line], {
+      env,
+      cwd: directory,
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
+    t.deepEqual(
+      out
+        .split('\n')
+        .filter((text) => text !== '')
+        .sort(),
+      answer,
+      line,
+    )
   }
 })
 
@@ -57,7 +85,11 @@ withBash('bug: bash ran what the name of a node said', (t) => {
   const script = join(directory, 'haechi.bash')
   writeFileSync(script, completionScript('bash', tree))
   const run = `source "$1"; COMP_LINE="$2" COMP_POINT=\${#2}; _haechi; printf '%s\\n' "\${COMPREPLY[@]}"`
-  const out = execFileSync('bash', ['-u', '-c', run, 'bash', script, 'haechi vip hand-over --to n3'], { env: { ...env, MORE_NODES: 'n3$(>run-by-bash)' }, cwd: directory, encoding: 'utf8' })
+  const out = execFileSync('bash', ['-u', '-c', run, 'bash', script, 'haechi vip hand-over --to n3'], {
+    env: { ...env, MORE_NODES: 'n3$(>run-by-bash)' },
+    cwd: directory,
+    encoding: 'utf8',
+  })
   t.is(out, 'n3$(>run-by-bash)\n')
   t.false(existsSync(join(directory, 'run-by-bash')))
 })
@@ -68,8 +100,16 @@ function asks(shell: 'zsh' | 'fish', ask: (script: string, line: string) => read
     const script = join(directory, `haechi.${shell}`)
     writeFileSync(script, completionScript(shell, tree))
     for (const [line, answer] of questions) {
-      const out = execFileSync(shell, ask(script, line), { env: { ...env, HOME: directory }, cwd: directory, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] })
-      const found = out.split('\n').map((text) => text.split('\t')[0]!).filter((text) => text !== '')
+      const out = execFileSync(shell, ask(script, line), {
+        env: { ...env, HOME: directory },
+        cwd: directory,
+        encoding: 'utf8',
+        stdio: ['ignore', 'pipe', 'inherit'],
+      })
+      const found = out
+        .split('\n')
+        .map((text) => text.split('\t')[0]!)
+        .filter((text) => text !== '')
       t.deepEqual([...new Set(found)].sort(), answer, line)
     }
   })

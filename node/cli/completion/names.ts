@@ -16,8 +16,20 @@ const maxRevisions = 30
 export async function printNames(words: readonly string[], terminal: Terminal): Promise<void> {
   try {
     const text = { type: 'string' } as const
-    const { values: { server, dir, ca }, positionals: [kind] } = parseArgs({ args: [...words], allowPositionals: true, strict: false, options: { server: text, dir: text, ca: text } })
-    const options = { ...(typeof server === 'string' ? { server } : {}), ...(typeof dir === 'string' ? { dir } : {}), ...(typeof ca === 'string' ? { ca } : {}) }
+    const {
+      values: { server, dir, ca },
+      positionals: [kind],
+    } = parseArgs({
+      args: [...words],
+      allowPositionals: true,
+      strict: false,
+      options: { server: text, dir: text, ca: text },
+    })
+    const options = {
+      ...(typeof server === 'string' ? { server } : {}),
+      ...(typeof dir === 'string' ? { dir } : {}),
+      ...(typeof ca === 'string' ? { ca } : {}),
+    }
     const names = await namesOf(kind as NameKind, await connection(options, terminal))
     terminal.out(names.map((name) => `${printable(name)}\n`).join(''))
   } catch (error) {
@@ -35,13 +47,17 @@ async function namesOf(kind: NameKind, api: Connection): Promise<readonly string
     case 'certificates':
       return names(`/${kind}`)
     case 'members':
-      return (await get<ConfigView['document']['pools']>('/pools')).flatMap((pool) => pool.members.map((member) => `${pool.name}/${member.name}`))
+      return (await get<ConfigView['document']['pools']>('/pools')).flatMap((pool) =>
+        pool.members.map((member) => `${pool.name}/${member.name}`),
+      )
     case 'groups':
       return [...new Set((await get<ConfigView['document']['vips']>('/vips')).flatMap(({ group }) => group ?? []))]
     case 'nodes':
       return (await get<readonly NodeView[]>('/nodes')).map(({ id }) => id)
     case 'revisions':
-      return (await get<readonly RevisionSummary[]>(`/config/revisions?limit=${maxRevisions}`)).map(({ revision }) => String(revision))
+      return (await get<readonly RevisionSummary[]>(`/config/revisions?limit=${maxRevisions}`)).map(({ revision }) =>
+        String(revision),
+      )
     case 'users':
       return (await get<readonly UserView[]>('/users')).map(({ name }) => name)
     default:

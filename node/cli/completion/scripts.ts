@@ -25,15 +25,21 @@ function valuesText(values: Values): string {
 }
 
 /** Options that take a value, by the command and the option. Those of the program itself can stand behind every command. */
-function optionValues(places: readonly Place[]): { readonly path: string | undefined; readonly word: string; readonly values: string }[] {
+function optionValues(
+  places: readonly Place[],
+): { readonly path: string | undefined; readonly word: string; readonly values: string }[] {
   return places.flatMap(({ path, options }) =>
-    options.flatMap(({ word, values }) => (values === undefined ? [] : [{ path: path === '' ? undefined : path, word, values: valuesText(values) }])),
+    options.flatMap(({ word, values }) =>
+      values === undefined ? [] : [{ path: path === '' ? undefined : path, word, values: valuesText(values) }],
+    ),
   )
 }
 
 const inner = (places: readonly Place[]): Place[] => places.filter(({ path }) => path !== '')
-const optionsAt = (place: Place, places: readonly Place[]): Word[] => [...place.options, ...(place.path === '' ? [] : (places[0]?.options ?? []))]
-  .filter(({ word }, at, all) => all.findIndex((other) => other.word === word) === at)
+const optionsAt = (place: Place, places: readonly Place[]): Word[] =>
+  [...place.options, ...(place.path === '' ? [] : (places[0]?.options ?? []))].filter(
+    ({ word }, at, all) => all.findIndex((other) => other.word === word) === at,
+  )
 
 function bash(places: readonly Place[]): string {
   return `# Completion of haechi for bash. For this shell: source <(haechi completion bash)
@@ -54,7 +60,12 @@ _haechi_names() {
 _haechi_values() {
   values=''
   case "$1 $2" in
-${optionValues(places).map(({ path, word, values }) => `    ${path === undefined ? `*${quoted(` ${word}`)}` : quoted(`${path} ${word}`)}) values=${quoted(values)} ;;`).join('\n')}
+${optionValues(places)
+  .map(
+    ({ path, word, values }) =>
+      `    ${path === undefined ? `*${quoted(` ${word}`)}` : quoted(`${path} ${word}`)}) values=${quoted(values)} ;;`,
+  )
+  .join('\n')}
   esac
 }
 
@@ -77,7 +88,9 @@ _haechi() {
     fi
     case "$place \${words[i]}" in
       *' -'*) ;;
-      ${inner(places).map(({ path }) => quoted(path)).join(' | ')})
+      ${inner(places)
+        .map(({ path }) => quoted(path))
+        .join(' | ')})
         place="$place \${words[i]}"
         count=0
         ;;
@@ -87,14 +100,22 @@ _haechi() {
   if [[ -z "$values" ]]; then
     local commands='' options=''
     case "$place" in
-${places.map((place) => {
-  const parts = [
-    place.commands.length === 0 ? '' : `commands=${quoted(place.commands.map(({ word }) => word).join(' '))}`,
-    `options=${quoted(optionsAt(place, places).map(({ word }) => word).join(' '))}`,
-    place.arguments.length === 0 ? '' : `arguments=(${place.arguments.map((values) => quoted(valuesText(values))).join(' ')})`,
-  ]
-  return `      ${quoted(place.path)}) ${parts.filter((part) => part !== '').join(' ')} ;;`
-}).join('\n')}
+${places
+  .map((place) => {
+    const parts = [
+      place.commands.length === 0 ? '' : `commands=${quoted(place.commands.map(({ word }) => word).join(' '))}`,
+      `options=${quoted(
+        optionsAt(place, places)
+          .map(({ word }) => word)
+          .join(' '),
+      )}`,
+      place.arguments.length === 0
+        ? ''
+        : `arguments=(${place.arguments.map((values) => quoted(valuesText(values))).join(' ')})`,
+    ]
+    return `      ${quoted(place.path)}) ${parts.filter((part) => part !== '').join(' ')} ;;`
+  })
+  .join('\n')}
     esac
     if [[ "$word" == -* ]]; then values="words $options"
     elif [[ -n "$commands" ]] && ((count == 0)); then values="words $commands"
@@ -127,7 +148,8 @@ complete -F _haechi haechi
 }
 
 function zsh(places: readonly Place[]): string {
-  const described = (words: readonly Word[]): string => words.map(({ word, description }) => quoted(`${word.replaceAll(':', String.raw`\:`)}:${description}`)).join(' ')
+  const described = (words: readonly Word[]): string =>
+    words.map(({ word, description }) => quoted(`${word.replaceAll(':', String.raw`\:`)}:${description}`)).join(' ')
   return `#compdef haechi
 # Completion of haechi for zsh. For this shell: source <(haechi completion zsh)
 # For good, into a directory of $fpath: haechi completion zsh > ~/.zfunc/_haechi
@@ -145,7 +167,12 @@ _haechi_names() {
 _haechi_values() {
   taken=''
   case "$1 $2" in
-${optionValues(places).map(({ path, word, values }) => `    ${path === undefined ? `*${quoted(` ${word}`)}` : quoted(`${path} ${word}`)}) taken=${quoted(values)} ;;`).join('\n')}
+${optionValues(places)
+  .map(
+    ({ path, word, values }) =>
+      `    ${path === undefined ? `*${quoted(` ${word}`)}` : quoted(`${path} ${word}`)}) taken=${quoted(values)} ;;`,
+  )
+  .join('\n')}
   esac
 }
 
@@ -164,7 +191,9 @@ _haechi() {
     fi
     case "$place \${words[i]}" in
       *' -'*) ;;
-      ${inner(places).map(({ path }) => quoted(path)).join(' | ')})
+      ${inner(places)
+        .map(({ path }) => quoted(path))
+        .join(' | ')})
         place="$place \${words[i]}"
         count=0
         ;;
@@ -173,14 +202,18 @@ _haechi() {
   done
   if [[ -z "$taken" ]]; then
     case "$place" in
-${places.map((place) => {
-  const parts = [
-    place.commands.length === 0 ? '' : `commands=(${described(place.commands)})`,
-    `options=(${described(optionsAt(place, places))})`,
-    place.arguments.length === 0 ? '' : `wanted=(${place.arguments.map((values) => quoted(valuesText(values))).join(' ')})`,
-  ]
-  return `      ${quoted(place.path)})\n        ${parts.filter((part) => part !== '').join('\n        ')}\n        ;;`
-}).join('\n')}
+${places
+  .map((place) => {
+    const parts = [
+      place.commands.length === 0 ? '' : `commands=(${described(place.commands)})`,
+      `options=(${described(optionsAt(place, places))})`,
+      place.arguments.length === 0
+        ? ''
+        : `wanted=(${place.arguments.map((values) => quoted(valuesText(values))).join(' ')})`,
+    ]
+    return `      ${quoted(place.path)})\n        ${parts.filter((part) => part !== '').join('\n        ')}\n        ;;`
+  })
+  .join('\n')}
     esac
     if [[ "\${words[CURRENT]}" == -* ]]; then
       _describe -o 'option' options
@@ -204,7 +237,8 @@ if [[ "\${funcstack[1]-}" == _haechi ]]; then _haechi "$@"; else compdef _haechi
 }
 
 function fish(places: readonly Place[]): string {
-  const lines = (words: readonly Word[]): string => `printf '%s\\t%s\\n' ${words.map(({ word, description }) => `${fishQuoted(word)} ${fishQuoted(description)}`).join(' ')}`
+  const lines = (words: readonly Word[]): string =>
+    `printf '%s\\t%s\\n' ${words.map(({ word, description }) => `${fishQuoted(word)} ${fishQuoted(description)}`).join(' ')}`
   return `# Completion of haechi for fish. For this shell: haechi completion fish | source
 # For good: haechi completion fish > ~/.config/fish/completions/haechi.fish
 
@@ -222,7 +256,12 @@ end
 # What the option $argv[2] of the command $argv[1] takes; nothing: it takes none.
 function __haechi_values
     switch "$argv[1] $argv[2]"
-${optionValues(places).map(({ path, word, values }) => `        case ${path === undefined ? `'*'${fishQuoted(` ${word}`)}` : fishQuoted(`${path} ${word}`)}\n            echo ${fishQuoted(values)}`).join('\n')}
+${optionValues(places)
+  .map(
+    ({ path, word, values }) =>
+      `        case ${path === undefined ? `'*'${fishQuoted(` ${word}`)}` : fishQuoted(`${path} ${word}`)}\n            echo ${fishQuoted(values)}`,
+  )
+  .join('\n')}
     end
 end
 
@@ -245,7 +284,9 @@ function __haechi
         end
         switch "$place $words[$i]"
             case '* -*'
-            case ${inner(places).map(({ path }) => fishQuoted(path)).join(' ')}
+            case ${inner(places)
+              .map(({ path }) => fishQuoted(path))
+              .join(' ')}
                 set place "$place $words[$i]"
                 set count 0
             case '*'
@@ -256,14 +297,21 @@ function __haechi
     if test -z "$taken"
         set -l wanted
         switch "$place"
-${places.map((place) => {
-  const parts = [
-    `string match -q -- '-*' (commandline -ct); and ${lines(optionsAt(place, places))}; and return`,
-    place.commands.length === 0 ? '' : `test $count -eq 0; and ${lines(place.commands)}; and return`,
-    place.arguments.length === 0 ? '' : `set wanted ${place.arguments.map((values) => fishQuoted(valuesText(values))).join(' ')}`,
-  ]
-  return `            case ${fishQuoted(place.path)}\n${parts.filter((part) => part !== '').map((part) => `                ${part}`).join('\n')}`
-}).join('\n')}
+${places
+  .map((place) => {
+    const parts = [
+      `string match -q -- '-*' (commandline -ct); and ${lines(optionsAt(place, places))}; and return`,
+      place.commands.length === 0 ? '' : `test $count -eq 0; and ${lines(place.commands)}; and return`,
+      place.arguments.length === 0
+        ? ''
+        : `set wanted ${place.arguments.map((values) => fishQuoted(valuesText(values))).join(' ')}`,
+    ]
+    return `            case ${fishQuoted(place.path)}\n${parts
+      .filter((part) => part !== '')
+      .map((part) => `                ${part}`)
+      .join('\n')}`
+  })
+  .join('\n')}
         end
         set -l at (math $count + 1)
         test $at -le (count $wanted); and set taken $wanted[$at]

@@ -2,7 +2,17 @@
 import type { Argument, Command, Option } from 'commander'
 
 /** Names that the cluster knows. */
-export const nameKinds = ['access-lists', 'certificates', 'groups', 'listeners', 'members', 'nodes', 'pools', 'revisions', 'users'] as const
+export const nameKinds = [
+  'access-lists',
+  'certificates',
+  'groups',
+  'listeners',
+  'members',
+  'nodes',
+  'pools',
+  'revisions',
+  'users',
+] as const
 export type NameKind = (typeof nameKinds)[number]
 
 export type Values =
@@ -36,9 +46,15 @@ function placesBelow(command: Command, path: string): Place[] {
   const place: Place = {
     path,
     commands: inner.map((one) => ({ word: one.name(), description: one.description() })),
-    options: help.visibleOptions(command).flatMap((option) =>
-      [option.short, option.long].flatMap((word) => (word === undefined || word === null ? [] : [{ word, description: option.description, values: valuesOfOption(option) }])),
-    ),
+    options: help
+      .visibleOptions(command)
+      .flatMap((option) =>
+        [option.short, option.long].flatMap((word) =>
+          word === undefined || word === null
+            ? []
+            : [{ word, description: option.description, values: valuesOfOption(option) }],
+        ),
+      ),
     arguments: command.registeredArguments.map((argument) => valuesOfArgument(argument, topic)),
   }
   return [place, ...inner.flatMap((one) => placesBelow(one, `${path} ${one.name()}`))]

@@ -76,7 +76,14 @@ export class Draft {
     const key = `${file ?? ''} ${line} ${why}`
     if (this.#noted.has(key)) return
     this.#noted.add(key)
-    this.notes.push({ kind, line, text: text.trim().slice(0, 200), why, ...(file === undefined ? {} : { file }), ...more })
+    this.notes.push({
+      kind,
+      line,
+      text: text.trim().slice(0, 200),
+      why,
+      ...(file === undefined ? {} : { file }),
+      ...more,
+    })
   }
 
   /** The name of an object here for its name there; the same for the same `kind` and name, and no other's. */
@@ -112,10 +119,15 @@ export class Draft {
     const parts = file.split('/').filter((part) => part !== '')
     const last = parts.at(-1) ?? 'certificate'
     // Certbot's are all called fullchain.pem, in a directory that is called after the site.
-    const base = /^(fullchain|cert|chain|privkey|server|tls)\d*\.(pem|crt|cer)$/i.test(last) && parts.length > 1 ? parts.at(-2)! : last
+    const base =
+      /^(fullchain|cert|chain|privkey|server|tls)\d*\.(pem|crt|cer)$/i.test(last) && parts.length > 1
+        ? parts.at(-2)!
+        : last
     // Files of one name in different directories are different certificates.
     const known = [...this.certificates.values()].find((need) => need.file === file && need.authority === authority)
-    const name = known?.name ?? this.fresh('certificate', `${base.replace(/\.(pem|crt|cer|key)$/i, '')}${authority ? ' authority' : ''}`)
+    const name =
+      known?.name ??
+      this.fresh('certificate', `${base.replace(/\.(pem|crt|cer|key)$/i, '')}${authority ? ' authority' : ''}`)
     this.certificates.set(name, { name, file, keyFile: keyFile ?? known?.keyFile, authority })
     return name
   }
@@ -142,7 +154,11 @@ export class Draft {
 
 /** Lower-case letters, digits and hyphens; may be empty. */
 export function plainName(text: string): string {
-  return text.toLowerCase().replace(/[^a-z0-9]+/g, '-').slice(0, 50).replace(/^-+|-+$/g, '')
+  return text
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, 50)
+    .replace(/^-+|-+$/g, '')
 }
 
 /** Names within one object. */
@@ -205,14 +221,27 @@ export function hostAndPort(text: string): { readonly host: string; readonly por
 
 const isHeaderName = new RegExp(headerNamePattern)
 const isHeaderValue = new RegExp(headerValuePattern)
-const hop = ['connection', 'keep-alive', 'proxy-connection', 'trailer', 'transfer-encoding', 'content-length', 'upgrade', 'via']
-const kept = { request: new Set([...hop, 'host', 'te', 'expect', 'x-forwarded-for', 'x-forwarded-proto']), response: new Set(hop) }
+const hop = [
+  'connection',
+  'keep-alive',
+  'proxy-connection',
+  'trailer',
+  'transfer-encoding',
+  'content-length',
+  'upgrade',
+  'via',
+]
+const kept = {
+  request: new Set([...hop, 'host', 'te', 'expect', 'x-forwarded-for', 'x-forwarded-proto']),
+  response: new Set(hop),
+}
 
 /** Why a header field cannot be set to a value (or be removed: no value); undefined: it can. */
 export function headerFault(name: string, value: string | undefined, of: 'request' | 'response'): string | undefined {
   if (!isHeaderName.test(name) || name.length > 128) return 'this is no name of a header field'
   if (kept[of].has(name.toLowerCase())) return `${name} is written by Haechi itself`
-  if (value !== undefined && (!isHeaderValue.test(value) || value.length > 1024)) return 'values of header fields are of printable ASCII characters, 1024 at most'
+  if (value !== undefined && (!isHeaderValue.test(value) || value.length > 1024))
+    return 'values of header fields are of printable ASCII characters, 1024 at most'
   return undefined
 }
 

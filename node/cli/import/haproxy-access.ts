@@ -40,7 +40,10 @@ function subtract(network: Network, holes: readonly Network[]): Network[] {
 export function accessOf(entries: readonly Entry[], budget: Context['budget']): Access | undefined {
   let accepted: string[] = []
   let deny: string[] = []
-  for (const { match: { sources }, outcome } of entries) {
+  for (const {
+    match: { sources },
+    outcome,
+  } of entries) {
     const accepts = outcome.backend !== undefined
     if (sources === undefined) {
       if (accepts) break
@@ -53,7 +56,11 @@ export function accessOf(entries: readonly Entry[], budget: Context['budget']): 
       if (budget.steps < 0) return undefined
       // A deny list wins over an allow list, so what was accepted earlier is cut out of it.
       const holes = networks(accepted)
-      deny = deny.concat(networks(sources).flatMap((network) => subtract(network, holes)).map(textOf))
+      deny = deny.concat(
+        networks(sources)
+          .flatMap((network) => subtract(network, holes))
+          .map(textOf),
+      )
     }
   }
   return { allow: undefined, deny }

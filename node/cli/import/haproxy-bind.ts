@@ -19,8 +19,9 @@ export interface Bind {
 }
 
 const harmlessFlags = wordSet('tfo v4v6 defer-accept transparent prefer-client-ciphers allow-0rtt no-ca-names no-alpn')
-const harmlessValues =
-  wordSet('name id backlog process thread shards nice mss tcp-ut npn tls-ticket-keys user group uid gid mode')
+const harmlessValues = wordSet(
+  'name id backlog process thread shards nice mss tcp-ut npn tls-ticket-keys user group uid gid mode',
+)
 /** Haechi is stricter without them: a client certificate with an error is refused. */
 const lostValues = wordSet('ca-ignore-err crt-ignore-err ca-sign-file proto')
 /** Options that restrict who may connect. */
@@ -58,8 +59,12 @@ export function certificateOf(path: string, globals: Globals, draft: Draft): str
 function listedCertificates(path: string, { files, globals }: Context): string[] | string {
   const lines = readList(files, resolvePath(path, globals.bases.get('crt-base')))
   if (typeof lines === 'string') return lines
-  const options =
-    lines.map((line) => /\[(.*)\]/.exec(line.slice(0, 2000))?.[1]?.replace(/\b(alpn|ocsp-update) \S+/g, '').trim())
+  const options = lines.map((line) =>
+    /\[(.*)\]/
+      .exec(line.slice(0, 2000))?.[1]
+      ?.replace(/\b(alpn|ocsp-update) \S+/g, '')
+      .trim(),
+  )
   const lost = options.find((text) => text !== undefined && text !== '')
   return lost === undefined ? lines.map((line) => line.split(/\s/)[0]!) : unsupported(lost)
 }
@@ -72,8 +77,13 @@ export function readBind(line: Line, start: number, isHttp: boolean, context: Co
   const options = isSecure ? [...globals.bindOptions, ...own] : own
   const certificates = new Set<string>()
   const tls: Part = {}
-  const bind = { clientAuth: 'none', acceptProxy: false, isV6Only: false,
-    maxConnections: undefined as number | undefined, isBlocked: false }
+  const bind = {
+    clientAuth: 'none',
+    acceptProxy: false,
+    isV6Only: false,
+    maxConnections: undefined as number | undefined,
+    isBlocked: false,
+  }
   const refuse = (why: string): void => {
     block(draft, line, why)
     bind.isBlocked = true
@@ -83,12 +93,16 @@ export function readBind(line: Line, start: number, isHttp: boolean, context: Co
     const { text: option, line: source } = options[i]!
     const value = (): string => options[++i]?.text ?? ''
     switch (option) {
-      case 'ssl': break
+      case 'ssl':
+        break
       case 'crt': {
         const file = value()
         if (!/\.[a-z0-9]+$/i.test(file) && !globals.stored.has(file)) {
-          draft.note('differs', line,
-            `${file} seems to be a directory: import each of its certificates, and name them all in the place of one`)
+          draft.note(
+            'differs',
+            line,
+            `${file} seems to be a directory: import each of its certificates, and name them all in the place of one`,
+          )
         }
         certificates.add(certificateOf(file, globals, draft))
         break
@@ -98,19 +112,35 @@ export function readBind(line: Line, start: number, isHttp: boolean, context: Co
         const listed = listedCertificates(path, context)
         if (typeof listed === 'string') refuse(listed)
         else draft.note('differs', line, 'a certificate is chosen by its own names; SNI filters are not read')
-        for (const file of typeof listed === 'string' ? [path]
-          : listed.slice(0, 257)) certificates.add(certificateOf(file, globals, draft))
+        for (const file of typeof listed === 'string' ? [path] : listed.slice(0, 257))
+          certificates.add(certificateOf(file, globals, draft))
         break
       }
-      case 'ca-file': authority = resolvePath(value(), globals.bases.get('ca-base')); break
-      case 'verify': bind.clientAuth = value(); break
-      case 'strict-sni': tls['strictSni'] = true; break
-      case 'no-tls-tickets': tls['sessionTickets'] = false; break
-      case 'accept-proxy': bind.acceptProxy = true; break
-      case 'v6only': bind.isV6Only = true; break
-      case 'maxconn': bind.maxConnections = whole(value(), 0, 1_000_000) || undefined; break
+      case 'ca-file':
+        authority = resolvePath(value(), globals.bases.get('ca-base'))
+        break
+      case 'verify':
+        bind.clientAuth = value()
+        break
+      case 'strict-sni':
+        tls['strictSni'] = true
+        break
+      case 'no-tls-tickets':
+        tls['sessionTickets'] = false
+        break
+      case 'accept-proxy':
+        bind.acceptProxy = true
+        break
+      case 'v6only':
+        bind.isV6Only = true
+        break
+      case 'maxconn':
+        bind.maxConnections = whole(value(), 0, 1_000_000) || undefined
+        break
       case 'alpn': {
-        const names = value().split(',').filter((name) => name !== '')
+        const names = value()
+          .split(',')
+          .filter((name) => name !== '')
         if (!isHttp) tls['alpn'] = names
         else if (names.includes('h2')) draft.note('differs', line, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
         break
@@ -128,8 +158,8 @@ export function readBind(line: Line, start: number, isHttp: boolean, context: Co
     if (isKnown && authority !== undefined) {
       tls['clientAuth'] = { mode: bind.clientAuth, authority: draft.authority(authority) }
     } else refuse('without ca-file no client certificate can be verified')
-  } else if (authority !== undefined) draft.note('needless', line,
-    'without `verify` clients are not asked for certificates')
+  } else if (authority !== undefined)
+    draft.note('needless', line, 'without `verify` clients are not asked for certificates')
   if (isSecure && certificates.size === 0) {
     draft.note('skipped', line, 'a listener with TLS names a certificate')
     return []
@@ -145,16 +175,27 @@ export function readBind(line: Line, start: number, isHttp: boolean, context: Co
       return []
     }
     const secured = isSecure ? { certificates: [...certificates], ...tls } : undefined
-    return [{ ...bind, isV6Only: bind.isV6Only && address === '::', source: line, address, port: first, portEnd: last,
-      tls: secured }]
+    return [
+      {
+        ...bind,
+        isV6Only: bind.isV6Only && address === '::',
+        source: line,
+        address,
+        port: first,
+        portEnd: last,
+        tls: secured,
+      },
+    ]
   })
 }
 
 /** `0.0.0.0` and `::` with the same port and options are one listener, because `::` takes IPv4 too. */
 export function withoutTwins(binds: readonly Bind[]): Bind[] {
   const keyOf = (bind: Bind): string => JSON.stringify({ ...bind, source: 0, address: 0, isV6Only: 0 })
-  const [v4, v6] =
-    ['0.0.0.0', '::'].map((address) => new Set(binds.filter((bind) => bind.address === address).map(keyOf)))
-  return binds.filter((bind) => bind.address !== '0.0.0.0' || !v6!.has(keyOf(bind)))
+  const [v4, v6] = ['0.0.0.0', '::'].map(
+    (address) => new Set(binds.filter((bind) => bind.address === address).map(keyOf)),
+  )
+  return binds
+    .filter((bind) => bind.address !== '0.0.0.0' || !v6!.has(keyOf(bind)))
     .map((bind) => (bind.isV6Only && v4!.has(keyOf(bind)) ? { ...bind, isV6Only: false } : bind))
 }

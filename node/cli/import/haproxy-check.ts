@@ -3,7 +3,8 @@ import { addressOf, given, headerFault, patternFault, type Draft, type Part } fr
 import { wordSet, type Line } from './haproxy-lines.ts'
 import { block, noteHarmless, noteUnsupported, unsupported } from './haproxy-model.ts'
 
-export const checkOptions = wordSet(`httpchk tcp-check ssl-hello-chk mysql-check pgsql-check redis-check smtpchk ldap-check
+export const checkOptions =
+  wordSet(`httpchk tcp-check ssl-hello-chk mysql-check pgsql-check redis-check smtpchk ldap-check
   external-check spop-check`)
 
 /** What a `connect` rule says. */
@@ -29,12 +30,17 @@ const allStatuses = Array.from({ length: 400 }, (_, i) => 200 + i)
 const logOptions = wordSet('comment ok-status error-status tout-status on-success on-error status-code min-recv')
 
 function escaped(text: string): string {
-  const bytes = /^[\0-\xff]*$/.test(text) ? [...text].map((char) => char.charCodeAt(0))
+  const bytes = /^[\0-\xff]*$/.test(text)
+    ? [...text].map((char) => char.charCodeAt(0))
     : [...new TextEncoder().encode(text)]
-  return bytes.map((byte) => {
-    const named = { 9: '\\t', 10: '\\n', 13: '\\r', 92: '\\\\' }[byte]
-    return named ?? (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`)
-  }).join('')
+  return bytes
+    .map((byte) => {
+      const named = { 9: '\\t', 10: '\\n', 13: '\\r', 92: '\\\\' }[byte]
+      return (
+        named ?? (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`)
+      )
+    })
+    .join('')
 }
 
 function fromHex(text: string): string | undefined {
@@ -52,7 +58,8 @@ function statusTest(kind: string, pattern: string): ((status: number) => boolean
   if (kind === 'status') {
     const ranges = pattern.split(',').map((range) => range.split('-').map(Number))
     return /^[\d,-]{3,200}$/.test(pattern)
-      ? (status) => ranges.some(([low, high = low]) => status >= low! && status <= high!) : undefined
+      ? (status) => ranges.some(([low, high = low]) => status >= low! && status <= high!)
+      : undefined
   }
   if (pattern.length > 100 || patternFault(pattern) !== undefined) return undefined
   try {
@@ -90,7 +97,11 @@ class CheckReader {
       this.fields['type'] = 'http'
       this.#request(method!, path, line)
       // Old files put headers behind the version: `HTTP/1.1\r\nHost:\ www`.
-      for (const field of args.slice(2).join(' ').split(/\r?\n|\\r\\n/).slice(1)) {
+      for (const field of args
+        .slice(2)
+        .join(' ')
+        .split(/\r?\n|\\r\\n/)
+        .slice(1)) {
         const [, header, value = ''] = /^([^:\s]+):(.*)$/.exec(field) ?? []
         if (header !== undefined) this.#header(header, value.trim(), line)
         else if (field !== '') this.#lose(line)
@@ -113,8 +124,8 @@ class CheckReader {
     if (host !== undefined) this.fields['host'] = host
     const slashed = path.startsWith('/') ? path : `/${path.replace(/^\*$/, '')}`
     if (slashed !== path) this.#draft.note('differs', line, `the check requests ${slashed}`)
-    if (/^[!-~]+$/.test(slashed) && /^[a-z]{1,20}$/i.test(method)) Object.assign(this.fields,
-      { method: method.toUpperCase(), path: slashed })
+    if (/^[!-~]+$/.test(slashed) && /^[a-z]{1,20}$/i.test(method))
+      Object.assign(this.fields, { method: method.toUpperCase(), path: slashed })
     else this.#lose(line)
   }
 
@@ -174,8 +185,9 @@ class CheckReader {
 
   #expect(args: readonly string[], line: Line): void {
     const isNegated = args[0]?.startsWith('!') === true
-    const [kind = '', pattern = '', ...more] =
-      args.map((word, i) => (i === 0 ? word.replace(/^!/, '') : word)).filter((word) => word !== '')
+    const [kind = '', pattern = '', ...more] = args
+      .map((word, i) => (i === 0 ? word.replace(/^!/, '') : word))
+      .filter((word) => word !== '')
     // With any `expect` rule, the default of 2xx and 3xx no longer applies.
     this.#statuses ??= allStatuses
     if (more.length > 0) {
@@ -188,8 +200,10 @@ class CheckReader {
       else this.#statuses = left
       return
     }
-    const isFree = !isNegated && this.fields['method'] !== 'HEAD'
-      && (this.fields['expectBody'] ?? this.fields['expectBodyPattern']) === undefined
+    const isFree =
+      !isNegated &&
+      this.fields['method'] !== 'HEAD' &&
+      (this.fields['expectBody'] ?? this.fields['expectBodyPattern']) === undefined
     if (isFree && kind === 'string' && /^[ -~]{1,256}$/.test(pattern)) this.fields['expectBody'] = pattern
     else if (isFree && kind === 'rstring' && patternFault(pattern) === undefined) {
       this.fields['expectBodyPattern'] = pattern
@@ -198,18 +212,29 @@ class CheckReader {
 
   #step(action: string, [first = '', second = '']: readonly string[], line: Line): void {
     const pattern = second.replace(/[^ -~]/g, escaped)
-    const [key, text] = action === 'send' ? ['send', escaped(first)]
-      : action === 'send-binary' ? ['send', fromHex(first)]
-      : action !== 'expect' ? []
-      : first === 'string' ? ['contains', escaped(second)]
-      : first === 'binary' ? ['contains', fromHex(second)]
-      : first === 'rstring' && patternFault(pattern) === undefined ? ['pattern', pattern] : []
+    const [key, text] =
+      action === 'send'
+        ? ['send', escaped(first)]
+        : action === 'send-binary'
+          ? ['send', fromHex(first)]
+          : action !== 'expect'
+            ? []
+            : first === 'string'
+              ? ['contains', escaped(second)]
+              : first === 'binary'
+                ? ['contains', fromHex(second)]
+                : first === 'rstring' && patternFault(pattern) === undefined
+                  ? ['pattern', pattern]
+                  : []
     if (key === undefined || text === undefined || text === '' || text.length > 1024 || line.hasVariables === true) {
       return this.#lose(line)
     }
     if (key === 'send' && /^auth /i.test(text)) {
-      this.#draft.note('differs', { ...line, text: line.text.replace(/(auth).*/i, '$1') },
-        'viewers can read the steps of a check; the redis check keeps its password encrypted')
+      this.#draft.note(
+        'differs',
+        { ...line, text: line.text.replace(/(auth).*/i, '$1') },
+        'viewers can read the steps of a check; the redis check keeps its password encrypted',
+      )
     }
     const last = this.#steps.at(-1)
     const sent = last !== undefined && Object.keys(last).join() === 'send' ? String(last['send']) : undefined

@@ -35,8 +35,11 @@ export const always: readonly Branch[] = [{ match: everything, except: [] }]
 export const cannotCombine = 'routes cannot express this combination of conditions'
 
 const predefined: ReadonlyMap<string, readonly string[]> = new Map([
-  ['TRUE', ['always_true']], ['FALSE', ['always_false']], ['WAIT_END', ['wait_end']],
-  ['LOCALHOST', ['src', '127.0.0.0/8', '::1']], ['METH_GET', ['method', 'GET', 'HEAD']],
+  ['TRUE', ['always_true']],
+  ['FALSE', ['always_false']],
+  ['WAIT_END', ['wait_end']],
+  ['LOCALHOST', ['src', '127.0.0.0/8', '::1']],
+  ['METH_GET', ['method', 'GET', 'HEAD']],
 ])
 
 /** The tests of a term, of which one must hold; or why they are not known. */
@@ -115,7 +118,9 @@ function readTerm(term: Term, scope: Scope, line: Line): ReadTerm {
 
 /** All terms hold. `isUpper`: what is not known counts as true, otherwise as false. */
 function join(
-  terms: readonly ReadTerm[], isUpper: boolean, { budget }: Scope,
+  terms: readonly ReadTerm[],
+  isUpper: boolean,
+  { budget }: Scope,
 ): { branches: Branch[]; isExact: boolean } {
   let branches = [...always]
   let isExact = true
@@ -127,8 +132,14 @@ function join(
       branches = branches.map(({ match, except }) => ({ match, except: [...except, ...known] }))
       continue
     }
-    const joined = branches.length * any.length > maxAlternatives ? undefined : branches.flatMap(({ match, except }) =>
-      any.map((other) => ({ match: both(match, other, budget), except })).filter((branch) => branch.match !== 'never'))
+    const joined =
+      branches.length * any.length > maxAlternatives
+        ? undefined
+        : branches.flatMap(({ match, except }) =>
+            any
+              .map((other) => ({ match: both(match, other, budget), except }))
+              .filter((branch) => branch.match !== 'never'),
+          )
     const exact = joined?.filter((branch): branch is Branch => branch.match !== undefined) ?? []
     if (exact.length !== joined?.length) isExact = false
     if (exact.length === joined?.length || !isUpper) branches = exact

@@ -7,7 +7,14 @@ import { readBind } from './haproxy-bind.ts'
 import { modernAction } from './haproxy-edits.ts'
 import { conditional, timeMs, wordSet, type Line, type Section } from './haproxy-lines.ts'
 import {
-  block, bounded, noteHarmless, noteUnsupported, unsupported, type Context, type Phase, type Proxy,
+  block,
+  bounded,
+  noteHarmless,
+  noteUnsupported,
+  unsupported,
+  type Context,
+  type Phase,
+  type Proxy,
 } from './haproxy-model.ts'
 import { readErrorFile } from './haproxy-replies.ts'
 
@@ -23,7 +30,8 @@ const harmlessOptions = wordSet(`dontlognull dontlog-normal logasap log-separate
 const connectionOptions = wordSet('http-server-close httpclose forceclose prefer-last-server http-tunnel')
 
 /** They have an effect that is lost, but cannot keep anybody out. */
-const lost = wordSet(`compression email-alert errorloc errorloc302 errorloc303 http-error monitor monitor-net force-persist
+const lost =
+  wordSet(`compression email-alert errorloc errorloc302 errorloc303 http-error monitor monitor-net force-persist
   ignore-persist persist retry-on source rate-limit http-send-name-header rsprep rspirep rspadd rspdel rspidel reqadd`)
 const lostOptions = wordSet(`originalto forwarded persist accept-invalid-http-request accept-invalid-http-response
   accept-unsafe-violations-in-http-request accept-unsafe-violations-in-http-response h1-case-adjust-bogus-client
@@ -31,22 +39,29 @@ const lostOptions = wordSet(`originalto forwarded persist accept-invalid-http-re
 const lostFilters = wordSet('compression cache trace bwlim-in bwlim-out')
 
 const timeouts = wordSet('connect client server http-request http-keep-alive tunnel queue check')
-const oldTimeouts: ReadonlyMap<string, string> =
-  new Map([['contimeout', 'connect'], ['clitimeout', 'client'], ['srvtimeout', 'server']])
+const oldTimeouts: ReadonlyMap<string, string> = new Map([
+  ['contimeout', 'connect'],
+  ['clitimeout', 'client'],
+  ['srvtimeout', 'server'],
+])
 const maxTimeoutMs = 24 * 24 * 3600_000
 const monitorPage = '<html><body><h1>200 OK</h1>\nService ready.\n</body></html>\n'
 
 /** @param errorSections `http-errors` sections by name */
 export function readDirective(
-  proxy: Proxy, line: Line, errorSections: ReadonlyMap<string, Section>, context: Context,
+  proxy: Proxy,
+  line: Line,
+  errorSections: ReadonlyMap<string, Section>,
+  context: Context,
 ): void {
   const { draft } = context
   const [keyword = '', first = '', ...rest] = line.words
   const isKnown = takeRule(proxy, line, context) || proxy.pool.take(line, context) || takeSetting(proxy, line, context)
   if (isKnown) return
   if (keyword === 'errorfiles' && errorSections.has(first)) {
-    const wanted =
-      errorSections.get(first)!.lines.filter(({ words }) => rest.length === 0 || rest.includes(words[1] ?? ''))
+    const wanted = errorSections
+      .get(first)!
+      .lines.filter(({ words }) => rest.length === 0 || rest.includes(words[1] ?? ''))
     for (const one of wanted) takeErrorFile(proxy, one, context)
   } else if (harmless.has(keyword)) noteHarmless(draft, line, keyword)
   else if (lost.has(keyword) || (keyword === 'filter' && lostFilters.has(first))) noteUnsupported(draft, line, keyword)
@@ -64,8 +79,8 @@ function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
   const { rules, isHttp, section } = proxy
   const [keyword = '', first = ''] = line.words
   const add = (phase: Phase, words: readonly string[]): true => {
-    const isForHttp = ['monitor', 'request', 'legacy', 'redirect', 'response'].includes(phase)
-      && keyword !== 'tcp-response'
+    const isForHttp =
+      ['monitor', 'request', 'legacy', 'redirect', 'response'].includes(phase) && keyword !== 'tcp-response'
     if (isForHttp && !proxy.hasMode && /^(deny|tarpit|reject|silent-drop|auth)$/.test(words[0] ?? '')) {
       block(draft, line, 'the section has no `mode`, which may be set in another file')
       proxy.blockedBy ??= line
@@ -74,19 +89,36 @@ function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
     return true
   }
   switch (keyword) {
-    case 'http-request': return add('request', line.words.slice(1))
-    case 'http-response': case 'http-after-response': return add('response', line.words.slice(1))
-    case 'redirect': return add('redirect', line.words)
-    case 'use-server': return add('server', line.words)
-    case 'use_backend': return add('backend', line.words.slice(1))
+    case 'http-request':
+      return add('request', line.words.slice(1))
+    case 'http-response':
+    case 'http-after-response':
+      return add('response', line.words.slice(1))
+    case 'redirect':
+      return add('redirect', line.words)
+    case 'use-server':
+      return add('server', line.words)
+    case 'use_backend':
+      return add('backend', line.words.slice(1))
     case 'block':
       // HAProxy evaluates it before all `http-request` rules.
       return add('monitor', ['deny', ...line.words.slice(1)])
     case 'monitor-uri':
       if (section.kind === 'backend') return true
-      return add('monitor',
-        ['return', 'content-type', 'text/html', 'string', monitorPage, 'if', '{', 'path', first, '}'])
-    case 'tcp-request': case 'tcp-response':
+      return add('monitor', [
+        'return',
+        'content-type',
+        'text/html',
+        'string',
+        monitorPage,
+        'if',
+        '{',
+        'path',
+        first,
+        '}',
+      ])
+    case 'tcp-request':
+    case 'tcp-response':
       if (first === 'inspect-delay') draft.note('needless', line, 'a ClientHello or a request is waited for without it')
       else if (keyword === 'tcp-response') add('response', line.words.slice(2))
       else if (first === 'connection' || first === 'session' || first === 'content') add(first, line.words.slice(2))
@@ -107,7 +139,9 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
   const [keyword = '', first = '', ...rest] = line.words
   const isFrontend = proxy.section.kind !== 'backend'
   switch (keyword) {
-    case 'acl': case 'disabled': case 'stick-table':
+    case 'acl':
+    case 'disabled':
+    case 'stick-table':
       return true
     case 'mode':
       return first === 'http' || first === 'tcp'
@@ -124,7 +158,9 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
     case 'timeout':
       takeTimeout(proxy, oldTimeouts.get(first) ?? first, rest[0], line, context)
       return true
-    case 'contimeout': case 'clitimeout': case 'srvtimeout':
+    case 'contimeout':
+    case 'clitimeout':
+    case 'srvtimeout':
       takeTimeout(proxy, oldTimeouts.get(keyword)!, first, line, context)
       return true
     case 'default_backend':
@@ -142,7 +178,11 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
     case 'unique-id-format':
       draft.note('differs', line, 'an id is 32 hexadecimal digits')
       return true
-    case 'log': case 'log-format': case 'log-tag': case 'log-format-sd': case 'error-log-format':
+    case 'log':
+    case 'log-format':
+    case 'log-tag':
+    case 'log-format-sd':
+    case 'error-log-format':
       draft.note('needless', line, 'see `accessLog` of listeners')
       return true
     case 'no':
@@ -166,8 +206,11 @@ function takeOption(proxy: Proxy, line: Line, { draft }: Context): boolean {
   }
   if (name !== 'forwardfor') return false
   proxy.forwardsFor = true
-  draft.note('differs', line,
-    'what clients say in X-Forwarded-For is replaced; where another proxy of yours stands in front: `forwardedHeaders: append`')
+  draft.note(
+    'differs',
+    line,
+    'what clients say in X-Forwarded-For is replaced; where another proxy of yours stands in front: `forwardedHeaders: append`',
+  )
   for (let i = 0; i < options.length; i++) {
     const option = options[i]!
     if (option === 'header') {

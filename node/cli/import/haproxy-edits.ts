@@ -2,14 +2,30 @@
 import { given, groupsOf, headerFault, patternFault, type Part } from './draft.ts'
 import type { Line } from './haproxy-lines.ts'
 import {
-  noteUnsupported, unsupported, type Change, type Effect, type HeaderEdit, type Outcome, type Scope,
+  noteUnsupported,
+  unsupported,
+  type Change,
+  type Effect,
+  type HeaderEdit,
+  type Outcome,
+  type Scope,
 } from './haproxy-model.ts'
 
-const variables: ReadonlyMap<string, string> = new Map(Object.entries({
-  '%ci': 'client_ip', '%[src]': 'client_ip', '%cp': 'client_port', '%[src_port]': 'client_port',
-  '%fi': 'server_ip', '%[dst]': 'server_ip', '%fp': 'port', '%[dst_port]': 'port',
-  '%[hdr(host)]': 'http_host', '%[hdr(host),field(1,:)]': 'host', '%[hdr(host),host_only]': 'host',
-}))
+const variables: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    '%ci': 'client_ip',
+    '%[src]': 'client_ip',
+    '%cp': 'client_port',
+    '%[src_port]': 'client_port',
+    '%fi': 'server_ip',
+    '%[dst]': 'server_ip',
+    '%fp': 'port',
+    '%[dst_port]': 'port',
+    '%[hdr(host)]': 'http_host',
+    '%[hdr(host),field(1,:)]': 'host',
+    '%[hdr(host),host_only]': 'host',
+  }),
+)
 const uniqueId = /^%(ID|\[unique-id\]|\[uuid(\(4?\))?\])$/
 
 /** A log-format string as a header value. undefined: it has an expression that Haechi has no variable for. */
@@ -20,14 +36,23 @@ function valueOf(format: string, { bind, listener }: Scope): Pick<HeaderEdit, 'v
     const isId = listener.requestId !== undefined && /^%(ID|\[unique-id\])$/.test(part)
     const variable = isId ? 'request_id' : variables.get(part.replace(/(req\.f?)?hdr\(host\)/i, 'hdr(host)'))
     if (variable !== undefined) parts.push({ text: `\${${variable}}`, isVariable: true })
-    else if (choice !== null) parts.push({ text: bind.tls === undefined ? choice[2] ?? '0' : choice[1] ?? '1' })
+    else if (choice !== null) parts.push({ text: bind.tls === undefined ? (choice[2] ?? '0') : (choice[1] ?? '1') })
     else if (part === '%%' || part === '%') parts.push({ text: '%' })
     else if (part.startsWith('%')) return undefined
     else parts.push({ text: part })
   }
   const count = parts.filter(({ isVariable }) => isVariable).length
-  if (count === 0) return { value: parts.map(({ text }) => text).join('').trim() }
-  const value = parts.map(({ text, isVariable }) => (isVariable ? text : text.replaceAll('$', '$$$$'))).join('').trim()
+  if (count === 0)
+    return {
+      value: parts
+        .map(({ text }) => text)
+        .join('')
+        .trim(),
+    }
+  const value = parts
+    .map(({ text, isVariable }) => (isVariable ? text : text.replaceAll('$', '$$$$')))
+    .join('')
+    .trim()
   return count > 8 ? undefined : { value, variables: true }
 }
 
@@ -73,8 +98,12 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
     if (isSame || lower === 'x-forwarded-for') draft.note(isSame ? 'needless' : 'skipped', line, setByHaechi(name))
     if (lower === 'x-forwarded-for') return omitted(subject)
     // Another value is reported only if a request with it reaches a member; many are redirected.
-    return { kind: 'change', subject, apply: (outcome) => ({ forwardedProto: { line, isSame }, ...outcome }),
-      fallback: unchanged }
+    return {
+      kind: 'change',
+      subject,
+      apply: (outcome) => ({ forwardedProto: { line, isSame }, ...outcome }),
+      fallback: unchanged,
+    }
   }
   if (!isResponse && lower === 'host' && !isRemoval) return hostEffect(value?.value, line)
   const fault = headerFault(name, value?.value, isResponse ? 'response' : 'request')
@@ -99,32 +128,40 @@ function hostEffect(host: string | undefined, line: Line): Effect {
   if (host === undefined || !/^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(:[1-9][0-9]{0,4})?$/.test(host)) {
     return { kind: 'block', why: unsupported(line.words.slice(1, 4).join(' ')) }
   }
-  return { kind: 'change', subject: 'header:host',
-    apply: (outcome) => ({ ...outcome, rewrite: { host, ...outcome.rewrite } }) }
+  return {
+    kind: 'change',
+    subject: 'header:host',
+    apply: (outcome) => ({ ...outcome, rewrite: { host, ...outcome.rewrite } }),
+  }
 }
 
 /** The usual forms of `http-response replace-header`: a new prefix of Location, and flags for cookies. */
 export function responseRewrite([, name = '', from = '', to = '']: readonly string[]): Change | undefined {
   const change = (make: (old: Outcome['rewriteResponse']) => Part): Change => ({
     kind: 'change',
-    apply: (outcome) =>
-      ({ ...outcome, rewriteResponse: { ...outcome.rewriteResponse, ...make(outcome.rewriteResponse) } }),
+    apply: (outcome) => ({
+      ...outcome,
+      rewriteResponse: { ...outcome.rewriteResponse, ...make(outcome.rewriteResponse) },
+    }),
     fallback: unchanged,
   })
   const [, oldPrefix] = /^\^?((?:[\w:/.-]|\\[./])+)\(\.\*\)\$?$/.exec(from) ?? []
   const [, newPrefix] = /^([\w:/.-]*)\\1$/.exec(to) ?? []
   if (name.toLowerCase() === 'location' && oldPrefix !== undefined && newPrefix !== undefined) {
-    return change((old) =>
-      ({ location: [...(old?.location ?? []), { from: oldPrefix.replaceAll('\\', ''), to: newPrefix }] }))
+    return change((old) => ({
+      location: [...(old?.location ?? []), { from: oldPrefix.replaceAll('\\', ''), to: newPrefix }],
+    }))
   }
-  const addsFlags = /^\^?\(\.[*+]\)\$?$/.test(from)
-    && /^\\1(; ?(secure|httponly|samesite=(lax|strict|none)))+$/i.test(to)
+  const addsFlags =
+    /^\^?\(\.[*+]\)\$?$/.test(from) && /^\\1(; ?(secure|httponly|samesite=(lax|strict|none)))+$/i.test(to)
   if (name.toLowerCase() !== 'set-cookie' || !addsFlags) return undefined
-  return change(() => given({
-    cookieSecure: /secure/i.test(to) || undefined,
-    cookieHttpOnly: /httponly/i.test(to) || undefined,
-    cookieSameSite: /samesite=(\w+)/i.exec(to)?.[1]!.toLowerCase(),
-  }))
+  return change(() =>
+    given({
+      cookieSecure: /secure/i.test(to) || undefined,
+      cookieHttpOnly: /httponly/i.test(to) || undefined,
+      cookieSameSite: /samesite=(\w+)/i.exec(to)?.[1]!.toLowerCase(),
+    }),
+  )
 }
 
 const asReplacement = (text: string): string => text.replaceAll('$', '$$$$').replace(/\\(\d)/g, '$$$1')

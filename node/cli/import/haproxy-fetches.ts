@@ -45,16 +45,20 @@ export function readTest(words: readonly string[], scope: Scope, source: Source)
   scope.budget.steps -= values.length
   if (scope.budget.steps < 0) return 'the file has too many rules to combine'
   const test = { how, values, ignoresCase }
-  return connectionTest(name, test, scope, source)
-    ?? (scope.isHttp && !scope.isResponse ? requestTest(isHost ? 'host' : name, argument, test, scope, source)
-      : undefined)
-    ?? unknown
+  return (
+    connectionTest(name, test, scope, source) ??
+    (scope.isHttp && !scope.isResponse
+      ? requestTest(isHost ? 'host' : name, argument, test, scope, source)
+      : undefined) ??
+    unknown
+  )
 }
 
 /** The fetch that a variable holds, if the frontend sets it once, for every request, before its other rules. */
 function fetchOf(variable: string, { frontend, proxy }: Scope, source: Source): string | undefined {
   const setter = `set-${variable}`
-  const setters = [...new Set([frontend, proxy])].flatMap(({ section }) => section.lines)
+  const setters = [...new Set([frontend, proxy])]
+    .flatMap(({ section }) => section.lines)
     .filter(({ words }) => words.some((word) => word.includes(variable.slice(4, -1)) && /set-var/.test(word)))
   const { request } = frontend.rules
   const end = request.findIndex(({ action }) => !/^(set-var|capture)/.test(action[0] ?? ''))
@@ -84,13 +88,15 @@ function connectionTest(name: string, test: Test, scope: Scope, source: Source):
   const flag = (holds: boolean): Tested | undefined =>
     how === 'found' ? undefined : values.length === 0 ? constant(holds) : compare(Number(holds), values)
   switch (name) {
-    case 'always_true': case 'wait_end':
+    case 'always_true':
+    case 'wait_end':
       return flag(true)
     case 'always_false':
       return flag(false)
     case 'ssl_fc':
       return flag(bind.tls !== undefined)
-    case 'ssl_c_used': case 'ssl_fc_has_crt':
+    case 'ssl_c_used':
+    case 'ssl_fc_has_crt':
       return bind.clientAuth === 'optional' ? undefined : flag(bind.clientAuth === 'required')
     case 'ssl_c_verify':
       // A certificate that fails verification never gets past the handshake.
@@ -104,12 +110,15 @@ function connectionTest(name: string, test: Test, scope: Scope, source: Source):
       if (!['str', 'ip'].includes(how) || sources.includes(undefined)) return undefined
       return sources.length === 0 ? [] : [{ sources: sources as string[] }]
     }
-    case 'nbsrv': case 'srv_is_up':
+    case 'nbsrv':
+    case 'srv_is_up':
       draft.note('skipped', source, 'routes cannot depend on the health of members; they are assumed to be up')
       return name === 'nbsrv' ? compare(4096, values) : flag(true)
-    case 'req_ssl_hello_type': case 'req.ssl_hello_type':
+    case 'req_ssl_hello_type':
+    case 'req.ssl_hello_type':
       return scope.isPassthrough ? compare(1, values) : undefined
-    case 'req_ssl_sni': case 'req.ssl_sni':
+    case 'req_ssl_sni':
+    case 'req.ssl_sni':
       return scope.isPassthrough ? serverNames(test, scope, source) : undefined
     case 'ssl_fc_sni':
       if (bind.tls === undefined) return []
@@ -126,7 +135,10 @@ function network(text: string): string | undefined {
   if (text === 'localhost') return '127.0.0.1'
   const [, address, mask] = /^([\d.]+)\/(\d+\.\d+\.\d+\.\d+)$/.exec(text) ?? []
   if (mask === undefined) return networkOf(text)
-  const bits = mask.split('.').map((byte) => Number(byte).toString(2).padStart(8, '0')).join('')
+  const bits = mask
+    .split('.')
+    .map((byte) => Number(byte).toString(2).padStart(8, '0'))
+    .join('')
   return bits.length === 32 && /^1*0*$/.test(bits) ? networkOf(`${address}/${bits.lastIndexOf('1') + 1}`) : undefined
 }
 
@@ -145,7 +157,8 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
       if (scope.decidesAccess === true && ['end', 'dir', 'dom'].includes(how)) return undefined
       if (how !== 'beg') scope.draft.note('differs', source, 'only the path is compared, not the query')
       // A rule that searches the query must not be reduced to the path.
-      return how === 'sub' || (how === 'reg' && !values.every((value) => /^\^[\w/\\-]+$/.test(value))) ? undefined
+      return how === 'sub' || (how === 'reg' && !values.every((value) => /^\^[\w/\\-]+$/.test(value)))
+        ? undefined
         : paths(test)
     case 'path':
       return paths(test)
@@ -154,20 +167,25 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
         return undefined
       }
       return values.length === 0 ? [] : [{ methods: values.map((value) => value.toUpperCase()) }]
-    case 'hdr': case 'req.hdr':
+    case 'hdr':
+    case 'req.hdr':
       if (how === 'reg') scope.draft.note('differs', source, 'a match of the regular expression can span commas')
       return named('headers', argument, test, true)
     case 'req.fhdr':
       return named('headers', argument, test, false)
-    case 'hdr_cnt': case 'req.hdr_cnt': case 'req.fhdr_cnt': {
+    case 'hdr_cnt':
+    case 'req.hdr_cnt':
+    case 'req.fhdr_cnt': {
       const count = values.join(' ')
       const isAbsent = /^(0|eq 0|lt 1|le 0)$/.test(count)
       if (!isName(argument) || (!isAbsent && !/^(gt 0|ge 1)$/.test(count))) return undefined
       return [{ headers: [{ name: argument, ...(isAbsent ? { not: true } : {}) }] }]
     }
-    case 'cook': case 'req.cook':
+    case 'cook':
+    case 'req.cook':
       return named('cookies', argument, test, false)
-    case 'url_param': case 'urlp':
+    case 'url_param':
+    case 'urlp':
       return named('query', argument, test, false)
     default:
       return undefined
@@ -199,14 +217,18 @@ function checked(patterns: readonly string[], make: (pattern: string) => RouteMa
 /** Regular expressions for a test; `start` and `end` match the two ends of a value. */
 function patternsOf({ how, values, ignoresCase }: Test, start = '^', end = '$'): string[] | undefined {
   const delimiters = { dir: '[/?]', dom: '[/?.:]' }[how]
-  const around = delimiters === undefined
-    ? { str: [start, end], beg: [start, ''], end: ['', end], sub: ['', ''] }[how]
-    : [`(?:${start}|${delimiters})`, `(?:${delimiters}|${end})`]
+  const around =
+    delimiters === undefined
+      ? { str: [start, end], beg: [start, ''], end: ['', end], sub: ['', ''] }[how]
+      : [`(?:${start}|${delimiters})`, `(?:${delimiters}|${end})`]
   const trim = (value: string): string => value.replace(new RegExp(`^${delimiters}|${delimiters}$`, 'g'), '')
-  const patterns = how === 'reg'
-    ? values.map((value) => value.replace(/^\^/, () => start).replace(/(?<!\\)\$$/, () => end))
-    : around && groups(delimiters === undefined ? values
-      : values.map(trim)).map((group) => around[0] + oneOf(group) + around[1])
+  const patterns =
+    how === 'reg'
+      ? values.map((value) => value.replace(/^\^/, () => start).replace(/(?<!\\)\$$/, () => end))
+      : around &&
+        groups(delimiters === undefined ? values : values.map(trim)).map(
+          (group) => around[0] + oneOf(group) + around[1],
+        )
   return ignoresCase ? patterns?.map(ignoringCase) : patterns
 }
 

@@ -44,8 +44,13 @@ export function noteCiphers(draft: Draft, line: Line): void {
 }
 
 export function readGlobals(sections: readonly Section[], draft: Draft): Globals {
-  const globals: Globals =
-    { maxConnections: undefined, bases: new Map(), bindOptions: [], serverOptions: [], stored: new Map() }
+  const globals: Globals = {
+    maxConnections: undefined,
+    bases: new Map(),
+    bindOptions: [],
+    serverOptions: [],
+    stored: new Map(),
+  }
   for (const line of sections.filter(({ kind }) => kind === 'global').flatMap(({ lines }) => lines)) {
     const [keyword = '', value = ''] = line.words
     if (keyword === 'maxconn' && /^\d+$/.test(value)) {
@@ -56,7 +61,8 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
     else if (keyword === 'ssl-default-server-options') globals.serverOptions.push(...wordsFrom(line, 1))
     else if (keyword === 'ssl-server-verify') {
       globals.serverOptions.push({ text: 'verify', line }, { text: value, line })
-    } else if (/^ssl-default-(bind|server)-(ciphers|ciphersuites|curves|sigalgs)$/.test(keyword)) noteCiphers(draft, line)
+    } else if (/^ssl-default-(bind|server)-(ciphers|ciphersuites|curves|sigalgs)$/.test(keyword))
+      noteCiphers(draft, line)
     else if (requestLimits.has(keyword)) {
       draft.note('differs', line, '`maxHeadBytes` and `maxHeaders` of a listener limit the request head')
     } else if (processSettings.has(keyword) || keyword.startsWith('tune.')) {
@@ -75,12 +81,14 @@ function readStore({ name, lines }: Section, globals: Globals, draft: Draft): vo
     if (words[0] === 'crt-base' || words[0] === 'key-base') bases.set(words[0], words[1] ?? '')
     else if (words[0] !== 'load' || file === undefined) noteUnsupported(draft, line, words[0]!)
     else {
-      const files =
-        { file: resolvePath(file, bases.get('crt-base')), keyFile: key && resolvePath(key, bases.get('key-base')) }
+      const files = {
+        file: resolvePath(file, bases.get('crt-base')),
+        keyFile: key && resolvePath(key, bases.get('key-base')),
+      }
       const alias = valueAfter(words, 'alias') ?? file
       globals.stored.set(name === '' ? alias : `@${name}/${alias}`, files)
-      for (const word of words.filter((one, i) => i % 2 === 1
-        && !['crt', 'key', 'alias'].includes(one))) noteUnsupported(draft, line, word)
+      for (const word of words.filter((one, i) => i % 2 === 1 && !['crt', 'key', 'alias'].includes(one)))
+        noteUnsupported(draft, line, word)
     }
   }
 }

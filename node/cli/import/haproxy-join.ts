@@ -39,8 +39,11 @@ function affixes(texts: readonly string[] | undefined, regex: string | undefined
   const found = form.exec(regex ?? '')
   if (found === null) return undefined
   const parts = (found[2] ?? found[3]!).match(new RegExp(`${plain}+`, 'g'))!
-  return { texts: parts.map((part) => part.replace(/\\(.)/g, '$1')), ignoresCase: found[1] !== undefined,
-    isWhole: found[4] === '' }
+  return {
+    texts: parts.map((part) => part.replace(/\\(.)/g, '$1')),
+    ignoresCase: found[1] !== undefined,
+    isWhole: found[4] === '',
+  }
 }
 
 function spelled(text: string, ignoresCase: boolean): string {
@@ -55,8 +58,11 @@ function anyOf({ texts, ignoresCase }: Affixes): string {
 /** Whether everything that begins with one of `narrow` passes `wide`. */
 function implies(narrow: Affixes, wide: Affixes): boolean {
   const fold = (text: string): string => (wide.ignoresCase ? text.toLowerCase() : text)
-  return wide.isWhole && (wide.ignoresCase || !narrow.ignoresCase)
-    && narrow.texts.every((text) => wide.texts.some((other) => fold(text).startsWith(fold(other))))
+  return (
+    wide.isWhole &&
+    (wide.ignoresCase || !narrow.ignoresCase) &&
+    narrow.texts.every((text) => wide.texts.some((other) => fold(text).startsWith(fold(other))))
+  )
 }
 
 function areDisjoint(a: Affixes, b: Affixes): boolean {
@@ -66,10 +72,12 @@ function areDisjoint(a: Affixes, b: Affixes): boolean {
 
 /** Whether a suffix can begin inside a prefix. */
 function overlaps(start: Affixes, end: Affixes): boolean {
-  return start.texts.some((prefix) => end.texts.some((suffix) => {
-    const [x, y] = [prefix.toLowerCase(), suffix.toLowerCase()]
-    return [...x].some((_, at) => y.startsWith(x.slice(at)))
-  }))
+  return start.texts.some((prefix) =>
+    end.texts.some((suffix) => {
+      const [x, y] = [prefix.toLowerCase(), suffix.toLowerCase()]
+      return [...x].some((_, at) => y.startsWith(x.slice(at)))
+    }),
+  )
 }
 
 /** Joins path tests that `and` cannot, by the literal text at their ends. */
@@ -82,9 +90,10 @@ function joinPaths(a: RouteMatch, b: RouteMatch): Joined {
   const [start, other] = x === undefined ? [y, a] : [x, b]
   const end = affixes(other.suffixes, other.pathRegex, trailing)
   if (start?.isWhole !== true || end === undefined || overlaps(start, end)) return undefined
-  const pathRegex = start.ignoresCase && end.ignoresCase
-    ? `(?i)^${anyOf({ ...start, ignoresCase: false })}.*${anyOf({ ...end, ignoresCase: false })}$`
-    : `^${anyOf(start)}.*${anyOf(end)}$`
+  const pathRegex =
+    start.ignoresCase && end.ignoresCase
+      ? `(?i)^${anyOf({ ...start, ignoresCase: false })}.*${anyOf({ ...end, ignoresCase: false })}$`
+      : `^${anyOf(start)}.*${anyOf(end)}$`
   return and({ ...withoutPath(a), pathRegex }, withoutPath(b))
 }
 
@@ -129,7 +138,10 @@ function within(match: RouteMatch, list: readonly Entry[], budget: Budget): Entr
  * @returns undefined: routes cannot express it
  */
 export function inFront(
-  branches: readonly Branch[], then: readonly Entry[], rest: readonly Entry[], budget: Budget,
+  branches: readonly Branch[],
+  then: readonly Entry[],
+  rest: readonly Entry[],
+  budget: Budget,
 ): readonly Entry[] | undefined {
   let result = rest
   for (const { match, except } of branches.toReversed()) {

@@ -24,8 +24,8 @@ export function limitsOf(rule: Rule, scope: Scope): { limits: Limit[]; rest: Ter
       const tests = term.isNegated ? '' : testsOf(term, scope)
       if (typeof tests === 'string' || tests.length !== 1) continue
       const others = terms.filter((other) => other !== term)
-      const limit = sizeLimit(tests[0]!.join(' '), others, rule, scope)
-        ?? counterLimit(tests[0]!.join(' '), others, rule, scope)
+      const limit =
+        sizeLimit(tests[0]!.join(' '), others, rule, scope) ?? counterLimit(tests[0]!.join(' '), others, rule, scope)
       if (limit === undefined) continue
       limits.push(limit)
       return false
@@ -40,8 +40,10 @@ function sizeLimit(test: string, others: Term[], { line }: Rule, scope: Scope): 
   const bytes = Number(size) - Number(operator === 'ge')
   if (!(bytes > 0) || !scope.isHttp) return undefined
   scope.draft.note('differs', line, 'a larger body gets status 413, also if it is chunked')
-  const apply: Change['apply'] = (outcome) =>
-    ({ ...outcome, maxRequestBodyBytes: Math.min(bytes, outcome.maxRequestBodyBytes ?? bytes) })
+  const apply: Change['apply'] = (outcome) => ({
+    ...outcome,
+    maxRequestBodyBytes: Math.min(bytes, outcome.maxRequestBodyBytes ?? bytes),
+  })
   return { change: { kind: 'change', apply }, condition: readAlternatives([others], scope, line) }
 }
 
@@ -59,8 +61,8 @@ function counterLimit(test: string, others: Term[], { line }: Rule, scope: Scope
   const args = list.split(',').filter((arg) => arg !== '')
   const slot = bySource === undefined ? digit || args.shift() : undefined
   const owners = proxy === frontend ? [proxy] : [frontend, proxy]
-  const trackers =
-    owners.flatMap((owner) => phases.flatMap((phase) => owner.rules[phase].map((rule) => ({ rule, owner }))))
+  const trackers = owners
+    .flatMap((owner) => phases.flatMap((phase) => owner.rules[phase].map((rule) => ({ rule, owner }))))
     .filter(({ rule }) => rule.action[0]?.startsWith(`track-sc${slot ?? ''}`))
   scope.budget.steps -= owners.reduce((sum, { section }) => sum + section.lines.length, 0)
   const [tracker] = trackers
@@ -72,21 +74,28 @@ function counterLimit(test: string, others: Term[], { line }: Rule, scope: Scope
   if (tracked.length > 0 && tracker!.owner !== proxy) return undefined
   const parts = alternativesOf(tracked.slice(1))
   if (tracked[0] === 'unless' && parts.some((terms) => terms.length !== 1)) return undefined
-  const counted = tracked[0] === 'unless' ? [parts.flat().map((term) => ({ ...term, isNegated: !term.isNegated }))]
-    : parts
-  const condition = readAlternatives(counted.map((terms) => [...terms, ...others]), scope, line)
+  const counted =
+    tracked[0] === 'unless' ? [parts.flat().map((term) => ({ ...term, isNegated: !term.isNegated }))] : parts
+  const condition = readAlternatives(
+    counted.map((terms) => [...terms, ...others]),
+    scope,
+    line,
+  )
   if (counter === 'conn_cur') {
     listener.maxConnectionsPerSource = Math.min(requests, listener.maxConnectionsPerSource ?? requests)
     draft.note('differs', line, 'the limit applies to every client of the listener, and further connections are closed')
     return { change: { kind: 'change', apply: (outcome) => outcome }, condition: { may: [], must: [], why: undefined } }
   }
-  const trackedIn = slot === undefined ? undefined
-    : valueAfter(tracker!.rule.action, 'table') ?? tracker!.owner.section.name
+  const trackedIn =
+    slot === undefined ? undefined : (valueAfter(tracker!.rule.action, 'table') ?? tracker!.owner.section.name)
   const table = tables.get(args[0] ?? trackedIn ?? proxy.section.name)
   const perMs = timeMs(new RegExp(`${counter}\\(([^)]+)\\)`).exec(table?.words.join(' ') ?? '')?.[1])
   if (perMs === undefined || (counter === 'conn_rate') === scope.isHttp) return undefined
-  draft.note('differs', line,
-    'the rate is a token bucket for each listener or route, and an HTTP client over it gets status 429')
+  draft.note(
+    'differs',
+    line,
+    'the rate is a token bucket for each listener or route, and an HTTP client over it gets status 429',
+  )
   const apply: Change['apply'] = (outcome) => ({ ...outcome, rate: stricter({ requests, perMs }, outcome.rate) })
   return { change: { kind: 'change', apply, coversReplies: true }, condition }
 }

@@ -20,9 +20,25 @@ export interface Section {
 }
 
 const sectionKinds = new Set([
-  'global', 'defaults', 'frontend', 'backend', 'listen', 'resolvers', 'peers', 'userlist', 'mailers', 'program',
-    'cache', 'ring', 'http-errors', 'log-forward', 'fcgi-app', 'crt-store',
-  'traces', 'acme', 'log-profile',
+  'global',
+  'defaults',
+  'frontend',
+  'backend',
+  'listen',
+  'resolvers',
+  'peers',
+  'userlist',
+  'mailers',
+  'program',
+  'cache',
+  'ring',
+  'http-errors',
+  'log-forward',
+  'fcgi-app',
+  'crt-store',
+  'traces',
+  'acme',
+  'log-profile',
 ])
 
 /** Behind a backslash these stand for other characters; `\xHH` does, too. */
@@ -112,8 +128,10 @@ export function wordSet(list: string): ReadonlySet<string> {
 export function sizeOf(text: string | undefined): number | undefined {
   const match = /^(\d+)([kmg])?$/i.exec(text ?? '')
   if (match === null) return undefined
-  return Number(match[1]) * { k: 1024, m: 1024 ** 2, g: 1024 ** 3 }[(match[2] ?? '').toLowerCase() as 'k']
-    || Number(match[1])
+  return (
+    Number(match[1]) * { k: 1024, m: 1024 ** 2, g: 1024 ** 3 }[(match[2] ?? '').toLowerCase() as 'k'] ||
+    Number(match[1])
+  )
 }
 
 /** The word behind a keyword. */
@@ -123,9 +141,10 @@ export function valueAfter(words: readonly string[], keyword: string): string | 
 }
 
 /** Splits words at `if` or `unless`. */
-export function conditional(
-  words: readonly string[],
-): { readonly action: readonly string[]; readonly condition: readonly string[] } {
+export function conditional(words: readonly string[]): {
+  readonly action: readonly string[]
+  readonly condition: readonly string[]
+} {
   const at = words.findIndex((word) => word === 'if' || word === 'unless')
   return at < 0 ? { action: words, condition: [] } : { action: words.slice(0, at), condition: words.slice(at) }
 }

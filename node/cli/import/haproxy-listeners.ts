@@ -7,8 +7,17 @@ import { cannotCombine } from './haproxy-conditions.ts'
 import { setByHaechi } from './haproxy-edits.ts'
 import { isEverything } from './haproxy-join.ts'
 import {
-  block, boundedTime, noteUnsupported, type Context, type Entry, type HeaderEdit, type Outcome, type Phase,
-  type Proxy, type Rate, type Scope,
+  block,
+  boundedTime,
+  noteUnsupported,
+  type Context,
+  type Entry,
+  type HeaderEdit,
+  type Outcome,
+  type Phase,
+  type Proxy,
+  type Rate,
+  type Scope,
 } from './haproxy-model.ts'
 import { entriesOf, only, withPhases } from './haproxy-routes.ts'
 import { fieldsOf, type RouteMatch } from './route-match.ts'
@@ -28,12 +37,15 @@ export function speaksHttp(proxy: Proxy, context: Context): boolean {
 
 function isStatsPage(proxy: Proxy, context: Context): boolean {
   const all = [proxy, ...backendsOf(proxy, context)]
-  const actions =
-    all.flatMap(({ rules }) => [...rules.monitor, ...rules.request, ...rules.redirect]).map(({ action }) => action)
-  return all.every(({ pool }) => !pool.hasServerLines)
-    && (all.some(({ stats }) => stats.length > 0) || actions.some(([, name]) => name === 'prometheus-exporter'))
-    && !actions.some(([kind]) => kind === 'return' || kind === 'redirect')
-    && proxy.rules.backend.every(({ action }) => context.backends.has(action[0] ?? ''))
+  const actions = all
+    .flatMap(({ rules }) => [...rules.monitor, ...rules.request, ...rules.redirect])
+    .map(({ action }) => action)
+  return (
+    all.every(({ pool }) => !pool.hasServerLines) &&
+    (all.some(({ stats }) => stats.length > 0) || actions.some(([, name]) => name === 'prometheus-exporter')) &&
+    !actions.some(([kind]) => kind === 'return' || kind === 'redirect') &&
+    proxy.rules.backend.every(({ action }) => context.backends.has(action[0] ?? ''))
+  )
 }
 
 export function emitListeners(proxy: Proxy, context: Context): void {
@@ -44,8 +56,8 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     for (const line of [section.head, ...section.lines]) draft.note('needless', line, replaced)
     return
   }
-  for (const line of [proxy, ...backendsOf(proxy, context)].flatMap(({ stats }) => stats)) draft.note('skipped', line,
-    replaced)
+  for (const line of [proxy, ...backendsOf(proxy, context)].flatMap(({ stats }) => stats))
+    draft.note('skipped', line, replaced)
   if (binds.length === 0) draft.note('skipped', section.head, 'it has no bind that could be taken over')
   const isHttp = speaksHttp(proxy, context)
   if (isHttp && !proxy.forwardsFor) {
@@ -57,8 +69,9 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     if (context.budget.steps < 0) return void block(draft, section.head, 'the file has too many rules to combine')
     const isPassthrough = readsSni && !isHttp && bind.tls === undefined
     const listener = proxy.requestId === undefined || !isHttp ? {} : { requestId: proxy.requestId }
-    draft.listeners.push(listenerOf({ ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough,
-      isResponse: false, listener }))
+    draft.listeners.push(
+      listenerOf({ ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }),
+    )
   }
 }
 
@@ -66,8 +79,12 @@ export function emitListeners(proxy: Proxy, context: Context): void {
 function sourcePhases(scope: Scope, draft: Draft): Phase[] {
   const trial = { ...scope, draft, listener: {} }
   const all: Phase[] = ['connection', 'session', 'content']
-  const end = all.findIndex((phase) => !withPhases([phase], only({ base: '', backend: scope.proxy }), trial)
-    .every((entry) => testsOnlySources(entry) && entry.outcome.rate === undefined))
+  const end = all.findIndex(
+    (phase) =>
+      !withPhases([phase], only({ base: '', backend: scope.proxy }), trial).every(
+        (entry) => testsOnlySources(entry) && entry.outcome.rate === undefined,
+      ),
+  )
   return end < 0 ? all : all.slice(0, end)
 }
 
@@ -84,12 +101,14 @@ function listenerOf(scope: Scope): Part {
   if (access === undefined) block(draft, section.head, 'the file has too many rules to combine')
   const served = entries.findLast(({ outcome }) => outcome.backend !== undefined)?.outcome
   const tunnelTimeout = tunnelOf(served?.backend, scope)
-  const traffic = isHttp ? httpFields(entries, tunnelTimeout, scope)
+  const traffic = isHttp
+    ? httpFields(entries, tunnelTimeout, scope)
     : tcpFields(isBySource && served !== undefined ? only(served) : entries, tunnelTimeout, scope)
-  const refusesAll = bind.isBlocked || access === undefined
-    || (traffic['protocol'] === 'tcp' && traffic['pool'] === undefined)
-  const limits =
-    [frontend.maxConnections, bind.maxConnections, globals.maxConnections].filter((limit) => limit !== undefined)
+  const refusesAll =
+    bind.isBlocked || access === undefined || (traffic['protocol'] === 'tcp' && traffic['pool'] === undefined)
+  const limits = [frontend.maxConnections, bind.maxConnections, globals.maxConnections].filter(
+    (limit) => limit !== undefined,
+  )
   return given({
     name: draft.fresh('listener', section.name),
     address: bind.address,
@@ -126,8 +145,9 @@ function emptyPool(draft: Draft): string {
 
 /** Without `timeout tunnel`, the shorter of the client's and the server's timeout ends an idle connection. */
 function tunnelOf(backend: Proxy | undefined, { frontend }: Scope): string | undefined {
-  const sides =
-    [frontend.pool.timeouts.get('client'), backend?.pool.timeouts.get('server')].flatMap((one) => one?.ms ?? [])
+  const sides = [frontend.pool.timeouts.get('client'), backend?.pool.timeouts.get('server')].flatMap(
+    (one) => one?.ms ?? [],
+  )
   const ms = backend?.pool.timeouts.get('tunnel')?.ms ?? (sides.length === 0 ? undefined : Math.min(...sides))
   return ms === undefined ? undefined : duration(ms)
 }
@@ -147,8 +167,9 @@ function inParts(match: RouteMatch): RouteMatch[] {
   const key = (['hosts', 'sources', 'pathsExact'] as const).find((name) => (match[name]?.length ?? 0) > 256)
   if (key === undefined) return [match]
   const list = match[key]!
-  return Array.from({ length: Math.ceil(list.length / 256) }, (_, i) => list.slice(256 * i, 256 * (i + 1)))
-    .flatMap((part) => inParts({ ...match, [key]: part }))
+  return Array.from({ length: Math.ceil(list.length / 256) }, (_, i) => list.slice(256 * i, 256 * (i + 1))).flatMap(
+    (part) => inParts({ ...match, [key]: part }),
+  )
 }
 
 function tcpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
@@ -166,22 +187,28 @@ function tcpFields(entries: readonly Entry[], tunnelTimeout: string | undefined,
       break
     }
     const target = backend === undefined ? { pool: emptyPool(draft) } : poolFields(backend, tunnelTimeout, scope)
-    for (const { hosts } of inParts({ hosts: match.hosts })) routes.push({ name: names.fresh(base, 'route'), hosts,
-      ...target })
+    for (const { hosts } of inParts({ hosts: match.hosts }))
+      routes.push({ name: names.fresh(base, 'route'), hosts, ...target })
   }
   if (!scope.isPassthrough || (routes.length === 0 && pool === undefined)) return { protocol: 'tcp', pool, rateLimit }
-  draft.note('differs', frontend.section.head,
-    'a tls-passthrough listener serves only clients that begin with a TLS handshake')
+  draft.note(
+    'differs',
+    frontend.section.head,
+    'a tls-passthrough listener serves only clients that begin with a TLS handshake',
+  )
   return { protocol: 'tls-passthrough', routes, pool, rateLimit }
 }
 
 function headersOf(edits: readonly HeaderEdit[]): Part | undefined {
   const lists = (['Request', 'Response'] as const).flatMap((side) => {
     const own = edits.filter((edit) => edit.side === side)
-    const set = own.filter(({ value }) => value !== undefined).map(({ name, value, variables }) =>
-      given({ name, value, variables }))
-    return [[`set${side}`, set],
-      [`remove${side}`, own.filter(({ value }) => value === undefined).map(({ name }) => name)]] as const
+    const set = own
+      .filter(({ value }) => value !== undefined)
+      .map(({ name, value, variables }) => given({ name, value, variables }))
+    return [
+      [`set${side}`, set],
+      [`remove${side}`, own.filter(({ value }) => value === undefined).map(({ name }) => name)],
+    ] as const
   })
   return edits.length === 0 ? undefined : Object.fromEntries(lists.filter(([, list]) => list.length > 0))
 }
@@ -194,8 +221,9 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
   const model = served[0] ?? entries.at(-1)!.outcome
   const shared = <Key extends keyof Outcome>(key: Key): Outcome[Key] | undefined =>
     served.every((outcome) => same(outcome[key], model[key])) ? model[key] : undefined
-  const edits =
-    (served[0]?.edits ?? []).filter((edit) => served.every((other) => other.edits?.some((one) => same(one, edit))))
+  const edits = (served[0]?.edits ?? []).filter((edit) =>
+    served.every((other) => other.edits?.some((one) => same(one, edit))),
+  )
   const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
   const names = new Names()
   const routes: Part[] = []
@@ -204,14 +232,19 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
     const { backend, respond, redirect, rewrite, rewriteResponse, forwardedProto } = outcome
     if (forwardedProto?.isSame === false) draft.note('skipped', forwardedProto.line, setByHaechi('X-Forwarded-Proto'))
     const action = given({
-      ...(backend && poolFields(backend, tunnelTimeout, scope)), respond, redirect, rewrite, rewriteResponse,
+      ...(backend && poolFields(backend, tunnelTimeout, scope)),
+      respond,
+      redirect,
+      rewrite,
+      rewriteResponse,
       headers: headersOf((outcome.edits ?? []).filter((edit) => !edits.some((one) => same(one, edit)))),
       rateLimit: rate === undefined ? rateLimitOf(outcome.rate) : undefined,
       maxRequestBodyBytes: maxRequestBodyBytes === undefined ? outcome.maxRequestBodyBytes : undefined,
     })
     if (isEverything(match) && Object.keys(action).join() === 'pool') pool = action['pool']
-    else for (const part of inParts(match)) routes.push({ name: names.fresh(outcome.base, 'route'), ...fieldsOf(part),
-      ...action })
+    else
+      for (const part of inParts(match))
+        routes.push({ name: names.fresh(outcome.base, 'route'), ...fieldsOf(part), ...action })
   }
   const { timeouts } = frontend.pool
   const client = timeouts.get('client')
@@ -221,7 +254,8 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
     protocol: bind.tls === undefined ? 'http' : 'https',
     routes: routes.length === 0 ? undefined : routes,
     pool,
-    requestHeadTimeout: head ? boundedTime(head.ms, 1, 600_000, draft, head.line)
+    requestHeadTimeout: head
+      ? boundedTime(head.ms, 1, 600_000, draft, head.line)
       : client && duration(client.ms, 600_000),
     clientKeepAlive: keepAlive && duration(keepAlive.ms),
     clientIdleTimeout: client && duration(client.ms),
@@ -240,7 +274,7 @@ function errorPagesOf(served: readonly Outcome[], { frontend, draft }: Scope): P
     const own = frontend.errorPages.get(status)
     // The page for 503 of a backend is the maintenance page of its pool.
     const wanted = status === 503 ? [] : backends.map(({ errorPages }) => errorPages.get(status) ?? own)
-    const page = wanted.every((one) => one?.body === wanted[0]?.body) ? wanted[0] ?? own : own
+    const page = wanted.every((one) => one?.body === wanted[0]?.body) ? (wanted[0] ?? own) : own
     for (const one of wanted) {
       if (one === undefined || one.body === page?.body) continue
       noteUnsupported(draft, one.line, one.line.words.slice(0, 2).join(' '))

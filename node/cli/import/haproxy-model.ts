@@ -8,8 +8,16 @@ import type { PoolDraft } from './haproxy-pool.ts'
 import type { RouteMatch } from './route-match.ts'
 
 /** The rule sets of a proxy, in the order in which HAProxy evaluates them. `allow` and `accept` end only their own. */
-export const phases =
-  ['connection', 'session', 'content', 'monitor', 'request', 'legacy', 'redirect', 'server'] as const
+export const phases = [
+  'connection',
+  'session',
+  'content',
+  'monitor',
+  'request',
+  'legacy',
+  'redirect',
+  'server',
+] as const
 export type Phase = (typeof phases)[number] | 'response' | 'backend'
 
 export interface Rule {
@@ -179,5 +187,8 @@ export function readFile(files: Files, path: string): { readonly text: string } 
 export function readList(files: Files, path: string): string[] | string {
   const file = readFile(files, path)
   if (typeof file === 'string') return file
-  return file.text.split(/[\r\n]+/).map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'))
+  return file.text
+    .split(/[\r\n]+/)
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('#'))
 }

@@ -8,7 +8,10 @@ const maxTtlMs = 24 * 24 * 3600_000
 
 /** A pool has one kind of persistence. A cookie wins over a table, as it does in HAProxy. */
 export function persistenceOf(
-  lines: readonly Line[], backend: string, isHttp: boolean, context: Context,
+  lines: readonly Line[],
+  backend: string,
+  isHttp: boolean,
+  context: Context,
 ): Part | undefined {
   const { draft } = context
   const cookie = lines.findLast(({ words }) => words[0] === 'cookie')
@@ -36,8 +39,11 @@ export function fitTables(tables: ReadonlyMap<Line, Part>, draft: Draft): void {
   if (total <= maxSessionEntries) return
   for (const [head, table] of tables) {
     table['maxEntries'] = Math.max(1, Math.floor((entriesOf(table) * maxSessionEntries) / total))
-    draft.note('differs', head,
-      `the persistence table has ${table['maxEntries']} entries, because all pools share a limit`)
+    draft.note(
+      'differs',
+      head,
+      `the persistence table has ${table['maxEntries']} entries, because all pools share a limit`,
+    )
   }
 }
 
@@ -60,13 +66,16 @@ function cookieOf(line: Line, draft: Draft): Part | undefined {
     else if (sameSite !== undefined) {
       cookie['sameSite'] = sameSite.toLowerCase()
       i++
-    } else if (['attr', 'maxidle', 'maxlife'].includes(option)) noteUnsupported(draft, line,
-      `${option} ${options[++i]}`)
+    } else if (['attr', 'maxidle', 'maxlife'].includes(option))
+      noteUnsupported(draft, line, `${option} ${options[++i]}`)
     else if (option !== 'insert' && option !== 'dynamic') noteUnsupported(draft, line, option)
   }
   if (cookie['sameSite'] === 'none') cookie['secure'] = 'always'
-  draft.note('differs', line,
-    'the value of the cookie is authenticated and names the member by itself: clients get a new one')
+  draft.note(
+    'differs',
+    line,
+    'the value of the cookie is authenticated and names the member by itself: clients get a new one',
+  )
   return { type: 'cookie', cookieName, cookie }
 }
 

@@ -6,18 +6,32 @@ import { checkOptions, readCheck, type Check } from './haproxy-check.ts'
 import { wordsFrom, type Word } from './haproxy-global.ts'
 import type { Line } from './haproxy-lines.ts'
 import {
-  block, bounded, boundedTime, noteHarmless, noteUnsupported, type Context, type Proxy,
+  block,
+  bounded,
+  boundedTime,
+  noteHarmless,
+  noteUnsupported,
+  type Context,
+  type Proxy,
 } from './haproxy-model.ts'
 import { persistenceOf } from './haproxy-persistence.ts'
 import { fits, maxReplyBytes } from './haproxy-replies.ts'
 import { readServer, type Server } from './haproxy-server.ts'
 
 const balances: ReadonlyMap<string, string> = new Map([
-  ['', 'round-robin'], ['roundrobin', 'round-robin'], ['static-rr', 'round-robin'], ['leastconn', 'least-connections'],
-  ['first', 'first-available'], ['random', 'random-two-choices'],
+  ['', 'round-robin'],
+  ['roundrobin', 'round-robin'],
+  ['static-rr', 'round-robin'],
+  ['leastconn', 'least-connections'],
+  ['first', 'first-available'],
+  ['random', 'random-two-choices'],
 ])
-const reuses: ReadonlyMap<string, string> =
-  new Map([['never', 'never'], ['safe', 'safe'], ['aggressive', 'always'], ['always', 'always']])
+const reuses: ReadonlyMap<string, string> = new Map([
+  ['never', 'never'],
+  ['safe', 'safe'],
+  ['aggressive', 'always'],
+  ['always', 'always'],
+])
 
 /** What a section and its defaults say about the servers' side. */
 export class PoolDraft {
@@ -64,7 +78,8 @@ export class PoolDraft {
     }
     // The rules of a section replace those of its defaults.
     const own = new Set(lines)
-    const rules = this.#checkRules.some((line) => own.has(line)) ? this.#checkRules.filter((line) => own.has(line))
+    const rules = this.#checkRules.some((line) => own.has(line))
+      ? this.#checkRules.filter((line) => own.has(line))
       : this.#checkRules
     const check = probed.length === 0 ? undefined : readCheck(this.#settings.get('check'), rules, draft)
     if (check === undefined) {
@@ -93,14 +108,16 @@ export class PoolDraft {
       retries: this.#retries(draft),
       connectionReuse: this.#reuse(isHttp, draft),
       persistence: persistenceOf(this.#stickLines, name, isHttp, context),
-      queue: servers.every(({ member }) => member['maxConnections'] === undefined) ? undefined : given({
-        timeout: queue && boundedTime(queue.ms, 1, 600_000, draft, queue.line),
-        maxLength: maxQueue && Math.min(100_000, Number(maxQueue) * servers.length),
-      }),
+      queue: servers.every(({ member }) => member['maxConnections'] === undefined)
+        ? undefined
+        : given({
+            timeout: queue && boundedTime(queue.ms, 1, 600_000, draft, queue.line),
+            maxLength: maxQueue && Math.min(100_000, Number(maxQueue) * servers.length),
+          }),
       slowStart: balance['balance'] === 'first-available' ? undefined : slowStart,
       ...fields,
-      maintenance: isOwnPage && fits(page.body, maxReplyBytes) ? { contentType: page.contentType, body: page.body }
-        : undefined,
+      maintenance:
+        isOwnPage && fits(page.body, maxReplyBytes) ? { contentType: page.contentType, body: page.body } : undefined,
       tls: tlsOf(first, healthCheck, isHttp, draft),
     })
   }
@@ -112,12 +129,20 @@ export class PoolDraft {
       const key = `${server.member['address']} ${server.member['port']}`
       const twin = byPlace.get(key)
       if (twin === undefined) byPlace.set(key, server)
-      else if (['backup', 'state', 'maxConnections']
-        .some((field) => (twin.member[field] ?? server.member[field]) !== undefined)) {
+      else if (
+        ['backup', 'state', 'maxConnections'].some(
+          (field) => (twin.member[field] ?? server.member[field]) !== undefined,
+        )
+      ) {
         draft.note('skipped', server.line, 'the same address and port is a member already')
       } else {
-        twin.member['weight'] = bounded(Number(twin.member['weight'] ?? 1) + Number(server.member['weight'] ?? 1), 0,
-          256, draft, server.line)
+        twin.member['weight'] = bounded(
+          Number(twin.member['weight'] ?? 1) + Number(server.member['weight'] ?? 1),
+          0,
+          256,
+          draft,
+          server.line,
+        )
         draft.note('differs', server.line, 'its weight is added to the member with the same address and port')
       }
     }
@@ -127,13 +152,13 @@ export class PoolDraft {
   #members(servers: readonly Server[], healthCheck: Part, isDisabled: boolean, draft: Draft): Part[] {
     const names = new Names()
     // HAProxy uses only the first available backup server, unless it has `option allbackups`.
-    const ranksBackups = !this.#settings.has('allbackups')
-      && servers.filter(({ flags }) => flags.has('backup')).length > 1
+    const ranksBackups =
+      !this.#settings.has('allbackups') && servers.filter(({ flags }) => flags.has('backup')).length > 1
     let rank = 0
     return servers.map(({ line, name, member, flags, checkPort, lost }) => {
       if (lost !== undefined) block(draft, line, lost)
-      const hasOwnPort = healthCheck['type'] !== 'none' && healthCheck['port'] === undefined
-        && checkPort !== member['port']
+      const hasOwnPort =
+        healthCheck['type'] !== 'none' && healthCheck['port'] === undefined && checkPort !== member['port']
       return given({
         name: names.fresh(name.slice(0, 40), 'member'),
         ...member,
@@ -147,11 +172,13 @@ export class PoolDraft {
   #healthCheck({ fields, connect }: Check, server: Server, servers: readonly Server[], draft: Draft): Part {
     const { flags, probe, checkPort, member, line } = server
     const ports = new Set(servers.map((one) => one.checkPort))
-    const sharedPort = ports.size === 1 && servers.some((one) => one.member['port'] !== checkPort) ? checkPort
-      : undefined
+    const sharedPort =
+      ports.size === 1 && servers.some((one) => one.member['port'] !== checkPort) ? checkPort : undefined
     const port = connect?.port ?? sharedPort
-    if (port === undefined && servers.some((one) => !one.member['port'] && !one.checkPort
-      && !isServiceName(String(one.member['address'])))) {
+    if (
+      port === undefined &&
+      servers.some((one) => !one.member['port'] && !one.checkPort && !isServiceName(String(one.member['address'])))
+    ) {
       draft.note('skipped', line, 'a server without a port needs a `port` for its check')
       return { type: 'none' }
     }
@@ -175,20 +202,33 @@ export class PoolDraft {
     }
     // Without `timeout check`, HAProxy waits for one interval.
     const timeoutMs = this.timeouts.get('check')?.ms ?? Math.max(2000, durationMs(String(probe['interval'] ?? '2s')))
-    return given({ ...fields, ...(isSecure ? security : {}), ...probe, address, port,
-      timeout: duration(timeoutMs, 600_000) })
+    return given({
+      ...fields,
+      ...(isSecure ? security : {}),
+      ...probe,
+      address,
+      port,
+      timeout: duration(timeoutMs, 600_000),
+    })
   }
 
   #balance(isHttp: boolean, draft: Draft): Part {
-    const [line, hashType, factor] =
-      ['balance', 'hash-type', 'hash-balance-factor'].map((key) => this.#settings.get(key))
+    const [line, hashType, factor] = ['balance', 'hash-type', 'hash-balance-factor'].map((key) =>
+      this.#settings.get(key),
+    )
     const [, how = '', ...options] = line?.words ?? []
     const plain = balances.get(how.replace(/^random\(\d*\)$/, 'random'))
-    const [, fetch, name] = /^(?:req\.)?(hdr|cook)\(([^),]+)\)$/.exec(how === 'hash' ? options[0] ?? '' : how) ?? []
-    const hash = how === 'source' || (how === 'hash' && options[0] === 'src') ? { on: 'source' }
-      : !isHttp ? undefined
-      : how === 'uri' ? { on: options.includes('whole') ? 'uri' : 'path' }
-      : fetch === undefined ? undefined : { on: fetch === 'hdr' ? 'header' : 'cookie', name }
+    const [, fetch, name] = /^(?:req\.)?(hdr|cook)\(([^),]+)\)$/.exec(how === 'hash' ? (options[0] ?? '') : how) ?? []
+    const hash =
+      how === 'source' || (how === 'hash' && options[0] === 'src')
+        ? { on: 'source' }
+        : !isHttp
+          ? undefined
+          : how === 'uri'
+            ? { on: options.includes('whole') ? 'uri' : 'path' }
+            : fetch === undefined
+              ? undefined
+              : { on: fetch === 'hdr' ? 'header' : 'cookie', name }
     if (hash === undefined) {
       for (const one of [hashType, factor]) if (one !== undefined) noteHarmless(draft, one, one.words[0]!)
       if (plain === undefined) draft.note('skipped', line!, `balance ${how} has no counterpart; round-robin is used`)
@@ -196,11 +236,16 @@ export class PoolDraft {
     }
     const lost = options.slice(how === 'hash' ? 1 : 0).filter((option) => option !== 'whole' && option !== 'path-only')
     if (lost.length > 0) noteUnsupported(draft, line!, lost.join(' '))
-    draft.note('differs', hashType ?? line!,
-      'hashing is always consistent here (Maglev): a change of the members moves few keys, and keys are at other members than before')
+    draft.note(
+      'differs',
+      hashType ?? line!,
+      'hashing is always consistent here (Maglev): a change of the members moves few keys, and keys are at other members than before',
+    )
     const percent = Number(factor?.words[1])
-    return { balance: 'hash', hash: percent > 0
-      ? { ...hash, balanceFactor: bounded(percent, 101, 10_000, draft, factor!) } : hash }
+    return {
+      balance: 'hash',
+      hash: percent > 0 ? { ...hash, balanceFactor: bounded(percent, 101, 10_000, draft, factor!) } : hash,
+    }
   }
 
   #retries(draft: Draft): number | undefined {
@@ -226,15 +271,22 @@ function compare(server: Server, first: Server, probed: Server | undefined, draf
   const differs = (of: (one: Server) => unknown, other = first): boolean =>
     JSON.stringify(of(server)) !== JSON.stringify(of(other))
   // With the TLS of another server it would get cleartext, or be trusted without verification.
-  if (differs(({ flags, tls }) => flags.has('ssl')
-    && [tls?.['verify'], tls?.['authority'], tls?.['verify'] && tls['serverName']])) {
+  if (
+    differs(
+      ({ flags, tls }) =>
+        flags.has('ssl') && [tls?.['verify'], tls?.['authority'], tls?.['verify'] && tls['serverName']],
+    )
+  ) {
     server.lost ??= 'its TLS settings differ from those of the first server, and a pool has one set'
   }
   const checks = (one: Server): unknown => [given(one.probe), one.flags.has('check-ssl'), one.checkSni]
   const isCheckedAlike = !server.flags.has('check') || !differs(checks, probed)
   if (!isCheckedAlike || differs(({ pool, flags, tls }) => [given(pool), flags.has('ssl') && tls])) {
-    draft.note('differs', server.line,
-      `all members of a pool have the check, TLS and PROXY settings of the server in line ${first.line.line}`)
+    draft.note(
+      'differs',
+      server.line,
+      `all members of a pool have the check, TLS and PROXY settings of the server in line ${first.line.line}`,
+    )
   }
   // Its state would be that of another machine.
   if (server.flags.has('check') && differs(({ probe }) => probe['address'], probed)) {
@@ -243,15 +295,21 @@ function compare(server: Server, first: Server, probed: Server | undefined, draf
 }
 
 function tlsOf(
-  { tls, flags, member, line }: Server, healthCheck: Part, isHttp: boolean, draft: Draft,
+  { tls, flags, member, line }: Server,
+  healthCheck: Part,
+  isHttp: boolean,
+  draft: Draft,
 ): Part | undefined {
   const isEnabled = flags.has('ssl')
   if (tls === undefined || (!isEnabled && healthCheck['verify'] !== true && tls['certificate'] === undefined)) {
     return undefined
   }
   if (tls['verify'] === true && tls['serverName'] === undefined && !isHostName(String(member['address']))) {
-    draft.note('differs', line,
-      'the certificate must have the address of the member, or `tls.serverName` must say which name')
+    draft.note(
+      'differs',
+      line,
+      'the certificate must have the address of the member, or `tls.serverName` must say which name',
+    )
   }
   const alpn = tls['alpn'] as string[] | undefined
   if (isHttp && alpn?.includes('h2') === true) draft.note('differs', line, 'members get HTTP/1.1')

@@ -4,7 +4,13 @@ import { given, headerFault, type Part } from './draft.ts'
 import type { Files } from './files.ts'
 import type { Line } from './haproxy-lines.ts'
 import {
-  noteUnsupported, readFile, unsupported, type Effect, type HeaderEdit, type Page, type Scope,
+  noteUnsupported,
+  readFile,
+  unsupported,
+  type Effect,
+  type HeaderEdit,
+  type Page,
+  type Scope,
 } from './haproxy-model.ts'
 
 /** Largest body of a fixed response or a maintenance page. */
@@ -29,8 +35,10 @@ export function readErrorFile(path: string, status: number, line: Line, files: F
 }
 
 const targetForm = new RegExp(
-  String.raw`^(?:(https?)://([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::[1-9]\d{0,4})?|%\[(?:req\.)?hdr\(host\)\]))?`
-  + String.raw`(/(?:[!-$&-~]|%[0-9a-f]{2})*)?(%\[(?:capture\.req\.uri|url|path|pathq)\]|%HU)?$`, 'i')
+  String.raw`^(?:(https?)://([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::[1-9]\d{0,4})?|%\[(?:req\.)?hdr\(host\)\]))?` +
+    String.raw`(/(?:[!-$&-~]|%[0-9a-f]{2})*)?(%\[(?:capture\.req\.uri|url|path|pathq)\]|%HU)?$`,
+  'i',
+)
 
 /** Where a redirect goes. undefined: Haechi cannot express it. */
 function targetOf(kind: string, value: string, dropsQuery: boolean, line: Line, { draft }: Scope): Part | undefined {
@@ -70,7 +78,8 @@ export function redirectEffect(args: readonly string[], line: Line, scope: Scope
 /** A fixed response with the error file of its status, if there is one. */
 export function errorResponse(status: number, { proxy, frontend }: Scope): Part {
   const page = proxy.errorPages.get(status) ?? frontend.errorPages.get(status)
-  return page === undefined || !fits(page.body, maxReplyBytes) ? { status }
+  return page === undefined || !fits(page.body, maxReplyBytes)
+    ? { status }
     : { status, contentType: page.contentType, body: page.body }
 }
 
@@ -104,7 +113,7 @@ export function replyEffect([kind = '', ...args]: readonly string[], line: Line,
     draft.note('skipped', line, 'a fixed response is text of at most 16 KiB')
     body = undefined
   }
-  const respond = body === undefined && kind !== 'return' ? errorResponse(status, scope)
-    : given({ status, contentType, body })
+  const respond =
+    body === undefined && kind !== 'return' ? errorResponse(status, scope) : given({ status, contentType, body })
   return { kind: 'reply', outcome: { base: `${kind === 'return' ? 'respond' : 'deny'}-${line.line}`, respond, edits } }
 }

@@ -7,8 +7,19 @@ import { inFront, withoutHost, withoutPath } from './haproxy-join.ts'
 import { limitsOf } from './haproxy-limits.ts'
 import type { Line } from './haproxy-lines.ts'
 import {
-  block, blocked, noteUnsupported, phases, readList, unsupported,
-  type Change, type Entry, type Outcome, type Phase, type Proxy, type Rule, type Scope,
+  block,
+  blocked,
+  noteUnsupported,
+  phases,
+  readList,
+  unsupported,
+  type Change,
+  type Entry,
+  type Outcome,
+  type Phase,
+  type Proxy,
+  type Rule,
+  type Scope,
 } from './haproxy-model.ts'
 import { errorResponse } from './haproxy-replies.ts'
 import { denials, effectOf } from './haproxy-rules.ts'
@@ -20,7 +31,11 @@ export const only = (outcome: Outcome): Entries => [{ match: everything, outcome
 
 /** Refuses at least the requests in `branches`. */
 function refuse(
-  branches: readonly Branch[], rest: Entries, line: Line, why: string, { draft, budget }: Scope,
+  branches: readonly Branch[],
+  rest: Entries,
+  line: Line,
+  why: string,
+  { draft, budget }: Scope,
 ): Entries {
   const refusal = only(block(draft, line, why))
   const wider = branches.map(({ match }) => ({ match, except: [] }))
@@ -53,12 +68,15 @@ function withChange(change: Change, condition: Condition, rest: Entries, line: L
   const { draft, budget } = scope
   const refusal = blocked(line)
   // Routes see the request as it came, so a later test of what this rule changes cannot be made.
-  const changed = (apply: Change['apply']): Entries => rest.map(({ match, outcome }) => {
-    const wider = without(match, change.subject)
-    if (testCount(wider) < testCount(match)) return { match: wider, outcome: refusal }
-    return { match, outcome: (outcome.backend ?? change.coversReplies) === undefined ? outcome
-      : apply(outcome) ?? refusal }
-  })
+  const changed = (apply: Change['apply']): Entries =>
+    rest.map(({ match, outcome }) => {
+      const wider = without(match, change.subject)
+      if (testCount(wider) < testCount(match)) return { match: wider, outcome: refusal }
+      return {
+        match,
+        outcome: (outcome.backend ?? change.coversReplies) === undefined ? outcome : (apply(outcome) ?? refusal),
+      }
+    })
   let result = condition.why === undefined ? inFront(condition.may, changed(change.apply), rest, budget) : undefined
   if (result === undefined) {
     const why = condition.why ?? cannotCombine
@@ -78,9 +96,12 @@ function withRule(rule: Rule, rest: Entries, after: Entries, scope: Scope): Entr
   const limited = denials.has(action[0] ?? '') && !scope.isResponse ? limitsOf(rule, scope) : undefined
   let result = rest
   for (const { change, condition } of limited?.limits ?? []) result = withChange(change, condition, result, line, scope)
-  const strict = { ...scope, decidesAccess: denials.has(action[0] ?? '') || /^(allow|accept|auth)$/.test(action[0] ?? '') }
-  const condition = limited === undefined ? readCondition(rule.condition, strict, line)
-    : readAlternatives(limited.rest, strict, line)
+  const strict = {
+    ...scope,
+    decidesAccess: denials.has(action[0] ?? '') || /^(allow|accept|auth)$/.test(action[0] ?? ''),
+  }
+  const condition =
+    limited === undefined ? readCondition(rule.condition, strict, line) : readAlternatives(limited.rest, strict, line)
   if (condition.may.length === 0) return result
   const effect = effectOf(rule, scope)
   switch (effect.kind) {
@@ -109,7 +130,11 @@ export function withPhases(list: readonly Phase[], rest: Entries, scope: Scope):
 /** Applies the rules of `scope.proxy`, except the sets in `done`. */
 function withRules(rest: Entries, scope: Scope, done: readonly Phase[] = []): Entries {
   const { proxy } = scope
-  const requests = withPhases(phases.filter((phase) => !done.includes(phase)), rest, scope)
+  const requests = withPhases(
+    phases.filter((phase) => !done.includes(phase)),
+    rest,
+    scope,
+  )
   const responses = { ...scope, isResponse: true }
   const all = proxy.rules.response.reduce((entries, rule) => withRule(rule, entries, entries, responses), requests)
   return proxy.blockedBy === undefined ? all : only(blocked(proxy.blockedBy))
@@ -134,7 +159,8 @@ function toBackend(name: string, line: Line, scope: Scope): Entries {
 
 /** `use_backend %[…,map(file)]` as one rule for each backend of the map; or why that is not possible. */
 function mapped({ line, action: [name = ''], condition }: Rule, scope: Scope): Rule[] | string {
-  const form = /^%\[(path|(?:req\.)?hdr\(host\)(?:,lower|,(?:field|word)\(1,:\))*|req[._]ssl_sni(?:,lower)?),map(?:_(str|beg|end|dom|sub|reg))?\(([^,)]+)(?:,([^,)]+))?\)\]$/i
+  const form =
+    /^%\[(path|(?:req\.)?hdr\(host\)(?:,lower|,(?:field|word)\(1,:\))*|req[._]ssl_sni(?:,lower)?),map(?:_(str|beg|end|dom|sub|reg))?\(([^,)]+)(?:,([^,)]+))?\)\]$/i
   const [, fetch, how = 'str', path = '', otherwise] = form.exec(name) ?? []
   if (fetch === undefined || condition.length > 0) return unsupported(name)
   const lines = readList(scope.files, path)
@@ -142,13 +168,19 @@ function mapped({ line, action: [name = ''], condition }: Rule, scope: Scope): R
   const pairs = lines.map((text) => text.split(/\s+/))
   // Prefixes are looked up in a tree, where the longest wins.
   if (how === 'beg') pairs.sort(([a], [b]) => b!.length - a!.length)
-  const rules = pairs.map(([key = '', backend = '']) =>
-    ({ line, action: [backend], condition: ['if', '{', fetch.toLowerCase(), '-m', how, '--', key, '}'] }))
+  const rules = pairs.map(([key = '', backend = '']) => ({
+    line,
+    action: [backend],
+    condition: ['if', '{', fetch.toLowerCase(), '-m', how, '--', key, '}'],
+  }))
   return otherwise === undefined ? rules : [...rules, { line, action: [otherwise], condition: [] }]
 }
 
 function withBackendRule(rule: Rule, rest: Entries, scope: Scope): Entries {
-  const { line, action: [name = ''] } = rule
+  const {
+    line,
+    action: [name = ''],
+  } = rule
   const condition = readCondition(rule.condition, scope, line)
   if (condition.may.length === 0) return rest
   // Haechi is not a forward proxy and refuses this method.
@@ -168,8 +200,13 @@ function withBackendRule(rule: Rule, rest: Entries, scope: Scope): Entries {
 export function entriesOf(scope: Scope, done: readonly Phase[]): Entries {
   const { defaultBackend, section, rules } = scope.frontend
   const last = defaultBackend ?? (section.kind === 'listen' ? { name: section.name, line: section.head } : undefined)
-  const rest = last === undefined
-    ? only({ base: 'no-backend', respond: errorResponse(503, scope) })
-    : toBackend(last.name, last.line, scope)
-  return withRules(rules.backend.reduceRight((later, rule) => withBackendRule(rule, later, scope), rest), scope, done)
+  const rest =
+    last === undefined
+      ? only({ base: 'no-backend', respond: errorResponse(503, scope) })
+      : toBackend(last.name, last.line, scope)
+  return withRules(
+    rules.backend.reduceRight((later, rule) => withBackendRule(rule, later, scope), rest),
+    scope,
+    done,
+  )
 }

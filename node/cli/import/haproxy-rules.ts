@@ -37,15 +37,24 @@ export function effectOf({ line, action }: Rule, scope: Scope): Effect {
     draft.note('differs', line, 'an HTTP request is refused at once, with an error status')
   }
   switch (kind) {
-    case 'allow': case 'accept':
+    case 'allow':
+    case 'accept':
       return { kind: 'allow' }
-    case 'deny': case 'tarpit': case 'reject': case 'silent-drop': case 'return':
+    case 'deny':
+    case 'tarpit':
+    case 'reject':
+    case 'silent-drop':
+    case 'return':
       return replyEffect(action, line, scope)
     case 'redirect':
       return redirectEffect(action.slice(1), line, scope)
-    case 'set-path': case 'replace-path': case 'replace-uri':
+    case 'set-path':
+    case 'replace-path':
+    case 'replace-uri':
       return pathEffect(action)
-    case 'replace-header': case 'replace-value': case 'set-src':
+    case 'replace-header':
+    case 'replace-value':
+    case 'set-src':
       noteUnsupported(draft, line, kind)
       return omitted(isLostEdit ? `header:${first.toLowerCase()}` : 'source')
     case 'use-service':

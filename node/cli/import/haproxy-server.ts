@@ -27,10 +27,12 @@ export interface Server {
 
 const flagOptions = wordSet('check ssl check-ssl check-send-proxy backup agent-check')
 const harmlessFlags = wordSet('ssl-reuse no-ssl-reuse tfo no-tfo stick tls-tickets no-tls-tickets allow-0rtt')
-const harmlessValues = wordSet(`id guid cookie resolvers init-addr resolve-opts pool-max-conn pool-low-conn pool-purge-delay
+const harmlessValues =
+  wordSet(`id guid cookie resolvers init-addr resolve-opts pool-max-conn pool-low-conn pool-purge-delay
   max-reuse tcp-ut npn agent-port agent-inter agent-addr agent-send`)
 const lostFlags = wordSet('non-stick check-via-socks4')
-const lostValues = wordSet(`resolve-net on-marked-up on-error minconn source usesrc interface namespace proto check-proto
+const lostValues =
+  wordSet(`resolve-net on-marked-up on-error minconn source usesrc interface namespace proto check-proto
   check-alpn proxy-v2-options ws hash-key shard log-proto`)
 /** They decide whether a server is trusted or up, or keep traffic away from it. */
 const guards = wordSet('track redir crl-file socks4')
@@ -40,7 +42,7 @@ function placeOf(place: string, line: Line, { draft }: Context): { address: stri
   const { host, port = '0' } = hostAndPort(text.replace(/^([0-9a-f]*:[0-9a-f:]*):(?=\d+$)/i, '[$1]:'))
   const isLocal = ['', '*', '0.0.0.0'].includes(host)
   if (isLocal) draft.note('differs', line, 'the member is 127.0.0.1, not the address that the client connected to')
-  const read = readHost(isLocal ? '127.0.0.1' : addressOf(host) ?? host)
+  const read = readHost(isLocal ? '127.0.0.1' : (addressOf(host) ?? host))
   if (read.ok && Number(port) <= 65535) {
     return { address: read.address, port: isServiceName(read.address) ? 0 : Number(port) }
   }
@@ -80,35 +82,79 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
       return ms === undefined ? invalid() : boundedTime(ms, minimumMs, 3600_000, draft, source)
     }
     switch (option) {
-      case 'weight': member['weight'] = number(0, 256); break
-      case 'disabled': member['state'] = 'disabled'; break
-      case 'enabled': delete member['state']; break
-      case 'maxconn': member['maxConnections'] = number(0, 1_000_000) || undefined; break
-      case 'maxqueue': pool['maxQueue'] = number(0, 100_000) || undefined; break
-      case 'inter': probe['interval'] = time(10); break
-      case 'downinter': probe['downInterval'] = time(10); break
+      case 'weight':
+        member['weight'] = number(0, 256)
+        break
+      case 'disabled':
+        member['state'] = 'disabled'
+        break
+      case 'enabled':
+        delete member['state']
+        break
+      case 'maxconn':
+        member['maxConnections'] = number(0, 1_000_000) || undefined
+        break
+      case 'maxqueue':
+        pool['maxQueue'] = number(0, 100_000) || undefined
+        break
+      case 'inter':
+        probe['interval'] = time(10)
+        break
+      case 'downinter':
+        probe['downInterval'] = time(10)
+        break
       case 'fastinter':
         value()
         draft.note('differs', source, 'a member that is changing state is checked at the normal interval')
         break
-      case 'rise': case 'fall': probe[option] = number(1, 100); break
-      case 'port': Object.assign(more, { checkPort: number(1, 65535) }); break
+      case 'rise':
+      case 'fall':
+        probe[option] = number(1, 100)
+        break
+      case 'port':
+        Object.assign(more, { checkPort: number(1, 65535) })
+        break
       case 'addr':
         probe['address'] = addressOf(value())
         if (probe['address'] === undefined) more.lost = unsupported(`${option} ${options[i]?.text}`)
         break
-      case 'check-sni': more.checkSni = value(); break
-      case 'slowstart': pool['slowStart'] = time(0); break
-      case 'send-proxy': pool['sendProxyProtocol'] = 'v1'; break
-      case 'send-proxy-v2-ssl': case 'send-proxy-v2-ssl-cn': case 'send-proxy-v2':
+      case 'check-sni':
+        more.checkSni = value()
+        break
+      case 'slowstart':
+        pool['slowStart'] = time(0)
+        break
+      case 'send-proxy':
+        pool['sendProxyProtocol'] = 'v1'
+        break
+      case 'send-proxy-v2-ssl':
+      case 'send-proxy-v2-ssl-cn':
+      case 'send-proxy-v2':
         pool['sendProxyProtocol'] = 'v2'
         if (option !== 'send-proxy-v2') draft.note('skipped', source, 'the PROXY header has no TLS details')
         break
-      case 'no-send-proxy': case 'no-send-proxy-v2': delete pool['sendProxyProtocol']; break
-      case 'on-marked-down': pool['closeOnDown'] = value() === 'shutdown-sessions' || invalid(); break
-      case 'observe': case 'error-limit': case 'ca-file': case 'crt': case 'sni': case 'verifyhost': case 'alpn': texts.set(option, value()); break
-      case 'verify': tls['verify'] = value() !== 'none'; break
-      case 'resolve-prefer': if (value() !== 'ipv4') invalid(); break
+      case 'no-send-proxy':
+      case 'no-send-proxy-v2':
+        delete pool['sendProxyProtocol']
+        break
+      case 'on-marked-down':
+        pool['closeOnDown'] = value() === 'shutdown-sessions' || invalid()
+        break
+      case 'observe':
+      case 'error-limit':
+      case 'ca-file':
+      case 'crt':
+      case 'sni':
+      case 'verifyhost':
+      case 'alpn':
+        texts.set(option, value())
+        break
+      case 'verify':
+        tls['verify'] = value() !== 'none'
+        break
+      case 'resolve-prefer':
+        if (value() !== 'ipv4') invalid()
+        break
       default:
         if (flagOptions.has(option)) flags.add(option)
         else if (flagOptions.has(option.replace(/^no-/, ''))) flags.delete(option.slice(3))
@@ -128,21 +174,35 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
   }
   const usesTls = flags.has('ssl') || flags.has('check-ssl') || texts.has('ca-file') || tls['verify'] === false
   const name = line.words[1] ?? ''
-  return { line, name, member, flags, probe, pool, tls: usesTls
-    ? { ...tls, ...tlsNames(texts, tls, place.address, line, context) } : undefined, ...more }
+  return {
+    line,
+    name,
+    member,
+    flags,
+    probe,
+    pool,
+    tls: usesTls ? { ...tls, ...tlsNames(texts, tls, place.address, line, context) } : undefined,
+    ...more,
+  }
 }
 
 /** The authority, the client certificate, the server name and the protocols. */
 function tlsNames(
-  texts: ReadonlyMap<string, string>, { verify }: Part, address: string, line: Line, { draft, globals }: Context,
+  texts: ReadonlyMap<string, string>,
+  { verify }: Part,
+  address: string,
+  line: Line,
+  { draft, globals }: Context,
 ): Part {
   const [authority, certificate, sni, alpn] = ['ca-file', 'crt', 'sni', 'alpn'].map((option) => texts.get(option))
   const fixed = /^str\((.*)\)$/.exec(sni ?? '')?.[1]
   if (sni !== undefined && fixed === undefined) noteUnsupported(draft, line, sni)
   const name = fixed ?? texts.get('verifyhost')
   return {
-    authority: verify && authority !== undefined && authority !== '@system-ca'
-      ? draft.authority(resolvePath(authority, globals.bases.get('ca-base'))) : undefined,
+    authority:
+      verify && authority !== undefined && authority !== '@system-ca'
+        ? draft.authority(resolvePath(authority, globals.bases.get('ca-base')))
+        : undefined,
     certificate: certificate && certificateOf(certificate, globals, draft),
     // A DNS name is the server name by default, so servers that each name themselves fit into one pool.
     serverName: name === address ? undefined : name,

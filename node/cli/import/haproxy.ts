@@ -35,8 +35,14 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
   }
   const globals = readGlobals(sections, draft)
   readResolvers(sections, draft)
-  const context: Context =
-    { draft, files: cached(files), globals, tables, backends: new Map(), budget: { steps: maxSteps } }
+  const context: Context = {
+    draft,
+    files: cached(files),
+    globals,
+    tables,
+    backends: new Map(),
+    budget: { steps: maxSteps },
+  }
   const proxies = readProxies(sections, context)
   for (const proxy of proxies) {
     const { kind, name } = proxy.section
@@ -57,8 +63,9 @@ function cached(files: Files): Files {
 }
 
 function readProxies(sections: readonly Section[], context: Context): Proxy[] {
-  const errorSections =
-    new Map(sections.filter(({ kind }) => kind === 'http-errors').map((section) => [section.name, section]))
+  const errorSections = new Map(
+    sections.filter(({ kind }) => kind === 'http-errors').map((section) => [section.name, section]),
+  )
   const named = new Map<string, readonly Line[]>()
   let last: readonly Line[] = []
   const proxies: Proxy[] = []
@@ -81,19 +88,42 @@ function readProxies(sections: readonly Section[], context: Context): Proxy[] {
 }
 
 function readProxy(
-  section: Section, lines: readonly Line[], errorSections: ReadonlyMap<string, Section>, context: Context,
+  section: Section,
+  lines: readonly Line[],
+  errorSections: ReadonlyMap<string, Section>,
+  context: Context,
 ): Proxy {
   const { kind, head, rest } = section
   const last = (...keywords: string[]): Line | undefined => lines.findLast(({ words }) => keywords.includes(words[0]!))
   const state = last('disabled', 'enabled')
   const proxy: Proxy = {
-    section, pool: new PoolDraft(), acls: new Map(), binds: [], errorPages: new Map(), stats: [],
-    rules: { connection: [], session: [], content: [], monitor: [], request: [], legacy: [], redirect: [], server: [],
-      response: [], backend: [] },
-    isHttp: last('mode')?.words[1] === 'http', hasMode: last('mode') !== undefined,
+    section,
+    pool: new PoolDraft(),
+    acls: new Map(),
+    binds: [],
+    errorPages: new Map(),
+    stats: [],
+    rules: {
+      connection: [],
+      session: [],
+      content: [],
+      monitor: [],
+      request: [],
+      legacy: [],
+      redirect: [],
+      server: [],
+      response: [],
+      backend: [],
+    },
+    isHttp: last('mode')?.words[1] === 'http',
+    hasMode: last('mode') !== undefined,
     isDisabled: state?.words[0] === 'disabled',
-    defaultBackend: undefined, maxConnections: undefined, accessLog: false, requestId: undefined, forwardsFor: false,
-      blockedBy: undefined,
+    defaultBackend: undefined,
+    maxConnections: undefined,
+    accessLog: false,
+    requestId: undefined,
+    forwardsFor: false,
+    blockedBy: undefined,
   }
   if (proxy.isDisabled) {
     context.draft.note('differs', state!, 'a disabled section gets no listener, and its members are disabled')

@@ -50,12 +50,19 @@ export interface ConvertOptions {
 
 /** @returns a text: why it cannot be read */
 export function convert(
-  saved: string, format: Format, files: Files = noFiles, options: ConvertOptions = {},
+  saved: string,
+  format: Format,
+  files: Files = noFiles,
+  options: ConvertOptions = {},
 ): Conversion | string {
   const { keepalived, node } = options
   const text = withLineFeeds(saved)
-  let draft = format === 'keepalived' ? importKeepalived(text, files, { node })
-    : format === 'haproxy' ? importHaproxy(text, files) : importNginx(text, files)
+  let draft =
+    format === 'keepalived'
+      ? importKeepalived(text, files, { node })
+      : format === 'haproxy'
+        ? importHaproxy(text, files)
+        : importNginx(text, files)
   if (typeof draft !== 'string' && keepalived !== undefined) {
     draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, { draft, node, file: keepalived.name })
   }
@@ -82,9 +89,9 @@ export function blockedComment(notes: readonly Note[], file: string): string {
   if (blocking.length === 0) return ''
   const lines = blocking.map((note) => `  ${note.file ?? file}:${note.line}: ${note.text}: ${note.why}`)
   // A line break in a comment would turn the rest of it into configuration.
-  return [blockedHeading, ...lines].map(
-    (line) => `# ${line.replaceAll(/[\p{Cc}\u2028\u2029\ufeff]/gu, ' ')}\n`,
-  ).join('')
+  return [blockedHeading, ...lines]
+    .map((line) => `# ${line.replaceAll(/[\p{Cc}\u2028\u2029\ufeff]/gu, ' ')}\n`)
+    .join('')
 }
 
 export const blockedHeading =

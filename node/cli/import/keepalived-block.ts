@@ -10,13 +10,14 @@ type Reviewed = readonly [keywords: string, kind: NoteKind, why: string]
 /** Keywords that are never translated, as regular expressions. keepalived gives each one meaning in every block. */
 const reviewed: readonly Reviewed[] = [
   [
-    'advert_int|authentication|version|vrrp_version|native_ipv6|(mcast|unicast)_(src|dst)_ip'
-    + '|unicast_(peer|ttl|fault_no_peer)'
-    + '|track_src_ip|(vrrp_)?(check_unicast_src|skip_check_adv_addr|lower_prio_no_advert|higher_prio_send_advert)'
-    + '|(vrrp_)?down_timer_adverts|old_unicast_checksum|vrrp_mcast_group[46]|vrrp_startup_delay|log_unknown_vrids'
-    + '|virtual_router_id|vmac_xmit_base|kernel_rx_buf_size|vrrp_rx_bufs_\\w+|global_tracking'
-    + '|lvs_sync_daemon(_interface)?',
-    'needless', 'Haechi nodes use their own cluster protocol, not VRRP',
+    'advert_int|authentication|version|vrrp_version|native_ipv6|(mcast|unicast)_(src|dst)_ip' +
+      '|unicast_(peer|ttl|fault_no_peer)' +
+      '|track_src_ip|(vrrp_)?(check_unicast_src|skip_check_adv_addr|lower_prio_no_advert|higher_prio_send_advert)' +
+      '|(vrrp_)?down_timer_adverts|old_unicast_checksum|vrrp_mcast_group[46]|vrrp_startup_delay|log_unknown_vrids' +
+      '|virtual_router_id|vmac_xmit_base|kernel_rx_buf_size|vrrp_rx_bufs_\\w+|global_tracking' +
+      '|lvs_sync_daemon(_interface)?',
+    'needless',
+    'Haechi nodes use their own cluster protocol, not VRRP',
   ],
   [
     '(vrrp_)?garp_\\w+|vrrp_gna_interval|vrrp_min_garp',
@@ -24,19 +25,21 @@ const reviewed: readonly Reviewed[] = [
     'Haechi announces a VIP to its neighbours by itself',
   ],
   [
-    'script_user|enable_script_security|max_auto_priority|min_auto_priority_delay|(\\w+_)?process_names?|umask|debug'
-    + '|(vrrp|checker|bfd)_(priority|no_swap|cpu_affinity|rt_priority|rlimit_rt?time)'
-    + '|\\w+_rcv_bufs(_force)?|use_pid_dir'
-    + '|child_wait_time|instance|lvs_id|lvs_flush(_on_?stop)?|linkbeat_\\w+|dynamic_interfaces'
-    + '|include_check|random_seed'
-    + '|reload_\\w+|vmac_(addr_)?prefix|promote_secondaries|accept|(checker_)?log_all_failures|snmp_name'
-    + '|nftables\\w*|vrrp_ip(tables|sets)',
-    'needless', 'the process, its limits and its logs are set up by Haechi itself',
+    'script_user|enable_script_security|max_auto_priority|min_auto_priority_delay|(\\w+_)?process_names?|umask|debug' +
+      '|(vrrp|checker|bfd)_(priority|no_swap|cpu_affinity|rt_priority|rlimit_rt?time)' +
+      '|\\w+_rcv_bufs(_force)?|use_pid_dir' +
+      '|child_wait_time|instance|lvs_id|lvs_flush(_on_?stop)?|linkbeat_\\w+|dynamic_interfaces' +
+      '|include_check|random_seed' +
+      '|reload_\\w+|vmac_(addr_)?prefix|promote_secondaries|accept|(checker_)?log_all_failures|snmp_name' +
+      '|nftables\\w*|vrrp_ip(tables|sets)',
+    'needless',
+    'the process, its limits and its logs are set up by Haechi itself',
   ],
   [
-    'warmup|ha_suspend|omega|fast_recovery|nat_mask|ip_family|(sh|mh)-fallback|hashed|regex_stack'
-    + '|inhibit_on_failure|sorry_server_inhibit',
-    'needless', 'has no counterpart and is not missed',
+    'warmup|ha_suspend|omega|fast_recovery|nat_mask|ip_family|(sh|mh)-fallback|hashed|regex_stack' +
+      '|inhibit_on_failure|sorry_server_inhibit',
+    'needless',
+    'has no counterpart and is not missed',
   ],
   [
     'strict_mode|vrrp_strict|no_accept',
@@ -48,9 +51,10 @@ const reviewed: readonly Reviewed[] = [
   ['http_protocol', 'differs', 'health checks use HTTP/1.1'],
   ['lthreshold', 'differs', 'a member gets connections again as soon as it is below `maxConnections`'],
   [
-    'notification_email\\w*|smtp_\\w+|no_email_faults|no_checker_emails|(vrrp_|lvs_)?notify\\w*'
-    + '|quorum_(up|down)|rs_init_notifies',
-    'skipped', 'scripts and mail on state changes are not imported; configure `alarms` for mail and webhooks',
+    'notification_email\\w*|smtp_\\w+|no_email_faults|no_checker_emails|(vrrp_|lvs_)?notify\\w*' +
+      '|quorum_(up|down)|rs_init_notifies',
+    'skipped',
+    'scripts and mail on state changes are not imported; configure `alarms` for mail and webhooks',
   ],
   [
     'enable_(snmp\\w*|traps|dbus)|snmp_socket|dbus_\\w+',
@@ -59,11 +63,13 @@ const reviewed: readonly Reviewed[] = [
   ],
   [
     '(vrrp_)?track_(script|process|file|bfd|interface|group)|vrrp_script|bfd_instance|sync_group_tracking_weight',
-    'skipped', 'tracking is not imported; a node hands over its VIPs when its own proxy fails or cannot reach the members',
+    'skipped',
+    'tracking is not imported; a node hands over its VIPs when its own proxy fails or cannot reach the members',
   ],
   [
     '(virtual|static)_(routes|rules)|static_ipaddress',
-    'skipped', 'Haechi manages only VIPs; set routes, rules and static addresses in the network settings of each node',
+    'skipped',
+    'Haechi manages only VIPs; set routes, rules and static addresses in the network settings of each node',
   ],
 ]
 const lookup = reviewed.map(([keywords, kind, why]) => ({ pattern: new RegExp(`^(?:${keywords})$`), kind, why }))
@@ -126,7 +132,11 @@ export function skipArguments(draft: Draft, statement: Statement, args: readonly
 
 /** The first argument as a number. One out of bounds becomes the nearest bound, with a note. */
 export function numberOf(
-  draft: Draft, statement: Statement | undefined, minimum: number, maximum: number, form = /^\d+$/,
+  draft: Draft,
+  statement: Statement | undefined,
+  minimum: number,
+  maximum: number,
+  form = /^\d+$/,
 ): number | undefined {
   if (statement === undefined) return undefined
   const [text = ''] = statement.args

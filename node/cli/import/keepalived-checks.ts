@@ -28,7 +28,13 @@ const checkers = ['MISC_CHECK', 'SSL_GET', 'HTTP_GET', 'SMTP_CHECK', 'DNS_CHECK'
 const defaultRetries: Readonly<Record<string, number>> = { MISC_CHECK: 0, DNS_CHECK: 3 }
 /** RFC 1035 §3.2.2, RFC 3596 §2.1. */
 const recordTypes: ReadonlyMap<string, number> = new Map([
-  ['A', 1], ['NS', 2], ['CNAME', 5], ['SOA', 6], ['MX', 15], ['TXT', 16], ['AAAA', 28],
+  ['A', 1],
+  ['NS', 2],
+  ['CNAME', 5],
+  ['SOA', 6],
+  ['MX', 15],
+  ['TXT', 16],
+  ['AAAA', 28],
 ])
 
 export function readCheckDefaults(block: Block, outer: CheckDefaults): CheckDefaults {
@@ -46,10 +52,14 @@ export function readChecker(draft: Draft, server: Block, address: string, outer:
   if (source === undefined) return undefined
   for (const other of others) draft.note('skipped', other, 'a pool has one health check; only one checker is used')
   // Old files have the connection options of SMTP_CHECK in a `host` block.
-  const legacy = source.name === 'SMTP_CHECK' ? source.children.find(
-    ({ name, args }) => name === 'host' && args.length === 0,
-  ) : undefined
-  const block = new Block(draft, source.children.flatMap((child) => (child === legacy ? child.children : [child])))
+  const legacy =
+    source.name === 'SMTP_CHECK'
+      ? source.children.find(({ name, args }) => name === 'host' && args.length === 0)
+      : undefined
+  const block = new Block(
+    draft,
+    source.children.flatMap((child) => (child === legacy ? child.children : [child])),
+  )
   const { intervalMs, timeoutMs, retries, host } = readCheckDefaults(block, outer)
   const port = block.number(['connect_port'], 1, 65_535)
   const target = block.last(['connect_ip'])
@@ -100,8 +110,8 @@ function httpProbe(draft: Draft, source: Statement, block: Block, outerHost: str
   const host = url.last(['virtualhost'])?.args[0] ?? outerHost
   const path = url.last(['path'])?.args[0] ?? '/'
   const codes = url.blocks(['status_code'], Infinity).flatMap((statement) => {
-    const [good, bad] = [true, false].map(
-      (wanted) => statement.args.filter((code) => /^[1-5]\d\d(-[1-5]\d\d)?$/.test(code) === wanted),
+    const [good, bad] = [true, false].map((wanted) =>
+      statement.args.filter((code) => /^[1-5]\d\d(-[1-5]\d\d)?$/.test(code) === wanted),
     )
     if (bad!.length > 0) skipArguments(draft, statement, bad!)
     return good!
@@ -114,7 +124,11 @@ function httpProbe(draft: Draft, source: Statement, block: Block, outerHost: str
   // The name in `host` is always sent as the server name.
   if (type === 'https') block.last(['enable_sni'], 0)
   return {
-    type, path: path.startsWith('/') ? path : `/${path}`, host, expectStatus: codes.join(',') || '200-299', ...body,
+    type,
+    path: path.startsWith('/') ? path : `/${path}`,
+    host,
+    expectStatus: codes.join(',') || '200-299',
+    ...body,
   }
 }
 

@@ -34,7 +34,11 @@ class Unreadable extends Error {}
  * @returns a text: why it cannot be read
  */
 export function parseKeepalived(
-  text: string, draft: Draft, files: Files, file: string | undefined, id: string | undefined,
+  text: string,
+  draft: Draft,
+  files: Files,
+  file: string | undefined,
+  id: string | undefined,
 ): Parsed | string {
   try {
     return new Parser(draft, files, id).parse(text, file)

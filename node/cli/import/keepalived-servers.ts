@@ -100,7 +100,10 @@ function portOf(text = '0'): number | undefined {
 }
 
 function readVirtualServer(
-  draft: Draft, statement: Statement, endpoints: readonly Endpoint[], timeouts: IdleTimeouts,
+  draft: Draft,
+  statement: Statement,
+  endpoints: readonly Endpoint[],
+  timeouts: IdleTimeouts,
 ): void {
   const block = new Block(draft, statement.children)
   const protocolLine = block.last(['protocol'])
@@ -109,13 +112,15 @@ function readVirtualServer(
     return draft.note('skipped', protocolLine!, 'the virtual server is left out: listeners use TCP or UDP')
   }
   draft.note(
-    'differs', statement, 'Haechi proxies this traffic: members see the address of the node, not that of the client',
+    'differs',
+    statement,
+    'Haechi proxies this traffic: members see the address of the node, not that of the client',
   )
   const keepsPort = readMethod(draft, block, 'lvs_method') ?? false
   const defaults = readCheckDefaults(block, checkDefaults)
-  const servers = block.blocks(['real_server'], 2).flatMap(
-    (one) => readRealServer(draft, one, defaults, keepsPort) ?? [],
-  )
+  const servers = block
+    .blocks(['real_server'], 2)
+    .flatMap((one) => readRealServer(draft, one, defaults, keepsPort) ?? [])
   const sorry = endpointOf(draft, block.last(['sorry_server'], 2))
   if (sorry !== undefined) {
     const own = readMethod(draft, block, 'sorry_server_lvs_method') ?? keepsPort
@@ -131,19 +136,25 @@ function readVirtualServer(
   if (onePacket !== undefined) {
     draft.note('differs', onePacket, 'a member is chosen again after each response, not for each datagram')
   }
-  const idle = protocol === 'tcp'
-    ? { tunnelTimeout: timeouts.tcp }
-    : { udpTimeout: timeouts.udp, udpResponses: onePacket && 1 }
+  const idle =
+    protocol === 'tcp' ? { tunnelTimeout: timeouts.tcp } : { udpTimeout: timeouts.udp, udpResponses: onePacket && 1 }
   for (const { source, address, port } of endpoints) {
     const isVip = draft.vips.some((vip) => vip['address'] === address)
     if (!isVip) {
       draft.note(
-        'differs', source, `no vrrp_instance has ${address}; add it to \`vips\` unless it is an address of the node`,
+        'differs',
+        source,
+        `no vrrp_instance has ${address}; add it to \`vips\` unless it is an address of the node`,
       )
     }
     draft.listeners.push(
       given({
-        name: draft.fresh('listener', `vs-${address}-${port}${suffix}`), address, port, protocol, pool, ...idle,
+        name: draft.fresh('listener', `vs-${address}-${port}${suffix}`),
+        address,
+        port,
+        protocol,
+        pool,
+        ...idle,
       }),
     )
   }
@@ -174,7 +185,10 @@ function endpointOf(draft: Draft, source: Statement | undefined): Endpoint | und
 }
 
 function readRealServer(
-  draft: Draft, source: Statement, outer: CheckDefaults, keepsPort: boolean,
+  draft: Draft,
+  source: Statement,
+  outer: CheckDefaults,
+  keepsPort: boolean,
 ): RealServer | undefined {
   const endpoint = endpointOf(draft, source)
   if (endpoint === undefined) return undefined
@@ -211,7 +225,9 @@ function poolOf(draft: Draft, block: Block, servers: readonly RealServer[], list
     const port = server.keepsPort ? listenerPort : server.port || listenerPort
     if (listeners.some((listener) => listener.address === address && (port === 0 || listener.port === port))) {
       draft.note(
-        'skipped', source, 'a member cannot have the address and port of its listener; use the address of that machine',
+        'skipped',
+        source,
+        'a member cannot have the address and port of its listener; use the address of that machine',
       )
       return []
     }
@@ -226,13 +242,19 @@ function poolOf(draft: Draft, block: Block, servers: readonly RealServer[], list
       draft.note('differs', source, `weights are scaled to at most ${maxWeight}; this one is rounded to ${scaled}`)
     }
     const checkPort = server.checker?.port ?? (server.port || ports[0]!)
-    return [given({
-      name: names.fresh(address, 'member'), address, port, weight: scaled, maxConnections,
-      backup: backup || undefined,
-      priority: algorithm === 'fo' && !backup ? Math.min(255, weights.indexOf(weight)) : undefined,
-      checkPort: checker === undefined || checkPort === port ? undefined : checkPort,
-      state: blocked ? 'disabled' : undefined,
-    })]
+    return [
+      given({
+        name: names.fresh(address, 'member'),
+        address,
+        port,
+        weight: scaled,
+        maxConnections,
+        backup: backup || undefined,
+        priority: algorithm === 'fo' && !backup ? Math.min(255, weights.indexOf(weight)) : undefined,
+        checkPort: checker === undefined || checkPort === port ? undefined : checkPort,
+        state: blocked ? 'disabled' : undefined,
+      }),
+    ]
   })
   return { balance: scheduler.balance, members, healthCheck: checker?.check ?? { type: 'none' } }
 }

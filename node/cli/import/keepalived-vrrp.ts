@@ -20,7 +20,12 @@ interface Instance {
 
 /** Options of an address that only tell the kernel how to list or configure it, with their number of values. */
 const withoutEffect: ReadonlyMap<string, number> = new Map([
-  ['label', 1], ['brd', 1], ['broadcast', 1], ['-nodad', 0], ['nodad', 0], ['no_track', 0],
+  ['label', 1],
+  ['brd', 1],
+  ['broadcast', 1],
+  ['-nodad', 0],
+  ['nodad', 0],
+  ['no_track', 0],
 ])
 
 const maxVips = 256
@@ -28,7 +33,10 @@ const maxVips = 256
 export function readVrrp(draft: Draft, top: Block, machine: Machine): void {
   const instances = top.blocks(['vrrp_instance'], 1).map((statement) => readInstance(draft, statement, machine))
   const groupOf = readSyncGroups(draft, top, new Set(instances.map(({ name }) => name)))
-  const groups = Map.groupBy(instances.filter(({ vips }) => vips.length > 0), ({ name }) => groupOf.get(name) ?? name)
+  const groups = Map.groupBy(
+    instances.filter(({ vips }) => vips.length > 0),
+    ({ name }) => groupOf.get(name) ?? name,
+  )
   const preferences: Part[] = []
   for (const [title, members] of groups) {
     const preference = members.find((instance) => instance.preference !== undefined)?.preference
@@ -51,7 +59,8 @@ function readSyncGroups(draft: Draft, top: Block, instances: ReadonlySet<string>
     const block = new Block(draft, children)
     // Old files list the instances without `group`.
     const entries = [
-      ...block.blocks(['group'], 0).flatMap((group) => group.children), ...block.blocks([...instances], Infinity),
+      ...block.blocks(['group'], 0).flatMap((group) => group.children),
+      ...block.blocks([...instances], Infinity),
     ]
     for (const entry of entries) {
       for (const name of [entry.name, ...entry.args]) {
@@ -68,7 +77,8 @@ function readInstance(draft: Draft, statement: Statement, machine: Machine): Ins
   const name = statement.args[0] ?? 'vip'
   const block = new Block(draft, statement.children)
   const device = block.last(['interface'])?.args[0] ?? machine.defaultInterface
-  const vips = block.blocks(['virtual_ipaddress', 'virtual_ipaddress_excluded'], 0)
+  const vips = block
+    .blocks(['virtual_ipaddress', 'virtual_ipaddress_excluded'], 0)
     .flatMap(({ children }) => children)
     .map((entry) => readAddress(draft, entry, name, device))
     .filter((vip) => vip !== undefined)
@@ -138,7 +148,9 @@ function readPreference(draft: Draft, block: Block, node: string | undefined): P
     return undefined
   }
   draft.note(
-    'differs', source!, `${node} is the preferred node and the others rank equally; check that a node has this name`,
+    'differs',
+    source!,
+    `${node} is the preferred node and the others rank equally; check that a node has this name`,
   )
   // keepalived ignores both settings on an instance that starts as MASTER.
   const ignored = role === 'MASTER' ? [preemption?.name === 'nopreempt' ? preemption : undefined, delay] : []

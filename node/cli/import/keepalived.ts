@@ -17,14 +17,19 @@ export interface KeepalivedOptions {
 
 /** @returns a text: why it cannot be read */
 export function importKeepalived(
-  text: string, files: Files = noFiles, options: KeepalivedOptions = {},
+  text: string,
+  files: Files = noFiles,
+  options: KeepalivedOptions = {},
 ): Draft | string {
   const { draft = new Draft(), node, file } = options
   const notesBefore = draft.notes.length
   const parsed = parseKeepalived(text, draft, files, file, node)
   if (typeof parsed === 'string') return parsed
   const top = new Block(draft, parsed.statements)
-  const globals = new Block(draft, top.blocks(['global_defs'], 0).flatMap(({ children }) => children))
+  const globals = new Block(
+    draft,
+    top.blocks(['global_defs'], 0).flatMap(({ children }) => children),
+  )
   const routerId = globals.last(['router_id'])?.args[0]
   const name = plainName(parsed.id ?? routerId ?? '') || undefined
   readVrrp(draft, top, { name, defaultInterface: globals.last(['default_interface'])?.args[0] })

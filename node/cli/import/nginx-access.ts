@@ -23,9 +23,8 @@ export function withAccess(scope: Scope, content: readonly Entry[], context: Con
   const locked = lockGuards(draft, scope.guards)
   // With `satisfy any` an allowed address needs no authentication.
   if (locked !== undefined && (scope.value('satisfy') !== 'any' || !scope.guards.every(isAuthentication))) return locked
-  const denied = locked ?? always(
-    scope.last('allow') ? withResponseHeaders(forbidden, scope, context) : forbidden, 'deny',
-  )
+  const denied =
+    locked ?? always(scope.last('allow') ? withResponseHeaders(forbidden, scope, context) : forbidden, 'deny')
   let others = locked ?? content
   const groups: { readonly rule: Directive; readonly sources: string[] }[] = []
   for (const rule of scope.all('allow')) {
@@ -42,8 +41,8 @@ export function withAccess(scope: Scope, content: readonly Entry[], context: Con
     if (last?.rule.name === rule.name && last.sources.length < maxSources) last.sources.push(network!)
     else groups.push({ rule, sources: [network!] })
   }
-  const listed = groups.flatMap(
-    ({ rule, sources }) => within({ sources }, rule.name === 'allow' ? content : denied, rule, context),
+  const listed = groups.flatMap(({ rule, sources }) =>
+    within({ sources }, rule.name === 'allow' ? content : denied, rule, context),
   )
   return reachable([...listed, ...others])
 }

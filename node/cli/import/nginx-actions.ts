@@ -3,7 +3,12 @@ import { addressOf, duration, given, hostAndPort, patternFault, type Draft, type
 import { casesOf } from './nginx-conditions.ts'
 import { always, expand, within, type Context } from './nginx-context.ts'
 import {
-  hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites, withResponseHeaders,
+  hostOf,
+  isHost,
+  proxyHeaders,
+  responseHeaders,
+  responseRewrites,
+  withResponseHeaders,
 } from './nginx-headers.ts'
 import { nginxBytes, type Directive } from './nginx-lines.ts'
 import { encodedPath, wholePath } from './nginx-patterns.ts'
@@ -25,7 +30,12 @@ const wholeTarget = /\$\{request_uri\}$|\$\{uri\}\$\{is_args\}\$\{(?:args|query_
 
 /** The entries for a `proxy_pass`. @param url its argument, with the variables that are resolved so far */
 export function passEntries(
-  pass: Directive, scope: Scope, arrival: Arrival, context: Context, url = pass.args[0] ?? '', depth = 0,
+  pass: Directive,
+  scope: Scope,
+  arrival: Arrival,
+  context: Context,
+  url = pass.args[0] ?? '',
+  depth = 0,
 ): Entry[] {
   const { draft } = context
   const expanded = expand(url, context.variables)
@@ -41,9 +51,10 @@ export function passEntries(
   const cases = depth > 1 ? 'this condition is not understood' : casesOf(table, context)
   if (typeof cases === 'string') return lock(draft, pass, cases)
   return cases.flatMap(({ match, value }) => {
-    const entries = value === '' && !/^https?:\/\/[^/$]/.test(withValue(''))
-      ? always({ respond: { status: 500 } })
-      : passEntries(pass, scope, arrival, context, withValue(value), depth + 1)
+    const entries =
+      value === '' && !/^https?:\/\/[^/$]/.test(withValue(''))
+        ? always({ respond: { status: 500 } })
+        : passEntries(pass, scope, arrival, context, withValue(value), depth + 1)
     return within(match, entries, pass, context)
   })
 }
@@ -71,7 +82,9 @@ function splitAction(table: Directive, actionFor: (value: string) => Part | unde
     draft.note('differs', table, 'each request is shared out anew (or by the address of the client: `split: source`)')
   }
   return {
-    pools: [...shares].map(([pool, weight]) => ({ pool, weight })), ...(bySource ? { split: 'source' } : {}), ...common,
+    pools: [...shares].map(([pool, weight]) => ({ pool, weight })),
+    ...(bySource ? { split: 'source' } : {}),
+    ...common,
   }
 }
 
@@ -83,10 +96,12 @@ function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arriva
   const hasVariables = pass.args[0]?.includes('$') === true
   const rewrite = hasVariables
     ? variablePath(path, pass, arrival, draft)
-    : arrival.rewrite ?? prefixRewrite(path, arrival)
+    : (arrival.rewrite ?? prefixRewrite(path, arrival))
   if (scheme === undefined || rewrite === undefined) {
     return void draft.note(
-      'skipped', pass, 'the target has a variable that Haechi does not have; the route responds with 502',
+      'skipped',
+      pass,
+      'the target has a variable that Haechi does not have; the route responds with 502',
     )
   }
   const isTls = scheme.toLowerCase() === 'https'
@@ -97,14 +112,17 @@ function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arriva
     draft.note('differs', pass, `there is no upstream ${place}, so it is taken as a DNS name`)
   }
   const pool = upstreams.use(
-    target, pass, poolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft),
+    target,
+    pass,
+    poolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft),
   )
   if (pool === undefined) return undefined
   const host = hostOf(scope, isSocket ? 'localhost' : place.replace(new RegExp(`:${usualPort}$`), ''), context)
   const idleMs = scope.time('proxy_read_timeout')
   const upgrades = scope.all('proxy_set_header').some(({ args }) => args[0]?.toLowerCase() === 'upgrade')
   const timeouts = given({
-    serverIdle: idleMs && duration(idleMs), tunnel: upgrades ? duration(idleMs ?? 60_000) : undefined,
+    serverIdle: idleMs && duration(idleMs),
+    tunnel: upgrades ? duration(idleMs ?? 60_000) : undefined,
   })
   const implied = path === '' ? ([`${url}/`, '/'] as const) : ([url, encodedPath(arrival.prefix ?? '/')] as const)
   const orNothing = (part: Part): Part | undefined => (Object.keys(part).length === 0 ? undefined : part)
@@ -197,19 +215,23 @@ function rateLimitOf(scope: Scope, { draft, zones }: Context): Part | undefined 
     if (rate === null || zone === undefined) draft.note('skipped', directive, 'its zone is not known')
     else if (header === undefined && !isByAddress(zone)) {
       draft.note('skipped', directive, 'requests are counted by address or by a header field')
-    } else if (limit !== undefined) draft.note('skipped', directive, 'a route has one rate limit: the first one is taken')
+    } else if (limit !== undefined)
+      draft.note('skipped', directive, 'a route has one rate limit: the first one is taken')
     else {
       const requests = countOf(rate[1], zone, draft, 1, 1_000_000) ?? 1
       const burst = countOf(/burst=(\S+)/.exec(text)?.[1] ?? '0', directive, draft, 0, 999_999) ?? 0
       limit = {
-        requests, per: rate[2] === 's' ? '1s' : '1m', burst: burst + 1,
+        requests,
+        per: rate[2] === 's' ? '1s' : '1m',
+        burst: burst + 1,
         ...(header === undefined ? {} : { key: 'header', header }),
       }
       if (burst > 0 && !text.includes('nodelay')) {
         draft.note('differs', directive, 'requests within the burst are not delayed')
       }
       draft.note(
-        'differs', directive,
+        'differs',
+        directive,
         `each location counts for itself${status === '429' ? '' : `; the answer is 429, not ${status}`}`,
       )
     }
@@ -248,12 +270,17 @@ export function returnEntries(directive: Directive, scope: Scope, context: Conte
 
 /** The entries for a redirect to an expanded URL. @param keepsQuery the query is appended, as `rewrite` does */
 export function redirectEntries(
-  url: string, status: number, source: Directive, scope: Scope, context: Context, keepsQuery = false,
+  url: string,
+  status: number,
+  source: Directive,
+  scope: Scope,
+  context: Context,
+  keepsQuery = false,
 ): Entry[] {
   const parts = /^(?:(https?):\/\/([^/$:]+|\$\{(?:host|http_host)\})(?::(\d+))?)?(\/[!-"%->@-~]*)?(\$\{.*)?$/.exec(url)
   const [, scheme, host = '', port, path, rest] = parts ?? []
-  const keepsPath = rest !== undefined && path === undefined
-    && (rest === '${uri}' || rest.replace(wholeTarget, '') === '')
+  const keepsPath =
+    rest !== undefined && path === undefined && (rest === '${uri}' || rest.replace(wholeTarget, '') === '')
   const isFixedHost = host !== '' && !host.startsWith('$')
   // A redirect can be the only thing between a client and a protected location.
   if (parts === null || url === '' || (rest !== undefined && !keepsPath) || (isFixedHost && !isHost(host))) {
@@ -263,7 +290,8 @@ export function redirectEntries(
   const isSameScheme = scheme === (context.secure ? 'https' : 'http')
   const dropsPort = host === '${host}' && isSameScheme && context.port !== usualPort
   const redirect = given({
-    status, scheme,
+    status,
+    scheme,
     host: isFixedHost ? host : undefined,
     port: port === undefined ? (dropsPort ? usualPort : undefined) : Number(port),
     path: keepsPath ? undefined : (path ?? '/'),

@@ -18,7 +18,7 @@ const notUnderstood = 'this condition is not understood'
 const maxCases = 256
 
 const holds = (test: Test, value: string): boolean =>
-  (test.regex === undefined ? value === test.equals : matches(test.regex, value))
+  test.regex === undefined ? value === test.equals : matches(test.regex, value)
 
 /** The alternatives under which a variable of the request passes a test; else why that cannot be said. */
 function rulesOf(variable: string, test: Test): RouteMatch[] | string {
@@ -60,7 +60,10 @@ function rulesOf(variable: string, test: Test): RouteMatch[] | string {
 function geoCases({ args, block = [] }: Directive): Case[] | string {
   if (args.length > 1 && args[0] !== '$remote_addr') return notUnderstood
   const cases: (Case & { readonly bits: number })[] = []
-  for (const { name, args: [value = ''] } of block) {
+  for (const {
+    name,
+    args: [value = ''],
+  } of block) {
     const network = networkOf(name)
     if (name === 'default') cases.push({ match: {}, value, bits: -1 })
     else if (network === undefined) return notUnderstood
@@ -76,7 +79,10 @@ function mapCases({ args: [source = ''], block = [] }: Directive, { variables }:
   if (variable === undefined && known.includes('$')) return notUnderstood
   const hostnames = block.some(({ name }) => name === 'hostnames')
   const cases: (Case & { readonly order: number })[] = []
-  for (const { name, args: [value] } of block) {
+  for (const {
+    name,
+    args: [value],
+  } of block) {
     if (value === undefined) continue
     if (name === 'include') return notUnderstood
     if (name === 'default') {
@@ -117,7 +123,11 @@ export function casesOf(table: Directive, context: Context): Case[] | string {
 
 /** One rule for two lists of the same kind: each case that stays apart multiplies the routes behind it. */
 function union(a: RouteMatch, b: RouteMatch): RouteMatch | undefined {
-  for (const [key, limit] of [['methods', 16], ['sources', 256], ['hosts', 256]] as const) {
+  for (const [key, limit] of [
+    ['methods', 16],
+    ['sources', 256],
+    ['hosts', 256],
+  ] as const) {
     const [first, second] = [a[key], b[key]]
     if (first !== undefined && second !== undefined && first.length + second.length <= limit) {
       return { [key]: [...first, ...second] }

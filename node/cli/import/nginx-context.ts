@@ -48,8 +48,8 @@ export function reachable(entries: readonly Entry[]): Entry[] {
 /** Whether some request gets an error response other than the 404 of a missing file. */
 export function refusesSome(entries: readonly Entry[]): boolean {
   return entries.some(
-    ({ action, base }) => base !== missingFile
-      && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400,
+    ({ action, base }) =>
+      base !== missingFile && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400,
   )
 }
 
@@ -60,7 +60,10 @@ export const notCombinable = 'this rule and the rules around it cannot be combin
 
 /** The entries, limited to `match`. Where that cannot be expressed, the rest of `match` is locked. */
 export function within(
-  match: RouteMatch, entries: readonly Entry[], source: Source, { draft, budget }: Context,
+  match: RouteMatch,
+  entries: readonly Entry[],
+  source: Source,
+  { draft, budget }: Context,
 ): Entry[] {
   const result: Entry[] = []
   for (const entry of entries) {

@@ -46,9 +46,15 @@ const harmlessLoss = anyOf(
 
 /** Switches with the value at which nginx behaves as Haechi does. */
 const neutralValues = new Map([
-  ['proxy_intercept_errors', 'off'], ['proxy_pass_request_headers', 'on'], ['proxy_pass_request_body', 'on'],
-  ['merge_slashes', 'on'], ['underscores_in_headers', 'on'], ['ignore_invalid_headers', 'off'],
-  ['port_in_redirect', 'on'], ['server_name_in_redirect', 'off'], ['absolute_redirect', 'on'],
+  ['proxy_intercept_errors', 'off'],
+  ['proxy_pass_request_headers', 'on'],
+  ['proxy_pass_request_body', 'on'],
+  ['merge_slashes', 'on'],
+  ['underscores_in_headers', 'on'],
+  ['ignore_invalid_headers', 'off'],
+  ['port_in_redirect', 'on'],
+  ['server_name_in_redirect', 'off'],
+  ['absolute_redirect', 'on'],
 ])
 
 /** Whether an untranslated directive may refuse requests. */
@@ -59,7 +65,10 @@ export function isGuard({ name, args }: Directive): boolean {
 
 /** Reports a directive that is not translated. */
 export function report(directive: Directive, draft: Draft): void {
-  const { name, args: [first] } = directive
+  const {
+    name,
+    args: [first],
+  } = directive
   // An include that is still here has been reported with its cause.
   if (name === 'include') return
   const neutral = neutralValues.get(name) ?? 'off'

@@ -32,10 +32,14 @@ export function errorPagesOf(server: Directive, scope: Scope, files: Files, draf
       : undefined
     const codes = directive.args.slice(0, -1)
     const statuses = errorStatuses.filter((status) => codes.includes(String(status)) && !taken.has(status))
-    if (page === undefined || statuses.length === 0
-      || new TextEncoder().encode(String(page['body'])).length > maxErrorPageBytes) {
+    if (
+      page === undefined ||
+      statuses.length === 0 ||
+      new TextEncoder().encode(String(page['body'])).length > maxErrorPageBytes
+    ) {
       draft.note(
-        'skipped', directive,
+        'skipped',
+        directive,
         'the page is not available as a file or fixed text of the server; see `errorPages` of the listener',
       )
       continue

@@ -6,8 +6,13 @@ import type { Directive } from './nginx-lines.ts'
 import type { Scope } from './nginx-scope.ts'
 
 const variableNames = new Map([
-  ['remote_addr', 'client_ip'], ['proxy_protocol_addr', 'client_ip'], ['remote_port', 'client_port'], ['host', 'host'],
-  ['http_host', 'http_host'], ['server_addr', 'server_ip'], ['request_id', 'request_id'],
+  ['remote_addr', 'client_ip'],
+  ['proxy_protocol_addr', 'client_ip'],
+  ['remote_port', 'client_port'],
+  ['host', 'host'],
+  ['http_host', 'http_host'],
+  ['server_addr', 'server_ip'],
+  ['request_id', 'request_id'],
 ])
 const unknownVariable = 'the value has a variable that Haechi does not have'
 const maxEdits = 32
@@ -19,14 +24,19 @@ export const isHost = (text: string): boolean =>
 /** A value with Haechi's variables in place of nginx's; undefined: one has no counterpart. */
 function templateOf(text: string, { variables }: Context): string | undefined {
   const template = expand(text, variables).replace(
-    /\$\{(\w+)\}/g, (_, name: string) => `\${${variableNames.get(name) ?? '?'}}`,
+    /\$\{(\w+)\}/g,
+    (_, name: string) => `\${${variableNames.get(name) ?? '?'}}`,
   )
   return parseTemplate(template).ok ? template.replace(/\$\{(\w+)\}(?!\w)/g, '$$$1') : undefined
 }
 
 /** Adds a header to `edits`; a repeated name gives a list. @returns why it cannot be set */
 function addHeader(
-  edits: Map<string, Part>, name: string, text: string, of: 'request' | 'response', context: Context,
+  edits: Map<string, Part>,
+  name: string,
+  text: string,
+  of: 'request' | 'response',
+  context: Context,
 ): string | undefined {
   const before = edits.get(name.toLowerCase())?.['value']
   const template = templateOf(text, context)
@@ -78,11 +88,13 @@ export function hostOf(scope: Scope, proxyHost: string, context: Context): strin
 /** Handles the headers that Haechi writes itself. @returns false for any other */
 function isOwnHeader(directive: Directive, value: string, { draft, secure }: Context): boolean {
   switch (directive.args[0]?.toLowerCase()) {
-    case 'host': return true
+    case 'host':
+      return true
     case 'x-forwarded-for':
       if (value === '${proxy_add_x_forwarded_for}') {
         draft.note(
-          'differs', directive,
+          'differs',
+          directive,
           'what clients say in X-Forwarded-For is replaced; where another proxy of yours stands in front: `forwardedHeaders: append`',
         )
       } else if (value !== '${remote_addr}') {
@@ -94,10 +106,12 @@ function isOwnHeader(directive: Directive, value: string, { draft, secure }: Con
         draft.note('skipped', directive, 'X-Forwarded-Proto says whether the client came over TLS')
       }
       return true
-    case 'upgrade': case 'connection':
+    case 'upgrade':
+    case 'connection':
       draft.note('needless', directive, 'upgrades (WebSocket) and kept connections need no rule')
       return true
-    default: return false
+    default:
+      return false
   }
 }
 
@@ -111,16 +125,20 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
     const lower = name.toLowerCase()
     const value = expand(text, context.variables)
     if (isOwnHeader(directive, value, context)) continue
-    const isPassedOn = value === `\${http_${lower.replaceAll('-', '_')}}`
-      || (lower === 'content-type' && value === '${content_type}')
+    const isPassedOn =
+      value === `\${http_${lower.replaceAll('-', '_')}}` || (lower === 'content-type' && value === '${content_type}')
     if (isPassedOn && !/^(forwarded|x-real-ip|x-forwarded-(host|port))$/.test(lower)) continue
     const fault = lower.startsWith('x-client-cert-')
       ? `${name} is written by Haechi itself`
       : addHeader(set, name, text, 'request', context)
     if (fault !== undefined) draft.note('skipped', directive, fault)
     // Members trust a header that nginx sets, so the client's own must not reach them.
-    if (!set.has(lower) && !/^x-client-cert-(verified|subject|fingerprint)$/.test(lower)
-      && headerFault(name, undefined, 'request') === undefined) removed.add(lower)
+    if (
+      !set.has(lower) &&
+      !/^x-client-cert-(verified|subject|fingerprint)$/.test(lower) &&
+      headerFault(name, undefined, 'request') === undefined
+    )
+      removed.add(lower)
   }
   const setResponse = responseHeaders(scope, context)
   const hidden = new Set<string>()
@@ -152,19 +170,26 @@ function setCookieFlags(words: readonly string[], result: Part): boolean {
 
 /** The `rewriteResponse` of a route. @param implied what `proxy_redirect default` replaces, if anything */
 export function responseRewrites(
-  scope: Scope, implied: readonly [string, string] | undefined, context: Context,
+  scope: Scope,
+  implied: readonly [string, string] | undefined,
+  context: Context,
 ): Part | undefined {
   const lists = { location: [] as Part[], cookieDomain: [] as Part[], cookiePath: [] as Part[] }
   const result: Part = { ...lists }
   const skip = (directive: Directive): void =>
     context.draft.note('skipped', directive, 'only fixed texts can be rewritten in redirects and cookies')
   const add = (list: Part[], from: string | undefined, to: string | undefined): boolean =>
-    from !== undefined && to !== undefined && /^[ -}][ -~]*$/.test(from) && /^[ -~]*$/.test(to) && list.length < 16
-      && list.push({ from, to }) > 0
+    from !== undefined &&
+    to !== undefined &&
+    /^[ -}][ -~]*$/.test(from) &&
+    /^[ -~]*$/.test(to) &&
+    list.length < 16 &&
+    list.push({ from, to }) > 0
   // nginx turns a rewritten path into an absolute URL.
   const addRedirect = ([from = '', to = '']: readonly string[]): boolean =>
     add(
-      lists.location, templateOf(from, context),
+      lists.location,
+      templateOf(from, context),
       templateOf(to.startsWith('/') ? `$scheme://$http_host${to}` : to, context),
     )
   if (scope.last('proxy_redirect') === undefined && implied !== undefined) addRedirect(implied)
@@ -173,15 +198,21 @@ export function responseRewrites(
     if (args !== undefined && args[0] !== 'off' && !addRedirect(args)) skip(directive)
   }
   for (const [name, list] of [
-    ['proxy_cookie_domain', lists.cookieDomain], ['proxy_cookie_path', lists.cookiePath],
+    ['proxy_cookie_domain', lists.cookieDomain],
+    ['proxy_cookie_path', lists.cookiePath],
   ] as const) {
     for (const directive of scope.all(name)) {
       const [from = '', text = ''] = directive.args.map((arg) => expand(arg, context.variables))
       // `proxy_cookie_path / "/; Secure"` is the usual way to add flags.
       const [to = '', ...flags] = text.split(';').map((word) => word.trim())
       if (from === 'off') continue
-      if (/\$/.test(from + text) || from.includes(';') || !setCookieFlags(flags, result)
-        || (from !== to && !add(list, from, to))) skip(directive)
+      if (
+        /\$/.test(from + text) ||
+        from.includes(';') ||
+        !setCookieFlags(flags, result) ||
+        (from !== to && !add(list, from, to))
+      )
+        skip(directive)
     }
   }
   for (const directive of scope.all('proxy_cookie_flags')) {

@@ -15,15 +15,63 @@ import { fieldsOf, literal, type Entry, type RouteMatch } from './route-match.ts
 
 /** The directives that the http importer reads. */
 const translated = new Set([
-  'server', 'upstream', 'map', 'geo', 'split_clients', 'limit_req_zone', 'limit_conn_zone', 'listen', 'server_name',
-  'location', 'if', 'set', 'rewrite', 'return', 'break', 'try_files', 'error_page', 'default_type', 'access_log',
-  'allow', 'deny', 'satisfy', 'internal', 'limit_except', 'set_real_ip_from', 'real_ip_header', 'real_ip_recursive',
-  'limit_req', 'limit_req_status', 'limit_conn', 'client_max_body_size', 'keepalive_timeout', 'client_header_timeout',
-  'client_body_timeout', 'proxy_pass', 'proxy_set_header', 'proxy_hide_header', 'add_header', 'proxy_redirect',
-  'proxy_cookie_domain', 'proxy_cookie_path', 'proxy_cookie_flags', 'proxy_connect_timeout', 'proxy_read_timeout',
-  'proxy_next_upstream', 'proxy_next_upstream_tries', 'proxy_ssl_verify', 'proxy_ssl_trusted_certificate',
-  'proxy_ssl_certificate', 'proxy_ssl_certificate_key', 'proxy_ssl_name', 'proxy_ssl_server_name',
-  'proxy_ssl_session_reuse', 'ssl', 'ssl_reject_handshake', 'http2', ...tlsDirectives,
+  'server',
+  'upstream',
+  'map',
+  'geo',
+  'split_clients',
+  'limit_req_zone',
+  'limit_conn_zone',
+  'listen',
+  'server_name',
+  'location',
+  'if',
+  'set',
+  'rewrite',
+  'return',
+  'break',
+  'try_files',
+  'error_page',
+  'default_type',
+  'access_log',
+  'allow',
+  'deny',
+  'satisfy',
+  'internal',
+  'limit_except',
+  'set_real_ip_from',
+  'real_ip_header',
+  'real_ip_recursive',
+  'limit_req',
+  'limit_req_status',
+  'limit_conn',
+  'client_max_body_size',
+  'keepalive_timeout',
+  'client_header_timeout',
+  'client_body_timeout',
+  'proxy_pass',
+  'proxy_set_header',
+  'proxy_hide_header',
+  'add_header',
+  'proxy_redirect',
+  'proxy_cookie_domain',
+  'proxy_cookie_path',
+  'proxy_cookie_flags',
+  'proxy_connect_timeout',
+  'proxy_read_timeout',
+  'proxy_next_upstream',
+  'proxy_next_upstream_tries',
+  'proxy_ssl_verify',
+  'proxy_ssl_trusted_certificate',
+  'proxy_ssl_certificate',
+  'proxy_ssl_certificate_key',
+  'proxy_ssl_name',
+  'proxy_ssl_server_name',
+  'proxy_ssl_session_reuse',
+  'ssl',
+  'ssl_reject_handshake',
+  'http2',
+  ...tlsDirectives,
 ])
 
 type Shared = Pick<Context, 'draft' | 'upstreams' | 'zones' | 'tables' | 'budget'>
@@ -55,7 +103,8 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
   }
   const shared: Shared = { draft, upstreams, tables, zones: zonesOf(block), budget: { left: workLimit } }
   const scope = new Scope(draft, translated, block)
-  const sites = block.filter(({ name }) => name === 'server')
+  const sites = block
+    .filter(({ name }) => name === 'server')
     .flatMap((server) => sitesOf(server, scope.inner(server.block), draft))
   for (const onPort of Map.groupBy(sites, ({ listen }) => listen.port).values()) {
     for (const [address, groups] of listenersOf(onPort, draft)) {
@@ -80,9 +129,9 @@ export function zonesOf(block: readonly Directive[]): Map<string, Directive> {
 }
 
 function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
-  const names = scope.all('server_name').flatMap(
-    ({ args }) => args.map((name) => (name.startsWith('~') ? name : name.toLowerCase())),
-  )
+  const names = scope
+    .all('server_name')
+    .flatMap(({ args }) => args.map((name) => (name.startsWith('~') ? name : name.toLowerCase())))
   if (scope.value('http2') === 'on') {
     draft.note('differs', scope.last('http2')!, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
   }
@@ -111,11 +160,15 @@ function listenersOf(sites: readonly Site[], draft: Draft): [string, Group[]][] 
   const wildcard = v4 ?? v6
   const isAlike = (group: readonly Site[]): boolean =>
     uses(group, 'tls') === uses(wildcard!, 'tls') && !uses(group, 'proxyProtocol') && !uses(wildcard!, 'proxyProtocol')
-  if (wildcard === undefined || single.filter(([address]) => address !== '::1').length > 1
-    || !single.every(([address, group]) => /^(127\.|::1$)/.test(address) && isAlike(group))) {
+  if (
+    wildcard === undefined ||
+    single.filter(([address]) => address !== '::1').length > 1 ||
+    !single.every(([address, group]) => /^(127\.|::1$)/.test(address) && isAlike(group))
+  ) {
     for (const { listen } of [...(v4 ?? []), ...(v6 ?? [])]) {
       draft.note(
-        'skipped', listen.source,
+        'skipped',
+        listen.source,
         'another listener has this port on one address; name each address in place of the wildcard',
       )
     }
@@ -123,15 +176,16 @@ function listenersOf(sites: readonly Site[], draft: Draft): [string, Group[]][] 
   }
   const groups: Group[] = single.map(([address, group]) => {
     draft.note(
-      'differs', group[0]!.listen.source,
+      'differs',
+      group[0]!.listen.source,
       'it shares the wildcard listener of its port and takes the clients on loopback addresses',
     )
     return { sites: group, sources: [address === '::1' ? address : '127.0.0.0/8'] }
   })
   if (v6 === undefined) return [['0.0.0.0', [...groups, { sites: wildcard }]]]
   const lines = (group: readonly Site[]): Directive[] => [defaultOf(group), ...group].map(({ server }) => server)
-  const isSame = v4 !== undefined && v4.length === v6.length
-    && lines(v4).every((server, at) => server === lines(v6)[at])
+  const isSame =
+    v4 !== undefined && v4.length === v6.length && lines(v4).every((server, at) => server === lines(v6)[at])
   if (isSame) return [['::', [...groups, { sites: [...v4, ...v6] }]]]
   if (v4 === undefined && uses(v6, 'dualStack')) return [['::', [...groups, { sites: v6 }]]]
   return [['::', [...groups, { sites: v4 ?? [], sources: ['0.0.0.0/0'] }, { sites: v6 }]]]
@@ -150,26 +204,35 @@ function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRul
   const source = site.scope.last('server_name') ?? site.server
   const names = site.names.flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : [name]))
   const exact = names.filter(isName)
-  const others = names.filter((name) => !isName(name) && name !== '_').flatMap((name): HostRule[] => {
-    if (name.startsWith('*.') && isName(name.slice(2))) {
-      return [{ match: { hosts: [name] }, order: 500 - name.length, entries }]
-    }
-    const isPattern = name.startsWith('~')
-    const regex = isPattern ? portable(name.slice(1)) : `^${literal(name).replace('\\*', '.+')}$`
-    const order = isPattern
-      ? 1000
-      : name.endsWith('*') ? 900 - name.length : name.startsWith('*') ? 500 - name.length : 0
-    const fault = patternFault(regex)
-    if (fault === undefined) return [{ match: { hostRegex: regex }, order, entries }]
-    if (!refusesSome(entries)) {
-      draft.note('skipped', source, `the regular expression ${fault}`)
-      return []
-    }
-    return [{
-      match: given({ hostRegex: widened(regex) }) as RouteMatch, order,
-      entries: lock(draft, source, `the regular expression ${fault}`),
-    }]
-  })
+  const others = names
+    .filter((name) => !isName(name) && name !== '_')
+    .flatMap((name): HostRule[] => {
+      if (name.startsWith('*.') && isName(name.slice(2))) {
+        return [{ match: { hosts: [name] }, order: 500 - name.length, entries }]
+      }
+      const isPattern = name.startsWith('~')
+      const regex = isPattern ? portable(name.slice(1)) : `^${literal(name).replace('\\*', '.+')}$`
+      const order = isPattern
+        ? 1000
+        : name.endsWith('*')
+          ? 900 - name.length
+          : name.startsWith('*')
+            ? 500 - name.length
+            : 0
+      const fault = patternFault(regex)
+      if (fault === undefined) return [{ match: { hostRegex: regex }, order, entries }]
+      if (!refusesSome(entries)) {
+        draft.note('skipped', source, `the regular expression ${fault}`)
+        return []
+      }
+      return [
+        {
+          match: given({ hostRegex: widened(regex) }) as RouteMatch,
+          order,
+          entries: lock(draft, source, `the regular expression ${fault}`),
+        },
+      ]
+    })
   return [...(exact.length === 0 ? [] : [{ match: { hosts: exact }, order: 0, entries }]), ...others]
 }
 
@@ -193,7 +256,9 @@ function settingsOf({ server, scope }: Site, { draft, zones }: Shared, files: Fi
 
 /** The lowest `limit_conn` by client address. */
 export function connectionLimitOf(
-  scope: Scope, zones: ReadonlyMap<string, Directive>, draft: Draft,
+  scope: Scope,
+  zones: ReadonlyMap<string, Directive>,
+  draft: Draft,
 ): number | undefined {
   const limits = scope.all('limit_conn').flatMap((directive) => {
     if (!isByAddress(zones.get(directive.args[0] ?? ''))) {
@@ -211,7 +276,9 @@ function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
   const { draft, secure, port } = listener
   const { server, scope, names } = site
   const variables = new Map([
-    ['scheme', secure ? 'https' : 'http'], ['https', secure ? 'on' : ''], ['server_port', String(port)],
+    ['scheme', secure ? 'https' : 'http'],
+    ['https', secure ? 'on' : ''],
+    ['server_port', String(port)],
     ['server_name', (names[0] ?? '').replace(/^\./, '')],
   ])
   if (secure) {
@@ -220,13 +287,15 @@ function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
     if (own.isLocked) return always(forbidden, lockedName)
     if (clientAuth !== undefined && JSON.stringify(clientAuth) !== JSON.stringify(used.settings['clientAuth'])) {
       return lock(
-        draft, scope.last('ssl_verify_client')!,
+        draft,
+        scope.last('ssl_verify_client')!,
         'client certificates are set for a whole listener, so this server needs its own address or port',
       )
     }
     if (JSON.stringify(own.settings) !== JSON.stringify(used.settings)) {
       draft.note(
-        'differs', server,
+        'differs',
+        server,
         `what it says of TLS is taken from the default server of the listener (line ${main.server.line})`,
       )
     }
@@ -245,24 +314,28 @@ function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
   const fallback = defaultOf(sites)
   const servers = [...Map.groupBy(sites, ({ server }) => server).values()].map(([site]) => {
     const title = site!.names.find((name) => /^[a-z0-9]/.test(name))?.slice(0, 22) ?? ''
-    const named = ({ base, ...entry }: Entry): Entry =>
-      ({ ...entry, base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}` })
+    const named = ({ base, ...entry }: Entry): Entry => ({
+      ...entry,
+      base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}`,
+    })
     return {
-      site: site!, isDefault: site!.server === fallback.server, entries: siteEntries(site!, main, context).map(named),
+      site: site!,
+      isDefault: site!.server === fallback.server,
+      entries: siteEntries(site!, main, context).map(named),
     }
   })
-  const rules = servers.flatMap(
-    (one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })),
-  )
+  const rules = servers
+    .flatMap((one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })))
     .toSorted((a, b) => a.order - b.order)
   // The names of the default server need routes only if a later rule could take them.
   const ownNames = new Set(rules.filter(({ isDefault }) => isDefault).flatMap(({ match }) => match.hosts ?? []))
   const isContested = rules.some(
-    ({ isDefault, order, match }) => !isDefault
-      && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false),
+    ({ isDefault, order, match }) =>
+      !isDefault && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false),
   )
   return [
-    ...rules.filter(({ isDefault }) => isContested || !isDefault)
+    ...rules
+      .filter(({ isDefault }) => isContested || !isDefault)
       .flatMap(({ site, match, entries }) => within(match, entries, site.server, context)),
     ...servers.find(({ isDefault }) => isDefault)!.entries,
   ]
@@ -281,13 +354,19 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   const main = defaultOf(groups.at(-1)!.sites)
   const { port } = main.listen
   const context: Context = {
-    ...shared, port, secure: uses(sites, 'tls'), proxyProtocol: uses(sites, 'proxyProtocol'), variables: new Map(),
+    ...shared,
+    port,
+    secure: uses(sites, 'tls'),
+    proxyProtocol: uses(sites, 'proxyProtocol'),
+    variables: new Map(),
   }
   const names = new Names()
-  const routes = groups.flatMap((group) => {
-    const entries = groupEntries(group, main, context)
-    return group.sources === undefined ? entries : within({ sources: group.sources }, entries, main.server, context)
-  }).map(({ match, action, base }) => ({ name: names.fresh(base, 'all'), ...fieldsOf(match), ...action }))
+  const routes = groups
+    .flatMap((group) => {
+      const entries = groupEntries(group, main, context)
+      return group.sources === undefined ? entries : within({ sources: group.sources }, entries, main.server, context)
+    })
+    .map(({ match, action, base }) => ({ name: names.fresh(base, 'all'), ...fieldsOf(match), ...action }))
   const settingsFor = (site: Site): Part => ({
     ...settingsOf(site, shared, files),
     ...proxyProtocolOf(site.scope, context.proxyProtocol, site.scope.value('real_ip_header'), draft),
@@ -296,21 +375,28 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   for (const site of sites) {
     if (JSON.stringify(settingsFor(site)) === JSON.stringify(settings)) continue
     draft.note(
-      'differs', site.server,
+      'differs',
+      site.server,
       `timeouts, limits and logs are those of the listener, taken from its default server (line ${main.server.line})`,
     )
   }
   const protocol = context.secure ? 'https' : 'http'
   const certificates = (): string[] => [main, ...sites].flatMap(({ scope }) => tlsOf(scope, draft).certificates)
   return {
-    name: draft.fresh('listener', `${protocol}-${port}`), address, port, protocol, routes, ...settings,
+    name: draft.fresh('listener', `${protocol}-${port}`),
+    address,
+    port,
+    protocol,
+    routes,
+    ...settings,
     ...requestIdFor(routes),
     ...(context.secure
       ? {
-        tls: {
-          certificates: certificatesOf(certificates(), main.listen.source, draft), ...tlsOf(main.scope, draft).settings,
-        },
-      }
+          tls: {
+            certificates: certificatesOf(certificates(), main.listen.source, draft),
+            ...tlsOf(main.scope, draft).settings,
+          },
+        }
       : {}),
   }
 }

@@ -9,10 +9,17 @@ const maxCharacters = 16 * 1024 * 1024
 
 /** Files that nginx, Debian and Certbot install, with what they mean for a proxy. Used when they cannot be read. */
 const stockFiles: readonly (readonly [name: RegExp, text: string])[] = [
-  [/(^|\/)proxy_params$/, [
-    ['Host', '$http_host'], ['X-Real-IP', '$remote_addr'],
-    ['X-Forwarded-For', '$proxy_add_x_forwarded_for'], ['X-Forwarded-Proto', '$scheme'],
-  ].map((header) => `${['proxy_set_header', ...header].join(' ')};`).join('')],
+  [
+    /(^|\/)proxy_params$/,
+    [
+      ['Host', '$http_host'],
+      ['X-Real-IP', '$remote_addr'],
+      ['X-Forwarded-For', '$proxy_add_x_forwarded_for'],
+      ['X-Forwarded-Proto', '$scheme'],
+    ]
+      .map((header) => `${['proxy_set_header', ...header].join(' ')};`)
+      .join(''),
+  ],
   [/(^|\/)((fastcgi|uwsgi|scgi)_params|fastcgi\.conf|snippets\/fastcgi-php\.conf)$/, ''],
   [/^\/etc\/letsencrypt\/options-ssl-nginx\.conf$/, ''],
 ]
@@ -41,14 +48,15 @@ export function withIncludes(directives: readonly Directive[], files: Files, dra
     }
     return result.flat()
   }
-  const expand = (block: readonly Directive[], depth: number): Directive[] => block.flatMap((directive) => {
-    if (directive.block !== undefined) return [{ ...directive, block: expand(directive.block, depth) }]
-    if (directive.name !== 'include') return [directive]
-    if (/(^|\/)mime\.types$/.test(directive.args[0] ?? '')) return [{ ...directive, name: 'types' }]
-    const included = follow(directive, depth)
-    if (typeof included !== 'string') return included
-    draft.note('skipped', directive, `the included file cannot be read: ${included}`)
-    return [directive]
-  })
+  const expand = (block: readonly Directive[], depth: number): Directive[] =>
+    block.flatMap((directive) => {
+      if (directive.block !== undefined) return [{ ...directive, block: expand(directive.block, depth) }]
+      if (directive.name !== 'include') return [directive]
+      if (/(^|\/)mime\.types$/.test(directive.args[0] ?? '')) return [{ ...directive, name: 'types' }]
+      const included = follow(directive, depth)
+      if (typeof included !== 'string') return included
+      draft.note('skipped', directive, `the included file cannot be read: ${included}`)
+      return [directive]
+    })
   return expand(directives, 0)
 }

@@ -67,8 +67,10 @@ function tokensOf(text: string): Token[] {
         word += char
         continue
       }
-      const lua = char === '{' && ((word || tokens.at(-1)?.text || '').endsWith('_by_lua_block')
-        || tokens.at(any ? -1 : -2)?.text === 'set_by_lua_block')
+      const lua =
+        char === '{' &&
+        ((word || tokens.at(-1)?.text || '').endsWith('_by_lua_block') ||
+          tokens.at(any ? -1 : -2)?.text === 'set_by_lua_block')
       end()
       tokens.push({ text: char, line, quoted: false })
       // Another language: nothing is read up to its closing brace.
@@ -109,7 +111,8 @@ export function readDirectives(text: string, file: string | undefined = undefine
       const first = tokens[at]!
       if (first.text === '}' && !first.quoted) return directives
       const words: Token[] = []
-      while (at < tokens.length && (tokens[at]!.quoted || !['{', '}', ';'].includes(tokens[at]!.text))) words.push(tokens[at++]!)
+      while (at < tokens.length && (tokens[at]!.quoted || !['{', '}', ';'].includes(tokens[at]!.text)))
+        words.push(tokens[at++]!)
       const stop = tokens[at]
       if (stop === undefined || stop.text === '}') return `line ${first.line}: the directive ${first.text} has no end`
       at++
@@ -124,8 +127,12 @@ export function readDirectives(text: string, file: string | undefined = undefine
         inner = result
       }
       directives.push({
-        name: name.text, args: args.map((token) => token.text), block: inner, line: name.line,
-        text: lines[name.line - 1] ?? '', ...origin,
+        name: name.text,
+        args: args.map((token) => token.text),
+        block: inner,
+        line: name.line,
+        text: lines[name.line - 1] ?? '',
+        ...origin,
       })
     }
     return directives
@@ -137,7 +144,15 @@ export function readDirectives(text: string, file: string | undefined = undefine
 
 const dayMs = 86_400_000
 const unitMs: Readonly<Record<string, number>> = {
-  ms: 1, s: 1000, m: 60_000, h: 3600_000, d: dayMs, w: 7 * dayMs, M: 30 * dayMs, y: 365 * dayMs, '': 1000,
+  ms: 1,
+  s: 1000,
+  m: 60_000,
+  h: 3600_000,
+  d: dayMs,
+  w: 7 * dayMs,
+  M: 30 * dayMs,
+  y: 365 * dayMs,
+  '': 1000,
 }
 
 /** Milliseconds of a time of nginx: `30s`, `1m30s`, `1h 30m`, `10` (seconds). */
@@ -155,7 +170,8 @@ export function nginxBytes(text: string | undefined): number | undefined {
 
 /** The directives of a block at every depth. The lines of `types` are data. */
 export function descendants(block: readonly Directive[] | undefined): Directive[] {
-  return (block ?? []).flatMap(
-    (directive) => [directive, ...(directive.name === 'types' ? [] : descendants(directive.block))],
-  )
+  return (block ?? []).flatMap((directive) => [
+    directive,
+    ...(directive.name === 'types' ? [] : descendants(directive.block)),
+  ])
 }

@@ -15,9 +15,18 @@ export interface Listen {
   readonly source: Directive
 }
 
-const needless = /^(reuseport|deferred|fastopen=.*|backlog=.*|rcvbuf=.*|sndbuf=.*|so_keepalive=.*|bind|ipv6only=on|accept_filter=.*|setfib=.*)$/
+const needless =
+  /^(reuseport|deferred|fastopen=.*|backlog=.*|rcvbuf=.*|sndbuf=.*|so_keepalive=.*|bind|ipv6only=on|accept_filter=.*|setfib=.*)$/
 const known = new Set([
-  'ssl', 'default_server', 'default', 'proxy_protocol', 'udp', 'http2', 'quic', 'spdy', 'ipv6only=off',
+  'ssl',
+  'default_server',
+  'default',
+  'proxy_protocol',
+  'udp',
+  'http2',
+  'quic',
+  'spdy',
+  'ipv6only=off',
 ])
 
 const maxListens = 100
@@ -39,16 +48,21 @@ function readListen(directive: Directive, draft: Draft): Listen | undefined {
     draft.note('skipped', directive, `a listener has an IP address and a port; ${place} is not that`)
     return undefined
   }
-  if (options.includes('http2') || options.includes('spdy')) draft.note('differs', directive, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
+  if (options.includes('http2') || options.includes('spdy'))
+    draft.note('differs', directive, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
   for (const option of options) {
     if (known.has(option)) continue
     draft.note(needless.test(option) ? 'needless' : 'skipped', directive, `the option ${option} has no counterpart`)
   }
   return {
-    address, port: first, portEnd: portOf(to), tls: options.includes('ssl'), isDefault: options.includes(
-      'default_server',
-    ) || options.includes('default'),
-    proxyProtocol: options.includes('proxy_protocol'), udp: options.includes('udp') || options.includes('quic'), source: directive,
+    address,
+    port: first,
+    portEnd: portOf(to),
+    tls: options.includes('ssl'),
+    isDefault: options.includes('default_server') || options.includes('default'),
+    proxyProtocol: options.includes('proxy_protocol'),
+    udp: options.includes('udp') || options.includes('quic'),
+    source: directive,
     dualStack: options.includes('ipv6only=off'),
   }
 }

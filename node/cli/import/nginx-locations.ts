@@ -58,8 +58,10 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
   const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
   // A rewrite from a location with its own `allow` can lead to one that inherits a `deny`.
   const inheritsDeny = scope.all('allow').some(({ name }) => name === 'deny')
-  const hasRestrictions = locations.some((location) => mayRefuse(location, scope)
-    || (inheritsDeny && descendants(location.block).some(({ name }) => name === 'allow')))
+  const hasRestrictions = locations.some(
+    (location) =>
+      mayRefuse(location, scope) || (inheritsDeny && descendants(location.block).some(({ name }) => name === 'allow')),
+  )
   const known = new Map<string, Entry[]>()
   const start: State = { scope, context, arrival: undefined, pass: undefined, hasRestrictions }
   const entries = runScript(server.block, start, (state) => {
@@ -111,8 +113,8 @@ function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
   const paths = new Set(fixed.map(({ path }) => path))
   return fixed
     .filter(
-      ({ path, directive }) => /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1))
-        && find(directive.block, 'proxy_pass'),
+      ({ path, directive }) =>
+        /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1)) && find(directive.block, 'proxy_pass'),
     )
     .map(({ path, scope }) => ({
       match: { pathsExact: [encodedPath(path.slice(0, -1))] },
@@ -123,14 +125,21 @@ function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
 
 function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
   const label = /[a-z0-9]/i.test(path) ? path : 'root'
-  const result = within(match, entries, directive, context)
-    .map((entry) => ({ ...entry, base: `${entry.base}-${label}` }))
+  const result = within(match, entries, directive, context).map((entry) => ({
+    ...entry,
+    base: `${entry.base}-${label}`,
+  }))
   const fixed = match.prefixes?.[0] ?? match.pathsExact?.[0]
-  if (match.pathRegex === undefined && match.pathsExact === undefined
-    && refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))) {
+  if (
+    match.pathRegex === undefined &&
+    match.pathsExact === undefined &&
+    refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))
+  ) {
     context.draft.note('differs', directive, encodedSlash)
     result.unshift({
-      match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` }, action: forbidden, base: `encoded-${label}`,
+      match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` },
+      action: forbidden,
+      base: `encoded-${label}`,
     })
   }
   const pattern = fixed === undefined ? match.pathRegex : `^${literal(fixed)}${match.prefixes === undefined ? '$' : ''}`
@@ -159,28 +168,33 @@ function regexWithin(prefix: Location, regex: Location, context: Context): Entry
 
 /** Reads the locations in a block. Nested exact and prefix locations are part of `fixed`. */
 function readLocations(
-  block: Directive, outer: Scope, outerRegexes: readonly Location[], server: Server,
+  block: Directive,
+  outer: Scope,
+  outerRegexes: readonly Location[],
+  server: Server,
 ): { fixed: Location[]; regexes: Location[] } {
-  const heads = (block.block ?? []).filter(({ name, args }) => name === 'location' && args[0]?.startsWith('@') !== true)
+  const heads = (block.block ?? [])
+    .filter(({ name, args }) => name === 'location' && args[0]?.startsWith('@') !== true)
     .map((directive) => ({ directive, ...headOf(directive), scope: outer.inner(directive.block) }))
   const regexes = heads.filter(isRegex).flatMap((head) => readRegex(head, server))
-  const fixed = heads.filter((head) => !isRegex(head)).flatMap((head): Location[] => {
-    const { directive, modifier, path, scope } = head
-    if (!path.startsWith('/') || !['', '=', '^~'].includes(modifier)) {
-      reportBlock(directive, server.state.context.draft, 'no request matches this location')
-      return []
-    }
-    const around = modifier === '^~' ? outerRegexes : [...regexes, ...outerRegexes]
-    const nested = readLocations(directive, scope, around, server)
-    const match = modifier === '='
-      ? { pathsExact: [encodedPath(path)] }
-      : path === '/' ? {} : { prefixes: [encodedPath(path)] }
-    const entries = handle(directive, scope, { prefix: path }, server, 0)
-    // nginx picks the longest prefix among these siblings first, and only then looks inside it.
-    const longer = heads.filter((one) => !isRegex(one) && one.modifier !== '=' && one.path.length > path.length)
-    const reached = nested.fixed.filter((inner) => !longer.some((one) => inner.path.startsWith(one.path)))
-    return [...reached, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
-  })
+  const fixed = heads
+    .filter((head) => !isRegex(head))
+    .flatMap((head): Location[] => {
+      const { directive, modifier, path, scope } = head
+      if (!path.startsWith('/') || !['', '=', '^~'].includes(modifier)) {
+        reportBlock(directive, server.state.context.draft, 'no request matches this location')
+        return []
+      }
+      const around = modifier === '^~' ? outerRegexes : [...regexes, ...outerRegexes]
+      const nested = readLocations(directive, scope, around, server)
+      const match =
+        modifier === '=' ? { pathsExact: [encodedPath(path)] } : path === '/' ? {} : { prefixes: [encodedPath(path)] }
+      const entries = handle(directive, scope, { prefix: path }, server, 0)
+      // nginx picks the longest prefix among these siblings first, and only then looks inside it.
+      const longer = heads.filter((one) => !isRegex(one) && one.modifier !== '=' && one.path.length > path.length)
+      const reached = nested.fixed.filter((inner) => !longer.some((one) => inner.path.startsWith(one.path)))
+      return [...reached, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
+    })
   return { fixed, regexes }
 }
 
@@ -200,15 +214,21 @@ function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'sco
     return [{ ...head, match: wide === undefined ? {} : { pathRegex: wide }, entries, regexes: [] }]
   }
   const own = {
-    ...head, match: { pathRegex: regex }, entries: handle(directive, scope, { regex }, server, 0), regexes: [],
+    ...head,
+    match: { pathRegex: regex },
+    entries: handle(directive, scope, { regex }, server, 0),
+    regexes: [],
   }
   const nested = readLocations(directive, scope, [], server)
-  return [{
-    ...own,
-    entries: [
-      ...[...nested.fixed, ...nested.regexes].flatMap((inner) => regexWithin(own, inner, context)), ...own.entries,
-    ],
-  }]
+  return [
+    {
+      ...own,
+      entries: [
+        ...[...nested.fixed, ...nested.regexes].flatMap((inner) => regexWithin(own, inner, context)),
+        ...own.entries,
+      ],
+    },
+  ]
 }
 
 /** What one location does with the requests that reach it. @param redirects the number of internal redirects so far */
@@ -234,8 +254,8 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
     return always({ respond: { status: 404 } }, lockedName)
   }
   const start: State = { ...server.state, scope, arrival, pass }
-  const usual = runScript(
-    block, start, (state) => withAccess(state.scope, content(location, state, server, redirects), state.context),
+  const usual = runScript(block, start, (state) =>
+    withAccess(state.scope, content(location, state, server, redirects), state.context),
   )
   const limit = find(block, 'limit_except')
   if (limit === undefined) return usual
@@ -253,7 +273,10 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
 
 /** The content phase. No file exists, so `try_files` ends at its last argument. */
 function content(
-  location: Directive, { scope, context, arrival, pass }: State, server: Server, redirects: number,
+  location: Directive,
+  { scope, context, arrival, pass }: State,
+  server: Server,
+  redirects: number,
 ): Entry[] {
   const { draft } = context
   const tryFiles = find(location.block, 'try_files')

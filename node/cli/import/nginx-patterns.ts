@@ -24,7 +24,8 @@ export function portable(pattern: string): string {
 function notStartingWith(words: readonly string[], mayBeEmpty = true): string {
   const byFirst = Map.groupBy(words, (word) => word.slice(0, 1))
   const others = `[^${[...byFirst.keys()].join('').replace('-', '\\-')}]`
-  const longer = [...byFirst].filter(([, group]) => group.every((word) => word.length > 1))
+  const longer = [...byFirst]
+    .filter(([, group]) => group.every((word) => word.length > 1))
     .map(([first, group]) => `${literal(first)}${notStartingWith(group.map((word) => word.slice(1)))}`)
   return `(?:${[...(mayBeEmpty ? ['$'] : []), others, ...longer].join('|')})`
 }
@@ -33,11 +34,13 @@ function notStartingWith(words: readonly string[], mayBeEmpty = true): string {
 export function widened(pattern: string): string | undefined {
   if (pattern.length > 512) return undefined
   let skipped = 0
-  const kept = tokensOf(pattern).filter((part) => {
-    if (skipped === 0 && !/^\(\?<?[=!]$/.test(part)) return part !== '\\b' && part !== '\\B'
-    skipped += part.startsWith('(') ? 1 : part === ')' ? -1 : 0
-    return false
-  }).join('')
+  const kept = tokensOf(pattern)
+    .filter((part) => {
+      if (skipped === 0 && !/^\(\?<?[=!]$/.test(part)) return part !== '\\b' && part !== '\\B'
+      skipped += part.startsWith('(') ? 1 : part === ')' ? -1 : 0
+      return false
+    })
+    .join('')
   return patternFault(kept) === undefined ? kept : undefined
 }
 
@@ -61,24 +64,28 @@ export function encodedPath(path: string): string {
 /** The pattern, also for slashes and punctuation that are percent-encoded: nginx decodes them before it matches. */
 export function withEncodedSpellings(pattern: string): string {
   const anyCase = (hex: string): string => hex.replace(/[a-f]/gi, (c) => `[${c.toLowerCase()}${c.toUpperCase()}]`)
-  return tokensOf(pattern).map((part, index, all) => {
-    const [, character] = /^(?:\\(?=[^\w])|(?![$()*+]))([/!$&'()*+,:;=@])$/.exec(part) ?? []
-    if (character === undefined) return all[index - 1] === '%' || all[index - 2] === '%' ? anyCase(part) : part
-    const either = `(?:${part}|%${anyCase(character.charCodeAt(0).toString(16))})`
-    if (character !== '/') return either
-    return isQuantifier(all[index + 1]) ? `(?:${either}+)` : `${either}+`
-  }).join('')
+  return tokensOf(pattern)
+    .map((part, index, all) => {
+      const [, character] = /^(?:\\(?=[^\w])|(?![$()*+]))([/!$&'()*+,:;=@])$/.exec(part) ?? []
+      if (character === undefined) return all[index - 1] === '%' || all[index - 2] === '%' ? anyCase(part) : part
+      const either = `(?:${part}|%${anyCase(character.charCodeAt(0).toString(16))})`
+      if (character !== '/') return either
+      return isQuantifier(all[index + 1]) ? `(?:${either}+)` : `${either}+`
+    })
+    .join('')
 }
 
 function withoutFlag(pattern: string): string {
   if (flagOf(pattern) === '') return pattern
-  return tokensOf(bare(pattern)).map((part) => {
-    if (/^[a-z]$/i.test(part)) return `[${part.toLowerCase()}${part.toUpperCase()}]`
-    if (!part.startsWith('[')) return part
-    return part.replace(
-      /\\.|[a-z](?:-[a-z])?/gi, (text) => (text[0] === '\\' ? text : text.toLowerCase() + text.toUpperCase()),
-    )
-  }).join('')
+  return tokensOf(bare(pattern))
+    .map((part) => {
+      if (/^[a-z]$/i.test(part)) return `[${part.toLowerCase()}${part.toUpperCase()}]`
+      if (!part.startsWith('[')) return part
+      return part.replace(/\\.|[a-z](?:-[a-z])?/gi, (text) =>
+        text[0] === '\\' ? text : text.toLowerCase() + text.toUpperCase(),
+      )
+    })
+    .join('')
 }
 
 /** The paths that start with `prefix` and match `pattern`; undefined: no single rule says that. */

@@ -62,7 +62,11 @@ export class Scope {
 const maxGuards = 100
 
 function bounded(
-  value: number | undefined, source: Source, draft: Draft, minimum: number, maximum: number,
+  value: number | undefined,
+  source: Source,
+  draft: Draft,
+  minimum: number,
+  maximum: number,
 ): number | undefined {
   if (value === undefined) return void draft.note('skipped', source, 'the value is not valid; the default is used')
   const result = Math.min(maximum, Math.max(minimum, value))
@@ -72,14 +76,22 @@ function bounded(
 
 /** Milliseconds. A bad value and one out of range are reported. */
 export function timeOf(
-  text: string | undefined, source: Source, draft: Draft, maximumMs = 24 * 86_400_000, minimumMs = 1,
+  text: string | undefined,
+  source: Source,
+  draft: Draft,
+  maximumMs = 24 * 86_400_000,
+  minimumMs = 1,
 ): number | undefined {
   return bounded(nginxMs(text), source, draft, minimumMs, maximumMs)
 }
 
 /** A whole number. A bad value and one out of range are reported. */
 export function countOf(
-  text: string | undefined, source: Source, draft: Draft, minimum: number, maximum: number,
+  text: string | undefined,
+  source: Source,
+  draft: Draft,
+  minimum: number,
+  maximum: number,
 ): number | undefined {
   return bounded(whole(text, 0, Infinity), source, draft, minimum, maximum)
 }
@@ -97,15 +109,18 @@ export function lock(draft: Draft, source: Source, why: string): Entry[] {
 
 /** `lock` for each guard. @returns undefined when there is none */
 export function lockGuards(draft: Draft, guards: readonly Directive[]): Entry[] | undefined {
-  const lockGuard = (guard: Directive): Entry[] => guard.name === 'include'
-    ? lock(draft, guard, 'the included file may contain access rules')
-    : lock(draft, guard, `${guard.name} is not translated and may control access`)
+  const lockGuard = (guard: Directive): Entry[] =>
+    guard.name === 'include'
+      ? lock(draft, guard, 'the included file may contain access rules')
+      : lock(draft, guard, `${guard.name} is not translated and may control access`)
   return guards.map(lockGuard)[0]
 }
 
 /** Why rules about client addresses would see another address than in nginx; undefined: they see the same. */
 export function addressFault(
-  scope: Scope, proxyProtocol: boolean, realIpHeader: string | undefined,
+  scope: Scope,
+  proxyProtocol: boolean,
+  realIpHeader: string | undefined,
 ): string | undefined {
   const replaced = scope.last('set_real_ip_from') !== undefined
   const isSame = proxyProtocol ? replaced && realIpHeader === 'proxy_protocol' : !replaced
@@ -120,7 +135,8 @@ export function proxyProtocolOf(scope: Scope, accepts: boolean, realIpHeader: st
   }
   for (const directive of trusted) {
     draft.note(
-      'skipped', directive,
+      'skipped',
+      directive,
       'the client address is not taken from a header; `forwardedHeaders: append` passes X-Forwarded-For on',
     )
   }

@@ -50,20 +50,31 @@ function run(steps: readonly Directive[], state: State, finish: Finish, depth: n
   const entries = returnEntries(step, scope, context)
   // A redirect gives nothing away, whatever an untranslated rule would have done first.
   if (entries[0]!.action['respond'] === undefined) return entries
-  return lockGuards(context.draft, scope.guards.filter((guard) => !isAuthentication(guard))) ?? entries
+  return (
+    lockGuards(
+      context.draft,
+      scope.guards.filter((guard) => !isAuthentication(guard)),
+    ) ?? entries
+  )
 }
 
 function withVariable(state: State, set: Directive, value: string): State {
   const name = (set.args[0] ?? '').slice(1).toLowerCase()
   if (name === 'args' || name === 'limit_rate') state.context.draft.note('skipped', set, `$${name} has no counterpart`)
   // Groups belong to the pattern that matched last, which need not be that of the location.
-  const variables = new Map(state.context.variables)
-    .set(name, value.length > 2048 || /\$\{\d\}/.test(value) ? '${unknown}' : value)
+  const variables = new Map(state.context.variables).set(
+    name,
+    value.length > 2048 || /\$\{\d\}/.test(value) ? '${unknown}' : value,
+  )
   return { ...state, context: { ...state.context, variables } }
 }
 
 function branch(
-  branches: readonly Branch[], then: Entry[], otherwise: Entry[], source: Directive, { context, scope }: State,
+  branches: readonly Branch[],
+  then: Entry[],
+  otherwise: Entry[],
+  source: Directive,
+  { context, scope }: State,
 ): Entry[] {
   const rules = branches.flatMap(({ match, except }) => [match, ...except])
   const fault = rules.some(({ sources }) => sources !== undefined) ? sourceFault(scope, context) : undefined
@@ -79,7 +90,9 @@ function branch(
 }
 
 function conditional(
-  step: Directive, state: State, next: (state: State, first?: readonly Directive[]) => Entry[],
+  step: Directive,
+  state: State,
+  next: (state: State, first?: readonly Directive[]) => Entry[],
 ): Entry[] {
   const { context } = state
   const body = step.block ?? []
@@ -106,7 +119,8 @@ function withEncodedPaths({ match, except }: Branch): Branch {
   if (match.pathRegex === undefined) return { match, except }
   const encoded = withEncodedSpellings(match.pathRegex)
   return {
-    match: { ...match, pathRegex: patternFault(encoded) === undefined ? encoded : `${match.pathRegex}|%2[fF]` }, except,
+    match: { ...match, pathRegex: patternFault(encoded) === undefined ? encoded : `${match.pathRegex}|%2[fF]` },
+    except,
   }
 }
 
@@ -117,7 +131,7 @@ function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, f
   const regex = portable(written)
   const target = expand(text, context.variables)
   const where = (pattern: string | undefined, then: Entry[]): Entry[] => {
-    if (pattern === undefined || /^\^?\/?(\(?\.[*+]\)?\$?)?$/.test(pattern) && matches(pattern, '/')) return then
+    if (pattern === undefined || (/^\^?\/?(\(?\.[*+]\)?\$?)?$/.test(pattern) && matches(pattern, '/'))) return then
     return branch([{ match: { pathRegex: pattern }, except: [] }], then, next(state), step, state)
   }
   const fault = patternFault(regex) ?? patternFault(wholePath(regex))

@@ -12,11 +12,33 @@ import { networkOf } from './route-match.ts'
 
 /** The directives that the stream importer reads. */
 const translated = new Set([
-  'server', 'upstream', 'map', 'limit_conn_zone', 'listen', 'allow', 'deny', 'set_real_ip_from', 'limit_conn',
-  'access_log', 'ssl_preread', 'proxy_pass', 'proxy_timeout', 'proxy_connect_timeout', 'proxy_responses',
-  'proxy_protocol', 'proxy_next_upstream', 'proxy_next_upstream_tries', 'proxy_ssl', 'proxy_ssl_verify',
-  'proxy_ssl_name', 'proxy_ssl_server_name', 'proxy_ssl_trusted_certificate', 'proxy_ssl_certificate',
-  'proxy_ssl_certificate_key', 'proxy_ssl_session_reuse', ...tlsDirectives,
+  'server',
+  'upstream',
+  'map',
+  'limit_conn_zone',
+  'listen',
+  'allow',
+  'deny',
+  'set_real_ip_from',
+  'limit_conn',
+  'access_log',
+  'ssl_preread',
+  'proxy_pass',
+  'proxy_timeout',
+  'proxy_connect_timeout',
+  'proxy_responses',
+  'proxy_protocol',
+  'proxy_next_upstream',
+  'proxy_next_upstream_tries',
+  'proxy_ssl',
+  'proxy_ssl_verify',
+  'proxy_ssl_name',
+  'proxy_ssl_server_name',
+  'proxy_ssl_trusted_certificate',
+  'proxy_ssl_certificate',
+  'proxy_ssl_certificate_key',
+  'proxy_ssl_session_reuse',
+  ...tlsDirectives,
 ])
 
 interface Stream {
@@ -31,18 +53,25 @@ export function readStream(block: readonly Directive[], draft: Draft): void {
   for (const directive of block) if (directive.name === 'upstream') upstreams.read(directive)
   const maps = new Map(block.filter(({ name }) => name === 'map').map((map) => [map.args[1], map]))
   const outer = new Scope(draft, translated, block)
-  const servers = block.filter(({ name }) => name === 'server').map((server) => {
-    const scope = outer.inner(server.block)
-    return { server, scope, listens: withoutTwins(readListens(scope.all('listen'), draft)) }
-  })
-  const byPort = Map.groupBy(servers.flatMap(({ listens }) => listens), ({ port, udp }) => `${port}/${udp}`)
+  const servers = block
+    .filter(({ name }) => name === 'server')
+    .map((server) => {
+      const scope = outer.inner(server.block)
+      return { server, scope, listens: withoutTwins(readListens(scope.all('listen'), draft)) }
+    })
+  const byPort = Map.groupBy(
+    servers.flatMap(({ listens }) => listens),
+    ({ port, udp }) => `${port}/${udp}`,
+  )
   // Haechi cannot have a wildcard beside another address; the narrower listener stays.
   const isPossible = (listen: Listen): boolean => {
-    const isShadowed = isWildcard(listen.address) && byPort.get(`${listen.port}/${listen.udp}`)!
-      .some(({ address }) => address !== listen.address && address !== '::')
+    const isShadowed =
+      isWildcard(listen.address) &&
+      byPort.get(`${listen.port}/${listen.udp}`)!.some(({ address }) => address !== listen.address && address !== '::')
     if (isShadowed) {
       draft.note(
-        'skipped', listen.source,
+        'skipped',
+        listen.source,
         'another listener has this port on one address; name each address in place of the wildcard',
       )
     }
@@ -57,12 +86,16 @@ export function readStream(block: readonly Directive[], draft: Draft): void {
 function withoutTwins(listens: readonly Listen[]): Listen[] {
   const has = (address: string, { port, udp }: Listen): boolean =>
     listens.some((one) => one.address === address && one.port === port && one.udp === udp)
-  return listens.filter((listen) => listen.address !== '0.0.0.0' || !has('::', listen))
+  return listens
+    .filter((listen) => listen.address !== '0.0.0.0' || !has('::', listen))
     .map((listen) => ({ ...listen, dualStack: listen.dualStack || has('0.0.0.0', listen) }))
 }
 
 function readServer(
-  server: Directive, scope: Scope, listens: readonly Listen[], { draft, upstreams, maps, zones }: Stream,
+  server: Directive,
+  scope: Scope,
+  listens: readonly Listen[],
+  { draft, upstreams, maps, zones }: Stream,
 ): void {
   const target = scope.last('proxy_pass')
   if (target === undefined) return reportBlock(server, draft, 'it has no proxy_pass')
@@ -88,24 +121,29 @@ function readServer(
       continue
     }
     const tls = listen.tls ? tlsOf(scope, draft) : undefined
-    const idleMs = (listen.udp ? scope.time('proxy_timeout', 24 * 3600_000, 100) : scope.time('proxy_timeout'))
-      ?? 600_000
+    const idleMs =
+      (listen.udp ? scope.time('proxy_timeout', 24 * 3600_000, 100) : scope.time('proxy_timeout')) ?? 600_000
     const name = draft.fresh('listener', `${protocol === 'tls-passthrough' ? 'tls' : protocol}-${listen.port}`)
     const access = tls?.isLocked === true ? undefined : accessOf(scope, listen, name, draft)
-    draft.listeners.push(given({
-      name, address: listen.address, port: listen.port, portEnd: listen.portEnd, protocol,
-      routes: protocol === 'tls-passthrough' ? routes : undefined,
-      pool: fallback,
-      ...(access ?? { deny: [draft.accessList(`locked-${name}`, everybody)] }),
-      accessLog: logs.length === 0 ? undefined : { format: 'json' },
-      maxConnectionsPerSource: connectionLimitOf(scope, zones, draft),
-      [listen.udp ? 'udpTimeout' : 'tunnelTimeout']: duration(idleMs),
-      udpResponses: listen.udp && responses !== undefined
-        ? countOf(responses.args[0], responses, draft, 0, 1000)
-        : undefined,
-      ...proxyProtocolOf(scope, listen.proxyProtocol, 'proxy_protocol', draft),
-      tls: tls && { certificates: certificatesOf(tls.certificates, listen.source, draft), ...tls.settings },
-    }))
+    draft.listeners.push(
+      given({
+        name,
+        address: listen.address,
+        port: listen.port,
+        portEnd: listen.portEnd,
+        protocol,
+        routes: protocol === 'tls-passthrough' ? routes : undefined,
+        pool: fallback,
+        ...(access ?? { deny: [draft.accessList(`locked-${name}`, everybody)] }),
+        accessLog: logs.length === 0 ? undefined : { format: 'json' },
+        maxConnectionsPerSource: connectionLimitOf(scope, zones, draft),
+        [listen.udp ? 'udpTimeout' : 'tunnelTimeout']: duration(idleMs),
+        udpResponses:
+          listen.udp && responses !== undefined ? countOf(responses.args[0], responses, draft, 0, 1000) : undefined,
+        ...proxyProtocolOf(scope, listen.proxyProtocol, 'proxy_protocol', draft),
+        tls: tls && { certificates: certificatesOf(tls.certificates, listen.source, draft), ...tls.settings },
+      }),
+    )
   }
 }
 
@@ -120,7 +158,11 @@ function byName(map: Directive, pool: Part, routes: Part[], draft: Draft, upstre
     const name = entry.name.replace(/^\\/, '').toLowerCase()
     const isWild = name.startsWith('*.') || name.startsWith('.')
     const bare = name.replace(/^\*?\./, '')
-    if (entry.name !== 'default' && entry.name !== '' && (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(bare) || (isWild && !wildcards))) {
+    if (
+      entry.name !== 'default' &&
+      entry.name !== '' &&
+      (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(bare) || (isWild && !wildcards))
+    ) {
       draft.note('skipped', entry, 'server names are exact, or wildcards (with `hostnames`)')
       continue
     }
@@ -131,9 +173,15 @@ function byName(map: Directive, pool: Part, routes: Part[], draft: Draft, upstre
     const to = upstreams.use(entry.args[0] ?? '', entry, pool)
     if (to === undefined) continue
     if (entry.name === 'default') fallback = to
-    else found.push({ hosts: name.startsWith('.') ? [bare, `*.${bare}`] : [name], pool: to, order: isWild ? 1000 - bare.length : 0 })
+    else
+      found.push({
+        hosts: name.startsWith('.') ? [bare, `*.${bare}`] : [name],
+        pool: to,
+        order: isWild ? 1000 - bare.length : 0,
+      })
   }
-  for (const [index, { hosts, pool: to }] of found.toSorted((a, b) => a.order - b.order).entries()) routes.push({ name: `name-${index + 1}`, hosts, pool: to })
+  for (const [index, { hosts, pool: to }] of found.toSorted((a, b) => a.order - b.order).entries())
+    routes.push({ name: `name-${index + 1}`, hosts, pool: to })
   return fallback
 }
 
@@ -153,9 +201,10 @@ function accessOf(scope: Scope, listen: Listen, name: string, draft: Draft): Par
       break
     }
     const network = networkOf(source)
-    const fault = network === undefined
-      ? `${source} is no address or network`
-      : addressFault(scope, listen.proxyProtocol, 'proxy_protocol')
+    const fault =
+      network === undefined
+        ? `${source} is no address or network`
+        : addressFault(scope, listen.proxyProtocol, 'proxy_protocol')
     if (fault !== undefined) return void lock(draft, rule, fault)
     if (rule.name === 'deny' && allow.length > 0) {
       draft.note('differs', rule, 'whom it denies is denied, even if a line before allows it')

@@ -4,8 +4,16 @@ import type { Directive } from './nginx-lines.ts'
 import { lock, type Scope } from './nginx-scope.ts'
 
 export const tlsDirectives = [
-  'ssl_certificate', 'ssl_certificate_key', 'ssl_client_certificate', 'ssl_trusted_certificate', 'ssl_crl',
-  'ssl_verify_client', 'ssl_verify_depth', 'ssl_protocols', 'ssl_ciphers', 'ssl_session_tickets',
+  'ssl_certificate',
+  'ssl_certificate_key',
+  'ssl_client_certificate',
+  'ssl_trusted_certificate',
+  'ssl_crl',
+  'ssl_verify_client',
+  'ssl_verify_depth',
+  'ssl_protocols',
+  'ssl_ciphers',
+  'ssl_session_tickets',
 ]
 
 export interface ServerTls {
@@ -44,7 +52,9 @@ export function tlsOf(scope: Scope, draft: Draft): ServerTls {
   } else settings['clientAuth'] = { mode, authority: draft.authority(authority) }
   if (revocations !== undefined) {
     lock(
-      draft, revocations, 'revocation lists are imported with the authority (`haechi certificate put --revocations`)',
+      draft,
+      revocations,
+      'revocation lists are imported with the authority (`haechi certificate put --revocations`)',
     )
   }
   for (const depth of scope.all('ssl_verify_depth')) {

@@ -16,7 +16,9 @@ function memberOf(place: string, names: Names): Part | undefined {
   const read = readHost(host === '0.0.0.0' ? '127.0.0.1' : (addressOf(host) ?? host))
   if (!read.ok || portOf(port) === undefined) return undefined
   return {
-    name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'), address: read.address, port: portOf(port),
+    name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'),
+    address: read.address,
+    port: portOf(port),
   }
 }
 
@@ -61,11 +63,13 @@ export class Upstreams {
             else if (key === 'max_conns') {
               member['maxConnections'] = countOf(value, directive, this.#draft, 0, 1_000_000) ?? 0
             } else if (key === 'max_fails' || key === 'fail_timeout') {
-              const said = key === 'max_fails'
-                ? countOf(value, directive, this.#draft, 0, 1000)
-                : timeOf(value, directive, this.#draft, 24 * 3600_000, 100)
+              const said =
+                key === 'max_fails'
+                  ? countOf(value, directive, this.#draft, 0, 1000)
+                  : timeOf(value, directive, this.#draft, 24 * 3600_000, 100)
               const before = key === 'max_fails' ? failures : ejectMs
-              if (before !== undefined && before !== said) this.#draft.note('differs', directive, `${key} is that of the first server for all members of a pool`)
+              if (before !== undefined && before !== said)
+                this.#draft.note('differs', directive, `${key} is that of the first server for all members of a pool`)
               else if (key === 'max_fails') failures = said
               else ejectMs = said
             } else if (key === 'slow_start') {
@@ -75,22 +79,41 @@ export class Upstreams {
           members.push(member)
           break
         }
-        case 'least_conn': pool['balance'] = 'least-connections'; break
+        case 'least_conn':
+          pool['balance'] = 'least-connections'
+          break
         case 'random':
           pool['balance'] = 'random-two-choices'
           if (first !== 'two') this.#draft.note('differs', directive, 'the less busy of two drawn members')
           break
-        case 'least_time': pool['balance'] = 'least-response-time'; break
+        case 'least_time':
+          pool['balance'] = 'least-response-time'
+          break
         case 'ip_hash':
           Object.assign(pool, { balance: 'hash', hash: { on: 'source' } })
           this.#draft.note('differs', directive, 'the whole address counts, not its first three numbers')
           break
-        case 'hash': this.#hash(directive, pool); break
-        case 'sticky': this.#sticky(directive, pool); break
-        case 'queue': pool['queue'] = { maxLength: whole(first, 1, 100_000) ?? 1000, timeout: duration(nginxMs(options[0]?.replace('timeout=', '')) ?? 60_000, 600_000) }; break
-        case 'keepalive': pool['maxIdleConnections'] = countOf(first, directive, this.#draft, 0, 10_000) ?? 128; break
-        case 'keepalive_timeout': pool['keepAlive'] = duration(timeOf(first, directive, this.#draft) ?? 60_000); break
-        case 'zone': case 'keepalive_requests': case 'keepalive_time':
+        case 'hash':
+          this.#hash(directive, pool)
+          break
+        case 'sticky':
+          this.#sticky(directive, pool)
+          break
+        case 'queue':
+          pool['queue'] = {
+            maxLength: whole(first, 1, 100_000) ?? 1000,
+            timeout: duration(nginxMs(options[0]?.replace('timeout=', '')) ?? 60_000, 600_000),
+          }
+          break
+        case 'keepalive':
+          pool['maxIdleConnections'] = countOf(first, directive, this.#draft, 0, 10_000) ?? 128
+          break
+        case 'keepalive_timeout':
+          pool['keepAlive'] = duration(timeOf(first, directive, this.#draft) ?? 60_000)
+          break
+        case 'zone':
+        case 'keepalive_requests':
+        case 'keepalive_time':
           this.#draft.note('needless', directive, 'state is shared by all workers and nodes without it')
           break
         default:
@@ -100,11 +123,22 @@ export class Upstreams {
     this.#scaleWeights(members, upstream)
     if (pool['queue'] !== undefined && members.every((member) => !member['maxConnections'])) {
       delete pool['queue']
-      this.#draft.note('differs', upstream, 'without max_conns nothing waits in a queue: requests are refused while no member is up')
+      this.#draft.note(
+        'differs',
+        upstream,
+        'without max_conns nothing waits in a queue: requests are refused while no member is up',
+      )
     }
     // nginx ejects a member after one failed attempt for ten seconds, unless it is told otherwise.
     const ejection = duration(ejectMs ?? 10_000, 24 * 3600_000, 100)
-    if (failures !== 0 && members.length > 1) pool['passiveHealth'] = { failures: failures ?? 1, statuses: '599', ejectionTime: ejection, maxEjectionTime: ejection, maxEjected: 100 }
+    if (failures !== 0 && members.length > 1)
+      pool['passiveHealth'] = {
+        failures: failures ?? 1,
+        statuses: '599',
+        ejectionTime: ejection,
+        maxEjectionTime: ejection,
+        maxEjected: 100,
+      }
     this.#known.set(upstream.args[0] ?? '', { pool, directive: upstream })
   }
 
@@ -133,8 +167,10 @@ export class Upstreams {
     else if (key === '$remote_addr' || key === '$binary_remote_addr') hash = { on: 'source' }
     else if (header !== null) hash = { on: 'header', name: header[1]!.replaceAll('_', '-') }
     else if (cookie !== null) hash = { on: 'cookie', name: cookie[1] }
-    if (hash === undefined) return this.#draft.note('skipped', directive, `${key} cannot be hashed; round-robin is used`)
-    if (directive.args[1] !== 'consistent') this.#draft.note('differs', directive, 'hashing is always consistent here (Maglev)')
+    if (hash === undefined)
+      return this.#draft.note('skipped', directive, `${key} cannot be hashed; round-robin is used`)
+    if (directive.args[1] !== 'consistent')
+      this.#draft.note('differs', directive, 'hashing is always consistent here (Maglev)')
     else this.#draft.note('differs', directive, 'keys are at other members than before')
     Object.assign(pool, { balance: 'hash', hash })
   }
@@ -158,7 +194,8 @@ export class Upstreams {
 
   /** A note for each that nobody uses. */
   noteUnused(): void {
-    for (const [name, { directive }] of this.#known) if (!this.#used.has(name)) this.#draft.note('skipped', directive, 'no listener leads here')
+    for (const [name, { directive }] of this.#known)
+      if (!this.#used.has(name)) this.#draft.note('skipped', directive, 'no listener leads here')
   }
 
   /** Whether a name is that of an upstream. */
@@ -188,7 +225,12 @@ export class Upstreams {
       pool = { members: member === undefined ? [] : [member] }
     }
     const name = this.#draft.fresh('pool', base)
-    if (this.#bases.has(place)) this.#draft.note('differs', source, `it has settings of its own, so it is another pool (${name}): its members are counted apart`)
+    if (this.#bases.has(place))
+      this.#draft.note(
+        'differs',
+        source,
+        `it has settings of its own, so it is another pool (${name}): its members are counted apart`,
+      )
     this.#bases.add(place)
     this.#draft.pools.push({ name, healthCheck: { type: 'none' }, ...pool, ...settings })
     this.#made.set(key, name)

@@ -10,7 +10,12 @@ const words = (line: string): readonly string[] => readSections(`global\n${line}
 
 // As HAProxy 2.6 reads them.
 test('haproxy: quotes, escapes and comments', (t) => {
-  t.deepEqual(words(String.raw`acl a path_reg ^/v\d+\.html$ # a comment`), ['acl', 'a', 'path_reg', String.raw`^/v\d+\.html$`])
+  t.deepEqual(words(String.raw`acl a path_reg ^/v\d+\.html$ # a comment`), [
+    'acl',
+    'a',
+    'path_reg',
+    String.raw`^/v\d+\.html$`,
+  ])
   t.deepEqual(words(String.raw`x "a\db \1 'x'" y\ z`), ['x', String.raw`a\db ` + String.raw`\1 'x'`, 'y z'])
   t.deepEqual(words(String.raw`x "q\"q\$HOME" 'q\d\\'`), ['x', 'q"q$HOME', String.raw`q\d\\`])
   t.deepEqual(words(String.raw`x a\#b "#c" '' a"b c"d`), ['x', 'a#b', '#c', '', 'ab cd'])
@@ -19,7 +24,13 @@ test('haproxy: quotes, escapes and comments', (t) => {
 
 test('haproxy: sections, times and sizes', (t) => {
   const sections = readSections('frontend a from b\n  bind :80\r\nbackend c\n')
-  t.deepEqual(sections.map(({ kind, name, rest, lines }) => [kind, name, rest.join(' '), lines.length]), [['frontend', 'a', 'from b', 1], ['backend', 'c', '', 0]])
+  t.deepEqual(
+    sections.map(({ kind, name, rest, lines }) => [kind, name, rest.join(' '), lines.length]),
+    [
+      ['frontend', 'a', 'from b', 1],
+      ['backend', 'c', '', 0],
+    ],
+  )
   t.deepEqual(sections[0]!.lines[0]!.words, ['bind', ':80'])
   t.deepEqual(['10', '10s', '1m', '500us', 'x', undefined].map(timeMs), [10, 10_000, 60_000, 0.5, undefined, undefined])
   t.deepEqual(['10', '1k', '2m', 'x'].map(sizeOf), [10, 1024, 2 * 1024 ** 2, undefined])
@@ -42,8 +53,20 @@ test('nginx: quotes, braces, variables and comments', (t) => {
   t.regex(readDirectives('server { listen 80') as string, /^line 1: /)
   t.regex(readDirectives('} http {}') as string, /brace too many/)
   t.regex(readDirectives('a {'.repeat(100_000)) as string, /nested too deeply/)
-  t.deepEqual((readDirectives('location / { content_by_lua_block { if a { b } } } x;') as { name: string }[]).map(({ name }) => name), ['location', 'x'])
-  t.deepEqual(['30s', '1m30s', '10', '500ms', '', 'x'].map(nginxMs), [30_000, 90_000, 10_000, 500, undefined, undefined])
+  t.deepEqual(
+    (readDirectives('location / { content_by_lua_block { if a { b } } } x;') as { name: string }[]).map(
+      ({ name }) => name,
+    ),
+    ['location', 'x'],
+  )
+  t.deepEqual(['30s', '1m30s', '10', '500ms', '', 'x'].map(nginxMs), [
+    30_000,
+    90_000,
+    10_000,
+    500,
+    undefined,
+    undefined,
+  ])
 })
 
 test('which format a file is in', (t) => {
@@ -54,7 +77,8 @@ test('which format a file is in', (t) => {
 })
 
 test('bug: a text of many empty lines held up the whole node for hours', (t) => {
-  for (const line of ['\n', ' \n', '\r', '\t', 'upstream ', 'global {\n']) t.is(formatOf(line.repeat(500_000)), undefined)
+  for (const line of ['\n', ' \n', '\r', '\t', 'upstream ', 'global {\n'])
+    t.is(formatOf(line.repeat(500_000)), undefined)
 })
 
 test('bug: half a million notes held up the whole node for seconds', (t) => {
@@ -65,19 +89,185 @@ test('bug: half a million notes held up the whole node for seconds', (t) => {
 })
 
 const haproxyWords = fc.constantFrom(
-  'frontend', 'backend', 'listen', 'defaults', 'global', 'a', 'bind', ':80', '127.0.0.1:81', 'ssl', 'crt', 'x.pem', 'acl', 'use_backend', 'if', 'unless', '!', '{', '}', 'or', 'path_beg', '/x', 'src', '10.0.0.1/8',
-  'http-request', 'deny', 'redirect', 'scheme', 'https', 'code', '999', 'server', 's', '127.0.0.1:82', 'check', 'weight', '-1', 'maxconn', 'timeout', 'client', '0', 'cookie', 'insert', 'mode', 'http', 'tcp',
-  'stick-table', 'type', 'ip', 'store', 'http_req_rate(10s)', 'sc_http_req_rate(0)', 'gt', '5', 'replace-path', '(.*', String.raw`\9`, 'set-header', 'X', '%[src]', 'hdr(host)', '-i', '-m', 'reg', 'tcp-request', 'connection',
-  'reject', 'accept', 'option', 'httpchk', 'default_backend', 'ssl_fc', 'allow', 'return', 'status', '"', "'", '\\', 'hdr_end(host)', '.x', 'http-check', 'send', 'expect', 'rstatus', '[', 'balance', 'uri', 'backup', '\n', '\n', '\n',
+  'frontend',
+  'backend',
+  'listen',
+  'defaults',
+  'global',
+  'a',
+  'bind',
+  ':80',
+  '127.0.0.1:81',
+  'ssl',
+  'crt',
+  'x.pem',
+  'acl',
+  'use_backend',
+  'if',
+  'unless',
+  '!',
+  '{',
+  '}',
+  'or',
+  'path_beg',
+  '/x',
+  'src',
+  '10.0.0.1/8',
+  'http-request',
+  'deny',
+  'redirect',
+  'scheme',
+  'https',
+  'code',
+  '999',
+  'server',
+  's',
+  '127.0.0.1:82',
+  'check',
+  'weight',
+  '-1',
+  'maxconn',
+  'timeout',
+  'client',
+  '0',
+  'cookie',
+  'insert',
+  'mode',
+  'http',
+  'tcp',
+  'stick-table',
+  'type',
+  'ip',
+  'store',
+  'http_req_rate(10s)',
+  'sc_http_req_rate(0)',
+  'gt',
+  '5',
+  'replace-path',
+  '(.*',
+  String.raw`\9`,
+  'set-header',
+  'X',
+  '%[src]',
+  'hdr(host)',
+  '-i',
+  '-m',
+  'reg',
+  'tcp-request',
+  'connection',
+  'reject',
+  'accept',
+  'option',
+  'httpchk',
+  'default_backend',
+  'ssl_fc',
+  'allow',
+  'return',
+  'status',
+  '"',
+  "'",
+  '\\',
+  'hdr_end(host)',
+  '.x',
+  'http-check',
+  'send',
+  'expect',
+  'rstatus',
+  '[',
+  'balance',
+  'uri',
+  'backup',
+  '\n',
+  '\n',
+  '\n',
 )
 const nginxWords = fc.constantFrom(
-  'http', 'stream', 'server', 'upstream', 'location', 'listen', '80', '[::]:80', 'ssl', 'udp', 'server_name', 'a.test', '*.b.test', '~^(', '=', '~', '~*', '^~', '/', '/x', '\\.php$', 'proxy_pass', 'http://a', 'http://127.0.0.1:81/', 'a',
-  'return', '301', '200', 'https://$host$request_uri', 'rewrite', '^/(.*)$', '/$1', 'break', 'permanent', 'if', '($host', 'a.test)', 'map', '$http_x', '$y', 'default', 'split_clients', '10%', '*', 'limit_req_zone', 'zone=z:1m',
-  'rate=1r/s', 'limit_req', 'zone=z', 'allow', 'deny', 'all', '10.0.0.1/8', 'add_header', 'X', 'proxy_set_header', 'Host', '$host', 'try_files', '@n', 'ssl_certificate', 'x.pem', 'ssl_preread', 'on', 'hash', 'keepalive', '-1',
-  'weight=0', 'max_fails=0', '{', '}', '{', '}', ';', ';', ';', '"', "'", '#', '\n',
+  'http',
+  'stream',
+  'server',
+  'upstream',
+  'location',
+  'listen',
+  '80',
+  '[::]:80',
+  'ssl',
+  'udp',
+  'server_name',
+  'a.test',
+  '*.b.test',
+  '~^(',
+  '=',
+  '~',
+  '~*',
+  '^~',
+  '/',
+  '/x',
+  '\\.php$',
+  'proxy_pass',
+  'http://a',
+  'http://127.0.0.1:81/',
+  'a',
+  'return',
+  '301',
+  '200',
+  'https://$host$request_uri',
+  'rewrite',
+  '^/(.*)$',
+  '/$1',
+  'break',
+  'permanent',
+  'if',
+  '($host',
+  'a.test)',
+  'map',
+  '$http_x',
+  '$y',
+  'default',
+  'split_clients',
+  '10%',
+  '*',
+  'limit_req_zone',
+  'zone=z:1m',
+  'rate=1r/s',
+  'limit_req',
+  'zone=z',
+  'allow',
+  'deny',
+  'all',
+  '10.0.0.1/8',
+  'add_header',
+  'X',
+  'proxy_set_header',
+  'Host',
+  '$host',
+  'try_files',
+  '@n',
+  'ssl_certificate',
+  'x.pem',
+  'ssl_preread',
+  'on',
+  'hash',
+  'keepalive',
+  '-1',
+  'weight=0',
+  'max_fails=0',
+  '{',
+  '}',
+  '{',
+  '}',
+  ';',
+  ';',
+  ';',
+  '"',
+  "'",
+  '#',
+  '\n',
 )
 
-for (const [name, vocabulary, convert] of [['haproxy', haproxyWords, importHaproxy], ['nginx', nginxWords, importNginx]] as const) {
+for (const [name, vocabulary, convert] of [
+  ['haproxy', haproxyWords, importHaproxy],
+  ['nginx', nginxWords, importNginx],
+] as const) {
   test(`${name}: whatever the text is, nothing is thrown, and every note has its line`, (t) => {
     const check = (text: string): void => {
       const draft = convert(text)
@@ -86,7 +276,10 @@ for (const [name, vocabulary, convert] of [['haproxy', haproxyWords, importHapro
       t.true(draft.notes.every(({ line, why }) => line >= 1 && line <= lines && why !== ''))
       validateDocument(draft.document())
     }
-    fc.assert(fc.property(fc.array(vocabulary, { maxLength: 80 }), (parts) => check(parts.join(' '))), { numRuns: 1500 })
+    fc.assert(
+      fc.property(fc.array(vocabulary, { maxLength: 80 }), (parts) => check(parts.join(' '))),
+      { numRuns: 1500 },
+    )
     fc.assert(fc.property(fc.string({ maxLength: 300, unit: 'binary' }), check), { numRuns: 500 })
   })
 }

@@ -42,22 +42,31 @@ export function and(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | undefi
   if (host === undefined || path === undefined) return undefined
   const secure = a.secure ?? b.secure
   return {
-    ...host, ...path,
+    ...host,
+    ...path,
     ...(methods === undefined ? {} : { methods }),
     ...(sources === undefined ? {} : { sources }),
-    ...joined('headers', a, b), ...joined('cookies', a, b), ...joined('query', a, b),
+    ...joined('headers', a, b),
+    ...joined('cookies', a, b),
+    ...joined('query', a, b),
     ...(secure === undefined ? {} : { secure }),
   }
 }
 
 function joined(key: 'headers' | 'cookies' | 'query', a: RouteMatch, b: RouteMatch): RouteMatch {
   const seen = new Set<string>()
-  const all = [...(a[key] ?? []), ...(b[key] ?? [])].filter((rule) => !seen.has(JSON.stringify(rule)) && seen.add(JSON.stringify(rule)))
+  const all = [...(a[key] ?? []), ...(b[key] ?? [])].filter(
+    (rule) => !seen.has(JSON.stringify(rule)) && seen.add(JSON.stringify(rule)),
+  )
   return all.length === 0 ? {} : { [key]: all }
 }
 
 /** One entry of each list must hold at once. */
-function listAnd(a: readonly string[] | undefined, b: readonly string[] | undefined, one: (x: string, y: string) => string | undefined): readonly string[] | 'never' | undefined {
+function listAnd(
+  a: readonly string[] | undefined,
+  b: readonly string[] | undefined,
+  one: (x: string, y: string) => string | undefined,
+): readonly string[] | 'never' | undefined {
   if (a === undefined || b === undefined) return a ?? b
   const both = new Set<string>()
   for (const x of a) {
@@ -78,7 +87,10 @@ function narrower(a: string, b: string): string | undefined {
 }
 
 function hostAnd(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | undefined {
-  const only = (one: RouteMatch): RouteMatch => ({ ...(one.hosts === undefined ? {} : { hosts: one.hosts }), ...(one.hostRegex === undefined ? {} : { hostRegex: one.hostRegex }) })
+  const only = (one: RouteMatch): RouteMatch => ({
+    ...(one.hosts === undefined ? {} : { hosts: one.hosts }),
+    ...(one.hostRegex === undefined ? {} : { hostRegex: one.hostRegex }),
+  })
   const [left, right] = [only(a), only(b)]
   if (Object.keys(left).length === 0) return right
   if (Object.keys(right).length === 0 || JSON.stringify(left) === JSON.stringify(right)) return left
@@ -94,7 +106,8 @@ function hostAnd(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | undefined
 
 function narrowerHost(a: string, b: string): string | undefined {
   if (a === b) return a
-  const within = (one: string, wide: string): boolean => wide.startsWith('*.') && one.replace(/^\*/, '').endsWith(wide.slice(1)) && one !== wide.slice(1)
+  const within = (one: string, wide: string): boolean =>
+    wide.startsWith('*.') && one.replace(/^\*/, '').endsWith(wide.slice(1)) && one !== wide.slice(1)
   return within(a, b) ? a : within(b, a) ? b : undefined
 }
 
@@ -103,25 +116,38 @@ function pathAnd(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | undefined
   if (Object.keys(left).length === 0) return right
   if (Object.keys(right).length === 0 || JSON.stringify(left) === JSON.stringify(right)) return left
   if (left.prefixes !== undefined && right.prefixes !== undefined) {
-    const prefixes = listAnd(left.prefixes, right.prefixes, (x, y) => (x.startsWith(y) ? x : y.startsWith(x) ? y : undefined))
+    const prefixes = listAnd(left.prefixes, right.prefixes, (x, y) =>
+      x.startsWith(y) ? x : y.startsWith(x) ? y : undefined,
+    )
     return prefixes === 'never' ? 'never' : { prefixes: prefixes! }
   }
   if (left.suffixes !== undefined && right.suffixes !== undefined) {
-    const suffixes = listAnd(left.suffixes, right.suffixes, (x, y) => (x.endsWith(y) ? x : y.endsWith(x) ? y : undefined))
+    const suffixes = listAnd(left.suffixes, right.suffixes, (x, y) =>
+      x.endsWith(y) ? x : y.endsWith(x) ? y : undefined,
+    )
     return suffixes === 'never' ? 'never' : { suffixes: suffixes! }
   }
-  for (const [exact, other] of [[left, right], [right, left]] as const) {
+  for (const [exact, other] of [
+    [left, right],
+    [right, left],
+  ] as const) {
     if (exact.pathsExact === undefined) continue
     const { prefixes, suffixes, pathsExact, pathRegex } = other
-    if (prefixes !== undefined) return filtered('pathsExact', exact.pathsExact, (path) => prefixes.some((prefix) => path.startsWith(prefix)))
-    if (suffixes !== undefined) return filtered('pathsExact', exact.pathsExact, (path) => suffixes.some((suffix) => path.endsWith(suffix)))
+    if (prefixes !== undefined)
+      return filtered('pathsExact', exact.pathsExact, (path) => prefixes.some((prefix) => path.startsWith(prefix)))
+    if (suffixes !== undefined)
+      return filtered('pathsExact', exact.pathsExact, (path) => suffixes.some((suffix) => path.endsWith(suffix)))
     if (pathsExact !== undefined) return filtered('pathsExact', exact.pathsExact, (path) => pathsExact.includes(path))
     const pattern = expression(pathRegex!, '')
     return pattern === undefined ? undefined : filtered('pathsExact', exact.pathsExact, (path) => pattern.test(path))
   }
   const prefixes = left.prefixes ?? right.prefixes
   const suffixes = left.suffixes ?? right.suffixes
-  if (prefixes !== undefined && suffixes !== undefined && !prefixes.some((prefix) => suffixes.some((suffix) => overlap(prefix, suffix)))) {
+  if (
+    prefixes !== undefined &&
+    suffixes !== undefined &&
+    !prefixes.some((prefix) => suffixes.some((suffix) => overlap(prefix, suffix)))
+  ) {
     return { pathRegex: `^${oneOf(prefixes)}.*${oneOf(suffixes)}$` }
   }
   return undefined
@@ -136,11 +162,16 @@ function pathOf({ prefixes, suffixes, pathsExact, pathRegex }: RouteMatch): Rout
 
 /** Whether the end of one text is the beginning of the other: then a path may be shorter than both together. */
 function overlap(prefix: string, suffix: string): boolean {
-  for (let length = 1; length <= Math.min(prefix.length, suffix.length); length++) if (prefix.endsWith(suffix.slice(0, length))) return true
+  for (let length = 1; length <= Math.min(prefix.length, suffix.length); length++)
+    if (prefix.endsWith(suffix.slice(0, length))) return true
   return prefix.includes(suffix)
 }
 
-function filtered(key: 'hosts' | 'pathsExact', list: readonly string[], keep: (text: string) => boolean): RouteMatch | 'never' {
+function filtered(
+  key: 'hosts' | 'pathsExact',
+  list: readonly string[],
+  keep: (text: string) => boolean,
+): RouteMatch | 'never' {
   const kept = list.filter(keep)
   return kept.length === 0 ? 'never' : { [key]: kept }
 }
@@ -187,7 +218,12 @@ export interface Entry {
  * @param rest what comes after the rule
  * @returns undefined: it cannot be said in routes
  */
-export function inFront(branches: readonly Branch[], then: readonly Entry[], rest: readonly Entry[], secure: boolean): Entry[] | undefined {
+export function inFront(
+  branches: readonly Branch[],
+  then: readonly Entry[],
+  rest: readonly Entry[],
+  secure: boolean,
+): Entry[] | undefined {
   let result: Entry[] = [...rest]
   for (const { match, except } of branches.toReversed()) {
     const here = forListener(match, secure)
@@ -228,9 +264,30 @@ export function forListener(match: RouteMatch, secure: boolean): RouteMatch | un
 
 /** As fields of a route. */
 export function fieldsOf(rules: RouteMatch): Part {
-  const { hosts, hostRegex, prefixes, suffixes, pathsExact, pathRegex: given, methods, sources, headers, cookies, query } = rules
-  const pathRegex = prefixes !== undefined && !prefixes.includes('/') ? `^${oneOf(prefixes)}` : suffixes !== undefined ? `${oneOf(suffixes)}$` : given
-  const match = Object.fromEntries(Object.entries({ hostRegex, pathsExact, pathRegex, methods, headers, cookies, query, sources }).filter(([, value]) => value !== undefined))
+  const {
+    hosts,
+    hostRegex,
+    prefixes,
+    suffixes,
+    pathsExact,
+    pathRegex: given,
+    methods,
+    sources,
+    headers,
+    cookies,
+    query,
+  } = rules
+  const pathRegex =
+    prefixes !== undefined && !prefixes.includes('/')
+      ? `^${oneOf(prefixes)}`
+      : suffixes !== undefined
+        ? `${oneOf(suffixes)}$`
+        : given
+  const match = Object.fromEntries(
+    Object.entries({ hostRegex, pathsExact, pathRegex, methods, headers, cookies, query, sources }).filter(
+      ([, value]) => value !== undefined,
+    ),
+  )
   return { ...(hosts === undefined ? {} : { hosts }), ...(Object.keys(match).length === 0 ? {} : { match }) }
 }
 

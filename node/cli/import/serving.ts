@@ -9,10 +9,11 @@ export function whyNothingIsServed({ listeners, pools }: ConfigurationDocument):
     pools.filter((pool) => pool.members.length > 0 || pool.maintenance?.enabled).map(({ name }) => name),
   )
   const serves = ({ pool, routes, redirectToHttps }: Listener): boolean =>
-    redirectToHttps !== undefined
-    || serving.has(pool ?? '')
-    || routes.some(
-      (route) => (route.respond ?? route.redirect) !== undefined || poolsOfRoute(route).some((name) => serving.has(name)),
+    redirectToHttps !== undefined ||
+    serving.has(pool ?? '') ||
+    routes.some(
+      (route) =>
+        (route.respond ?? route.redirect) !== undefined || poolsOfRoute(route).some((name) => serving.has(name)),
     )
   return listeners.some(serves) ? undefined : 'there is nothing to serve: no listener leads to a member or a response'
 }

@@ -8,21 +8,73 @@ const plain = { colour: false } as Terminal
 const coloured = { colour: true } as Terminal
 
 const member = (name: string, more: Partial<MemberView> = {}): MemberView => ({
-  name, address: '192.0.2.10', port: 80, weight: 1, health: 'up', healthSinceEpochMs: 1000, lastProbe: '', active: 0, requestsPerSecond: 1, errorsPerSecond: 0, ...more,
+  name,
+  address: '192.0.2.10',
+  port: 80,
+  weight: 1,
+  health: 'up',
+  healthSinceEpochMs: 1000,
+  lastProbe: '',
+  active: 0,
+  requestsPerSecond: 1,
+  errorsPerSecond: 0,
+  ...more,
 })
 const pool = (name: string, requestsPerSecond: number, members: readonly MemberView[] = [member('a')]): PoolView => ({
-  name, balance: 'round-robin', requestsPerSecond, active: 0, up: members.filter(({ health }) => health === 'up').length, circuit: 'none', latency: { p50Ms: 1, p90Ms: 2, p99Ms: requestsPerSecond }, members,
+  name,
+  balance: 'round-robin',
+  requestsPerSecond,
+  active: 0,
+  up: members.filter(({ health }) => health === 'up').length,
+  circuit: 'none',
+  latency: { p50Ms: 1, p90Ms: 2, p99Ms: requestsPerSecond },
+  members,
 })
 const overview = (pools: readonly PoolView[]): ClusterOverview => ({
-  clusterId: '6f2c1b34-5a0e', self: 'n1', atEpochMs: 61_000, revision: 7, leader: 'n1', term: 3, quorum: true, nodes: [], listeners: [], pools,
+  clusterId: '6f2c1b34-5a0e',
+  self: 'n1',
+  atEpochMs: 61_000,
+  revision: 7,
+  leader: 'n1',
+  term: 3,
+  quorum: true,
+  nodes: [],
+  listeners: [],
+  pools,
   vips: [
-    { name: 'main', address: '192.0.2.100', mode: 'active-passive', holder: 'n1', sinceEpochMs: 1000, leaseRemainingMs: 100, error: '' },
-    { name: 'shop', address: '192.0.2.101', mode: 'active-passive', holder: '', sinceEpochMs: 0, leaseRemainingMs: 0, error: '' },
+    {
+      name: 'main',
+      address: '192.0.2.100',
+      mode: 'active-passive',
+      holder: 'n1',
+      sinceEpochMs: 1000,
+      leaseRemainingMs: 100,
+      error: '',
+    },
+    {
+      name: 'shop',
+      address: '192.0.2.101',
+      mode: 'active-passive',
+      holder: '',
+      sinceEpochMs: 0,
+      leaseRemainingMs: 0,
+      error: '',
+    },
   ],
-  traffic: [{ atEpochMs: 61_000, requestsPerSecond: 120, errorsPerSecond: 0, bytesInPerSecond: 1000, bytesOutPerSecond: 2000, connections: 5 }],
+  traffic: [
+    {
+      atEpochMs: 61_000,
+      requestsPerSecond: 120,
+      errorsPerSecond: 0,
+      bytesInPerSecond: 1000,
+      bytesOutPerSecond: 2000,
+      connections: 5,
+    },
+  ],
 })
 const size = { columns: 100, rows: 20 }
-const draw = (of: ClusterOverview, view: View = firstView, at = size, terminal = plain) => frame(terminal, of, view, at, undefined, 61_000)
+const draw = (of: ClusterOverview, view: View = firstView, at = size, terminal = plain) =>
+  frame(terminal, of, view, at, undefined, 61_000)
 
 test('one screen, whatever its size: as many lines as rows, none too wide', (t) => {
   const many = overview(Array.from({ length: 50 }, (_, at) => pool(`가게-${at}`, at)))
@@ -50,7 +102,9 @@ test('the busiest first; keys sort by another column, turn the order round, and 
 })
 
 test('what is wrong is said above the table: VIPs without a holder, members that are down', (t) => {
-  const lines = draw(overview([pool('web', 5, [member('a'), member('b', { health: 'down', lastProbe: 'refused\u001b[2J' })])]))
+  const lines = draw(
+    overview([pool('web', 5, [member('a'), member('b', { health: 'down', lastProbe: 'refused\u001b[2J' })])]),
+  )
   t.regex(lines.join('\n'), /^VIPs {3}shop 192\.0\.2\.101: nobody {3}main 192\.0\.2\.100: n1 for 60 s$/m)
   t.regex(lines.join('\n'), /^Down {3}1 of 2: web\/b for 60 s \(refused\)$/m)
   t.regex(draw(overview([pool('web', 5)])).join('\n'), /^Down {3}none of 1 members$/m)

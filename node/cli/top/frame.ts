@@ -33,15 +33,23 @@ interface Column<Row> {
   readonly text?: (row: Row, terminal: Terminal, nowEpochMs: number) => string
 }
 
-const place = (address: string, port: number): string => (address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`)
-const figure = <Row>(name: string, value: (row: Row) => number, text: (value: number) => string = rate): Column<Row> =>
-  ({ name, isNumber: true, value, text: (row) => text(value(row)) })
+const place = (address: string, port: number): string =>
+  address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
+const figure = <Row>(
+  name: string,
+  value: (row: Row) => number,
+  text: (value: number) => string = rate,
+): Column<Row> => ({ name, isNumber: true, value, text: (row) => text(value(row)) })
 /** What is wrong stands out. */
 const errors = <Row extends { readonly errorsPerSecond: number }>(): Column<Row> => ({
-  name: 'ERRORS/S', isNumber: true, value: ({ errorsPerSecond }) => errorsPerSecond,
-  text: ({ errorsPerSecond }, terminal) => (errorsPerSecond >= 0.05 ? paint(terminal, 'red', rate(errorsPerSecond)) : rate(errorsPerSecond)),
+  name: 'ERRORS/S',
+  isNumber: true,
+  value: ({ errorsPerSecond }) => errorsPerSecond,
+  text: ({ errorsPerSecond }, terminal) =>
+    errorsPerSecond >= 0.05 ? paint(terminal, 'red', rate(errorsPerSecond)) : rate(errorsPerSecond),
 })
-const milliseconds = (value: number): string => (value < 0 ? '-' : `${value < 10 ? value.toFixed(1) : Math.round(value)} ms`)
+const milliseconds = (value: number): string =>
+  value < 0 ? '-' : `${value < 10 ? value.toFixed(1) : Math.round(value)} ms`
 
 const listenerColumns: readonly Column<ListenerView>[] = [
   { name: 'LISTENER', value: ({ name }) => name },
@@ -53,16 +61,20 @@ const listenerColumns: readonly Column<ListenerView>[] = [
   figure('IN/S', (row) => row.bytesInPerSecond, bytes),
   figure('OUT/S', (row) => row.bytesOutPerSecond, bytes),
   {
-    name: 'STATE', value: ({ problems }) => problems.length,
-    text: ({ problems }, terminal) => (problems.length === 0 ? paint(terminal, 'green', 'ok') : paint(terminal, 'red', printable(problems.join('; ')))),
+    name: 'STATE',
+    value: ({ problems }) => problems.length,
+    text: ({ problems }, terminal) =>
+      problems.length === 0 ? paint(terminal, 'green', 'ok') : paint(terminal, 'red', printable(problems.join('; '))),
   },
 ]
 
 const poolColumns: readonly Column<PoolView>[] = [
   { name: 'POOL', value: ({ name }) => name },
   {
-    name: 'UP', value: ({ up, members }) => up / Math.max(1, members.length),
-    text: ({ up, members }, terminal) => paint(terminal, up === members.length ? 'green' : up === 0 ? 'red' : 'yellow', `${up} of ${members.length}`),
+    name: 'UP',
+    value: ({ up, members }) => up / Math.max(1, members.length),
+    text: ({ up, members }, terminal) =>
+      paint(terminal, up === members.length ? 'green' : up === 0 ? 'red' : 'yellow', `${up} of ${members.length}`),
   },
   figure('REQUESTS/S', (row) => row.requestsPerSecond),
   figure('IN PROGRESS', (row) => row.active, String),
@@ -70,20 +82,35 @@ const poolColumns: readonly Column<PoolView>[] = [
   figure('P90', ({ latency }) => latency?.p90Ms ?? -1, milliseconds),
   figure('P99', ({ latency }) => latency?.p99Ms ?? -1, milliseconds),
   {
-    name: 'CIRCUIT', value: ({ circuit }) => circuit,
-    text: ({ circuit }, terminal) => (circuit === 'none' || circuit === 'closed' ? '' : paint(terminal, circuit === 'open' ? 'red' : 'yellow', circuit)),
+    name: 'CIRCUIT',
+    value: ({ circuit }) => circuit,
+    text: ({ circuit }, terminal) =>
+      circuit === 'none' || circuit === 'closed' ? '' : paint(terminal, circuit === 'open' ? 'red' : 'yellow', circuit),
   },
 ]
 
 type MemberRow = MemberView & { readonly pool: string }
-const healthColours: Readonly<Record<string, Colour>> = { up: 'green', down: 'red', ejected: 'red', draining: 'yellow', checking: 'yellow' }
+const healthColours: Readonly<Record<string, Colour>> = {
+  up: 'green',
+  down: 'red',
+  ejected: 'red',
+  draining: 'yellow',
+  checking: 'yellow',
+}
 const memberColumns: readonly Column<MemberRow>[] = [
   { name: 'MEMBER', value: ({ pool, name }) => `${pool}/${name}` },
   { name: 'ADDRESS', value: ({ address, port }) => place(address, port) },
-  { name: 'HEALTH', value: ({ health }) => health, text: ({ health }, terminal) => paint(terminal, healthColours[health] ?? 'dim', health) },
   {
-    name: 'FOR', isNumber: true, value: ({ healthSinceEpochMs }) => -healthSinceEpochMs,
-    text: ({ healthSinceEpochMs }, _terminal, nowEpochMs) => (healthSinceEpochMs <= 0 ? '-' : duration(nowEpochMs - healthSinceEpochMs)),
+    name: 'HEALTH',
+    value: ({ health }) => health,
+    text: ({ health }, terminal) => paint(terminal, healthColours[health] ?? 'dim', health),
+  },
+  {
+    name: 'FOR',
+    isNumber: true,
+    value: ({ healthSinceEpochMs }) => -healthSinceEpochMs,
+    text: ({ healthSinceEpochMs }, _terminal, nowEpochMs) =>
+      healthSinceEpochMs <= 0 ? '-' : duration(nowEpochMs - healthSinceEpochMs),
   },
   figure('REQUESTS/S', (row) => row.requestsPerSecond),
   errors(),
@@ -96,7 +123,11 @@ export const columnsOf = { listeners: listenerColumns, pools: poolColumns, membe
 /** At first the busiest are on top. */
 export const firstView: View = {
   table: 'pools',
-  sortedBy: { listeners: named(listenerColumns, 'REQUESTS/S'), pools: named(poolColumns, 'REQUESTS/S'), members: named(memberColumns, 'REQUESTS/S') },
+  sortedBy: {
+    listeners: named(listenerColumns, 'REQUESTS/S'),
+    pools: named(poolColumns, 'REQUESTS/S'),
+    members: named(memberColumns, 'REQUESTS/S'),
+  },
   isReversed: false,
   skipped: 0,
 }
@@ -106,7 +137,14 @@ function named(columns: readonly { readonly name: string }[], wanted: string): n
 }
 
 /** Exactly `rows` lines, none wider than `columns`. */
-export function frame(terminal: Terminal, overview: ClusterOverview, view: View, size: Size, trouble: Trouble | undefined, nowEpochMs: number): string[] {
+export function frame(
+  terminal: Terminal,
+  overview: ClusterOverview,
+  view: View,
+  size: Size,
+  trouble: Trouble | undefined,
+  nowEpochMs: number,
+): string[] {
   const head = [
     headLine(terminal, overview, trouble, nowEpochMs),
     ...trafficLines(terminal, overview, size.columns),
@@ -118,19 +156,47 @@ export function frame(terminal: Terminal, overview: ClusterOverview, view: View,
   const keys = paint(terminal, 'dim', 'q quit   Tab other table   ←→ sort by   r reverse   ↑↓ scroll')
   const room = Math.max(0, size.rows - head.length - 3)
   const { lines, count } = tableLines(terminal, overview, view, room)
-  const tabs = tables.map((name) => (name === view.table ? paint(terminal, 'bold', `[${name}]`) : ` ${name} `)).join(' ')
-  const shown = count <= room ? '' : paint(terminal, 'dim', `   ${firstShown(view, count, room) + 1} to ${Math.min(count, firstShown(view, count, room) + room)} of ${count}`)
+  const tabs = tables
+    .map((name) => (name === view.table ? paint(terminal, 'bold', `[${name}]`) : ` ${name} `))
+    .join(' ')
+  const shown =
+    count <= room
+      ? ''
+      : paint(
+          terminal,
+          'dim',
+          `   ${firstShown(view, count, room) + 1} to ${Math.min(count, firstShown(view, count, room) + room)} of ${count}`,
+        )
   const body = [...head, tabs + shown, ...lines]
-  const all = [...body.slice(0, Math.max(0, size.rows - 1)), ...Array.from({ length: Math.max(0, size.rows - 1 - body.length) }, () => ''), keys]
+  const all = [
+    ...body.slice(0, Math.max(0, size.rows - 1)),
+    ...Array.from({ length: Math.max(0, size.rows - 1 - body.length) }, () => ''),
+    keys,
+  ]
   return all.slice(-size.rows).map((line) => cut(line, size.columns))
 }
 
-function headLine(terminal: Terminal, overview: ClusterOverview, trouble: Trouble | undefined, nowEpochMs: number): string {
+function headLine(
+  terminal: Terminal,
+  overview: ClusterOverview,
+  trouble: Trouble | undefined,
+  nowEpochMs: number,
+): string {
   const { dynamicQuorum } = overview
-  const state = dynamicQuorum !== undefined
-    ? paint(terminal, overview.quorum ? 'yellow' : 'red', `${dynamicQuorum.state.toUpperCase()} (anchor ${dynamicQuorum.anchor})`)
-    : overview.quorum ? paint(terminal, 'green', 'quorum') : paint(terminal, 'red', 'NO QUORUM')
-  const from = trouble === undefined ? `seen by ${overview.self}` : paint(terminal, 'red', `${printable(trouble.text)} (for ${duration(nowEpochMs - trouble.sinceEpochMs)})`)
+  const state =
+    dynamicQuorum !== undefined
+      ? paint(
+          terminal,
+          overview.quorum ? 'yellow' : 'red',
+          `${dynamicQuorum.state.toUpperCase()} (anchor ${dynamicQuorum.anchor})`,
+        )
+      : overview.quorum
+        ? paint(terminal, 'green', 'quorum')
+        : paint(terminal, 'red', 'NO QUORUM')
+  const from =
+    trouble === undefined
+      ? `seen by ${overview.self}`
+      : paint(terminal, 'red', `${printable(trouble.text)} (for ${duration(nowEpochMs - trouble.sinceEpochMs)})`)
   return `${paint(terminal, 'bold', 'Haechi')} ${overview.clusterId.slice(0, 8)}  revision ${overview.revision}  leader ${overview.leader || 'none'}  ${state}  ${from}`
 }
 
@@ -139,17 +205,33 @@ const bars = '▁▂▃▄▅▆▇█'
 function trafficLines(terminal: Terminal, { traffic, pools }: ClusterOverview, columns: number): string[] {
   const newest = traffic.at(-1)
   if (newest === undefined) return ['No traffic has been measured yet.']
-  const slowest = pools.reduce<PoolView | undefined>((worst, pool) => ((pool.latency?.p99Ms ?? 0) > (worst?.latency?.p99Ms ?? 0) ? pool : worst), undefined)
+  const slowest = pools.reduce<PoolView | undefined>(
+    (worst, pool) => ((pool.latency?.p99Ms ?? 0) > (worst?.latency?.p99Ms ?? 0) ? pool : worst),
+    undefined,
+  )
   const figures = [
     `${rate(newest.requestsPerSecond)} requests/s`,
-    newest.errorsPerSecond >= 0.05 ? paint(terminal, 'red', `${rate(newest.errorsPerSecond)} errors/s`) : `${rate(newest.errorsPerSecond)} errors/s`,
-    `${bytes(newest.bytesInPerSecond)}/s in`, `${bytes(newest.bytesOutPerSecond)}/s out`, `${newest.connections} connections`,
-    ...(slowest?.latency === null || slowest === undefined ? [] : [`slowest pool ${slowest.name}: p99 ${milliseconds(slowest.latency.p99Ms)}`]),
+    newest.errorsPerSecond >= 0.05
+      ? paint(terminal, 'red', `${rate(newest.errorsPerSecond)} errors/s`)
+      : `${rate(newest.errorsPerSecond)} errors/s`,
+    `${bytes(newest.bytesInPerSecond)}/s in`,
+    `${bytes(newest.bytesOutPerSecond)}/s out`,
+    `${newest.connections} connections`,
+    ...(slowest?.latency === null || slowest === undefined
+      ? []
+      : [`slowest pool ${slowest.name}: p99 ${milliseconds(slowest.latency.p99Ms)}`]),
   ]
   const points = traffic.slice(-Math.max(10, Math.min(120, columns - 40))).map((point) => point.requestsPerSecond)
   const most = Math.max(...points)
-  const line = points.map((value) => (most === 0 ? bars[0]! : bars[Math.min(bars.length - 1, Math.floor((value / most) * bars.length))]!)).join('')
-  return [figures.join('  '), `${paint(terminal, 'cyan', line)} ${paint(terminal, 'dim', `${points.length} s, up to ${rate(most)} requests/s`)}`]
+  const line = points
+    .map((value) =>
+      most === 0 ? bars[0]! : bars[Math.min(bars.length - 1, Math.floor((value / most) * bars.length))]!,
+    )
+    .join('')
+  return [
+    figures.join('  '),
+    `${paint(terminal, 'cyan', line)} ${paint(terminal, 'dim', `${points.length} s, up to ${rate(most)} requests/s`)}`,
+  ]
 }
 
 function vipsText(terminal: Terminal, { vips, atEpochMs }: ClusterOverview): string {
@@ -158,48 +240,89 @@ function vipsText(terminal: Terminal, { vips, atEpochMs }: ClusterOverview): str
   const ordered = [...vips].sort((a, b) => Number(a.holder !== '') - Number(b.holder !== ''))
   return ordered
     .map(({ name, address, holder, holders, sinceEpochMs }) =>
-      holder === '' ? paint(terminal, 'red', `${name} ${address}: nobody`) : `${name} ${address}: ${paint(terminal, 'green', holders?.join('+') ?? holder)} for ${duration(atEpochMs - sinceEpochMs)}`)
+      holder === ''
+        ? paint(terminal, 'red', `${name} ${address}: nobody`)
+        : `${name} ${address}: ${paint(terminal, 'green', holders?.join('+') ?? holder)} for ${duration(atEpochMs - sinceEpochMs)}`,
+    )
     .join('   ')
 }
 
 function nodeText(terminal: Terminal, node: NodeView): string {
-  if (!node.reachable && !node.self) return paint(terminal, 'red', `${node.id} unreachable${node.lastHeardAgoMs === null ? '' : ` for ${duration(node.lastHeardAgoMs)}`}`)
+  if (!node.reachable && !node.self)
+    return paint(
+      terminal,
+      'red',
+      `${node.id} unreachable${node.lastHeardAgoMs === null ? '' : ` for ${duration(node.lastHeardAgoMs)}`}`,
+    )
   const degraded = node.report?.degraded ?? ''
-  return degraded === '' ? `${node.id} ${paint(terminal, 'green', 'ok')}` : paint(terminal, 'yellow', `${node.id} ${printable(degraded)}`)
+  return degraded === ''
+    ? `${node.id} ${paint(terminal, 'green', 'ok')}`
+    : paint(terminal, 'yellow', `${node.id} ${printable(degraded)}`)
 }
 
 function downText(terminal: Terminal, { pools, atEpochMs }: ClusterOverview): string {
   const members = membersOf(pools)
-  const down = members.filter(({ health }) => health === 'down' || health === 'ejected').sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)
-  if (down.length === 0) return members.length === 0 ? 'there are no members' : paint(terminal, 'green', `none of ${members.length} members`)
-  const each = down.map(({ pool, name, lastProbe, healthSinceEpochMs }) => `${pool}/${name} for ${duration(atEpochMs - healthSinceEpochMs)}${lastProbe === '' ? '' : ` (${printable(lastProbe)})`}`)
+  const down = members
+    .filter(({ health }) => health === 'down' || health === 'ejected')
+    .sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)
+  if (down.length === 0)
+    return members.length === 0 ? 'there are no members' : paint(terminal, 'green', `none of ${members.length} members`)
+  const each = down.map(
+    ({ pool, name, lastProbe, healthSinceEpochMs }) =>
+      `${pool}/${name} for ${duration(atEpochMs - healthSinceEpochMs)}${lastProbe === '' ? '' : ` (${printable(lastProbe)})`}`,
+  )
   return paint(terminal, 'red', `${down.length} of ${members.length}: ${each.join(', ')}`)
 }
 
-const membersOf = (pools: readonly PoolView[]): MemberRow[] => pools.flatMap((pool) => pool.members.map((member) => ({ ...member, pool: pool.name })))
+const membersOf = (pools: readonly PoolView[]): MemberRow[] =>
+  pools.flatMap((pool) => pool.members.map((member) => ({ ...member, pool: pool.name })))
 
-const firstShown = ({ skipped }: View, count: number, room: number): number => Math.max(0, Math.min(skipped, count - room))
+const firstShown = ({ skipped }: View, count: number, room: number): number =>
+  Math.max(0, Math.min(skipped, count - room))
 
-function tableLines(terminal: Terminal, overview: ClusterOverview, view: View, room: number): { readonly lines: string[]; readonly count: number } {
-  if (view.table === 'listeners') return rowsOf(terminal, listenerColumns, overview.listeners, view, room, overview.atEpochMs)
+function tableLines(
+  terminal: Terminal,
+  overview: ClusterOverview,
+  view: View,
+  room: number,
+): { readonly lines: string[]; readonly count: number } {
+  if (view.table === 'listeners')
+    return rowsOf(terminal, listenerColumns, overview.listeners, view, room, overview.atEpochMs)
   if (view.table === 'pools') return rowsOf(terminal, poolColumns, overview.pools, view, room, overview.atEpochMs)
   return rowsOf(terminal, memberColumns, membersOf(overview.pools), view, room, overview.atEpochMs)
 }
 
-function rowsOf<Row>(terminal: Terminal, columns: readonly Column<Row>[], rows: readonly Row[], view: View, room: number, nowEpochMs: number): { readonly lines: string[]; readonly count: number } {
+function rowsOf<Row>(
+  terminal: Terminal,
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  view: View,
+  room: number,
+  nowEpochMs: number,
+): { readonly lines: string[]; readonly count: number } {
   const at = view.sortedBy[view.table]
   const by = columns[at]!
   const sign = (by.isNumber === true ? -1 : 1) * (view.isReversed ? -1 : 1)
   const compare = (a: Row, b: Row): number => {
     const [x, y] = [by.value(a), by.value(b)]
-    const order = typeof x === 'number' && typeof y === 'number' ? x - y : String(x).localeCompare(String(y), 'en', { numeric: true })
+    const order =
+      typeof x === 'number' && typeof y === 'number'
+        ? x - y
+        : String(x).localeCompare(String(y), 'en', { numeric: true })
     // Equal ones keep their places from one second to the next.
-    return order === 0 ? String(columns[0]!.value(a)).localeCompare(String(columns[0]!.value(b)), 'en', { numeric: true }) : order * sign
+    return order === 0
+      ? String(columns[0]!.value(a)).localeCompare(String(columns[0]!.value(b)), 'en', { numeric: true })
+      : order * sign
   }
   const first = firstShown(view, rows.length, room)
   const shown = [...rows].sort(compare).slice(first, first + room)
-  const headings = columns.map(({ name, isNumber }, column) => `${isNumber === true ? '>' : ''}${name}${column === at ? ((isNumber === true) === view.isReversed ? '▲' : '▼') : ''}`)
-  const cells = shown.map((row) => columns.map((column) => column.text?.(row, terminal, nowEpochMs) ?? printable(String(column.value(row)))))
+  const headings = columns.map(
+    ({ name, isNumber }, column) =>
+      `${isNumber === true ? '>' : ''}${name}${column === at ? ((isNumber === true) === view.isReversed ? '▲' : '▼') : ''}`,
+  )
+  const cells = shown.map((row) =>
+    columns.map((column) => column.text?.(row, terminal, nowEpochMs) ?? printable(String(column.value(row)))),
+  )
   return { lines: table(terminal, headings, cells).trimEnd().split('\n'), count: rows.length }
 }
 

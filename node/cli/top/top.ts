@@ -36,7 +36,11 @@ export function addTopCommand(program: Command, context: CommandContext): void {
       })
     })
 
-  async function watch(screen: Screen, first: ClusterOverview, read: (last: ClusterOverview) => Promise<ClusterOverview>): Promise<void> {
+  async function watch(
+    screen: Screen,
+    first: ClusterOverview,
+    read: (last: ClusterOverview) => Promise<ClusterOverview>,
+  ): Promise<void> {
     let overview = first
     let view = firstView
     let trouble: Trouble | undefined
@@ -78,19 +82,31 @@ export function addTopCommand(program: Command, context: CommandContext): void {
 }
 
 const rowsOf = ({ listeners, pools }: ClusterOverview, table: View['table']): number =>
-  table === 'listeners' ? listeners.length : table === 'pools' ? pools.length : pools.reduce((count, pool) => count + pool.members.length, 0)
+  table === 'listeners'
+    ? listeners.length
+    : table === 'pools'
+      ? pools.length
+      : pools.reduce((count, pool) => count + pool.members.length, 0)
 
-const readStatus = (api: Connection): Promise<ClusterOverview> => api.call<ClusterOverview>('GET', '/status', { timeoutMs: patienceMs })
+const readStatus = (api: Connection): Promise<ClusterOverview> =>
+  api.call<ClusterOverview>('GET', '/status', { timeoutMs: patienceMs })
 
 /** Another node that answers: by the addresses that the cluster told last, with the same sign-in; or another one on this machine. */
-async function another(api: Connection, last: ClusterOverview, connect: () => Promise<Connection>): Promise<{ readonly api: Connection; readonly overview: ClusterOverview } | undefined> {
+async function another(
+  api: Connection,
+  last: ClusterOverview,
+  connect: () => Promise<Connection>,
+): Promise<{ readonly api: Connection; readonly overview: ClusterOverview } | undefined> {
   const { target } = api
-  const others = 'socketPath' in target ? [connect] : last.nodes
-    .filter((node) => !node.self && node.apiAddress !== '')
-    .map((node) => async () => {
-      const url = `${new URL(target.url).protocol}//${node.apiAddress.replace(/^https?:\/\//, '')}`
-      return new Connection({ ...target, url }, url)
-    })
+  const others =
+    'socketPath' in target
+      ? [connect]
+      : last.nodes
+          .filter((node) => !node.self && node.apiAddress !== '')
+          .map((node) => async () => {
+            const url = `${new URL(target.url).protocol}//${node.apiAddress.replace(/^https?:\/\//, '')}`
+            return new Connection({ ...target, url }, url)
+          })
   for (const other of others) {
     try {
       const found = await other()
@@ -107,11 +123,21 @@ export function pressed(view: View, key: string, rows: number, count: number): V
   const scrolled = (by: number): View => ({ ...view, skipped: Math.max(0, Math.min(count - 1, view.skipped + by)) })
   const sorted = (by: number): View => {
     const columns = columnsOf[view.table].length
-    return { ...view, skipped: 0, isReversed: false, sortedBy: { ...view.sortedBy, [view.table]: (view.sortedBy[view.table] + by + columns) % columns } }
+    return {
+      ...view,
+      skipped: 0,
+      isReversed: false,
+      sortedBy: { ...view.sortedBy, [view.table]: (view.sortedBy[view.table] + by + columns) % columns },
+    }
   }
   switch (key) {
     case 'tab':
-      return { ...view, skipped: 0, isReversed: false, table: tables[(tables.indexOf(view.table) + 1) % tables.length]! }
+      return {
+        ...view,
+        skipped: 0,
+        isReversed: false,
+        table: tables[(tables.indexOf(view.table) + 1) % tables.length]!,
+      }
     case 'left':
       return sorted(-1)
     case 'right':

@@ -2,13 +2,27 @@
 import { CheckFailure, unexpected, type Channel, type Protocol } from './channel.ts'
 
 const Tag = {
-  integer: 0x02, octets: 0x04, enumerated: 0x0a, sequence: 0x30,
-  bindRequest: 0x60, bindResponse: 0x61, unbindRequest: 0x42, extendedResponse: 0x78, simplePassword: 0x80,
+  integer: 0x02,
+  octets: 0x04,
+  enumerated: 0x0a,
+  sequence: 0x30,
+  bindRequest: 0x60,
+  bindResponse: 0x61,
+  unbindRequest: 0x42,
+  extendedResponse: 0x78,
+  simplePassword: 0x80,
 } as const
 
 const resultNames: Readonly<Record<number, string>> = {
-  2: 'protocolError', 8: 'strongerAuthRequired', 13: 'confidentialityRequired', 34: 'invalidDNSyntax',
-  48: 'inappropriateAuthentication', 49: 'invalidCredentials', 51: 'busy', 52: 'unavailable', 53: 'unwillingToPerform',
+  2: 'protocolError',
+  8: 'strongerAuthRequired',
+  13: 'confidentialityRequired',
+  34: 'invalidDNSyntax',
+  48: 'inappropriateAuthentication',
+  49: 'invalidCredentials',
+  51: 'busy',
+  52: 'unavailable',
+  53: 'unwillingToPerform',
 }
 
 export const checkLdap: Protocol = async (channel, { user = '', password = '' }) => {
@@ -34,7 +48,10 @@ function integer(value: number): Buffer {
 function element(tag: number, ...parts: readonly Buffer[]): Buffer {
   const content = Buffer.concat(parts)
   const { length } = content
-  return Buffer.concat([length < 0x80 ? Buffer.of(tag, length) : Buffer.of(tag, 0x82, length >> 8, length & 0xff), content])
+  return Buffer.concat([
+    length < 0x80 ? Buffer.of(tag, length) : Buffer.of(tag, 0x82, length >> 8, length & 0xff),
+    content,
+  ])
 }
 
 /** Reads the tag and returns the length, which Active Directory writes in four bytes even when it is small. */

@@ -10,7 +10,13 @@ import { CheckFailure, serverError, unexpected, type Channel, type Protocol } fr
 import { cachingPlugin, encryptPassword, firstResponse, nativePlugin } from './mysql-password.ts'
 import type { Role } from './settings.ts'
 
-const Capability = { longPassword: 0x1, protocol41: 0x200, ssl: 0x800, secureConnection: 0x8000, pluginAuth: 0x8_0000 } as const
+const Capability = {
+  longPassword: 0x1,
+  protocol41: 0x200,
+  ssl: 0x800,
+  secureConnection: 0x8000,
+  pluginAuth: 0x8_0000,
+} as const
 /** The first byte of a packet from the server. */
 const Marker = { ok: 0x00, moreData: 0x01, greeting: 0x0a, authSwitch: 0xfe, eof: 0xfe, error: 0xff } as const
 const Command = { quit: 0x01, query: 0x03 } as const

@@ -35,7 +35,9 @@ async function logIn(channel: Channel, request: Buffer, user: string, password: 
   const data = request.subarray(4)
   if (method === Authentication.cleartext) return send(channel, 'p', `${password}\0`)
   if (method === Authentication.md5) {
-    const stored = createHash('md5').update(password + user).digest('hex')
+    const stored = createHash('md5')
+      .update(password + user)
+      .digest('hex')
     return send(channel, 'p', `md5${createHash('md5').update(stored).update(data).digest('hex')}\0`)
   }
   if (method !== Authentication.sasl || !data.toString().split('\0').includes('SCRAM-SHA-256')) {
@@ -43,7 +45,11 @@ async function logIn(channel: Channel, request: Buffer, user: string, password: 
   }
   const scram = new Scram()
   send(channel, 'p', 'SCRAM-SHA-256\0', int32(scram.clientFirst.length), scram.clientFirst)
-  send(channel, 'p', await scram.clientFinal(await receiveAuthentication(channel, Authentication.saslContinue), password))
+  send(
+    channel,
+    'p',
+    await scram.clientFinal(await receiveAuthentication(channel, Authentication.saslContinue), password),
+  )
   scram.verify(await receiveAuthentication(channel, Authentication.saslFinal))
 }
 
@@ -79,7 +85,13 @@ async function receive(channel: Channel, wanted: string): Promise<Buffer> {
     const body = (await channel.read(1 + length)).subarray(5)
     if (type === wanted) return body
     if (type !== 'E') continue
-    throw serverError(body.toString().split('\0').find((field) => field.startsWith('M'))?.slice(1) ?? '')
+    throw serverError(
+      body
+        .toString()
+        .split('\0')
+        .find((field) => field.startsWith('M'))
+        ?.slice(1) ?? '',
+    )
   }
 }
 

@@ -25,7 +25,10 @@ async function listen(t: ExecutionContext, serve: (socket: Socket) => void): Pro
 /** Probes through `checkPort`, which must take precedence over both other ports. */
 async function probe(t: ExecutionContext, check: object, serve: (socket: Socket) => void): Promise<string> {
   const members = [{ name: 'a', address: '127.0.0.1', port: 1, checkPort: await listen(t, serve) }]
-  const result = validateDocument({ haechi: 1, pools: [{ name: 'p', members, healthCheck: { port: 2, timeout: '60s', ...check } }] })
+  const result = validateDocument({
+    haechi: 1,
+    pools: [{ name: 'p', members, healthCheck: { port: 2, timeout: '60s', ...check } }],
+  })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   const pool = result.document.pools[0]!
   const openPassword = (password: string): string | undefined => (password.startsWith('sealed:') ? undefined : password)
@@ -35,7 +38,12 @@ async function probe(t: ExecutionContext, check: object, serve: (socket: Socket)
 }
 
 test('steps: binary data, a response in pieces, and a last send that reaches the server', async (t) => {
-  const steps = [{ expect: '\\xff\\0' }, { send: '\\x01', contains: 'b\\x80' }, { pattern: '^a.\\x80$' }, { send: 'bye' }]
+  const steps = [
+    { expect: '\\xff\\0' },
+    { send: '\\x01', contains: 'b\\x80' },
+    { pattern: '^a.\\x80$' },
+    { send: 'bye' },
+  ]
   const last = Promise.withResolvers<string>()
   const result = await probe(t, { steps }, (socket) => {
     socket.write(bytes('\xff\0'))
@@ -53,27 +61,56 @@ const cases: readonly (readonly [string, object, string, RegExp])[] = [
   ['another start', { steps: [{ expect: 'a' }, { expect: 'b' }] }, 'a\x1b', /^down: step 2 does not match: "a\."$/],
   ['a match from before a send', { steps: [{ expect: 'a' }, { send: 'x', contains: 'a' }] }, 'a', /^down: connection/],
   ['a match beyond 16 KiB', { steps: [{ contains: 'b' }] }, `${'a'.repeat(16_384)}b`, /^down: step 1 does not match/],
-  ['an endless line', { type: 'smtp' }, 'a'.repeat(maxReceivedBytes + 1), /^down: (the response exceeds|connection reset)/],
+  [
+    'an endless line',
+    { type: 'smtp' },
+    'a'.repeat(maxReceivedBytes + 1),
+    /^down: (the response exceeds|connection reset)/,
+  ],
   ['an SMTP server that refuses', { type: 'smtp' }, '554 no service\r\n', /^down: server error: "554 no service"$/],
-  ['an echo of the password', { type: 'redis', password: 'hunter2' }, "-ERR unknown 'hunter2'\r\n", /^down: login failed: ERR$/],
+  [
+    'an echo of the password',
+    { type: 'redis', password: 'hunter2' },
+    "-ERR unknown 'hunter2'\r\n",
+    /^down: login failed: ERR$/,
+  ],
   ['a Redis that is loading', { type: 'redis' }, '-LOADING wait\r\n', /^down: server error: "LOADING wait"$/],
   ['a huge message', postgresql, 'R\x7f\xff\xff\xff', /^down: unexpected response/],
   ['a truncated message', postgresql, 'R\0\0\0\x05\0', /^down: protocol error/],
   ['GSSAPI', postgresql, 'R\0\0\0\x08\0\0\0\x07', /^down: unsupported authentication method: 7$/],
   ['data before the handshake', { ...postgresql, tls: true }, 'SR', /^down: unexpected response: "R"$/],
-  ['a blocked host', { type: 'mysql', user: 'a' }, '\x0a\0\0\0\xff\x69\x04blocked', /^down: server error: "1129 blocked"$/],
+  [
+    'a blocked host',
+    { type: 'mysql', user: 'a' },
+    '\x0a\0\0\0\xff\x69\x04blocked',
+    /^down: server error: "1129 blocked"$/,
+  ],
   ['long BER lengths', { type: 'ldap' }, '0\x84\0\0\0\x10\x02\x01\x01a\x84\0\0\0\x07\x0a\x01\0\x04\0\x04\0', /^up/],
-  ['a foreign password', { type: 'redis', password: `sealed:${'a'.repeat(40)}` }, '', /^down: the password was sealed by/],
+  [
+    'a foreign password',
+    { type: 'redis', password: `sealed:${'a'.repeat(40)}` },
+    '',
+    /^down: the password was sealed by/,
+  ],
 ]
 for (const [title, check, response, expected] of cases) {
-  test(`result for ${title}`, async (t) => t.regex(await probe(t, check, (socket) => socket.end(bytes(response))), expected))
+  test(`result for ${title}`, async (t) =>
+    t.regex(await probe(t, check, (socket) => socket.end(bytes(response))), expected))
 }
 
 test('a MySQL probe that has ended early still completes the handshake', async (t) => {
   const accepted = Promise.withResolvers<Socket>()
   const port = await listen(t, accepted.resolve)
   const abort = new AbortController()
-  const target = { type: 'mysql', address: '127.0.0.1', port, path: '', host: '', expectStatus: '', user: 'haechi' } as const
+  const target = {
+    type: 'mysql',
+    address: '127.0.0.1',
+    port,
+    path: '',
+    host: '',
+    expectStatus: '',
+    user: 'haechi',
+  } as const
   const running = createProbe(undefined)({ ...target, timeoutMs: 60_000 }, () => 0, abort.signal)
   const socket = await accepted.promise
   // The client's connect event is due in the same turn of the event loop as the server's, or in the next.
@@ -107,7 +144,10 @@ test('bug: a verified TLS check accepts the certificate for the DNS name of a me
   const target = { address: '127.0.0.1', port, path: '', host: '', expectStatus: '', timeoutMs: 60_000 }
   const trust = { verify: true, authorities: authority.pem }
   const steps = [{ send: bytes('PING'), expect: bytes('+PONG') }]
-  for (const check of [{ type: 'redis', tls: 'direct' }, { type: 'tls', steps }] as const) {
+  for (const check of [
+    { type: 'redis', tls: 'direct' },
+    { type: 'tls', steps },
+  ] as const) {
     const detail = async (names: object): Promise<string> =>
       (await createProbe(undefined)({ ...target, ...trust, ...check, ...names }, () => 0, new AbortController().signal))
         .detail
@@ -121,10 +161,12 @@ test('bug: a verified TLS check accepts the certificate for the DNS name of a me
 
 test('bug: the wrong role takes a member from checking to down with one probe', async (t) => {
   const info = 'role:slave\r\n'
-  const port = await listen(t, (socket) => socket.on('data', (data) => {
-    if (data.includes('PING')) socket.write('+PONG\r\n')
-    if (data.includes('INFO')) socket.write(`$${info.length}\r\n${info}\r\n`)
-  }))
+  const port = await listen(t, (socket) =>
+    socket.on('data', (data) => {
+      if (data.includes('PING')) socket.write('+PONG\r\n')
+      if (data.includes('INFO')) socket.write(`$${info.length}\r\n${info}\r\n`)
+    }),
+  )
   const healthCheck = { type: 'redis', role: 'primary', fall: 3, timeout: '60s' }
   const members = [{ name: 'a', address: '127.0.0.1', port }]
   const result = validateDocument({ pools: [{ name: 'p', members, healthCheck }] })

@@ -10,7 +10,11 @@ import { checkSmtp } from './smtp.ts'
 import { runSteps } from './steps.ts'
 
 const protocols: Readonly<Partial<Record<ProbeTarget['type'], Protocol>>> = {
-  postgresql: checkPostgresql, mysql: checkMysql, redis: checkRedis, smtp: checkSmtp, ldap: checkLdap,
+  postgresql: checkPostgresql,
+  mysql: checkMysql,
+  redis: checkRedis,
+  smtp: checkSmtp,
+  ldap: checkLdap,
 }
 
 type Outcome = Omit<ProbeResult, 'durationMs'>
@@ -28,8 +32,10 @@ export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
   const channel = new Channel(target)
   const timer = setTimeout(() => one.end(false, timeoutText(channel, target)), target.timeoutMs)
   let finished = false
-  const outcome = converse(channel, target, one)
-    .catch((error: unknown): Outcome => ({ success: false, detail: failureText(error) }))
+  const outcome = converse(channel, target, one).catch((error: unknown): Outcome => ({
+    success: false,
+    detail: failureText(error),
+  }))
   void outcome.then(({ success, detail, wrongRole }) => {
     finished = true
     one.end(success, detail, wrongRole)

@@ -36,6 +36,7 @@ export class Scram {
 
   /** Throws unless the server has proved that it knows the password too. */
   verify(serverFinal: string): void {
-    if (serverFinal.split(',')[0] !== this.#serverFinal) throw new CheckFailure('the SCRAM signature of the server is invalid')
+    if (serverFinal.split(',')[0] !== this.#serverFinal)
+      throw new CheckFailure('the SCRAM signature of the server is invalid')
   }
 }

@@ -28,7 +28,8 @@ async function matches(channel: Channel, { expect, contains, pattern }: Step): P
     const start = expect === undefined ? 'yes' : beginsWith(response, expect)
     if (start === 'no') return false
     const hasBytes = start === 'yes' && (contains === undefined || response.includes(Buffer.from(contains)))
-    if (hasBytes && (pattern === undefined || (response.length > 0 && pattern.test(response, 0, response.length)))) return true
+    if (hasBytes && (pattern === undefined || (response.length > 0 && pattern.test(response, 0, response.length))))
+      return true
     if (response.length === maxSearchedBytes) return false
     if (pattern !== undefined && response.length > 0) await pause(patternPauseMs)
     if (channel.buffered.length > response.length) continue

@@ -61,7 +61,9 @@ test('round robin passes over members without a place left, and finds the one th
       const taken: number[] = []
       const picked = roundRobin(schedule(given), given, cursor, [], (member) => room[member]! && taken.push(member) > 0)
       const left = given.some((weight, member) => weight > 0 && room[member]!)
-      return left ? taken.length === 1 && taken[0] === picked && given[picked]! > 0 : picked === -1 && taken.length === 0
+      return left
+        ? taken.length === 1 && taken[0] === picked && given[picked]! > 0
+        : picked === -1 && taken.length === 0
     }),
   )
   t.pass()
@@ -71,15 +73,24 @@ test('round robin finds a light member wherever the cursor is, when the heavy on
   const given = [256, 1]
   const order = schedule(given)
   for (let cursor = 0; cursor < order.length; cursor++) {
-    t.is(roundRobin(order, given, cursor, [0], () => true), 1)
-    t.is(roundRobin(order, given, cursor, [], (member) => member === 1), 1)
+    t.is(
+      roundRobin(order, given, cursor, [0], () => true),
+      1,
+    )
+    t.is(
+      roundRobin(order, given, cursor, [], (member) => member === 1),
+      1,
+    )
   }
 })
 
 test('a schedule of a bounded length keeps every member in', (t) => {
   fc.assert(
     fc.property(weights, (given) => {
-      const order = schedule(given.map((weight) => weight * 16), 64)
+      const order = schedule(
+        given.map((weight) => weight * 16),
+        64,
+      )
       return order.length <= 64 + given.length && given.every((weight, member) => order.includes(member) === weight > 0)
     }),
   )
@@ -88,16 +99,27 @@ test('a schedule of a bounded length keeps every member in', (t) => {
 
 test('least connections picks the smallest share and takes turns among equals', (t) => {
   fc.assert(
-    fc.property(weights, fc.array(fc.nat({ max: 50 }), { minLength: 12, maxLength: 12 }), fc.nat(), (given, active, start) => {
-      const picked = leastConnections(given, (member) => active[member]!, start, [])
-      const share = (member: number): number => (active[member]! + 1) / given[member]!
-      if (given.every((weight) => weight === 0)) return picked === -1
-      return given.every((weight, member) => weight === 0 || share(picked) <= share(member))
-    }),
+    fc.property(
+      weights,
+      fc.array(fc.nat({ max: 50 }), { minLength: 12, maxLength: 12 }),
+      fc.nat(),
+      (given, active, start) => {
+        const picked = leastConnections(given, (member) => active[member]!, start, [])
+        const share = (member: number): number => (active[member]! + 1) / given[member]!
+        if (given.every((weight) => weight === 0)) return picked === -1
+        return given.every((weight, member) => weight === 0 || share(picked) <= share(member))
+      },
+    ),
   )
   // A member without a place left says that it is infinitely busy.
-  t.is(leastConnections([1, 1], (member) => (member === 0 ? Infinity : 900), 0, []), 1)
-  t.is(leastConnections([1, 1], () => Infinity, 0, []), -1)
+  t.is(
+    leastConnections([1, 1], (member) => (member === 0 ? Infinity : 900), 0, []),
+    1,
+  )
+  t.is(
+    leastConnections([1, 1], () => Infinity, 0, []),
+    -1,
+  )
   const turns = [0, 1, 2, 3].map((start) => leastConnections([1, 1, 1], () => 0, start, []))
   t.deepEqual(turns, [0, 1, 2, 0])
 })

@@ -16,6 +16,12 @@ export function capacity(weight: number, totalWeight: number, total: number, fac
 }
 
 /** Whether a member with `active` requests takes one more. Once some have, the sum of the capacities is larger than what is active. */
-export function hasCapacity(active: number, weight: number, totalWeight: number, total: number, factor: number): boolean {
+export function hasCapacity(
+  active: number,
+  weight: number,
+  totalWeight: number,
+  total: number,
+  factor: number,
+): boolean {
   return active + 1 <= capacity(weight, totalWeight, total, factor)
 }

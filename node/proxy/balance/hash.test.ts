@@ -22,7 +22,12 @@ test('xxHash32 gives the known values', (t) => {
   t.is(text('abc'), 0x32d153ff)
   t.is(text('Nobody inspects the spammish repetition'), 0xe2293b2f)
   for (const [length, seed, expected] of [
-    [1, 0, 0xb85cbee5], [1, prime, 0xd5845d64], [14, 0, 0xe5aa0ab4], [14, prime, 0x4481951d], [101, 0, 0x1f1aa412], [101, prime, 0x498ec8e2],
+    [1, 0, 0xb85cbee5],
+    [1, prime, 0xd5845d64],
+    [14, 0, 0xe5aa0ab4],
+    [14, prime, 0x4481951d],
+    [101, 0, 0x1f1aa412],
+    [101, prime, 0x498ec8e2],
   ] as const) {
     t.is(xxHash32(sanityBytes(length), 0, length, seed), expected, `${length} bytes, seed ${seed}`)
   }
@@ -30,10 +35,15 @@ test('xxHash32 gives the known values', (t) => {
 
 test('a range of a buffer hashes as the same bytes alone', (t) => {
   fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 80 }), fc.uint8Array({ maxLength: 20 }), fc.uint8Array({ maxLength: 20 }), (bytes, before, after) => {
-      const whole = Uint8Array.from([...before, ...bytes, ...after])
-      return xxHash32(whole, before.length, before.length + bytes.length, 7) === xxHash32(bytes, 0, bytes.length, 7)
-    }),
+    fc.property(
+      fc.uint8Array({ maxLength: 80 }),
+      fc.uint8Array({ maxLength: 20 }),
+      fc.uint8Array({ maxLength: 20 }),
+      (bytes, before, after) => {
+        const whole = Uint8Array.from([...before, ...bytes, ...after])
+        return xxHash32(whole, before.length, before.length + bytes.length, 7) === xxHash32(bytes, 0, bytes.length, 7)
+      },
+    ),
   )
   t.pass()
 })

@@ -6,7 +6,10 @@ import { xxHash32 } from './hash.ts'
 import { cookieKey, headerKey, noKey, pathKey, uriKey } from './key.ts'
 
 function parsed(target: string, ...fields: string[]): [Head, Buffer] {
-  const buffer = Buffer.from(`xx GET ${target} HTTP/1.1\r\nHost: a\r\n${fields.map((field) => `${field}\r\n`).join('')}\r\n`, 'latin1')
+  const buffer = Buffer.from(
+    `xx GET ${target} HTTP/1.1\r\nHost: a\r\n${fields.map((field) => `${field}\r\n`).join('')}\r\n`,
+    'latin1',
+  )
   const head = new Head()
   if (head.parseRequest(buffer, 3, buffer.length, 100) !== 0) throw new Error('not parsed')
   return [head, buffer]
@@ -41,14 +44,18 @@ test('cookies are read as a plain reader reads them', (t) => {
   const name = fc.constantFrom('a', 'ab', 'b', 'sid')
   const value = fc.stringMatching(/^[a-c=]{0,4}$/)
   fc.assert(
-    fc.property(fc.array(fc.tuple(name, value, fc.constantFrom(';', '; ', ' ; ')), { maxLength: 6 }), name, (cookies, wanted) => {
-      const line = cookies.map(([key, text, separator]) => `${key}=${text}${separator}`).join('')
-      const [head, buffer] = parsed('/', `Cookie: ${line}x=y`)
-      const found = cookies.find(([key, text]) => key === wanted && text !== '')
-      const first = cookies.find(([key]) => key === wanted)
-      const expected = first === undefined || first[1] === '' ? noKey : of(found![1])
-      return cookieKey(head, buffer, ascii(wanted)) === expected
-    }),
+    fc.property(
+      fc.array(fc.tuple(name, value, fc.constantFrom(';', '; ', ' ; ')), { maxLength: 6 }),
+      name,
+      (cookies, wanted) => {
+        const line = cookies.map(([key, text, separator]) => `${key}=${text}${separator}`).join('')
+        const [head, buffer] = parsed('/', `Cookie: ${line}x=y`)
+        const found = cookies.find(([key, text]) => key === wanted && text !== '')
+        const first = cookies.find(([key]) => key === wanted)
+        const expected = first === undefined || first[1] === '' ? noKey : of(found![1])
+        return cookieKey(head, buffer, ascii(wanted)) === expected
+      },
+    ),
   )
   t.pass()
 })

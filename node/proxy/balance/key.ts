@@ -49,7 +49,7 @@ export function cookieKey(head: Head, buffer: Buffer, name: Uint8Array): number 
 
 function inCookies(buffer: Buffer, start: number, end: number, name: Uint8Array): number {
   const { length } = name
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     while (at < end && (buffer[at] === SPACE || buffer[at] === TAB || buffer[at] === SEMICOLON)) at++
     let stop = at
     while (stop < end && buffer[stop] !== SEMICOLON) stop++

@@ -32,7 +32,9 @@ test('bug: a peak fades however short the times between answers are', (t) => {
 })
 
 test('a member that is not asked any more is forgotten, so that it is tried again', (t) => {
-  fc.assert(fc.property(us, age, age, (latency, a, b) => faded(latency, Math.max(a, b)) <= faded(latency, Math.min(a, b))))
+  fc.assert(
+    fc.property(us, age, age, (latency, a, b) => faded(latency, Math.max(a, b)) <= faded(latency, Math.min(a, b))),
+  )
   t.is(faded(1000, 0), 1000)
   t.true(faded(1_000_000, 69_000) < 1100)
   t.is(faded(1_000_000, 200_000), 0)
@@ -42,15 +44,24 @@ test('a member that is not asked any more is forgotten, so that it is tried agai
 test('the cheapest member is picked: latency times what it has to do, by weight', (t) => {
   fc.assert(
     fc.property(
-      fc.array(fc.record({ weight: fc.nat(8), busy: fc.nat(40), latency: us }), { minLength: 1, maxLength: 10 }), fc.nat(9), fc.array(fc.nat(9), { maxLength: 4 }),
+      fc.array(fc.record({ weight: fc.nat(8), busy: fc.nat(40), latency: us }), { minLength: 1, maxLength: 10 }),
+      fc.nat(9),
+      fc.array(fc.nat(9), { maxLength: 4 }),
       (members, start, excluded) => {
         const usable = (member: number): boolean => members[member]!.weight > 0 && !excluded.includes(member)
-        const cost = (member: number): number => (members[member]!.latency * (members[member]!.busy + 1)) / members[member]!.weight
+        const cost = (member: number): number =>
+          (members[member]!.latency * (members[member]!.busy + 1)) / members[member]!.weight
         const picked = leastResponseTime(
-          members.map(({ weight }) => weight), (member) => members[member]!.busy, (member) => members[member]!.latency, start % members.length, excluded,
+          members.map(({ weight }) => weight),
+          (member) => members[member]!.busy,
+          (member) => members[member]!.latency,
+          start % members.length,
+          excluded,
         )
         const left = members.map((_, member) => member).filter(usable)
-        return left.length === 0 ? picked === -1 : usable(picked) && left.every((member) => cost(picked) <= cost(member))
+        return left.length === 0
+          ? picked === -1
+          : usable(picked) && left.every((member) => cost(picked) <= cost(member))
       },
     ),
   )
@@ -58,10 +69,26 @@ test('the cheapest member is picked: latency times what it has to do, by weight'
 })
 
 test('an unknown member is asked once, then waited for', (t) => {
-  const pick = (busy: readonly number[]): number => leastResponseTime([1, 1], (member) => busy[member]!, (member) => (member === 0 ? 2000 : 0), 0, [])
+  const pick = (busy: readonly number[]): number =>
+    leastResponseTime(
+      [1, 1],
+      (member) => busy[member]!,
+      (member) => (member === 0 ? 2000 : 0),
+      0,
+      [],
+    )
   t.is(pick([0, 0]), 1)
   t.is(pick([3, 1]), 0)
-  t.is(leastResponseTime([1, 1], () => Infinity, () => 0, 0, []), -1)
+  t.is(
+    leastResponseTime(
+      [1, 1],
+      () => Infinity,
+      () => 0,
+      0,
+      [],
+    ),
+    -1,
+  )
 })
 
 test('a slow member gets a small part of the traffic, and its share back when it is fast again', (t) => {
@@ -79,7 +106,13 @@ test('a slow member gets a small part of the traffic, and its share back when it
       latency[member] = peakEwma(latency[member]!, now - stamp[member]!, took * 1000)
       stamp[member] = now
     }
-    const member = leastResponseTime([1, 1, 1], (at) => active[at]!, (at) => faded(latency[at]!, now - stamp[at]!), now % 3, [])
+    const member = leastResponseTime(
+      [1, 1, 1],
+      (at) => active[at]!,
+      (at) => faded(latency[at]!, now - stamp[at]!),
+      now % 3,
+      [],
+    )
     const took = member === 2 && now < 20_000 ? 200 : 2
     active[member]!++
     served[member]!++

@@ -52,9 +52,11 @@ export function maglevTable(names: readonly string[], weights: readonly number[]
     skip[member] = (xxHash32(bytes, 0, bytes.length, 0x9747b28c) % (size - 1)) + 1
   }
   // By name, so that the order of the document does not matter.
-  const order = [...names.keys()].toSorted((a, b) => (names[a]! < names[b]! ? -1 : names[a]! > names[b]! ? 1 : weights[a]! - weights[b]! || a - b))
+  const order = [...names.keys()].toSorted((a, b) =>
+    names[a]! < names[b]! ? -1 : names[a]! > names[b]! ? 1 : weights[a]! - weights[b]! || a - b,
+  )
   // In each turn the heaviest takes a place; the others in as many of the turns as their share of its weight.
-  for (let filled = 0; ; ) {
+  for (let filled = 0; ;) {
     for (const member of order) {
       credit[member]! += weights[member]! / heaviest
       if (credit[member]! < 1) continue

@@ -12,8 +12,17 @@ test('an eligible member is found whenever there is one, and never another', (t)
       const order = schedule(given)
       const left = given.some((weight, member) => weight > 0 && !unusable.includes(member))
       const ofExcluded = randomTwoChoices(order, given, draw, () => 0, unusable, always)
-      const ofFull = randomTwoChoices(order, given, draw, (member) => (unusable.includes(member) ? Infinity : 3), [], (member) => !unusable.includes(member))
-      return [ofExcluded, ofFull].every((picked) => (left ? given[picked]! > 0 && !unusable.includes(picked) : picked === -1))
+      const ofFull = randomTwoChoices(
+        order,
+        given,
+        draw,
+        (member) => (unusable.includes(member) ? Infinity : 3),
+        [],
+        (member) => !unusable.includes(member),
+      )
+      return [ofExcluded, ofFull].every((picked) =>
+        left ? given[picked]! > 0 && !unusable.includes(picked) : picked === -1,
+      )
     }),
   )
   t.pass()
@@ -22,7 +31,11 @@ test('an eligible member is found whenever there is one, and never another', (t)
 test('the busiest of several members gets nothing: the other draw is always less busy', (t) => {
   const given = [1, 1, 1, 1]
   const order = schedule(given)
-  for (let draw = 0; draw < 1000; draw++) t.not(randomTwoChoices(order, given, draw, (member) => (member === 2 ? 9 : 1), [], always), 2)
+  for (let draw = 0; draw < 1000; draw++)
+    t.not(
+      randomTwoChoices(order, given, draw, (member) => (member === 2 ? 9 : 1), [], always),
+      2,
+    )
 })
 
 test('open connections stay as the weights', (t) => {
@@ -32,7 +45,9 @@ test('open connections stay as the weights', (t) => {
   for (let draw = 0; draw < 15_000; draw++) {
     active[randomTwoChoices(order, given, draw, (member) => active[member]!, [], always)]!++
   }
-  given.forEach((weight, member) => t.true(Math.abs(active[member]! / 1000 - weight) / weight < 0.05, `${member}: ${active[member]}`))
+  given.forEach((weight, member) =>
+    t.true(Math.abs(active[member]! / 1000 - weight) / weight < 0.05, `${member}: ${active[member]}`),
+  )
 })
 
 test('the largest excess over the mean is small, as theory says, and that of one choice is not', (t) => {

@@ -33,7 +33,8 @@ export function schedule(weights: ArrayLike<number>, maxLength = maxScheduleLeng
   }
   if (total === 0) return new Uint32Array(0)
   const scale = Math.max(divisor, total / maxLength)
-  const times = (member: number): number => (weights[member] === 0 ? 0 : Math.max(1, Math.round(weights[member]! / scale)))
+  const times = (member: number): number =>
+    weights[member] === 0 ? 0 : Math.max(1, Math.round(weights[member]! / scale))
   let length = 0
   for (let member = 0; member < members; member++) length += times(member)
   // Where in the round, and the member behind it, in one number: sorted without an object per place.

@@ -2,8 +2,18 @@ import test from 'ava'
 import * as fc from 'fast-check'
 import { dynamicFactors, effectiveWeight, measureSecond, sixteenths, unmeasured, type Measure } from './weights.ts'
 
-const measure = fc.record({ requests: fc.nat(10_000), errors: fc.nat(10_000), answers: fc.nat(10_000), latencyUs: fc.nat(1_000_000_000) })
-const steady = (requests: number, errors: number, latencyUs: number): Measure => ({ requests, errors, answers: requests, latencyUs: latencyUs * requests })
+const measure = fc.record({
+  requests: fc.nat(10_000),
+  errors: fc.nat(10_000),
+  answers: fc.nat(10_000),
+  latencyUs: fc.nat(1_000_000_000),
+})
+const steady = (requests: number, errors: number, latencyUs: number): Measure => ({
+  requests,
+  errors,
+  answers: requests,
+  latencyUs: latencyUs * requests,
+})
 
 /** The factors when the same is measured for so many seconds. */
 function after(seconds: number, measures: readonly Measure[], from = measures.map(() => sixteenths)): number[] {
@@ -14,25 +24,42 @@ function after(seconds: number, measures: readonly Measure[], from = measures.ma
 
 test('effective weights are whole numbers that are never 0 unless the weight is', (t) => {
   fc.assert(
-    fc.property(fc.nat(256), fc.integer({ min: 1, max: 16 }), fc.integer({ min: 1, max: 16 }), (weight, slowStart, dynamic) => {
-      const effective = effectiveWeight(weight, slowStart, dynamic)
-      if (weight === 0) return effective === 0
-      return Number.isInteger(effective) && effective >= 1 && effective <= weight * sixteenths && Math.abs(effective - (weight * slowStart * dynamic) / 16) <= 1
-    }),
+    fc.property(
+      fc.nat(256),
+      fc.integer({ min: 1, max: 16 }),
+      fc.integer({ min: 1, max: 16 }),
+      (weight, slowStart, dynamic) => {
+        const effective = effectiveWeight(weight, slowStart, dynamic)
+        if (weight === 0) return effective === 0
+        return (
+          Number.isInteger(effective) &&
+          effective >= 1 &&
+          effective <= weight * sixteenths &&
+          Math.abs(effective - (weight * slowStart * dynamic) / 16) <= 1
+        )
+      },
+    ),
   )
   t.is(effectiveWeight(3, 16, 16), 48)
 })
 
 test('factors are bounded, move by small steps, and stand still when nothing changes', (t) => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(measure, fc.integer({ min: 2, max: 16 })), { minLength: 1, maxLength: 8 }), (members) => {
-      const measures = members.map(([one]) => one)
-      const before = members.map(([, factor]) => factor)
-      const next = dynamicFactors(measures, before)
-      const settled = after(20, measures, before)
-      return next.every((factor, at) => Number.isInteger(factor) && factor >= 2 && factor <= 16 && Math.abs(factor - before[at]!) <= 2)
-        && dynamicFactors(measures, settled).every((factor, at) => factor === settled[at])
-    }),
+    fc.property(
+      fc.array(fc.tuple(measure, fc.integer({ min: 2, max: 16 })), { minLength: 1, maxLength: 8 }),
+      (members) => {
+        const measures = members.map(([one]) => one)
+        const before = members.map(([, factor]) => factor)
+        const next = dynamicFactors(measures, before)
+        const settled = after(20, measures, before)
+        return (
+          next.every(
+            (factor, at) =>
+              Number.isInteger(factor) && factor >= 2 && factor <= 16 && Math.abs(factor - before[at]!) <= 2,
+          ) && dynamicFactors(measures, settled).every((factor, at) => factor === settled[at])
+        )
+      },
+    ),
   )
   t.pass()
 })

@@ -11,7 +11,10 @@ function bigintOf(text: string): { family: 4 | 6; value: bigint } {
   const family = parseAddress(text, words)
   if (family === 0) throw new Error(`no address: ${text}`)
   if (family === 4) return { family, value: BigInt(words[0]!) }
-  return { family, value: (BigInt(words[0]!) << 96n) | (BigInt(words[1]!) << 64n) | (BigInt(words[2]!) << 32n) | BigInt(words[3]!) }
+  return {
+    family,
+    value: (BigInt(words[0]!) << 96n) | (BigInt(words[1]!) << 64n) | (BigInt(words[2]!) << 32n) | BigInt(words[3]!),
+  }
 }
 
 /** One prefix after the other. */
@@ -31,22 +34,34 @@ function naive(prefixes: readonly string[], address: string): boolean {
 const octet = fc.constantFrom(0, 1, 2, 127, 128, 254, 255)
 const v4 = fc.tuple(octet, octet, octet, octet).map((octets) => octets.join('.'))
 const group = fc.constantFrom('0', '1', '7fff', '8000', 'ffff')
-const v6 = fc.array(group, { minLength: 8, maxLength: 8 }).map((groups) => groups.join(':')).filter((text) => !text.startsWith('0:0:0:0:0:ffff'))
+const v6 = fc
+  .array(group, { minLength: 8, maxLength: 8 })
+  .map((groups) => groups.join(':'))
+  .filter((text) => !text.startsWith('0:0:0:0:0:ffff'))
 const prefix = fc.oneof(
-  fc.tuple(v4, fc.option(fc.integer({ min: 0, max: 32 }))).map(([address, length]) => (length === null ? address : `${address}/${length}`)),
-  fc.tuple(v6, fc.option(fc.integer({ min: 0, max: 128 }))).map(([address, length]) => (length === null ? address : `${address}/${length}`)),
+  fc
+    .tuple(v4, fc.option(fc.integer({ min: 0, max: 32 })))
+    .map(([address, length]) => (length === null ? address : `${address}/${length}`)),
+  fc
+    .tuple(v6, fc.option(fc.integer({ min: 0, max: 128 })))
+    .map(([address, length]) => (length === null ? address : `${address}/${length}`)),
 )
 
 test('a set has exactly the addresses of its prefixes', (t) => {
   fc.assert(
-    fc.property(fc.array(prefix, { maxLength: 40, size: 'max' }), fc.array(fc.oneof(v4, v6), { minLength: 1, maxLength: 40 }), (prefixes, addresses) => {
-      const set = buildAddressSet(prefixes)
-      for (const address of addresses) {
-        const family = parseAddress(address, words)
-        if (family === 0) throw new Error(address)
-        if (inAddressSet(set, family, words) !== naive(prefixes, address)) throw new Error(`${address} in ${prefixes.join(' ')}`)
-      }
-    }),
+    fc.property(
+      fc.array(prefix, { maxLength: 40, size: 'max' }),
+      fc.array(fc.oneof(v4, v6), { minLength: 1, maxLength: 40 }),
+      (prefixes, addresses) => {
+        const set = buildAddressSet(prefixes)
+        for (const address of addresses) {
+          const family = parseAddress(address, words)
+          if (family === 0) throw new Error(address)
+          if (inAddressSet(set, family, words) !== naive(prefixes, address))
+            throw new Error(`${address} in ${prefixes.join(' ')}`)
+        }
+      },
+    ),
     { numRuns: 3000 },
   )
   t.pass()
@@ -65,8 +80,29 @@ test('what is no prefix throws: it has been validated before', (t) => {
 
 test('addresses are read as the document reads them', (t) => {
   const text = fc.oneof(
-    v4, v6, fc.ipV4(), fc.ipV6(), fc.stringMatching(/^[0-9a-f:.]{0,20}$/),
-    fc.constantFrom('::', '::1', '1::', '::1.2.3.4', '1:2:3:4:5:6:7::', ':1', '1:', ':::', '1::2::3', '01.2.3.4', '1.2.3', '1.2.3.4.5', '256.1.1.1', '1:2:3:4:5:6:7:8:9', '12345::', '::1.2.3'),
+    v4,
+    v6,
+    fc.ipV4(),
+    fc.ipV6(),
+    fc.stringMatching(/^[0-9a-f:.]{0,20}$/),
+    fc.constantFrom(
+      '::',
+      '::1',
+      '1::',
+      '::1.2.3.4',
+      '1:2:3:4:5:6:7::',
+      ':1',
+      '1:',
+      ':::',
+      '1::2::3',
+      '01.2.3.4',
+      '1.2.3',
+      '1.2.3.4.5',
+      '256.1.1.1',
+      '1:2:3:4:5:6:7:8:9',
+      '12345::',
+      '::1.2.3',
+    ),
   )
   fc.assert(
     fc.property(text, (address) => {

@@ -27,9 +27,17 @@ export function buildAddressSet(prefixes: readonly string[]): AddressSetData {
     const family = parseAddress(slash < 0 ? prefix : prefix.slice(0, slash), words)
     const longest = family === 4 ? 32 : 128
     const length = slash < 0 ? longest : Number(prefix.slice(slash + 1))
-    if (family === 0 || !Number.isInteger(length) || length < 0 || length > longest) throw new Error(`not a prefix: ${prefix}`)
+    if (family === 0 || !Number.isInteger(length) || length < 0 || length > longest)
+      throw new Error(`not a prefix: ${prefix}`)
     if (family === 4) four.push(maskedWord(words[0]!, length) * 64 + length)
-    else six.push(maskedWord(words[0]!, length), maskedWord(words[1]!, length - 32), maskedWord(words[2]!, length - 64), maskedWord(words[3]!, length - 96), length)
+    else
+      six.push(
+        maskedWord(words[0]!, length),
+        maskedWord(words[1]!, length - 32),
+        maskedWord(words[2]!, length - 64),
+        maskedWord(words[3]!, length - 96),
+        length,
+      )
   }
   return { v4: ranges4(four), v6: ranges6(six) }
 }

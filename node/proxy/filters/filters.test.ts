@@ -8,11 +8,22 @@ import { allocateSourceConnections, SourceConnections } from './source-connectio
 import { rateOf } from './token-bucket.ts'
 
 const nothing: FiltersPlan = {
-  allow: [], deny: [], maxPerSource: 0, rate: undefined, routeRates: [], accessLog: undefined, requestId: undefined, traceShare: undefined,
+  allow: [],
+  deny: [],
+  maxPerSource: 0,
+  rate: undefined,
+  routeRates: [],
+  accessLog: undefined,
+  requestId: undefined,
+  traceShare: undefined,
 }
 
 function filtersOf(plan: Partial<FiltersPlan>, requests = false): Filters {
-  return new Filters({ ...nothing, ...plan }, 0, requests, { hash: new KeyHash(1, 2), sources: new SourceConnections(allocateSourceConnections(1), 0), zeroMs: 0 })
+  return new Filters({ ...nothing, ...plan }, 0, requests, {
+    hash: new KeyHash(1, 2),
+    sources: new SourceConnections(allocateSourceConnections(1), 0),
+    zeroMs: 0,
+  })
 }
 
 test('bug: a link-local client, whose address has a zone, was on no access list', (t) => {

@@ -77,7 +77,8 @@ export class Filters {
     if (allow.length > 0 && (family === 0 || !this.#inAny(allow, family))) return 'address-denied'
     if (this.#rateAtAccept) {
       this.#hashSource(family)
-      if (this.#rate!.table.take(this.#rate!.plan.rate, hash.high, hash.low, zeroMs + performance.now()) > 0) return 'rate-limited'
+      if (this.#rate!.table.take(this.#rate!.plan.rate, hash.high, hash.low, zeroMs + performance.now()) > 0)
+        return 'rate-limited'
     }
     if (maxPerSource > 0) {
       hash.begin(Kind.listener)
@@ -163,7 +164,9 @@ export class Filters {
 }
 
 function limitOf(plan: RateLimitPlan | undefined): Limit | undefined {
-  return plan === undefined ? undefined : { plan, table: new RateTable(plan.table), header: Buffer.from(plan.header, 'latin1') }
+  return plan === undefined
+    ? undefined
+    : { plan, table: new RateTable(plan.table), header: Buffer.from(plan.header, 'latin1') }
 }
 
 /** The first field of that name from a certain one on, or -1. @param name in lower case */

@@ -34,10 +34,18 @@ test('access lists: who is denied, or not allowed, is cut off before a byte is r
   const backend = await Backend.answering('hello')
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-  const lists = [{ name: 'bad', prefixes: ['127.17.1.0/24', '2001:db8::/32'] }, { name: 'good', prefixes: ['127.17.0.0/16', '127.0.0.1'] }]
+  const lists = [
+    { name: 'bad', prefixes: ['127.17.1.0/24', '2001:db8::/32'] },
+    { name: 'good', prefixes: ['127.17.0.0/16', '127.0.0.1'] },
+  ]
   await proxy.apply(withLists(proxy, [backend.port], lists, { listener: { allow: ['good'], deny: ['bad'] } }))
   const request = 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'
-  for (const [address, served] of [['127.17.1.1', false], ['127.17.2.1', true], ['127.18.0.1', false], ['127.0.0.1', true]] as const) {
+  for (const [address, served] of [
+    ['127.17.1.1', false],
+    ['127.17.2.1', true],
+    ['127.18.0.1', false],
+    ['127.0.0.1', true],
+  ] as const) {
     const client = from(address, proxy.port)
     client.write(request)
     await until(`${address} is over`, () => client.over)
@@ -45,7 +53,9 @@ test('access lists: who is denied, or not allowed, is cut off before a byte is r
   }
   t.is(errors(proxy)['address-denied'], 2)
   // The list changes; nothing else does.
-  await proxy.apply(withLists(proxy, [backend.port], [{ name: 'bad', prefixes: ['127.17.2.0/24'] }], { listener: { deny: ['bad'] } }))
+  await proxy.apply(
+    withLists(proxy, [backend.port], [{ name: 'bad', prefixes: ['127.17.2.0/24'] }], { listener: { deny: ['bad'] } }),
+  )
   const client = from('127.17.1.1', proxy.port)
   client.write(request)
   await until('served', () => client.over)
@@ -110,12 +120,32 @@ test('rate limit of a route by header; a refused request keeps its connection, w
   const backend = await Backend.answering('hello')
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-  await proxy.apply(proxy.document([backend.port], {
-    listener: { routes: [{ name: 'api', paths: ['/api'], pool: 'web', rateLimit: { requests: 1, per: '1h', key: 'header', header: 'X-Api-Key' } }] },
-  }))
+  await proxy.apply(
+    proxy.document([backend.port], {
+      listener: {
+        routes: [
+          {
+            name: 'api',
+            paths: ['/api'],
+            pool: 'web',
+            rateLimit: { requests: 1, per: '1h', key: 'header', header: 'X-Api-Key' },
+          },
+        ],
+      },
+    }),
+  )
   const client = proxy.client()
-  const send = (path: string, key: string): void => client.send(`GET ${path} HTTP/1.1\r\nHost: a\r\n${key === '' ? '' : `x-api-key: ${key}\r\n`}\r\n`)
-  for (const [path, key] of [['/api', 'a'], ['/api', 'a'], ['/api', 'b'], ['/other', 'a'], ['/api', ''], ['/api', '']] as const) send(path, key)
+  const send = (path: string, key: string): void =>
+    client.send(`GET ${path} HTTP/1.1\r\nHost: a\r\n${key === '' ? '' : `x-api-key: ${key}\r\n`}\r\n`)
+  for (const [path, key] of [
+    ['/api', 'a'],
+    ['/api', 'a'],
+    ['/api', 'b'],
+    ['/other', 'a'],
+    ['/api', ''],
+    ['/api', ''],
+  ] as const)
+    send(path, key)
   const statuses = (): string => (client.text.match(/HTTP\/1.1 \d+/g) ?? []).map((line) => line.slice(9)).join(' ')
   await until(`six answers: ${statuses()}`, () => statuses().split(' ').length === 6)
   t.is(statuses(), '200 429 200 200 200 429')
@@ -129,7 +159,9 @@ test('a tcp listener limits connections', async (t) => {
   const backend = await Backend.start((socket, data) => socket.write(data))
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-  await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'tcp', rateLimit: { requests: 2, per: '1h' } } }))
+  await proxy.apply(
+    proxy.document([backend.port], { listener: { protocol: 'tcp', rateLimit: { requests: 2, per: '1h' } } }),
+  )
   const clients = [1, 2, 3].map(() => from('127.17.0.9', proxy.port))
   for (const client of clients) client.write('x')
   await until('two are served', () => clients.filter(({ text }) => text === 'x').length === 2)
@@ -173,11 +205,18 @@ for (const [what, pool, member] of [
     const { backend, waiting, answer } = await slowBackend()
     const proxy = await TestProxy.start()
     t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-    await proxy.apply(proxy.document([backend.port], {
-      pool: { ...pool, queue: { maxLength: 10, timeout: '1m', priorityHeader: 'X-Class' } },
-      member: () => member,
-      listener: { routes: [{ name: 'low', paths: ['/low'], pool: 'web', priority: 'low' }, { name: 'high', paths: ['/high'], pool: 'web', priority: 'high' }] },
-    }))
+    await proxy.apply(
+      proxy.document([backend.port], {
+        pool: { ...pool, queue: { maxLength: 10, timeout: '1m', priorityHeader: 'X-Class' } },
+        member: () => member,
+        listener: {
+          routes: [
+            { name: 'low', paths: ['/low'], pool: 'web', priority: 'low' },
+            { name: 'high', paths: ['/high'], pool: 'web', priority: 'high' },
+          ],
+        },
+      }),
+    )
     const clients = [ask(proxy, '/first')]
     await until('the first is there', () => waiting.length === 1)
     const queued = ['/low/1', '/normal/1', '/high/1', '/normal/2']
@@ -202,7 +241,9 @@ test('queue: full, too long, given up; without one there is 503 at once', async 
   const { backend, waiting, answer } = await slowBackend()
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-  await proxy.apply(proxy.document([backend.port], { pool: { maxConnections: 1, queue: { maxLength: 2, timeout: '3s' } } }))
+  await proxy.apply(
+    proxy.document([backend.port], { pool: { maxConnections: 1, queue: { maxLength: 2, timeout: '3s' } } }),
+  )
   const first = ask(proxy, '/first')
   await until('the first is there', () => waiting.length === 1)
   const [second, third] = [ask(proxy, '/second'), ask(proxy, '/third')]
@@ -234,7 +275,9 @@ test('queue: a place that becomes free on one worker is taken by those who wait 
   const { backend, waiting, answer } = await slowBackend()
   const proxy = await TestProxy.start(2)
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-  await proxy.apply(proxy.document([backend.port], { member: () => ({ maxConnections: 2 }), pool: { queue: { timeout: '1m' } } }))
+  await proxy.apply(
+    proxy.document([backend.port], { member: () => ({ maxConnections: 2 }), pool: { queue: { timeout: '1m' } } }),
+  )
   const clients = Array.from({ length: 20 }, (_, i) => {
     const client = proxy.client()
     client.send(`POST /${i} HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\nConnection: close\r\n\r\nhello`)
@@ -293,7 +336,12 @@ test('queue: tcp connections wait too', async (t) => {
   const backend = await Backend.start((socket, data) => socket.write(data))
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-  await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'tcp' }, pool: { maxConnections: 1, queue: { maxLength: 1, timeout: '1m' } } }))
+  await proxy.apply(
+    proxy.document([backend.port], {
+      listener: { protocol: 'tcp' },
+      pool: { maxConnections: 1, queue: { maxLength: 1, timeout: '1m' } },
+    }),
+  )
   const first = proxy.client()
   first.send('one')
   await first.gets('one')

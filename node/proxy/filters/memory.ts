@@ -17,7 +17,8 @@ export class KeptFilterMemory implements FilterMemory {
 
   addressSet(name: string, prefixes: readonly string[]): AddressSetData {
     const known = this.#nextSets.get(name) ?? this.#sets.get(name)
-    const kept = known !== undefined && same(known.prefixes, prefixes) ? known : { prefixes, set: buildAddressSet(prefixes) }
+    const kept =
+      known !== undefined && same(known.prefixes, prefixes) ? known : { prefixes, set: buildAddressSet(prefixes) }
     this.#nextSets.set(name, kept)
     return kept.set
   }

@@ -15,7 +15,10 @@ interface Line {
 /** A connection to the member for each request, so that each is recorded apart. */
 const oneEach = { maxIdleConnections: 0 }
 
-async function started(t: ExecutionContext, workers = 1): Promise<{ proxy: TestProxy; path: string; lines: () => Line[] }> {
+async function started(
+  t: ExecutionContext,
+  workers = 1,
+): Promise<{ proxy: TestProxy; path: string; lines: () => Line[] }> {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-observer-'))
   const path = join(directory, 'access.log')
   const proxy = await TestProxy.start(workers, { accessLogPath: path })
@@ -30,7 +33,10 @@ async function started(t: ExecutionContext, workers = 1): Promise<{ proxy: TestP
     } catch {
       // Not made yet.
     }
-    return text.split('\n').slice(0, -1).map((line) => JSON.parse(line) as Line)
+    return text
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line) as Line)
   }
   return { proxy, path, lines }
 }
@@ -47,13 +53,31 @@ test('a line for each request, with what became of it', async (t) => {
   const backend = await Backend.answering('hello')
   t.teardown(() => backend.close())
   const { proxy, lines } = await started(t)
-  await proxy.apply(proxy.document([backend.port], { listener: { accessLog: {}, routes: [{ name: 'api', paths: ['/api'], pool: 'web' }] } }))
-  await exchange(proxy, 'GET /api/x?q=%22 HTTP/1.1\r\nHost: a.example\r\nUser-Agent: test "1"\r\nCookie: secret=1\r\nAuthorization: Basic c2VjcmV0\r\nConnection: close\r\n\r\n')
+  await proxy.apply(
+    proxy.document([backend.port], {
+      listener: { accessLog: {}, routes: [{ name: 'api', paths: ['/api'], pool: 'web' }] },
+    }),
+  )
+  await exchange(
+    proxy,
+    'GET /api/x?q=%22 HTTP/1.1\r\nHost: a.example\r\nUser-Agent: test "1"\r\nCookie: secret=1\r\nAuthorization: Basic c2VjcmV0\r\nConnection: close\r\n\r\n',
+  )
   await exchange(proxy, 'POST /other HTTP/1.1\r\nHost: a.example\r\nContent-Length: 4\r\nConnection: close\r\n\r\nbody')
   await exchange(proxy, 'GET / HTTP/1.1\r\nHost: a b\r\n\r\n')
   await until('three lines', () => lines().length === 3)
   const [first, second, third] = lines() as [Line, Line, Line]
-  t.like(first, { listener: 'web', client: '127.0.0.1', method: 'GET', host: 'a.example', target: '/api/x?q=%22', status: 200, route: 'api', pool: 'web', member: 'm1', userAgent: 'test "1"' })
+  t.like(first, {
+    listener: 'web',
+    client: '127.0.0.1',
+    method: 'GET',
+    host: 'a.example',
+    target: '/api/x?q=%22',
+    status: 200,
+    route: 'api',
+    pool: 'web',
+    member: 'm1',
+    userAgent: 'test "1"',
+  })
   t.is(first['error'], undefined)
   t.true((first['totalMs'] as number) >= (first['firstByteMs'] as number))
   t.true((first['connectMs'] as number) > 0)
@@ -73,14 +97,23 @@ test('what has been answered before the end is in the log', async (t) => {
   await proxy.apply(proxy.document([backend.port], { listener: { accessLog: {} } }))
   for (let i = 0; i < 20; i++) await exchange(proxy, `GET /${i} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n`)
   await proxy.stop()
-  t.deepEqual(lines().map(({ target }) => Number(String(target).slice(1))).toSorted((a, b) => a - b), Array.from({ length: 20 }, (_, i) => i))
+  t.deepEqual(
+    lines()
+      .map(({ target }) => Number(String(target).slice(1)))
+      .toSorted((a, b) => a - b),
+    Array.from({ length: 20 }, (_, i) => i),
+  )
 })
 
 test('a sample: errors are always there', async (t) => {
   const backend = await Backend.answering('hello')
   t.teardown(() => backend.close())
   const { proxy, lines } = await started(t)
-  await proxy.apply(proxy.document([backend.port], { listener: { accessLog: { sample: 20 }, pool: undefined, routes: [{ name: 'api', paths: ['/api'], pool: 'web' }] } }))
+  await proxy.apply(
+    proxy.document([backend.port], {
+      listener: { accessLog: { sample: 20 }, pool: undefined, routes: [{ name: 'api', paths: ['/api'], pool: 'web' }] },
+    }),
+  )
   const client = proxy.client()
   for (let i = 0; i < 300; i++) client.send('GET /api HTTP/1.1\r\nHost: a\r\n\r\n')
   for (let i = 0; i < 10; i++) client.send('GET /none HTTP/1.1\r\nHost: a\r\n\r\n')
@@ -111,12 +144,15 @@ test('a tcp session is logged at its end', async (t) => {
 test('request ids: made, replaced or kept; in the log and in the answer', async (t) => {
   const backend = await Backend.start((socket, data) => {
     // Its own id must not reach the client beside the request's.
-    if (data.includes('\r\n\r\n')) socket.write('HTTP/1.1 200 OK\r\nX-Request-Id: of-the-member\r\nContent-Length: 0\r\n\r\n')
+    if (data.includes('\r\n\r\n'))
+      socket.write('HTTP/1.1 200 OK\r\nX-Request-Id: of-the-member\r\nContent-Length: 0\r\n\r\n')
   })
   t.teardown(() => backend.close())
   const { proxy, lines } = await started(t)
-  const apply = (requestId: object): Promise<unknown> => proxy.apply(proxy.document([backend.port], { pool: oneEach, listener: { accessLog: {}, requestId } }))
-  const request = (more: string): Promise<string> => exchange(proxy, `GET / HTTP/1.1\r\nHost: a\r\n${more}Connection: close\r\n\r\n`)
+  const apply = (requestId: object): Promise<unknown> =>
+    proxy.apply(proxy.document([backend.port], { pool: oneEach, listener: { accessLog: {}, requestId } }))
+  const request = (more: string): Promise<string> =>
+    exchange(proxy, `GET / HTTP/1.1\r\nHost: a\r\n${more}Connection: close\r\n\r\n`)
   const idsOf = (text: string): string[] => [...text.matchAll(/^x-request-id: (.*)\r$/gim)].map((match) => match[1]!)
   await apply({ respond: true })
   const answers = [await request(''), await request('x-request-ID: mine\r\nX-Request-Id: twice\r\n')]
@@ -149,12 +185,24 @@ test('trace context: kept when it is valid, begun anew when it is not there or c
   const id = '4bf92f3577b34da6a3ce929d0e0e4736'
   const parent = '00f067aa0ba902b7'
   const valid = `00-${id}-${parent}-01`
-  await proxy.apply(proxy.document([backend.port], { pool: oneEach, listener: { accessLog: {}, trace: {}, requestId: {} } }))
+  await proxy.apply(
+    proxy.document([backend.port], { pool: oneEach, listener: { accessLog: {}, trace: {}, requestId: {} } }),
+  )
   const bad = [
-    '', `traceparent: ff-${id}-${parent}-01\r\n`, `traceparent: 00-${'0'.repeat(32)}-${parent}-01\r\n`, `traceparent: 00-${id}-${'0'.repeat(16)}-01\r\n`,
-    `traceparent: ${valid}-x\r\n`, `traceparent: ${valid.toUpperCase()}\r\n`, `traceparent: ${valid}\r\ntraceparent: ${valid}\r\n`, 'tracestate: a=b\r\n',
+    '',
+    `traceparent: ff-${id}-${parent}-01\r\n`,
+    `traceparent: 00-${'0'.repeat(32)}-${parent}-01\r\n`,
+    `traceparent: 00-${id}-${'0'.repeat(16)}-01\r\n`,
+    `traceparent: ${valid}-x\r\n`,
+    `traceparent: ${valid.toUpperCase()}\r\n`,
+    `traceparent: ${valid}\r\ntraceparent: ${valid}\r\n`,
+    'tracestate: a=b\r\n',
   ]
-  for (const [i, more] of [...bad, `Traceparent: ${valid}\r\ntracestate: a=b\r\n`, `traceparent: 01-${id}-${parent}-01-what\r\n`].entries()) {
+  for (const [i, more] of [
+    ...bad,
+    `Traceparent: ${valid}\r\ntracestate: a=b\r\n`,
+    `traceparent: 01-${id}-${parent}-01-what\r\n`,
+  ].entries()) {
     await exchange(proxy, `GET / HTTP/1.1\r\nHost: a\r\n${more}Connection: close\r\n\r\n`)
     await until('a line', () => lines().length === i + 1)
     const sent = [...backend.received[i]!.matchAll(/^traceparent: (.*)\r$/gim)].map((match) => match[1]!)
@@ -180,7 +228,9 @@ test('routes, pools and members are counted, over a change of the document and o
   const backend = await Backend.answering('hello')
   t.teardown(() => backend.close())
   const { proxy } = await started(t, 2)
-  const document = proxy.document([backend.port], { listener: { routes: [{ name: 'api', paths: ['/api'], pool: 'web' }] } })
+  const document = proxy.document([backend.port], {
+    listener: { routes: [{ name: 'api', paths: ['/api'], pool: 'web' }] },
+  })
   await proxy.apply(document)
   for (let i = 0; i < 6; i++) {
     if (i === 3) await proxy.apply(document)
@@ -201,7 +251,10 @@ test('routes, pools and members are counted, over a change of the document and o
 
 test('every error code is in the manual', (t) => {
   const manual = readFileSync(new URL('../../../docs/observability.md', import.meta.url), 'utf8')
-  t.deepEqual(errorCodes.filter((code) => !manual.includes(`\`${code}\``)), [])
+  t.deepEqual(
+    errorCodes.filter((code) => !manual.includes(`\`${code}\``)),
+    [],
+  )
 })
 
 test('a udp session is logged when its response ends it', async (t) => {
@@ -210,10 +263,20 @@ test('a udp session is logged when its response ends it', async (t) => {
   const client = createSocket('udp4')
   t.teardown(() => (server.close(), client.close()))
   const { proxy, lines } = await started(t)
-  await proxy.apply(proxy.document([server.address().port], { listener: { protocol: 'udp', udpResponses: 1, accessLog: {} } }))
+  await proxy.apply(
+    proxy.document([server.address().port], { listener: { protocol: 'udp', udpResponses: 1, accessLog: {} } }),
+  )
   client.send('12345', proxy.port, '127.0.0.1')
   await until('one line', () => lines().length === 1)
-  t.like(lines()[0], { protocol: 'udp', listener: 'web', pool: 'web', member: 'm1', client: '127.0.0.1', bytesIn: 5, bytesOut: 5 })
+  t.like(lines()[0], {
+    protocol: 'udp',
+    listener: 'web',
+    pool: 'web',
+    member: 'm1',
+    client: '127.0.0.1',
+    bytesIn: 5,
+    bytesOut: 5,
+  })
 })
 
 test('a udp session is logged when it times out', async (t) => {

@@ -55,7 +55,13 @@ export class SessionFacts implements Finished {
   readonly #observer: Observer
 
   /** `route`, `serverName`: of a TLS connection that passes unopened. */
-  constructor(pool: PoolRuntime | undefined, observer: Observer, route = -1, serverName = '', arrivedMs = performance.now()) {
+  constructor(
+    pool: PoolRuntime | undefined,
+    observer: Observer,
+    route = -1,
+    serverName = '',
+    arrivedMs = performance.now(),
+  ) {
     this.pool = pool
     this.#observer = observer
     this.route = route
@@ -111,8 +117,25 @@ export class ObserverWorker {
   #file: LogSink | undefined
   #stdout: LogSink | undefined
   readonly record: Mutable<AccessRecord> = {
-    atEpochMs: 0, protocol: '', listener: none, client: none, route: none, pool: none, member: none, note: undefined, status: 0, bytesIn: 0,
-    bytesOut: 0, queueMs: 0, connectMs: 0, firstByteMs: -1, totalMs: 0, error: '', retries: 0, tlsVersion: '', sni: '',
+    atEpochMs: 0,
+    protocol: '',
+    listener: none,
+    client: none,
+    route: none,
+    pool: none,
+    member: none,
+    note: undefined,
+    status: 0,
+    bytesIn: 0,
+    bytesOut: 0,
+    queueMs: 0,
+    connectMs: 0,
+    firstByteMs: -1,
+    totalMs: 0,
+    error: '',
+    retries: 0,
+    tlsVersion: '',
+    sni: '',
   }
 
   constructor(traffic: Traffic, rings: ObserverWorker['rings'], seed: readonly [number, number, number, number]) {
@@ -172,7 +195,13 @@ export class Observer {
    * @param code '' when all went well
    * @param endMs now, on the clock of its other times
    */
-  finished(what: Finished, code: ErrorCode | '', connection: Connection | undefined, client: Uint8Array, endMs: number): void {
+  finished(
+    what: Finished,
+    code: ErrorCode | '',
+    connection: Connection | undefined,
+    client: Uint8Array,
+    endMs: number,
+  ): void {
     const { traffic } = this.#worker
     const totalMs = Math.max(0, endMs - what.arrivedMs)
     const firstByteMs = what.answeredMs > 0 ? Math.max(0, what.answeredMs - what.arrivedMs) : -1
@@ -182,13 +211,43 @@ export class Observer {
     const { status, bytesIn, bytesOut, route, pool, member } = what
     traffic.add(this.#row, status, failure, bytesIn, bytesOut, firstByteMs, firstByteBucket, totalMs, totalBucket)
     if (route >= 0 && route < this.#routeRows.length) {
-      traffic.add(this.#routeRows[route]!, status, failure, bytesIn, bytesOut, firstByteMs, firstByteBucket, totalMs, totalBucket)
+      traffic.add(
+        this.#routeRows[route]!,
+        status,
+        failure,
+        bytesIn,
+        bytesOut,
+        firstByteMs,
+        firstByteBucket,
+        totalMs,
+        totalBucket,
+      )
     }
     if (pool !== undefined) {
-      traffic.add(traffic.row('pools', pool.plan.slot), status, failure, bytesIn, bytesOut, firstByteMs, firstByteBucket, totalMs, totalBucket)
+      traffic.add(
+        traffic.row('pools', pool.plan.slot),
+        status,
+        failure,
+        bytesIn,
+        bytesOut,
+        firstByteMs,
+        firstByteBucket,
+        totalMs,
+        totalBucket,
+      )
       if (member >= 0) {
         const { slot } = pool.plan.members[member]!
-        traffic.add(traffic.row('members', slot), status, failure, bytesIn, bytesOut, firstByteMs, firstByteBucket, totalMs, totalBucket)
+        traffic.add(
+          traffic.row('members', slot),
+          status,
+          failure,
+          bytesIn,
+          bytesOut,
+          firstByteMs,
+          firstByteBucket,
+          totalMs,
+          totalBucket,
+        )
       }
     }
     const { accessLog } = this.#plan.filters
@@ -197,7 +256,16 @@ export class Observer {
     this.#log(accessLog, what, code, connection, client, firstByteMs, totalMs, endMs)
   }
 
-  #log(accessLog: NonNullable<ListenerPlan['filters']['accessLog']>, what: Finished, code: ErrorCode | '', connection: Connection | undefined, client: Uint8Array, firstByteMs: number, totalMs: number, endMs: number): void {
+  #log(
+    accessLog: NonNullable<ListenerPlan['filters']['accessLog']>,
+    what: Finished,
+    code: ErrorCode | '',
+    connection: Connection | undefined,
+    client: Uint8Array,
+    firstByteMs: number,
+    totalMs: number,
+    endMs: number,
+  ): void {
     const { record } = this.#worker
     const names = what.pool === undefined ? undefined : this.#namesOf(what.pool)
     const { protocol } = this.#plan

@@ -22,7 +22,13 @@ export interface FiltersPlan {
   readonly rate: RateLimitPlan | undefined
   /** By route; empty: no route has one. */
   readonly routeRates: readonly (RateLimitPlan | undefined)[]
-  readonly accessLog: { readonly format: 'json' | 'common' | 'combined'; readonly share: number; readonly destination: AccessLog['destination'] } | undefined
+  readonly accessLog:
+    | {
+        readonly format: 'json' | 'common' | 'combined'
+        readonly share: number
+        readonly destination: AccessLog['destination']
+      }
+    | undefined
   readonly requestId: { readonly header: string; readonly trust: boolean; readonly respond: boolean } | undefined
   /** Share of new traces that are sampled, 0 to 1; undefined: traces are not begun. */
   readonly traceShare: number | undefined
@@ -45,7 +51,11 @@ export interface FilterMemory {
 
 export function filtersOf(listener: Listener, document: ConfigurationDocument, memory: FilterMemory): FiltersPlan {
   const lists = (names: readonly string[] | undefined): AddressSetData[] =>
-    (names ?? []).flatMap((name) => (document.accessLists ?? []).filter((list) => list.name === name).map((list) => memory.addressSet(name, list.prefixes)))
+    (names ?? []).flatMap((name) =>
+      (document.accessLists ?? [])
+        .filter((list) => list.name === name)
+        .map((list) => memory.addressSet(name, list.prefixes)),
+    )
   const { accessLog, requestId, trace } = listener
   const limited = listener.routes.some((route) => route.rateLimit !== undefined)
   return {
@@ -53,11 +63,17 @@ export function filtersOf(listener: Listener, document: ConfigurationDocument, m
     deny: lists(listener.deny),
     maxPerSource: listener.maxConnectionsPerSource ?? 0,
     rate: rateLimitOf(listener.rateLimit, listener.name, memory),
-    routeRates: limited ? listener.routes.map((route) => rateLimitOf(route.rateLimit, `${listener.name}/${route.name}`, memory)) : [],
-    accessLog: accessLog === undefined || accessLog.format === 'off'
-      ? undefined
-      : { format: accessLog.format, share: accessLog.sample / 100, destination: accessLog.destination },
-    requestId: requestId === undefined ? undefined : { header: requestId.header, trust: requestId.trust, respond: requestId.respond },
+    routeRates: limited
+      ? listener.routes.map((route) => rateLimitOf(route.rateLimit, `${listener.name}/${route.name}`, memory))
+      : [],
+    accessLog:
+      accessLog === undefined || accessLog.format === 'off'
+        ? undefined
+        : { format: accessLog.format, share: accessLog.sample / 100, destination: accessLog.destination },
+    requestId:
+      requestId === undefined
+        ? undefined
+        : { header: requestId.header, trust: requestId.trust, respond: requestId.respond },
     traceShare: trace === undefined ? undefined : trace.sample / 100,
   }
 }
@@ -77,5 +93,9 @@ export const Priority = { high: 0, normal: 1, low: 2 } as const
 export function queueOf(pool: Pool): QueuePlan | undefined {
   const { queue } = pool
   if (queue === undefined) return undefined
-  return { maxLength: queue.maxLength, timeoutMs: durationMs(queue.timeout), priorityHeader: (queue.priorityHeader ?? '').toLowerCase() }
+  return {
+    maxLength: queue.maxLength,
+    timeoutMs: durationMs(queue.timeout),
+    priorityHeader: (queue.priorityHeader ?? '').toLowerCase(),
+  }
 }

@@ -23,7 +23,8 @@ test('a bucket lets through what a counter of tokens lets through', (t) => {
           tokens = Math.min(burst, tokens + gap / rate.intervalMs)
           const next = takeToken(rate, fullAtMs, nowMs)
           // On the edge rounding may go either way.
-          if (Math.abs(tokens - 1) > 1e-6 && next >= 0 !== tokens >= 1) throw new Error(`at ${nowMs}: ${tokens} tokens, ${next}`)
+          if (Math.abs(tokens - 1) > 1e-6 && next >= 0 !== tokens >= 1)
+            throw new Error(`at ${nowMs}: ${tokens} tokens, ${next}`)
           if (next >= 0) {
             fullAtMs = next
             tokens -= 1
@@ -114,13 +115,23 @@ test('several threads share a bucket exactly', async (t) => {
       parentPort.postMessage(taken)
     })`
   const taken = await Promise.all(
-    Array.from({ length: threads }, () => new Promise<number>((resolve, reject) => {
-      const worker = new Worker(code, { eval: true, workerData: { buffer, module: new URL('./rate-table.ts', import.meta.url).href } })
-      worker.once('message', resolve)
-      worker.once('error', reject)
-    })),
+    Array.from(
+      { length: threads },
+      () =>
+        new Promise<number>((resolve, reject) => {
+          const worker = new Worker(code, {
+            eval: true,
+            workerData: { buffer, module: new URL('./rate-table.ts', import.meta.url).href },
+          })
+          worker.once('message', resolve)
+          worker.once('error', reject)
+        }),
+    ),
   )
-  t.is(taken.reduce((sum, count) => sum + count, 0), 10_000)
+  t.is(
+    taken.reduce((sum, count) => sum + count, 0),
+    10_000,
+  )
 })
 
 test('bug: a worker that was off its processor lost its lock, and gave the bucket back what others had taken meanwhile', async (t) => {
@@ -135,7 +146,10 @@ test('bug: a worker that was off its processor lost its lock, and gave the bucke
       parentPort.postMessage(new RateTable(buffer).take({ intervalMs: 1000, burst: 1 }, 5, 7, 1000))
       Atomics.store(stage, 0, ${ended})
     })`
-  const worker = new Worker(code, { eval: true, workerData: { buffer, stage, module: new URL('./rate-table.ts', import.meta.url).href } })
+  const worker = new Worker(code, {
+    eval: true,
+    workerData: { buffer, stage, module: new URL('./rate-table.ts', import.meta.url).href },
+  })
   await once(worker, 'message')
   // Asked for while the lock is held: this thread stays here until the other one sleeps on that lock, or is done without it.
   const stalling = {
@@ -143,7 +157,8 @@ test('bug: a worker that was off its processor lost its lock, and gave the bucke
     get intervalMs() {
       Atomics.compareExchange(stage, 0, 0, begun)
       Atomics.notify(stage, 0)
-      while (Atomics.load(stage, 0) !== ended && Atomics.notify(new Int32Array(buffer), 7) === 0) Atomics.wait(stage, 0, begun, 1)
+      while (Atomics.load(stage, 0) !== ended && Atomics.notify(new Int32Array(buffer), 7) === 0)
+        Atomics.wait(stage, 0, begun, 1)
       return 1000
     },
   }

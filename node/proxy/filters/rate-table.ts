@@ -93,7 +93,8 @@ export class KeyHash {
   }
   bytes(buffer: Uint8Array, start: number, end: number): void {
     let at = start
-    for (; at + 4 <= end; at += 4) this.word(buffer[at]! | (buffer[at + 1]! << 8) | (buffer[at + 2]! << 16) | (buffer[at + 3]! << 24))
+    for (; at + 4 <= end; at += 4)
+      this.word(buffer[at]! | (buffer[at + 1]! << 8) | (buffer[at + 2]! << 16) | (buffer[at + 3]! << 24))
     let rest = end - start
     for (; at < end; at++) rest = (rest << 8) ^ buffer[at]!
     this.word(rest)

@@ -230,7 +230,15 @@ export function noteRequest(note: RequestNote, head: Head, buffer: Buffer): void
 
 function appendField(note: RequestNote, at: number, head: Head, buffer: Buffer, name: Uint8Array): number {
   const field = fieldNamed(head, buffer, name)
-  return field < 0 ? at : note.append(at, buffer, head.fields[field * fieldStride + 2]!, head.fields[field * fieldStride + 3]!, maxFieldBytes)
+  return field < 0
+    ? at
+    : note.append(
+        at,
+        buffer,
+        head.fields[field * fieldStride + 2]!,
+        head.fields[field * fieldStride + 3]!,
+        maxFieldBytes,
+      )
 }
 
 /** The eight digits of a word. */
@@ -250,7 +258,8 @@ function put(target: Uint8Array, from: number, bytes: Uint8Array, length: number
 
 /** Marks all fields of that name so that they do not go on. */
 function dropFields(head: Head, buffer: Buffer, name: Uint8Array): void {
-  for (let i = fieldNamed(head, buffer, name); i >= 0; i = fieldNamed(head, buffer, name, i + 1)) head.kinds[i] = FieldKind.hopByHop
+  for (let i = fieldNamed(head, buffer, name); i >= 0; i = fieldNamed(head, buffer, name, i + 1))
+    head.kinds[i] = FieldKind.hopByHop
 }
 
 function isOnly(head: Head, buffer: Buffer, name: Uint8Array, first: number): boolean {

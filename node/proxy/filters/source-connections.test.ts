@@ -21,7 +21,12 @@ test('the limit is over all workers, and places come back', (t) => {
 })
 
 test('counts as a map of counts does, in any order', (t) => {
-  const action = fc.record({ worker: fc.constantFrom(0, 1), key: fc.integer({ min: 0, max: 40 }), open: fc.boolean(), limit: fc.integer({ min: 1, max: 4 }) })
+  const action = fc.record({
+    worker: fc.constantFrom(0, 1),
+    key: fc.integer({ min: 0, max: 40 }),
+    open: fc.boolean(),
+    limit: fc.integer({ min: 1, max: 4 }),
+  })
   fc.assert(
     fc.property(fc.array(action, { maxLength: 300, size: 'max' }), (actions) => {
       const buffer = allocateSourceConnections(2)
@@ -33,7 +38,7 @@ test('counts as a map of counts does, in any order', (t) => {
           // Keys share starting places, so that they stand in each other's way.
           const place = workers[worker]!.open(key, key % 3, limit)
           const count = counts.get(key) ?? 0
-          if (place === -1 !== count >= limit) throw new Error(`key ${key}: ${count} of ${limit}, ${place}`)
+          if ((place === -1) !== count >= limit) throw new Error(`key ${key}: ${count} of ${limit}, ${place}`)
           if (place < 0) continue
           counts.set(key, count + 1)
           open.push({ worker, key, place })
@@ -79,11 +84,23 @@ test('bug: two workers that accepted at the same instant both took the last plac
       parentPort.postMessage(taken)
     })`
   const taken = await Promise.all(
-    [0, 1].map((worker) => new Promise<number>((resolve, reject) => {
-      const thread = new Worker(code, { eval: true, workerData: { buffer, gates, keys, worker, module: new URL('./source-connections.ts', import.meta.url).href } })
-      thread.once('message', resolve)
-      thread.once('error', reject)
-    })),
+    [0, 1].map(
+      (worker) =>
+        new Promise<number>((resolve, reject) => {
+          const thread = new Worker(code, {
+            eval: true,
+            workerData: {
+              buffer,
+              gates,
+              keys,
+              worker,
+              module: new URL('./source-connections.ts', import.meta.url).href,
+            },
+          })
+          thread.once('message', resolve)
+          thread.once('error', reject)
+        }),
+    ),
   )
   t.is(taken[0]! + taken[1]!, keys)
 })

@@ -68,7 +68,13 @@ export class Action {
    * @param before the action of the same route in the table before: its budget goes on
    * @param offset where in the order of its pools it begins: workers should not all begin with the same
    */
-  constructor(listener: ListenerPlan, route: RoutePlan | undefined, pools: readonly PoolRuntime[], before: Action | undefined, offset: number) {
+  constructor(
+    listener: ListenerPlan,
+    route: RoutePlan | undefined,
+    pools: readonly PoolRuntime[],
+    before: Action | undefined,
+    offset: number,
+  ) {
     this.name = route?.name ?? ''
     this.requestEdits = mergedEdits(requestLists(listener.headerEdits), requestLists(route?.headerEdits))
     const ofListener = responseLists(listener.headerEdits)
@@ -80,18 +86,36 @@ export class Action {
     const toHttps = listener.redirectToHttps
     if (toHttps > 0) {
       this.redirection = new Redirection(
-        { status: 308, scheme: 'https', host: undefined, port: toHttps, path: undefined, prefix: undefined, keepQuery: true }, secure,
+        {
+          status: 308,
+          scheme: 'https',
+          host: undefined,
+          port: toHttps,
+          path: undefined,
+          prefix: undefined,
+          keepQuery: true,
+        },
+        secure,
       )
     } else if (route?.redirect !== undefined) this.redirection = new Redirection(route.redirect, secure)
-    this.answer = route?.respond === undefined || this.redirection !== undefined ? undefined : fixedAnswer(route.respond)
+    this.answer =
+      route?.respond === undefined || this.redirection !== undefined ? undefined : fixedAnswer(route.respond)
     this.answers = this.answer !== undefined || this.redirection !== undefined
-    this.answerEdits = this.answers ? ownAnswerEdits(ofListener, ofRoute, [this.redirection === undefined ? 'content-type' : 'location']) : undefined
+    this.answerEdits = this.answers
+      ? ownAnswerEdits(ofListener, ofRoute, [this.redirection === undefined ? 'content-type' : 'location'])
+      : undefined
     const rewriteResponse = route?.rewriteResponse ?? listener.rewriteResponse
     this.responseRewriting = rewriteResponse === undefined ? undefined : new ResponseRewriting(rewriteResponse)
-    this.usesVariables = rewriteResponse !== undefined || this.requestEdits?.usesVariables === true || this.responseEdits?.usesVariables === true
+    this.usesVariables =
+      rewriteResponse !== undefined ||
+      this.requestEdits?.usesVariables === true ||
+      this.responseEdits?.usesVariables === true
     this.maxRequestBodyBytes = route?.maxRequestBodyBytes ?? listener.maxRequestBodyBytes
     const rewrite = route?.rewrite
-    this.rewriting = rewrite !== undefined && (rewrite.prefix !== undefined || rewrite.regex !== '') ? new Rewriting(rewrite) : undefined
+    this.rewriting =
+      rewrite !== undefined && (rewrite.prefix !== undefined || rewrite.regex !== '')
+        ? new Rewriting(rewrite)
+        : undefined
     this.changesTarget = this.rewriting !== undefined || listener.normalizePath === 'forward'
     this.host = ascii(rewrite?.host ?? '')
     this.retries = route?.retries
@@ -161,7 +185,14 @@ function responseLists(edits: HeaderEditsPlan | undefined) {
 }
 
 /** The actions of a listener's routes, in their order; the last one is for what no route takes. */
-export function actionsOf(listener: ListenerPlan, pools: readonly PoolRuntime[], before: readonly Action[], offset: number): Action[] {
+export function actionsOf(
+  listener: ListenerPlan,
+  pools: readonly PoolRuntime[],
+  before: readonly Action[],
+  offset: number,
+): Action[] {
   const known = new Map(before.map((action) => [action.name, action]))
-  return [...listener.routes, undefined].map((route) => new Action(listener, route, pools, known.get(route?.name ?? ''), offset))
+  return [...listener.routes, undefined].map(
+    (route) => new Action(listener, route, pools, known.get(route?.name ?? ''), offset),
+  )
 }

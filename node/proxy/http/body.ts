@@ -65,7 +65,9 @@ export class Body {
 
   /** What was last read, `[start, end)`, with its sloppy chunk framing repaired; undefined: there was none. */
   repaired(buffer: Buffer, start: number, end: number): Buffer | undefined {
-    return this.framing === Framing.chunked && this.#chunks!.repairs.length > 0 ? this.#chunks!.repaired(buffer, start, end) : undefined
+    return this.framing === Framing.chunked && this.#chunks!.repairs.length > 0
+      ? this.#chunks!.repaired(buffer, start, end)
+      : undefined
   }
 }
 

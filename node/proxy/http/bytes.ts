@@ -2,7 +2,8 @@
 
 /** tchar: what method and field names are made of. */
 export const isToken = new Uint8Array(256)
-for (const char of "!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ") isToken[char.charCodeAt(0)] = 1
+for (const char of "!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
+  isToken[char.charCodeAt(0)] = 1
 
 /** Field values: visible characters, space, tab, obs-text. No other controls: not CR, LF, NUL, DEL. */
 export const isFieldValue = new Uint8Array(256)
@@ -28,7 +29,8 @@ for (let digit = 0; digit < 6; digit++) {
  * the grammar allows it: to a reader that joins fields it is a list of two hosts.
  */
 const isHostByte = new Uint8Array(256)
-for (const char of "-._~!$&'()*+;=%:[]0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ") isHostByte[char.charCodeAt(0)] = 1
+for (const char of "-._~!$&'()*+;=%:[]0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
+  isHostByte[char.charCodeAt(0)] = 1
 
 /** Node's types do not have `end` yet; early releases of Node 24 pass it over, and search on to the buffer's end. */
 interface Searched {
@@ -47,7 +49,8 @@ export function isHost(buffer: Buffer, start: number, end: number): boolean {
   if (buffer[at] === 0x5b) {
     const close = find(buffer, 0x5d, at, end)
     if (close < 0 || close === at + 1) return false
-    for (let i = at + 1; i < close; i++) if (hexValue[buffer[i]!]! < 0 && buffer[i] !== 0x3a && buffer[i] !== 0x2e) return false
+    for (let i = at + 1; i < close; i++)
+      if (hexValue[buffer[i]!]! < 0 && buffer[i] !== 0x3a && buffer[i] !== 0x2e) return false
     at = close + 1
     if (at === end) return true
     if (buffer[at] !== 0x3a) return false

@@ -15,20 +15,53 @@ const maxTrailerBytes = 8 * 1024
 const maxExtensionsTotal = 16 * 1024
 
 const State = {
-  sizeStart: 0, size: 1, extension: 2, sizeLf: 3, data: 4, dataCr: 5, dataLf: 6,
-  trailerStart: 7, trailerName: 8, trailerValue: 9, trailerLf: 10, endLf: 11, done: 12, padding: 13,
+  sizeStart: 0,
+  size: 1,
+  extension: 2,
+  sizeLf: 3,
+  data: 4,
+  dataCr: 5,
+  dataLf: 6,
+  trailerStart: 7,
+  trailerName: 8,
+  trailerValue: 9,
+  trailerLf: 10,
+  endLf: 11,
+  done: 12,
+  padding: 13,
 } as const
 
 /** For each state in which a line may end: the state that its CR leads to. */
 const afterCr: Readonly<Record<number, number>> = {
-  [State.size]: State.sizeLf, [State.padding]: State.sizeLf, [State.extension]: State.sizeLf, [State.dataCr]: State.dataLf,
-  [State.trailerStart]: State.endLf, [State.trailerValue]: State.trailerLf,
+  [State.size]: State.sizeLf,
+  [State.padding]: State.sizeLf,
+  [State.extension]: State.sizeLf,
+  [State.dataCr]: State.dataLf,
+  [State.trailerStart]: State.endLf,
+  [State.trailerValue]: State.trailerLf,
 }
 
 /** Framing, routing, what belongs to one connection, and what a member believes because Haechi alone says it. */
 const forbiddenTrailers = [
-  'content-length', 'transfer-encoding', 'host', 'connection', 'trailer', 'upgrade', 'te', 'keep-alive', 'proxy-connection', 'expect',
-  'x-forwarded-for', 'x-forwarded-proto', 'x-forwarded-host', 'x-forwarded-port', 'forwarded', 'x-real-ip', 'x-client-cert-verified', 'x-client-cert-subject', 'x-client-cert-fingerprint',
+  'content-length',
+  'transfer-encoding',
+  'host',
+  'connection',
+  'trailer',
+  'upgrade',
+  'te',
+  'keep-alive',
+  'proxy-connection',
+  'expect',
+  'x-forwarded-for',
+  'x-forwarded-proto',
+  'x-forwarded-host',
+  'x-forwarded-port',
+  'forwarded',
+  'x-real-ip',
+  'x-client-cert-verified',
+  'x-client-cert-subject',
+  'x-client-cert-fingerprint',
 ].map(ascii)
 const longestForbidden = 25
 
@@ -91,7 +124,8 @@ export class ChunkedReader {
             if (this.#state === State.size) this.#state = State.padding
           } else if (digit >= 0) {
             // Leading zeros are valid, and some servers pad to 16 digits.
-            if (this.#state === State.padding || ++this.#digits > (this.#lenient ? 2 * maxSizeDigits : maxSizeDigits)) return -1
+            if (this.#state === State.padding || ++this.#digits > (this.#lenient ? 2 * maxSizeDigits : maxSizeDigits))
+              return -1
             this.#remaining = this.#remaining * 16 + digit
             if (this.#remaining > Number.MAX_SAFE_INTEGER) return -1
             this.#state = State.size
@@ -106,7 +140,12 @@ export class ChunkedReader {
         }
         case State.extension:
           if (byte === CR) this.#state = State.sizeLf
-          else if (isFieldValue[byte] === 0 || ++this.#extension > maxExtensionBytes || ++this.#extensions > maxExtensionsTotal) return -1
+          else if (
+            isFieldValue[byte] === 0 ||
+            ++this.#extension > maxExtensionBytes ||
+            ++this.#extensions > maxExtensionsTotal
+          )
+            return -1
           at++
           break
         case State.sizeLf:

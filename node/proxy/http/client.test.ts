@@ -20,7 +20,10 @@ test('bug: answers to a client that pipelines and does not read piled up without
   client.drains()
   t.is(proxy.last.sent.split('GET ').length - 1, 2)
   for (const body of ['two', 'three', 'four']) proxy.last.receives(answer(body))
-  t.deepEqual([...client.sent.matchAll(/\r\n\r\n([a-z]+)/g)].map((found) => found[1]), ['one', 'two', 'three', 'four'])
+  t.deepEqual(
+    [...client.sent.matchAll(/\r\n\r\n([a-z]+)/g)].map((found) => found[1]),
+    ['one', 'two', 'three', 'four'],
+  )
   t.is(proxy.connections.length, 1)
   t.false(client.paused)
   client.breaks('')
@@ -34,7 +37,8 @@ test('bug: the same for answers of the proxy itself; and what such a client send
   client.stuck = true
   client.receives(get('/').repeat(100))
   t.is(client.sent.split('HTTP/1.1 404').length - 1, 1)
-  for (let i = 0; i < 100 && !client.paused; i++) client.receives('GET / HTTP/1.1\r\nHost: a\r\nX: y\r\n\r\n'.repeat(100))
+  for (let i = 0; i < 100 && !client.paused; i++)
+    client.receives('GET / HTTP/1.1\r\nHost: a\r\nX: y\r\n\r\n'.repeat(100))
   t.true(client.paused)
   client.drains()
   t.true(client.sent.split('HTTP/1.1 404').length > 100)
@@ -56,7 +60,10 @@ test('a client that never takes its answer is cut off after its idle timeout, wi
   t.deepEqual(proxy.errors(), { 'client-timeout': 1 })
 })
 
-for (const [which, request] of [['an answer', get('/')], ['its last answer', 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n']] as const) {
+for (const [which, request] of [
+  ['an answer', get('/')],
+  ['its last answer', 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'],
+] as const) {
   test(`bug: a client that took ${which} slowly, but steadily, was cut off after its idle timeout`, (t) => {
     const proxy = FakeProxy.with(1, { clientIdleTimeout: '8s', clientKeepAlive: '1s' })
     const client = proxy.client()
@@ -249,7 +256,10 @@ test('bug: small pieces for a tunnel that is stuck held a large buffer each', (t
   client.stuck = true
   proxy.last.receives('HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n')
   for (let i = 0; i < 500; i++) proxy.last.receives('tiny')
-  const memory = [...new Set(client.held.map((buffer) => buffer.buffer))].reduce((sum, buffer) => sum + buffer.byteLength, 0)
+  const memory = [...new Set(client.held.map((buffer) => buffer.buffer))].reduce(
+    (sum, buffer) => sum + buffer.byteLength,
+    0,
+  )
   t.true(memory < 512 * 1024, `${memory} bytes are held for ${500 * 4}`)
   t.true(client.sent.endsWith('tiny'.repeat(500)))
 })
@@ -400,14 +410,19 @@ test('bug: who sent requests without end was read on with each connection to a m
 })
 
 test('bug: a half-closed client lost what it had asked for behind an answer of the proxy itself', (t) => {
-  const proxy = FakeProxy.with(1, { routes: [{ name: 'moved', paths: ['/moved'], redirect: { path: '/new', status: 301 } }] })
+  const proxy = FakeProxy.with(1, {
+    routes: [{ name: 'moved', paths: ['/moved'], redirect: { path: '/new', status: 301 } }],
+  })
   const client = proxy.client()
   client.receives(get('/slow') + get('/moved') + get('/last'))
   client.owner.ended(client)
   proxy.last.connects()
   proxy.last.receives(answer('slow'))
   proxy.last.receives(answer('last'))
-  t.deepEqual([...client.sent.matchAll(/HTTP\/1\.1 (\d+)/g)].map((found) => found[1]), ['200', '301', '200'])
+  t.deepEqual(
+    [...client.sent.matchAll(/HTTP\/1\.1 (\d+)/g)].map((found) => found[1]),
+    ['200', '301', '200'],
+  )
 })
 
 test('bug: a client that went on sending kept a hung member from being given up', (t) => {
@@ -442,8 +457,13 @@ test('what clients say of whom they come from does not reach members, unless a p
   for (const forwardedHeaders of ['replace', 'append']) {
     const proxy = FakeProxy.with(1, { forwardedHeaders })
     const client = proxy.client()
-    client.receives('GET / HTTP/1.1\r\nHost: a\r\nForwarded: for=127.0.0.1;host=evil\r\nX-Real-IP: 127.0.0.1\r\nX-Forwarded-Host: evil\r\n\r\n')
+    client.receives(
+      'GET / HTTP/1.1\r\nHost: a\r\nForwarded: for=127.0.0.1;host=evil\r\nX-Real-IP: 127.0.0.1\r\nX-Forwarded-Host: evil\r\n\r\n',
+    )
     proxy.last.connects()
-    t.is(proxy.last.sent.match(/^(?:Forwarded|X-Real-IP|X-Forwarded-Host):/gm)?.length ?? 0, forwardedHeaders === 'append' ? 3 : 0)
+    t.is(
+      proxy.last.sent.match(/^(?:Forwarded|X-Real-IP|X-Forwarded-Host):/gm)?.length ?? 0,
+      forwardedHeaders === 'append' ? 3 : 0,
+    )
   }
 })

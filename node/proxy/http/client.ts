@@ -84,7 +84,14 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   /** Whom it counts for in rate limits, once one has asked. */
   #source: SourceKey | undefined
 
-  constructor(runtime: Runtime, listener: ListenerRuntime, members: MemberPool, connection: Connection, port: number, gone: () => void) {
+  constructor(
+    runtime: Runtime,
+    listener: ListenerRuntime,
+    members: MemberPool,
+    connection: Connection,
+    port: number,
+    gone: () => void,
+  ) {
     this.#runtime = runtime
     this.#listener = listener
     this.connection = connection
@@ -93,7 +100,8 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.address = ascii(connection.remoteAddress)
     const { tls } = connection
     this.secure = tls !== undefined
-    this.certificateFields = tls !== undefined && listener.plan.tls?.forwardHeaders === true ? certificateFields(tls) : undefined
+    this.certificateFields =
+      tls !== undefined && listener.plan.tls?.forwardHeaders === true ? certificateFields(tls) : undefined
     this.activeMs = runtime.nowMs
     this.#headSinceMs = runtime.nowMs
     this.#exchange = new Exchange(runtime, listener, members, this)
@@ -142,7 +150,12 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.bytesIn, end - start)
     if (this.#lingering) return
     const { phase } = this.#exchange
-    if (this.#pending.length > 0 || phase === Phase.connecting || this.#request === Request.complete || (this.congested && phase === Phase.none)) {
+    if (
+      this.#pending.length > 0 ||
+      phase === Phase.connecting ||
+      this.#request === Request.complete ||
+      (this.congested && phase === Phase.none)
+    ) {
       this.#stash(buffer, start, end)
       if (phase === Phase.none && !this.congested) this.#usePending()
     } else {
@@ -165,7 +178,13 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
       if (this.#request === Request.body && exchange.phase >= Phase.awaited) {
         at = this.#sendBody(buffer, at, end)
         if (at < 0) return
-      } else if (this.#request <= Request.head && exchange.phase === Phase.none && !this.congested && !this.#lingering && !this.#finished) {
+      } else if (
+        this.#request <= Request.head &&
+        exchange.phase === Phase.none &&
+        !this.congested &&
+        !this.#lingering &&
+        !this.#finished
+      ) {
         const next = this.#readHead(buffer, at, end)
         if (next < 0) return
         at = next
@@ -184,9 +203,11 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     if (this.#pending.length === 0) return
     // A head that comes in many pieces stays where it is until its end is there: each byte is looked at and copied once.
     if (
-      this.#request === Request.head && this.#pending.length < this.#listener.plan.maxHeadBytes &&
+      this.#request === Request.head &&
+      this.#pending.length < this.#listener.plan.maxHeadBytes &&
       this.#scanner.scan(this.#pending.bytes, 0, this.#pending.length) === 0
-    ) return
+    )
+      return
     const { length } = this.#pending
     this.#use(this.#pending.take(), 0, length)
   }
@@ -276,7 +297,10 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     const last = head.close || (head.minor === 0 && !head.keepAlive)
     this.lastExchange = this.lastExchange || closing || last
     this.#emptyLine = false
-    this.#body.begin(head.chunked ? Framing.chunked : head.contentLength > 0 ? Framing.length : Framing.none, head.contentLength)
+    this.#body.begin(
+      head.chunked ? Framing.chunked : head.contentLength > 0 ? Framing.length : Framing.none,
+      head.contentLength,
+    )
     this.#request = this.#body.done ? Request.complete : Request.body
     // Other methods may have a body that their client has not announced.
     this.#silent = last && alone && this.#body.done && (head.method === Method.get || head.method === Method.head)
@@ -285,7 +309,13 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#exchange.observe(head, buffer)
     if (route === refusedPath) return this.#answer('bad-request')
     if (filters.atRequest) {
-      const waitMs = filters.refuse(route, head, buffer, (this.#source ??= filters.sourceOf(this.connection.remoteAddress)), this.#exchange.arrivedMs)
+      const waitMs = filters.refuse(
+        route,
+        head,
+        buffer,
+        (this.#source ??= filters.sourceOf(this.connection.remoteAddress)),
+        this.#exchange.arrivedMs,
+      )
       if (waitMs > 0) return this.#answer('rate-limited', this.#listener.errorPages.rateLimited(waitMs))
     }
     const { action } = this.#exchange
@@ -362,14 +392,22 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#timed.remove()
     const { length } = this.#pending
     const pending = this.#pending.take()
-    this.#tunnel = new Tunnel(this.#runtime, this.#listener, this.connection, member, slot, (error) => {
-      if (error !== '') this.#runtime.error(this.#listener, error)
-      this.#exchange.bytesIn += this.#tunnel!.bytesIn
-      this.#exchange.bytesOut += this.#tunnel!.bytesOut
-      this.#exchange.finish(error)
-      over()
-      this.#finish()
-    }, this.#exchange.tunnelMs)
+    this.#tunnel = new Tunnel(
+      this.#runtime,
+      this.#listener,
+      this.connection,
+      member,
+      slot,
+      (error) => {
+        if (error !== '') this.#runtime.error(this.#listener, error)
+        this.#exchange.bytesIn += this.#tunnel!.bytesIn
+        this.#exchange.bytesOut += this.#tunnel!.bytesOut
+        this.#exchange.finish(error)
+        over()
+        this.#finish()
+      },
+      this.#exchange.tunnelMs,
+    )
     // That has been counted when it came.
     if (length > 0) this.#tunnel.sendEarly(pending, length)
     if (this.#clientEnded) this.#tunnel.ended(this.connection)
@@ -386,7 +424,10 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
 
   // — answers of Haechi's own —
 
-  #answer(code: ErrorCode, answer = this.#exchange.pool?.health.answerFor(code) ?? this.#listener.errorPages.responseFor(code)): void {
+  #answer(
+    code: ErrorCode,
+    answer = this.#exchange.pool?.health.answerFor(code) ?? this.#listener.errorPages.responseFor(code),
+  ): void {
     this.#runtime.error(this.#listener, code)
     if (answer === undefined) {
       this.#exchange.finish(code)
@@ -408,8 +449,12 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   #send(answer: Answer, code: ErrorCode | ''): void {
     const withoutBody = this.#method === Method.head
     const bytes = this.lastExchange
-      ? withoutBody ? answer.closeHead : answer.close
-      : withoutBody ? answer.keepHead : answer.keep
+      ? withoutBody
+        ? answer.closeHead
+        : answer.close
+      : withoutBody
+        ? answer.keepHead
+        : answer.keep
     this.#sendBytes(answer.status, bytes, (this.lastExchange ? answer.closeHead : answer.keepHead).length, code)
   }
 
@@ -536,7 +581,11 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     const { plan } = this.#listener
     const exchange = this.#exchange
     if (this.#lingering) {
-      if (nowMs - this.#headSinceMs >= lingerMs && (this.connection.flushed || this.#isSilent(this.#headSinceMs, nowMs))) this.connection.close()
+      if (
+        nowMs - this.#headSinceMs >= lingerMs &&
+        (this.connection.flushed || this.#isSilent(this.#headSinceMs, nowMs))
+      )
+        this.connection.close()
       return
     }
     const silentMs = nowMs - this.activeMs
@@ -548,13 +597,16 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
         this.connection.abort()
       } else if (this.#request === Request.idle) {
         if (nowMs - this.#headSinceMs >= plan.keepAliveMs) this.connection.close()
-      } else if (this.#request === Request.head && nowMs - this.#headSinceMs >= plan.requestHeadMs) this.#refuse('request-timeout')
+      } else if (this.#request === Request.head && nowMs - this.#headSinceMs >= plan.requestHeadMs)
+        this.#refuse('request-timeout')
       return
     }
     if (exchange.endIfDrained()) return
     if (nowMs >= exchange.deadlineMs) return exchange.expire()
     // The client does not send the rest of its request, or does not read its answer.
-    const waitsForClient = exchange.phase !== Phase.connecting && ((this.#request === Request.body && !this.#paused) || exchange.memberPaused)
+    const waitsForClient =
+      exchange.phase !== Phase.connecting &&
+      ((this.#request === Request.body && !this.#paused) || exchange.memberPaused)
     if (!waitsForClient) return exchange.sweep(silentMs, nowMs)
     if (!this.#isSilent(this.activeMs, nowMs)) return
     exchange.abandon()

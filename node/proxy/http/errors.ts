@@ -50,7 +50,9 @@ function prepare(status: number, reason: string, contentType: string, content: B
   // Those have no body, and no length of one (RFC 9110 §8.6).
   const bodiless = status === 204 || status === 304
   const framing = bodiless ? '' : `Content-Type: ${contentType}\r\nContent-Length: ${content.length}\r\n`
-  const [keepHead, closeHead] = ['', 'Connection: close\r\n'].map((connection) => ascii(`HTTP/1.1 ${status} ${reason}\r\n${framing}${fields}${connection}\r\n`)) as [Buffer, Buffer]
+  const [keepHead, closeHead] = ['', 'Connection: close\r\n'].map((connection) =>
+    ascii(`HTTP/1.1 ${status} ${reason}\r\n${framing}${fields}${connection}\r\n`),
+  ) as [Buffer, Buffer]
   const withBody = (head: Buffer): Buffer => (bodiless ? head : Buffer.concat([head, content]))
   return { status, keep: withBody(keepHead), close: withBody(closeHead), keepHead, closeHead }
 }
@@ -91,8 +93,17 @@ export class ErrorPages {
 
   #prepare(code: ErrorCode, more: string): Answer {
     const [status, reason] = statuses[code]!
-    const { contentType, body } = this.#pages.find((page) => page.statuses.includes(status)) ?? { contentType: 'text/plain', body: `${status} ${reason}: ${code}\n` }
-    return prepare(status, reason, contentType, Buffer.from(body, 'utf8'), `X-Haechi-Error: ${code}\r\nCache-Control: no-store\r\n${more}`)
+    const { contentType, body } = this.#pages.find((page) => page.statuses.includes(status)) ?? {
+      contentType: 'text/plain',
+      body: `${status} ${reason}: ${code}\n`,
+    }
+    return prepare(
+      status,
+      reason,
+      contentType,
+      Buffer.from(body, 'utf8'),
+      `X-Haechi-Error: ${code}\r\nCache-Control: no-store\r\n${more}`,
+    )
   }
 }
 

@@ -90,7 +90,6 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     return Math.max(0, this.tried.length - 1)
   }
 
-
   /** Sets `action`, too. */
   override arrive(route: number): void {
     super.arrive(route)
@@ -101,7 +100,8 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
 
   override observe(head: Head, buffer: Buffer): void {
     super.observe(head, buffer)
-    if (this.action.usesVariables) (this.variables ??= new RequestVariables(this.client)).capture(head, buffer, this.observer.marks)
+    if (this.action.usesVariables)
+      (this.variables ??= new RequestVariables(this.client)).capture(head, buffer, this.observer.marks)
   }
 
   override observeUnread(): void {
@@ -164,7 +164,20 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     if (this.index < 0 && (queue === undefined || !pool.full)) return this.client.exchangeFailed('no-member-available')
     this.member = this.index
     const memberHost = head.hostField < 0 ? this.memberHost() : nothing
-    if (!this.head.write(this.runtime, this.listener, this.client, action, this.observer, head, buffer, memberHost, this.variables)) return this.refuseTarget()
+    if (
+      !this.head.write(
+        this.runtime,
+        this.listener,
+        this.client,
+        action,
+        this.observer,
+        head,
+        buffer,
+        memberHost,
+        this.variables,
+      )
+    )
+      return this.refuseTarget()
     this.deadlineMs = action.requestMs === 0 ? Infinity : this.runtime.nowMs + action.requestMs
     action.budget?.request(this.runtime.nowMs)
     if (action.keptBodyBytes > 0 && this.hasBody) (this.keptBody ??= new KeptBody()).begin(action.keptBodyBytes)
@@ -209,8 +222,19 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     const { mirrorPool } = this.action
     if (this.upgrade || mirrorPool === undefined || !this.action.copies()) return
     // A copy would sign in a connection that others share.
-    const sent = !this.signsIn && this.members.mirrors.send(mirrorPool, this.method, Buffer.concat([this.head.bytes.subarray(0, this.head.length), body]), this.client.port)
-    this.runtime.shared.addListener(this.listener.plan.slot, sent ? ListenerField.copies : ListenerField.copiesSkipped, 1)
+    const sent =
+      !this.signsIn &&
+      this.members.mirrors.send(
+        mirrorPool,
+        this.method,
+        Buffer.concat([this.head.bytes.subarray(0, this.head.length), body]),
+        this.client.port,
+      )
+    this.runtime.shared.addListener(
+      this.listener.plan.slot,
+      sent ? ListenerField.copies : ListenerField.copiesSkipped,
+      1,
+    )
   }
 
   protected choose(pool: PoolRuntime): number {
@@ -219,14 +243,24 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
       if (index >= 0 && pool.take(index)) return index
     }
     const { persistence } = pool
-    return persistence === undefined ? pool.pick(this.tried, this.key) : choose(persistence, this.stick!, pool, this.tried, this.key)
+    return persistence === undefined
+      ? pool.pick(this.tried, this.key)
+      : choose(persistence, this.stick!, pool, this.tried, this.key)
   }
 
   /** Adds to the head of an answer, `[0, length)` of the scratch buffer, what keeps the client on its member. @returns the new length */
   protected stickTo(head: Head, buffer: Buffer, length: number): number {
     const { persistence } = this.pool!
     if (persistence === undefined) return length
-    return persistence.answered(this.stick!, this.index, head, buffer, this.runtime.scratch, length, this.client.connection.tls !== undefined)
+    return persistence.answered(
+      this.stick!,
+      this.index,
+      head,
+      buffer,
+      this.runtime.scratch,
+      length,
+      this.client.connection.tls !== undefined,
+    )
   }
 
   /** For a response. A node that tests a listener learns from it which node responded. */
@@ -297,7 +331,8 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
   /** Keeps a member connection for a later request: this client's, or any. @param idleSeconds as `Head.idleSeconds` */
   protected keep(member: MemberConnection, idleSeconds: number): void {
     const { plan } = this.pool!
-    if (!member.signedIn && (plan.proxyVersion === 0 || plan.connectionReuse === 'never')) return this.members.give(member, plan, idleSeconds)
+    if (!member.signedIn && (plan.proxyVersion === 0 || plan.connectionReuse === 'never'))
+      return this.members.give(member, plan, idleSeconds)
     member.user = undefined
     if (member.signedIn) return (this.signedIn ??= new SignedInConnections()).keep(member, this.pool!)
     this.own?.discard()

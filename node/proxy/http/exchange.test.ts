@@ -36,11 +36,33 @@ function request(id: number, random: (below: number) => number): Sent {
   const body = `<${id}>`.repeat(1 + random(40))
   if (kind === 0) return { id, head: false, body: '', repeatable: true, text: `GET /${id} HTTP/1.1\r\nHost: a\r\n\r\n` }
   if (kind === 1) return { id, head: true, body: '', repeatable: true, text: `HEAD /${id} HTTP/1.1\r\nHost: a\r\n\r\n` }
-  if (kind === 2) return { id, head: false, body, repeatable: false, text: `POST /${id} HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}` }
-  if (kind === 3) return { id, head: false, body: '', repeatable: false, text: `POST /${id} HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n` }
+  if (kind === 2)
+    return {
+      id,
+      head: false,
+      body,
+      repeatable: false,
+      text: `POST /${id} HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+    }
+  if (kind === 3)
+    return {
+      id,
+      head: false,
+      body: '',
+      repeatable: false,
+      text: `POST /${id} HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n`,
+    }
   const cut = 1 + random(body.length - 1)
-  const chunks = [body.slice(0, cut), body.slice(cut)].filter((chunk) => chunk !== '').map((chunk) => `${chunk.length.toString(16)};x\r\n${chunk}\r\n`)
-  return { id, head: false, body, repeatable: false, text: `PUT /${id} HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n${chunks.join('')}0\r\nT: x\r\n\r\n` }
+  const chunks = [body.slice(0, cut), body.slice(cut)]
+    .filter((chunk) => chunk !== '')
+    .map((chunk) => `${chunk.length.toString(16)};x\r\n${chunk}\r\n`)
+  return {
+    id,
+    head: false,
+    body,
+    repeatable: false,
+    text: `PUT /${id} HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n${chunks.join('')}0\r\nT: x\r\n\r\n`,
+  }
 }
 
 const answerBody = (id: number): string => `answer ${id}.`.repeat(1 + (id % 7))
@@ -74,7 +96,11 @@ function readRequest(text: string): { id: number; head: boolean; body: string; l
 }
 
 /** What a client makes of its bytes: whole answers; whether what follows them is part of one. */
-function readAnswers(text: string, heads: ReadonlySet<number>, ended: boolean): { answers: { status: number; body: string }[]; rest: string } {
+function readAnswers(
+  text: string,
+  heads: ReadonlySet<number>,
+  ended: boolean,
+): { answers: { status: number; body: string }[]; rest: string } {
   const answers: { status: number; body: string }[] = []
   let at = 0
   while (at < text.length) {
@@ -125,7 +151,20 @@ interface Member {
 /** Plays one run; returns what is wrong with it, or nothing. */
 async function play(runSeed: number, faults: boolean, routed: boolean): Promise<string> {
   const random = randomFor(runSeed)
-  const routes = [{ name: 'r', pool: 'web', retries: { attempts: 3, after: ['connect-failure', 'reset', 'timeout'], statuses: [503], maxBodyBytes: 1024, budgetPercent: 100 }, headers: { setResponse: [{ name: 'X-Set', value: '1' }] } }]
+  const routes = [
+    {
+      name: 'r',
+      pool: 'web',
+      retries: {
+        attempts: 3,
+        after: ['connect-failure', 'reset', 'timeout'],
+        statuses: [503],
+        maxBodyBytes: 1024,
+        budgetPercent: 100,
+      },
+      headers: { setResponse: [{ name: 'X-Set', value: '1' }] },
+    },
+  ]
   const proxy = FakeProxy.with(3, routed ? { routes } : {}, { retries: 3 })
   const client = proxy.client()
   const requests = Array.from({ length: 1 + random(6) }, (_, id) => request(id, random))
@@ -144,7 +183,8 @@ async function play(runSeed: number, faults: boolean, routed: boolean): Promise<
       if (found !== undefined) {
         member.used += found.length
         member.early = false
-      } else if (/(?:GET|HEAD|PUT|POST) \//.test(text.slice(text.indexOf('\r\n')))) wrong ||= 'a connection with the rest of a request was used again'
+      } else if (/(?:GET|HEAD|PUT|POST) \//.test(text.slice(text.indexOf('\r\n'))))
+        wrong ||= 'a connection with the rest of a request was used again'
       return
     }
     if (member.pieces.length > 0 || member.endsAfter) return
@@ -166,8 +206,10 @@ async function play(runSeed: number, faults: boolean, routed: boolean): Promise<
     const body = answerBody(found.id)
     let reply = random(5) === 0 ? 'HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n' : ''
     const framing = random(5)
-    if (found.head || framing <= 2) reply += `HTTP/1.1 200 OK\r\nContent-Length: ${body.length}\r\n${framing === 2 ? 'Connection: close\r\n' : ''}\r\n${found.head ? '' : body}`
-    else if (framing === 3) reply += `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n${body.slice(0, 3)}\r\n${(body.length - 3).toString(16)}\r\n${body.slice(3)}\r\n0\r\n\r\n`
+    if (found.head || framing <= 2)
+      reply += `HTTP/1.1 200 OK\r\nContent-Length: ${body.length}\r\n${framing === 2 ? 'Connection: close\r\n' : ''}\r\n${found.head ? '' : body}`
+    else if (framing === 3)
+      reply += `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n${body.slice(0, 3)}\r\n${(body.length - 3).toString(16)}\r\n${body.slice(3)}\r\n0\r\n\r\n`
     else {
       reply += `HTTP/1.0 200 OK\r\n\r\n${body}`
       member.endsAfter = true
@@ -180,7 +222,16 @@ async function play(runSeed: number, faults: boolean, routed: boolean): Promise<
   }
   const step = (last: boolean): boolean => {
     for (const connection of proxy.connections) {
-      if (!members.has(connection)) members.set(connection, { connection, connected: false, used: 0, pieces: [], endsAfter: false, early: false, peerEnded: false })
+      if (!members.has(connection))
+        members.set(connection, {
+          connection,
+          connected: false,
+          used: 0,
+          pieces: [],
+          endsAfter: false,
+          early: false,
+          peerEnded: false,
+        })
     }
     const can: (() => void)[] = []
     if (!client.isClosed) {
@@ -254,17 +305,25 @@ async function play(runSeed: number, faults: boolean, routed: boolean): Promise<
 
   // In order and whole: the answers are those of the first requests.
   const heads = new Set(requests.filter((one) => one.head).map((one) => one.id))
-  const { answers, rest } = readAnswers(client.taken.replaceAll(/HTTP\/1\.1 103 [^]*?\r\n\r\n/g, ''), heads, client.isEnded && !client.isAborted)
+  const { answers, rest } = readAnswers(
+    client.taken.replaceAll(/HTTP\/1\.1 103 [^]*?\r\n\r\n/g, ''),
+    heads,
+    client.isEnded && !client.isAborted,
+  )
   for (const [id, { status, body }] of answers.entries()) {
-    if (status === 200 && body !== (heads.has(id) ? '' : answerBody(id))) wrong ||= `answer ${id} is ${JSON.stringify(body)}`
+    if (status === 200 && body !== (heads.has(id) ? '' : answerBody(id)))
+      wrong ||= `answer ${id} is ${JSON.stringify(body)}`
     // When all members are busy, the last one's word goes through.
     if (status === 503 && routed && (body === 'busy' || heads.has(id))) continue
     if (status === 413 ? body !== 'early' : status !== 200 && !fault) wrong ||= `answer ${id} is ${status}`
   }
   const closing = /Connection: close/.test(client.taken)
-  if (!fault && !closing && answers.length < requests.length) wrong ||= `${answers.length} answers for ${requests.length} requests`
+  if (!fault && !closing && answers.length < requests.length)
+    wrong ||= `${answers.length} answers for ${requests.length} requests`
   if (rest !== '' && !client.isAborted && !fault) wrong ||= `part of an answer and no failure: ${JSON.stringify(rest)}`
-  for (const [id, times] of arrivals) if (times > 1 && !requests[id]!.repeatable && !(routed && requests[id]!.text.startsWith('PUT '))) wrong ||= `request ${id} reached members ${times} times`
+  for (const [id, times] of arrivals)
+    if (times > 1 && !requests[id]!.repeatable && !(routed && requests[id]!.text.startsWith('PUT ')))
+      wrong ||= `request ${id} reached members ${times} times`
 
   // Everything goes away: every count returns to zero.
   if (!client.isClosed) client.breaks('ECONNRESET')
@@ -274,7 +333,12 @@ async function play(runSeed: number, faults: boolean, routed: boolean): Promise<
   return wrong
 }
 
-for (const [faults, routed] of [[false, false], [true, false], [false, true], [true, true]] as const) {
+for (const [faults, routed] of [
+  [false, false],
+  [true, false],
+  [false, true],
+  [true, true],
+] as const) {
   test(`in any order of events${faults ? ', with faults at any time' : ''}${routed ? ', with retries of the route' : ''}`, async (t) => {
     for (let run = 0; run < (routed ? Math.ceil(runs / 4) : runs); run++) {
       const runSeed = seed + run

@@ -60,7 +60,8 @@ export class Exchange extends ExchangeRequest {
         const { health } = this.pool!
         if (health.counts) health.answered(this.slot(), head.status)
         if (head.status === 101) this.#switchProtocols(head, buffer, start, end)
-        else if (!this.action.retriesStatus(head.status) || !this.#repeat(MemberField.errors)) this.#beginAnswer(head, buffer, start, end)
+        else if (!this.action.retriesStatus(head.status) || !this.#repeat(MemberField.errors))
+          this.#beginAnswer(head, buffer, start, end)
         return
       }
       if (++this.interims > maxInterimResponses) return this.#badResponse('too many interim responses')
@@ -74,7 +75,14 @@ export class Exchange extends ExchangeRequest {
       if (!this.client.connection.write(continueLine)) this.client.congested = true
       return
     }
-    this.#write(writeResponseHead(this.runtime.scratch, 0, head, buffer, { via: this.via(head), connection: '', chunked: false, dropLength: true }))
+    this.#write(
+      writeResponseHead(this.runtime.scratch, 0, head, buffer, {
+        via: this.via(head),
+        connection: '',
+        chunked: false,
+        dropLength: true,
+      }),
+    )
   }
 
   #beginAnswer(head: Head, buffer: Buffer, bodyStart: number, end: number): void {
@@ -90,7 +98,8 @@ export class Exchange extends ExchangeRequest {
     if (framing === Framing.close || (framing === Framing.chunked && this.minor === 0)) client.lastExchange = true
     // An answer before the request's end: what the client still sends would be taken for a next request.
     // An NTLM challenge often comes that early, and the handshake needs both connections: there the body goes on to its end.
-    if (!client.requestComplete && !(this.connected!.signedIn && this.#memberKeeps && !this.expectsContinue)) client.lastExchange = true
+    if (!client.requestComplete && !(this.connected!.signedIn && this.#memberKeeps && !this.expectsContinue))
+      client.lastExchange = true
     this.started = true
     this.status = status
     this.answeredMs = performance.now()
@@ -100,7 +109,13 @@ export class Exchange extends ExchangeRequest {
     if (status >= 500) shared.addMember(this.slot(), MemberField.errors, 1)
     if (this.pool!.measures) this.measured(status < 500)
     const connection = client.lastExchange ? 'close' : this.minor === 0 ? 'keep-alive' : ''
-    let length = this.#writeHead(head, buffer, connection, head.chunked && status !== 204 && this.minor === 1, status === 204)
+    let length = this.#writeHead(
+      head,
+      buffer,
+      connection,
+      head.chunked && status !== 204 && this.minor === 1,
+      status === 204,
+    )
     const { scratch } = this.runtime
     // The head and what is there of the body in one write, if they fit; a read of the transport does.
     let from = bodyStart
@@ -116,18 +131,28 @@ export class Exchange extends ExchangeRequest {
   }
 
   /** Makes the head for the client in the scratch buffer, with all that route and listener change in it. @returns its length */
-  #writeHead(head: Head, buffer: Buffer, connection: '' | 'close' | 'keep-alive', chunked: boolean, dropLength: boolean): number {
+  #writeHead(
+    head: Head,
+    buffer: Buffer,
+    connection: '' | 'close' | 'keep-alive',
+    chunked: boolean,
+    dropLength: boolean,
+  ): number {
     const { marks } = this.observer
     if (marks.responds) marks.dropFromAnswer(head, buffer)
     const { responseEdits, responseRewriting } = this.action
     responseEdits?.drop(head, buffer)
-    const rewrittenBytes = responseRewriting === undefined ? 0 : responseRewriting.rewrite(head, buffer, this.variables!)
-    const scratch = this.runtime.scratchFor(head.end - head.start + (responseEdits?.size ?? 0) + rewrittenBytes + answerRoomBytes)
+    const rewrittenBytes =
+      responseRewriting === undefined ? 0 : responseRewriting.rewrite(head, buffer, this.variables!)
+    const scratch = this.runtime.scratchFor(
+      head.end - head.start + (responseEdits?.size ?? 0) + rewrittenBytes + answerRoomBytes,
+    )
     let length = writeResponseHead(scratch, 0, head, buffer, { via: this.via(head), connection, chunked, dropLength })
     if (rewrittenBytes > 0) length = responseRewriting!.append(scratch, length)
     if (responseEdits !== undefined) length = responseEdits.append(scratch, length, this.variables)
     length = this.stickTo(head, buffer, length)
-    if (this.namesMember) length = nameMember(scratch, length, this.pool!.plan.name, this.pool!.plan.members[this.index]!.name)
+    if (this.namesMember)
+      length = nameMember(scratch, length, this.pool!.plan.name, this.pool!.plan.members[this.index]!.name)
     return marks.responds && this.note !== undefined ? marks.appendToAnswer(scratch, length, this.note) : length
   }
 
@@ -215,7 +240,8 @@ export class Exchange extends ExchangeRequest {
 
   memberClosed(error: string): void {
     if (this.phase === Phase.connecting) {
-      if (error !== 'EMFILE' && error !== 'ENFILE') return this.#connectFailed(error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed', error)
+      if (error !== 'EMFILE' && error !== 'ENFILE')
+        return this.#connectFailed(error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed', error)
       // Not the member's fault, and another one would not help.
       this.abandon()
       return this.client.exchangeFailed('descriptor-limit')
@@ -235,9 +261,10 @@ export class Exchange extends ExchangeRequest {
     if (pool.health.counts) pool.health.failed(this.slot())
     this.abandon()
     const { retries } = this.action
-    const again = retries === undefined
-      ? this.tried.length <= pool.plan.retries
-      : retries.onConnectFailure && this.tried.length <= retries.attempts && this.#mayRetry()
+    const again =
+      retries === undefined
+        ? this.tried.length <= pool.plan.retries
+        : retries.onConnectFailure && this.tried.length <= retries.attempts && this.#mayRetry()
     if (again) {
       this.index = this.choose(pool)
       if (this.index >= 0) {
@@ -264,7 +291,11 @@ export class Exchange extends ExchangeRequest {
       return this.reach(false)
     }
     if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#repeatFailed()) return
-    const when = isStale ? 'as a request was sent on an idle connection' : this.started ? 'during the response' : 'before a complete response head'
+    const when = isStale
+      ? 'as a request was sent on an idle connection'
+      : this.started
+        ? 'during the response'
+        : 'before a complete response head'
     const cause = `${error === '' ? 'closed' : error} ${when}`
     if (isStale && this.requests > 1 && this.pool!.plan.connectionReuse !== 'always') {
       this.#giveUp('member-closed', cause, false)
@@ -283,7 +314,8 @@ export class Exchange extends ExchangeRequest {
   #repeat(field: number): boolean {
     const { retries } = this.action
     const pool = this.pool!
-    if (retries === undefined || this.tried.length > retries.attempts || this.upgrade || !isIdempotent(this.method)) return false
+    if (retries === undefined || this.tried.length > retries.attempts || this.upgrade || !isIdempotent(this.method))
+      return false
     if (this.hasBody && this.keptBody?.isWithin(retries.maxBodyBytes) !== true) return false
     if (!this.#mayRetry()) return false
     const next = this.choose(pool)
@@ -331,14 +363,17 @@ export class Exchange extends ExchangeRequest {
 
   #logFailure(code: ErrorCode, cause: string): void {
     const { name, members } = this.pool!.plan
-    this.runtime.failures.add(`${code} on listener ${this.listener.plan.name}, member ${name}/${members[this.member]!.name}: ${cause}`)
+    this.runtime.failures.add(
+      `${code} on listener ${this.listener.plan.name}, member ${name}/${members[this.member]!.name}: ${cause}`,
+    )
   }
 
   /** The response is complete. `excess`: the member sent more than that, so its connection cannot be trusted. */
   #done(excess: boolean): void {
     const member = this.connected
     const { client } = this
-    const keeps = member !== undefined && this.#memberKeeps && !excess && member.usable && (!this.#sloppy || member.signedIn)
+    const keeps =
+      member !== undefined && this.#memberKeeps && !excess && member.usable && (!this.#sloppy || member.signedIn)
     this.awaitsRequest = keeps && !client.requestComplete && !client.lastExchange
     if (this.awaitsRequest) return
     // What the kernel has not taken yet may be in this exchange's buffer, which the next request overwrites.
@@ -358,8 +393,15 @@ export class Exchange extends ExchangeRequest {
     const pool = this.pool!.plan
     if (this.ticket !== undefined) return
     if (this.phase === Phase.connecting) {
-      if (silentMs >= pool.connectMs) this.#connectFailed('member-connect-timeout', `no connection within ${pool.connectMs} ms`)
-    } else if (this.#isMemberSilent(silentMs, nowMs, this.action.serverIdleMs === 0 ? pool.serverIdleMs : this.action.serverIdleMs)) {
+      if (silentMs >= pool.connectMs)
+        this.#connectFailed('member-connect-timeout', `no connection within ${pool.connectMs} ms`)
+    } else if (
+      this.#isMemberSilent(
+        silentMs,
+        nowMs,
+        this.action.serverIdleMs === 0 ? pool.serverIdleMs : this.action.serverIdleMs,
+      )
+    ) {
       if (this.phase === Phase.awaited && this.action.retries?.onTimeout === true && this.#repeatFailed()) return
       this.#fail('member-timeout', this.started ? 'silent during the response' : 'no response')
     }

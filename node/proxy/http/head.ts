@@ -49,34 +49,87 @@ export const responseFaultText: Readonly<Record<number, string>> = {
   [Fault.tooManyFields]: 'more headers than maxHeaders',
 }
 
-export const Method = { other: 0, get: 1, head: 2, post: 3, put: 4, delete: 5, options: 6, connect: 7, trace: 8, patch: 9 } as const
+export const Method = {
+  other: 0,
+  get: 1,
+  head: 2,
+  post: 3,
+  put: 4,
+  delete: 5,
+  options: 6,
+  connect: 7,
+  trace: 8,
+  patch: 9,
+} as const
 const methods: readonly (readonly [Buffer, number])[] = [
-  [ascii('GET'), Method.get], [ascii('HEAD'), Method.head], [ascii('POST'), Method.post], [ascii('PUT'), Method.put],
-  [ascii('DELETE'), Method.delete], [ascii('OPTIONS'), Method.options], [ascii('CONNECT'), Method.connect],
-  [ascii('TRACE'), Method.trace], [ascii('PATCH'), Method.patch],
+  [ascii('GET'), Method.get],
+  [ascii('HEAD'), Method.head],
+  [ascii('POST'), Method.post],
+  [ascii('PUT'), Method.put],
+  [ascii('DELETE'), Method.delete],
+  [ascii('OPTIONS'), Method.options],
+  [ascii('CONNECT'), Method.connect],
+  [ascii('TRACE'), Method.trace],
+  [ascii('PATCH'), Method.patch],
 ]
 
 /** Whether doing it twice is the same as once (RFC 9110 §9.2.2). @param method one of `Method` */
 export function isIdempotent(method: number): boolean {
-  return method === Method.get || method === Method.head || method === Method.put || method === Method.delete || method === Method.options || method === Method.trace
+  return (
+    method === Method.get ||
+    method === Method.head ||
+    method === Method.put ||
+    method === Method.delete ||
+    method === Method.options ||
+    method === Method.trace
+  )
 }
 
 /** What a field is to a proxy. `keep`: passes as it is. `forwardedOther`: further words for whom a request is from. */
 export const FieldKind = {
-  keep: 0, host: 1, connection: 2, hopByHop: 3, contentLength: 4, transferEncoding: 5, upgrade: 6, expect: 7, forwardedFor: 8,
-  forwardedProto: 9, via: 10, clientCertificate: 11, memberQuestion: 12, forwardedOther: 13, keepAlive: 14, authorization: 15,
+  keep: 0,
+  host: 1,
+  connection: 2,
+  hopByHop: 3,
+  contentLength: 4,
+  transferEncoding: 5,
+  upgrade: 6,
+  expect: 7,
+  forwardedFor: 8,
+  forwardedProto: 9,
+  via: 10,
+  clientCertificate: 11,
+  memberQuestion: 12,
+  forwardedOther: 13,
+  keepAlive: 14,
+  authorization: 15,
 } as const
 
 const known: (readonly (readonly [Uint8Array, number])[])[] = []
 for (const [name, kind] of [
-  ['host', FieldKind.host], ['connection', FieldKind.connection], ['keep-alive', FieldKind.keepAlive], ['te', FieldKind.hopByHop],
-  ['proxy-connection', FieldKind.hopByHop], ['http2-settings', FieldKind.hopByHop], ['content-length', FieldKind.contentLength], ['transfer-encoding', FieldKind.transferEncoding],
-  ['upgrade', FieldKind.upgrade], ['expect', FieldKind.expect], ['x-forwarded-for', FieldKind.forwardedFor],
-  ['x-forwarded-proto', FieldKind.forwardedProto], ['via', FieldKind.via], ['x-client-cert-verified', FieldKind.clientCertificate],
-  ['x-client-cert-subject', FieldKind.clientCertificate], ['x-client-cert-fingerprint', FieldKind.clientCertificate],
-  ['x-haechi-who-answers', FieldKind.memberQuestion], ['forwarded', FieldKind.forwardedOther], ['x-real-ip', FieldKind.forwardedOther],
-  ['x-forwarded-host', FieldKind.forwardedOther], ['x-forwarded-port', FieldKind.forwardedOther],
-  ['authorization', FieldKind.authorization], ['proxy-authorization', FieldKind.authorization],
+  ['host', FieldKind.host],
+  ['connection', FieldKind.connection],
+  ['keep-alive', FieldKind.keepAlive],
+  ['te', FieldKind.hopByHop],
+  ['proxy-connection', FieldKind.hopByHop],
+  ['http2-settings', FieldKind.hopByHop],
+  ['content-length', FieldKind.contentLength],
+  ['transfer-encoding', FieldKind.transferEncoding],
+  ['upgrade', FieldKind.upgrade],
+  ['expect', FieldKind.expect],
+  ['x-forwarded-for', FieldKind.forwardedFor],
+  ['x-forwarded-proto', FieldKind.forwardedProto],
+  ['via', FieldKind.via],
+  ['x-client-cert-verified', FieldKind.clientCertificate],
+  ['x-client-cert-subject', FieldKind.clientCertificate],
+  ['x-client-cert-fingerprint', FieldKind.clientCertificate],
+  ['x-haechi-who-answers', FieldKind.memberQuestion],
+  ['forwarded', FieldKind.forwardedOther],
+  ['x-real-ip', FieldKind.forwardedOther],
+  ['x-forwarded-host', FieldKind.forwardedOther],
+  ['x-forwarded-port', FieldKind.forwardedOther],
+  ['authorization', FieldKind.authorization],
+  ['proxy-authorization', FieldKind.authorization],
 ] as const) {
   known[name.length] = [...(known[name.length] ?? []), [ascii(name), kind]]
 }
@@ -257,7 +310,8 @@ export class Head {
       while (buffer[at] === SP || buffer[at] === TAB) at++
       const valueStart = at
       while (isFieldValue[buffer[at]!] === 1) at++
-      if (buffer[at] !== CR || buffer[at + 1] !== LF) return buffer[at] === LF ? Fault.bareLineFeed : Fault.badFieldValue
+      if (buffer[at] !== CR || buffer[at + 1] !== LF)
+        return buffer[at] === LF ? Fault.bareLineFeed : Fault.badFieldValue
       let valueEnd = at
       while (valueEnd > valueStart && (buffer[valueEnd - 1] === SP || buffer[valueEnd - 1] === TAB)) valueEnd--
       at += 2
@@ -300,7 +354,8 @@ export class Head {
       }
       case FieldKind.transferEncoding:
         // Exactly one field with exactly `chunked`: anything else is read differently by somebody.
-        if (++this.#transferEncodings > 1 || !equalsIgnoreCase(buffer, start, end, chunkedName)) return Fault.badTransferEncoding
+        if (++this.#transferEncodings > 1 || !equalsIgnoreCase(buffer, start, end, chunkedName))
+          return Fault.badTransferEncoding
         this.chunked = true
         return 0
       case FieldKind.connection:
@@ -412,7 +467,11 @@ export class Head {
       const valueStart = this.fields[this.hostField * fieldStride + 2]!
       const valueEnd = this.fields[this.hostField * fieldStride + 3]!
       const length = endWithoutDefaultPort(buffer, this.hostStart, this.hostEnd) - this.hostStart
-      if (endWithoutDefaultPort(buffer, valueStart, valueEnd) - valueStart !== length || !sameIgnoreCase(buffer, valueStart, this.hostStart, length)) return Fault.badHost
+      if (
+        endWithoutDefaultPort(buffer, valueStart, valueEnd) - valueStart !== length ||
+        !sameIgnoreCase(buffer, valueStart, this.hostStart, length)
+      )
+        return Fault.badHost
     }
     // To h2c and its like an upgrade is never passed on: behind it requests would go past routes, limits and log. Whoever receives
     // Upgrade may ignore it (RFC 9110 §7.8), so the request is answered as it is.
@@ -440,14 +499,17 @@ function namesHttp(buffer: Buffer, start: number, end: number): boolean {
 
 /** Whether credentials are of a scheme that signs in the connection. */
 function signsInConnection(buffer: Buffer, start: number, end: number): boolean {
-  for (const scheme of connectionSchemes) if (equalsIgnoreCase(buffer, start, Math.min(end, start + scheme.length), scheme)) return true
+  for (const scheme of connectionSchemes)
+    if (equalsIgnoreCase(buffer, start, Math.min(end, start + scheme.length), scheme)) return true
   return false
 }
 
 /** `a:80`, `a:` and `a` are the same authority of an http URI (RFC 9110 §4.2.3). */
 function endWithoutDefaultPort(buffer: Buffer, start: number, end: number): number {
   if (buffer[end - 1] === COLON) return end - 1
-  return end - start > 3 && buffer[end - 3] === COLON && buffer[end - 2] === 0x38 && buffer[end - 1] === 0x30 ? end - 3 : end
+  return end - start > 3 && buffer[end - 3] === COLON && buffer[end - 2] === 0x38 && buffer[end - 1] === 0x30
+    ? end - 3
+    : end
 }
 
 function methodOf(buffer: Buffer, start: number, end: number): number {
@@ -463,7 +525,14 @@ function methodOf(buffer: Buffer, start: number, end: number): number {
 
 /** 0 or 1 for `HTTP/1.0` and `HTTP/1.1`; -2 for another version; -1 for no version. */
 function versionAt(buffer: Buffer, at: number): number {
-  if (buffer[at] !== 0x48 || buffer[at + 1] !== 0x54 || buffer[at + 2] !== 0x54 || buffer[at + 3] !== 0x50 || buffer[at + 4] !== slash) return -1
+  if (
+    buffer[at] !== 0x48 ||
+    buffer[at + 1] !== 0x54 ||
+    buffer[at + 2] !== 0x54 ||
+    buffer[at + 3] !== 0x50 ||
+    buffer[at + 4] !== slash
+  )
+    return -1
   const major = buffer[at + 5]! - 0x30
   const minor = buffer[at + 7]! - 0x30
   if (buffer[at + 6] !== 0x2e || !(major >= 0 && major <= 9) || !(minor >= 0 && minor <= 9)) return -1
@@ -488,7 +557,8 @@ function timeoutIn(buffer: Buffer, start: number, end: number): number {
   for (let at = start; at + timeoutName.length < end; at++) {
     if (!equalsIgnoreCase(buffer, at, at + timeoutName.length, timeoutName)) continue
     let seconds = -1
-    for (let i = at + timeoutName.length; i < end && buffer[i]! >= 0x30 && buffer[i]! <= 0x39 && seconds < 1e6; i++) seconds = Math.max(0, seconds) * 10 + buffer[i]! - 0x30
+    for (let i = at + timeoutName.length; i < end && buffer[i]! >= 0x30 && buffer[i]! <= 0x39 && seconds < 1e6; i++)
+      seconds = Math.max(0, seconds) * 10 + buffer[i]! - 0x30
     return seconds
   }
   return -1
@@ -496,7 +566,12 @@ function timeoutIn(buffer: Buffer, start: number, end: number): number {
 
 /** Written by Haechi: members believe it. */
 function isOwn(kind: number): boolean {
-  return kind === FieldKind.forwardedFor || kind === FieldKind.forwardedOther || kind === FieldKind.forwardedProto || kind === FieldKind.clientCertificate
+  return (
+    kind === FieldKind.forwardedFor ||
+    kind === FieldKind.forwardedOther ||
+    kind === FieldKind.forwardedProto ||
+    kind === FieldKind.clientCertificate
+  )
 }
 
 /** Fields that Connection must not take away: framing and routing depend on them. */

@@ -23,9 +23,16 @@ export class HeaderEdits {
 
   constructor(set: readonly Field[], remove: readonly string[]) {
     this.#drops = [...new Set([...remove, ...set.map(({ name }) => name)].map((name) => name.toLowerCase()))].map(ascii)
-    this.#adds = ascii(set.filter(({ variables }) => variables !== true).map(({ name, value }) => `${name}: ${value}\r\n`).join(''))
+    this.#adds = ascii(
+      set
+        .filter(({ variables }) => variables !== true)
+        .map(({ name, value }) => `${name}: ${value}\r\n`)
+        .join(''),
+    )
     // A field name can have a dollar sign.
-    const templates = set.filter(({ variables }) => variables === true).map(({ name, value }) => new ByteTemplate(`${name.replaceAll('$', () => '$$')}: ${value}\r\n`))
+    const templates = set
+      .filter(({ variables }) => variables === true)
+      .map(({ name, value }) => new ByteTemplate(`${name.replaceAll('$', () => '$$')}: ${value}\r\n`))
     this.#templates = templates.length === 0 ? undefined : templates
     this.size = templates.reduce((sum, { maxBytes }) => sum + maxBytes, this.#adds.length)
   }
@@ -57,7 +64,8 @@ export class HeaderEdits {
   append(target: Buffer, length: number, variables: RequestVariables | undefined): number {
     if (this.size === 0) return length
     let end = length - 2 + this.#adds.copy(target, length - 2)
-    if (this.#templates !== undefined) for (const template of this.#templates) end = template.write(target, end, variables!)
+    if (this.#templates !== undefined)
+      for (const template of this.#templates) end = template.write(target, end, variables!)
     target[end] = 0x0d
     target[end + 1] = 0x0a
     return end + 2
@@ -75,13 +83,19 @@ export function mergedEdits(listener: EditLists | undefined, route: EditLists | 
  * What answers of Haechi's own get of these edits; undefined: nothing.
  * @param said names in lower case of what such an answer says itself: that holds
  */
-export function ownAnswerEdits(listener: EditLists | undefined, route: EditLists | undefined, said: readonly string[]): HeaderEdits | undefined {
+export function ownAnswerEdits(
+  listener: EditLists | undefined,
+  route: EditLists | undefined,
+  said: readonly string[],
+): HeaderEdits | undefined {
   const set = mergedSet(listener, route).filter(({ name }) => !said.includes(name.toLowerCase()))
   return set.length === 0 ? undefined : new HeaderEdits(set, [])
 }
 
 function mergedSet(listener: EditLists | undefined, route: EditLists | undefined): Field[] {
-  const own = new Set([...(route?.set ?? []).map(({ name }) => name), ...(route?.remove ?? [])].map((name) => name.toLowerCase()))
+  const own = new Set(
+    [...(route?.set ?? []).map(({ name }) => name), ...(route?.remove ?? [])].map((name) => name.toLowerCase()),
+  )
   return [...(listener?.set ?? []).filter(({ name }) => !own.has(name.toLowerCase())), ...(route?.set ?? [])]
 }
 

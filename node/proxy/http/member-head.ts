@@ -27,22 +27,43 @@ export class MemberHead {
    * @returns false: the route would make a target of it that is too long for one
    */
   write(
-    runtime: Runtime, listener: ListenerRuntime, client: ExchangeClient, action: Action, observer: Observer, head: Head, buffer: Buffer,
-    memberHost: Uint8Array, variables: RequestVariables | undefined,
+    runtime: Runtime,
+    listener: ListenerRuntime,
+    client: ExchangeClient,
+    action: Action,
+    observer: Observer,
+    head: Head,
+    buffer: Buffer,
+    memberHost: Uint8Array,
+    variables: RequestVariables | undefined,
   ): boolean {
     const { marks } = observer
     let target: Buffer | undefined
     if (action.changesTarget) {
       const { matcher } = listener
-      const changed = action.rewriting === undefined ? (matcher.pathChanged ? normalTarget(head, buffer, matcher) : undefined) : action.rewriting.target(head, buffer, matcher)
+      const changed =
+        action.rewriting === undefined
+          ? matcher.pathChanged
+            ? normalTarget(head, buffer, matcher)
+            : undefined
+          : action.rewriting.target(head, buffer, matcher)
       if (changed === null) return false
       target = changed
     }
     const { requestEdits, host } = action
     if (host.length > 0) head.replaceHost()
     requestEdits?.drop(head, buffer)
-    const room = head.end - head.start + headRoomBytes + markBytes + (target?.length ?? 0) + host.length + (requestEdits?.size ?? 0) + (client.certificateFields?.length ?? 0)
-    if (this.bytes.length < room) this.bytes = room > usualBytes ? Buffer.allocUnsafe(room) : (spare.pop() ?? Buffer.allocUnsafeSlow(usualBytes))
+    const room =
+      head.end -
+      head.start +
+      headRoomBytes +
+      markBytes +
+      (target?.length ?? 0) +
+      host.length +
+      (requestEdits?.size ?? 0) +
+      (client.certificateFields?.length ?? 0)
+    if (this.bytes.length < room)
+      this.bytes = room > usualBytes ? Buffer.allocUnsafe(room) : (spare.pop() ?? Buffer.allocUnsafeSlow(usualBytes))
     this.length = writeRequestHead(this.bytes, head, buffer, {
       client: client.address,
       via: listener.plan.via ? runtime.viaFor(head) : undefined,

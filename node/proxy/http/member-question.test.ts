@@ -2,7 +2,10 @@ import test from 'ava'
 import { FakeProxy } from '../fake-transport.ts'
 
 /** What the member got and what the client got. */
-function pass(field: string, answer = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok'): { readonly request: string; readonly answer: string } {
+function pass(
+  field: string,
+  answer = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok',
+): { readonly request: string; readonly answer: string } {
   const proxy = FakeProxy.with(1)
   const client = proxy.client()
   client.receives(`GET / HTTP/1.1\r\nHost: a.example\r\n${field}X-Other: 1\r\n\r\n`)
@@ -20,7 +23,12 @@ test('who has the secret of the cluster is told which member answered; the membe
 })
 
 test('nobody else is told', (t) => {
-  for (const field of ['', 'X-Haechi-Who-Answers: which-membex\r\n', 'X-Haechi-Who-Answers: which-member2\r\n', 'X-Haechi-Who-Answers:\r\n']) {
+  for (const field of [
+    '',
+    'X-Haechi-Who-Answers: which-membex\r\n',
+    'X-Haechi-Who-Answers: which-member2\r\n',
+    'X-Haechi-Who-Answers:\r\n',
+  ]) {
     const { request, answer } = pass(field)
     t.notRegex(answer, /X-Haechi-Member/, field)
     t.regex(answer, /\r\n\r\nok$/)
@@ -29,6 +37,9 @@ test('nobody else is told', (t) => {
 })
 
 test('the word of Haechi comes last, whatever a member says', (t) => {
-  const { answer } = pass('X-Haechi-Who-Answers: which-member\r\n', 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\nX-Haechi-Member: bank/vault\r\n\r\nok')
+  const { answer } = pass(
+    'X-Haechi-Who-Answers: which-member\r\n',
+    'HTTP/1.1 200 OK\r\nContent-Length: 2\r\nX-Haechi-Member: bank/vault\r\n\r\nok',
+  )
   t.deepEqual(answer.match(/X-Haechi-Member: .*/g), ['X-Haechi-Member: bank/vault', 'X-Haechi-Member: web/m0'])
 })

@@ -12,7 +12,9 @@ const name = ascii('X-Haechi-Member: ')
 export function asksForMember(head: Head, buffer: Buffer, expected: Uint8Array): boolean {
   const start = head.fields[head.question * fieldStride + 2]!
   const end = head.fields[head.question * fieldStride + 3]!
-  return expected.length > 0 && end - start === expected.length && timingSafeEqual(buffer.subarray(start, end), expected)
+  return (
+    expected.length > 0 && end - start === expected.length && timingSafeEqual(buffer.subarray(start, end), expected)
+  )
 }
 
 /** Adds the answer to a written head, `[0, length)` of the target. @returns the new length */

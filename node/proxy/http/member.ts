@@ -32,7 +32,14 @@ export class MemberConnection implements ConnectionOwner {
   closed_ = false
   idleUntilMs = Infinity
 
-  constructor(plan: MemberPlan, port: number, pool: MemberPool, user: MemberUser, runtime: Runtime, first: Buffer | undefined) {
+  constructor(
+    plan: MemberPlan,
+    port: number,
+    pool: MemberPool,
+    user: MemberUser,
+    runtime: Runtime,
+    first: Buffer | undefined,
+  ) {
     this.plan = plan
     this.port = port
     this.#pool = pool
@@ -108,7 +115,13 @@ export class MemberPool implements Timed {
     for (;;) {
       const connection = list.pop()
       if (connection === undefined) return undefined
-      if (!connection.usable || connection.idleUntilMs <= this.#runtime.nowMs || connection.plan.address !== member.address || connection.plan.port !== member.port || connection.tls !== this.#runtime.memberTls(member)) {
+      if (
+        !connection.usable ||
+        connection.idleUntilMs <= this.#runtime.nowMs ||
+        connection.plan.address !== member.address ||
+        connection.plan.port !== member.port ||
+        connection.tls !== this.#runtime.memberTls(member)
+      ) {
         connection.user = user
         connection.discard()
         continue
@@ -131,7 +144,8 @@ export class MemberPool implements Timed {
     const key = idleKey(connection.plan, connection.port)
     let list = this.#idle.get(key)
     if (list === undefined) this.#idle.set(key, (list = []))
-    if (!connection.usable || connection.signedIn || idleMs <= 0 || list.length >= pool.maxIdle) return connection.discard()
+    if (!connection.usable || connection.signedIn || idleMs <= 0 || list.length >= pool.maxIdle)
+      return connection.discard()
     connection.idleUntilMs = this.#runtime.nowMs + Math.min(pool.keepAliveMs, idleMs)
     list.push(connection)
   }

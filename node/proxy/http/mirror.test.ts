@@ -10,14 +10,28 @@ const answer = (status: string): string => `HTTP/1.1 ${status}\r\nContent-Length
 function proxyWith(shadow: object, web: object = {}, member: object = {}): FakeProxy {
   return new FakeProxy({
     pools: [
-      { name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'm', address: '192.0.2.10', port: 80, ...member }], ...web },
-      { name: 'shadow', healthCheck: { type: 'none' }, members: [{ name: 's', address: '192.0.2.30', port: 80 }], ...shadow },
+      {
+        name: 'web',
+        healthCheck: { type: 'none' },
+        members: [{ name: 'm', address: '192.0.2.10', port: 80, ...member }],
+        ...web,
+      },
+      {
+        name: 'shadow',
+        healthCheck: { type: 'none' },
+        members: [{ name: 's', address: '192.0.2.30', port: 80 }],
+        ...shadow,
+      },
     ],
-    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes: [{ name: 'r', pool: 'web', mirror: { pool: 'shadow' } }] }],
+    listeners: [
+      { name: 'web', address: '127.0.0.1', port: 80, routes: [{ name: 'r', pool: 'web', mirror: { pool: 'shadow' } }] },
+    ],
   })
 }
-const to = (proxy: FakeProxy, last: number): FakeConnection[] => proxy.connections.filter(({ address }) => address === `192.0.2.${last}:80`)
-const counted = (proxy: FakeProxy): number[] => [ListenerField.copies, ListenerField.copiesSkipped].map((field) => proxy.shared.listenerTotal(0, field))
+const to = (proxy: FakeProxy, last: number): FakeConnection[] =>
+  proxy.connections.filter(({ address }) => address === `192.0.2.${last}:80`)
+const counted = (proxy: FakeProxy): number[] =>
+  [ListenerField.copies, ListenerField.copiesSkipped].map((field) => proxy.shared.listenerTotal(0, field))
 function ask(proxy: FakeProxy, path = '/'): FakeConnection {
   const client = proxy.client()
   client.receives(request(path))

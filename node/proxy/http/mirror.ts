@@ -164,12 +164,14 @@ class Copy implements MemberUser {
 
   sweep(nowMs: number): void {
     const { connectMs, serverIdleMs } = this.#pool.plan
-    if (nowMs - this.#activeMs >= (this.#connected ? serverIdleMs : connectMs)) this.#fail(this.#connected ? MemberField.errors : MemberField.connectFailures)
+    if (nowMs - this.#activeMs >= (this.#connected ? serverIdleMs : connectMs))
+      this.#fail(this.#connected ? MemberField.errors : MemberField.connectFailures)
   }
 
   #done(excess: boolean): void {
     const member = this.#member!
-    if (this.#keeps && !excess && this.#pool.plan.proxyVersion === 0 && member.usable && member.connection.flushed) this.#mirrors.members.give(member, this.#pool.plan, this.#idleSeconds)
+    if (this.#keeps && !excess && this.#pool.plan.proxyVersion === 0 && member.usable && member.connection.flushed)
+      this.#mirrors.members.give(member, this.#pool.plan, this.#idleSeconds)
     else member.discard()
     this.#release()
   }

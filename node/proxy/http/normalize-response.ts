@@ -24,7 +24,10 @@ export function findLenientHeadEnd(buffer: Buffer, start: number, from: number, 
 
 /** The head `[start, end)` in its strict form. */
 export function normalizeResponseHead(buffer: Buffer, start: number, end: number): Buffer {
-  const [statusLine = '', ...lines] = buffer.toString('latin1', start, end).split(/\r?\n/).filter((line) => line !== '')
+  const [statusLine = '', ...lines] = buffer
+    .toString('latin1', start, end)
+    .split(/\r?\n/)
+    .filter((line) => line !== '')
   const unfolded: string[] = []
   for (const line of lines) {
     // An obs-fold becomes a space (RFC 9112 §5.2).

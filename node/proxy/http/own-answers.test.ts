@@ -9,17 +9,44 @@ const upgrade = (more = ''): string => request('/socket', `Connection: Upgrade\r
 /** A listener that sets HSTS and answers with ids; a pool of one member. */
 function proxyWith(listener: object = {}, pool: object = {}): FakeProxy {
   const routes = [
-    { name: 'old', paths: ['/old'], redirect: { path: '/new' }, headers: { setResponse: [{ name: 'X-Route', value: 'old' }] } },
+    {
+      name: 'old',
+      paths: ['/old'],
+      redirect: { path: '/new' },
+      headers: { setResponse: [{ name: 'X-Route', value: 'old' }] },
+    },
     { name: 'fixed', paths: ['/fixed'], respond: { status: 403, body: 'no' } },
-    { name: 'limited', paths: ['/limited'], pool: 'web', rateLimit: { requests: 1, per: '1h' }, headers: { setResponse: [{ name: 'X-Route', value: 'limited' }] } },
+    {
+      name: 'limited',
+      paths: ['/limited'],
+      pool: 'web',
+      rateLimit: { requests: 1, per: '1h' },
+      headers: { setResponse: [{ name: 'X-Route', value: 'limited' }] },
+    },
     { name: 'empty', paths: ['/empty'], pool: 'empty' },
   ]
   return new FakeProxy({
     pools: [
-      { name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'm', address: '192.0.2.10', port: 80 }], ...pool },
+      {
+        name: 'web',
+        healthCheck: { type: 'none' },
+        members: [{ name: 'm', address: '192.0.2.10', port: 80 }],
+        ...pool,
+      },
       { name: 'empty', members: [], maintenance: { body: 'later' } },
     ],
-    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web', requestId: { respond: true }, headers: { setResponse: [hsts] }, routes, ...listener }],
+    listeners: [
+      {
+        name: 'web',
+        address: '127.0.0.1',
+        port: 80,
+        pool: 'web',
+        requestId: { respond: true },
+        headers: { setResponse: [hsts] },
+        routes,
+        ...listener,
+      },
+    ],
   })
 }
 function ask(proxy: FakeProxy, text: string): FakeConnection {
@@ -27,7 +54,8 @@ function ask(proxy: FakeProxy, text: string): FakeConnection {
   client.receives(text)
   return client
 }
-const valueOf = (head: string, name: string): string[] => [...head.matchAll(new RegExp(`^${name}: ([^\\r]*)\\r$`, 'gim'))].map(([, value]) => value!)
+const valueOf = (head: string, name: string): string[] =>
+  [...head.matchAll(new RegExp(`^${name}: ([^\\r]*)\\r$`, 'gim'))].map(([, value]) => value!)
 
 for (const [what, text, status, body] of [
   ['a redirect', request('/old'), 302, ''],
@@ -84,9 +112,18 @@ test('the answer to an upgrade is edited like others and has the id; interim ans
   const member = proxy.last
   member.connects()
   member.receives('HTTP/1.1 103 Early Hints\r\nServer: s\r\n\r\n')
-  t.deepEqual([valueOf(client.sent, 'Server'), valueOf(client.sent, 'Strict-Transport-Security'), valueOf(client.sent, 'X-Request-Id')], [['s'], [], []])
+  t.deepEqual(
+    [
+      valueOf(client.sent, 'Server'),
+      valueOf(client.sent, 'Strict-Transport-Security'),
+      valueOf(client.sent, 'X-Request-Id'),
+    ],
+    [['s'], [], []],
+  )
   const from = client.sent.length
-  member.receives('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nServer: s\r\nX-Request-Id: its own\r\n\r\nhello')
+  member.receives(
+    'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nServer: s\r\nX-Request-Id: its own\r\n\r\nhello',
+  )
   const answer = client.sent.slice(from)
   t.regex(answer, /^HTTP\/1\.1 101 /)
   t.deepEqual(valueOf(answer, 'Upgrade'), ['websocket'])
@@ -98,5 +135,8 @@ test('the answer to an upgrade is edited like others and has the id; interim ans
 
 test('where nothing is added an answer is the prepared one', (t) => {
   const proxy = proxyWith({ headers: undefined, requestId: undefined })
-  t.is(ask(proxy, request('/fixed')).sent, 'HTTP/1.1 403 Forbidden\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 2\r\n\r\nno')
+  t.is(
+    ask(proxy, request('/fixed')).sent,
+    'HTTP/1.1 403 Forbidden\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 2\r\n\r\nno',
+  )
 })

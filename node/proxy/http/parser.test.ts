@@ -10,14 +10,52 @@ const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Date.no
 
 /** Bytes that make heads interesting, more than random ones would. */
 const piece = fc.constantFrom(
-  'GET ', 'POST ', '/', '/a?b=c', ' HTTP/1.1\r\n', ' HTTP/1.0\r\n', ' HTTP/1.2\r\n', 'Host: a\r\n', 'Host:a:80\r\n', 'Content-Length: 5\r\n', 'Content-Length: +5\r\n',
-  'Transfer-Encoding: chunked\r\n', 'Connection: close\r\n', 'X: y\r\n', '\r\n', '\n', '\r', ' ', ':', '\t', '\0', 'x', '\r\n\r\n', 'Connection: upgrade\r\nUpgrade: x\r\n',
+  'GET ',
+  'POST ',
+  '/',
+  '/a?b=c',
+  ' HTTP/1.1\r\n',
+  ' HTTP/1.0\r\n',
+  ' HTTP/1.2\r\n',
+  'Host: a\r\n',
+  'Host:a:80\r\n',
+  'Content-Length: 5\r\n',
+  'Content-Length: +5\r\n',
+  'Transfer-Encoding: chunked\r\n',
+  'Connection: close\r\n',
+  'X: y\r\n',
+  '\r\n',
+  '\n',
+  '\r',
+  ' ',
+  ':',
+  '\t',
+  '\0',
+  'x',
+  '\r\n\r\n',
+  'Connection: upgrade\r\nUpgrade: x\r\n',
 )
 const text = fc.array(piece, { minLength: 1, maxLength: 14 }).map((pieces) => pieces.join(''))
 /** Nearly heads: right in order, with at most a few pieces too many, so that a good part is taken. */
-const field = fc.constantFrom('Host: a\r\n', 'Host:a:80\r\n', 'Content-Length: 5\r\n', 'Content-Length: +5\r\n', 'Transfer-Encoding: chunked\r\n', 'Connection: close\r\n', 'X: y\r\n', 'x:\r\n', 'Connection: x, y\r\n')
+const field = fc.constantFrom(
+  'Host: a\r\n',
+  'Host:a:80\r\n',
+  'Content-Length: 5\r\n',
+  'Content-Length: +5\r\n',
+  'Transfer-Encoding: chunked\r\n',
+  'Connection: close\r\n',
+  'X: y\r\n',
+  'x:\r\n',
+  'Connection: x, y\r\n',
+)
 const nearly = fc
-  .tuple(fc.constantFrom('GET ', 'POST ', 'OPTIONS '), fc.constantFrom('/', '/a?b=c', '*', 'http://a/'), fc.constantFrom(' HTTP/1.1\r\n', ' HTTP/1.0\r\n'), fc.array(field, { maxLength: 5 }), fc.option(fc.tuple(piece, fc.nat({ max: 120 }))))
+  .tuple(
+    fc.constantFrom('GET ', 'POST ', 'OPTIONS '),
+    fc.constantFrom('/', '/a?b=c', '*', 'http://a/'),
+    fc.constantFrom(' HTTP/1.1\r\n', ' HTTP/1.0\r\n'),
+    fc.array(field, { maxLength: 5 }),
+    fc.option(fc.tuple(piece, fc.nat({ max: 120 }))),
+  )
   .map(([method, target, version, fields, stray]) => {
     const whole = `${method}${target}${version}${fields.join('')}\r\n`
     return stray === null ? whole : whole.slice(0, stray[1]) + stray[0] + whole.slice(stray[1])
@@ -56,14 +94,20 @@ test('a head that is taken has one reading: fields are tokens, values have no co
       taken++
       // A simple reader of the same bytes: lines by CRLF, names before the first colon.
       const lines = buffer.toString('latin1', 0, length - 4).split('\r\n')
-      const fields = lines.slice(1).map((line) => [line.slice(0, line.indexOf(':')).toLowerCase(), line.slice(line.indexOf(':') + 1).trim()] as const)
+      const fields = lines
+        .slice(1)
+        .map(
+          (line) => [line.slice(0, line.indexOf(':')).toLowerCase(), line.slice(line.indexOf(':') + 1).trim()] as const,
+        )
       const values = (name: string): string[] => fields.filter(([found]) => found === name).map(([, value]) => value)
       const lengths = values('content-length')
       return (
         fields.length === head.count &&
         fields.every(([name, value]) => /^[!#$%&'*+.^_`|~0-9a-z-]+$/.test(name) && !/[\0\r\n]/.test(value)) &&
         lengths.length <= 1 &&
-        (lengths.length === 0 ? head.contentLength === -1 : head.contentLength === Number(lengths[0]) && /^\d+$/.test(lengths[0]!)) &&
+        (lengths.length === 0
+          ? head.contentLength === -1
+          : head.contentLength === Number(lengths[0]) && /^\d+$/.test(lengths[0]!)) &&
         head.chunked === (values('transfer-encoding').length === 1) &&
         !(head.chunked && lengths.length > 0) &&
         (head.minor === 0 || values('host').length === 1)
@@ -93,32 +137,56 @@ function reference(body: string): { end: number; data: string } | undefined {
   }
 }
 
-const chunkPiece = fc.constantFrom('0\r\n', '1\r\n', '3\r\n', 'a\r\n', '00\r\n', '1;x=y\r\n', '-1\r\n', '0x1\r\n', 'abc\r\n', 'z\r\n', '\r\n', '\n', 'x', 'X-T: 1\r\n', ' ', '0\r\n\r\n')
+const chunkPiece = fc.constantFrom(
+  '0\r\n',
+  '1\r\n',
+  '3\r\n',
+  'a\r\n',
+  '00\r\n',
+  '1;x=y\r\n',
+  '-1\r\n',
+  '0x1\r\n',
+  'abc\r\n',
+  'z\r\n',
+  '\r\n',
+  '\n',
+  'x',
+  'X-T: 1\r\n',
+  ' ',
+  '0\r\n\r\n',
+)
 
 test('the chunked reader and a simple reference agree, however the bytes are split', (t) => {
   t.log(seedNote(seed))
   fc.assert(
-    fc.property(fc.array(chunkPiece, { minLength: 1, maxLength: 12 }), fc.nat({ max: 30 }), fc.nat({ max: 30 }), (pieces, a, b) => {
-      const body = pieces.join('')
-      const buffer = Buffer.from(body, 'latin1')
-      const reader = new ChunkedReader()
-      let data = ''
-      let at = 0
-      let bad = false
-      for (const cut of [...new Set([Math.min(a, b), Math.max(a, b), buffer.length])].filter((cut) => cut <= buffer.length).sort((x, y) => x - y)) {
-        if (cut <= at || reader.done) continue
-        const next = reader.read(buffer, at, cut)
-        if (next < 0) {
-          bad = true
-          break
+    fc.property(
+      fc.array(chunkPiece, { minLength: 1, maxLength: 12 }),
+      fc.nat({ max: 30 }),
+      fc.nat({ max: 30 }),
+      (pieces, a, b) => {
+        const body = pieces.join('')
+        const buffer = Buffer.from(body, 'latin1')
+        const reader = new ChunkedReader()
+        let data = ''
+        let at = 0
+        let bad = false
+        for (const cut of [...new Set([Math.min(a, b), Math.max(a, b), buffer.length])]
+          .filter((cut) => cut <= buffer.length)
+          .sort((x, y) => x - y)) {
+          if (cut <= at || reader.done) continue
+          const next = reader.read(buffer, at, cut)
+          if (next < 0) {
+            bad = true
+            break
+          }
+          for (let i = 0; i < reader.spans.length; i += 2) data += body.slice(reader.spans[i], reader.spans[i + 1])
+          at = next
         }
-        for (let i = 0; i < reader.spans.length; i += 2) data += body.slice(reader.spans[i], reader.spans[i + 1])
-        at = next
-      }
-      const expected = reference(body)
-      if (expected === undefined) return bad || !reader.done
-      return !bad && reader.done && at === expected.end && data === expected.data
-    }),
+        const expected = reference(body)
+        if (expected === undefined) return bad || !reader.done
+        return !bad && reader.done && at === expected.end && data === expected.data
+      },
+    ),
     { seed, numRuns: 20_000 },
   )
   t.pass()

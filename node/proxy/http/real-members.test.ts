@@ -28,7 +28,12 @@ function logged(proxy) {
   return lines
 }
 
-for (const credentials of ['Authorization: NTLM b25l', 'authorization: negotiate b25l', 'Proxy-Authorization: Negotiate b25l', 'Authorization: Kerberos b25l']) {
+for (const credentials of [
+  'Authorization: NTLM b25l',
+  'authorization: negotiate b25l',
+  'Proxy-Authorization: Negotiate b25l',
+  'Authorization: Kerberos b25l',
+]) {
   test(`a connection that carried "${credentials}" serves its client alone, and closes with it`, async (t) => {
     const proxy = FakeProxy.with(1)
     const alice = proxy.client()
@@ -63,14 +68,24 @@ for (const connectionReuse of ['safe', 'never']) {
 
 function twoPools(routes) {
   const pool = (name, address) => ({ name, healthCheck: { type: 'none' }, members: [{ name: 'm', address, port: 80 }] })
-  return new FakeProxy({ haechi: 1, pools: [pool('a', '192.0.2.10'), pool('b', '192.0.2.11')], listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'a', routes }] })
+  return new FakeProxy({
+    haechi: 1,
+    pools: [pool('a', '192.0.2.10'), pool('b', '192.0.2.11')],
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'a', routes }],
+  })
 }
 
 test('a client stays signed in at two pools, and in one pool of a weighted route', (t) => {
-  const proxy = twoPools([{ name: 'b', paths: ['/b'], pool: 'b' }, { name: 'split', paths: ['/split'], pools: [{ pool: 'a' }, { pool: 'b' }] }])
+  const proxy = twoPools([
+    { name: 'b', paths: ['/b'], pool: 'b' },
+    { name: 'split', paths: ['/split'], pools: [{ pool: 'a' }, { pool: 'b' }] },
+  ])
   const client = proxy.client()
   const members = ['/a', '/b'].map((path) => exchange(proxy, client, get('Authorization: NTLM b25l\r\n', path)))
-  t.deepEqual(['/a', '/b'].map((path) => members.indexOf(exchange(proxy, client, get('', path)))), [0, 1])
+  t.deepEqual(
+    ['/a', '/b'].map((path) => members.indexOf(exchange(proxy, client, get('', path)))),
+    [0, 1],
+  )
   const other = proxy.client()
   const first = exchange(proxy, other, get('Authorization: NTLM b25l\r\n', '/split'), challenge)
   t.is(exchange(proxy, other, get('Authorization: NTLM dGhyZWU=\r\n', '/split')), first)
@@ -79,13 +94,21 @@ test('a client stays signed in at two pools, and in one pool of a weighted route
 test('a request with NTLM credentials is not mirrored', (t) => {
   const proxy = twoPools([{ name: 'all', pool: 'a', mirror: { pool: 'b' } }])
   proxy.client().receives(get('Authorization: NTLM b25l\r\n'))
-  t.deepEqual(proxy.connections.map(({ address }) => address), ['192.0.2.10:80'])
+  t.deepEqual(
+    proxy.connections.map(({ address }) => address),
+    ['192.0.2.10:80'],
+  )
 })
 
 test('a challenge before the end of the body keeps both connections', (t) => {
   const proxy = FakeProxy.with(2)
   const client = proxy.client()
-  const member = exchange(proxy, client, 'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nContent-Length: 4\r\n\r\nab', challenge)
+  const member = exchange(
+    proxy,
+    client,
+    'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nContent-Length: 4\r\n\r\nab',
+    challenge,
+  )
   t.is(client.sent, challenge)
   client.receives(`cd${get('Authorization: NTLM dGhyZWU=\r\n')}`)
   t.regex(member.sent, /abcdGET \/ HTTP\/1\.1\r\nHost: a\r\nAuthorization: NTLM dGhyZWU=/)
@@ -98,7 +121,12 @@ test('a challenge before the end of the body keeps both connections', (t) => {
 test('a member that closes after an early challenge does not take the challenge from the client', (t) => {
   const proxy = FakeProxy.with(1)
   const client = proxy.client()
-  exchange(proxy, client, 'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nContent-Length: 4\r\n\r\nab', challenge).peerEnds()
+  exchange(
+    proxy,
+    client,
+    'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nContent-Length: 4\r\n\r\nab',
+    challenge,
+  ).peerEnds()
   t.like(client, { sent: challenge, isEnded: true, isAborted: false })
   t.is(proxy.active(), 0)
 })
@@ -107,7 +135,12 @@ test('a client that stops its upload after an early response still gets all of i
   const proxy = FakeProxy.with(1)
   const client = proxy.client()
   client.stuck = true
-  const member = exchange(proxy, client, 'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nContent-Length: 4\r\n\r\nab', challenge)
+  const member = exchange(
+    proxy,
+    client,
+    'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nContent-Length: 4\r\n\r\nab',
+    challenge,
+  )
   client.peerEnds()
   t.like(client, { sent: challenge, isEnded: true, isClosed: false })
   t.deepEqual([member.isClosed, proxy.errors(), proxy.active()], [true, {}, 0])
@@ -117,7 +150,12 @@ test('an early challenge keeps the connections after 100 Continue, and not while
   const isKept = (interim) => {
     const proxy = FakeProxy.with(1)
     const client = proxy.client()
-    const member = exchange(proxy, client, 'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n', interim + challenge)
+    const member = exchange(
+      proxy,
+      client,
+      'POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM b25l\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n',
+      interim + challenge,
+    )
     client.receives('ab')
     return !client.isEnded && !member.isClosed
   }
@@ -130,7 +168,12 @@ test('a sloppy challenge keeps a signed-in connection, and a sloppy interim resp
   t.true(exchange(proxy, proxy.client(), get(), `HTTP/1.1 100 Continue\n\n${ok}`).isClosed)
 })
 
-for (const [connectionReuse, expected] of [[undefined, [true, false, true]], ['retryable', [true, false, false]], ['always', [true, true, true]], ['never', [false, false, false]]]) {
+for (const [connectionReuse, expected] of [
+  [undefined, [true, false, true]],
+  ['retryable', [true, false, false]],
+  ['always', [true, true, true]],
+  ['never', [false, false, false]],
+]) {
   test(`connectionReuse ${connectionReuse ?? 'by default'}: whether a GET, a first POST and a later POST use an idle connection`, (t) => {
     const proxy = FakeProxy.with(1, {}, connectionReuse === undefined ? {} : { connectionReuse })
     exchange(proxy, proxy.client(), get())
@@ -170,14 +213,26 @@ const chunked = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'
 const chunks = '2\r\nok\r\n0\r\n\r\n'
 for (const [what, sloppy, delivered] of [
   ['bare LFs', 'HTTP/1.1 200 OK\nContent-Length: 2\n\nok', ok],
-  ['a bare LF at the end of the head, and CRLFs in the body', 'HTTP/1.1 200 OK\r\nContent-Length: 4\n\n\r\n\r\n', 'HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n\r\n\r\n'],
+  [
+    'a bare LF at the end of the head, and CRLFs in the body',
+    'HTTP/1.1 200 OK\r\nContent-Length: 4\n\n\r\n\r\n',
+    'HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n\r\n\r\n',
+  ],
   ['empty lines before the status line', `\r\n\r\n${ok}`, ok],
   ['an equal Content-Length twice', 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok', ok],
   ['a list of equal lengths', 'HTTP/1.1 200 OK\r\nContent-Length: 2, 2\r\n\r\nok', ok],
   ['a space before a colon', 'HTTP/1.1 200 OK\r\nContent-Length : 2\r\n\r\nok', ok],
   ['the identity coding', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: identity\r\nContent-Length: 2\r\n\r\nok', ok],
-  ['a folded header', 'HTTP/1.1 200 OK\r\nX-A: a;\r\n\t b\r\nContent-Length: 2\r\n\r\nok', 'HTTP/1.1 200 OK\r\nX-A: a; b\r\nContent-Length: 2\r\n\r\nok'],
-  ['Content-Length beside chunked', `HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n${chunks}`, chunked + chunks],
+  [
+    'a folded header',
+    'HTTP/1.1 200 OK\r\nX-A: a;\r\n\t b\r\nContent-Length: 2\r\n\r\nok',
+    'HTTP/1.1 200 OK\r\nX-A: a; b\r\nContent-Length: 2\r\n\r\nok',
+  ],
+  [
+    'Content-Length beside chunked',
+    `HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n${chunks}`,
+    chunked + chunks,
+  ],
   ['padded chunk sizes', `${chunked}2  \r\nok\r\n 0\t\r\n\r\n`, chunked + chunks],
   ['chunks with bare LFs', `${chunked}2\nok\n0\nX-T: 1\n\n`, `${chunked}2\r\nok\r\n0\r\nX-T: 1\r\n\r\n`],
 ]) {
@@ -247,7 +302,17 @@ test('an absolute target and Host may differ in the default port, and in nothing
     const proxy = FakeProxy.with(1)
     return send(proxy, proxy.client(), `GET http://${target}/x HTTP/1.1\r\nHost: ${host}\r\n\r\n`) !== undefined
   }
-  t.deepEqual([['a:80', 'a'], ['a', 'A:80'], ['[::1]:80', '[::1]'], ['a:8080', 'a'], ['a:180', 'a:1'], ['a:80', 'b']].map(isForwarded), [true, true, true, false, false, false])
+  t.deepEqual(
+    [
+      ['a:80', 'a'],
+      ['a', 'A:80'],
+      ['[::1]:80', '[::1]'],
+      ['a:8080', 'a'],
+      ['a:180', 'a:1'],
+      ['a:80', 'b'],
+    ].map(isForwarded),
+    [true, true, true, false, false, false],
+  )
 })
 
 test('a member without a port is reached on the port of the client, with idle connections for each port', (t) => {

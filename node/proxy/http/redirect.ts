@@ -26,7 +26,9 @@ export class Redirection {
   answer(head: Head, buffer: Buffer, matcher: Matcher, close: boolean): Buffer {
     const reason = reasonPhrase(this.status)
     const location = this.#location(head, buffer, matcher)
-    return ascii(`HTTP/1.1 ${this.status} ${reason}\r\nLocation: ${location}\r\nContent-Length: 0\r\n${close ? 'Connection: close\r\n' : ''}\r\n`)
+    return ascii(
+      `HTTP/1.1 ${this.status} ${reason}\r\nLocation: ${location}\r\nContent-Length: 0\r\n${close ? 'Connection: close\r\n' : ''}\r\n`,
+    )
   }
 
   #location(head: Head, buffer: Buffer, matcher: Matcher): string {
@@ -35,7 +37,10 @@ export class Redirection {
     let newPath = path ?? buffer.toString('latin1', head.targetStart, pathEnd)
     if (path === undefined && (head.targetEmpty || newPath === '*')) newPath = '/'
     if (prefix !== undefined) {
-      const rest = matcher.path[matcher.pathStart] === slash ? latin1(matcher.path, matcher.pathStart + matcher.prefixLength, matcher.pathEnd) : ''
+      const rest =
+        matcher.path[matcher.pathStart] === slash
+          ? latin1(matcher.path, matcher.pathStart + matcher.prefixLength, matcher.pathEnd)
+          : ''
       newPath = `${prefix}${rest}`
       // What is left may begin with `;x` or `%2F`: behind a host it would be part of that.
       if (!newPath.startsWith('/')) newPath = `/${newPath}`
@@ -64,9 +69,17 @@ export function fixedAnswer({ status, contentType, body }: RespondPlan): Answer 
   const bodiless = status === 204 || status === 304
   const make = (connection: string, withBody: boolean): Buffer => {
     const type = content.length === 0 ? '' : `Content-Type: ${contentType}\r\n`
-    const head = ascii(`HTTP/1.1 ${status} ${reasonPhrase(status)}\r\n${bodiless ? '' : `${type}Content-Length: ${content.length}\r\n`}${connection}\r\n`)
+    const head = ascii(
+      `HTTP/1.1 ${status} ${reasonPhrase(status)}\r\n${bodiless ? '' : `${type}Content-Length: ${content.length}\r\n`}${connection}\r\n`,
+    )
     return withBody && !bodiless ? Buffer.concat([head, content]) : head
   }
   const close = 'Connection: close\r\n'
-  return { status, keep: make('', true), close: make(close, true), keepHead: make('', false), closeHead: make(close, false) }
+  return {
+    status,
+    keep: make('', true),
+    close: make(close, true),
+    keepHead: make('', false),
+    closeHead: make(close, false),
+  }
 }

@@ -13,8 +13,15 @@ const DOT = 0x2e
 const SLASH = 0x2f
 const crlf = ascii('\r\n')
 const names = {
-  location: ascii('location'), contentLocation: ascii('content-location'), refresh: ascii('refresh'), setCookie: ascii('set-cookie'),
-  domain: ascii('domain'), path: ascii('path'), secure: ascii('secure'), httpOnly: ascii('httponly'), sameSite: ascii('samesite'),
+  location: ascii('location'),
+  contentLocation: ascii('content-location'),
+  refresh: ascii('refresh'),
+  setCookie: ascii('set-cookie'),
+  domain: ascii('domain'),
+  path: ascii('path'),
+  secure: ascii('secure'),
+  httpOnly: ascii('httponly'),
+  sameSite: ascii('samesite'),
 }
 const sameSiteValues = { strict: 'Strict', lax: 'Lax', none: 'None' } as const
 
@@ -51,12 +58,20 @@ export class ResponseRewriting {
 
   constructor({ location, cookieDomain, cookiePath, cookieSecure, cookieHttpOnly, cookieSameSite }: RewriteResponse) {
     this.#locations = location.map(({ from, to }) => ({ from: new ByteTemplate(from), to: new ByteTemplate(to) }))
-    this.#domains = cookieDomain.map(({ from, to }) => ({ from: ascii(from.replace(/^\./, '').toLowerCase()), to: ascii(to) }))
+    this.#domains = cookieDomain.map(({ from, to }) => ({
+      from: ascii(from.replace(/^\./, '').toLowerCase()),
+      to: ascii(to),
+    }))
     this.#paths = cookiePath.map(({ from, to }) => ({ from: ascii(from), to: ascii(to) }))
-    const flags = [[cookieSecure, names.secure], [cookieHttpOnly, names.httpOnly], [cookieSameSite, names.sameSite]] as const
+    const flags = [
+      [cookieSecure, names.secure],
+      [cookieHttpOnly, names.httpOnly],
+      [cookieSameSite, names.sameSite],
+    ] as const
     this.#removed = flags.filter(([setting]) => setting !== undefined).map(([, name]) => name)
     this.#appended = ascii(
-      (cookieSecure === true ? '; Secure' : '') + (cookieHttpOnly === true ? '; HttpOnly' : '') +
+      (cookieSecure === true ? '; Secure' : '') +
+        (cookieHttpOnly === true ? '; HttpOnly' : '') +
         (cookieSameSite === undefined ? '' : `; SameSite=${sameSiteValues[cookieSameSite]}`),
     )
     this.#changesCookies = cookieDomain.length + cookiePath.length + this.#removed.length > 0
@@ -136,7 +151,11 @@ export class ResponseRewriting {
         addRange(buffer, start, value)
         add(to)
         // `/app` to `/` makes `/x` of `/app/x`, not `//x`, which no request path would match.
-        return addRange(buffer, to[to.length - 1] === SLASH && rest < valueEnd && buffer[rest] === SLASH ? rest + 1 : rest, valueEnd)
+        return addRange(
+          buffer,
+          to[to.length - 1] === SLASH && rest < valueEnd && buffer[rest] === SLASH ? rest + 1 : rest,
+          valueEnd,
+        )
       }
     }
     addRange(buffer, start, end)
@@ -145,7 +164,11 @@ export class ResponseRewriting {
 
 /** Where the URL begins in a field that has one; -1 for other fields. Refresh is `5; url=…`. */
 function urlStart(buffer: Buffer, line: number, nameEnd: number, start: number, end: number): number {
-  if (equalsIgnoreCase(buffer, line, nameEnd, names.location) || equalsIgnoreCase(buffer, line, nameEnd, names.contentLocation)) return start
+  if (
+    equalsIgnoreCase(buffer, line, nameEnd, names.location) ||
+    equalsIgnoreCase(buffer, line, nameEnd, names.contentLocation)
+  )
+    return start
   if (!equalsIgnoreCase(buffer, line, nameEnd, names.refresh)) return -1
   const equals = find(buffer, EQUALS, start, end)
   return equals < 0 ? -1 : equals + 1

@@ -24,14 +24,46 @@ const requests = (text: string): string[] => text.split(/(?=(?:GET|POST) \/q)/).
 
 function proxyOf(): FakeProxy {
   const members = (first: number, count: number): object[] =>
-    Array.from({ length: count }, (_, i) => ({ name: `m${first + i}`, address: `192.0.2.${first + i}`, port: 80, maxConnections: 3 }))
-  const route = { name: 'r', pool: 'web', mirror: { pool: 'shadow' }, retries: { attempts: 2, after: ['connect-failure', 'reset', 'timeout'], statuses: [503], maxBodyBytes: 1024, budgetPercent: 100 } }
+    Array.from({ length: count }, (_, i) => ({
+      name: `m${first + i}`,
+      address: `192.0.2.${first + i}`,
+      port: 80,
+      maxConnections: 3,
+    }))
+  const route = {
+    name: 'r',
+    pool: 'web',
+    mirror: { pool: 'shadow' },
+    retries: {
+      attempts: 2,
+      after: ['connect-failure', 'reset', 'timeout'],
+      statuses: [503],
+      maxBodyBytes: 1024,
+      budgetPercent: 100,
+    },
+  }
   return new FakeProxy({
     pools: [
-      { name: 'web', connectionReuse: 'always', healthCheck: { type: 'none' }, members: members(10, 3), queue: { maxLength: 4, timeout: '5s' } },
+      {
+        name: 'web',
+        connectionReuse: 'always',
+        healthCheck: { type: 'none' },
+        members: members(10, 3),
+        queue: { maxLength: 4, timeout: '5s' },
+      },
       { name: 'shadow', healthCheck: { type: 'none' }, members: members(30, 1) },
     ],
-    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, via: true, requestId: { respond: true, trust: true }, accessLog: {}, routes: [route] }],
+    listeners: [
+      {
+        name: 'web',
+        address: '127.0.0.1',
+        port: 80,
+        via: true,
+        requestId: { respond: true, trust: true },
+        accessLog: {},
+        routes: [route],
+      },
+    ],
   })
 }
 
@@ -69,7 +101,9 @@ test(`requests that are broken off, answered early, upgraded, copied, queued and
       const more = `${chance(0.2) ? 'Connection: close\r\n' : body === '' && chance(0.1) ? 'Connection: upgrade\r\nUpgrade: x\r\n' : ''}${body === '' ? '' : `Content-Length: ${body.length}\r\n`}`
       const cut = chance(0.5) ? body.length : Math.floor(body.length / 2)
       client.rest = body.slice(cut)
-      client.connection.receives(`${body === '' ? 'GET' : 'POST'} /${name} HTTP/1.1\r\nHost: ${name}\r\nX-Request-Id: ${name}\r\nX-Padding: ${name.repeat(Math.floor(random() ** 4 * 1500))}\r\n${more}\r\n${body.slice(0, cut)}`)
+      client.connection.receives(
+        `${body === '' ? 'GET' : 'POST'} /${name} HTTP/1.1\r\nHost: ${name}\r\nX-Request-Id: ${name}\r\nX-Padding: ${name.repeat(Math.floor(random() ** 4 * 1500))}\r\n${more}\r\n${body.slice(0, cut)}`,
+      )
     }
     const answer = (member: FakeConnection): void => {
       const asked = requests(member.sent)
@@ -85,7 +119,9 @@ test(`requests that are broken off, answered early, upgraded, copied, queued and
         return member.receives(`HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n${name}`)
       }
       happened.answers++
-      member.receives(`HTTP/1.1 ${chance(0.15) ? '503 No' : '200 OK'}\r\nContent-Length: ${name!.length}\r\nX-Name: ${name}\r\n\r\n${name}`)
+      member.receives(
+        `HTTP/1.1 ${chance(0.15) ? '503 No' : '200 OK'}\r\nContent-Length: ${name!.length}\r\nX-Name: ${name}\r\n\r\n${name}`,
+      )
     }
 
     for (let step = 0; step < 400; step++) {
@@ -94,7 +130,8 @@ test(`requests that are broken off, answered early, upgraded, copied, queued and
       const client = one(open)
       const member = one(members)
       const what = random()
-      if (client === undefined || (open.length < 14 && what < 0.1)) clients.push({ connection: proxy.client(), own: new Set(), rest: '' })
+      if (client === undefined || (open.length < 14 && what < 0.1))
+        clients.push({ connection: proxy.client(), own: new Set(), rest: '' })
       else if (what < 0.4) {
         if (!client.connection.paused) ask(client)
       } else if (what < 0.43) client.connection.breaks('ECONNRESET')
@@ -128,8 +165,10 @@ test(`requests that are broken off, answered early, upgraded, copied, queued and
     }
     for (const count of seen.values()) if (count > 1) happened.retried++
     for (const { connection, own } of clients) {
-      for (const name of names(connection.sent + connection.taken)) t.true(own.has(name), `run ${run}: a client got ${name} of another`)
-      for (const [, id, name] of connection.sent.matchAll(/X-Name: (q\d+q)\r\nVia: [^\r]*\r\nX-Request-Id: (q\d+q)/gi)) t.is(id, name)
+      for (const name of names(connection.sent + connection.taken))
+        t.true(own.has(name), `run ${run}: a client got ${name} of another`)
+      for (const [, id, name] of connection.sent.matchAll(/X-Name: (q\d+q)\r\nVia: [^\r]*\r\nX-Request-Id: (q\d+q)/gi))
+        t.is(id, name)
     }
   }
   for (const [what, count] of Object.entries(happened)) t.true(count > 0, `no ${what}`)

@@ -24,7 +24,15 @@ const slash = ascii('/')
 export const headRoomBytes = 1024
 
 /** Appends to the field of that kind if there is one (the last of them), else makes one. Existing lines were dropped. */
-function appendList(target: Buffer, from: number, name: Uint8Array, head: Head, source: Buffer, kind: number, own: Uint8Array): number {
+function appendList(
+  target: Buffer,
+  from: number,
+  name: Uint8Array,
+  head: Head,
+  source: Buffer,
+  kind: number,
+  own: Uint8Array,
+): number {
   let at = put(target, from, name)
   for (let i = 0; i < head.count; i++) {
     if (head.kinds[i] !== kind) continue
@@ -52,7 +60,8 @@ function copyFields(target: Buffer, from: number, head: Head, source: Buffer, dr
   for (let i = 0; i < count; i++) {
     const kind = kinds[i]!
     // Upgrade is named by Connection by rule; whether it passes is decided by `drops`.
-    const drop = (drops & (1 << kind)) !== 0 || (named && kind !== FieldKind.upgrade && head.namedByConnection(source, i))
+    const drop =
+      (drops & (1 << kind)) !== 0 || (named && kind !== FieldKind.upgrade && head.namedByConnection(source, i))
     if (!drop) continue
     const line = fields[i * fieldStride]!
     if (line > runStart) at = copy(target, at, source, runStart, line)
@@ -69,7 +78,8 @@ function connectionNames(head: Head, source: Buffer): boolean {
     const length = head.fields[i * fieldStride + 3]! - start
     // `close`, `keep-alive`, `upgrade` alone name nothing.
     const first = source[start]! | 0x20
-    if ((length === 5 && first === 0x63) || (length === 10 && first === 0x6b) || (length === 7 && first === 0x75)) continue
+    if ((length === 5 && first === 0x63) || (length === 10 && first === 0x6b) || (length === 7 && first === 0x75))
+      continue
     return true
   }
   return false
@@ -91,8 +101,14 @@ export interface RequestRewrite {
   readonly target: Uint8Array | undefined
 }
 
-const always = (1 << FieldKind.keepAlive) | (1 << FieldKind.connection) | (1 << FieldKind.hopByHop) | (1 << FieldKind.upgrade) | (1 << FieldKind.transferEncoding)
-const requestDrops = always | (1 << FieldKind.forwardedFor) | (1 << FieldKind.forwardedProto) | (1 << FieldKind.memberQuestion)
+const always =
+  (1 << FieldKind.keepAlive) |
+  (1 << FieldKind.connection) |
+  (1 << FieldKind.hopByHop) |
+  (1 << FieldKind.upgrade) |
+  (1 << FieldKind.transferEncoding)
+const requestDrops =
+  always | (1 << FieldKind.forwardedFor) | (1 << FieldKind.forwardedProto) | (1 << FieldKind.memberQuestion)
 const certificateBit = 1 << FieldKind.clientCertificate
 const forwardedProtoBit = 1 << FieldKind.forwardedProto
 const forwardedOtherBit = 1 << FieldKind.forwardedOther
@@ -110,7 +126,10 @@ export function writeRequestHead(target: Buffer, head: Head, source: Buffer, wit
   at = put(target, at, http11)
   if (head.hostField < 0) {
     at = put(target, at, hostName)
-    at = head.hostEnd > head.hostStart ? copy(target, at, source, head.hostStart, head.hostEnd) : put(target, at, with_.defaultHost)
+    at =
+      head.hostEnd > head.hostStart
+        ? copy(target, at, source, head.hostStart, head.hostEnd)
+        : put(target, at, with_.defaultHost)
     at = put(target, at, crlf)
   }
   let drops = requestDrops
@@ -150,7 +169,13 @@ export interface ResponseRewrite {
 }
 
 /** Writes a response head for the client. @returns the position after it */
-export function writeResponseHead(target: Buffer, from: number, head: Head, source: Buffer, with_: ResponseRewrite): number {
+export function writeResponseHead(
+  target: Buffer,
+  from: number,
+  head: Head,
+  source: Buffer,
+  with_: ResponseRewrite,
+): number {
   let at = put(target, from, statusStart)
   at = copy(target, at, source, head.start + 9, head.start + 12)
   target[at++] = 0x20

@@ -49,7 +49,8 @@ export class Rewriting {
     } else if (this.#regex !== undefined) {
       const groups = this.#groups
       groups.fill(-1)
-      if (!this.#regex.exec(path, pathStart, pathEnd, groups)) return matcher.pathChanged ? this.#whole(head, buffer, matcher) : undefined
+      if (!this.#regex.exec(path, pathStart, pathEnd, groups))
+        return matcher.pathChanged ? this.#whole(head, buffer, matcher) : undefined
       put(path, pathStart, groups[0]!)
       for (const piece of this.#pieces) {
         if (typeof piece !== 'number') put(piece, 0, piece.length)
@@ -73,9 +74,15 @@ export class Rewriting {
 
 /** The target with its path in normal form. */
 export function normalTarget(head: Head, buffer: Buffer, matcher: Matcher): Buffer {
-  return Buffer.concat([matcher.path.subarray(matcher.pathStart, matcher.pathEnd), buffer.subarray(matcher.queryStart, head.targetEnd)])
+  return Buffer.concat([
+    matcher.path.subarray(matcher.pathStart, matcher.pathEnd),
+    buffer.subarray(matcher.queryStart, head.targetEnd),
+  ])
 }
 
 function piecesOf(replacement: string): Piece[] {
-  return replacement.split(/(\$[0-9$])/).filter((text) => text !== '').map((text) => (/^\$[0-9]$/.test(text) ? Number(text[1]) : ascii(text === '$$' ? '$' : text)))
+  return replacement
+    .split(/(\$[0-9$])/)
+    .filter((text) => text !== '')
+    .map((text) => (/^\$[0-9]$/.test(text) ? Number(text[1]) : ascii(text === '$$' ? '$' : text)))
 }

@@ -3,23 +3,40 @@ import test from 'ava'
 import { FakeProxy, type FakeConnection } from '../fake-transport.ts'
 import { ListenerField } from '../shared.ts'
 
-const request = (path: string, more = '', method = 'GET'): string => `${method} ${path} HTTP/1.1\r\nHost: a.example\r\n${more}\r\n`
-const answer = (body: string, status = '200 OK', more = ''): string => `HTTP/1.1 ${status}\r\nContent-Length: ${body.length}\r\n${more}\r\n${body}`
+const request = (path: string, more = '', method = 'GET'): string =>
+  `${method} ${path} HTTP/1.1\r\nHost: a.example\r\n${more}\r\n`
+const answer = (body: string, status = '200 OK', more = ''): string =>
+  `HTTP/1.1 ${status}\r\nContent-Length: ${body.length}\r\n${more}\r\n${body}`
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 /** Pools web (192.0.2.10, .11), green (.20) and shadow (.30). */
 function proxyWith(routes: readonly object[], listener: object = {}, web: object = {}): FakeProxy {
   const pool = (name: string, addresses: readonly number[], more: object = {}) => ({
-    name, healthCheck: { type: 'none' }, members: addresses.map((last) => ({ name: `m${last}`, address: `192.0.2.${last}`, port: 80 })), ...more,
+    name,
+    healthCheck: { type: 'none' },
+    members: addresses.map((last) => ({ name: `m${last}`, address: `192.0.2.${last}`, port: 80 })),
+    ...more,
   })
   return new FakeProxy({
     pools: [pool('web', [10, 11], web), pool('green', [20]), pool('shadow', [30])],
-    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes: routes.map((route, i) => ({ name: `r${i}`, ...route })), ...listener }],
+    listeners: [
+      {
+        name: 'web',
+        address: '127.0.0.1',
+        port: 80,
+        routes: routes.map((route, i) => ({ name: `r${i}`, ...route })),
+        ...listener,
+      },
+    ],
   })
 }
 
 /** What a member gets of one request, and what the client gets of the answer. */
-function pass(proxy: FakeProxy, text: string, reply = answer('ok', '200 OK', 'Connection: close\r\n')): { head: string; line: string; answer: string; client: FakeConnection } {
+function pass(
+  proxy: FakeProxy,
+  text: string,
+  reply = answer('ok', '200 OK', 'Connection: close\r\n'),
+): { head: string; line: string; answer: string; client: FakeConnection } {
   const client = proxy.client()
   client.receives(text)
   const member = proxy.last
@@ -40,7 +57,10 @@ const location = (text: string): string | undefined => /\r\nLocation: ([^\r]*)\r
 // — rewrites —
 
 test('a prefix is replaced, the query stays', (t) => {
-  const proxy = proxyWith([{ paths: ['/api/v1', '/old/'], pool: 'web', rewrite: { prefix: '/v1' } }, { paths: ['/strip'], pool: 'web', rewrite: { prefix: '/' } }])
+  const proxy = proxyWith([
+    { paths: ['/api/v1', '/old/'], pool: 'web', rewrite: { prefix: '/v1' } },
+    { paths: ['/strip'], pool: 'web', rewrite: { prefix: '/' } },
+  ])
   t.is(pass(proxy, request('/api/v1/users?id=1')).line, 'GET /v1/users?id=1 HTTP/1.1')
   t.is(pass(proxy, request('/api/v1')).line, 'GET /v1 HTTP/1.1')
   t.is(pass(proxy, request('/old/x')).line, 'GET /v1/x HTTP/1.1')
@@ -66,14 +86,21 @@ test('a target that would become too long is refused, and nothing stays counted'
 test('normalised paths go on normalised only where that is wanted', (t) => {
   const route = { paths: ['/a'], pool: 'web' }
   t.is(pass(proxyWith([route]), request('/%61//b?c=%61')).line, 'GET /%61//b?c=%61 HTTP/1.1')
-  t.is(pass(proxyWith([route], { normalizePath: 'forward' }), request('/x/../%61//b?c=%61')).line, 'GET /a/b?c=%61 HTTP/1.1')
+  t.is(
+    pass(proxyWith([route], { normalizePath: 'forward' }), request('/x/../%61//b?c=%61')).line,
+    'GET /a/b?c=%61 HTTP/1.1',
+  )
   t.is(pass(proxyWith([], { pool: 'web', normalizePath: 'forward' }), request('/x/../%61')).line, 'GET /a HTTP/1.1')
   t.regex(own(proxyWith([route]), request('/x/../a')), /^HTTP\/1\.1 400 /)
 })
 
 test('the host is replaced, also that of an absolute target', (t) => {
   const proxy = proxyWith([{ pool: 'web', rewrite: { host: 'inner.example:81' } }])
-  for (const text of [request('/'), 'GET http://a.example/ HTTP/1.1\r\nHost: a.example\r\n\r\n', 'GET / HTTP/1.0\r\n\r\n']) {
+  for (const text of [
+    request('/'),
+    'GET http://a.example/ HTTP/1.1\r\nHost: a.example\r\n\r\n',
+    'GET / HTTP/1.0\r\n\r\n',
+  ]) {
     const { head } = pass(proxy, text)
     t.deepEqual(head.match(/^Host: .*$/gm), ['Host: inner.example:81'], text)
   }
@@ -81,16 +108,37 @@ test('the host is replaced, also that of an absolute target', (t) => {
 
 test('header fields are set and removed on both ways; what the route says of a name holds', (t) => {
   const proxy = proxyWith(
-    [{
-      paths: ['/r'], pool: 'web',
-      headers: { setRequest: [{ name: 'X-Team', value: 'route' }], removeRequest: ['X-Secret'], setResponse: [{ name: 'X-Both', value: 'route' }], removeResponse: ['Server', 'x-old'] },
-    }],
-    { pool: 'web', headers: { setRequest: [{ name: 'x-team', value: 'listener' }], setResponse: [{ name: 'X-Both', value: 'listener' }, { name: 'Strict-Transport-Security', value: 'max-age=1' }] } },
+    [
+      {
+        paths: ['/r'],
+        pool: 'web',
+        headers: {
+          setRequest: [{ name: 'X-Team', value: 'route' }],
+          removeRequest: ['X-Secret'],
+          setResponse: [{ name: 'X-Both', value: 'route' }],
+          removeResponse: ['Server', 'x-old'],
+        },
+      },
+    ],
+    {
+      pool: 'web',
+      headers: {
+        setRequest: [{ name: 'x-team', value: 'listener' }],
+        setResponse: [
+          { name: 'X-Both', value: 'listener' },
+          { name: 'Strict-Transport-Security', value: 'max-age=1' },
+        ],
+      },
+    },
   )
   const reply = answer('ok', '200 OK', 'Server: s\r\nX-Old: 1\r\nX-Both: member\r\nX-Keep: 2\r\n')
   const { head, answer: got } = pass(proxy, request('/r', 'X-Secret: s\r\nX-Team: client\r\nX-Other: o\r\n'), reply)
   t.deepEqual(head.match(/^X-(Team|Secret|Other): .*$/gim), ['X-Other: o', 'X-Team: route'])
-  t.deepEqual(got.match(/^(Server|X-\w+|Strict-Transport-Security): .*$/gm)?.toSorted(), ['Strict-Transport-Security: max-age=1', 'X-Both: route', 'X-Keep: 2'])
+  t.deepEqual(got.match(/^(Server|X-\w+|Strict-Transport-Security): .*$/gm)?.toSorted(), [
+    'Strict-Transport-Security: max-age=1',
+    'X-Both: route',
+    'X-Keep: 2',
+  ])
   t.true(got.endsWith('\r\n\r\nok'))
   const other = pass(proxy, request('/', 'X-Secret: s\r\n'), reply)
   t.deepEqual(other.head.match(/^X-(Team|Secret): .*$/gim), ['X-Secret: s', 'x-team: listener'])
@@ -131,7 +179,8 @@ test('redirects', (t) => {
 })
 
 test('a redirect keeps the port that was asked for while scheme and host stay', (t) => {
-  const ask = (redirect: object, host: string): string | undefined => location(own(proxyWith([{ paths: ['/x'], redirect }]), `GET /x HTTP/1.1\r\nHost: ${host}\r\n\r\n`))
+  const ask = (redirect: object, host: string): string | undefined =>
+    location(own(proxyWith([{ paths: ['/x'], redirect }]), `GET /x HTTP/1.1\r\nHost: ${host}\r\n\r\n`))
   t.is(ask({ path: '/y' }, 'a.example:8080'), 'http://a.example:8080/y')
   t.is(ask({ scheme: 'https' }, 'a.example:8080'), 'https://a.example/x')
   t.is(ask({ scheme: 'https' }, '[2001:db8::1]:8080'), 'https://[2001:db8::1]/x')
@@ -144,7 +193,11 @@ test('a redirect of a request without a host cannot be made to lead to another h
 })
 
 test('everything of a listener is redirected to https', (t) => {
-  const proxy = proxyWith([{ paths: ['/a'], pool: 'web' }], { redirectToHttps: 443, pool: 'web', headers: { setResponse: [{ name: 'X-A', value: '1' }] } })
+  const proxy = proxyWith([{ paths: ['/a'], pool: 'web' }], {
+    redirectToHttps: 443,
+    pool: 'web',
+    headers: { setResponse: [{ name: 'X-A', value: '1' }] },
+  })
   for (const path of ['/a', '/b?c']) {
     const text = own(proxy, request(path))
     t.regex(text, /^HTTP\/1\.1 308 Permanent Redirect\r\n/)
@@ -156,7 +209,11 @@ test('everything of a listener is redirected to https', (t) => {
 
 test('fixed responses, with a body, without, and for HEAD; the connection goes on', (t) => {
   const proxy = proxyWith([
-    { paths: ['/down'], respond: { status: 503, contentType: 'text/html; charset=utf-8', body: '<h1>점검 중</h1>' }, headers: { setResponse: [{ name: 'Retry-After', value: '60' }] } },
+    {
+      paths: ['/down'],
+      respond: { status: 503, contentType: 'text/html; charset=utf-8', body: '<h1>점검 중</h1>' },
+      headers: { setResponse: [{ name: 'Retry-After', value: '60' }] },
+    },
     { paths: ['/none'], respond: { status: 204 } },
   ])
   const client = proxy.client()
@@ -182,15 +239,36 @@ test('weighted pools share exactly, and a swap of the weights moves everything a
   const count = (pools: readonly object[]): number => {
     const proxy = proxyWith([{ pools }])
     let green = 0
-    for (let i = 0; i < 100; i++) if (pass(proxy, request('/', 'Connection: close\r\n')).client && proxy.last.address === '192.0.2.20:80') green++
+    for (let i = 0; i < 100; i++)
+      if (pass(proxy, request('/', 'Connection: close\r\n')).client && proxy.last.address === '192.0.2.20:80') green++
     return green
   }
-  t.is(count([{ pool: 'web', weight: 90 }, { pool: 'green', weight: 10 }]), 10)
-  t.is(count([{ pool: 'web', weight: 0 }, { pool: 'green', weight: 1 }]), 100)
+  t.is(
+    count([
+      { pool: 'web', weight: 90 },
+      { pool: 'green', weight: 10 },
+    ]),
+    10,
+  )
+  t.is(
+    count([
+      { pool: 'web', weight: 0 },
+      { pool: 'green', weight: 1 },
+    ]),
+    100,
+  )
 })
 
 test('a client address stays with one of the pools when they are split by source', (t) => {
-  const proxy = proxyWith([{ pools: [{ pool: 'web', weight: 1 }, { pool: 'green', weight: 1 }], split: 'source' }])
+  const proxy = proxyWith([
+    {
+      pools: [
+        { pool: 'web', weight: 1 },
+        { pool: 'green', weight: 1 },
+      ],
+      split: 'source',
+    },
+  ])
   const seen = new Set<boolean>()
   for (let i = 0; i < 20; i++) {
     pass(proxy, request('/', 'Connection: close\r\n'))
@@ -201,7 +279,8 @@ test('a client address stays with one of the pools when they are split by source
 
 // — copies —
 
-const copies = (proxy: FakeProxy): FakeConnection[] => proxy.connections.filter(({ address }) => address === '192.0.2.30:80')
+const copies = (proxy: FakeProxy): FakeConnection[] =>
+  proxy.connections.filter(({ address }) => address === '192.0.2.30:80')
 
 test('a share of the requests is copied, whatever becomes of the copies', async (t) => {
   const proxy = proxyWith([{ pool: 'web', mirror: { pool: 'shadow', percent: 50 } }])
@@ -239,7 +318,8 @@ test('the connection of a copy is used again', async (t) => {
     const client = proxy.client()
     client.receives(request(`/${i}`))
     for (const connection of proxy.connections) if (connection.sent === '') connection.connects()
-    for (const connection of proxy.connections) if (connection.sent.includes(`/${i} `)) connection.receives(answer('ok'))
+    for (const connection of proxy.connections)
+      if (connection.sent.includes(`/${i} `)) connection.receives(answer('ok'))
   }
   await settled()
   t.is(copies(proxy).length, 1)

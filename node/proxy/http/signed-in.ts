@@ -17,7 +17,8 @@ export class SignedInConnections {
     if (pool === undefined) return -1
     const { members } = pool.plan
     for (const { plan, usable } of this.#connections) {
-      for (let index = 0; usable && index < members.length; index++) if (members[index]!.slot === plan.slot) return index
+      for (let index = 0; usable && index < members.length; index++)
+        if (members[index]!.slot === plan.slot) return index
     }
     return -1
   }
@@ -25,13 +26,15 @@ export class SignedInConnections {
   /** Removes and returns the connection to the member with this slot. */
   take(slot: number): MemberConnection | undefined {
     const connections = this.#connections
-    for (let at = 0; at < connections.length; at++) if (connections[at]!.plan.slot === slot) return connections.splice(at, 1)[0]
+    for (let at = 0; at < connections.length; at++)
+      if (connections[at]!.plan.slot === slot) return connections.splice(at, 1)[0]
     return undefined
   }
 
   /** Keeps a connection to a member of `pool` for the client's next request, in place of any other into that pool. */
   keep(connection: MemberConnection, pool: PoolRuntime): void {
-    for (let other = this.memberIn(pool); other >= 0; other = this.memberIn(pool)) this.take(pool.plan.members[other]!.slot)!.discard()
+    for (let other = this.memberIn(pool); other >= 0; other = this.memberIn(pool))
+      this.take(pool.plan.members[other]!.slot)!.discard()
     this.take(connection.plan.slot)?.discard()
     if (this.#connections.length === maxConnections) this.#connections.shift()!.discard()
     this.#connections.push(connection)

@@ -32,7 +32,9 @@ function ways(name: string, text: string): { how: string; pieces: string[] }[] {
   const all = [{ how: 'whole', pieces: [text] }]
   for (let i = 0; i < splitsPerCase; i++) {
     const at = [0, 1, 2].map(() => Math.floor(random() * (text.length + 1))).toSorted((a, b) => a - b)
-    const pieces = [text.slice(0, at[0]), text.slice(at[0], at[1]), text.slice(at[1], at[2]), text.slice(at[2])].filter((piece) => piece !== '')
+    const pieces = [text.slice(0, at[0]), text.slice(at[0], at[1]), text.slice(at[1], at[2]), text.slice(at[2])].filter(
+      (piece) => piece !== '',
+    )
     all.push({ how: `split at ${at.join(', ')}`, pieces })
   }
   if (text.length <= maxBytewise) all.push({ how: 'byte by byte', pieces: [...text] })
@@ -97,8 +99,10 @@ function readMessages(text: string, ended: boolean, bodyless = false): { message
 }
 
 const statusOf = (message: Message | undefined): number => Number(message?.line.slice(9, 12))
-const codeOf = (message: Message | undefined): string => /\r\nX-Haechi-Error: ([^\r]*)/.exec(message?.head ?? '')?.[1] ?? ''
-const shown = (text: string): string => JSON.stringify(text.length > 600 ? `${text.slice(0, 300)} … ${text.slice(-300)}` : text)
+const codeOf = (message: Message | undefined): string =>
+  /\r\nX-Haechi-Error: ([^\r]*)/.exec(message?.head ?? '')?.[1] ?? ''
+const shown = (text: string): string =>
+  JSON.stringify(text.length > 600 ? `${text.slice(0, 300)} … ${text.slice(-300)}` : text)
 
 /** Sends pieces so that the proxy reads them one by one, as far as it reads at all. */
 async function sendPieces(proxy: TestProxy, client: Client, pieces: readonly string[]): Promise<void> {
@@ -138,26 +142,40 @@ const get = (fields: string, behind = smuggled): string => `GET /first HTTP/1.1\
 const post = (fields: string, body: string): string => `POST /first HTTP/1.1\r\nHost: a\r\n${fields}\r\n${body}`
 const chunked = (body: string): string => post('Transfer-Encoding: chunked\r\n', body)
 
-const refuse = (name: string, bytes: string, status = 400, code = 'bad-request'): RequestCase => ({ name, bytes, expect: { refused: status, code } })
+const refuse = (name: string, bytes: string, status = 400, code = 'bad-request'): RequestCase => ({
+  name,
+  bytes,
+  expect: { refused: status, code },
+})
 const breaks = (name: string, body: string): RequestCase => ({
   name,
   bytes: chunked(body) + smuggled,
   expect: { broken: 400, code: 'body-malformed' },
 })
-const fine = (name: string, bytes: string, requests = 1, more: { backendGets?: RegExp; backendLacks?: RegExp; body?: string } = {}): RequestCase => ({
-  name,
-  bytes,
-  expect: { fine: requests, ...more },
-})
+const fine = (
+  name: string,
+  bytes: string,
+  requests = 1,
+  more: { backendGets?: RegExp; backendLacks?: RegExp; body?: string } = {},
+): RequestCase => ({ name, bytes, expect: { fine: requests, ...more } })
 
 const maxHeadBytes = 32 * 1024
 const maxHeaders = 50
 
 const requestCases: readonly RequestCase[] = [
   // Two framings, or one that can be read in two ways.
-  refuse('Content-Length before Transfer-Encoding', post('Content-Length: 5\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`)),
-  refuse('Transfer-Encoding before Content-Length', post('Transfer-Encoding: chunked\r\nContent-Length: 5\r\n', `0\r\n\r\n${smuggled}`)),
-  refuse('Content-Length: 0 with Transfer-Encoding', post('Content-Length: 0\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`)),
+  refuse(
+    'Content-Length before Transfer-Encoding',
+    post('Content-Length: 5\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
+  refuse(
+    'Transfer-Encoding before Content-Length',
+    post('Transfer-Encoding: chunked\r\nContent-Length: 5\r\n', `0\r\n\r\n${smuggled}`),
+  ),
+  refuse(
+    'Content-Length: 0 with Transfer-Encoding',
+    post('Content-Length: 0\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
   refuse('two equal Content-Length', post('Content-Length: 5\r\nContent-Length: 5\r\n', `hello${smuggled}`)),
   refuse('two different Content-Length', post('Content-Length: 5\r\nContent-Length: 0\r\n', `hello${smuggled}`)),
   refuse('Content-Length list of equals', post('Content-Length: 5, 5\r\n', `hello${smuggled}`)),
@@ -178,10 +196,16 @@ const requestCases: readonly RequestCase[] = [
   refuse('Content-Length in fullwidth digits', post('Content-Length: \xef\xbc\x95\r\n', `hello${smuggled}`)),
   refuse('space before the colon of Content-Length', post('Content-Length : 5\r\n', `hello${smuggled}`)),
   refuse('Transfer-Encoding: identity', post('Transfer-Encoding: identity\r\n', smuggled)),
-  refuse('Transfer-Encoding: chunked, chunked', post('Transfer-Encoding: chunked, chunked\r\n', `0\r\n\r\n${smuggled}`)),
+  refuse(
+    'Transfer-Encoding: chunked, chunked',
+    post('Transfer-Encoding: chunked, chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
   refuse('Transfer-Encoding: gzip, chunked', post('Transfer-Encoding: gzip, chunked\r\n', `0\r\n\r\n${smuggled}`)),
   refuse('Transfer-Encoding: chunked, gzip', post('Transfer-Encoding: chunked, gzip\r\n', `0\r\n\r\n${smuggled}`)),
-  refuse('Transfer-Encoding: chunked, identity', post('Transfer-Encoding: chunked, identity\r\n', `0\r\n\r\n${smuggled}`)),
+  refuse(
+    'Transfer-Encoding: chunked, identity',
+    post('Transfer-Encoding: chunked, identity\r\n', `0\r\n\r\n${smuggled}`),
+  ),
   refuse('Transfer-Encoding: xchunked', post('Transfer-Encoding: xchunked\r\n', `0\r\n\r\n${smuggled}`)),
   refuse('Transfer-Encoding: chunked;q=1', post('Transfer-Encoding: chunked;q=1\r\n', `0\r\n\r\n${smuggled}`)),
   refuse('Transfer-Encoding: "chunked"', post('Transfer-Encoding: "chunked"\r\n', `0\r\n\r\n${smuggled}`)),
@@ -189,11 +213,23 @@ const requestCases: readonly RequestCase[] = [
   refuse('Transfer-Encoding empty', post('Transfer-Encoding:\r\n', `0\r\n\r\n${smuggled}`)),
   refuse('Transfer-Encoding with vertical tab', post('Transfer-Encoding: \x0bchunked\r\n', `0\r\n\r\n${smuggled}`)),
   refuse('Transfer-Encoding with no-break space', post('Transfer-Encoding: chunked\xa0\r\n', `0\r\n\r\n${smuggled}`)),
-  refuse('two Transfer-Encoding', post('Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`)),
-  refuse('two Transfer-Encoding, the first identity', post('Transfer-Encoding: identity\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`)),
-  refuse('Transfer-Encoding in HTTP/1.0', `POST /first HTTP/1.0\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n${smuggled}`),
+  refuse(
+    'two Transfer-Encoding',
+    post('Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
+  refuse(
+    'two Transfer-Encoding, the first identity',
+    post('Transfer-Encoding: identity\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
+  refuse(
+    'Transfer-Encoding in HTTP/1.0',
+    `POST /first HTTP/1.0\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n${smuggled}`,
+  ),
   refuse('tab before the colon of Content-Length', post('Content-Length\t: 5\r\n', `hello${smuggled}`)),
-  refuse('space before the colon of Transfer-Encoding', post('Transfer-Encoding : chunked\r\n', `0\r\n\r\n${smuggled}`)),
+  refuse(
+    'space before the colon of Transfer-Encoding',
+    post('Transfer-Encoding : chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
   refuse('tab before the colon of Transfer-Encoding', post('Transfer-Encoding\t: chunked\r\n', `0\r\n\r\n${smuggled}`)),
   refuse('Transfer-Encoding folded', post('Transfer-Encoding:\r\n chunked\r\n', `0\r\n\r\n${smuggled}`)),
 
@@ -226,9 +262,19 @@ const requestCases: readonly RequestCase[] = [
 
   // Sizes.
   refuse('head too large', get(`A: ${'x'.repeat(maxHeadBytes)}\r\n`), 431, 'head-too-large'),
-  refuse('head that never ends', `GET /first HTTP/1.1\r\nHost: a\r\nA: ${'x'.repeat(maxHeadBytes)}`, 431, 'head-too-large'),
+  refuse(
+    'head that never ends',
+    `GET /first HTTP/1.1\r\nHost: a\r\nA: ${'x'.repeat(maxHeadBytes)}`,
+    431,
+    'head-too-large',
+  ),
   refuse('too many fields', get('A: b\r\n'.repeat(maxHeaders)), 431, 'head-too-large'),
-  refuse('target too long', `GET /${'x'.repeat(16 * 1024)} HTTP/1.1\r\nHost: a\r\n\r\n${smuggled}`, 414, 'target-too-long'),
+  refuse(
+    'target too long',
+    `GET /${'x'.repeat(16 * 1024)} HTTP/1.1\r\nHost: a\r\n\r\n${smuggled}`,
+    414,
+    'target-too-long',
+  ),
   refuse('method too long', `${'M'.repeat(65)} /first HTTP/1.1\r\nHost: a\r\n\r\n${smuggled}`),
 
   // Who is meant.
@@ -286,11 +332,23 @@ const requestCases: readonly RequestCase[] = [
   refuse('CONNECT', `CONNECT a:443 HTTP/1.1\r\nHost: a:443\r\n\r\n${smuggled}`, 501, 'not-implemented'),
   refuse('CONNECT with a path', `CONNECT /first HTTP/1.1\r\nHost: a\r\n\r\n${smuggled}`, 501, 'not-implemented'),
   refuse('unknown Expect', get('Expect: 200-maybe\r\n'), 417, 'expectation-failed'),
-  refuse('upgrade with Content-Length', post('Connection: upgrade\r\nUpgrade: x\r\nContent-Length: 5\r\n', `hello${smuggled}`)),
-  refuse('upgrade with chunks', post('Connection: upgrade\r\nUpgrade: x\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`)),
+  refuse(
+    'upgrade with Content-Length',
+    post('Connection: upgrade\r\nUpgrade: x\r\nContent-Length: 5\r\n', `hello${smuggled}`),
+  ),
+  refuse(
+    'upgrade with chunks',
+    post('Connection: upgrade\r\nUpgrade: x\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
   refuse('Connection naming Host', get('Connection: close, host\r\n')),
-  refuse('Connection naming Content-Length', post('Connection: Content-Length\r\nContent-Length: 5\r\n', `hello${smuggled}`)),
-  refuse('Connection naming Transfer-Encoding', post('Connection: transfer-encoding\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`)),
+  refuse(
+    'Connection naming Content-Length',
+    post('Connection: Content-Length\r\nContent-Length: 5\r\n', `hello${smuggled}`),
+  ),
+  refuse(
+    'Connection naming Transfer-Encoding',
+    post('Connection: transfer-encoding\r\nTransfer-Encoding: chunked\r\n', `0\r\n\r\n${smuggled}`),
+  ),
   refuse('Connection with a parameter', get('Connection: close; x\r\n')),
   refuse('Connection with no token', get('Connection: "close"\r\n')),
 
@@ -338,8 +396,18 @@ const requestCases: readonly RequestCase[] = [
   { name: 'chunk broken off', bytes: chunked('50\r\nhello'), thenEnd: true, expect: { broken: 0, code: '' } },
   { name: 'last chunk missing', bytes: chunked('5\r\nhello\r\n'), thenEnd: true, expect: { broken: 0, code: '' } },
   { name: 'last line missing', bytes: chunked('5\r\nhello\r\n0\r\n'), thenEnd: true, expect: { broken: 0, code: '' } },
-  { name: 'body broken off', bytes: post('Content-Length: 500\r\n', smuggled), thenEnd: true, expect: { broken: 0, code: '' } },
-  { name: 'head broken off', bytes: 'GET /first HTTP/1.1\r\nHost: a\r\n', thenEnd: true, expect: { broken: 0, code: '' } },
+  {
+    name: 'body broken off',
+    bytes: post('Content-Length: 500\r\n', smuggled),
+    thenEnd: true,
+    expect: { broken: 0, code: '' },
+  },
+  {
+    name: 'head broken off',
+    bytes: 'GET /first HTTP/1.1\r\nHost: a\r\n',
+    thenEnd: true,
+    expect: { broken: 0, code: '' },
+  },
 
   // Legal neighbours: a test that only refuses proves nothing.
   fine('plain', get('', '')),
@@ -359,32 +427,63 @@ const requestCases: readonly RequestCase[] = [
   fine('obs-text in a value', get('A: \xe9\xff\x80\r\n', ''), 1, { backendGets: /^A: \xe9\xff\x80\r$/m }),
   fine('empty values', get('A:\r\nB: \r\n', ''), 1, { backendGets: /^A:\r$/m }),
   fine('every byte of a token', get("!#$%&'*+-.^_`|~09azAZ: b\r\n", '')),
-  fine('other methods', `PROPFIND /first HTTP/1.1\r\nHost: a\r\n\r\n`, 1, { backendGets: /^PROPFIND \/first HTTP\/1\.1\r$/m }),
+  fine('other methods', `PROPFIND /first HTTP/1.1\r\nHost: a\r\n\r\n`, 1, {
+    backendGets: /^PROPFIND \/first HTTP\/1\.1\r$/m,
+  }),
   fine('long head', get(`A: ${'x'.repeat(maxHeadBytes - 200)}\r\n`, ''), 1, { backendGets: /^A: x{32568}\r$/m }),
   fine('long target', `GET /${'x'.repeat(16 * 1024 - 1)} HTTP/1.1\r\nHost: a\r\n\r\n`),
   fine('as many fields as allowed', get('A: b\r\n'.repeat(maxHeaders - 1), '')),
-  fine('odd but legal target', "GET /a//b/../%00?x=[]|^\"<>\\{}`&y HTTP/1.1\r\nHost: a\r\n\r\n"),
+  fine('odd but legal target', 'GET /a//b/../%00?x=[]|^"<>\\{}`&y HTTP/1.1\r\nHost: a\r\n\r\n'),
   fine('Host with port', 'GET /first HTTP/1.1\r\nHost: a.example-1:8080\r\n\r\n'),
   fine('Host IPv6', 'GET /first HTTP/1.1\r\nHost: [2001:db8::1]:8080\r\n\r\n'),
   fine('HTTP/1.0 without Host', 'GET /first HTTP/1.0\r\n\r\n', 1, { backendGets: /^Host: 127\.0\.0\.1:\d+\r$/m }),
-  fine('absolute-form', 'GET HTTP://A/first HTTP/1.1\r\nHost: a\r\n\r\n', 1, { backendGets: /^GET \/first HTTP\/1\.1\r$/m }),
-  fine('absolute-form without path', 'GET http://a?x HTTP/1.1\r\nHost: a\r\n\r\n', 1, { backendGets: /^GET \/\?x HTTP\/1\.1\r$/m }),
+  fine('absolute-form', 'GET HTTP://A/first HTTP/1.1\r\nHost: a\r\n\r\n', 1, {
+    backendGets: /^GET \/first HTTP\/1\.1\r$/m,
+  }),
+  fine('absolute-form without path', 'GET http://a?x HTTP/1.1\r\nHost: a\r\n\r\n', 1, {
+    backendGets: /^GET \/\?x HTTP\/1\.1\r$/m,
+  }),
   fine('OPTIONS asterisk', 'OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n'),
   fine('chunk extensions', chunked('5;a;b=c;d="e f"\r\nhello\r\n0;x\r\n\r\n'), 1, { body: 'hello' }),
-  fine('trailers', chunked('5\r\nhello\r\n0\r\nX-Sum: 1\r\nempty:\r\n\r\n'), 1, { body: 'hello', backendGets: /^X-Sum: 1\r$/m }),
-  fine('chunk sizes with zeros and both cases', chunked(`005\r\nhello\r\nA\r\n0123456789\r\na\r\n0123456789\r\n000\r\n\r\n`), 1, {
-    body: 'hello01234567890123456789',
+  fine('trailers', chunked('5\r\nhello\r\n0\r\nX-Sum: 1\r\nempty:\r\n\r\n'), 1, {
+    body: 'hello',
+    backendGets: /^X-Sum: 1\r$/m,
   }),
-  fine('Connection takes a field away', get('Connection: x-secret, , close\r\nX-Secret: 1\r\n', ''), 1, { backendLacks: /x-secret/i }),
-  fine('TE and Keep-Alive end here', get('TE: trailers\r\nKeep-Alive: 5\r\n', ''), 1, { backendLacks: /^(TE|Keep-Alive):/im }),
-  ...['h2c', 'H2C', 'websocket, h2c', 'h2c-14', 'HTTP/2.0', 'TLS/1.2'].map((name) =>
-    fine(`upgrade to ${name} is not passed on, nor its settings`, get(`Connection: Upgrade, HTTP2-Settings\r\nUpgrade: ${name}\r\nHTTP2-Settings: AAMAAABk\r\n`, ''), 1, { backendLacks: /^(Upgrade|HTTP2-Settings|Connection):/im }),
+  fine(
+    'chunk sizes with zeros and both cases',
+    chunked(`005\r\nhello\r\nA\r\n0123456789\r\na\r\n0123456789\r\n000\r\n\r\n`),
+    1,
+    { body: 'hello01234567890123456789' },
   ),
-  fine('settings of h2c that Connection does not name', get('HTTP2-Settings: AAMAAABk\r\n', ''), 1, { backendLacks: /^HTTP2-Settings:/im }),
-  fine('a body with an upgrade to h2c is a body', post('Connection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 5\r\n', 'hello'), 1, { body: 'hello', backendLacks: /^Upgrade:/im }),
+  fine('Connection takes a field away', get('Connection: x-secret, , close\r\nX-Secret: 1\r\n', ''), 1, {
+    backendLacks: /x-secret/i,
+  }),
+  fine('TE and Keep-Alive end here', get('TE: trailers\r\nKeep-Alive: 5\r\n', ''), 1, {
+    backendLacks: /^(TE|Keep-Alive):/im,
+  }),
+  ...['h2c', 'H2C', 'websocket, h2c', 'h2c-14', 'HTTP/2.0', 'TLS/1.2'].map((name) =>
+    fine(
+      `upgrade to ${name} is not passed on, nor its settings`,
+      get(`Connection: Upgrade, HTTP2-Settings\r\nUpgrade: ${name}\r\nHTTP2-Settings: AAMAAABk\r\n`, ''),
+      1,
+      { backendLacks: /^(Upgrade|HTTP2-Settings|Connection):/im },
+    ),
+  ),
+  fine('settings of h2c that Connection does not name', get('HTTP2-Settings: AAMAAABk\r\n', ''), 1, {
+    backendLacks: /^HTTP2-Settings:/im,
+  }),
+  fine(
+    'a body with an upgrade to h2c is a body',
+    post('Connection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 5\r\n', 'hello'),
+    1,
+    { body: 'hello', backendLacks: /^Upgrade:/im },
+  ),
   fine('Upgrade that Connection does not name', get('Upgrade: x\r\n', ''), 1, { backendLacks: /^Upgrade:/im }),
   fine('Expect: 100-Continue', post('Expect: 100-Continue\r\nContent-Length: 5\r\n', 'hello'), 1, { body: 'hello' }),
-  { ...fine('half-closed after the body', post('Content-Length: 5\r\n', 'hello'), 1, { body: 'hello' }), thenEnd: true },
+  {
+    ...fine('half-closed after the body', post('Content-Length: 5\r\n', 'hello'), 1, { body: 'hello' }),
+    thenEnd: true,
+  },
   { ...fine('half-closed after the chunks', chunked('5\r\nhello\r\n0\r\n\r\n'), 1, { body: 'hello' }), thenEnd: true },
 ]
 
@@ -399,7 +498,8 @@ class RecordingBackend {
     this.backend = await Backend.start((socket, _data, whole) => {
       this.#texts.set(socket, whole)
       const { messages } = readMessages(whole, false)
-      for (let i = this.#answered.get(socket) ?? 0; i < messages.length; i++) socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')
+      for (let i = this.#answered.get(socket) ?? 0; i < messages.length; i++)
+        socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')
       this.#answered.set(socket, messages.length)
     })
   }
@@ -449,24 +549,41 @@ test.after.always(async () => {
   await responder?.close()
 })
 
-async function runRequest(t: ExecutionContext, { name, expect, thenEnd }: RequestCase, how: string, pieces: readonly string[]): Promise<void> {
+async function runRequest(
+  t: ExecutionContext,
+  { name, expect, thenEnd }: RequestCase,
+  how: string,
+  pieces: readonly string[],
+): Promise<void> {
   const where = `${name}, ${how}; replay: SEED=${seed} ava node/proxy/http/strictness.test.ts`
   recorder.mark()
   const client = requestProxy.client()
   try {
     await sendPieces(requestProxy, client, pieces)
     if (thenEnd === true) client.socket.end()
-    if ('fine' in expect) await until(`answers: ${where}; ${shown(client.text)}`, () => client.ended || client.closed || finals(client.text).length >= expect.fine)
+    if ('fine' in expect)
+      await until(
+        `answers: ${where}; ${shown(client.text)}`,
+        () => client.ended || client.closed || finals(client.text).length >= expect.fine,
+      )
     else await until(`the connection ends: ${where}; ${shown(client.text)}`, () => client.ended || client.closed)
   } finally {
     client.close()
   }
   // Whatever this connection still had on its way to the backend is there before the answer to a later request; and service goes on.
-  t.regex(await requestProxy.once('GET /fence HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'), /^HTTP\/1\.1 200 /, where)
+  t.regex(
+    await requestProxy.once('GET /fence HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'),
+    /^HTTP\/1\.1 200 /,
+    where,
+  )
   const answers = finals(client.text)
   const seen = recorder.since()
   if ('fine' in expect) {
-    t.deepEqual(answers.map(statusOf), Array.from({ length: expect.fine }, () => 200), `${where}: ${shown(client.text)}`)
+    t.deepEqual(
+      answers.map(statusOf),
+      Array.from({ length: expect.fine }, () => 200),
+      `${where}: ${shown(client.text)}`,
+    )
     t.is(seen.messages.length, expect.fine, `${where}: ${shown(seen.text)}`)
     t.deepEqual(seen.rests, [], where)
     if (expect.body !== undefined) t.is(seen.messages[0]!.body, expect.body, where)
@@ -481,11 +598,17 @@ async function runRequest(t: ExecutionContext, { name, expect, thenEnd }: Reques
     t.regex(answers[0]!.head, /\r\nConnection: close\r\n/, where)
     t.is(readMessages(client.text, true).rest, '', `${where}: the answer is whole and alone`)
   }
-  t.deepEqual(seen.messages.map(({ line }) => line), [], `${where}: no request came through`)
+  t.deepEqual(
+    seen.messages.map(({ line }) => line),
+    [],
+    `${where}: no request came through`,
+  )
   if ('refused' in expect) t.deepEqual(seen.rests, [], `${where}: the backend got nothing`)
   else {
     if (thenEnd !== true) t.notRegex(seen.text, /smuggled/, where)
-    await until(`the backend's connection breaks off: ${where}`, () => recorder.since().rests.every(({ open }) => !open))
+    await until(`the backend's connection breaks off: ${where}`, () =>
+      recorder.since().rests.every(({ open }) => !open),
+    )
   }
 }
 
@@ -513,11 +636,21 @@ interface ResponseCase {
    * `status`: one whole answer; with `code` when it is Haechi's own. `torn`: the answer begins and visibly breaks off.
    * `kept`: whether the backend's connection serves the next request (checked when given).
    */
-  readonly expect: { readonly status: number; readonly code?: string; readonly body?: string; readonly kept?: boolean } | { readonly torn: true }
+  readonly expect:
+    | { readonly status: number; readonly code?: string; readonly body?: string; readonly kept?: boolean }
+    | { readonly torn: true }
 }
 
-const bad = (name: string, bytes: string): ResponseCase => ({ name, bytes, expect: { status: 502, code: 'bad-member-response', kept: false } })
-const normalized = (name: string, bytes: string, body: string): ResponseCase => ({ name, bytes, expect: { status: 200, body, kept: false } })
+const bad = (name: string, bytes: string): ResponseCase => ({
+  name,
+  bytes,
+  expect: { status: 502, code: 'bad-member-response', kept: false },
+})
+const normalized = (name: string, bytes: string, body: string): ResponseCase => ({
+  name,
+  bytes,
+  expect: { status: 200, body, kept: false },
+})
 const torn = (name: string, bytes: string): ResponseCase => ({ name, bytes, expect: { torn: true } })
 const stray = 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\nX-Stray: 1\r\n\r\nstray'
 const ok = (fields: string, body: string): string => `HTTP/1.1 200 OK\r\n${fields}\r\n${body}`
@@ -558,10 +691,30 @@ const responseCases: readonly ResponseCase[] = [
   bad('flood of 1xx', 'HTTP/1.1 102 Processing\r\n\r\n'.repeat(100)),
   { ...bad('1xx with a fault', `HTTP/1.1 103 Early Hints\r\nA b\r\n\r\n${ok('Content-Length: 0\r\n', '')}`) },
 
-  { name: 'closed before any byte', bytes: '', thenEnd: true, expect: { status: 502, code: 'member-closed', kept: false } },
-  { name: 'closed in the head', bytes: 'HTTP/1.1 200 OK\r\nContent-', thenEnd: true, expect: { status: 502, code: 'member-closed', kept: false } },
-  { name: 'closed before the empty line', bytes: 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n', thenEnd: true, expect: { status: 502, code: 'member-closed' } },
-  { name: 'closed after a 1xx', bytes: 'HTTP/1.1 103 Early Hints\r\n\r\n', thenEnd: true, expect: { status: 502, code: 'member-closed' } },
+  {
+    name: 'closed before any byte',
+    bytes: '',
+    thenEnd: true,
+    expect: { status: 502, code: 'member-closed', kept: false },
+  },
+  {
+    name: 'closed in the head',
+    bytes: 'HTTP/1.1 200 OK\r\nContent-',
+    thenEnd: true,
+    expect: { status: 502, code: 'member-closed', kept: false },
+  },
+  {
+    name: 'closed before the empty line',
+    bytes: 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n',
+    thenEnd: true,
+    expect: { status: 502, code: 'member-closed' },
+  },
+  {
+    name: 'closed after a 1xx',
+    bytes: 'HTTP/1.1 103 Early Hints\r\n\r\n',
+    thenEnd: true,
+    expect: { status: 502, code: 'member-closed' },
+  },
 
   { ...torn('body broken off', ok('Content-Length: 50\r\n', 'hello')), thenEnd: true },
   { ...torn('chunk broken off', okChunked('50\r\nhello')), thenEnd: true },
@@ -574,22 +727,68 @@ const responseCases: readonly ResponseCase[] = [
   torn('chunk size of 17 digits', okChunked('10000000000000005\r\nhello\r\n0\r\n\r\n')),
   torn('trailer Content-Length', okChunked('5\r\nhello\r\n0\r\nContent-Length: 0\r\n\r\n')),
 
-  { name: 'excess behind a length', bytes: ok('Content-Length: 5\r\n', `hello${stray}`), expect: { status: 200, body: 'hello', kept: false } },
-  { name: 'excess behind length zero', bytes: ok('Content-Length: 0\r\n', stray), expect: { status: 200, body: '', kept: false } },
-  { name: 'excess behind chunks', bytes: okChunked(`5\r\nhello\r\n0\r\n\r\n${stray}`), expect: { status: 200, body: 'hello', kept: false } },
+  {
+    name: 'excess behind a length',
+    bytes: ok('Content-Length: 5\r\n', `hello${stray}`),
+    expect: { status: 200, body: 'hello', kept: false },
+  },
+  {
+    name: 'excess behind length zero',
+    bytes: ok('Content-Length: 0\r\n', stray),
+    expect: { status: 200, body: '', kept: false },
+  },
+  {
+    name: 'excess behind chunks',
+    bytes: okChunked(`5\r\nhello\r\n0\r\n\r\n${stray}`),
+    expect: { status: 200, body: 'hello', kept: false },
+  },
   { name: '204 with body', bytes: `HTTP/1.1 204 No Content\r\n\r\n${stray}`, expect: { status: 204, kept: false } },
-  { name: '204 with length', bytes: 'HTTP/1.1 204 No Content\r\nContent-Length: 5\r\n\r\nhello', expect: { status: 204, kept: false } },
-  { name: '204 with length, body to come', bytes: 'HTTP/1.1 204 No Content\r\nContent-Length: 5\r\n\r\n', expect: { status: 204, kept: false } },
-  { name: '204 with chunks to come', bytes: 'HTTP/1.1 204 No Content\r\nTransfer-Encoding: chunked\r\n\r\n', expect: { status: 204, kept: false } },
-  { name: '304 with body', bytes: `HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\nhello`, expect: { status: 304, kept: false } },
-  { name: 'HEAD with body', method: 'HEAD', bytes: ok('Content-Length: 5\r\n', 'hello'), expect: { status: 200, body: '', kept: false } },
-  { name: 'HEAD with chunks', method: 'HEAD', bytes: okChunked('5\r\nhello\r\n0\r\n\r\n'), expect: { status: 200, body: '', kept: false } },
+  {
+    name: '204 with length',
+    bytes: 'HTTP/1.1 204 No Content\r\nContent-Length: 5\r\n\r\nhello',
+    expect: { status: 204, kept: false },
+  },
+  {
+    name: '204 with length, body to come',
+    bytes: 'HTTP/1.1 204 No Content\r\nContent-Length: 5\r\n\r\n',
+    expect: { status: 204, kept: false },
+  },
+  {
+    name: '204 with chunks to come',
+    bytes: 'HTTP/1.1 204 No Content\r\nTransfer-Encoding: chunked\r\n\r\n',
+    expect: { status: 204, kept: false },
+  },
+  {
+    name: '304 with body',
+    bytes: `HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\nhello`,
+    expect: { status: 304, kept: false },
+  },
+  {
+    name: 'HEAD with body',
+    method: 'HEAD',
+    bytes: ok('Content-Length: 5\r\n', 'hello'),
+    expect: { status: 200, body: '', kept: false },
+  },
+  {
+    name: 'HEAD with chunks',
+    method: 'HEAD',
+    bytes: okChunked('5\r\nhello\r\n0\r\n\r\n'),
+    expect: { status: 200, body: '', kept: false },
+  },
 
   // Sloppy, with one reading.
   normalized('two spaces before the status', 'HTTP/1.1  200 OK\r\nContent-Length: 0\r\n\r\n', ''),
   normalized('leading empty line', `\r\n${ok('Content-Length: 0\r\n', '')}`, ''),
-  normalized('Content-Length and Transfer-Encoding', ok('Content-Length: 5\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n'), ''),
-  normalized('Transfer-Encoding and Content-Length', ok('Transfer-Encoding: chunked\r\nContent-Length: 5\r\n', '0\r\n\r\n'), ''),
+  normalized(
+    'Content-Length and Transfer-Encoding',
+    ok('Content-Length: 5\r\nTransfer-Encoding: chunked\r\n', '0\r\n\r\n'),
+    '',
+  ),
+  normalized(
+    'Transfer-Encoding and Content-Length',
+    ok('Transfer-Encoding: chunked\r\nContent-Length: 5\r\n', '0\r\n\r\n'),
+    '',
+  ),
   normalized('two equal Content-Length', ok('Content-Length: 5\r\nContent-Length: 5\r\n', 'hello'), 'hello'),
   normalized('Content-Length list', ok('Content-Length: 5, 5\r\n', 'hello'), 'hello'),
   normalized('folded field', ok('A: b\r\n c\r\nContent-Length: 0\r\n', ''), ''),
@@ -598,30 +797,106 @@ const responseCases: readonly ResponseCase[] = [
   normalized('space before a colon', ok('Content-Length : 5\r\n', 'hello'), 'hello'),
   normalized('chunk with bare LF', okChunked('5\nhello\n0\n\n'), 'hello'),
   normalized('trailer with bare LF', okChunked('5\r\nhello\r\n0\r\nA: b\n\r\n'), 'hello'),
-  { name: 'status 600', bytes: 'HTTP/1.1 600 OK\r\nContent-Length: 0\r\n\r\n', expect: { status: 600, body: '', kept: true } },
-  { ...normalized('Transfer-Encoding: identity', ok('Transfer-Encoding: identity\r\nContent-Type: a/b\r\n', 'hello'), 'hello'), thenEnd: true },
+  {
+    name: 'status 600',
+    bytes: 'HTTP/1.1 600 OK\r\nContent-Length: 0\r\n\r\n',
+    expect: { status: 600, body: '', kept: true },
+  },
+  {
+    ...normalized(
+      'Transfer-Encoding: identity',
+      ok('Transfer-Encoding: identity\r\nContent-Type: a/b\r\n', 'hello'),
+      'hello',
+    ),
+    thenEnd: true,
+  },
 
   // Legal neighbours.
   { name: 'length', bytes: ok('Content-Length: 5\r\n', 'hello'), expect: { status: 200, body: 'hello', kept: true } },
-  { name: 'chunks with extension and trailer', bytes: okChunked('5;a="b"\r\nhello\r\n0\r\nX-Sum: 1\r\n\r\n'), expect: { status: 200, body: 'hello', kept: true } },
-  { name: 'chunks for HTTP/1.0', version: '1.0', bytes: okChunked('5\r\nhello\r\n1\r\n!\r\n0\r\n\r\n'), expect: { status: 200, body: 'hello!' } },
+  {
+    name: 'chunks with extension and trailer',
+    bytes: okChunked('5;a="b"\r\nhello\r\n0\r\nX-Sum: 1\r\n\r\n'),
+    expect: { status: 200, body: 'hello', kept: true },
+  },
+  {
+    name: 'chunks for HTTP/1.0',
+    version: '1.0',
+    bytes: okChunked('5\r\nhello\r\n1\r\n!\r\n0\r\n\r\n'),
+    expect: { status: 200, body: 'hello!' },
+  },
   { name: 'until the end', bytes: ok('', 'hello'), thenEnd: true, expect: { status: 200, body: 'hello', kept: false } },
-  { name: 'HTTP/1.0 until the end', bytes: 'HTTP/1.0 200 OK\r\n\r\nhello', thenEnd: true, expect: { status: 200, body: 'hello', kept: false } },
-  { name: 'HTTP/1.0 with length', bytes: 'HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nhello', expect: { status: 200, body: 'hello', kept: false } },
-  { name: 'Connection: close', bytes: ok('Connection: close\r\nContent-Length: 5\r\n', 'hello'), expect: { status: 200, body: 'hello', kept: false } },
-  { name: 'no reason', bytes: 'HTTP/1.1 200 \r\nContent-Length: 5\r\n\r\nhello', expect: { status: 200, body: 'hello', kept: true } },
-  { name: 'no blank behind the status', bytes: 'HTTP/1.1 200\r\nContent-Length: 5\r\n\r\nhello', expect: { status: 200, body: 'hello', kept: true } },
-  { name: 'obs-text in the reason', bytes: 'HTTP/1.1 200 Tr\xe8s bien\r\ncontent-length:5\r\n\r\nhello', expect: { status: 200, body: 'hello', kept: true } },
-  { name: 'odd status', bytes: 'HTTP/1.1 599 Odd\r\nContent-Length: 0\r\n\r\n', expect: { status: 599, body: '', kept: true } },
-  { name: 'a few 1xx', bytes: `${'HTTP/1.1 103 Early Hints\r\nA: b\r\n\r\n'.repeat(3)}${ok('Content-Length: 5\r\n', 'hello')}`, clientGets: /^(HTTP\/1\.1 103 Early Hints\r\nA: b\r\n\r\n){3}HTTP\/1\.1 200 /, expect: { status: 200, body: 'hello', kept: true } },
+  {
+    name: 'HTTP/1.0 until the end',
+    bytes: 'HTTP/1.0 200 OK\r\n\r\nhello',
+    thenEnd: true,
+    expect: { status: 200, body: 'hello', kept: false },
+  },
+  {
+    name: 'HTTP/1.0 with length',
+    bytes: 'HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nhello',
+    expect: { status: 200, body: 'hello', kept: false },
+  },
+  {
+    name: 'Connection: close',
+    bytes: ok('Connection: close\r\nContent-Length: 5\r\n', 'hello'),
+    expect: { status: 200, body: 'hello', kept: false },
+  },
+  {
+    name: 'no reason',
+    bytes: 'HTTP/1.1 200 \r\nContent-Length: 5\r\n\r\nhello',
+    expect: { status: 200, body: 'hello', kept: true },
+  },
+  {
+    name: 'no blank behind the status',
+    bytes: 'HTTP/1.1 200\r\nContent-Length: 5\r\n\r\nhello',
+    expect: { status: 200, body: 'hello', kept: true },
+  },
+  {
+    name: 'obs-text in the reason',
+    bytes: 'HTTP/1.1 200 Tr\xe8s bien\r\ncontent-length:5\r\n\r\nhello',
+    expect: { status: 200, body: 'hello', kept: true },
+  },
+  {
+    name: 'odd status',
+    bytes: 'HTTP/1.1 599 Odd\r\nContent-Length: 0\r\n\r\n',
+    expect: { status: 599, body: '', kept: true },
+  },
+  {
+    name: 'a few 1xx',
+    bytes: `${'HTTP/1.1 103 Early Hints\r\nA: b\r\n\r\n'.repeat(3)}${ok('Content-Length: 5\r\n', 'hello')}`,
+    clientGets: /^(HTTP\/1\.1 103 Early Hints\r\nA: b\r\n\r\n){3}HTTP\/1\.1 200 /,
+    expect: { status: 200, body: 'hello', kept: true },
+  },
   { name: '204', bytes: 'HTTP/1.1 204 No Content\r\n\r\n', expect: { status: 204, kept: true } },
-  { name: '304 with the length of what it is not', bytes: 'HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\n', expect: { status: 304, kept: true } },
-  { name: 'HEAD with length', method: 'HEAD', bytes: ok('Content-Length: 5\r\n', ''), expect: { status: 200, body: '', kept: true } },
-  { name: 'long head', bytes: ok(`A: ${'x'.repeat(maxHeadBytes - 200)}\r\nContent-Length: 5\r\n`, 'hello'), expect: { status: 200, body: 'hello', kept: true } },
-  { name: 'large body', bytes: ok('Content-Length: 300000\r\n', 'y'.repeat(300_000)), expect: { status: 200, body: 'y'.repeat(300_000) } },
+  {
+    name: '304 with the length of what it is not',
+    bytes: 'HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\n',
+    expect: { status: 304, kept: true },
+  },
+  {
+    name: 'HEAD with length',
+    method: 'HEAD',
+    bytes: ok('Content-Length: 5\r\n', ''),
+    expect: { status: 200, body: '', kept: true },
+  },
+  {
+    name: 'long head',
+    bytes: ok(`A: ${'x'.repeat(maxHeadBytes - 200)}\r\nContent-Length: 5\r\n`, 'hello'),
+    expect: { status: 200, body: 'hello', kept: true },
+  },
+  {
+    name: 'large body',
+    bytes: ok('Content-Length: 300000\r\n', 'y'.repeat(300_000)),
+    expect: { status: 200, body: 'y'.repeat(300_000) },
+  },
 ]
 
-async function runResponse(t: ExecutionContext, one: ResponseCase, how: string, pieces: readonly string[]): Promise<void> {
+async function runResponse(
+  t: ExecutionContext,
+  one: ResponseCase,
+  how: string,
+  pieces: readonly string[],
+): Promise<void> {
   const where = `${one.name}, ${how}; replay: SEED=${seed} ava node/proxy/http/strictness.test.ts`
   let used: Socket | undefined
   let asked = 0
@@ -651,7 +926,10 @@ async function runResponse(t: ExecutionContext, one: ResponseCase, how: string, 
   try {
     const version = one.version ?? '1.1'
     client.send(`${one.method ?? 'GET'} /first HTTP/${version}\r\nHost: a\r\n\r\n`)
-    const read = () => readMessages(client.text, client.ended && client.error === '', head).messages.filter((message) => statusOf(message) >= 200)
+    const read = () =>
+      readMessages(client.text, client.ended && client.error === '', head).messages.filter(
+        (message) => statusOf(message) >= 200,
+      )
     if ('torn' in one.expect) {
       // A reset, not an orderly end: that is what every client takes for a failure.
       await until(`the client's connection fails: ${where}`, () => client.closed)
@@ -667,7 +945,8 @@ async function runResponse(t: ExecutionContext, one: ResponseCase, how: string, 
     }
     t.is(asked, 1, where)
     const isOver = 'torn' in one.expect || one.expect.kept === false
-    const ends = () => until(`the backend's connection is closed: ${where}`, () => used!.destroyed || used!.readableEnded)
+    const ends = () =>
+      until(`the backend's connection is closed: ${where}`, () => used!.destroyed || used!.readableEnded)
     // What is left over may still be under way, and nobody can know of it before it is there.
     if (isOver && pieces.length > 1) await ends()
     // A later request, by another client: never an answer from what was left over.

@@ -35,7 +35,8 @@ export class RequestVariables {
 
   /** Takes the values of the request that `marks` has just read. */
   capture(head: Head, buffer: Buffer, marks: RequestMarks): void {
-    this.#hostEnd = head.hostEnd - head.hostStart > maxValueBytes ? 0 : copy(this.#bytes, 0, buffer, head.hostStart, head.hostEnd)
+    this.#hostEnd =
+      head.hostEnd - head.hostStart > maxValueBytes ? 0 : copy(this.#bytes, 0, buffer, head.hostStart, head.hostEnd)
     this.#nameEnd = nameEnd(this.#bytes, 0, this.#hostEnd)
     this.#idEnd = marks.writeId(this.#bytes, this.#hostEnd)
   }
@@ -65,7 +66,11 @@ export class RequestVariables {
 
   #readEnds(): Ends {
     const { sourcePort, destination, destinationPort } = this.#client.connection.endpoints
-    return { client_port: ascii(String(sourcePort)), server_ip: ascii(destination), port: ascii(String(destinationPort)) }
+    return {
+      client_port: ascii(String(sourcePort)),
+      server_ip: ascii(destination),
+      port: ascii(String(destinationPort)),
+    }
   }
 }
 
@@ -85,7 +90,8 @@ export class ByteTemplate {
   /** @returns the position after what was written */
   write(target: Buffer, from: number, variables: RequestVariables): number {
     let at = from
-    for (const part of this.#parts) at = typeof part === 'string' ? variables.write(part, target, at) : put(target, at, part)
+    for (const part of this.#parts)
+      at = typeof part === 'string' ? variables.write(part, target, at) : put(target, at, part)
     return at
   }
 }

@@ -30,28 +30,37 @@ const optionalMs = (duration: string | undefined): number => (duration === undef
 export function healthPlan(pool: Pool): HealthPlan {
   const { passiveHealth, panicThreshold, slowStart, drainTimeout, closeOnDown, circuitBreaker, maintenance } = pool
   return {
-    ejection: passiveHealth === undefined ? undefined : {
-      failures: passiveHealth.failures,
-      ejectionMs: durationMs(passiveHealth.ejectionTime),
-      maxEjectionMs: durationMs(passiveHealth.maxEjectionTime),
-      maxEjected: passiveHealth.maxEjected,
-    },
-    errorRate: passiveHealth?.errorRate === undefined ? undefined : {
-      share: passiveHealth.errorRate,
-      windowMs: durationMs(passiveHealth.window),
-      minimumRequests: passiveHealth.minimumRequests,
-    },
+    ejection:
+      passiveHealth === undefined
+        ? undefined
+        : {
+            failures: passiveHealth.failures,
+            ejectionMs: durationMs(passiveHealth.ejectionTime),
+            maxEjectionMs: durationMs(passiveHealth.maxEjectionTime),
+            maxEjected: passiveHealth.maxEjected,
+          },
+    errorRate:
+      passiveHealth?.errorRate === undefined
+        ? undefined
+        : {
+            share: passiveHealth.errorRate,
+            windowMs: durationMs(passiveHealth.window),
+            minimumRequests: passiveHealth.minimumRequests,
+          },
     failing: rangesOf(passiveHealth?.statuses ?? defaultFailures),
     panicThreshold: panicThreshold ?? 0,
     slowStartMs: optionalMs(slowStart),
     drainMs: optionalMs(drainTimeout),
     closeOnDown: closeOnDown ?? false,
     checksRole: checksRole(pool.healthCheck),
-    circuit: circuitBreaker === undefined ? undefined : {
-      failures: circuitBreaker.failures,
-      openMs: durationMs(circuitBreaker.openTime),
-      trials: circuitBreaker.trials,
-    },
+    circuit:
+      circuitBreaker === undefined
+        ? undefined
+        : {
+            failures: circuitBreaker.failures,
+            openMs: durationMs(circuitBreaker.openTime),
+            trials: circuitBreaker.trials,
+          },
     maintenance,
   }
 }

@@ -38,7 +38,8 @@ class Rules {
     this.anyHost = route.exactHosts.length === 0 && route.hostSuffixes.length === 0 && this.hostRegex === undefined
     this.exactPaths = route.exactPaths.map(bytes)
     this.pathRegex = route.pathRegex === '' ? undefined : regexOf(route.pathRegex)
-    const every = route.paths.length === 0 ? this.exactPaths.length === 0 && this.pathRegex === undefined : route.paths.includes('')
+    const every =
+      route.paths.length === 0 ? this.exactPaths.length === 0 && this.pathRegex === undefined : route.paths.includes('')
     this.anyPath = every
     // The longest first: it is the one that a rewrite replaces.
     this.prefixes = every ? [] : route.paths.toSorted((a, b) => b.length - a.length).map(bytes)
@@ -49,7 +50,10 @@ class Rules {
     this.cookies = route.cookies.length === 0 ? undefined : new ValueRules(route.cookies, bytes)
     this.query = route.query.length === 0 ? undefined : new ValueRules(route.query, bytes)
     this.sources = route.sources
-    this.more = this.methods !== 0 || route.sources.length > 0 || route.headers.length + route.cookies.length + route.query.length > 0
+    this.more =
+      this.methods !== 0 ||
+      route.sources.length > 0 ||
+      route.headers.length + route.cookies.length + route.query.length > 0
   }
 }
 
@@ -103,10 +107,17 @@ export class Matcher {
       }
     }
     // A route with exact hosts and others is in the second list, and is asked for the exact ones there.
-    this.#exactBeside = listener.routes.map((route, index) => (any.includes(index) && route.exactHosts.length > 0 ? new Set(route.exactHosts) : undefined))
+    this.#exactBeside = listener.routes.map((route, index) =>
+      any.includes(index) && route.exactHosts.length > 0 ? new Set(route.exactHosts) : undefined,
+    )
     this.#anyHost = any
     this.#needsHost = this.#rules.some((rules) => !rules.anyHost)
-    this.#needsPath = listener.normalizePath === 'forward' || listener.routes.some((route, index) => !this.#rules[index]!.anyPath || route.rewrite !== undefined || route.redirect?.prefix !== undefined)
+    this.#needsPath =
+      listener.normalizePath === 'forward' ||
+      listener.routes.some(
+        (route, index) =>
+          !this.#rules[index]!.anyPath || route.rewrite !== undefined || route.redirect?.prefix !== undefined,
+      )
   }
   readonly #exactBeside: readonly (ReadonlySet<string> | undefined)[]
 
@@ -137,7 +148,8 @@ export class Matcher {
         hostMatches = true
       } else index = any[j++]!
       const rules = this.#rules[index]!
-      if (!hostMatches && !rules.anyHost && !this.#hostMatches(index, rules, host, buffer, head.hostStart, hostEnd)) continue
+      if (!hostMatches && !rules.anyHost && !this.#hostMatches(index, rules, host, buffer, head.hostStart, hostEnd))
+        continue
       if (!rules.anyPath && !this.#pathMatches(rules)) continue
       if (rules.more && !this.#moreMatches(rules, head, buffer, source)) continue
       if (rules.anyPath) this.prefixLength = 0
@@ -201,13 +213,19 @@ export class Matcher {
       this.prefixLength = length
       return true
     }
-    for (let i = 0; i < exactPaths.length; i++) if (this.#odd ? generousMatch(path, start, end, exactPaths[i]!) : same(path, start, end, exactPaths[i]!)) return true
+    for (let i = 0; i < exactPaths.length; i++)
+      if (this.#odd ? generousMatch(path, start, end, exactPaths[i]!) : same(path, start, end, exactPaths[i]!))
+        return true
     return rules.pathRegex !== undefined && rules.pathRegex.test(path, start, end)
   }
 
   #moreMatches(rules: Rules, head: Head, buffer: Buffer, source: Uint8Array): boolean {
     if (rules.methods !== 0 && (rules.methods & (1 << head.method)) === 0) {
-      if (head.method !== Method.other || !rules.otherMethods.some((name) => same(buffer, head.start, head.methodEnd, name))) return false
+      if (
+        head.method !== Method.other ||
+        !rules.otherMethods.some((name) => same(buffer, head.start, head.methodEnd, name))
+      )
+        return false
     }
     if (rules.headers !== undefined && !rules.headers.headers(head, buffer)) return false
     if (rules.cookies !== undefined && !rules.cookies.cookies(head, buffer)) return false

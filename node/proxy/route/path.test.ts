@@ -55,7 +55,10 @@ for (const [path, matched, resolved] of cases) {
   })
 }
 
-const segment = fc.oneof(fc.constantFrom('', '.', '..', 'a', 'b.c', '%41', '%2e', '%2E.', '~', '%7e', ';', 'x;y', '...'), fc.stringMatching(/^[a-z0-9._~-]{0,5}$/))
+const segment = fc.oneof(
+  fc.constantFrom('', '.', '..', 'a', 'b.c', '%41', '%2e', '%2E.', '~', '%7e', ';', 'x;y', '...'),
+  fc.stringMatching(/^[a-z0-9._~-]{0,5}$/),
+)
 const paths = fc.array(segment, { minLength: 1, maxLength: 6 }).map((list) => `/${list.join('/')}`)
 
 test('resolved paths are what the URL Standard makes of them, apart from empty segments and escapes', (t) => {

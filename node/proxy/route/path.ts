@@ -14,7 +14,8 @@ const question = 0x3f
 export type PathMode = 'match' | 'forward' | 'off'
 
 const unreserved = new Uint8Array(256)
-for (const char of '-._~0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ') unreserved[char.charCodeAt(0)] = 1
+for (const char of '-._~0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ')
+  unreserved[char.charCodeAt(0)] = 1
 
 function hex(byte: number | undefined): number {
   if (byte === undefined) return -1
@@ -115,7 +116,8 @@ export function generousPrefix(path: Uint8Array, start: number, end: number, pre
     at = pastParameters(path, at, end)
     if (widthAt(path, at, end) === 0) return -1
     // Segments without a name count as little as `//`.
-    for (let width = widthAt(path, at, end); width > 0; width = widthAt(path, at, end)) at = pastParameters(path, at + width, end)
+    for (let width = widthAt(path, at, end); width > 0; width = widthAt(path, at, end))
+      at = pastParameters(path, at + width, end)
   }
   return at === end || path[at] === semicolon || widthAt(path, at, end) > 0 ? at - start : -1
 }

@@ -33,8 +33,11 @@ export function persistencePlan(pool: Pool): PersistencePlan | undefined {
     maxEntries,
     ipv6PrefixLength,
     attributes:
-      `; Path=${cookie.path}` + (cookie.domain === undefined ? '' : `; Domain=${cookie.domain}`) + (maxAge === 0 ? '' : `; Max-Age=${maxAge}`) +
-      (cookie.httpOnly ? '; HttpOnly' : '') + sameSites[cookie.sameSite],
+      `; Path=${cookie.path}` +
+      (cookie.domain === undefined ? '' : `; Domain=${cookie.domain}`) +
+      (maxAge === 0 ? '' : `; Max-Age=${maxAge}`) +
+      (cookie.httpOnly ? '; HttpOnly' : '') +
+      sameSites[cookie.sameSite],
     secure: cookie.secure,
     removed: type === 'cookie' && !cookie.toMember,
   }

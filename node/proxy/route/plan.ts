@@ -116,28 +116,37 @@ export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<s
     bySource: route.split === 'source',
     redirect: route.redirect === undefined ? undefined : redirectOf(route.redirect),
     respond: route.respond,
-    rewrite: rewrite === undefined ? undefined : {
-      prefix: rewrite.prefix === undefined ? undefined : withoutSlash(rewrite.prefix),
-      regex: rewrite.regex ?? '',
-      replacement: rewrite.replacement ?? '',
-      host: rewrite.host ?? '',
-    },
+    rewrite:
+      rewrite === undefined
+        ? undefined
+        : {
+            prefix: rewrite.prefix === undefined ? undefined : withoutSlash(rewrite.prefix),
+            regex: rewrite.regex ?? '',
+            replacement: rewrite.replacement ?? '',
+            host: rewrite.host ?? '',
+          },
     headerEdits: headerEditsOf(route.headers),
     maxRequestBodyBytes: route.maxRequestBodyBytes,
     rewriteResponse: route.rewriteResponse,
-    mirror: mirror === undefined ? undefined : { pool: indexOf(mirror.pool), percent: mirror.percent, maxBodyBytes: mirror.maxBodyBytes },
+    mirror:
+      mirror === undefined
+        ? undefined
+        : { pool: indexOf(mirror.pool), percent: mirror.percent, maxBodyBytes: mirror.maxBodyBytes },
     requestMs: msOf(timeouts?.request),
     serverIdleMs: msOf(timeouts?.serverIdle),
     tunnelMs: msOf(timeouts?.tunnel),
-    retries: retries === undefined ? undefined : {
-      attempts: retries.attempts,
-      onConnectFailure: retries.after.includes('connect-failure'),
-      onReset: retries.after.includes('reset'),
-      onTimeout: retries.after.includes('timeout'),
-      statuses: retries.statuses,
-      budgetPercent: retries.budgetPercent,
-      maxBodyBytes: retries.maxBodyBytes,
-    },
+    retries:
+      retries === undefined
+        ? undefined
+        : {
+            attempts: retries.attempts,
+            onConnectFailure: retries.after.includes('connect-failure'),
+            onReset: retries.after.includes('reset'),
+            onTimeout: retries.after.includes('timeout'),
+            statuses: retries.statuses,
+            budgetPercent: retries.budgetPercent,
+            maxBodyBytes: retries.maxBodyBytes,
+          },
   }
 }
 
@@ -155,7 +164,15 @@ function valueRuleOf(rule: ValueRule, name: string): ValueRulePlan {
 
 function redirectOf(redirect: Redirect): RedirectPlan {
   const { status, scheme, host, port, path, prefix, keepQuery } = redirect
-  return { status, scheme, host, port, path, prefix: prefix === undefined ? undefined : withoutSlash(prefix), keepQuery }
+  return {
+    status,
+    scheme,
+    host,
+    port,
+    path,
+    prefix: prefix === undefined ? undefined : withoutSlash(prefix),
+    keepQuery,
+  }
 }
 
 /** Of a listener or a route; undefined when there is nothing to edit. */

@@ -36,7 +36,8 @@ export class RetryBudget {
   /** Takes one retry from the budget. @returns false: there is none left */
   take(nowMs: number): boolean {
     const at = this.#turn(nowMs)
-    if (this.#sumOfRetries >= Math.floor((this.#sumOfRequests * this.#percent) / 100) + retriesPerSecond * seconds) return false
+    if (this.#sumOfRetries >= Math.floor((this.#sumOfRequests * this.#percent) / 100) + retriesPerSecond * seconds)
+      return false
     this.#retries[at]!++
     this.#sumOfRetries++
     return true

@@ -36,7 +36,9 @@ export class ValueRules {
       let holds = false
       for (let field = 0; field < head.count && !holds; field++) {
         const base = field * fieldStride
-        holds = equalsIgnoreCase(buffer, head.fields[base]!, head.fields[base + 1]!, rule.name) && holdsFor(rule, buffer, head.fields[base + 2]!, head.fields[base + 3]!)
+        holds =
+          equalsIgnoreCase(buffer, head.fields[base]!, head.fields[base + 1]!, rule.name) &&
+          holdsFor(rule, buffer, head.fields[base + 2]!, head.fields[base + 3]!)
       }
       if (holds === rule.not) return false
     }

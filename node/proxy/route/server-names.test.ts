@@ -10,9 +10,13 @@ const plan = (hosts: readonly string[]): { exactHosts: string[]; hostSuffixes: s
 })
 
 test('the first route in order decides, whether it names the host or has a wildcard for it', (t) => {
-  const names = new ServerNames([['*.shop.test', 'a.test'], ['b.shop.test', 'shop.test'], ['*.test'], ['a.test']].map(plan))
+  const names = new ServerNames(
+    [['*.shop.test', 'a.test'], ['b.shop.test', 'shop.test'], ['*.test'], ['a.test']].map(plan),
+  )
   t.deepEqual(
-    ['b.shop.test', 'x.y.shop.test', 'shop.test', 'a.test', 'c.test', 'test', '', '.test', 'b.shop.test.'].map((name) => names.find(name)),
+    ['b.shop.test', 'x.y.shop.test', 'shop.test', 'a.test', 'c.test', 'test', '', '.test', 'b.shop.test.'].map((name) =>
+      names.find(name),
+    ),
     [0, 0, 1, 0, 2, noRoute, noRoute, noRoute, noRoute],
   )
 })
@@ -24,7 +28,10 @@ test('the same as walking through all routes', (t) => {
   fc.assert(
     fc.property(fc.array(fc.array(host, { maxLength: 3 }), { maxLength: 8 }), name, (routes, asked) => {
       const plans = routes.map(plan)
-      const first = plans.findIndex(({ exactHosts, hostSuffixes }) => exactHosts.includes(asked) || hostSuffixes.some((suffix) => asked.endsWith(suffix)))
+      const first = plans.findIndex(
+        ({ exactHosts, hostSuffixes }) =>
+          exactHosts.includes(asked) || hostSuffixes.some((suffix) => asked.endsWith(suffix)),
+      )
       return new ServerNames(plans).find(asked) === first
     }),
     { numRuns: 1000 },

@@ -115,43 +115,50 @@ function hashName(hash: Pool['hash']): string {
   return hash.on === 'header' ? hash.name.toLowerCase() : hash.name
 }
 
-export function compileTable(revision: number, document: ConfigurationDocument, slots: Slots, memory: FilterMemory): RouteTable {
+export function compileTable(
+  revision: number,
+  document: ConfigurationDocument,
+  slots: Slots,
+  memory: FilterMemory,
+): RouteTable {
   const poolIndex = new Map(document.pools.map((pool, index) => [pool.name, index]))
   const vips = new Map(document.vips.map((vip) => [vip.name, vip.address]))
   return {
     revision,
-    pools: document.pools.map((pool) => ({ pool, tlsOf: memberTlsOf(pool) })).map(({ pool, tlsOf }) => ({
-      name: pool.name,
-      slot: slots.pool(pool.name),
-      balance: pool.balance,
-      hashOn: pool.hash?.on ?? 'source',
-      hashName: hashName(pool.hash),
-      loadFactor: (pool.hash?.balanceFactor ?? 0) / 100,
-      dynamicWeights: pool.dynamicWeights ?? false,
-      minimumMembers: pool.minimumMembers ?? 1,
-      members: pool.members.map((member: ExpandedMember) => ({
-        name: member.name,
-        slot: slots.member(pool.name, member.name),
-        address: member.address,
-        port: member.port,
-        weight: member.weight,
-        maxConnections: member.maxConnections ?? 0,
-        priority: member.priority ?? 0,
-        backup: member.backup ?? false,
-        tls: tlsOf(member.hostName),
+    pools: document.pools
+      .map((pool) => ({ pool, tlsOf: memberTlsOf(pool) }))
+      .map(({ pool, tlsOf }) => ({
+        name: pool.name,
+        slot: slots.pool(pool.name),
+        balance: pool.balance,
+        hashOn: pool.hash?.on ?? 'source',
+        hashName: hashName(pool.hash),
+        loadFactor: (pool.hash?.balanceFactor ?? 0) / 100,
+        dynamicWeights: pool.dynamicWeights ?? false,
+        minimumMembers: pool.minimumMembers ?? 1,
+        members: pool.members.map((member: ExpandedMember) => ({
+          name: member.name,
+          slot: slots.member(pool.name, member.name),
+          address: member.address,
+          port: member.port,
+          weight: member.weight,
+          maxConnections: member.maxConnections ?? 0,
+          priority: member.priority ?? 0,
+          backup: member.backup ?? false,
+          tls: tlsOf(member.hostName),
+        })),
+        connectMs: durationMs(pool.connectTimeout),
+        serverIdleMs: durationMs(pool.serverIdleTimeout),
+        keepAliveMs: durationMs(pool.keepAlive),
+        retries: pool.retries,
+        maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
+        connectionReuse: pool.connectionReuse ?? 'safe',
+        proxyVersion: proxyVersionOf(pool.sendProxyProtocol),
+        maxConnections: pool.maxConnections ?? 0,
+        queue: queueOf(pool),
+        persistence: persistencePlan(pool),
+        health: healthPlan(pool),
       })),
-      connectMs: durationMs(pool.connectTimeout),
-      serverIdleMs: durationMs(pool.serverIdleTimeout),
-      keepAliveMs: durationMs(pool.keepAlive),
-      retries: pool.retries,
-      maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
-      connectionReuse: pool.connectionReuse ?? 'safe',
-      proxyVersion: proxyVersionOf(pool.sendProxyProtocol),
-      maxConnections: pool.maxConnections ?? 0,
-      queue: queueOf(pool),
-      persistence: persistencePlan(pool),
-      health: healthPlan(pool),
-    })),
     listeners: document.listeners.map((listener) => ({
       name: listener.name,
       slot: slots.listener(listener.name),

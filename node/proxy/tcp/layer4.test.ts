@@ -9,7 +9,10 @@ const front = '127.15.2.1'
 const get = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'
 const v1 = 'PROXY TCP4 203.0.113.7 198.51.100.9 40123 443\r\n'
 
-async function withProxy(use: (proxy: TestProxy, started: (backend: Promise<Backend>) => Promise<Backend>) => Promise<void>, workers = 1): Promise<void> {
+async function withProxy(
+  use: (proxy: TestProxy, started: (backend: Promise<Backend>) => Promise<Backend>) => Promise<void>,
+  workers = 1,
+): Promise<void> {
   const proxy = await TestProxy.start(workers)
   const backends: Backend[] = []
   try {
@@ -57,7 +60,12 @@ test('http: the address of a PROXY header is the client’s, in both versions an
     t.is(backend.received[0]!.split('X-Forwarded-For: 203.0.113.7\r\n').length, 3)
     one.close()
     const two = proxy.client()
-    const header = proxyHeader(2, { source: '2001:db8::5', destination: '2001:db8::1', sourcePort: 5, destinationPort: 443 })
+    const header = proxyHeader(2, {
+      source: '2001:db8::5',
+      destination: '2001:db8::1',
+      sourcePort: 5,
+      destinationPort: 443,
+    })
     for (const byte of header) {
       two.socket.write(Buffer.from([byte]))
       await new Promise((resolve) => setImmediate(resolve))
@@ -80,7 +88,9 @@ test('http: the address of a PROXY header is the client’s, in both versions an
 test('a connection without a PROXY header is closed and counted; one that brings nothing is no error', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(Backend.answering('ok'))
-    await proxy.apply(proxy.document([backend.port], { listener: { proxyProtocol: 'accept', requestHeadTimeout: '300ms' } }))
+    await proxy.apply(
+      proxy.document([backend.port], { listener: { proxyProtocol: 'accept', requestHeadTimeout: '300ms' } }),
+    )
     const plain = proxy.client()
     plain.send(get)
     await plain.ends()
@@ -104,7 +114,11 @@ test('a connection without a PROXY header is closed and counted; one that brings
 test('trustedSources: others have no header, and cannot claim an address', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(Backend.answering('ok'))
-    await proxy.apply(proxy.document([backend.port], { listener: { proxyProtocol: 'accept', trustedSources: ['127.15.2.0/28', '2001:db8::/32'] } }))
+    await proxy.apply(
+      proxy.document([backend.port], {
+        listener: { proxyProtocol: 'accept', trustedSources: ['127.15.2.0/28', '2001:db8::/32'] },
+      }),
+    )
     const from = (address: string): Client => new Client(proxy.port, '127.0.0.1', address)
     const trusted = from('127.15.2.9')
     trusted.send(v1 + get)
@@ -124,7 +138,12 @@ test('trustedSources: others have no header, and cannot claim an address', async
 test('tcp: what comes behind a PROXY header in the same packet reaches the member, with a header of its own', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(Backend.start((socket, data) => void socket.write(`echo ${data.length}`)))
-    await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'tcp', proxyProtocol: 'accept' }, pool: { sendProxyProtocol: 'v1' } }))
+    await proxy.apply(
+      proxy.document([backend.port], {
+        listener: { protocol: 'tcp', proxyProtocol: 'accept' },
+        pool: { sendProxyProtocol: 'v1' },
+      }),
+    )
     const client = proxy.client()
     client.send(`${v1}hello`)
     await client.gets('echo')
@@ -140,7 +159,9 @@ test('tcp: what comes behind a PROXY header in the same packet reaches the membe
 test('tcp: version 2 names the client and where it had connected to', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(Backend.start(() => undefined))
-    await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'tcp' }, pool: { sendProxyProtocol: 'v2' } }))
+    await proxy.apply(
+      proxy.document([backend.port], { listener: { protocol: 'tcp' }, pool: { sendProxyProtocol: 'v2' } }),
+    )
     const client = proxy.client()
     client.send('hello')
     await until('it comes', () => backend.received[0]?.endsWith('hello') === true)
@@ -148,7 +169,10 @@ test('tcp: version 2 names the client and where it had connected to', async (t) 
     const length = scanProxyHeader(bytes, 0, bytes.length)
     t.is(bytes.toString('latin1', length), 'hello')
     t.deepEqual(readProxyHeader(bytes, 0, length), {
-      source: '127.0.0.1', sourcePort: (client.socket.address() as AddressInfo).port, destination: '127.0.0.1', destinationPort: proxy.port,
+      source: '127.0.0.1',
+      sourcePort: (client.socket.address() as AddressInfo).port,
+      destination: '127.0.0.1',
+      destinationPort: proxy.port,
     })
     client.close()
   })
@@ -171,7 +195,9 @@ test('http: with PROXY headers to members each client has connections of its own
     t.is(backend.accepted, 2)
     for (const [i, client] of [one, two].entries()) {
       const { port } = client.socket.address() as AddressInfo
-      t.true(backend.received[i]!.startsWith(`PROXY TCP4 127.0.0.1 127.0.0.1 ${port} ${proxy.port}\r\nGET / HTTP/1.1\r\n`))
+      t.true(
+        backend.received[i]!.startsWith(`PROXY TCP4 127.0.0.1 127.0.0.1 ${port} ${proxy.port}\r\nGET / HTTP/1.1\r\n`),
+      )
       t.is(backend.received[i]!.split('PROXY').length, 2, 'one header for each connection')
     }
     one.close()
@@ -205,7 +231,9 @@ test('a range of ports: all are served, memberPort same reaches the same port, a
       const document = (portEnd: number): unknown => ({
         haechi: 1,
         pools: [{ name: 'many', healthCheck: { type: 'none' }, members: [{ name: 'm', address: members, port: 9 }] }],
-        listeners: [{ name: 'many', address: front, port: start, portEnd, protocol: 'tcp', pool: 'many', memberPort: 'same' }],
+        listeners: [
+          { name: 'many', address: front, port: start, portEnd, protocol: 'tcp', pool: 'many', memberPort: 'same' },
+        ],
       })
       const asks = async (port: number): Promise<string> => {
         const client = new Client(port, front)
@@ -240,7 +268,8 @@ test('bug: ports of a move that had failed were still listened on after it was t
   await withProxy(async (proxy, started) => {
     try {
       const backend = await started(Backend.answering('ok'))
-      const document = (portEnd: number): unknown => proxy.document([backend.port], { listener: { address: front, port: start, portEnd } })
+      const document = (portEnd: number): unknown =>
+        proxy.document([backend.port], { listener: { address: front, port: start, portEnd } })
       await proxy.apply(document(start + 1))
       await proxy.apply(document(start + 4))
       t.regex(proxy.proxy.listeners()[0]!.error, /in use by another program/)
@@ -261,7 +290,8 @@ test('a range that changes keeps its connections', async (t) => {
   const start = await freePorts(4)
   await withProxy(async (proxy, started) => {
     const backend = await started(Backend.answering('ok'))
-    const document = (port: number, portEnd: number): unknown => proxy.document([backend.port], { listener: { address: front, port, portEnd } })
+    const document = (port: number, portEnd: number): unknown =>
+      proxy.document([backend.port], { listener: { address: front, port, portEnd } })
     await proxy.apply(document(start, start + 2))
     const client = new Client(start + 2, front)
     client.send(get)
@@ -280,7 +310,8 @@ test('a range that changes keeps its connections', async (t) => {
 /** A member that grants every upgrade and sends back what it gets. */
 function granting(): Promise<Backend> {
   return Backend.start((socket, data) => {
-    if (data.toString().includes('Upgrade: websocket')) socket.write('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n')
+    if (data.toString().includes('Upgrade: websocket'))
+      socket.write('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n')
     else socket.write(data)
   })
 }
@@ -314,7 +345,10 @@ test('two hundred WebSockets are held through a hundred changes of the document,
   await withProxy(async (proxy, started) => {
     const backend = await started(granting())
     const document = (i: number): unknown => ({
-      ...(proxy.document([backend.port], { listener: { tunnelTimeout: `${60 + i}s`, maxConnections: 5000 + i }, pool: { retries: i % 3 } }) as object),
+      ...(proxy.document([backend.port], {
+        listener: { tunnelTimeout: `${60 + i}s`, maxConnections: 5000 + i },
+        pool: { retries: i % 3 },
+      }) as object),
       vips: i % 2 === 0 ? [] : [{ name: 'v', address: '127.15.2.200' }],
     })
     await proxy.apply(document(0))
@@ -334,7 +368,10 @@ test('two hundred WebSockets are held through a hundred changes of the document,
     t.is(clients.filter((client) => client.ended || client.closed).length, 0)
     t.is(proxy.proxy.listeners()[0]!.connections, 200)
     for (const client of clients) client.socket.end()
-    await until('all is given back', () => proxy.proxy.listeners()[0]!.connections === 0 && proxy.proxy.members()[0]!.active === 0)
+    await until(
+      'all is given back',
+      () => proxy.proxy.listeners()[0]!.connections === 0 && proxy.proxy.members()[0]!.active === 0,
+    )
     t.deepEqual(errors(proxy), {})
   }, 2)
 })

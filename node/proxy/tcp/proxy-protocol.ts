@@ -74,7 +74,11 @@ function areExtensions(buffer: Buffer, start: number, from: number, end: number)
     if (end - at < 3) return false
     const length = buffer.readUInt16BE(at + 1)
     if (at + 3 + length > end) return false
-    if (buffer[at] === crc32cType && (length !== 4 || buffer.readUInt32BE(at + 3) !== crc32c(buffer, start, end, at + 3))) return false
+    if (
+      buffer[at] === crc32cType &&
+      (length !== 4 || buffer.readUInt32BE(at + 3) !== crc32c(buffer, start, end, at + 3))
+    )
+      return false
     at += 3 + length
   }
   return true
@@ -101,13 +105,17 @@ export function readProxyHeader(buffer: Buffer, start: number, length: number): 
   switch (buffer[start + 13]) {
     case 0x11:
       return {
-        source: text(buffer, at, 4), destination: text(buffer, at + 4, 4),
-        sourcePort: buffer.readUInt16BE(at + 8), destinationPort: buffer.readUInt16BE(at + 10),
+        source: text(buffer, at, 4),
+        destination: text(buffer, at + 4, 4),
+        sourcePort: buffer.readUInt16BE(at + 8),
+        destinationPort: buffer.readUInt16BE(at + 10),
       }
     case 0x21:
       return {
-        source: text(buffer, at, 16), destination: text(buffer, at + 16, 16),
-        sourcePort: buffer.readUInt16BE(at + 32), destinationPort: buffer.readUInt16BE(at + 34),
+        source: text(buffer, at, 16),
+        destination: text(buffer, at + 16, 16),
+        sourcePort: buffer.readUInt16BE(at + 32),
+        destinationPort: buffer.readUInt16BE(at + 34),
       }
     default:
       return undefined
@@ -134,7 +142,14 @@ function readLine(buffer: Buffer, start: number, length: number): Endpoints | nu
   if (line === 'UNKNOWN' || line.startsWith('UNKNOWN ')) return null
   const [family, source, destination, sourcePort, destinationPort, more] = line.split(' ')
   if (family !== 'TCP4' && family !== 'TCP6') return undefined
-  if (source === undefined || destination === undefined || sourcePort === undefined || destinationPort === undefined || more !== undefined) return undefined
+  if (
+    source === undefined ||
+    destination === undefined ||
+    sourcePort === undefined ||
+    destinationPort === undefined ||
+    more !== undefined
+  )
+    return undefined
   const read = family === 'TCP4' ? readIpv4 : readIpv6
   const [from, to] = [read(source), read(destination)]
   if (from === undefined || to === undefined || !isPort(sourcePort) || !isPort(destinationPort)) return undefined
@@ -150,7 +165,12 @@ function readIpv6(address: string): string | undefined {
   const words = new Uint32Array(4)
   const family = parseAddress(address, words)
   if (family === 0) return undefined
-  const bytes = [...words.subarray(0, family === 4 ? 1 : 4)].flatMap((word) => [word >>> 24, (word >>> 16) & 0xff, (word >>> 8) & 0xff, word & 0xff])
+  const bytes = [...words.subarray(0, family === 4 ? 1 : 4)].flatMap((word) => [
+    word >>> 24,
+    (word >>> 16) & 0xff,
+    (word >>> 8) & 0xff,
+    word & 0xff,
+  ])
   return spelling(ipaddr.fromByteArray(bytes))
 }
 function isPort(value: string): boolean {
@@ -168,7 +188,10 @@ export function proxyHeader(version: 1 | 2, endpoints: Endpoints | undefined): B
 function line(endpoints: Endpoints | undefined): Buffer {
   if (endpoints === undefined) return Buffer.from('PROXY UNKNOWN\r\n', 'latin1')
   const { family, source, destination } = sameFamily(endpoints)
-  return Buffer.from(`PROXY TCP${family} ${source.toString()} ${destination.toString()} ${endpoints.sourcePort} ${endpoints.destinationPort}\r\n`, 'latin1')
+  return Buffer.from(
+    `PROXY TCP${family} ${source.toString()} ${destination.toString()} ${endpoints.sourcePort} ${endpoints.destinationPort}\r\n`,
+    'latin1',
+  )
 }
 
 function binary(endpoints: Endpoints | undefined): Buffer {
@@ -198,7 +221,10 @@ function sameFamily(endpoints: Endpoints): SameFamily {
   // A zone means nothing to another machine.
   const source = ipaddr.parse(withoutZone(endpoints.source))
   // Of a client that has gone meanwhile only its own address is known.
-  const destination = endpoints.destination === '' ? ipaddr.parse(source instanceof ipaddr.IPv4 ? '0.0.0.0' : '::') : ipaddr.parse(withoutZone(endpoints.destination))
+  const destination =
+    endpoints.destination === ''
+      ? ipaddr.parse(source instanceof ipaddr.IPv4 ? '0.0.0.0' : '::')
+      : ipaddr.parse(withoutZone(endpoints.destination))
   if (source instanceof ipaddr.IPv4 && destination instanceof ipaddr.IPv4) return { family: 4, source, destination }
   return { family: 6, source: asIpv6(source), destination: asIpv6(destination) }
 }

@@ -22,7 +22,13 @@ export class ProxyHeaderReader implements ConnectionOwner, Timed {
    * Exactly one of the two is called. `done`: the connection has another owner to get; `rest` is what came behind the header.
    * `failed`: it is closed.
    */
-  constructor(runtime: Runtime, listener: ListenerRuntime, connection: Connection, done: (rest: Buffer | undefined) => void, failed: () => void) {
+  constructor(
+    runtime: Runtime,
+    listener: ListenerRuntime,
+    connection: Connection,
+    done: (rest: Buffer | undefined) => void,
+    failed: () => void,
+  ) {
     this.#runtime = runtime
     this.#listener = listener
     this.#connection = connection

@@ -16,7 +16,11 @@ const get = 'GET / HTTP/1.1\r\nHost: one.test\r\nConnection: close\r\n\r\n'
 async function withProxy(use: (proxy: TestProxy) => Promise<void>): Promise<void> {
   const proxy = await TestProxy.start(1)
   try {
-    await proxy.proxy.setTlsMaterial({ keyPairs: [pair], authorities: [await authority.material()], ticketKeys: new Uint8Array(48).map((_, i) => i * 3) })
+    await proxy.proxy.setTlsMaterial({
+      keyPairs: [pair],
+      authorities: [await authority.material()],
+      ticketKeys: new Uint8Array(48).map((_, i) => i * 3),
+    })
     await use(proxy)
   } finally {
     await proxy.stop()
@@ -52,7 +56,11 @@ test('https: the header comes before the handshake, and the client’s address i
   const backend = await Backend.answering('ok')
   try {
     await withProxy(async (proxy) => {
-      await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one'] }, proxyProtocol: 'accept' } }))
+      await proxy.apply(
+        proxy.document([backend.port], {
+          listener: { protocol: 'https', tls: { certificates: ['one'] }, proxyProtocol: 'accept' },
+        }),
+      )
       for (const apart of [true, false]) {
         for (const version of [1, 2] as const) {
           t.regex(await through(proxy.port, proxyHeader(version, endpoints), apart, get), /200 OK[^]*ok$/)
@@ -98,7 +106,12 @@ test('to members with TLS: the header goes before the handshake, over http and t
   try {
     await withProxy(async (proxy) => {
       for (const protocol of ['http', 'tcp']) {
-        await proxy.apply(proxy.document([member.port], { listener: { protocol }, pool: { sendProxyProtocol: 'v1', tls: { authority: 'one', serverName: 'one.test' } } }))
+        await proxy.apply(
+          proxy.document([member.port], {
+            listener: { protocol },
+            pool: { sendProxyProtocol: 'v1', tls: { authority: 'one', serverName: 'one.test' } },
+          }),
+        )
         const client = proxy.client()
         client.send(get)
         await client.gets(/200 OK[^]*ok$/)
@@ -123,15 +136,26 @@ test('tls-passthrough: the header is taken off, and the rest goes through unopen
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   try {
     await withProxy(async (proxy) => {
-      await proxy.apply(proxy.document([(server.address() as AddressInfo).port], { listener: { protocol: 'tls-passthrough', proxyProtocol: 'accept' } }))
-      for (const apart of [true, false]) t.regex(await through(proxy.port, proxyHeader(2, endpoints), apart, get), /200 OK[^]*ok$/)
+      await proxy.apply(
+        proxy.document([(server.address() as AddressInfo).port], {
+          listener: { protocol: 'tls-passthrough', proxyProtocol: 'accept' },
+        }),
+      )
+      for (const apart of [true, false])
+        t.regex(await through(proxy.port, proxyHeader(2, endpoints), apart, get), /200 OK[^]*ok$/)
     })
   } finally {
     server.close()
   }
 })
 
-const quiet: ConnectionOwner = { connected: () => undefined, received: () => undefined, ended: () => undefined, drained: () => undefined, closed: () => undefined }
+const quiet: ConnectionOwner = {
+  connected: () => undefined,
+  received: () => undefined,
+  ended: () => undefined,
+  drained: () => undefined,
+  closed: () => undefined,
+}
 
 test('every descriptor is counted once, and no longer than it is open', async (t) => {
   let used = 0
@@ -140,7 +164,11 @@ test('every descriptor is counted once, and no longer than it is open', async (t
   const early: Buffer[] = []
   const acceptor: Acceptor = await transport.listen({ host: '127.15.2.20', port: 4433, backlog: 16 }, (connection) => {
     // What comes before the handshake is begun belongs to it.
-    connection.owner = { ...quiet, received: (_, buffer, start, end) => void early.push(Buffer.from(buffer.subarray(start, end))), closed: () => undefined }
+    connection.owner = {
+      ...quiet,
+      received: (_, buffer, start, end) => void early.push(Buffer.from(buffer.subarray(start, end))),
+      closed: () => undefined,
+    }
     accepted.push(connection)
   })
   t.is(used, 1)
@@ -149,14 +177,32 @@ test('every descriptor is counted once, and no longer than it is open', async (t
   await until('accepted', () => accepted.length === 3)
   t.is(used, 7)
   // A handshake that fails, and one that succeeds.
-  const serverTls = { default: { context: createSecureContext({ cert: pair.chain, key: pair.key }), ocspResponse: undefined }, needsName: false, clientCertificate: 'none' as const, alpn: [] }
+  const serverTls = {
+    default: { context: createSecureContext({ cert: pair.chain, key: pair.key }), ocspResponse: undefined },
+    needsName: false,
+    clientCertificate: 'none' as const,
+    alpn: [],
+  }
   let failed = 0
-  transport.secure(accepted[0]!, serverTls, Buffer.from('no handshake'), { secured: () => undefined, failed: () => failed++ })
-  const clientTls = { context: createSecureContext({ ca: authority.pem }), serverName: 'one.test', verify: true, alpn: [], session: () => undefined, keep: () => undefined }
+  transport.secure(accepted[0]!, serverTls, Buffer.from('no handshake'), {
+    secured: () => undefined,
+    failed: () => failed++,
+  })
+  const clientTls = {
+    context: createSecureContext({ ca: authority.pem }),
+    serverName: 'one.test',
+    verify: true,
+    alpn: [],
+    session: () => undefined,
+    keep: () => undefined,
+  }
   let secured: Connection | undefined
   const inside = transport.connect('127.15.2.20', 4433, quiet, clientTls)
   await until('accepted', () => accepted.length === 4)
-  transport.secure(accepted[3]!, serverTls, early.length === 0 ? undefined : Buffer.concat(early), { secured: (connection) => (secured = connection), failed: () => failed++ })
+  transport.secure(accepted[3]!, serverTls, early.length === 0 ? undefined : Buffer.concat(early), {
+    secured: (connection) => (secured = connection),
+    failed: () => failed++,
+  })
   await until('both', () => failed === 1 && secured !== undefined)
   secured!.owner = quiet
   for (const connection of [...outgoing, ...accepted.slice(1, 3), inside, secured!]) connection.close()

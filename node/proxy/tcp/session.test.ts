@@ -118,7 +118,10 @@ test('a side that does not take its bytes pauses the other, in both directions',
   const { client } = session(proxy)
   const member = proxy.last
   member.connects()
-  for (const [from, to] of [[client, member], [member, client]] as const) {
+  for (const [from, to] of [
+    [client, member],
+    [member, client],
+  ] as const) {
     to.stuck = true
     from.receives('x')
     t.true(from.paused)
@@ -128,7 +131,10 @@ test('a side that does not take its bytes pauses the other, in both directions',
 })
 
 /** Failures in a row that passive health has seen of the only member, after what `end` does with its connection. */
-async function failuresAfter(proxy: FakeProxy, end: (member: FakeConnection, client: FakeConnection) => void): Promise<number> {
+async function failuresAfter(
+  proxy: FakeProxy,
+  end: (member: FakeConnection, client: FakeConnection) => void,
+): Promise<number> {
   const { client } = session(proxy)
   proxy.last.connects()
   end(proxy.last, client)
@@ -153,7 +159,13 @@ test('a member is not at fault when the client ends first, when it has answered,
   const proxy = FakeProxy.with(1, tcp, { passiveHealth: {} })
   const fails = (): Promise<number> => failuresAfter(proxy, (member) => member.peerEnds())
   t.is(await fails(), 1)
-  t.is(await failuresAfter(proxy, (member, client) => (client.receives('line of a log'), client.peerEnds(), member.peerEnds())), 0)
+  t.is(
+    await failuresAfter(
+      proxy,
+      (member, client) => (client.receives('line of a log'), client.peerEnds(), member.peerEnds()),
+    ),
+    0,
+  )
   t.is(await fails(), 1)
   t.is(await failuresAfter(proxy, (member) => (member.receives('answer'), member.breaks('ECONNRESET'))), 0)
   t.is(await fails(), 1)

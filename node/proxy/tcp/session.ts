@@ -60,7 +60,14 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
   #finished = false
 
   /** `port`: where the client has connected to. `named`: of a tls-passthrough listener; else all goes to the listener's pool. */
-  constructor(runtime: Runtime, listener: ListenerRuntime, client: Connection, port: number, gone: () => void, named?: NamedRoute) {
+  constructor(
+    runtime: Runtime,
+    listener: ListenerRuntime,
+    client: Connection,
+    port: number,
+    gone: () => void,
+    named?: NamedRoute,
+  ) {
     this.#runtime = runtime
     this.#listener = listener
     this.#client = client
@@ -70,7 +77,12 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     const route = named === undefined ? undefined : listener.plan.routes[named.route]
     this.#priority = route?.priority
     this.#tunnelMs = route === undefined || route.tunnelMs === 0 ? listener.plan.tunnelMs : route.tunnelMs
-    this.#answerMs = named === undefined ? 0 : route === undefined || route.serverIdleMs === 0 ? named.pool.plan.serverIdleMs : route.serverIdleMs
+    this.#answerMs =
+      named === undefined
+        ? 0
+        : route === undefined || route.serverIdleMs === 0
+          ? named.pool.plan.serverIdleMs
+          : route.serverIdleMs
     this.#address = ascii(client.remoteAddress)
     this.#facts = new SessionFacts(this.#pool, listener.observer, named?.route, named?.serverName)
     this.#key = this.#pool?.keyOfAddress(this.#address) ?? 0
@@ -94,9 +106,12 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     this.#index = -1
     // Nobody overtakes those who wait already.
     if (pool?.queue?.waits === true && this.#tried.length === 0) return this.#wait(pool.queue)
-    if (pool !== undefined) [this.#index, this.#stick] = chooseFor(this.#client.remoteAddress, this.#stick, pool, this.#tried, this.#key)
-    if (this.#index < 0 && pool?.queue !== undefined && pool.full && this.#tried.length === 0) return this.#wait(pool.queue)
-    if (pool === undefined || this.#index < 0) return this.#fail(this.#tried.length === 0 ? 'no-member-available' : this.#failure)
+    if (pool !== undefined)
+      [this.#index, this.#stick] = chooseFor(this.#client.remoteAddress, this.#stick, pool, this.#tried, this.#key)
+    if (this.#index < 0 && pool?.queue !== undefined && pool.full && this.#tried.length === 0)
+      return this.#wait(pool.queue)
+    if (pool === undefined || this.#index < 0)
+      return this.#fail(this.#tried.length === 0 ? 'no-member-available' : this.#failure)
     this.#reach(pool)
   }
 
@@ -108,7 +123,13 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     if (pool.measures) this.#connectMs = performance.now()
     const { proxyVersion } = pool.plan
     const header = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, this.#client.endpoints)
-    this.#member = this.#runtime.transport.connect(member.address, this.#listener.plan.layer4.samePort || member.port === 0 ? this.#port : member.port, this, this.#runtime.memberTls(member), header)
+    this.#member = this.#runtime.transport.connect(
+      member.address,
+      this.#listener.plan.layer4.samePort || member.port === 0 ? this.#port : member.port,
+      this,
+      this.#runtime.memberTls(member),
+      header,
+    )
   }
 
   // — in the queue of the pool, while all members are at their limits —
@@ -140,17 +161,26 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     const { slot } = this.#pool.plan.members[this.#index]!
     this.#facts.connectedMs = performance.now()
     this.#runtime.shared.addMember(slot, MemberField.requests, 1)
-    if (this.#pool.measures) this.#runtime.shared.recordLatency(slot, Math.round((performance.now() - this.#connectMs) * 1000))
+    if (this.#pool.measures)
+      this.#runtime.shared.recordLatency(slot, Math.round((performance.now() - this.#connectMs) * 1000))
     this.#deadlineMs = this.#runtime.nowMs + (this.#answerMs > 0 ? this.#answerMs : provenMs)
     // Whether it does what it should is asked at the end, too; only health wants to know it sooner.
     if (this.#answerMs === 0 && !this.#pool.health.counts) this.#timed.remove()
     const ended = this.#clientEnded
-    this.#tunnel = new Tunnel(this.#runtime, this.#listener, this.#client, connection, slot, (error) => {
-      const code = this.#proven ? error : this.#judge(error)
-      if (code !== '') this.#runtime.error(this.#listener, code)
-      this.#facts.code = code
-      this.#finish()
-    }, this.#tunnelMs)
+    this.#tunnel = new Tunnel(
+      this.#runtime,
+      this.#listener,
+      this.#client,
+      connection,
+      slot,
+      (error) => {
+        const code = this.#proven ? error : this.#judge(error)
+        if (code !== '') this.#runtime.error(this.#listener, code)
+        this.#facts.code = code
+        this.#finish()
+      },
+      this.#tunnelMs,
+    )
     const early = this.#early
     this.#early = nothing
     if (early.length > 0) this.#tunnel.received(this.#client, early, 0, early.length)
@@ -211,7 +241,9 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
   #judge(error: ErrorCode | ''): ErrorCode | '' {
     const { bytesOut, first } = this.#tunnel!
     const owes = this.#answerMs > 0
-    const failed = bytesOut === 0 && (error === 'member-timeout' || (first === 'member' && (owes || this.#runtime.nowMs < this.#deadlineMs)))
+    const failed =
+      bytesOut === 0 &&
+      (error === 'member-timeout' || (first === 'member' && (owes || this.#runtime.nowMs < this.#deadlineMs)))
     if (!failed) {
       // Of a TLS client that left before the answer nothing is known.
       if (!owes || bytesOut > 0) this.#prove()

@@ -9,7 +9,14 @@ import { SlowPeer } from '../slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 
 /** Why it ended before both sides did; empty: they did, or one closed in order. */
-type TunnelError = 'tunnel-timeout' | 'member-timeout' | 'member-drained' | 'member-down' | 'client-reset' | 'member-reset' | ''
+type TunnelError =
+  | 'tunnel-timeout'
+  | 'member-timeout'
+  | 'member-drained'
+  | 'member-down'
+  | 'client-reset'
+  | 'member-reset'
+  | ''
 
 export class Tunnel implements ConnectionOwner, Timed {
   #timed = noEntry
@@ -38,7 +45,15 @@ export class Tunnel implements ConnectionOwner, Timed {
   #finished = false
 
   /** `memberSlot`: the member's place in shared memory. `done` is called once, when both connections are closed: until then it counts, and its deadline holds. */
-  constructor(runtime: Runtime, listener: ListenerRuntime, client: Connection, member: Connection, memberSlot: number, done: (error: TunnelError) => void, idleMs: number = listener.plan.tunnelMs) {
+  constructor(
+    runtime: Runtime,
+    listener: ListenerRuntime,
+    client: Connection,
+    member: Connection,
+    memberSlot: number,
+    done: (error: TunnelError) => void,
+    idleMs: number = listener.plan.tunnelMs,
+  ) {
     this.#runtime = runtime
     this.#listener = listener
     this.#client = client
@@ -88,7 +103,11 @@ export class Tunnel implements ConnectionOwner, Timed {
     const fromClient = connection === this.#client
     if (fromClient) this.#bytesIn += end - start
     else this.#bytesOut += end - start
-    this.#runtime.shared.addListener(this.#listener.plan.slot, fromClient ? ListenerField.bytesIn : ListenerField.bytesOut, end - start)
+    this.#runtime.shared.addListener(
+      this.#listener.plan.slot,
+      fromClient ? ListenerField.bytesIn : ListenerField.bytesOut,
+      end - start,
+    )
     if (!this.#runtime.forward(fromClient ? this.#member : this.#client, buffer, start, end)) connection.pause()
   }
 
@@ -121,7 +140,8 @@ export class Tunnel implements ConnectionOwner, Timed {
     let other = this.#client
     this.first ??= connection === this.#client ? 'client' : 'member'
     // The first failure is the reason; what it does to the other side is not another one.
-    if (error !== '' && this.#reason === '' && !this.#clientClosed && !this.#memberClosed) this.#reason = connection === this.#client ? 'client-reset' : 'member-reset'
+    if (error !== '' && this.#reason === '' && !this.#clientClosed && !this.#memberClosed)
+      this.#reason = connection === this.#client ? 'client-reset' : 'member-reset'
     if (connection === this.#client) {
       this.#clientClosed = true
       other = this.#member
@@ -144,7 +164,8 @@ export class Tunnel implements ConnectionOwner, Timed {
 
   /** In both directions, for its idle timeout. */
   #isSilent(nowMs: number): boolean {
-    if (this.#slow === undefined && this.#client.flushed && this.#member.flushed) return nowMs - this.#activeMs >= this.#idleMs
+    if (this.#slow === undefined && this.#client.flushed && this.#member.flushed)
+      return nowMs - this.#activeMs >= this.#idleMs
     return (this.#slow ??= new SlowPeer()).isIdle(this.#client, this.#activeMs, nowMs, this.#idleMs, this.#member)
   }
 

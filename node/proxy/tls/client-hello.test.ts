@@ -20,17 +20,28 @@ function nameBody(name: string): Uint8Array {
 }
 
 function message({ sessionBytes, ciphers, extensions }: Hello): Buffer {
-  const list = extensions === undefined ? undefined : Buffer.concat(extensions.flatMap(({ type, body }) => [u16(type), u16(body.length), body]))
+  const list =
+    extensions === undefined
+      ? undefined
+      : Buffer.concat(extensions.flatMap(({ type, body }) => [u16(type), u16(body.length), body]))
   const body = Buffer.concat([
-    Buffer.from([3, 3]), Buffer.alloc(32, 7), Buffer.from([sessionBytes]), Buffer.alloc(sessionBytes, 9), u16(ciphers * 2), Buffer.alloc(ciphers * 2, 1),
-    Buffer.from([1, 0]), ...(list === undefined ? [] : [u16(list.length), list]),
+    Buffer.from([3, 3]),
+    Buffer.alloc(32, 7),
+    Buffer.from([sessionBytes]),
+    Buffer.alloc(sessionBytes, 9),
+    u16(ciphers * 2),
+    Buffer.alloc(ciphers * 2, 1),
+    Buffer.from([1, 0]),
+    ...(list === undefined ? [] : [u16(list.length), list]),
   ])
   return Buffer.concat([Buffer.from([1, 0]), u16(body.length), body])
 }
 
 /** Puts a handshake message into records that end at these places. */
 function records(whole: Buffer, cuts: readonly number[]): Buffer {
-  const places = [...new Set(cuts.map((cut) => 1 + (cut % Math.max(1, whole.length - 1))))].filter((cut) => cut < whole.length).sort((a, b) => a - b)
+  const places = [...new Set(cuts.map((cut) => 1 + (cut % Math.max(1, whole.length - 1))))]
+    .filter((cut) => cut < whole.length)
+    .sort((a, b) => a - b)
   const pieces = [0, ...places].map((from, i) => whole.subarray(from, places[i] ?? whole.length))
   return Buffer.concat(pieces.flatMap((piece) => [Buffer.from([22, 3, 1]), u16(piece.length), piece]))
 }
@@ -61,7 +72,8 @@ function reference(bytes: Buffer): string | undefined {
   while (total < 0 || message.length < total) {
     if (at + 5 > bytes.length || bytes[at] !== 22 || bytes[at + 1] !== 3) return undefined
     const length = bytes.readUInt16BE(at + 3)
-    if (length === 0 || length > 16384 || at + 5 + length > bytes.length || at + 5 + length > maxHelloBytes) return undefined
+    if (length === 0 || length > 16384 || at + 5 + length > bytes.length || at + 5 + length > maxHelloBytes)
+      return undefined
     message = Buffer.concat([message, bytes.subarray(at + 5, at + 5 + length)])
     at += 5 + length
     if (message[0] !== 1) return undefined
@@ -119,34 +131,56 @@ const cuts = fc.array(fc.nat(), { maxLength: 4 })
 
 test('the name is found, however the hello is cut into records and pieces, and not a byte too early', (t) => {
   fc.assert(
-    fc.property(hello, fc.option(host, { nil: undefined }), fc.nat(), pieces, cuts, (shape, name, place, into, inRecords) => {
-      const extensions = shape.extensions === undefined && name === undefined ? undefined : [...(shape.extensions ?? [])]
-      if (name !== undefined) extensions!.splice(place % (extensions!.length + 1), 0, { type: 0, body: nameBody(name) })
-      const bytes = records(message({ ...shape, extensions }), inRecords)
-      const read = readIn(bytes, into)
-      t.is(read.verdict, 'done')
-      t.is(read.name, (name ?? '').toLowerCase())
-      t.is(reference(bytes), read.name)
-      t.is(readIn(bytes.subarray(0, bytes.length - 1), into).verdict, 'more')
-    }),
+    fc.property(
+      hello,
+      fc.option(host, { nil: undefined }),
+      fc.nat(),
+      pieces,
+      cuts,
+      (shape, name, place, into, inRecords) => {
+        const extensions =
+          shape.extensions === undefined && name === undefined ? undefined : [...(shape.extensions ?? [])]
+        if (name !== undefined)
+          extensions!.splice(place % (extensions!.length + 1), 0, { type: 0, body: nameBody(name) })
+        const bytes = records(message({ ...shape, extensions }), inRecords)
+        const read = readIn(bytes, into)
+        t.is(read.verdict, 'done')
+        t.is(read.name, (name ?? '').toLowerCase())
+        t.is(reference(bytes), read.name)
+        t.is(readIn(bytes.subarray(0, bytes.length - 1), into).verdict, 'more')
+      },
+    ),
   )
   t.pass()
 })
 
 test('changed bytes: no crash, and the same verdict as a simple reader, in one piece and in many', (t) => {
-  const change = fc.record({ at: fc.nat(), to: fc.oneof(fc.constantFrom(0, 1, 2, 3, 22, 255), fc.integer({ min: 0, max: 255 })) })
+  const change = fc.record({
+    at: fc.nat(),
+    to: fc.oneof(fc.constantFrom(0, 1, 2, 3, 22, 255), fc.integer({ min: 0, max: 255 })),
+  })
   fc.assert(
-    fc.property(hello, host, pieces, cuts, fc.array(change, { minLength: 1, maxLength: 4 }), (shape, name, into, inRecords, changes) => {
-      const bytes = records(message({ ...shape, extensions: [{ type: 0, body: nameBody(name) }, ...(shape.extensions ?? [])] }), inRecords)
-      // Changes are where the structure is: at the front, and anywhere.
-      for (const { at, to } of changes) bytes[at % (at % 2 === 0 ? bytes.length : Math.min(bytes.length, 120))] = to
-      const whole = readIn(bytes, [])
-      const cut = readIn(bytes, into)
-      t.deepEqual([cut.verdict, cut.name], [whole.verdict, whole.name])
-      const expected = reference(bytes)
-      if (expected === undefined) t.not(whole.verdict, 'done')
-      else t.deepEqual([whole.verdict, whole.name], ['done', expected])
-    }),
+    fc.property(
+      hello,
+      host,
+      pieces,
+      cuts,
+      fc.array(change, { minLength: 1, maxLength: 4 }),
+      (shape, name, into, inRecords, changes) => {
+        const bytes = records(
+          message({ ...shape, extensions: [{ type: 0, body: nameBody(name) }, ...(shape.extensions ?? [])] }),
+          inRecords,
+        )
+        // Changes are where the structure is: at the front, and anywhere.
+        for (const { at, to } of changes) bytes[at % (at % 2 === 0 ? bytes.length : Math.min(bytes.length, 120))] = to
+        const whole = readIn(bytes, [])
+        const cut = readIn(bytes, into)
+        t.deepEqual([cut.verdict, cut.name], [whole.verdict, whole.name])
+        const expected = reference(bytes)
+        if (expected === undefined) t.not(whole.verdict, 'done')
+        else t.deepEqual([whole.verdict, whole.name], ['done', expected])
+      },
+    ),
     { numRuns: 2000 },
   )
   t.pass()
@@ -155,7 +189,9 @@ test('changed bytes: no crash, and the same verdict as a simple reader, in one p
 test('random bytes: no crash, no hang, and never more than the limit is waited for', (t) => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), pieces, fc.boolean(), (random, into, headed) => {
-      const bytes = headed ? Buffer.concat([Buffer.from([22, 3, 1, 0x10, 0, 1, 0, 0x0f, 0xfc]), random]) : Buffer.from(random)
+      const bytes = headed
+        ? Buffer.concat([Buffer.from([22, 3, 1, 0x10, 0, 1, 0, 0x0f, 0xfc]), random])
+        : Buffer.from(random)
       const { verdict, at } = readIn(bytes, into)
       t.true(at <= bytes.length)
       if (verdict === 'done') t.not(reference(bytes.subarray(0, at)), undefined)
@@ -163,13 +199,16 @@ test('random bytes: no crash, no hang, and never more than the limit is waited f
     { numRuns: 2000 },
   )
   // Records of one byte, for ever.
-  const endless = Buffer.concat(Array.from({ length: 4000 }, (_, i) => Buffer.from([22, 3, 1, 0, 1, i === 0 ? 1 : i === 1 ? 0 : 0x3f])))
+  const endless = Buffer.concat(
+    Array.from({ length: 4000 }, (_, i) => Buffer.from([22, 3, 1, 0, 1, i === 0 ? 1 : i === 1 ? 0 : 0x3f])),
+  )
   t.is(readIn(endless, [100]).verdict, 'bad')
   t.true(readIn(endless, [100]).at <= maxHelloBytes + 100)
 })
 
 test('what is refused: other records, other messages, two names, other kinds of names, what follows', (t) => {
-  const good = (extensions: Hello['extensions']): Buffer => records(message({ sessionBytes: 0, ciphers: 2, extensions }), [])
+  const good = (extensions: Hello['extensions']): Buffer =>
+    records(message({ sessionBytes: 0, ciphers: 2, extensions }), [])
   const name = { type: 0, body: nameBody('a.test') }
   t.is(readIn(good([name]), []).verdict, 'done')
   t.is(readIn(good([name, name]), []).verdict, 'bad')
@@ -187,7 +226,10 @@ for (const [what, options] of [
   ['TLS 1.3 with a name', { servername: 'Some.Name.test' }],
   ['TLS 1.2', { servername: 'some.name.test', maxVersion: 'TLSv1.2' }],
   ['no name', {}],
-  ['many protocols', { servername: 'some.name.test', ALPNProtocols: Array.from({ length: 60 }, (_, i) => `protocol-number-${i}`) }],
+  [
+    'many protocols',
+    { servername: 'some.name.test', ALPNProtocols: Array.from({ length: 60 }, (_, i) => `protocol-number-${i}`) },
+  ],
 ] as [string, ConnectionOptions][]) {
   test(`a real client: ${what}`, async (t) => {
     const received = await new Promise<Buffer>((resolve) => {
@@ -203,7 +245,10 @@ for (const [what, options] of [
         })
       })
       server.listen(0, '127.0.0.1', () => {
-        connect({ port: (server.address() as { port: number }).port, host: '127.0.0.1', ...options }).on('error', () => undefined)
+        connect({ port: (server.address() as { port: number }).port, host: '127.0.0.1', ...options }).on(
+          'error',
+          () => undefined,
+        )
       })
     })
     const name = options.servername?.toLowerCase() ?? ''

@@ -115,7 +115,8 @@ export class HelloReader {
 
   /** The list of names: exactly one, of a host. */
   #names(buffer: Buffer, start: number, end: number): boolean {
-    if (end - start < 5 || start + 2 + buffer.readUInt16BE(start) !== end || buffer[start + 2] !== hostNameType) return false
+    if (end - start < 5 || start + 2 + buffer.readUInt16BE(start) !== end || buffer[start + 2] !== hostNameType)
+      return false
     const from = start + 5
     const length = buffer.readUInt16BE(start + 3)
     if (length === 0 || length > 253 || from + length !== end) return false
@@ -127,5 +128,12 @@ export class HelloReader {
 
 /** Letters, digits, hyphen, dot, underscore: names in the wild have it. */
 function isHostByte(byte: number): boolean {
-  return (byte >= 0x61 && byte <= 0x7a) || (byte >= 0x41 && byte <= 0x5a) || (byte >= 0x30 && byte <= 0x39) || byte === 0x2d || byte === 0x2e || byte === 0x5f
+  return (
+    (byte >= 0x61 && byte <= 0x7a) ||
+    (byte >= 0x41 && byte <= 0x5a) ||
+    (byte >= 0x30 && byte <= 0x39) ||
+    byte === 0x2d ||
+    byte === 0x2e ||
+    byte === 0x5f
+  )
 }

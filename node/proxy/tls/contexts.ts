@@ -13,9 +13,15 @@ import { pemBlocks, type AuthorityMaterial, type KeyPairMaterial, type TlsMateri
  * them. A client whose own first choice is ChaCha20, for want of AES instructions, gets that.
  */
 const ciphers = [
-  'TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256',
-  'ECDHE-ECDSA-AES128-GCM-SHA256', 'ECDHE-RSA-AES128-GCM-SHA256', 'ECDHE-ECDSA-AES256-GCM-SHA384', 'ECDHE-RSA-AES256-GCM-SHA384',
-  'ECDHE-ECDSA-CHACHA20-POLY1305', 'ECDHE-RSA-CHACHA20-POLY1305',
+  'TLS_AES_128_GCM_SHA256',
+  'TLS_AES_256_GCM_SHA384',
+  'TLS_CHACHA20_POLY1305_SHA256',
+  'ECDHE-ECDSA-AES128-GCM-SHA256',
+  'ECDHE-RSA-AES128-GCM-SHA256',
+  'ECDHE-ECDSA-AES256-GCM-SHA384',
+  'ECDHE-RSA-AES256-GCM-SHA384',
+  'ECDHE-ECDSA-CHACHA20-POLY1305',
+  'ECDHE-RSA-CHACHA20-POLY1305',
 ].join(':')
 
 /** How long a session can be gone on with, seconds. */
@@ -53,7 +59,8 @@ export class TlsContexts {
 
   /** Forgets what no listener or pool has asked for since the last time. */
   settle(): void {
-    for (const cache of [this.#contexts, this.#clients, this.#namesOf]) for (const key of cache.keys()) if (!this.#used.has(key)) cache.delete(key)
+    for (const cache of [this.#contexts, this.#clients, this.#namesOf])
+      for (const key of cache.keys()) if (!this.#used.has(key)) cache.delete(key)
     this.#used.clear()
   }
 
@@ -71,18 +78,35 @@ export class TlsContexts {
       let names: readonly string[]
       try {
         names = this.#names(pair)
-        context = this.#context('server', pair, plan.clientCertificate === 'none' ? undefined : authority, plan.modern, {
-          ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
-          sessionTimeout: sessionSeconds,
-          // With another authority, or another list of what it has revoked, clients have to show their certificates anew.
-          sessionIdContext: hash([scope, plan.clientCertificate, authority?.certificates ?? '', authority?.revocations ?? '']).slice(0, 32),
-          honorCipherOrder: true,
-          secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_PRIORITIZE_CHACHA | (plan.tickets ? 0 : constants.SSL_OP_NO_TICKET),
-        })
+        context = this.#context(
+          'server',
+          pair,
+          plan.clientCertificate === 'none' ? undefined : authority,
+          plan.modern,
+          {
+            ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
+            sessionTimeout: sessionSeconds,
+            // With another authority, or another list of what it has revoked, clients have to show their certificates anew.
+            sessionIdContext: hash([
+              scope,
+              plan.clientCertificate,
+              authority?.certificates ?? '',
+              authority?.revocations ?? '',
+            ]).slice(0, 32),
+            honorCipherOrder: true,
+            secureOptions:
+              constants.SSL_OP_NO_RENEGOTIATION |
+              constants.SSL_OP_PRIORITIZE_CHACHA |
+              (plan.tickets ? 0 : constants.SSL_OP_NO_TICKET),
+          },
+        )
       } catch (error) {
         return { ok: false, error: `certificate ${name} cannot be used: ${(error as Error).message}` }
       }
-      const certificate = { context, ocspResponse: pair.ocspResponse === undefined ? undefined : Buffer.from(pair.ocspResponse) }
+      const certificate = {
+        context,
+        ocspResponse: pair.ocspResponse === undefined ? undefined : Buffer.from(pair.ocspResponse),
+      }
       first ??= certificate
       for (const host of names) {
         const [map, key] = host.startsWith('*.') ? [wildcard, host.slice(1)] : [exact, host]
@@ -97,7 +121,9 @@ export class TlsContexts {
       ok: true,
       tls: {
         default: first,
-        ...(choice ? { select: (name: string) => exact.get(name) ?? wildcard.get(afterFirstLabel(name)) ?? fallback } : {}),
+        ...(choice
+          ? { select: (name: string) => exact.get(name) ?? wildcard.get(afterFirstLabel(name)) ?? fallback }
+          : {}),
         needsName: plan.strict,
         clientCertificate: plan.clientCertificate,
         alpn: plan.alpn,
@@ -115,8 +141,15 @@ export class TlsContexts {
   #forPool(plan: PoolTlsPlan): ClientTls {
     const pair = this.#pairs.get(plan.certificate)
     const authority = this.#authorities.get(plan.authority)
-    if ((plan.certificate !== '' && pair === undefined) || (plan.authority !== '' && authority === undefined)) return this.#refusing()
-    const key = hash([JSON.stringify(plan), pair?.chain ?? '', pair?.key ?? '', authority?.certificates ?? '', authority?.revocations ?? ''])
+    if ((plan.certificate !== '' && pair === undefined) || (plan.authority !== '' && authority === undefined))
+      return this.#refusing()
+    const key = hash([
+      JSON.stringify(plan),
+      pair?.chain ?? '',
+      pair?.key ?? '',
+      authority?.certificates ?? '',
+      authority?.revocations ?? '',
+    ])
     this.#used.add(key)
     let client = this.#clients.get(key)
     if (client === undefined) {
@@ -133,19 +166,40 @@ export class TlsContexts {
   /** Trusts nobody. */
   #refusing(): ClientTls {
     return (this.#unusable ??= {
-      context: createSecureContext({ ca: [] }), serverName: '', verify: true, alpn: [], session: () => undefined, keep: () => undefined,
+      context: createSecureContext({ ca: [] }),
+      serverName: '',
+      verify: true,
+      alpn: [],
+      session: () => undefined,
+      keep: () => undefined,
     })
   }
 
-  #context(use: 'server' | 'client', pair: KeyPairMaterial | undefined, authority: AuthorityMaterial | undefined, modern: boolean, more: SecureContextOptions): SecureContext {
+  #context(
+    use: 'server' | 'client',
+    pair: KeyPairMaterial | undefined,
+    authority: AuthorityMaterial | undefined,
+    modern: boolean,
+    more: SecureContextOptions,
+  ): SecureContext {
     const { ticketKeys, ...rest } = more
-    const key = hash([use, pair?.chain ?? '', pair?.key ?? '', authority?.certificates ?? '', authority?.revocations ?? '', String(modern), JSON.stringify(rest), ticketKeys?.toString('hex') ?? ''])
+    const key = hash([
+      use,
+      pair?.chain ?? '',
+      pair?.key ?? '',
+      authority?.certificates ?? '',
+      authority?.revocations ?? '',
+      String(modern),
+      JSON.stringify(rest),
+      ticketKeys?.toString('hex') ?? '',
+    ])
     this.#used.add(key)
     let context = this.#contexts.get(key)
     if (context === undefined) {
       const lists = authority === undefined ? [] : pemBlocks(authority.revocations, 'X509 CRL')
       // Without its list, an authority would accept what it has revoked.
-      if (lists.length === 0 && authority !== undefined && authority.revocations.trim() !== '') throw new Error(`the revocation lists of ${authority.name} cannot be read`)
+      if (lists.length === 0 && authority !== undefined && authority.revocations.trim() !== '')
+        throw new Error(`the revocation lists of ${authority.name} cannot be read`)
       context = createSecureContext({
         minVersion: modern ? 'TLSv1.3' : 'TLSv1.2',
         ciphers,
@@ -188,7 +242,10 @@ function clientOf(plan: PoolTlsPlan, context: SecureContext): ClientTls {
 /** Names of hosts only; the common name where there is no list of names at all. */
 function namesOf(certificate: X509Certificate): string[] {
   const list = certificate.subjectAltName
-  const found = list === undefined ? [/(?:^|\n)CN=(.*)/.exec(certificate.subject)?.[1] ?? ''] : [...list.matchAll(/DNS:([^,\s"]+)/g)].map((match) => match[1]!)
+  const found =
+    list === undefined
+      ? [/(?:^|\n)CN=(.*)/.exec(certificate.subject)?.[1] ?? '']
+      : [...list.matchAll(/DNS:([^,\s"]+)/g)].map((match) => match[1]!)
   return found.filter((name) => name !== '').map((name) => name.toLowerCase())
 }
 

@@ -23,7 +23,14 @@ export class TlsHandshake implements Timed {
    * Exactly one of the two is called, perhaps before this returns. `done`: the secured connection has an owner to get; `failed`: it is closed.
    * @param first what has been received already
    */
-  constructor(runtime: Runtime, listener: ListenerRuntime, connection: Connection, first: Buffer | undefined, done: (connection: Connection) => void, failed: () => void) {
+  constructor(
+    runtime: Runtime,
+    listener: ListenerRuntime,
+    connection: Connection,
+    first: Buffer | undefined,
+    done: (connection: Connection) => void,
+    failed: () => void,
+  ) {
     this.#runtime = runtime
     this.#listener = listener
     this.#done = done

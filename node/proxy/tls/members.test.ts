@@ -10,12 +10,22 @@ import { authority, materialOf, pairs, TlsClient, tlsMember, type TlsMember } fr
 // One after the other: each starts workers, and some look at deadlines.
 const test = ava.serial
 
-async function toMember(pair: KeyPairMaterial, tls: object, use: (proxy: TestProxy, member: TlsMember) => Promise<void>, options: { server?: object; pool?: object; material?: TlsMaterial; protocol?: string } = {}): Promise<void> {
+async function toMember(
+  pair: KeyPairMaterial,
+  tls: object,
+  use: (proxy: TestProxy, member: TlsMember) => Promise<void>,
+  options: { server?: object; pool?: object; material?: TlsMaterial; protocol?: string } = {},
+): Promise<void> {
   const member = await tlsMember(pair, options.server)
   const proxy = await TestProxy.start()
   try {
     await proxy.proxy.setTlsMaterial(options.material ?? (await materialOf()))
-    await proxy.apply(proxy.document([member.port], { pool: { tls, ...options.pool }, listener: { protocol: options.protocol ?? 'http' } }))
+    await proxy.apply(
+      proxy.document([member.port], {
+        pool: { tls, ...options.pool },
+        listener: { protocol: options.protocol ?? 'http' },
+      }),
+    )
     await use(proxy, member)
   } finally {
     await proxy.proxy.stop(0)
@@ -25,16 +35,21 @@ async function toMember(pair: KeyPairMaterial, tls: object, use: (proxy: TestPro
 
 test('to members: verified by name with SNI, by address without; the connection is kept', async (t) => {
   const addressed = await authority.issue('addressed', ['127.0.0.1'])
-  await toMember(pairs.two, { authority: 'one', serverName: 'two.test', alpn: ['http/1.1'] }, async (proxy, member) => {
-    const client = proxy.client()
-    client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
-    await client.gets(/secure$/)
-    client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
-    await client.gets(/secure[^]*secure$/)
-    t.is(member.sockets.length, 1)
-    t.is((member.sockets[0] as TLSSocket & { servername: string }).servername, 'two.test')
-    client.close()
-  }, { server: { ALPNProtocols: ['http/1.1'] } })
+  await toMember(
+    pairs.two,
+    { authority: 'one', serverName: 'two.test', alpn: ['http/1.1'] },
+    async (proxy, member) => {
+      const client = proxy.client()
+      client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
+      await client.gets(/secure$/)
+      client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
+      await client.gets(/secure[^]*secure$/)
+      t.is(member.sockets.length, 1)
+      t.is((member.sockets[0] as TLSSocket & { servername: string }).servername, 'two.test')
+      client.close()
+    },
+    { server: { ALPNProtocols: ['http/1.1'] } },
+  )
   await toMember(addressed, { authority: 'one' }, async (proxy) => void t.regex(await proxy.once(), /secure$/))
 })
 
@@ -50,22 +65,38 @@ test('to members: what cannot be verified is not spoken to: member-tls-failed', 
     ['a client certificate that there is not, unverified', { verify: false, certificate: 'missing' }],
   ]
   for (const [what, tls] of refused) {
-    await toMember(pairs.two, tls, async (proxy, member) => {
-      t.regex(await proxy.once(), /^HTTP\/1\.1 502[^]*X-Haechi-Error: member-tls-failed/, what)
-      t.is(proxy.proxy.members()[0]!.requestsTotal, 0, what)
-      t.true(proxy.proxy.members()[0]!.connectFailuresTotal > 0, what)
-      for (const socket of member.sockets) t.is(socket.bytesRead, 0, what)
-    }, { material })
+    await toMember(
+      pairs.two,
+      tls,
+      async (proxy, member) => {
+        t.regex(await proxy.once(), /^HTTP\/1\.1 502[^]*X-Haechi-Error: member-tls-failed/, what)
+        t.is(proxy.proxy.members()[0]!.requestsTotal, 0, what)
+        t.true(proxy.proxy.members()[0]!.connectFailuresTotal > 0, what)
+        for (const socket of member.sockets) t.is(socket.bytesRead, 0, what)
+      },
+      { material },
+    )
   }
   await toMember(pairs.two, { verify: false }, async (proxy) => void t.regex(await proxy.once(), /secure$/))
-  await toMember(pairs.two, { authority: 'one', serverName: 'one.test' }, async (proxy) => {
-    t.is(await proxy.once(), '')
-    t.is(proxy.proxy.listeners()[0]!.errorsTotal['member-tls-failed'], 1)
-  }, { protocol: 'tcp' })
+  await toMember(
+    pairs.two,
+    { authority: 'one', serverName: 'one.test' },
+    async (proxy) => {
+      t.is(await proxy.once(), '')
+      t.is(proxy.proxy.listeners()[0]!.errorsTotal['member-tls-failed'], 1)
+    },
+    { protocol: 'tcp' },
+  )
 })
 
 test('to members: a member that speaks no TLS, and one that never answers the handshake', async (t) => {
-  const plain = await Backend.start((socket, data) => socket.write(data.toString('latin1').startsWith('GET ') ? 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nplain' : 'HTTP/1.1 400 Bad Request\r\n\r\n'))
+  const plain = await Backend.start((socket, data) =>
+    socket.write(
+      data.toString('latin1').startsWith('GET ')
+        ? 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nplain'
+        : 'HTTP/1.1 400 Bad Request\r\n\r\n',
+    ),
+  )
   const silent = await Backend.start(() => undefined)
   const proxy = await TestProxy.start()
   try {
@@ -85,17 +116,32 @@ test('to members: a member that speaks no TLS, and one that never answers the ha
 
 test('to members: mutual TLS, and sessions that go on', async (t) => {
   const server = { requestCert: true, rejectUnauthorized: true, ca: authority.pem }
-  await toMember(pairs.two, { authority: 'one', serverName: 'two.test', certificate: 'one' }, async (proxy, member) => {
-    for (let i = 0; i < 3; i++) t.regex(await proxy.once(), /secure$/)
-    t.is(member.sockets[0]!.getPeerX509Certificate()?.subjectAltName, 'DNS:one.test')
-  }, { server })
-  await toMember(pairs.two, { authority: 'one', serverName: 'two.test' }, async (proxy) => {
-    t.notRegex(await proxy.once(), /secure$/)
-  }, { server })
-  await toMember(pairs.two, { authority: 'one', serverName: 'two.test' }, async (proxy, member) => {
-    for (let i = 0; i < 4; i++) t.regex(await proxy.once(), /secure$/)
-    t.deepEqual(member.resumed, [false, true, true, true])
-  }, { pool: { maxIdleConnections: 0 } })
+  await toMember(
+    pairs.two,
+    { authority: 'one', serverName: 'two.test', certificate: 'one' },
+    async (proxy, member) => {
+      for (let i = 0; i < 3; i++) t.regex(await proxy.once(), /secure$/)
+      t.is(member.sockets[0]!.getPeerX509Certificate()?.subjectAltName, 'DNS:one.test')
+    },
+    { server },
+  )
+  await toMember(
+    pairs.two,
+    { authority: 'one', serverName: 'two.test' },
+    async (proxy) => {
+      t.notRegex(await proxy.once(), /secure$/)
+    },
+    { server },
+  )
+  await toMember(
+    pairs.two,
+    { authority: 'one', serverName: 'two.test' },
+    async (proxy, member) => {
+      for (let i = 0; i < 4; i++) t.regex(await proxy.once(), /secure$/)
+      t.deepEqual(member.resumed, [false, true, true, true])
+    },
+    { pool: { maxIdleConnections: 0 } },
+  )
 })
 
 // — passed through —
@@ -104,14 +150,27 @@ test('tls-passthrough: by name to pools, unopened; other names to the default, o
   const one = await tlsMember(pairs.one)
   const wild = await tlsMember(pairs.wild)
   const proxy = await TestProxy.start()
-  const pool = (name: string, port: number): object => ({ name, healthCheck: { type: 'none' }, members: [{ name: 'm', address: '127.0.0.1', port }] })
+  const pool = (name: string, port: number): object => ({
+    name,
+    healthCheck: { type: 'none' },
+    members: [{ name: 'm', address: '127.0.0.1', port }],
+  })
   const document = (more: object): object => ({
     haechi: 1,
     pools: [pool('one', one.port), pool('wild', wild.port)],
-    listeners: [{
-      name: 'pass', address: '127.0.0.1', port: proxy.port, protocol: 'tls-passthrough',
-      routes: [{ name: 'w', hosts: ['*.wild.test'], pool: 'wild' }, { name: 'o', hosts: ['one.test'], pool: 'one' }], ...more,
-    }],
+    listeners: [
+      {
+        name: 'pass',
+        address: '127.0.0.1',
+        port: proxy.port,
+        protocol: 'tls-passthrough',
+        routes: [
+          { name: 'w', hosts: ['*.wild.test'], pool: 'wild' },
+          { name: 'o', hosts: ['one.test'], pool: 'one' },
+        ],
+        ...more,
+      },
+    ],
   })
   const names = async (servername: string): Promise<string> => {
     const client = await new TlsClient(proxy.port, { servername, rejectUnauthorized: false, ALPNProtocols: [] }).ready()
@@ -161,7 +220,10 @@ test('tls-passthrough: a member that is down refuses the client and gives everyt
     t.not(await new TlsClient(proxy.port).refused(), '')
     await until('counted', () => proxy.proxy.listeners()[0]!.errorsTotal['member-connect-failed'] === 1)
     // It is counted a moment before it is over.
-    await until('nothing is held', () => proxy.proxy.listeners()[0]!.connections === 0 && proxy.proxy.members()[0]!.active === 0)
+    await until(
+      'nothing is held',
+      () => proxy.proxy.listeners()[0]!.connections === 0 && proxy.proxy.members()[0]!.active === 0,
+    )
     t.deepEqual(proxy.proxy.listeners()[0]!.errorsTotal, { 'member-connect-failed': 1 })
   } finally {
     await proxy.proxy.stop(0)

@@ -14,8 +14,15 @@ const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resol
 function hello(name: string): Buffer {
   const u16 = (value: number): Buffer => Buffer.from([value >> 8, value & 255])
   const entry = Buffer.concat([Buffer.from([0]), u16(name.length), Buffer.from(name, 'latin1')])
-  const extension = name === '' ? Buffer.alloc(0) : Buffer.concat([u16(0), u16(entry.length + 2), u16(entry.length), entry])
-  const body = Buffer.concat([Buffer.from([3, 3]), Buffer.alloc(32, 7), Buffer.from([0, 0, 2, 0x13, 1, 1, 0]), u16(extension.length), extension])
+  const extension =
+    name === '' ? Buffer.alloc(0) : Buffer.concat([u16(0), u16(entry.length + 2), u16(entry.length), entry])
+  const body = Buffer.concat([
+    Buffer.from([3, 3]),
+    Buffer.alloc(32, 7),
+    Buffer.from([0, 0, 2, 0x13, 1, 1, 0]),
+    u16(extension.length),
+    extension,
+  ])
   const message = Buffer.concat([Buffer.from([1, 0]), u16(body.length), body])
   return Buffer.concat([Buffer.from([22, 3, 1]), u16(message.length), message])
 }
@@ -31,7 +38,10 @@ test('route and server name are in the log and the counters, and every refusal i
   })
   const lines = (): Record<string, unknown>[] => {
     try {
-      return readFileSync(join(directory, 'access.log'), 'utf8').split('\n').slice(0, -1).map((line) => JSON.parse(line) as Record<string, unknown>)
+      return readFileSync(join(directory, 'access.log'), 'utf8')
+        .split('\n')
+        .slice(0, -1)
+        .map((line) => JSON.parse(line) as Record<string, unknown>)
     } catch {
       return []
     }
@@ -39,13 +49,27 @@ test('route and server name are in the log and the counters, and every refusal i
   await proxy.apply({
     haechi: 1,
     pools: [
-      { name: 'shop', healthCheck: { type: 'none' }, members: [{ name: 'm', address: '127.0.0.1', port: member.port }] },
+      {
+        name: 'shop',
+        healthCheck: { type: 'none' },
+        members: [{ name: 'm', address: '127.0.0.1', port: member.port }],
+      },
       { name: 'empty', healthCheck: { type: 'none' } },
     ],
-    listeners: [{
-      name: 'pass', address: '127.0.0.1', port: proxy.port, protocol: 'tls-passthrough', accessLog: {}, requestHeadTimeout: '500ms',
-      routes: [{ name: 'closed', hosts: ['closed.test'], pool: 'empty' }, { name: 'shops', hosts: ['*.shop.test'], pool: 'shop' }],
-    }],
+    listeners: [
+      {
+        name: 'pass',
+        address: '127.0.0.1',
+        port: proxy.port,
+        protocol: 'tls-passthrough',
+        accessLog: {},
+        requestHeadTimeout: '500ms',
+        routes: [
+          { name: 'closed', hosts: ['closed.test'], pool: 'empty' },
+          { name: 'shops', hosts: ['*.shop.test'], pool: 'shop' },
+        ],
+      },
+    ],
   })
   /** Sends this and waits for the line of it. */
   const send = async (bytes: Uint8Array, half = false): Promise<Record<string, unknown>> => {
@@ -60,26 +84,70 @@ test('route and server name are in the log and the counters, and every refusal i
     return lines().at(-1)!
   }
   const bytesIn = hello('a.shop.test').length
-  t.like(await send(hello('A.shop.test')), { protocol: 'tls-passthrough', listener: 'pass', route: 'shops', sni: 'a.shop.test', pool: 'shop', member: 'm', client: '127.0.0.1', bytesIn, bytesOut: 1, error: undefined })
-  t.like(await send(hello('closed.test')), { route: 'closed', sni: 'closed.test', pool: 'empty', error: 'no-member-available' })
-  t.like(await send(hello('nobody.test')), { route: undefined, sni: 'nobody.test', client: '127.0.0.1', error: 'tls-name-refused' })
+  t.like(await send(hello('A.shop.test')), {
+    protocol: 'tls-passthrough',
+    listener: 'pass',
+    route: 'shops',
+    sni: 'a.shop.test',
+    pool: 'shop',
+    member: 'm',
+    client: '127.0.0.1',
+    bytesIn,
+    bytesOut: 1,
+    error: undefined,
+  })
+  t.like(await send(hello('closed.test')), {
+    route: 'closed',
+    sni: 'closed.test',
+    pool: 'empty',
+    error: 'no-member-available',
+  })
+  t.like(await send(hello('nobody.test')), {
+    route: undefined,
+    sni: 'nobody.test',
+    client: '127.0.0.1',
+    error: 'tls-name-refused',
+  })
   t.like(await send(hello('')), { sni: undefined, error: 'tls-name-refused' })
-  t.like(await send(Buffer.from('GET / HTTP/1.1\r\n\r\n')), { client: '127.0.0.1', bytesIn: 18, error: 'tls-hello-invalid' })
+  t.like(await send(Buffer.from('GET / HTTP/1.1\r\n\r\n')), {
+    client: '127.0.0.1',
+    bytesIn: 18,
+    error: 'tls-hello-invalid',
+  })
   t.like(await send(hello('a.shop.test').subarray(0, 20), true), { bytesIn: 20, error: 'client-closed' })
   const late = await send(hello('a.shop.test').subarray(0, 20))
   t.is(late['error'], 'tls-handshake-timeout')
   t.true((late['totalMs'] as number) >= 400, 'from the beginning of the connection')
   const { routes } = proxy.proxy.traffic()
-  const of = (name: string): (typeof routes)[number]['counters'] | undefined => routes.find(({ route }) => route === name)?.counters
+  const of = (name: string): (typeof routes)[number]['counters'] | undefined =>
+    routes.find(({ route }) => route === name)?.counters
   t.is(of('shops')?.bytesInTotal, bytesIn)
   t.deepEqual(of('closed')?.failuresTotal, { 'no-member-available': 1 })
-  t.deepEqual(proxy.proxy.listeners()[0]!.errorsTotal, { 'no-member-available': 1, 'tls-name-refused': 2, 'tls-hello-invalid': 1, 'client-closed': 1, 'tls-handshake-timeout': 1 })
+  t.deepEqual(proxy.proxy.listeners()[0]!.errorsTotal, {
+    'no-member-available': 1,
+    'tls-name-refused': 2,
+    'tls-hello-invalid': 1,
+    'client-closed': 1,
+    'tls-handshake-timeout': 1,
+  })
   t.is(proxy.proxy.listeners()[0]!.connections, 0)
 })
 
 /** A tls-passthrough listener on fakes, with these routes to one pool. */
-function passing(routes: readonly object[], pool: object = {}, listener: object = {}): { proxy: FakeProxy; client: (name: string) => FakeConnection } {
-  const proxy = FakeProxy.with(1, { protocol: 'tls-passthrough', routes: routes.map((route, i) => ({ name: `r${i}`, pool: 'web', ...route })), ...listener }, pool)
+function passing(
+  routes: readonly object[],
+  pool: object = {},
+  listener: object = {},
+): { proxy: FakeProxy; client: (name: string) => FakeConnection } {
+  const proxy = FakeProxy.with(
+    1,
+    {
+      protocol: 'tls-passthrough',
+      routes: routes.map((route, i) => ({ name: `r${i}`, pool: 'web', ...route })),
+      ...listener,
+    },
+    pool,
+  )
   const client = (name: string): FakeConnection => {
     const connection = new FakeConnection()
     proxy.shared.openConnection(0, 1000)
@@ -91,8 +159,14 @@ function passing(routes: readonly object[], pool: object = {}, listener: object 
 }
 
 test('the rate limit of a route counts its connections by address; other routes have their own', async (t) => {
-  const { proxy, client } = passing([{ hosts: ['a.test'], rateLimit: { requests: 2, per: '1h' } }, { hosts: ['b.test'] }])
-  t.deepEqual(['a.test', 'a.test', 'a.test', 'b.test'].map((name) => client(name).isAborted), [false, false, true, false])
+  const { proxy, client } = passing([
+    { hosts: ['a.test'], rateLimit: { requests: 2, per: '1h' } },
+    { hosts: ['b.test'] },
+  ])
+  t.deepEqual(
+    ['a.test', 'a.test', 'a.test', 'b.test'].map((name) => client(name).isAborted),
+    [false, false, true, false],
+  )
   await settled()
   t.deepEqual(proxy.errors(), { 'rate-limited': 1 })
   t.is(proxy.connections.length, 3)
@@ -100,7 +174,13 @@ test('the rate limit of a route counts its connections by address; other routes 
 })
 
 test('who waits in the queue of the pool goes by the priority of the route', async (t) => {
-  const { proxy, client } = passing([{ hosts: ['low.test'], priority: 'low' }, { hosts: ['high.test'], priority: 'high' }], { maxConnections: 1, queue: {} })
+  const { proxy, client } = passing(
+    [
+      { hosts: ['low.test'], priority: 'low' },
+      { hosts: ['high.test'], priority: 'high' },
+    ],
+    { maxConnections: 1, queue: {} },
+  )
   const first = client('other.test')
   proxy.last.connects()
   const clients = ['low.test', 'other.test', 'high.test'].map(client)
@@ -121,14 +201,23 @@ test('who waits in the queue of the pool goes by the priority of the route', asy
 })
 
 test('timeouts of a route: the answer to the ClientHello, and silence after it', async (t) => {
-  const { proxy, client } = passing([{ hosts: ['a.test'], timeouts: { serverIdle: '2s', tunnel: '10s' } }], { serverIdleTimeout: '5s' }, { tunnelTimeout: '20s' })
+  const { proxy, client } = passing(
+    [{ hosts: ['a.test'], timeouts: { serverIdle: '2s', tunnel: '10s' } }],
+    { serverIdleTimeout: '5s' },
+    { tunnelTimeout: '20s' },
+  )
   const start = (name: string, answers: boolean): FakeConnection => {
     const connection = client(name)
     proxy.last.connects()
     if (answers) proxy.last.receives('hello')
     return connection
   }
-  const [silent, other, answered, otherAnswered] = [start('a.test', false), start('b.test', false), start('a.test', true), start('b.test', true)]
+  const [silent, other, answered, otherAnswered] = [
+    start('a.test', false),
+    start('b.test', false),
+    start('a.test', true),
+    start('b.test', true),
+  ]
   const closed = (): boolean[] => [silent, other, answered, otherAnswered].map(({ isClosed }) => isClosed)
   proxy.passes(1900)
   t.deepEqual(closed(), [false, false, false, false])

@@ -74,7 +74,14 @@ export class Passthrough implements ConnectionOwner, Timed {
     const kept = this.#kept
     this.#kept = nothing
     this.#timed.remove()
-    const session: TcpSession = new TcpSession(this.#runtime, this.#listener, this.#client, this.#port, () => this.#end(), { route, pool, serverName })
+    const session: TcpSession = new TcpSession(
+      this.#runtime,
+      this.#listener,
+      this.#client,
+      this.#port,
+      () => this.#end(),
+      { route, pool, serverName },
+    )
     this.#session = session
     // Behind a refusal nobody waits for it.
     if (!this.#over) session.received(this.#client, kept, 0, this.#length)

@@ -45,7 +45,11 @@ export class TestAuthority {
   }
 
   /** A certificate for these names and addresses, good for servers and clients. `days`: from now; negative: expired. `subject`: its common name; empty: no subject at all. */
-  async issue(name: string, names: readonly string[], options: { days?: number; subject?: string } = {}): Promise<KeyPairMaterial & { readonly serial: string }> {
+  async issue(
+    name: string,
+    names: readonly string[],
+    options: { days?: number; subject?: string } = {},
+  ): Promise<KeyPairMaterial & { readonly serial: string }> {
     const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
     const serialNumber = serial()
     const days = options.days ?? 10
@@ -62,12 +66,17 @@ export class TestAuthority {
         new x509.BasicConstraintsExtension(false, undefined, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
-        new x509.SubjectAlternativeNameExtension(names.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const)),
+        new x509.SubjectAlternativeNameExtension(
+          names.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const),
+        ),
         await x509.AuthorityKeyIdentifierExtension.create(this.#certificate),
       ],
     })
     const der = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey))
-    const key = createPrivateKey({ key: der, type: 'pkcs8', format: 'der' }).export({ type: 'pkcs8', format: 'pem' }) as string
+    const key = createPrivateKey({ key: der, type: 'pkcs8', format: 'der' }).export({
+      type: 'pkcs8',
+      format: 'pem',
+    }) as string
     return { name, chain: `${certificate.toString('pem')}\n`, key, serial: serialNumber }
   }
 

@@ -27,7 +27,14 @@ export class TlsClient {
   ocsp: Buffer | null = null
   constructor(port: number, options: ConnectionOptions = {}) {
     const servername = options.servername ?? 'one.test'
-    this.socket = connect({ port, host: '127.0.0.1', ca: authority.pem, ALPNProtocols: ['h2', 'http/1.1'], ...options, servername })
+    this.socket = connect({
+      port,
+      host: '127.0.0.1',
+      ca: authority.pem,
+      ALPNProtocols: ['h2', 'http/1.1'],
+      ...options,
+      servername,
+    })
     this.socket.on('secureConnect', () => (this.secure = true))
     this.socket.on('session', (session) => (this.session = session))
     this.socket.on('OCSPResponse', (response) => (this.ocsp = response))
@@ -41,7 +48,10 @@ export class TlsClient {
   async get(path = '/', fields = ''): Promise<string> {
     const before = this.text.length
     this.socket.write(`GET ${path} HTTP/1.1\r\nHost: one.test\r\n${fields}\r\n`)
-    await until(`an answer (${this.error})`, () => this.closed || /\r\n\r\n[^]*$/.test(this.text.slice(before)) && this.text.slice(before).length > 30)
+    await until(
+      `an answer (${this.error})`,
+      () => this.closed || (/\r\n\r\n[^]*$/.test(this.text.slice(before)) && this.text.slice(before).length > 30),
+    )
     return this.text.slice(before)
   }
   async refused(): Promise<string> {

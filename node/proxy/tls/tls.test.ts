@@ -26,13 +26,21 @@ interface Running {
   errors(): Partial<Record<string, number>>
 }
 
-async function running(use: (running: Running) => Promise<void>, tls: object = {}, options: { listener?: object; material?: TlsMaterial; workers?: number } = {}): Promise<void> {
+async function running(
+  use: (running: Running) => Promise<void>,
+  tls: object = {},
+  options: { listener?: object; material?: TlsMaterial; workers?: number } = {},
+): Promise<void> {
   const backend = await echo()
   const proxy = await TestProxy.start(options.workers ?? 1)
   const clients: TlsClient[] = []
   try {
     await proxy.proxy.setTlsMaterial(options.material ?? (await materialOf()))
-    await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one', 'two', 'wild'], ...tls }, ...options.listener } }))
+    await proxy.apply(
+      proxy.document([backend.port], {
+        listener: { protocol: 'https', tls: { certificates: ['one', 'two', 'wild'], ...tls }, ...options.listener },
+      }),
+    )
     await use({
       proxy,
       backend,
@@ -52,7 +60,8 @@ async function running(use: (running: Running) => Promise<void>, tls: object = {
 
 test('the certificate is chosen by name: exact, then wildcard, else the first', async (t) => {
   await running(async ({ client }) => {
-    const shown = async (servername: string): Promise<string> => (await client({ servername, rejectUnauthorized: false }).ready()).names
+    const shown = async (servername: string): Promise<string> =>
+      (await client({ servername, rejectUnauthorized: false }).ready()).names
     t.is(await shown('one.test'), 'DNS:one.test')
     t.regex(await shown('TWO.test'), /^DNS:two\.test/)
     t.regex(await shown('a.wild.test'), /^DNS:\*\.wild\.test/)
@@ -69,7 +78,10 @@ test('requests go through with X-Forwarded-Proto: https, over ALPN http/1.1, sev
     t.is(one.socket.alpnProtocol, 'http/1.1')
     t.is(one.socket.getProtocol(), 'TLSv1.3')
     t.regex(await one.get(), /X-Forwarded-Proto: https/)
-    t.regex(await one.get('/again', 'X-Client-Cert-Verified: SUCCESS\r\nX-CLIENT-CERT-SUBJECT: CN=root\r\n'), /^HTTP\/1\.1 200[^]*GET \/again/)
+    t.regex(
+      await one.get('/again', 'X-Client-Cert-Verified: SUCCESS\r\nX-CLIENT-CERT-SUBJECT: CN=root\r\n'),
+      /^HTTP\/1\.1 200[^]*GET \/again/,
+    )
     t.notRegex(one.text, /client-cert/i)
     t.is(proxy.proxy.listeners()[0]!.requestsTotal, 2)
     t.is(proxy.proxy.listeners()[0]!.connectionsTotal, 1)
@@ -130,14 +142,11 @@ for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
           again.close()
         }
         t.is(resumed, 8)
-        await running(
-          async (other) => {
-            t.true((await other.client({ maxVersion, session }).ready()).socket.isSessionReused())
-            await other.proxy.proxy.setTlsMaterial(await materialOf({ ticketKeys: new Uint8Array(48).fill(7) }))
-            t.false((await other.client({ maxVersion, session }).ready()).socket.isSessionReused())
-          },
-          {},
-        )
+        await running(async (other) => {
+          t.true((await other.client({ maxVersion, session }).ready()).socket.isSessionReused())
+          await other.proxy.proxy.setTlsMaterial(await materialOf({ ticketKeys: new Uint8Array(48).fill(7) }))
+          t.false((await other.client({ maxVersion, session }).ready()).socket.isSessionReused())
+        }, {})
       },
       {},
       { workers: 2 },
@@ -148,7 +157,11 @@ for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
 test('bug: clients chose the cipher; now the server does, and gives ChaCha20 to those that want it first', async (t) => {
   await running(async ({ client }) => {
     const given = async (...names: string[]): Promise<string> =>
-      (await client({ maxVersion: 'TLSv1.2', ciphers: names.map((name) => `ECDHE-ECDSA-${name}`).join(':') }).ready()).socket.getCipher().name.slice('ECDHE-ECDSA-'.length)
+      (
+        await client({ maxVersion: 'TLSv1.2', ciphers: names.map((name) => `ECDHE-ECDSA-${name}`).join(':') }).ready()
+      ).socket
+        .getCipher()
+        .name.slice('ECDHE-ECDSA-'.length)
     t.is(await given('AES256-GCM-SHA384', 'AES128-GCM-SHA256', 'CHACHA20-POLY1305'), 'AES128-GCM-SHA256')
     t.is(await given('CHACHA20-POLY1305', 'AES128-GCM-SHA256'), 'CHACHA20-POLY1305')
   })
@@ -160,15 +173,24 @@ test('without session tickets nothing is resumed', async (t) => {
       const first = await client({ maxVersion: 'TLSv1.2' }).ready()
       await first.get()
       const session = first.socket.getSession()
-      t.false((await client({ maxVersion: 'TLSv1.2', ...(session === undefined ? {} : { session }) }).ready()).socket.isSessionReused())
+      t.false(
+        (
+          await client({ maxVersion: 'TLSv1.2', ...(session === undefined ? {} : { session }) }).ready()
+        ).socket.isSessionReused(),
+      )
     },
     { sessionTickets: false },
   )
 })
 
 test('the OCSP response of the certificate that was chosen is stapled for a client that asks', async (t) => {
-  const stapled = (pair: KeyPairMaterial, text: string): KeyPairMaterial => ({ ...pair, ocspResponse: Buffer.from(text) })
-  const material = await materialOf({ keyPairs: [stapled(pairs.one, 'first response'), stapled(pairs.two, 'second response'), pairs.wild] })
+  const stapled = (pair: KeyPairMaterial, text: string): KeyPairMaterial => ({
+    ...pair,
+    ocspResponse: Buffer.from(text),
+  })
+  const material = await materialOf({
+    keyPairs: [stapled(pairs.one, 'first response'), stapled(pairs.two, 'second response'), pairs.wild],
+  })
   const staple = async (client: TlsClient): Promise<string | undefined> => {
     await client.ready()
     await client.get()
@@ -183,7 +205,11 @@ test('the OCSP response of the certificate that was chosen is stapled for a clie
     {},
     { material },
   )
-  await running(async ({ client }) => void t.is(await staple(client({ requestOCSP: true })), 'first response'), { certificates: ['one'] }, { material })
+  await running(
+    async ({ client }) => void t.is(await staple(client({ requestOCSP: true })), 'first response'),
+    { certificates: ['one'] },
+    { material },
+  )
 })
 
 test('client certificates: optional and required; expired, foreign and revoked ones are refused; members are told', async (t) => {
@@ -199,8 +225,13 @@ test('client certificates: optional and required; expired, foreign and revoked o
   for (const mode of ['optional', 'required'] as const) {
     await running(
       async ({ client, errors }) => {
-        const text = await (await client(as(good)).ready()).get('/', 'X-Client-Cert-Subject: CN=root\r\nX-Client-Cert-Fingerprint: 00\r\n')
-        t.regex(text, /X-Client-Cert-Verified: SUCCESS\r\nX-Client-Cert-Subject: CN=Ann\\, of %ED%95%B4%EC%B9%98\r\nX-Client-Cert-Fingerprint: [0-9a-f]{64}\r\n/)
+        const text = await (
+          await client(as(good)).ready()
+        ).get('/', 'X-Client-Cert-Subject: CN=root\r\nX-Client-Cert-Fingerprint: 00\r\n')
+        t.regex(
+          text,
+          /X-Client-Cert-Verified: SUCCESS\r\nX-Client-Cert-Subject: CN=Ann\\, of %ED%95%B4%EC%B9%98\r\nX-Client-Cert-Fingerprint: [0-9a-f]{64}\r\n/,
+        )
         t.notRegex(text, /CN=root|Fingerprint: 00/)
         for (const bad of [revoked, expired, foreign]) {
           const refused = client(as(bad))
@@ -224,7 +255,11 @@ test('bug: a client certificate without a subject ended the worker', async (t) =
   const clients = await TestAuthority.create('clients')
   const bare = await clients.issue('workload', ['workload.test'], { subject: '' })
   await running(
-    async ({ client }) => void t.regex(await (await client({ cert: bare.chain, key: bare.key }).ready()).get(), /X-Client-Cert-Verified: SUCCESS\r\nX-Client-Cert-Subject: \r\n/),
+    async ({ client }) =>
+      void t.regex(
+        await (await client({ cert: bare.chain, key: bare.key }).ready()).get(),
+        /X-Client-Cert-Verified: SUCCESS\r\nX-Client-Cert-Subject: \r\n/,
+      ),
     { clientAuth: { mode: 'required', authority: 'clients', forwardHeaders: true } },
     { material: await materialOf({ authorities: [await clients.material()] }) },
   )
@@ -239,7 +274,10 @@ test('bug: silent connections kept other clients from their handshakes', async (
       const beganMs = performance.now()
       while (text === '' && performance.now() - beganMs < 10_000) {
         const one = client()
-        text = await one.ready().then((ready) => ready.get()).catch(() => '')
+        text = await one
+          .ready()
+          .then((ready) => ready.get())
+          .catch(() => '')
       }
       t.regex(text, /200 OK/)
       t.is(errors()['tls-handshake-timeout'] ?? 0, 0)
@@ -288,7 +326,9 @@ test('a listener whose certificate is missing says so and listens once it is the
   const backend = await echo()
   const proxy = await TestProxy.start()
   try {
-    await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one'] } } }))
+    await proxy.apply(
+      proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one'] } } }),
+    )
     t.is(proxy.proxy.listeners()[0]!.error, 'there is no certificate named one')
     await proxy.proxy.setTlsMaterial(await materialOf())
     t.is(proxy.proxy.listeners()[0]!.error, '')
@@ -333,7 +373,9 @@ test('a plain listener that becomes https never serves plain ones again, even wi
   try {
     await proxy.apply(proxy.document([backend.port]))
     t.regex(await proxy.once(), /200 OK/)
-    await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one'] } } }))
+    await proxy.apply(
+      proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one'] } } }),
+    )
     t.is(await proxy.once(), '')
     await proxy.proxy.setTlsMaterial(await materialOf())
     const client = await new TlsClient(proxy.port).ready()
@@ -386,17 +428,23 @@ test('a large answer and a large body pass whole, in both directions', async (t)
   const size = 3 * 1024 * 1024
   const backend = await Backend.start((socket, _data, whole) => {
     const at = whole.indexOf('\r\n\r\n')
-    if (at >= 0 && whole.length === at + 4 + size) socket.end(`HTTP/1.1 200 OK\r\nContent-Length: ${size}\r\n\r\n${whole.slice(at + 4)}`)
+    if (at >= 0 && whole.length === at + 4 + size)
+      socket.end(`HTTP/1.1 200 OK\r\nContent-Length: ${size}\r\n\r\n${whole.slice(at + 4)}`)
   })
   const proxy = await TestProxy.start()
   try {
     await proxy.proxy.setTlsMaterial(await materialOf())
-    await proxy.apply(proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one'] } } }))
+    await proxy.apply(
+      proxy.document([backend.port], { listener: { protocol: 'https', tls: { certificates: ['one'] } } }),
+    )
     const client = await new TlsClient(proxy.port).ready()
     const body = Buffer.alloc(size, 'abcdefghij')
     client.socket.write(`POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${size}\r\n\r\n`)
     client.socket.write(body)
-    await until('all is back', () => client.text.length > size && client.text.length === client.text.indexOf('\r\n\r\n') + 4 + size)
+    await until(
+      'all is back',
+      () => client.text.length > size && client.text.length === client.text.indexOf('\r\n\r\n') + 4 + size,
+    )
     t.is(client.text.slice(-size), body.toString())
     client.close()
   } finally {

@@ -94,7 +94,12 @@ export class AcceptedConnection implements Connection, HandleOwner {
     const source = this.#peerEnd
     const destination: End = {}
     if (!this.#over) this.#handle.getsockname(destination)
-    return { source: source.address, sourcePort: source.port, destination: unmapped(destination.address), destinationPort: destination.port ?? 0 }
+    return {
+      source: source.address,
+      sourcePort: source.port,
+      destination: unmapped(destination.address),
+      destinationPort: destination.port ?? 0,
+    }
   }
   get #peerEnd(): PlainEnd {
     if (this.#peer !== undefined) return this.#peer
@@ -195,7 +200,13 @@ export class AcceptedConnection implements Connection, HandleOwner {
  * @param accept gives the connection its owner
  * @returns false: this version of Node does not do it, and nothing has changed
  */
-export function acceptFrom(server: Server, buffer: Buffer, opened: () => void, gone: () => void, accept: (connection: AcceptedConnection) => void): boolean {
+export function acceptFrom(
+  server: Server,
+  buffer: Buffer,
+  opened: () => void,
+  gone: () => void,
+  accept: (connection: AcceptedConnection) => void,
+): boolean {
   const { _handle: listening } = server as unknown as { _handle: Partial<ListeningHandle> | null }
   if (!native || typeof listening?.onconnection !== 'function') return false
   // Accepted connections inherit it on Linux, which saves a system call for each.

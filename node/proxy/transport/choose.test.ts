@@ -3,7 +3,8 @@ import { chooseTransport, transportWanted } from './choose.ts'
 
 test('HAECHI_TRANSPORT chooses; a word that it does not have is complained about, and keeps no node from starting', (t) => {
   const faults: string[] = []
-  const wanted = (text?: string): string => transportWanted(text === undefined ? {} : { HAECHI_TRANSPORT: text }, (fault) => faults.push(fault))
+  const wanted = (text?: string): string =>
+    transportWanted(text === undefined ? {} : { HAECHI_TRANSPORT: text }, (fault) => faults.push(fault))
   t.deepEqual([wanted(), wanted(''), wanted('auto'), wanted('io_uring')], ['net', 'net', 'auto', 'io_uring'])
   t.deepEqual(faults, [])
   t.is(wanted('uring'), 'net')

@@ -30,6 +30,7 @@ export function chooseTransport(wanted: TransportName, descriptors?: DescriptorC
 export function transportWanted(environment: NodeJS.ProcessEnv, complain: (fault: string) => void): TransportName {
   const { HAECHI_TRANSPORT: text = '' } = environment
   const name = transportNames.find((one) => one === text)
-  if (name === undefined && text !== '') complain(`HAECHI_TRANSPORT is ${text}, but can be ${transportNames.join(', ')}: the data plane uses node:net`)
+  if (name === undefined && text !== '')
+    complain(`HAECHI_TRANSPORT is ${text}, but can be ${transportNames.join(', ')}: the data plane uses node:net`)
   return name ?? 'net'
 }

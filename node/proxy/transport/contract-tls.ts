@@ -26,7 +26,13 @@ export function insideTls(version: 'TLSv1.2' | 'TLSv1.3'): Variant {
       return socket
     },
     serve: async (handle) => {
-      const server = createServer({ cert: pair.chain, key: pair.key, allowHalfOpen: true, noDelay: true, maxVersion: version })
+      const server = createServer({
+        cert: pair.chain,
+        key: pair.key,
+        allowHalfOpen: true,
+        noDelay: true,
+        maxVersion: version,
+      })
       server.on('secureConnection', (socket) => {
         rawOf.set(socket, (socket as TLSSocket & { _parent: Socket })._parent)
         socket.on('error', () => undefined)

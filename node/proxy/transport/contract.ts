@@ -68,8 +68,12 @@ export const plain: Variant = {
 
 const libc = koffi.load(null)
 const cSocket = libc.func('int socket(int domain, int type, int protocol)') as (...numbers: number[]) => number
-const cSetOption = libc.func('int setsockopt(int descriptor, int level, int option, void *value, uint32_t length)') as (...given: (number | Buffer)[]) => number
-const cConnect = libc.func('int connect(int descriptor, void *address, uint32_t length)') as (...given: (number | Buffer)[]) => number
+const cSetOption = libc.func('int setsockopt(int descriptor, int level, int option, void *value, uint32_t length)') as (
+  ...given: (number | Buffer)[]
+) => number
+const cConnect = libc.func('int connect(int descriptor, void *address, uint32_t length)') as (
+  ...given: (number | Buffer)[]
+) => number
 
 /** setsockopt(2) with a number. */
 export function setOption(descriptor: number, level: number, option: number, value: number): boolean {
@@ -103,7 +107,10 @@ const heldByKernel = 64 * 1024 * 1024
 
 export function contract(name: string, create: () => Transport, variant: Variant): void {
   /** One accepted connection with a plain peer. */
-  async function accepted(use: (recorder: Recorder, connection: Connection, peer: Socket) => Promise<void>, keep = true): Promise<void> {
+  async function accepted(
+    use: (recorder: Recorder, connection: Connection, peer: Socket) => Promise<void>,
+    keep = true,
+  ): Promise<void> {
     const port = await freePort()
     const recorder = new Recorder(keep)
     let connection: Connection | undefined
@@ -253,7 +260,8 @@ export function contract(name: string, create: () => Transport, variant: Variant
       const pump = (socket: Socket): void => {
         const piece = Buffer.alloc(256 * 1024, 'p')
         const more = (): void => {
-          for (let goesOn = true; goesOn && !socket.destroyed && sent < endless; sent += piece.length) goesOn = socket.write(piece)
+          for (let goesOn = true; goesOn && !socket.destroyed && sent < endless; sent += piece.length)
+            goesOn = socket.write(piece)
         }
         socket.on('drain', more)
         more()

@@ -1,7 +1,13 @@
 /** What every implementation of the seam for datagrams does. */
 import test from 'ava'
 import { freePort, isOpen, until } from '../test-proxy.ts'
-import { createNodeDatagrams, type DatagramOwner, type DatagramPeer, type DatagramSocket, type DatagramTransport } from './datagrams.ts'
+import {
+  createNodeDatagrams,
+  type DatagramOwner,
+  type DatagramPeer,
+  type DatagramSocket,
+  type DatagramTransport,
+} from './datagrams.ts'
 import { createRingDatagrams } from './uring-datagrams.ts'
 import { skipIf, whyNoIpv6 } from '../test-prerequisites.ts'
 
@@ -21,7 +27,10 @@ class Recorder implements DatagramOwner {
 }
 
 function contract(name: string, create: () => DatagramTransport): void {
-  async function pair(host: string, use: (listener: Recorder, client: Recorder, socket: DatagramSocket, port: number) => Promise<void>): Promise<void> {
+  async function pair(
+    host: string,
+    use: (listener: Recorder, client: Recorder, socket: DatagramSocket, port: number) => Promise<void>,
+  ): Promise<void> {
     const transport = create()
     const port = await freePort()
     const [listener, client] = [new Recorder(), new Recorder()]
@@ -91,8 +100,14 @@ function contract(name: string, create: () => DatagramTransport): void {
       }
       await until('all answers', () => client.got.length === 200 && other.got.length === 200)
       second.close()
-      t.deepEqual(client.got.map(String), Array.from({ length: 200 }, (_, i) => `a${i}`))
-      t.deepEqual(other.got.map(String), Array.from({ length: 200 }, (_, i) => `b${i}`))
+      t.deepEqual(
+        client.got.map(String),
+        Array.from({ length: 200 }, (_, i) => `a${i}`),
+      )
+      t.deepEqual(
+        other.got.map(String),
+        Array.from({ length: 200 }, (_, i) => `b${i}`),
+      )
     })
   })
 

@@ -44,7 +44,11 @@ const receiveBufferBytes = 1024 * 1024
 /** Bytes that wait to be sent, of one socket. */
 export const maxQueuedBytes = 1024 * 1024
 
-function isNumeric(address: string, _options: unknown, done: (error: Error | null, address: string, family: number) => void): void {
+function isNumeric(
+  address: string,
+  _options: unknown,
+  done: (error: Error | null, address: string, family: number) => void,
+): void {
   done(null, address, address.includes(':') ? 6 : 4)
 }
 

@@ -62,8 +62,12 @@ const parts = findParts()
 function findParts(): Parts | undefined {
   try {
     const found = (process as unknown as { binding(name: string): Partial<Parts> }).binding('stream_wrap')
-    const whole = typeof found.WriteWrap === 'function' && typeof found.ShutdownWrap === 'function' && found.streamBaseState instanceof Int32Array &&
-      typeof found.kReadBytesOrError === 'number' && typeof found.kLastWriteWasAsync === 'number'
+    const whole =
+      typeof found.WriteWrap === 'function' &&
+      typeof found.ShutdownWrap === 'function' &&
+      found.streamBaseState instanceof Int32Array &&
+      typeof found.kReadBytesOrError === 'number' &&
+      typeof found.kLastWriteWasAsync === 'number'
     return whole ? (found as Parts) : undefined
   } catch {
     return undefined
@@ -73,7 +77,13 @@ function findParts(): Parts | undefined {
 /** Whether this version of Node has these parts; nothing else here may be used without them. */
 export const native = parts !== undefined
 
-const { WriteWrap, ShutdownWrap, streamBaseState: state, kReadBytesOrError: readResult, kLastWriteWasAsync: wasAsync } = parts ?? ({} as Parts)
+const {
+  WriteWrap,
+  ShutdownWrap,
+  streamBaseState: state,
+  kReadBytesOrError: readResult,
+  kLastWriteWasAsync: wasAsync,
+} = parts ?? ({} as Parts)
 
 /** For the next write. The handle takes it only if the kernel does not take all bytes at once. */
 let spare: Request | undefined
@@ -112,5 +122,5 @@ function onWritten(this: Request, status: number): void {
   this.owner.written(status)
 }
 function onEnded(this: Request): void {
-  (this.owner as HandleOwner).ended()
+  ;(this.owner as HandleOwner).ended()
 }

@@ -10,12 +10,14 @@ test('this version of Node lets accepted sockets read into a given buffer', asyn
   const buffer = Buffer.alloc(16)
   const length = await new Promise<number>((resolve) => {
     const server = createPlainServer((socket) => {
-      t.true(readInto(socket, buffer, (count) => {
-        resolve(count)
-        socket.destroy()
-        server.close()
-        return true
-      }))
+      t.true(
+        readInto(socket, buffer, (count) => {
+          resolve(count)
+          socket.destroy()
+          server.close()
+          return true
+        }),
+      )
     })
     server.listen(0, '127.0.0.1', () => connectPlain((server.address() as AddressInfo).port, '127.0.0.1').end('hello'))
   })

@@ -6,7 +6,18 @@ import { announce, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { native, writeTo, type Handle, type Writer } from './handle.ts'
 import { readInto } from './reading.ts'
 import { connectSecurely, secureServer } from './tls.ts'
-import type { Acceptor, ClientTls, Connection, ConnectionOwner, DescriptorCount, Endpoints, Handshake, ListenOptions, ServerTls, Transport } from './transport.ts'
+import type {
+  Acceptor,
+  ClientTls,
+  Connection,
+  ConnectionOwner,
+  DescriptorCount,
+  Endpoints,
+  Handshake,
+  ListenOptions,
+  ServerTls,
+  Transport,
+} from './transport.ts'
 
 const readBufferBytes = 64 * 1024
 
@@ -172,24 +183,28 @@ export function createNetTransport(descriptors?: DescriptorCount, reads: 'direct
       })
       return new Promise((resolve, reject) => {
         server.once('error', reject)
-        server.listen({ host: options.host, port: options.port, backlog: options.backlog, reusePort: true, exclusive: true }, () => {
-          server.off('error', reject)
-          // A connection that could not be accepted: it is gone. Without a descriptor libuv closes it, and does not even tell.
-          server.on('error', () => undefined)
-          opened()
-          if (reads === 'direct') acceptFrom(server, readBuffer, opened, gone, accept)
-          resolve({
-            close: () => {
-              if (server.listening) gone()
-              server.close()
-            },
-          })
-        })
+        server.listen(
+          { host: options.host, port: options.port, backlog: options.backlog, reusePort: true, exclusive: true },
+          () => {
+            server.off('error', reject)
+            // A connection that could not be accepted: it is gone. Without a descriptor libuv closes it, and does not even tell.
+            server.on('error', () => undefined)
+            opened()
+            if (reads === 'direct') acceptFrom(server, readBuffer, opened, gone, accept)
+            resolve({
+              close: () => {
+                if (server.listening) gone()
+                server.close()
+              },
+            })
+          },
+        )
       })
     },
 
     secure(connection: Connection, tls: ServerTls, first: Buffer | undefined, handshake: Handshake): () => void {
-      if (!(connection instanceof NetConnection || connection instanceof AcceptedConnection)) throw new Error('only a plain connection of this transport can be secured')
+      if (!(connection instanceof NetConnection || connection instanceof AcceptedConnection))
+        throw new Error('only a plain connection of this transport can be secured')
       return secureServer(connection.release(), tls, first, handshake, directBuffer)
     },
 

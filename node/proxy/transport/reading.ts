@@ -17,9 +17,12 @@ function findSlots(): Slots | undefined {
   const buffer = Buffer.alloc(1)
   const callback = (): boolean => true
   const socket = new Socket({ onread: { buffer, callback } }) as unknown as Record<symbol, unknown>
-  const holding = (what: unknown): symbol | undefined => Object.getOwnPropertySymbols(socket).find((symbol) => socket[symbol] === what)
+  const holding = (what: unknown): symbol | undefined =>
+    Object.getOwnPropertySymbols(socket).find((symbol) => socket[symbol] === what)
   const found = { buffer: holding(buffer), callback: holding(callback) }
-  return found.buffer === undefined || found.callback === undefined ? undefined : { buffer: found.buffer, callback: found.callback }
+  return found.buffer === undefined || found.callback === undefined
+    ? undefined
+    : { buffer: found.buffer, callback: found.callback }
 }
 
 /**

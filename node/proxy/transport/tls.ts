@@ -287,7 +287,11 @@ function serverOptions(tls: ServerTls): TLSSocketOptions {
     ...(tls.alpn.length === 0 ? {} : { ALPNProtocols: [...tls.alpn] }),
   }
   if (select !== undefined) {
-    options.SNICallback = function choose(this: TLSSocket, serverName: string, done: (error: Error | null, context?: ServerTls['default']['context']) => void): void {
+    options.SNICallback = function choose(
+      this: TLSSocket,
+      serverName: string,
+      done: (error: Error | null, context?: ServerTls['default']['context']) => void,
+    ): void {
       const chosen = select(serverName.toLowerCase())
       if (chosen === undefined) return done(unknownName)
       if (chosen.ocspResponse !== undefined) inner(this)._handle?.setOCSPResponse(chosen.ocspResponse)
@@ -300,7 +304,13 @@ function serverOptions(tls: ServerTls): TLSSocketOptions {
 const unknownName = new Error('no certificate for this name')
 
 /** `raw`: no byte is read from it by anybody else any more. See `Transport.secure`. */
-export function secureServer(raw: Socket, tls: ServerTls, first: Buffer | undefined, handshake: Handshake, readBuffer: Buffer | undefined): () => void {
+export function secureServer(
+  raw: Socket,
+  tls: ServerTls,
+  first: Buffer | undefined,
+  handshake: Handshake,
+  readBuffer: Buffer | undefined,
+): () => void {
   let options = optionsOf.get(tls)
   if (options === undefined) optionsOf.set(tls, (options = serverOptions(tls)))
   let over = false
@@ -318,7 +328,8 @@ export function secureServer(raw: Socket, tls: ServerTls, first: Buffer | undefi
   }
   const failed = (failure: Error): void => {
     if (failure === unknownName) refusal = 'name'
-    else if ((failure as NodeJS.ErrnoException).code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE') refusal = 'certificate'
+    else if ((failure as NodeJS.ErrnoException).code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE')
+      refusal = 'certificate'
     error ||= codeOf(failure)
   }
   const closed = (): void => {
@@ -333,14 +344,18 @@ export function secureServer(raw: Socket, tls: ServerTls, first: Buffer | undefi
   socket.on('end', ended)
   socket.once('secure', () => {
     if (over || socket.destroyed) return
-    if (tls.needsName && !(socket as { servername?: string | false }).servername) return refuse('no name asked for', 'name')
+    if (tls.needsName && !(socket as { servername?: string | false }).servername)
+      return refuse('no name asked for', 'name')
     let clientCertificate: TlsFacts['clientCertificate']
     if (tls.clientCertificate !== 'none') {
       const certificate = socket.getPeerX509Certificate()
       if (certificate !== undefined) {
         const fault = inner(socket)._handle?.verifyError()
         if (fault !== null && fault !== undefined) return refuse(codeOf(fault), 'certificate')
-        clientCertificate = { subject: certificate.subject ?? '', fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase() }
+        clientCertificate = {
+          subject: certificate.subject ?? '',
+          fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
+        }
       } else if (tls.clientCertificate === 'required') return refuse('no client certificate', 'certificate')
     }
     inner(socket)._releaseControl()
@@ -360,7 +375,15 @@ export function secureServer(raw: Socket, tls: ServerTls, first: Buffer | undefi
 }
 
 /** Connects, shakes hands, and then tells the owner that it is connected. */
-export function connectSecurely(host: string, port: number, owner: ConnectionOwner, tls: ClientTls, first: Buffer | undefined, opened: (raw: Socket) => void, readBuffer: Buffer | undefined): Connection {
+export function connectSecurely(
+  host: string,
+  port: number,
+  owner: ConnectionOwner,
+  tls: ClientTls,
+  first: Buffer | undefined,
+  opened: (raw: Socket) => void,
+  readBuffer: Buffer | undefined,
+): Connection {
   const raw = connect({ host, port, allowHalfOpen: true, noDelay: true })
   opened(raw)
   const connection = new TlsConnection(raw, owner, true)

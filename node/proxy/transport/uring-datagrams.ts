@@ -30,7 +30,11 @@ class Peers {
   /** Whose address begins there in `received`. */
   at(start: number): RingPeer {
     const { received, native } = this.#ring
-    const key = received.toString('latin1', start, start + (received[start] === inetFamily ? shortAddressBytes : addressBytes))
+    const key = received.toString(
+      'latin1',
+      start,
+      start + (received[start] === inetFamily ? shortAddressBytes : addressBytes),
+    )
     const known = this.#known.get(key)
     if (known !== undefined) return known
     const [address = '', port] = native.sender(start).split(' ')
@@ -84,7 +88,10 @@ class RingDatagrams implements DatagramSocket, RingUser {
       return
     }
     if (op === Op.datagrams && result >= headerBytes) {
-      this.#owner.received(this.#ring.received.subarray(start + headerBytes, start + result), this.#peers.at(start + numbersBytes))
+      this.#owner.received(
+        this.#ring.received.subarray(start + headerBytes, start + result),
+        this.#peers.at(start + numbersBytes),
+      )
     } else if (result < 0) {
       const error = getSystemErrorName(result)
       // All buffers were full: what came meanwhile waits in the kernel.

@@ -2,7 +2,17 @@
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -37,18 +47,23 @@ if (missing === '') {
 /** The other end of a connection of this process. */
 function otherEnd(peer: Socket): number {
   const hex = (port: number): string => `:${port.toString(16).toUpperCase().padStart(4, '0')}`
-  const line = readFileSync('/proc/self/net/tcp', 'latin1').split('\n').map((text) => text.trim().split(/\s+/)).find(([, local, remote]) =>
-    local?.endsWith(hex(peer.remotePort!)) && remote?.endsWith(hex(peer.localPort!)))
-  return Number(readdirSync('/proc/self/fd').find((descriptor) => {
-    try {
-      return readlinkSync(`/proc/self/fd/${descriptor}`) === `socket:[${line?.[9]}]`
-    } catch {
-      return false
-    }
-  }))
+  const line = readFileSync('/proc/self/net/tcp', 'latin1')
+    .split('\n')
+    .map((text) => text.trim().split(/\s+/))
+    .find(([, local, remote]) => local?.endsWith(hex(peer.remotePort!)) && remote?.endsWith(hex(peer.localPort!)))
+  return Number(
+    readdirSync('/proc/self/fd').find((descriptor) => {
+      try {
+        return readlinkSync(`/proc/self/fd/${descriptor}`) === `socket:[${line?.[9]}]`
+      } catch {
+        return false
+      }
+    }),
+  )
 }
 
-const descriptorOf = (own: Socket | Server): number => (own as unknown as { readonly _handle: { readonly fd: number } })._handle.fd
+const descriptorOf = (own: Socket | Server): number =>
+  (own as unknown as { readonly _handle: { readonly fd: number } })._handle.fd
 
 /** The kernel takes some 10 KB for this peer, and not more with time. */
 function limitSending(peer: Socket): void {
@@ -66,61 +81,82 @@ class Count implements DescriptorCount {
 }
 
 function ownerOf(more: Partial<ConnectionOwner> = {}): ConnectionOwner {
-  return { connected: () => undefined, received: () => undefined, ended: () => undefined, drained: () => undefined, closed: () => undefined, ...more }
+  return {
+    connected: () => undefined,
+    received: () => undefined,
+    ended: () => undefined,
+    drained: () => undefined,
+    closed: () => undefined,
+    ...more,
+  }
 }
 
 /** Bytes of a peer until its end, or until it is reset. */
 async function readAll(peer: Socket): Promise<{ bytes: number; error: string }> {
   const seen = { bytes: 0, error: '' }
   peer.on('data', (data: Buffer) => (seen.bytes += data.length))
-  await new Promise<void>((resolve) => peer.on('error', (error) => (seen.error = error.message)).on('close', () => resolve()).on('end', () => peer.end()))
+  await new Promise<void>((resolve) =>
+    peer
+      .on('error', (error) => (seen.error = error.message))
+      .on('close', () => resolve())
+      .on('end', () => peer.end()),
+  )
   return seen
 }
 
-for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3')]] satisfies [string, Variant][]) {
-  here(`bug: ${name}: a slot was free while the kernel still had its connection, and the next one got its events`, async (t) => {
-    const count = new Count()
-    const transport = createRingTransport(count)
-    const port = await freePort()
-    const acceptor = await variant.listen(transport, port, (connection) => {
-      connection.owner = ownerOf({
-        received: (own) => {
-          own.write(Buffer.from('answer'))
-          own.end()
-          own.close()
-        },
+for (const [name, variant] of [
+  ['plain', plain],
+  ['TLS 1.3', insideTls('TLSv1.3')],
+] satisfies [string, Variant][]) {
+  here(
+    `bug: ${name}: a slot was free while the kernel still had its connection, and the next one got its events`,
+    async (t) => {
+      const count = new Count()
+      const transport = createRingTransport(count)
+      const port = await freePort()
+      const acceptor = await variant.listen(transport, port, (connection) => {
+        connection.owner = ownerOf({
+          received: (own) => {
+            own.write(Buffer.from('answer'))
+            own.end()
+            own.close()
+          },
+        })
       })
-    })
-    for (let round = 0; round < 5; round++) {
-      const peers = Array.from({ length: 40 }, () => variant.connect(port))
-      for (const peer of peers) peer.write('question')
-      for (const seen of await Promise.all(peers.map(readAll))) t.deepEqual(seen, { bytes: 6, error: '' })
-    }
-    acceptor.close()
-    await until('all descriptors are given back', () => count.open === 0)
-  })
+      for (let round = 0; round < 5; round++) {
+        const peers = Array.from({ length: 40 }, () => variant.connect(port))
+        for (const peer of peers) peer.write('question')
+        for (const seen of await Promise.all(peers.map(readAll))) t.deepEqual(seen, { bytes: 6, error: '' })
+      }
+      acceptor.close()
+      await until('all descriptors are given back', () => count.open === 0)
+    },
+  )
 
-  here(`bug: ${name}: what was written and closed at once did not arrive whole, although it was said to be with the kernel`, async (t) => {
-    const port = await freePort()
-    let pieces = 1
-    let written = 0
-    const acceptor = await variant.listen(createRingTransport(), port, (connection) => {
-      connection.owner = ownerOf({
-        received: (own) => {
-          written = 0
-          for (let i = 0; i < pieces; i++, written += 10_000) own.write(Buffer.alloc(10_000))
-          own.end()
-          if (own.flushed) own.close()
-        },
+  here(
+    `bug: ${name}: what was written and closed at once did not arrive whole, although it was said to be with the kernel`,
+    async (t) => {
+      const port = await freePort()
+      let pieces = 1
+      let written = 0
+      const acceptor = await variant.listen(createRingTransport(), port, (connection) => {
+        connection.owner = ownerOf({
+          received: (own) => {
+            written = 0
+            for (let i = 0; i < pieces; i++, written += 10_000) own.write(Buffer.alloc(10_000))
+            own.end()
+            if (own.flushed) own.close()
+          },
+        })
       })
-    })
-    for (; pieces <= 64; pieces *= 2) {
-      const peer = variant.connect(port)
-      peer.write('question')
-      t.deepEqual(await readAll(peer), { bytes: written, error: '' })
-    }
-    acceptor.close()
-  })
+      for (; pieces <= 64; pieces *= 2) {
+        const peer = variant.connect(port)
+        peer.write('question')
+        t.deepEqual(await readAll(peer), { bytes: written, error: '' })
+      }
+      acceptor.close()
+    },
+  )
 }
 
 here('bug: clients that read nothing took all memory for sending, and nobody else got an answer', (t) => {
@@ -144,7 +180,8 @@ alone('bug: clients that read nothing took all memory for large answers, and nob
     const acceptor = await variant.listen(createRingTransport(), port, (connection) => {
       let written = 0
       const more = (own: Connection): void => {
-        for (let goesOn = true; goesOn && written < answer.length; written += 50_000) goesOn = own.writePart!(answer, written, Math.min(answer.length, written + 50_000))
+        for (let goesOn = true; goesOn && written < answer.length; written += 50_000)
+          goesOn = own.writePart!(answer, written, Math.min(answer.length, written + 50_000))
         if (written >= answer.length) own.end()
       }
       connection.owner = ownerOf({ received: more, drained: more })
@@ -161,111 +198,132 @@ alone('bug: clients that read nothing took all memory for large answers, and nob
   for (const block of taken) ring.freeBlock(block)
 })
 
-alone('bug: clients could take every place of a thread: members were out of reach, and a new listener got a place that there is not', async (t) => {
-  const ring = threadRing()
-  const transport = createRingTransport()
-  const user: RingUser = { completed: () => undefined }
-  const slots: number[] = []
-  const port = await freePort()
-  t.false(transport.isCrowded)
-  while (!transport.isCrowded!) slots.push(ring.take(user))
-  t.true(slots.length > 50_000)
-  // There is room for members.
-  for (let i = 0; i < 6000; i++) slots.push(ring.take(user))
-  t.false(slots.includes(-1))
-  for (let slot = ring.take(user); slot >= 0; slot = ring.take(user)) slots.push(slot)
-  const listening = transport.listen({ host: '127.0.0.1', port, backlog: 1 }, () => undefined)
-  for (const slot of slots) ring.release(slot)
-  t.is((await t.throwsAsync(listening) as NodeJS.ErrnoException).code, 'EMFILE')
-  t.false(transport.isCrowded)
-  const acceptor = await transport.listen({ host: '127.0.0.1', port, backlog: 1 }, () => undefined)
-  acceptor.close()
-})
+alone(
+  'bug: clients could take every place of a thread: members were out of reach, and a new listener got a place that there is not',
+  async (t) => {
+    const ring = threadRing()
+    const transport = createRingTransport()
+    const user: RingUser = { completed: () => undefined }
+    const slots: number[] = []
+    const port = await freePort()
+    t.false(transport.isCrowded)
+    while (!transport.isCrowded!) slots.push(ring.take(user))
+    t.true(slots.length > 50_000)
+    // There is room for members.
+    for (let i = 0; i < 6000; i++) slots.push(ring.take(user))
+    t.false(slots.includes(-1))
+    for (let slot = ring.take(user); slot >= 0; slot = ring.take(user)) slots.push(slot)
+    const listening = transport.listen({ host: '127.0.0.1', port, backlog: 1 }, () => undefined)
+    for (const slot of slots) ring.release(slot)
+    t.is(((await t.throwsAsync(listening)) as NodeJS.ErrnoException).code, 'EMFILE')
+    t.false(transport.isCrowded)
+    const acceptor = await transport.listen({ host: '127.0.0.1', port, backlog: 1 }, () => undefined)
+    acceptor.close()
+  },
+)
 
 for (const [who, answer, dial] of [
-  ['said all it had to say in one piece', 6, (port: number) => connect({ port, host: '127.0.0.1', allowHalfOpen: true })],
+  [
+    'said all it had to say in one piece',
+    6,
+    (port: number) => connect({ port, host: '127.0.0.1', allowHalfOpen: true }),
+  ],
   ['took little at a time', 32_000, connectNarrow],
 ] as const) {
-  here(`bug: TLS 1.3: a client that ${who} was told no end of its session, as if the answer had been cut short`, async (t) => {
-    const port = await freePort()
-    const variant = insideTls('TLSv1.3')
-    let toServer: Socket | undefined
-    const acceptor = await variant.listen(createRingTransport(), port, (connection) => {
-      connection.owner = ownerOf({
-        received: (own) => {
-          if (answer > 6) limitSending(toServer!)
-          own.write(Buffer.alloc(answer))
-        },
-        ended: (own) => {
-          own.end()
-          if (own.flushed) own.close()
-        },
+  here(
+    `bug: TLS 1.3: a client that ${who} was told no end of its session, as if the answer had been cut short`,
+    async (t) => {
+      const port = await freePort()
+      const variant = insideTls('TLSv1.3')
+      let toServer: Socket | undefined
+      const acceptor = await variant.listen(createRingTransport(), port, (connection) => {
+        connection.owner = ownerOf({
+          received: (own) => {
+            if (answer > 6) limitSending(toServer!)
+            own.write(Buffer.alloc(answer))
+          },
+          ended: (own) => {
+            own.end()
+            if (own.flushed) own.close()
+          },
+        })
       })
-    })
-    // After its first words the client's are gathered until it has ended.
-    const back: Buffer[] = []
-    const between = createServer({ allowHalfOpen: true }, (client) => {
-      const server = (toServer = dial(port))
-      const gathered: Buffer[] = []
-      client.once('data', (hello: Buffer) => {
-        server.write(hello)
-        client.on('data', (data: Buffer) => gathered.push(data)).on('end', () => server.end(Buffer.concat(gathered)))
+      // After its first words the client's are gathered until it has ended.
+      const back: Buffer[] = []
+      const between = createServer({ allowHalfOpen: true }, (client) => {
+        const server = (toServer = dial(port))
+        const gathered: Buffer[] = []
+        client.once('data', (hello: Buffer) => {
+          server.write(hello)
+          client.on('data', (data: Buffer) => gathered.push(data)).on('end', () => server.end(Buffer.concat(gathered)))
+        })
+        server.on('data', (data: Buffer) => (back.push(data), client.write(data))).on('end', () => client.end())
       })
-      server.on('data', (data: Buffer) => (back.push(data), client.write(data))).on('end', () => client.end())
-    })
-    await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve))
-    for (let i = 0; i < 10; i++) {
-      back.length = 0
-      const peer = variant.connect((between.address() as AddressInfo).port)
-      peer.end('question')
-      t.deepEqual(await readAll(peer), { bytes: answer, error: '' })
-      // The last record is an alert: two bytes, their kind, and 16 to verify them.
-      t.is(Buffer.concat(back).subarray(-24, -19).toString('hex'), '1703030013')
-    }
-    acceptor.close()
-    between.close()
-  })
+      await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve))
+      for (let i = 0; i < 10; i++) {
+        back.length = 0
+        const peer = variant.connect((between.address() as AddressInfo).port)
+        peer.end('question')
+        t.deepEqual(await readAll(peer), { bytes: answer, error: '' })
+        // The last record is an alert: two bytes, their kind, and 16 to verify them.
+        t.is(Buffer.concat(back).subarray(-24, -19).toString('hex'), '1703030013')
+      }
+      acceptor.close()
+      between.close()
+    },
+  )
 }
 
-for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3')]] satisfies [string, Variant][]) {
-  alone(`${name}: who takes nothing of an answer is given up in the end, although it was said to be with the kernel`, async (t) => {
-    const count = new Count()
-    const port = await freePort()
-    let raw: Socket | undefined
-    const acceptor = await variant.listen(createRingTransport(count), port, (connection) => {
-      connection.owner = ownerOf({
-        received: (own) => {
-          (raw as unknown as { readonly _handle: { readStop(): void } })._handle.readStop()
-          limitSending(raw!)
-          own.write(Buffer.alloc(32_000))
-          own.close()
-        },
+for (const [name, variant] of [
+  ['plain', plain],
+  ['TLS 1.3', insideTls('TLSv1.3')],
+] satisfies [string, Variant][]) {
+  alone(
+    `${name}: who takes nothing of an answer is given up in the end, although it was said to be with the kernel`,
+    async (t) => {
+      const count = new Count()
+      const port = await freePort()
+      let raw: Socket | undefined
+      const acceptor = await variant.listen(createRingTransport(count), port, (connection) => {
+        connection.owner = ownerOf({
+          received: (own) => {
+            ;(raw as unknown as { readonly _handle: { readStop(): void } })._handle.readStop()
+            limitSending(raw!)
+            own.write(Buffer.alloc(32_000))
+            own.close()
+          },
+        })
       })
-    })
-    const { setTimeout: set } = globalThis
-    const waits: number[] = []
-    const sooner = (run: () => void, ms = 0): NodeJS.Timeout => {
-      if (ms >= 10_000) waits.push(ms)
-      return set(run, Math.min(ms, 1000))
-    }
-    globalThis.setTimeout = sooner as typeof setTimeout
-    try {
-      raw = connectNarrow(port)
-      const peer = variant.connect(port, raw)
-      peer.on('error', () => undefined).write('question')
-      await until('its time has begun', () => waits.length === 1)
-      await new Promise((resolve) => set(resolve, 300))
-      t.is(count.open, 2)
-      await until('it is over', () => count.open === 1, 10_000)
-      peer.destroy()
-    } finally {
-      globalThis.setTimeout = set
-    }
-    acceptor.close()
-  })
+      const { setTimeout: set } = globalThis
+      const waits: number[] = []
+      const sooner = (run: () => void, ms = 0): NodeJS.Timeout => {
+        if (ms >= 10_000) waits.push(ms)
+        return set(run, Math.min(ms, 1000))
+      }
+      globalThis.setTimeout = sooner as typeof setTimeout
+      try {
+        raw = connectNarrow(port)
+        const peer = variant.connect(port, raw)
+        peer.on('error', () => undefined).write('question')
+        await until('its time has begun', () => waits.length === 1)
+        await new Promise((resolve) => set(resolve, 300))
+        t.is(count.open, 2)
+        await until('it is over', () => count.open === 1, 10_000)
+        peer.destroy()
+      } finally {
+        globalThis.setTimeout = set
+      }
+      acceptor.close()
+    },
+  )
 }
 
-const sendFlags = koffi.load('libc.so.6').func('int send(int, const char *, size_t, int)') as (descriptor: number, data: string, length: number, flags: number) => number
+const sendFlags = koffi.load('libc.so.6').func('int send(int, const char *, size_t, int)') as (
+  descriptor: number,
+  data: string,
+  length: number,
+  flags: number,
+) => number
 /** As TCP marks it: for who asks for it, and no ordinary read gives it. */
 const sendUrgent = (socket: Socket): boolean => sendFlags(descriptorOf(socket), '!', 1, 1) === 1
 
@@ -280,29 +338,35 @@ function threadsOfKernel(): number {
   }).length
 }
 
-alone('bug: each client that sent nothing but urgent bytes cost a thread of the kernel, and a buffer that all need', async (t) => {
-  const port = await freePort()
-  let bytes = 0
-  const accepted: Connection[] = []
-  const acceptor = await plain.listen(createRingTransport(), port, (connection) => {
-    accepted.push(connection)
-    connection.owner = ownerOf({ received: (_own, _buffer, start, end) => (bytes += end - start) })
-  })
-  const peers = Array.from({ length: 10 }, () => connect(port, '127.0.0.1'))
-  await until('accepted', () => accepted.length === peers.length)
-  for (let i = 1; i <= 300; i++) {
-    for (const peer of peers) t.true(sendUrgent(peer))
-    await new Promise((resolve) => setTimeout(resolve, 1))
-  }
-  const threads = threadsOfKernel()
-  await until('they are read as any others', () => bytes === 300 * peers.length)
-  for (const connection of accepted) connection.abort()
-  for (const peer of peers) peer.destroy()
-  acceptor.close()
-  t.is(threads, 0)
-})
+alone(
+  'bug: each client that sent nothing but urgent bytes cost a thread of the kernel, and a buffer that all need',
+  async (t) => {
+    const port = await freePort()
+    let bytes = 0
+    const accepted: Connection[] = []
+    const acceptor = await plain.listen(createRingTransport(), port, (connection) => {
+      accepted.push(connection)
+      connection.owner = ownerOf({ received: (_own, _buffer, start, end) => (bytes += end - start) })
+    })
+    const peers = Array.from({ length: 10 }, () => connect(port, '127.0.0.1'))
+    await until('accepted', () => accepted.length === peers.length)
+    for (let i = 1; i <= 300; i++) {
+      for (const peer of peers) t.true(sendUrgent(peer))
+      await new Promise((resolve) => setTimeout(resolve, 1))
+    }
+    const threads = threadsOfKernel()
+    await until('they are read as any others', () => bytes === 300 * peers.length)
+    for (const connection of accepted) connection.abort()
+    for (const peer of peers) peer.destroy()
+    acceptor.close()
+    t.is(threads, 0)
+  },
+)
 
-for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3')]] satisfies [string, Variant][]) {
+for (const [name, variant] of [
+  ['plain', plain],
+  ['TLS 1.3', insideTls('TLSv1.3')],
+] satisfies [string, Variant][]) {
   for (const what of ['had ended', 'had sent an urgent byte that nobody read'] as const) {
     alone(`bug: ${name}: each client that ${what} and then took nothing cost a thread of the kernel`, async (t) => {
       const port = await freePort()
@@ -338,7 +402,8 @@ for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3'
       for (const connection of accepted) fill(connection)
       // Until all are full.
       let drains = -1
-      for (let before = -2; drains !== before; await new Promise((resolve) => setTimeout(resolve, 200))) [before, drains] = [drains, drained]
+      for (let before = -2; drains !== before; await new Promise((resolve) => setTimeout(resolve, 200)))
+        [before, drains] = [drains, drained]
       const threads = threadsOfKernel()
       for (const connection of accepted) connection.abort()
       for (const peer of peers) peer.destroy()
@@ -347,84 +412,97 @@ for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3'
     })
   }
 
-  here(`bug: ${name}: a connection that was broken off in the turn of its write was never released, when its client had ended and its socket was full`, async (t) => {
-    const count = new Count()
-    const port = await freePort()
-    let connection: Connection | undefined
-    let isEnded = false
-    const acceptor = await variant.listen(createRingTransport(count), port, (fresh) => {
-      connection = fresh
-      fresh.owner = ownerOf({ ended: () => (isEnded = true) })
-    })
-    for (const leave of ['abort', 'close'] as const) {
-      connection = undefined
-      isEnded = false
-      const raw = connect({ port, host: '127.0.0.1', allowHalfOpen: true })
-      const peer = variant.connect(port, raw)
-      for (const socket of [raw, peer]) socket.on('error', () => undefined)
-      await until('accepted', () => connection !== undefined)
-      peer.end()
-      await until('ended', () => isEnded)
-      ;(raw as unknown as { readonly _handle: { readStop(): void } })._handle.readStop()
-      const descriptor = otherEnd(raw)
-      while (threadRing().native.write(descriptor, Buffer.alloc(64 * 1024), 0, 64 * 1024) > 0);
-      connection!.write(Buffer.alloc(100_000))
-      connection![leave]()
-      const released = until('released', () => count.open === 1, 5000)
-      await t.notThrowsAsync(released.finally(() => peer.destroy()))
-    }
-    acceptor.close()
-  })
+  here(
+    `bug: ${name}: a connection that was broken off in the turn of its write was never released, when its client had ended and its socket was full`,
+    async (t) => {
+      const count = new Count()
+      const port = await freePort()
+      let connection: Connection | undefined
+      let isEnded = false
+      const acceptor = await variant.listen(createRingTransport(count), port, (fresh) => {
+        connection = fresh
+        fresh.owner = ownerOf({ ended: () => (isEnded = true) })
+      })
+      for (const leave of ['abort', 'close'] as const) {
+        connection = undefined
+        isEnded = false
+        const raw = connect({ port, host: '127.0.0.1', allowHalfOpen: true })
+        const peer = variant.connect(port, raw)
+        for (const socket of [raw, peer]) socket.on('error', () => undefined)
+        await until('accepted', () => connection !== undefined)
+        peer.end()
+        await until('ended', () => isEnded)
+        ;(raw as unknown as { readonly _handle: { readStop(): void } })._handle.readStop()
+        const descriptor = otherEnd(raw)
+        while (threadRing().native.write(descriptor, Buffer.alloc(64 * 1024), 0, 64 * 1024) > 0);
+        connection!.write(Buffer.alloc(100_000))
+        connection![leave]()
+        const released = until('released', () => count.open === 1, 5000)
+        await t.notThrowsAsync(released.finally(() => peer.destroy()))
+      }
+      acceptor.close()
+    },
+  )
 }
 
-alone('bug: a reset behind a full buffer was told as an orderly end, when a send had been told of it first', async (t) => {
-  const bytes = 16_384
-  const { native } = threadRing()
-  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
-  t.teardown(() => void server.close())
-  await once(server, 'listening')
-  const told: string[] = []
-  let received = 0
-  const connection = createRingTransport().connect('127.0.0.1', (server.address() as AddressInfo).port, ownerOf({
-    connected: () => void told.push('connected'),
-    received: (_own, _buffer, start, end) => void (received += end - start),
-    ended: () => void told.push('ended'),
-    closed: (_own, error) => void told.push(error),
-  }))
-  const [peer] = (await once(server, 'connection')) as [Socket]
-  await until('connected', () => told.length > 0)
-  // Nothing is read before all is there.
-  connection.pause()
-  await new Promise(setImmediate)
-  t.is(native.write(descriptorOf(peer), Buffer.alloc(bytes), 0, bytes), bytes)
-  await until('all has arrived', () => native.acknowledged(descriptorOf(peer)) >= bytes)
-  await once(peer.resetAndDestroy(), 'close')
-  connection.resume()
-  connection.write(Buffer.from('more of the request'))
-  await until('closed', () => told.includes('ECONNRESET'))
-  t.deepEqual([received, told], [bytes, ['connected', 'ECONNRESET']])
-})
+alone(
+  'bug: a reset behind a full buffer was told as an orderly end, when a send had been told of it first',
+  async (t) => {
+    const bytes = 16_384
+    const { native } = threadRing()
+    const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
+    t.teardown(() => void server.close())
+    await once(server, 'listening')
+    const told: string[] = []
+    let received = 0
+    const connection = createRingTransport().connect(
+      '127.0.0.1',
+      (server.address() as AddressInfo).port,
+      ownerOf({
+        connected: () => void told.push('connected'),
+        received: (_own, _buffer, start, end) => void (received += end - start),
+        ended: () => void told.push('ended'),
+        closed: (_own, error) => void told.push(error),
+      }),
+    )
+    const [peer] = (await once(server, 'connection')) as [Socket]
+    await until('connected', () => told.length > 0)
+    // Nothing is read before all is there.
+    connection.pause()
+    await new Promise(setImmediate)
+    t.is(native.write(descriptorOf(peer), Buffer.alloc(bytes), 0, bytes), bytes)
+    await until('all has arrived', () => native.acknowledged(descriptorOf(peer)) >= bytes)
+    await once(peer.resetAndDestroy(), 'close')
+    connection.resume()
+    connection.write(Buffer.from('more of the request'))
+    await until('closed', () => told.includes('ECONNRESET'))
+    t.deepEqual([received, told], [bytes, ['connected', 'ECONNRESET']])
+  },
+)
 
-here('bug: a writer was told to go on although the kernel had just refused its bytes, and who read nothing held five blocks', async (t) => {
-  const port = await freePort()
-  let connection: Connection | undefined
-  let isDrained = false
-  const acceptor = await plain.listen(createRingTransport(), port, (fresh) => {
-    connection = fresh
-    fresh.owner = ownerOf({ drained: () => void (isDrained = true) })
-  })
-  const peer = connectNarrow(port)
-  t.teardown(() => {
-    peer.destroy()
-    acceptor.close()
-  })
-  await until('accepted', () => connection !== undefined)
-  limitSending(peer)
-  t.false(connection!.write(Buffer.alloc(200_000)))
-  peer.resume()
-  await until('drained', () => isDrained)
-  connection!.close()
-})
+here(
+  'bug: a writer was told to go on although the kernel had just refused its bytes, and who read nothing held five blocks',
+  async (t) => {
+    const port = await freePort()
+    let connection: Connection | undefined
+    let isDrained = false
+    const acceptor = await plain.listen(createRingTransport(), port, (fresh) => {
+      connection = fresh
+      fresh.owner = ownerOf({ drained: () => void (isDrained = true) })
+    })
+    const peer = connectNarrow(port)
+    t.teardown(() => {
+      peer.destroy()
+      acceptor.close()
+    })
+    await until('accepted', () => connection !== undefined)
+    limitSending(peer)
+    t.false(connection!.write(Buffer.alloc(200_000)))
+    peer.resume()
+    await until('drained', () => isDrained)
+    connection!.close()
+  },
+)
 
 for (const why of ['the ring had counted its turns for days', 'it had failed, and its alert found no room'] as const) {
   alone(`bug: TLS 1.3: closing a connection kept its thread busy for ever, when ${why}`, async (t) => {
@@ -467,9 +545,12 @@ for (const why of ['the ring had counted its turns for days', 'it had failed, an
 }
 
 for (const where of ['a connection', 'a timer', 'a connection that then failed'] as const) {
-  alone(`bug: clients that the kernel had accepted while their thread hung in ${where} waited for ever when it had been ended`, async (t) => {
-    const port = await freePort()
-    const worker = new Worker(`
+  alone(
+    `bug: clients that the kernel had accepted while their thread hung in ${where} waited for ever when it had been ended`,
+    async (t) => {
+      const port = await freePort()
+      const worker = new Worker(
+        `
       const { parentPort, workerData } = require('node:worker_threads')
       const hang = () => {
         parentPort.postMessage('hangs')
@@ -479,37 +560,53 @@ for (const where of ['a connection', 'a timer', 'a connection that then failed']
       import(workerData.transport).then(({ createRingTransport }) =>
         createRingTransport().listen({ host: '127.0.0.1', port: workerData.port, backlog: 64 }, workerData.where === 'a timer' ? () => setTimeout(hang) : hang),
       ).then(() => parentPort.postMessage('listens'))
-    `, { eval: true, workerData: { port, where, transport: new URL('uring.ts', import.meta.url).href } })
-    const told: string[] = []
-    worker.on('message', (message: string) => told.push(message)).on('error', () => undefined)
-    const ended = new Promise((resolve) => worker.once('exit', resolve))
-    await until('it listens', () => told.includes('listens'))
-    const first = connect(port, '127.0.0.1')
-    await until('it hangs', () => told.includes('hangs'))
-    const descriptors = (): number => readdirSync('/proc/self/fd').length
-    const before = descriptors()
-    const peers = [first, ...Array.from({ length: 50 }, () => connect(port, '127.0.0.1'))]
-    const gone = new Set<Socket>()
-    for (const peer of peers) peer.on('error', () => undefined).on('close', () => gone.add(peer)).resume()
-    await until('all are accepted', () => descriptors() >= before + 100)
-    if (where !== 'a connection that then failed') void worker.terminate()
-    await ended
-    await until('all have heard of it', () => gone.size === peers.length, 10_000).catch(() => undefined)
-    t.is(gone.size, peers.length)
-    t.true(descriptors() < before)
-    for (const peer of peers) peer.destroy()
-  })
+    `,
+        { eval: true, workerData: { port, where, transport: new URL('uring.ts', import.meta.url).href } },
+      )
+      const told: string[] = []
+      worker.on('message', (message: string) => told.push(message)).on('error', () => undefined)
+      const ended = new Promise((resolve) => worker.once('exit', resolve))
+      await until('it listens', () => told.includes('listens'))
+      const first = connect(port, '127.0.0.1')
+      await until('it hangs', () => told.includes('hangs'))
+      const descriptors = (): number => readdirSync('/proc/self/fd').length
+      const before = descriptors()
+      const peers = [first, ...Array.from({ length: 50 }, () => connect(port, '127.0.0.1'))]
+      const gone = new Set<Socket>()
+      for (const peer of peers)
+        peer
+          .on('error', () => undefined)
+          .on('close', () => gone.add(peer))
+          .resume()
+      await until('all are accepted', () => descriptors() >= before + 100)
+      if (where !== 'a connection that then failed') void worker.terminate()
+      await ended
+      await until('all have heard of it', () => gone.size === peers.length, 10_000).catch(() => undefined)
+      t.is(gone.size, peers.length)
+      t.true(descriptors() < before)
+      for (const peer of peers) peer.destroy()
+    },
+  )
 }
 
-here('bug: an addon of other sources was loaded, and both sides had their common memory in another order', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'haechi-ring-'))
-  t.teardown(() => rmSync(folder, { recursive: true }))
-  const root = join(import.meta.dirname, '../../..')
-  for (const name of ['package.json', 'node/cli/bootstrap.cjs', 'node/proxy/transport/uring']) cpSync(join(root, name), join(folder, name), { recursive: true })
-  writeFileSync(join(folder, 'package-lock.json'), '{}')
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
-  const inside = (name: string): string => join(folder, 'node/proxy/transport/uring', name)
-  const use = (): string => spawnSync(process.execPath, ['--input-type=module', '--eval', `
+here(
+  'bug: an addon of other sources was loaded, and both sides had their common memory in another order',
+  async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'haechi-ring-'))
+    t.teardown(() => rmSync(folder, { recursive: true }))
+    const root = join(import.meta.dirname, '../../..')
+    for (const name of ['package.json', 'node/cli/bootstrap.cjs', 'node/proxy/transport/uring'])
+      cpSync(join(root, name), join(folder, name), { recursive: true })
+    writeFileSync(join(folder, 'package-lock.json'), '{}')
+    symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
+    const inside = (name: string): string => join(folder, 'node/proxy/transport/uring', name)
+    const use = (): string =>
+      spawnSync(
+        process.execPath,
+        [
+          '--input-type=module',
+          '--eval',
+          `
     import { threadRing } from '${inside('ring.ts')}'
     try {
       threadRing()
@@ -517,29 +614,45 @@ here('bug: an addon of other sources was loaded, and both sides had their common
     } catch ({ message }) {
       console.log(message)
     }
-  `], { encoding: 'utf8' }).stdout
-  t.is(use(), 'it is used\n')
-  appendFileSync(inside('ring.c'), '#error\n')
-  t.regex(use(), /other sources/)
-  // One that cannot be built anew is not left there.
-  const build = `require('${join(folder, 'node/cli/bootstrap.cjs')}').buildRing()`
-  spawnSync(process.execPath, ['--eval', build])
-  t.regex(use(), /was not built/)
-  // As an appliance has it.
-  cpSync(join(import.meta.dirname, 'uring/ring.node'), inside('ring.node'))
-  rmSync(inside('build.cjs'))
-  t.is(use(), 'it is used\n')
-})
+  `,
+        ],
+        { encoding: 'utf8' },
+      ).stdout
+    t.is(use(), 'it is used\n')
+    appendFileSync(inside('ring.c'), '#error\n')
+    t.regex(use(), /other sources/)
+    // One that cannot be built anew is not left there.
+    const build = `require('${join(folder, 'node/cli/bootstrap.cjs')}').buildRing()`
+    spawnSync(process.execPath, ['--eval', build])
+    t.regex(use(), /was not built/)
+    // As an appliance has it.
+    cpSync(join(import.meta.dirname, 'uring/ring.node'), inside('ring.node'))
+    rmSync(inside('build.cjs'))
+    t.is(use(), 'it is used\n')
+  },
+)
 
 test('bug: when the kernel took no operations for long, one was lost and another one was invented', (t) => {
   const table = (bytes: number): ArrayBuffer => new ArrayBuffer(bytes)
   const commands = table(4 * (4 + 8192 * 4))
   const small = table(8)
   const ring = new Ring({
-    ring: () => ({
-      commands, events: small, sending: small, begun: small, filled: small, next: small, skipped: small, descriptors: small, relays: small, relayed: small, receive: small, blocks: small,
-      submit: () => undefined,
-    }) as unknown as ReturnType<ConstructorParameters<typeof Ring>[0]['ring']>,
+    ring: () =>
+      ({
+        commands,
+        events: small,
+        sending: small,
+        begun: small,
+        filled: small,
+        next: small,
+        skipped: small,
+        descriptors: small,
+        relays: small,
+        relayed: small,
+        receive: small,
+        blocks: small,
+        submit: () => undefined,
+      }) as unknown as ReturnType<ConstructorParameters<typeof Ring>[0]['ring']>,
   })
   for (let i = 0; i < 8192; i++) ring.command(Op.barrier, 1, -1)
   t.throws(() => ring.command(Op.close, 1, 5), { message: /takes no operations/ })
@@ -566,12 +679,23 @@ const refusing = `
 
 const withCompiler = skipIf(test, missing, spawnSync('cc', ['--version']).status === 0 ? '' : 'not installed: cc')
 
-withCompiler('bug: TLS 1.3: an answer behind the end of a handshake was lost, when the kernel took no operations for a moment', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'haechi-refusing-'))
-  const library = join(folder, 'refusing.so')
-  const compiled = spawnSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', library, '-'], { input: refusing, encoding: 'utf8' })
-  t.is(compiled.stderr, '')
-  const child = spawnSync(process.execPath, ['--input-type=module', '--disable-warning=ExperimentalWarning', '--eval', `
+withCompiler(
+  'bug: TLS 1.3: an answer behind the end of a handshake was lost, when the kernel took no operations for a moment',
+  async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'haechi-refusing-'))
+    const library = join(folder, 'refusing.so')
+    const compiled = spawnSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', library, '-'], {
+      input: refusing,
+      encoding: 'utf8',
+    })
+    t.is(compiled.stderr, '')
+    const child = spawnSync(
+      process.execPath,
+      [
+        '--input-type=module',
+        '--disable-warning=ExperimentalWarning',
+        '--eval',
+        `
     import koffi from 'koffi'
     const [{ insideTls }, { createRingTransport }, { Op, threadRing }, { freePort, until }] =
       await Promise.all(['contract-tls.ts', 'uring.ts', 'uring/ring.ts', '../test-proxy.ts'].map((name) => import(new URL(name, '${import.meta.url}'))))
@@ -600,15 +724,26 @@ withCompiler('bug: TLS 1.3: an answer behind the end of a handshake was lost, wh
     }
     console.log(isRefused)
     process.exit()
-  `], { cwd: import.meta.dirname, env: { ...process.env, LD_PRELOAD: `${process.env['LD_PRELOAD'] ?? ''} ${library}` }, encoding: 'utf8', timeout: 60_000 })
-  rmSync(folder, { recursive: true })
-  t.is(child.stdout, 'true\n', child.stderr)
-})
+  `,
+      ],
+      {
+        cwd: import.meta.dirname,
+        env: { ...process.env, LD_PRELOAD: `${process.env['LD_PRELOAD'] ?? ''} ${library}` },
+        encoding: 'utf8',
+        timeout: 60_000,
+      },
+    )
+    rmSync(folder, { recursive: true })
+    t.is(child.stdout, 'true\n', child.stderr)
+  },
+)
 
 alone('bug: a client that took its answer slowly, but steadily, was cut off after its idle timeout', async (t) => {
   const proxy = await TestProxy.start(1, { transport: 'io_uring' })
   const answer = 100_000
-  const backend = await Backend.start((socket) => void socket.write(`HTTP/1.1 200 OK\r\nContent-Length: ${answer}\r\n\r\n${'a'.repeat(answer)}`))
+  const backend = await Backend.start(
+    (socket) => void socket.write(`HTTP/1.1 200 OK\r\nContent-Length: ${answer}\r\n\r\n${'a'.repeat(answer)}`),
+  )
   try {
     await proxy.apply(proxy.document([backend.port], { listener: { clientIdleTimeout: '1s' } }))
     const slow = async (): Promise<Socket> => {
@@ -619,11 +754,13 @@ alone('bug: a client that took its answer slowly, but steadily, was cut off afte
     }
     const peer = await slow()
     let [bytes, error] = [0, '']
-    peer.on('error', (failure) => (error = failure.message)).on('data', (data) => {
-      bytes += data.length
-      peer.pause()
-      setTimeout(() => peer.resume(), 20)
-    })
+    peer
+      .on('error', (failure) => (error = failure.message))
+      .on('data', (data) => {
+        bytes += data.length
+        peer.pause()
+        setTimeout(() => peer.resume(), 20)
+      })
     peer.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
     const beganMs = performance.now()
     await until('all of it, or a failure', () => bytes > answer || error !== '')
@@ -689,10 +826,13 @@ here('bug: inside TLS, an answer that was cut off ended with a goodbye, as if it
   const between = createServer((client) => {
     const server = connect(port, '127.0.0.1')
     client.on('error', () => undefined).pipe(server)
-    server.on('error', () => undefined).on('end', () => client.end()).on('data', (data) => {
-      last = Buffer.concat([last, data]).subarray(-24)
-      client.write(data)
-    })
+    server
+      .on('error', () => undefined)
+      .on('end', () => client.end())
+      .on('data', (data) => {
+        last = Buffer.concat([last, data]).subarray(-24)
+        client.write(data)
+      })
   })
   await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve))
   const peer = variant.connect(port, connect((between.address() as AddressInfo).port, '127.0.0.1'))
@@ -734,41 +874,50 @@ here('a peer that sends on while its connection is paused is made to wait soon',
   acceptor.close()
 })
 
-for (const [name, variant] of [['plain', plain], ['TLS 1.3', insideTls('TLSv1.3')]] satisfies [string, Variant][]) {
-  alone(`bug: ${name}: what a connection had brought by its first pause was held, up to a megabyte of it`, async (t) => {
-    const port = await freePort()
-    const accepted: Connection[] = []
-    const paused = new Set<Connection>()
-    const acceptor = await variant.listen(createRingTransport(), port, (fresh) => {
-      accepted.push(fresh)
-      let bytes = 0
-      fresh.owner = ownerOf({
-        received: (own, _buffer, start, end) => {
-          bytes += end - start
-          if (bytes < 64 * 1024) return
-          own.pause()
-          paused.add(own)
-        },
+for (const [name, variant] of [
+  ['plain', plain],
+  ['TLS 1.3', insideTls('TLSv1.3')],
+] satisfies [string, Variant][]) {
+  alone(
+    `bug: ${name}: what a connection had brought by its first pause was held, up to a megabyte of it`,
+    async (t) => {
+      const port = await freePort()
+      const accepted: Connection[] = []
+      const paused = new Set<Connection>()
+      const acceptor = await variant.listen(createRingTransport(), port, (fresh) => {
+        accepted.push(fresh)
+        let bytes = 0
+        fresh.owner = ownerOf({
+          received: (own, _buffer, start, end) => {
+            bytes += end - start
+            if (bytes < 64 * 1024) return
+            own.pause()
+            paused.add(own)
+          },
+        })
       })
-    })
-    // By another thread, whose memory is not counted.
-    const before = process.memoryUsage().arrayBuffers
-    const sender = new Worker(`
+      // By another thread, whose memory is not counted.
+      const before = process.memoryUsage().arrayBuffers
+      const sender = new Worker(
+        `
       const { workerData: { port, isPlain } } = require('node:worker_threads')
       const data = Buffer.alloc(8 * 1024 * 1024)
       for (let i = 0; i < 40; i++) {
         const peer = isPlain ? require('node:net').connect(port, '127.0.0.1') : require('node:tls').connect({ port, host: '127.0.0.1', rejectUnauthorized: false })
         peer.on('error', () => undefined).write(data)
       }
-    `, { eval: true, workerData: { port, isPlain: name === 'plain' } })
-    await until('all are paused', () => paused.size === 40)
-    await new Promise((resolve) => setTimeout(resolve, 200))
-    const held = (process.memoryUsage().arrayBuffers - before) / 40
-    t.true(held < 64 * 1024, `${held} bytes for each`)
-    for (const connection of accepted) connection.abort()
-    acceptor.close()
-    await sender.terminate()
-  })
+    `,
+        { eval: true, workerData: { port, isPlain: name === 'plain' } },
+      )
+      await until('all are paused', () => paused.size === 40)
+      await new Promise((resolve) => setTimeout(resolve, 200))
+      const held = (process.memoryUsage().arrayBuffers - before) / 40
+      t.true(held < 64 * 1024, `${held} bytes for each`)
+      for (const connection of accepted) connection.abort()
+      acceptor.close()
+      await sender.terminate()
+    },
+  )
 }
 
 interface Relayed {
@@ -828,31 +977,34 @@ async function relayed(use: (ends: Relayed) => Promise<void>): Promise<void> {
   }
 }
 
-here('what one connection sends on to another by itself arrives whole and in order, also at a peer that reads slowly, and is counted', async (t) => {
-  await relayed(async ({ client, member, front, back, heard, ends }) => {
-    // More than the buffers of all sockets on the way.
-    const sent = Buffer.concat(Array.from({ length: 32 }, () => randomBytes(1024 * 1024)))
-    const got: Buffer[] = []
-    member.pause()
-    client.write(sent)
-    await until('the member is full', () => heard() > 0)
-    member.on('data', (data: Buffer) => got.push(data)).resume()
-    client.end()
-    await new Promise((resolve) => member.once('end', resolve))
-    t.true(Buffer.concat(got).equals(sent))
-    // The other way, in small pieces.
-    let answer = ''
-    client.on('data', (data: Buffer) => (answer += data.toString()))
-    for (let i = 0; i < 50; i++) {
-      member.write(`${i};`)
-      await until('it came', () => answer.endsWith(`${i};`))
-    }
-    member.end()
-    await until('both have ended', () => ends() === 2)
-    t.true(front.relayed! > heard(), 'most went by itself')
-    t.is(front.relayed! + heard() + back.relayed!, sent.length + answer.length)
-  })
-})
+here(
+  'what one connection sends on to another by itself arrives whole and in order, also at a peer that reads slowly, and is counted',
+  async (t) => {
+    await relayed(async ({ client, member, front, back, heard, ends }) => {
+      // More than the buffers of all sockets on the way.
+      const sent = Buffer.concat(Array.from({ length: 32 }, () => randomBytes(1024 * 1024)))
+      const got: Buffer[] = []
+      member.pause()
+      client.write(sent)
+      await until('the member is full', () => heard() > 0)
+      member.on('data', (data: Buffer) => got.push(data)).resume()
+      client.end()
+      await new Promise((resolve) => member.once('end', resolve))
+      t.true(Buffer.concat(got).equals(sent))
+      // The other way, in small pieces.
+      let answer = ''
+      client.on('data', (data: Buffer) => (answer += data.toString()))
+      for (let i = 0; i < 50; i++) {
+        member.write(`${i};`)
+        await until('it came', () => answer.endsWith(`${i};`))
+      }
+      member.end()
+      await until('both have ended', () => ends() === 2)
+      t.true(front.relayed! > heard(), 'most went by itself')
+      t.is(front.relayed! + heard() + back.relayed!, sent.length + answer.length)
+    })
+  },
+)
 
 here('a connection that has brought a lot goes on with a little, and with a lot again', async (t) => {
   await relayed(async ({ client, member, ends }) => {
@@ -883,7 +1035,11 @@ here('a member that breaks off while a client sends a lot has not ended in order
   for (let round = 0; round < 40; round++) {
     await relayed(async ({ client, member }) => {
       let seen = ''
-      client.on('end', () => (seen ||= 'end')).on('error', () => (seen ||= 'error')).on('close', () => (seen ||= 'close')).resume()
+      client
+        .on('end', () => (seen ||= 'end'))
+        .on('error', () => (seen ||= 'error'))
+        .on('close', () => (seen ||= 'close'))
+        .resume()
       const flood = setInterval(() => client.write(Buffer.alloc(300_000)), 0)
       let bytes = 0
       member.on('data', (data: Buffer) => {

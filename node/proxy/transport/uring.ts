@@ -8,7 +8,19 @@ import { lookup as lookupFirst } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { getSystemErrorName } from 'node:util'
 import { nobody } from './accepted.ts'
-import type { Acceptor, ClientTls, Connection, ConnectionOwner, DescriptorCount, Endpoints, Handshake, ListenOptions, ServerTls, TlsFacts, Transport } from './transport.ts'
+import type {
+  Acceptor,
+  ClientTls,
+  Connection,
+  ConnectionOwner,
+  DescriptorCount,
+  Endpoints,
+  Handshake,
+  ListenOptions,
+  ServerTls,
+  TlsFacts,
+  Transport,
+} from './transport.ts'
 import { hasMore, Op, threadRing, TlsFlag, type HandshakeFacts, type Ring, type RingUser } from './uring/ring.ts'
 
 /** More than this waiting to be sent, and the writer is told to stop. Bytes. */
@@ -56,11 +68,18 @@ const encoded = new WeakMap<readonly string[], Buffer>()
 function protocols(names: readonly string[]): Buffer | undefined {
   if (names.length === 0) return undefined
   let found = encoded.get(names)
-  if (found === undefined) encoded.set(names, (found = Buffer.concat(names.flatMap((name) => [Buffer.from([name.length]), Buffer.from(name)]))))
+  if (found === undefined)
+    encoded.set(
+      names,
+      (found = Buffer.concat(names.flatMap((name) => [Buffer.from([name.length]), Buffer.from(name)]))),
+    )
   return found
 }
 
-function factsOf({ serverName, alpn, version, resumed }: HandshakeFacts, clientCertificate: TlsFacts['clientCertificate']): TlsFacts {
+function factsOf(
+  { serverName, alpn, version, resumed }: HandshakeFacts,
+  clientCertificate: TlsFacts['clientCertificate'],
+): TlsFacts {
   return { serverName, alpn, version, resumed, clientCertificate }
 }
 
@@ -239,11 +258,24 @@ class RingConnection implements Connection, RingUser {
     const handshake = this.#handshake
     if (handshake === undefined) return this.#stands()
     // The socket is empty: it takes the few bytes of a PROXY header at once.
-    if (handshake.first !== undefined && this.#ring.native.write(this.#descriptor, handshake.first, 0, handshake.first.length) < 0) return this.#fail('EPIPE')
+    if (
+      handshake.first !== undefined &&
+      this.#ring.native.write(this.#descriptor, handshake.first, 0, handshake.first.length) < 0
+    )
+      return this.#fail('EPIPE')
     const { tls, host } = handshake as ClientHandshake
     this.contexts = tls
     this.#isSecure = true
-    const begun = this.#ring.native.secure(this.slot, this.#descriptor, TlsFlag.isClient, tls.context, protocols(tls.alpn), undefined, tls.serverName, tls.session(host, this.#port))
+    const begun = this.#ring.native.secure(
+      this.slot,
+      this.#descriptor,
+      TlsFlag.isClient,
+      tls.context,
+      protocols(tls.alpn),
+      undefined,
+      tls.serverName,
+      tls.session(host, this.#port),
+    )
     if (begun === 0) return this.#fail('tls EPROTO')
     this.begin()
   }
@@ -264,10 +296,24 @@ class RingConnection implements Connection, RingUser {
     this.#isSecure = true
     // The kernel forgets the address of a client that breaks off, and the handshake takes its time.
     void this.endpoints
-    const flags = tls.clientCertificate === 'none' ? 0 : tls.clientCertificate === 'required' ? TlsFlag.needsCertificate : TlsFlag.asksCertificate
+    const flags =
+      tls.clientCertificate === 'none'
+        ? 0
+        : tls.clientCertificate === 'required'
+          ? TlsFlag.needsCertificate
+          : TlsFlag.asksCertificate
     const { select } = tls
     const choose = select === undefined ? undefined : (name: string): object | undefined => select(name.toLowerCase())
-    const begun = this.#ring.native.secure(this.slot, this.#descriptor, flags, tls.default.context, protocols(tls.alpn), first, choose, tls.default.ocspResponse)
+    const begun = this.#ring.native.secure(
+      this.slot,
+      this.#descriptor,
+      flags,
+      tls.default.context,
+      protocols(tls.alpn),
+      first,
+      choose,
+      tls.default.ocspResponse,
+    )
     if (begun === 0) return this.#handshakeFailed('EPROTO')
     if (this.#paused) this.resume()
   }
@@ -275,7 +321,10 @@ class RingConnection implements Connection, RingUser {
     const handshake = this.#handshake
     if (handshake === undefined || this.#over) return
     const isClient = 'host' in handshake
-    const facts = this.#ring.native.facts(this.slot, isClient && handshake.tls.verify ? handshake.tls.serverName || handshake.host : '')
+    const facts = this.#ring.native.facts(
+      this.slot,
+      isClient && handshake.tls.verify ? handshake.tls.serverName || handshake.host : '',
+    )
     if (result < 0) return this.#handshakeFailed(facts.fault)
     if (isClient) {
       if (handshake.tls.verify && facts.verdict !== '') return this.#handshakeFailed(facts.verdict)
@@ -293,7 +342,10 @@ class RingConnection implements Connection, RingUser {
     } else {
       if (facts.verdict !== '') return this.#handshakeFailed(facts.verdict, 'certificate')
       const certificate = new X509Certificate(facts.certificate)
-      clientCertificate = { subject: certificate.subject ?? '', fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase() }
+      clientCertificate = {
+        subject: certificate.subject ?? '',
+        fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
+      }
     }
     this.tls = factsOf(facts, clientCertificate)
     this.#handshake = undefined
@@ -303,7 +355,14 @@ class RingConnection implements Connection, RingUser {
     const handshake = this.#handshake!
     this.#handshake = undefined
     if ('host' in handshake) return this.#fail(`tls ${error}`)
-    const because = refusal !== '' ? refusal : error === unknownName ? 'name' : error === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE' ? 'certificate' : ''
+    const because =
+      refusal !== ''
+        ? refusal
+        : error === unknownName
+          ? 'name'
+          : error === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE'
+            ? 'certificate'
+            : ''
     this.close()
     handshake.told.failed(error, because)
   }
@@ -444,7 +503,18 @@ class RingConnection implements Connection, RingUser {
   /** The ring goes on by itself where nothing waits. */
   startRelay(): void {
     const to = this.#relaysTo
-    if (to === undefined || this.#over || this.#paused || this.#held.length > 0 || to.#waiting > 0 || to.#over || to.#broken || to.#ending || to.#connecting) return
+    if (
+      to === undefined ||
+      this.#over ||
+      this.#paused ||
+      this.#held.length > 0 ||
+      to.#waiting > 0 ||
+      to.#over ||
+      to.#broken ||
+      to.#ending ||
+      to.#connecting
+    )
+      return
     this.#isRelaying = true
     this.#ring.relay(this.slot, to.slot)
   }
@@ -457,7 +527,10 @@ class RingConnection implements Connection, RingUser {
   }
 
   get flushed(): boolean {
-    return this.#waiting === 0 || (this.#written <= surelyTakenBytes && this.#ring.sending[this.slot] === 0 && this.#overflow.length === 0)
+    return (
+      this.#waiting === 0 ||
+      (this.#written <= surelyTakenBytes && this.#ring.sending[this.slot] === 0 && this.#overflow.length === 0)
+    )
   }
   write(data: Buffer): boolean {
     return this.writePart(data, 0, data.length)
@@ -551,7 +624,8 @@ class RingConnection implements Connection, RingUser {
     if (this.#lastWords) return this.#closeNow()
     if (this.#over) return
     if (result < 0) return this.#writeFailed(getSystemErrorName(result))
-    if (this.#overflow.length > 0) this.#overflow = this.#overflow.subarray(this.#fill(this.#overflow, 0, this.#overflow.length))
+    if (this.#overflow.length > 0)
+      this.#overflow = this.#overflow.subarray(this.#fill(this.#overflow, 0, this.#overflow.length))
     if (this.#first >= 0) return this.#send(Op.send)
     this.#relaysFrom?.startRelay()
     if (this.#ending) this.#halfClose()
@@ -679,7 +753,12 @@ class RingConnection implements Connection, RingUser {
     if (this.#endpoints !== undefined) return this.#endpoints
     const source = (this.#remote ??= this.#end(0))
     const destination = this.#end(1)
-    return (this.#endpoints = { source: source.address, sourcePort: source.port, destination: destination.address, destinationPort: destination.port })
+    return (this.#endpoints = {
+      source: source.address,
+      sourcePort: source.port,
+      destination: destination.address,
+      destinationPort: destination.port,
+    })
   }
   #end(local: number): PlainEnd {
     const text = this.#descriptor < 0 || this.#closing ? '' : this.#ring.native.end(this.#descriptor, local)
@@ -766,20 +845,26 @@ export function createRingTransport(descriptors?: DescriptorCount): Transport {
         throw Object.assign(new Error(`listen ${code}: ${host}:${port}`), { code })
       }
       opened()
-      return new RingAcceptor(ring, descriptor, (fresh) => {
-        const connection = new RingConnection(ring, fresh, false, gone)
-        connection.slot = ring.take(connection)
-        // As many as nobody has descriptors for.
-        if (connection.slot < 0) return void ring.native.close(fresh)
-        ring.own(connection.slot, fresh)
-        opened()
-        accept(connection)
-        connection.begin()
-      }, gone)
+      return new RingAcceptor(
+        ring,
+        descriptor,
+        (fresh) => {
+          const connection = new RingConnection(ring, fresh, false, gone)
+          connection.slot = ring.take(connection)
+          // As many as nobody has descriptors for.
+          if (connection.slot < 0) return void ring.native.close(fresh)
+          ring.own(connection.slot, fresh)
+          opened()
+          accept(connection)
+          connection.begin()
+        },
+        gone,
+      )
     },
 
     secure(connection: Connection, tls: ServerTls, first: Buffer | undefined, told: Handshake): () => void {
-      if (!(connection instanceof RingConnection)) throw new Error('only a plain connection of this transport can be secured')
+      if (!(connection instanceof RingConnection))
+        throw new Error('only a plain connection of this transport can be secured')
       const handshake: ServerHandshake = { tls, first, told }
       connection.secure(handshake)
       return () => connection.giveUp(handshake)

@@ -103,7 +103,7 @@ function addressAt(at: number, bytes: number): string {
 /** Turns the received packet information into that of a reply. An IPv4 datagram on `::` has both kinds. */
 function replySource(controlEnd: number): { readonly local: string; readonly control: string } {
   let source = { local: '', control: '' }
-  for (let at = controlAt; at + controlHeaderBytes <= controlEnd; ) {
+  for (let at = controlAt; at + controlHeaderBytes <= controlEnd;) {
     const end = at + ((memory.readUInt32LE(at) + 7) & ~7)
     const [level, type] = [memory.readInt32LE(at + 8), memory.readInt32LE(at + 12)]
     const info = at + controlHeaderBytes

@@ -9,7 +9,13 @@ import { ListenerField } from '../shared.ts'
 import type { PoolRuntime } from '../pool.ts'
 import { noEntry } from '../roster.ts'
 import { sameMember, type ListenerRuntime, type Runtime, type Timed } from '../runtime.ts'
-import { isDropped, type DatagramOwner, type DatagramPeer, type DatagramSocket, type DatagramTransport } from '../transport/datagrams.ts'
+import {
+  isDropped,
+  type DatagramOwner,
+  type DatagramPeer,
+  type DatagramSocket,
+  type DatagramTransport,
+} from '../transport/datagrams.ts'
 import { UdpSession } from './session.ts'
 
 /** Silent sessions are looked for at least this often, and end late by no more; milliseconds. */
@@ -32,7 +38,13 @@ export class UdpPort implements DatagramOwner, Timed {
   #pools: readonly PoolRuntime[]
 
   /** `gone` is called once, when the socket is closed. */
-  constructor(runtime: Runtime, listener: ListenerRuntime, port: number, datagrams: DatagramTransport, gone: () => void) {
+  constructor(
+    runtime: Runtime,
+    listener: ListenerRuntime,
+    port: number,
+    datagrams: DatagramTransport,
+    gone: () => void,
+  ) {
     this.runtime = runtime
     this.listener = listener
     this.datagrams = datagrams
@@ -150,7 +162,8 @@ export class UdpPort implements DatagramOwner, Timed {
     for (const session of this.#sessions.values()) {
       const { member } = session
       if (member === undefined) continue
-      if (!shared.keepsClients(member.slot) || (changed && !members.some((one) => sameMember(one, member)))) session.end()
+      if (!shared.keepsClients(member.slot) || (changed && !members.some((one) => sameMember(one, member))))
+        session.end()
     }
   }
 

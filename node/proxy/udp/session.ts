@@ -74,10 +74,15 @@ export class UdpSession implements DatagramOwner {
     if (refusal !== '' || pool === undefined) return this.#refuse(refusal === '' ? 'no-member-available' : refusal)
     for (;;) {
       ;[this.#index, this.#stick] = chooseFor(this.#plain, this.#stick, pool, this.#tried, this.#hash)
-      if (this.#index < 0) return this.#refuse(this.#tried.length === 0 ? 'no-member-available' : 'member-connect-failed')
+      if (this.#index < 0)
+        return this.#refuse(this.#tried.length === 0 ? 'no-member-available' : 'member-connect-failed')
       const member = pool.plan.members[this.#index]!
       try {
-        this.#socket = datagrams.connect(member.address, listener.plan.layer4.samePort || member.port === 0 ? port : member.port, this)
+        this.#socket = datagrams.connect(
+          member.address,
+          listener.plan.layer4.samePort || member.port === 0 ? port : member.port,
+          this,
+        )
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException
         if (code === 'EMFILE' || code === 'ENFILE') {
@@ -165,7 +170,8 @@ export class UdpSession implements DatagramOwner {
     if (this.#ended) return
     this.#ended = true
     // One that was taken away from it is not judged.
-    if (!this.#proven && this.member !== undefined && this.#owner.runtime.shared.keepsClients(this.member.slot)) this.#judgeSilence()
+    if (!this.#proven && this.member !== undefined && this.#owner.runtime.shared.keepsClients(this.member.slot))
+      this.#judgeSilence()
     this.#leaveMember()
     this.#facts.finish(undefined, ascii(this.#plain))
     this.#owner.forget(this)

@@ -103,11 +103,20 @@ async function withUdp(names: readonly string[], use: (bench: Bench) => Promise<
   const senders: Sender[] = []
   try {
     await use({
-      proxy, members, port,
+      proxy,
+      members,
+      port,
       apply: async (listener = {}, pool = {}) => {
         await proxy.apply({
           haechi: 1,
-          pools: [{ name: 'dns', healthCheck: { type: 'none' }, members: members.map((member, i) => ({ name: names[i], address: '127.0.0.1', port: member.port })), ...pool }],
+          pools: [
+            {
+              name: 'dns',
+              healthCheck: { type: 'none' },
+              members: members.map((member, i) => ({ name: names[i], address: '127.0.0.1', port: member.port })),
+              ...pool,
+            },
+          ],
           listeners: [{ name: 'dns', address: front, port, protocol: 'udp', pool: 'dns', ...listener }],
         })
       },
@@ -145,7 +154,10 @@ test('each client address and port is a session with one member, which answers f
     t.is(counters.bytesOutTotal, 18)
     t.deepEqual(counters.errorsTotal, {})
     t.is(active(proxy), 2)
-    t.is(proxy.proxy.members().reduce((sum, member) => sum + member.requestsTotal, 0), 2)
+    t.is(
+      proxy.proxy.members().reduce((sum, member) => sum + member.requestsTotal, 0),
+      2,
+    )
   })
 })
 
@@ -225,7 +237,13 @@ test('sessions of a member that goes down, or leaves the pool, go to another one
     t.is(listener(proxy).connectionsTotal, total)
     await proxy.apply({
       haechi: 1,
-      pools: [{ name: 'dns', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }] }],
+      pools: [
+        {
+          name: 'dns',
+          healthCheck: { type: 'none' },
+          members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }],
+        },
+      ],
       listeners: [{ name: 'dns', address: front, port, protocol: 'udp', pool: 'dns' }],
     })
     await until('it has ended', () => listener(proxy).connections === 0)
@@ -272,7 +290,8 @@ test('a removed listener answers what is under way, takes nothing new, and is go
     await client.asks('1')
     await proxy.apply({ haechi: 1 })
     await apply({ udpTimeout: '1h' })
-    for (let i = 0; i < 8; i++) t.is(await (await sender()).asks('n'), 'a:n', 'no datagram goes to the socket on its way out')
+    for (let i = 0; i < 8; i++)
+      t.is(await (await sender()).asks('n'), 'a:n', 'no datagram goes to the socket on its way out')
   })
 })
 
@@ -302,15 +321,22 @@ test('sessions of a removed listener end when drainTimeout is over, however busy
 })
 
 test('all workers of a port have sessions, each client its own', async (t) => {
-  await withUdp(['a', 'b'], async ({ proxy, apply, sender }) => {
-    await apply()
-    const clients = await Promise.all(Array.from({ length: 24 }, () => sender()))
-    const first = await Promise.all(clients.map((client) => client.asks('1')))
-    t.is(first.filter((text) => text === 'a:1').length, 12, 'round robin is exact over the workers')
-    const second = await Promise.all(clients.map((client) => client.asks('2')))
-    t.deepEqual(second.map((text) => text[0]), first.map((text) => text[0]))
-    t.is(listener(proxy).connections, 24)
-  }, 2)
+  await withUdp(
+    ['a', 'b'],
+    async ({ proxy, apply, sender }) => {
+      await apply()
+      const clients = await Promise.all(Array.from({ length: 24 }, () => sender()))
+      const first = await Promise.all(clients.map((client) => client.asks('1')))
+      t.is(first.filter((text) => text === 'a:1').length, 12, 'round robin is exact over the workers')
+      const second = await Promise.all(clients.map((client) => client.asks('2')))
+      t.deepEqual(
+        second.map((text) => text[0]),
+        first.map((text) => text[0]),
+      )
+      t.is(listener(proxy).connections, 24)
+    },
+    2,
+  )
 })
 
 test('a range of ports; members at the same port as the client has sent to', async (t) => {
@@ -319,17 +345,35 @@ test('a range of ports; members at the same port as the client has sent to', asy
     const start = 20_000 + Math.floor(Math.random() * 20_000)
     const sockets = await Promise.all([0, 1, 2].map((i) => bound('127.15.1.9', start + i)))
     try {
-      for (const socket of sockets) socket.on('message', (data, { address, port }) => socket.send(`${socket.address().port}:${data.toString()}`, port, address))
+      for (const socket of sockets)
+        socket.on('message', (data, { address, port }) =>
+          socket.send(`${socket.address().port}:${data.toString()}`, port, address),
+        )
       await proxy.apply({
         haechi: 1,
-        pools: [{ name: 'rtp', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.15.1.9', port: 9 }] }],
-        listeners: [{ name: 'rtp', address: front, port: start, portEnd: start + 2, protocol: 'udp', pool: 'rtp', memberPort: 'same' }],
+        pools: [
+          { name: 'rtp', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.15.1.9', port: 9 }] },
+        ],
+        listeners: [
+          {
+            name: 'rtp',
+            address: front,
+            port: start,
+            portEnd: start + 2,
+            protocol: 'udp',
+            pool: 'rtp',
+            memberPort: 'same',
+          },
+        ],
       })
       t.is(listener(proxy).error, '')
       const client = await sender()
       for (let i = 0; i < 3; i++) client.send('x', start + i)
       await until('all answer', () => client.got.length === 3)
-      t.deepEqual([...client.got].sort(), [0, 1, 2].map((i) => `${start + i}:x`))
+      t.deepEqual(
+        [...client.got].sort(),
+        [0, 1, 2].map((i) => `${start + i}:x`),
+      )
       t.is(listener(proxy).connections, 3)
     } finally {
       for (const socket of sockets) socket.close()
@@ -342,7 +386,11 @@ test('bug: a listener that had left a port still took new clients’ datagrams t
     const other = await freeUdpPort()
     const document = (first: number, second?: number): unknown => ({
       haechi: 1,
-      pools: members.map((member, i) => ({ name: 'ab'[i], healthCheck: { type: 'none' }, members: [{ name: 'ab'[i], address: '127.0.0.1', port: member.port }] })),
+      pools: members.map((member, i) => ({
+        name: 'ab'[i],
+        healthCheck: { type: 'none' },
+        members: [{ name: 'ab'[i], address: '127.0.0.1', port: member.port }],
+      })),
       listeners: [
         { name: 'one', address: front, port: first, protocol: 'udp', pool: 'a', udpTimeout: '1h' },
         ...(second === undefined ? [] : [{ name: 'two', address: front, port: second, protocol: 'udp', pool: 'b' }]),
@@ -381,13 +429,25 @@ withIpv6('IPv6, and IPv4 clients of a listener for both', async (t) => {
       await new Promise<void>((resolve) => member.bind(0, '::1', resolve))
       await proxy.apply({
         haechi: 1,
-        pools: [{ name: 'p', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '::1', port: member.address().port }] }],
+        pools: [
+          {
+            name: 'p',
+            healthCheck: { type: 'none' },
+            members: [{ name: 'a', address: '::1', port: member.address().port }],
+          },
+        ],
         listeners: [{ name: 'p', address: '::1', port, protocol: 'udp', pool: 'p' }],
       })
       t.is(await answers(six, '::1'), 'six ::1')
       await proxy.apply({
         haechi: 1,
-        pools: [{ name: 'p', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }] }],
+        pools: [
+          {
+            name: 'p',
+            healthCheck: { type: 'none' },
+            members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }],
+          },
+        ],
         listeners: [{ name: 'p', address: '::', port, protocol: 'udp', pool: 'p' }],
       })
       t.is(await answers(six, '::1'), 'a:x ::1')
@@ -420,7 +480,13 @@ test('held addresses: a UDP VIP is listened on only while held', async (t) => {
     await proxy.apply({
       haechi: 1,
       vips: [{ name: 'v', address: front }],
-      pools: [{ name: 'dns', healthCheck: { type: 'none' }, members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }] }],
+      pools: [
+        {
+          name: 'dns',
+          healthCheck: { type: 'none' },
+          members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }],
+        },
+      ],
       listeners: [{ name: 'dns', vip: 'v', port, protocol: 'udp', pool: 'dns' }],
     })
     const isFree = async (): Promise<boolean> => {
@@ -472,7 +538,14 @@ withIpv6('bug: a datagram that IPv6 carries and IPv4 does not was taken for a fa
   await withUdp(['a'], async ({ proxy, members, port }) => {
     await proxy.apply({
       haechi: 1,
-      pools: [{ name: 'p', healthCheck: { type: 'none' }, passiveHealth: { failures: 1 }, members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }] }],
+      pools: [
+        {
+          name: 'p',
+          healthCheck: { type: 'none' },
+          passiveHealth: { failures: 1 },
+          members: [{ name: 'a', address: '127.0.0.1', port: members[0]!.port }],
+        },
+      ],
       listeners: [{ name: 'p', address: '::1', port, protocol: 'udp', pool: 'p' }],
     })
     const six = createSocket('udp6')

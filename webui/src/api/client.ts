@@ -104,7 +104,14 @@ export function sendFile<T>(path: string, file: File, progress: (percent: number
       if (request.status < 400) return resolve(JSON.parse(request.responseText) as T)
       const problem = parseProblem(request.responseText)
       if (request.status === 401) whenSignedOut()
-      reject(new ApiFailure(request.status, problem?.code ?? `http-${request.status}`, problem?.detail ?? request.statusText, problem))
+      reject(
+        new ApiFailure(
+          request.status,
+          problem?.code ?? `http-${request.status}`,
+          problem?.detail ?? request.statusText,
+          problem,
+        ),
+      )
     })
     request.send(file)
   })
@@ -120,7 +127,11 @@ function parseProblem(text: string): ApiProblem | undefined {
 }
 
 /** Calls the API and gives the JSON answer (`undefined` for an empty one). Throws ApiFailure. */
-export async function call<T>(method: 'GET' | 'POST' | 'PUT' | 'DELETE', path: string, options: CallOptions = {}): Promise<T> {
+export async function call<T>(
+  method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+  path: string,
+  options: CallOptions = {},
+): Promise<T> {
   const response = await send(method, path, 'application/json', options)
   const text = await response.text()
   return (text === '' ? undefined : JSON.parse(text)) as T

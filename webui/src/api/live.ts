@@ -33,7 +33,9 @@ let receive = (message: LiveMessage): void => void early.push(message)
 let wanted = false
 
 /** This window among those that have the console open. Not randomUUID: that is there on pages with a trusted certificate only. */
-export const ownWindow = [...crypto.getRandomValues(new Uint8Array(4))].map((byte) => byte.toString(16).padStart(2, '0')).join('')
+export const ownWindow = [...crypto.getRandomValues(new Uint8Array(4))]
+  .map((byte) => byte.toString(16).padStart(2, '0'))
+  .join('')
 let notice: LiveNotice = { type: 'present', window: ownWindow, draft: null }
 
 /** Tells the others what is being changed here. */
@@ -87,7 +89,9 @@ function open(): void {
   const previous = socket
   socket = undefined
   previous?.close()
-  const opened = new WebSocket(`${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}/api/v1/live?changes=true`)
+  const opened = new WebSocket(
+    `${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}/api/v1/live?changes=true`,
+  )
   socket = opened
   watchSilence(opened)
   opened.addEventListener('message', (event: MessageEvent<unknown>) => {

@@ -27,7 +27,9 @@ interface Luggage {
   readonly from: string
   readonly draft: { readonly revision: number; readonly document: ConfigurationDocument } | null
   /** The configuration as text that is being edited. */
-  readonly text?: { readonly revision: number; readonly begun?: ConfigurationDocument; readonly text: string } | undefined
+  readonly text?:
+    | { readonly revision: number; readonly begun?: ConfigurationDocument; readonly text: string }
+    | undefined
 }
 
 /** `apiAddress` may be an origin or `host:port`. */
@@ -42,7 +44,9 @@ export const consoleOf = (apiAddress: string): string => originOf(apiAddress) + 
 function otherConsoles({ nodes }: ClusterOverview): string[] {
   const own = nodes.find(({ self }) => self)
   if (own === undefined || originOf(own.apiAddress) !== location.origin) return []
-  return nodes.filter((node) => !node.self && node.apiAddress !== '' && node.reachable).map((node) => originOf(node.apiAddress))
+  return nodes
+    .filter((node) => !node.self && node.apiAddress !== '' && node.reachable)
+    .map((node) => originOf(node.apiAddress))
 }
 
 let named: ReadonlySet<string> | undefined
@@ -52,14 +56,23 @@ export function rememberConsoles({ nodes }: ClusterOverview): void {
 }
 
 /** Looks for a console that answers while this node does not, and goes there with `pack()`. Until `signal`. */
-export async function goOnElsewhere(overview: ClusterOverview, pack: () => Pick<Luggage, 'draft' | 'text'>, signal: AbortSignal): Promise<void> {
+export async function goOnElsewhere(
+  overview: ClusterOverview,
+  pack: () => Pick<Luggage, 'draft' | 'text'>,
+  signal: AbortSignal,
+): Promise<void> {
   const others = otherConsoles(overview)
   if (others.length === 0 || pass === '') return
   // An answer that may not be read is one, too. That a certificate is not trusted is none.
   const answers = async (origin: string): Promise<string> => {
     // Nor has the policy a form for IPv6 addresses. The cluster's last word must do.
     if (origin !== location.origin && (origin.includes('[') || named?.has(origin) !== true)) return origin
-    await fetch(`${origin}/api/v1/health`, { mode: 'no-cors', cache: 'no-store', credentials: 'omit', signal: AbortSignal.any([signal, AbortSignal.timeout(answerMs)]) })
+    await fetch(`${origin}/api/v1/health`, {
+      mode: 'no-cors',
+      cache: 'no-store',
+      credentials: 'omit',
+      signal: AbortSignal.any([signal, AbortSignal.timeout(answerMs)]),
+    })
     return origin
   }
   const found = (promise: Promise<string>): Promise<string> => promise.catch(() => '')
@@ -67,7 +80,10 @@ export async function goOnElsewhere(overview: ClusterOverview, pack: () => Pick<
   const wanted = isOverdue() ? 2 : 1
   if (wanted === 1) await pause(patienceMs)
   for (let silences = 0; !signal.aborted;) {
-    const [isBack, other] = await Promise.all([found(answers(location.origin)), found(Promise.any(others.map(answers)))])
+    const [isBack, other] = await Promise.all([
+      found(answers(location.origin)),
+      found(Promise.any(others.map(answers))),
+    ])
     silences = isBack === '' ? silences + 1 : 0
     if (silences >= wanted && other !== '' && !signal.aborted) {
       const address = `${other}${location.pathname}${location.search}${prefix}${await packed({ pass, from: overview.self, ...pack() })}`
@@ -95,7 +111,10 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 async function packed(luggage: Luggage): Promise<string> {
   const stream = new Blob([JSON.stringify(luggage)]).stream().pipeThrough(new CompressionStream('deflate-raw'))
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer())
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
+    .replaceAll('+', '-')
+    .replaceAll('/', '_')
+    .replaceAll('=', '')
 }
 
 let arrived: Luggage | undefined
@@ -109,7 +128,9 @@ export async function arrive(): Promise<SessionInfo | undefined> {
     const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0))
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw'))
     const luggage = (await new Response(stream).json()) as Luggage
-    const session = await call<SessionInfo>('POST', '/session/continue', { body: { pass: luggage.pass, from: document.referrer } })
+    const session = await call<SessionInfo>('POST', '/session/continue', {
+      body: { pass: luggage.pass, from: document.referrer },
+    })
     // Only now: anybody can write such a link, and its draft takes the place of the one that is here.
     arrived = luggage
     return session
@@ -124,7 +145,9 @@ export const leftNode = (): string => arrived?.from ?? ''
 
 interface Carried {
   readonly draft: { readonly base: ConfigView; readonly document: ConfigurationDocument } | undefined
-  readonly text: { readonly base: ConfigView; readonly begun?: ConfigurationDocument; readonly text: string } | undefined
+  readonly text:
+    | { readonly base: ConfigView; readonly begun?: ConfigurationDocument; readonly text: string }
+    | undefined
 }
 
 /** What was being edited and came along, once, with the revisions that it is based on; undefined: nothing. Throws ApiFailure. */
@@ -132,9 +155,17 @@ export async function carriedWork(): Promise<Carried | undefined> {
   const { draft = null, text } = arrived ?? {}
   arrived = undefined
   if (draft === null && text === undefined) return undefined
-  const baseOf = (revision: number): Promise<ConfigView> => call<ConfigView>('GET', `/config/revisions/${Number(revision)}`)
+  const baseOf = (revision: number): Promise<ConfigView> =>
+    call<ConfigView>('GET', `/config/revisions/${Number(revision)}`)
   return {
     draft: draft === null ? undefined : { base: await baseOf(draft.revision), document: draft.document },
-    text: text === undefined ? undefined : { base: await baseOf(text.revision), ...(text.begun === undefined ? {} : { begun: text.begun }), text: String(text.text) },
+    text:
+      text === undefined
+        ? undefined
+        : {
+            base: await baseOf(text.revision),
+            ...(text.begun === undefined ? {} : { begun: text.begun }),
+            text: String(text.text),
+          },
   }
 }

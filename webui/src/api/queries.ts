@@ -1,6 +1,20 @@
 /** What the pages ask for. The overview comes from the live connection; everything else is fetched when it is shown. */
 import { keepPreviousData, QueryClient, useInfiniteQuery, useQuery } from '@tanstack/react-query'
-import type { AlarmsView, AuditView, CertificateDetail, CertificateView, ClusterOverview, ConfigView, DiffView, DrillsView, HistoryView, RevisionSummary, SessionEntriesView, UpdatesView, UserView } from '../../../node/api/types.ts'
+import type {
+  AlarmsView,
+  AuditView,
+  CertificateDetail,
+  CertificateView,
+  ClusterOverview,
+  ConfigView,
+  DiffView,
+  DrillsView,
+  HistoryView,
+  RevisionSummary,
+  SessionEntriesView,
+  UpdatesView,
+  UserView,
+} from '../../../node/api/types.ts'
 import { withChanges } from './changes.ts'
 import { ApiFailure, call } from './client.ts'
 import type { PlotRange } from '../overview/range.ts'
@@ -32,7 +46,13 @@ export function rememberOverview(news: ClusterOverview, isPart: boolean): void {
   }
   queries.setQueryData<ClusterOverview>(['status'], (before) => {
     if (before === undefined) return news
-    const overview = isPart ? { ...news, listeners: withChanges(before.listeners, news.listeners), pools: withChanges(before.pools, news.pools) } : news
+    const overview = isPart
+      ? {
+          ...news,
+          listeners: withChanges(before.listeners, news.listeners),
+          pools: withChanges(before.pools, news.pools),
+        }
+      : news
     const newest = before.traffic.at(-1)?.atEpochMs ?? 0
     const traffic = [...before.traffic, ...overview.traffic.filter((point) => point.atEpochMs > newest)]
     const oldest = overview.atEpochMs - historyMs
@@ -40,7 +60,10 @@ export function rememberOverview(news: ClusterOverview, isPart: boolean): void {
   })
 }
 
-const overviewQuery = { queryKey: ['status'], queryFn: ({ signal }: { readonly signal: AbortSignal }) => call<ClusterOverview>('GET', '/status', { signal }) }
+const overviewQuery = {
+  queryKey: ['status'],
+  queryFn: ({ signal }: { readonly signal: AbortSignal }) => call<ClusterOverview>('GET', '/status', { signal }),
+}
 
 /** Asks for the overview before a page needs it. The live connection does not bring the traffic of the last minutes. Never throws. */
 export const askOverview = (): Promise<void> => queries.prefetchQuery(overviewQuery)
@@ -58,19 +81,19 @@ export function useOverview() {
 
 /** A part of the overview; renders again only when that part changed. */
 export function useOverviewPart<T>(select: (overview: ClusterOverview) => T): T | undefined {
-  return useQuery({
-    ...overviewQuery,
-    select,
-    staleTime: Number.POSITIVE_INFINITY,
-    refetchOnWindowFocus: false,
-  }).data
+  return useQuery({ ...overviewQuery, select, staleTime: Number.POSITIVE_INFINITY, refetchOnWindowFocus: false }).data
 }
 
 /** What this node has recorded of a series; the newest is asked for again and again, the shorter the range the sooner. */
 export function useHistory(series: string, { text, ms, untilEpochMs }: PlotRange, enabled: boolean) {
   return useQuery({
     queryKey: ['history', series, text, untilEpochMs],
-    queryFn: ({ signal }) => call<HistoryView>('GET', `/history?series=${series}&range=${text}${untilEpochMs === undefined ? '' : `&until=${untilEpochMs}`}`, { signal }),
+    queryFn: ({ signal }) =>
+      call<HistoryView>(
+        'GET',
+        `/history?series=${series}&range=${text}${untilEpochMs === undefined ? '' : `&until=${untilEpochMs}`}`,
+        { signal },
+      ),
     enabled,
     refetchInterval: untilEpochMs === undefined ? Math.min(60_000, Math.max(2000, ms / 300)) : false,
     // The old plot stays until the new one is there.
@@ -80,7 +103,11 @@ export function useHistory(series: string, { text, ms, untilEpochMs }: PlotRange
 
 /** Read once for each revision: the live connection tells of new ones (see EditingProvider), and the document may be large. */
 export function useConfig() {
-  return useQuery({ queryKey: ['config'], queryFn: ({ signal }) => call<ConfigView>('GET', '/config', { signal }), staleTime: Number.POSITIVE_INFINITY })
+  return useQuery({
+    queryKey: ['config'],
+    queryFn: ({ signal }) => call<ConfigView>('GET', '/config', { signal }),
+    staleTime: Number.POSITIVE_INFINITY,
+  })
 }
 
 export function useRevisions() {
@@ -88,7 +115,11 @@ export function useRevisions() {
     queryKey: ['revisions'],
     initialPageParam: 0,
     queryFn: ({ pageParam, signal }) =>
-      call<readonly RevisionSummary[]>('GET', `/config/revisions?limit=${pageSize}${pageParam > 0 ? `&before=${pageParam}` : ''}`, { signal }),
+      call<readonly RevisionSummary[]>(
+        'GET',
+        `/config/revisions?limit=${pageSize}${pageParam > 0 ? `&before=${pageParam}` : ''}`,
+        { signal },
+      ),
     getNextPageParam: (last) => (last.length < pageSize ? undefined : last.at(-1)?.revision),
   })
 }
@@ -118,23 +149,37 @@ export function useAudit(filter: string) {
     queryKey: ['audit', filter],
     initialPageParam: 0,
     queryFn: ({ pageParam, signal }) =>
-      call<readonly AuditView[]>('GET', `/audit?limit=${pageSize}${pageParam > 0 ? `&before=${pageParam}` : ''}${filter === '' ? '' : `&${filter}`}`, { signal }),
+      call<readonly AuditView[]>(
+        'GET',
+        `/audit?limit=${pageSize}${pageParam > 0 ? `&before=${pageParam}` : ''}${filter === '' ? '' : `&${filter}`}`,
+        { signal },
+      ),
     getNextPageParam: (last) => (last.length < pageSize ? undefined : last.at(-1)?.index),
   })
 }
 
 export function useCertificates() {
-  return useQuery({ queryKey: ['certificates'], queryFn: ({ signal }) => call<readonly CertificateView[]>('GET', '/certificates', { signal }) })
+  return useQuery({
+    queryKey: ['certificates'],
+    queryFn: ({ signal }) => call<readonly CertificateView[]>('GET', '/certificates', { signal }),
+  })
 }
 
 /** `version`: of the one in the list, so that a replacement is seen. */
 export function useCertificate(name: string, version: number) {
-  return useQuery({ queryKey: ['certificate', name, version], queryFn: ({ signal }) => call<CertificateDetail>('GET', `/certificates/${encodeURIComponent(name)}`, { signal }) })
+  return useQuery({
+    queryKey: ['certificate', name, version],
+    queryFn: ({ signal }) => call<CertificateDetail>('GET', `/certificates/${encodeURIComponent(name)}`, { signal }),
+  })
 }
 
 /** For the list and for the badge of the navigation: the node looks every two seconds. */
 export function useAlarms() {
-  return useQuery({ queryKey: ['alarms'], queryFn: ({ signal }) => call<AlarmsView>('GET', '/alarms', { signal }), refetchInterval: 5000 })
+  return useQuery({
+    queryKey: ['alarms'],
+    queryFn: ({ signal }) => call<AlarmsView>('GET', '/alarms', { signal }),
+    refetchInterval: 5000,
+  })
 }
 
 /** Every second while a drill runs. */
@@ -156,7 +201,11 @@ export function useUpdates() {
 }
 
 export function useUsers(enabled: boolean) {
-  return useQuery({ queryKey: ['users'], enabled, queryFn: ({ signal }) => call<readonly UserView[]>('GET', '/users', { signal }) })
+  return useQuery({
+    queryKey: ['users'],
+    enabled,
+    queryFn: ({ signal }) => call<readonly UserView[]>('GET', '/users', { signal }),
+  })
 }
 
 /** `filter`: the query of the search; empty: the whole table. */
@@ -165,7 +214,11 @@ export function useSessions(filter: string) {
     queryKey: ['sessions', filter],
     initialPageParam: 0,
     queryFn: ({ pageParam, signal }) =>
-      call<SessionEntriesView>('GET', `/sessions?limit=${pageSize}${pageParam > 0 ? `&after=${pageParam}` : ''}${filter === '' ? '' : `&${filter}`}`, { signal }),
+      call<SessionEntriesView>(
+        'GET',
+        `/sessions?limit=${pageSize}${pageParam > 0 ? `&after=${pageParam}` : ''}${filter === '' ? '' : `&${filter}`}`,
+        { signal },
+      ),
     getNextPageParam: (last) => last.next ?? undefined,
   })
 }

@@ -99,7 +99,10 @@ export async function signOut(): Promise<void> {
 
 /** Changes the own password. That ends every other session of the user and begins a new one. Throws ApiFailure. */
 export async function changePassword(before: string, next: string): Promise<void> {
-  become({ phase: 'signed-in', info: await call<SessionInfo>('POST', '/session/password', { body: { current: before, next } }) })
+  become({
+    phase: 'signed-in',
+    info: await call<SessionInfo>('POST', '/session/password', { body: { current: before, next } }),
+  })
 }
 
 export function useSession(): Session {

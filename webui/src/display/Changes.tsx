@@ -29,7 +29,13 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
           </div>
         </li>
       ))}
-      {changes.length > shown && <li><Button variant="subtle" size="compact-xs" onClick={() => setShown(Infinity)}>{t('attention.more', { count: changes.length - shown })}</Button></li>}
+      {changes.length > shown && (
+        <li>
+          <Button variant="subtle" size="compact-xs" onClick={() => setShown(Infinity)}>
+            {t('attention.more', { count: changes.length - shown })}
+          </Button>
+        </li>
+      )}
     </ul>
   )
 }
@@ -44,7 +50,15 @@ export function UnifiedDiff({ text, label }: { readonly text: string; readonly l
   if (blocks.length === 0) return <Text c="dimmed">{t('changes.none')}</Text>
   return (
     <pre className="h-diff" tabIndex={0} aria-label={label} data-testid="unified-diff">
-      {blocks.map(({ kind, lines, text: block }, at) => <span key={at} className={`h-lines-block ${kind}`} style={{ containIntrinsicHeight: `${lines * lineHeight}em` }}>{block}</span>)}
+      {blocks.map(({ kind, lines, text: block }, at) => (
+        <span
+          key={at}
+          className={`h-lines-block ${kind}`}
+          style={{ containIntrinsicHeight: `${lines * lineHeight}em` }}
+        >
+          {block}
+        </span>
+      ))}
     </pre>
   )
 }
@@ -73,17 +87,30 @@ function blocksOf(text: string, kindOf: (line: string) => string): Block[] {
 }
 
 /** Text that may have tens of thousands of lines. */
-export function LongText({ text, label, testId }: { readonly text: string; readonly label: string; readonly testId: string }) {
+export function LongText({
+  text,
+  label,
+  testId,
+}: {
+  readonly text: string
+  readonly label: string
+  readonly testId: string
+}) {
   const blocks = useMemo(() => blocksOf(text, () => ''), [text])
   return (
     <pre className="h-yaml" tabIndex={0} aria-label={label} data-testid={testId}>
-      {blocks.map(({ lines, text: block }, at) => <span key={at} className="h-lines-block" style={{ containIntrinsicHeight: `${lines * lineHeight}em` }}>{block}</span>)}
+      {blocks.map(({ lines, text: block }, at) => (
+        <span key={at} className="h-lines-block" style={{ containIntrinsicHeight: `${lines * lineHeight}em` }}>
+          {block}
+        </span>
+      ))}
     </pre>
   )
 }
 
 function lineClass(line: string): string {
-  if (line.startsWith('+++') || line.startsWith('---') || line.startsWith('Index:') || line.startsWith('===')) return 'h-diff-head'
+  if (line.startsWith('+++') || line.startsWith('---') || line.startsWith('Index:') || line.startsWith('==='))
+    return 'h-diff-head'
   if (line.startsWith('@@')) return 'h-diff-place'
   if (line.startsWith('+')) return 'h-diff-added'
   if (line.startsWith('-')) return 'h-diff-removed'

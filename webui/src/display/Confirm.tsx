@@ -21,7 +21,13 @@ export interface ConfirmProps {
 export function Confirm(props: ConfirmProps) {
   const { t } = useTranslation()
   return (
-    <Modal opened={props.opened} onClose={props.close} title={props.title} {...(props.size === undefined ? {} : { size: props.size })} closeButtonProps={{ 'aria-label': t('action.close') }}>
+    <Modal
+      opened={props.opened}
+      onClose={props.close}
+      title={props.title}
+      {...(props.size === undefined ? {} : { size: props.size })}
+      closeButtonProps={{ 'aria-label': t('action.close') }}
+    >
       {props.opened && <Body {...props} />}
     </Modal>
   )
@@ -68,7 +74,13 @@ function Body(props: ConfirmProps) {
           <Button variant="default" onClick={props.close}>
             {t('action.cancel')}
           </Button>
-          <Button type="submit" loading={busy} disabled={!ready} {...(props.dangerous === true ? { color: 'red' } : {})} data-testid="confirm">
+          <Button
+            type="submit"
+            loading={busy}
+            disabled={!ready}
+            {...(props.dangerous === true ? { color: 'red' } : {})}
+            data-testid="confirm"
+          >
             {props.action}
           </Button>
         </Group>

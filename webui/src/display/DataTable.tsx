@@ -39,14 +39,18 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const [filter, setFilter] = useState('')
   const [page, setPage] = useState(1)
   const size = props.pageSize ?? 50
-  const words = filter.toLowerCase().split(/\s+/).filter((word) => word !== '')
+  const words = filter
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '')
   const search = props.searchText
-  const rows = search === undefined || words.length === 0
-    ? props.rows
-    : props.rows.filter((row) => {
-        const text = search(row).toLowerCase()
-        return words.every((word) => text.includes(word))
-      })
+  const rows =
+    search === undefined || words.length === 0
+      ? props.rows
+      : props.rows.filter((row) => {
+          const text = search(row).toLowerCase()
+          return words.every((word) => text.includes(word))
+        })
   const pages = Math.max(1, Math.ceil(rows.length / size))
   const shown = rows.slice((Math.min(page, pages) - 1) * size, Math.min(page, pages) * size)
   return (

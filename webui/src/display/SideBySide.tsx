@@ -10,15 +10,35 @@ export function SideBySide({ text, label }: { readonly text: string; readonly la
   return (
     <div className="h-sides" tabIndex={0} role="region" aria-label={label} data-testid="side-by-side">
       <table>
-        <colgroup><col className="h-sides-line" /><col /><col className="h-sides-line" /><col /></colgroup>
-        <thead><tr><th colSpan={2} scope="colgroup">{t('diff.before')}</th><th colSpan={2} scope="colgroup">{t('diff.after')}</th></tr></thead>
+        <colgroup>
+          <col className="h-sides-line" />
+          <col />
+          <col className="h-sides-line" />
+          <col />
+        </colgroup>
+        <thead>
+          <tr>
+            <th colSpan={2} scope="colgroup">
+              {t('diff.before')}
+            </th>
+            <th colSpan={2} scope="colgroup">
+              {t('diff.after')}
+            </th>
+          </tr>
+        </thead>
         <tbody>
-          {rows.map((row, at) => (row.kind === 'gap' ? <tr key={at} className="h-sides-gap"><td colSpan={4}>⋯</td></tr> : (
-            <tr key={at}>
-              <Half side={row.before} kind={row.kind === 'same' ? '' : 'removed'} />
-              <Half side={row.after} kind={row.kind === 'same' ? '' : 'added'} />
-            </tr>
-          )))}
+          {rows.map((row, at) =>
+            row.kind === 'gap' ? (
+              <tr key={at} className="h-sides-gap">
+                <td colSpan={4}>⋯</td>
+              </tr>
+            ) : (
+              <tr key={at}>
+                <Half side={row.before} kind={row.kind === 'same' ? '' : 'removed'} />
+                <Half side={row.after} kind={row.kind === 'same' ? '' : 'added'} />
+              </tr>
+            ),
+          )}
         </tbody>
       </table>
     </div>
@@ -33,7 +53,17 @@ function Half({ side, kind }: { readonly side: Side | undefined; readonly kind: 
   return (
     <>
       <td className={`h-sides-number ${className}`}>{side.line}</td>
-      <td className={className}>{to > from ? <>{text.slice(0, from)}<Mark>{text.slice(from, to)}</Mark>{text.slice(to)}</> : text}</td>
+      <td className={className}>
+        {to > from ? (
+          <>
+            {text.slice(0, from)}
+            <Mark>{text.slice(from, to)}</Mark>
+            {text.slice(to)}
+          </>
+        ) : (
+          text
+        )}
+      </td>
     </>
   )
 }

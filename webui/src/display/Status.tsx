@@ -1,6 +1,13 @@
 /** A state as colour, icon and word together, so that none of them has to be relied on alone. */
 import type { ReactNode } from 'react'
-import { IconAlertTriangle, IconCircleCheck, IconCircleMinus, IconCircleX, IconInfoCircle, IconProgress } from '@tabler/icons-react'
+import {
+  IconAlertTriangle,
+  IconCircleCheck,
+  IconCircleMinus,
+  IconCircleX,
+  IconInfoCircle,
+  IconProgress,
+} from '@tabler/icons-react'
 
 export type StatusKind = 'ok' | 'warn' | 'bad' | 'info' | 'off' | 'busy'
 

@@ -36,14 +36,22 @@ function steps(value: number, base: number, units: readonly string[]): Quantity 
   return { value: at === 0 || rest >= 100 ? String(Math.round(rest)) : rest.toFixed(1), unit: units[at] ?? '' }
 }
 
-export function makeFormat(language: string, words: { readonly [unit in 'd' | 'h' | 'min' | 's' | 'ms']: string }): Format {
+export function makeFormat(
+  language: string,
+  words: { readonly [unit in 'd' | 'h' | 'min' | 's' | 'ms']: string },
+): Format {
   const whole = new Intl.NumberFormat(language, { maximumFractionDigits: 0 })
   const tenth = new Intl.NumberFormat(language, { minimumFractionDigits: 1, maximumFractionDigits: 1 })
   const glue = language.startsWith('ko') ? '' : ' '
   const part = (value: number, unit: string) => `${whole.format(value)}${glue}${unit}`
   return {
     count: (value) => whole.format(value),
-    rate: (value) => (value > 0 && value < 0.05 ? `<${tenth.format(0.1)}` : value === 0 || value >= 99.95 ? whole.format(value) : tenth.format(value)),
+    rate: (value) =>
+      value > 0 && value < 0.05
+        ? `<${tenth.format(0.1)}`
+        : value === 0 || value >= 99.95
+          ? whole.format(value)
+          : tenth.format(value),
     speed: (value) => steps(value, 1000, ['B/s', 'kB/s', 'MB/s', 'GB/s']),
     memory: (value) => steps(value, 1024, ['B', 'KiB', 'MiB', 'GiB', 'TiB']),
     span: (milliseconds) => {
@@ -74,7 +82,13 @@ export function useFormat(): Format {
   const { t, i18n } = useTranslation()
   const known = formats.get(i18n.language)
   if (known !== undefined) return known
-  const made = makeFormat(i18n.language, { d: t('unit.d'), h: t('unit.h'), min: t('unit.min'), s: t('unit.s'), ms: t('unit.ms') })
+  const made = makeFormat(i18n.language, {
+    d: t('unit.d'),
+    h: t('unit.h'),
+    min: t('unit.min'),
+    s: t('unit.s'),
+    ms: t('unit.ms'),
+  })
   formats.set(i18n.language, made)
   return made
 }

@@ -3,5 +3,9 @@ import i18next from 'i18next'
 import { notifications } from '@mantine/notifications'
 
 export function notify(message: string, title?: string): void {
-  notifications.show({ message, ...(title === undefined ? {} : { title }), closeButtonProps: { 'aria-label': i18next.t('action.close') } })
+  notifications.show({
+    message,
+    ...(title === undefined ? {} : { title }),
+    closeButtonProps: { 'aria-label': i18next.t('action.close') },
+  })
 }

@@ -6,7 +6,9 @@ export interface Side {
   /** Where the difference to the other side begins and ends, when both have a line here that changed. */
   readonly changed: readonly [from: number, to: number] | undefined
 }
-export type Row = { readonly kind: 'gap' } | { readonly kind: 'same' | 'changed'; readonly before: Side | undefined; readonly after: Side | undefined }
+export type Row =
+  | { readonly kind: 'gap' }
+  | { readonly kind: 'same' | 'changed'; readonly before: Side | undefined; readonly after: Side | undefined }
 
 export function rowsOf(unified: string): Row[] {
   const rows: Row[] = []
@@ -44,7 +46,11 @@ export function rowsOf(unified: string): Row[] {
     else if (line.startsWith(' ')) {
       flush()
       const text = line.slice(1)
-      rows.push({ kind: 'same', before: { line: before++, text, changed: undefined }, after: { line: after++, text, changed: undefined } })
+      rows.push({
+        kind: 'same',
+        before: { line: before++, text, changed: undefined },
+        after: { line: after++, text, changed: undefined },
+      })
     }
   }
   flush()
@@ -57,5 +63,8 @@ function difference(old: string, now: string): readonly [readonly [number, numbe
   while (start < old.length && start < now.length && old[start] === now[start]) start++
   let end = 0
   while (end < old.length - start && end < now.length - start && old.at(-1 - end) === now.at(-1 - end)) end++
-  return [[start, old.length - end], [start, now.length - end]]
+  return [
+    [start, old.length - end],
+    [start, now.length - end],
+  ]
 }

@@ -14,7 +14,15 @@ import { discardDraft, moveDraft, type Draft } from './draft.ts'
 import { Overlaps } from './Overlaps.tsx'
 import { rebase, type Side } from './rebase.ts'
 
-export function Conflict({ draft, current, close }: { readonly draft: Draft; readonly current: ConfigView; readonly close: () => void }) {
+export function Conflict({
+  draft,
+  current,
+  close,
+}: {
+  readonly draft: Draft
+  readonly current: ConfigView
+  readonly close: () => void
+}) {
   const { t } = useTranslation()
   const theirs = useDiff(current.revision, draft.base.revision)
   const [choices, setChoices] = useState<ReadonlyMap<string, Side>>(new Map())
@@ -25,7 +33,13 @@ export function Conflict({ draft, current, close }: { readonly draft: Draft; rea
   const open = overlaps.filter((overlap) => !choices.has(overlap.path)).length
   return (
     <Stack gap="sm" data-testid="conflict">
-      <Alert color="yellow" variant="light" className="h-alert-warn" role="alert" title={t('conflict.title', { revision: current.revision, author: current.author })}>
+      <Alert
+        color="yellow"
+        variant="light"
+        className="h-alert-warn"
+        role="alert"
+        title={t('conflict.title', { revision: current.revision, author: current.author })}
+      >
         <Text>
           {t('conflict.text', { base: draft.base.revision })} <Instant at={current.atEpochMs} />
           {current.comment === '' ? '' : ` · ${current.comment}`}
@@ -33,15 +47,29 @@ export function Conflict({ draft, current, close }: { readonly draft: Draft; rea
       </Alert>
       <Title order={3}>{t('conflict.theirs', { from: draft.base.revision, to: current.revision })}</Title>
       <div className="h-scroll h-scroll-short">
-        {theirs.error !== null ? <FailureNote error={theirs.error} retry={() => void theirs.refetch()} />
-        : theirs.data === undefined ? <Waiting lines={2} />
-        : <ChangeList changes={theirs.data.changes} />}
+        {theirs.error !== null ? (
+          <FailureNote error={theirs.error} retry={() => void theirs.refetch()} />
+        ) : theirs.data === undefined ? (
+          <Waiting lines={2} />
+        ) : (
+          <ChangeList changes={theirs.data.changes} />
+        )}
       </div>
       <Title order={3}>{t('conflict.overlaps', { count: overlaps.length })}</Title>
       {overlaps.length === 0 ? (
         <Text c="dimmed">{t('conflict.noOverlap')}</Text>
       ) : (
-        <Overlaps overlaps={overlaps} choices={choices} choose={setChoices} labels={{ mine: t('conflict.mine'), theirs: t('conflict.their'), takeMine: t('conflict.takeMine'), takeTheirs: t('conflict.takeTheirs') }} />
+        <Overlaps
+          overlaps={overlaps}
+          choices={choices}
+          choose={setChoices}
+          labels={{
+            mine: t('conflict.mine'),
+            theirs: t('conflict.their'),
+            takeMine: t('conflict.takeMine'),
+            takeTheirs: t('conflict.takeTheirs'),
+          }}
+        />
       )}
       <Group justify="flex-end" gap="xs">
         <Button variant="default" onClick={close}>

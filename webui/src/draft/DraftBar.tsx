@@ -41,7 +41,11 @@ export function DraftBar() {
             <IconArrowForwardUp size={18} />
           </ActionIcon>
         </Tooltip>
-        <Button variant="default" onClick={() => (count === 0 ? discardDraft() : setDiscarding(true))} data-testid="draft-discard">
+        <Button
+          variant="default"
+          onClick={() => (count === 0 ? discardDraft() : setDiscarding(true))}
+          data-testid="draft-discard"
+        >
           {t('draft.discard')}
         </Button>
         <Button onClick={review.open} disabled={count === 0} data-testid="draft-review">

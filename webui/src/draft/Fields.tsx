@@ -18,14 +18,24 @@ function useBound(props: Bound) {
   const problem = useProblem()(props.pointer)
   const { mayEdit } = useEditing()
   return {
-    ...(props.inTable === true ? { 'aria-label': props.label, size: 'xs' as const } : { label: props.label, description: props.hint }),
+    ...(props.inTable === true
+      ? { 'aria-label': props.label, size: 'xs' as const }
+      : { label: props.label, description: props.hint }),
     error: problem,
     readOnly: !mayEdit,
     'data-testid': props.testId,
   }
 }
 
-export function TextField(props: Bound & { readonly value: string; readonly onChange: (value: string) => void; readonly placeholder?: string; readonly mono?: boolean; /** Nobody who looks on shall read it. */ readonly secret?: boolean }) {
+export function TextField(
+  props: Bound & {
+    readonly value: string
+    readonly onChange: (value: string) => void
+    readonly placeholder?: string
+    readonly mono?: boolean
+    /** Nobody who looks on shall read it. */ readonly secret?: boolean
+  },
+) {
   return (
     <TextInput
       {...useBound(props)}
@@ -40,7 +50,15 @@ export function TextField(props: Bound & { readonly value: string; readonly onCh
 }
 
 /** Text of several lines. */
-export function LongTextField(props: Bound & { readonly value: string; readonly onChange: (value: string) => void; readonly rows: number; readonly mono?: boolean; /** Stands below others, not among them. */ readonly apart?: boolean }) {
+export function LongTextField(
+  props: Bound & {
+    readonly value: string
+    readonly onChange: (value: string) => void
+    readonly rows: number
+    readonly mono?: boolean
+    /** Stands below others, not among them. */ readonly apart?: boolean
+  },
+) {
   return (
     <Textarea
       {...useBound(props)}
@@ -55,7 +73,9 @@ export function LongTextField(props: Bound & { readonly value: string; readonly 
 }
 
 /** An emptied field is `null` in the draft, which the checks and the node refuse until a number is there. */
-export function NumberField(props: Bound & { readonly value: number; readonly onChange: (value: number) => void; readonly unit?: string }) {
+export function NumberField(
+  props: Bound & { readonly value: number; readonly onChange: (value: number) => void; readonly unit?: string },
+) {
   return (
     <NumberInput
       {...useBound(props)}
@@ -66,7 +86,12 @@ export function NumberField(props: Bound & { readonly value: number; readonly on
       }}
       allowDecimal={false}
       clampBehavior="none"
-      {...(props.unit === undefined ? {} : { rightSection: <span className="h-unit">{props.unit}</span>, rightSectionWidth: 16 + unitWidth(props.unit) })}
+      {...(props.unit === undefined
+        ? {}
+        : {
+            rightSection: <span className="h-unit">{props.unit}</span>,
+            rightSectionWidth: 16 + unitWidth(props.unit),
+          })}
     />
   )
 }
@@ -81,7 +106,9 @@ export function DurationField(props: Bound & { readonly value: string; readonly 
   return <TextField {...props} placeholder={t('field.durationExample')} />
 }
 
-export function SwitchField(props: Bound & { readonly value: boolean; readonly onChange: (value: boolean) => void; readonly disabled?: boolean }) {
+export function SwitchField(
+  props: Bound & { readonly value: boolean; readonly onChange: (value: boolean) => void; readonly disabled?: boolean },
+) {
   const { readOnly, ...bound } = useBound(props)
   return (
     <Switch
@@ -114,7 +141,10 @@ export function ChoiceField(
   const { readOnly, ...bound } = useBound(props)
   // Options are in the page also while nobody sees them: of hundreds of pools in each field only the chosen one then.
   const [isOpen, setOpen] = useState(false)
-  const data = isOpen || props.choices.length <= choicesKept ? props.choices : props.choices.filter(({ value }) => value === props.value)
+  const data =
+    isOpen || props.choices.length <= choicesKept
+      ? props.choices
+      : props.choices.filter(({ value }) => value === props.value)
   return (
     <Select
       {...bound}
@@ -131,7 +161,13 @@ export function ChoiceField(
   )
 }
 
-export function ListField(props: Bound & { readonly values: readonly string[]; readonly onChange: (values: string[]) => void; readonly placeholder: string }) {
+export function ListField(
+  props: Bound & {
+    readonly values: readonly string[]
+    readonly onChange: (values: string[]) => void
+    readonly placeholder: string
+  },
+) {
   const bound = useBound(props)
   const problemOf = useProblem()
   const inner = props.values.map((_, at) => problemOf(`${props.pointer}/${at}`)).find((text) => text !== undefined)

@@ -27,12 +27,20 @@ function useFold({ holds, pointers, folded }: FoldProps) {
   // What was set and is switched off does not fold away under the pointer.
   const [wasSet, setWasSet] = useState(set)
   if (set && !wasSet) setWasSet(true)
-  const faulty = problems.some(({ field }) => pointers.some((pointer) => field === pointer || field.startsWith(`${pointer}/`)))
+  const faulty = problems.some(({ field }) =>
+    pointers.some((pointer) => field === pointer || field.startsWith(`${pointer}/`)),
+  )
   const open = faulty || (chosen ?? wasSet)
   return { open, toggle: () => setChosen(!open), id: useId() }
 }
 
-function Head({ fold, title, order, note, holds }: Pick<FoldProps, 'title' | 'note' | 'holds'> & { readonly fold: ReturnType<typeof useFold>; readonly order: 2 | 3 }) {
+function Head({
+  fold,
+  title,
+  order,
+  note,
+  holds,
+}: Pick<FoldProps, 'title' | 'note' | 'holds'> & { readonly fold: ReturnType<typeof useFold>; readonly order: 2 | 3 }) {
   const { t } = useTranslation()
   const Chevron = fold.open ? IconChevronDown : IconChevronRight
   const labels = holds.filter((label): label is string => typeof label === 'string')
@@ -40,14 +48,28 @@ function Head({ fold, title, order, note, holds }: Pick<FoldProps, 'title' | 'no
     <>
       <Group gap="xs" align="baseline">
         <Title order={order} {...(order === 3 ? { fz: 'sm' } : {})}>
-          <button type="button" className="h-fold" aria-expanded={fold.open} aria-controls={fold.open ? fold.id : undefined} onClick={fold.toggle}>
+          <button
+            type="button"
+            className="h-fold"
+            aria-expanded={fold.open}
+            aria-controls={fold.open ? fold.id : undefined}
+            onClick={fold.toggle}
+          >
             <Chevron size={16} stroke={1.7} aria-hidden />
             {title}
           </button>
         </Title>
-        {note !== undefined && <Text c="dimmed" size="xs">{note}</Text>}
+        {note !== undefined && (
+          <Text c="dimmed" size="xs">
+            {note}
+          </Text>
+        )}
       </Group>
-      {!fold.open && <Text c="dimmed" size="xs">{labels.length === 0 ? t('fold.defaults') : labels.join(' · ')}</Text>}
+      {!fold.open && (
+        <Text c="dimmed" size="xs">
+          {labels.length === 0 ? t('fold.defaults') : labels.join(' · ')}
+        </Text>
+      )}
     </>
   )
 }
@@ -60,7 +82,11 @@ export function FoldingPanel(props: FoldProps) {
       <header className="h-panel-head h-fold-head" data-folded={!fold.open}>
         <Head fold={fold} order={2} title={props.title} note={props.note} holds={props.holds} />
       </header>
-      {fold.open && <div id={fold.id} className={props.flush === true ? 'h-panel-flush' : 'h-panel-body'}>{props.children}</div>}
+      {fold.open && (
+        <div id={fold.id} className={props.flush === true ? 'h-panel-flush' : 'h-panel-body'}>
+          {props.children}
+        </div>
+      )}
     </section>
   )
 }
@@ -73,7 +99,11 @@ export function FoldingPart(props: FoldProps) {
       <div className="h-fold-head">
         <Head fold={fold} order={3} title={props.title} note={props.note} holds={props.holds} />
       </div>
-      {fold.open && <div id={fold.id} className="h-fold-body">{props.children}</div>}
+      {fold.open && (
+        <div id={fold.id} className="h-fold-body">
+          {props.children}
+        </div>
+      )}
     </div>
   )
 }

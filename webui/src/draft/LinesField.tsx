@@ -5,7 +5,15 @@ import { useEditing } from './document.tsx'
 import { LongTextField } from './Fields.tsx'
 
 /** A list, an entry a line. What is being typed is shown as it is typed, as long as it means what the draft has. */
-export function Lines<T>({ pointer, label, hint, values, write, read, onChange }: {
+export function Lines<T>({
+  pointer,
+  label,
+  hint,
+  values,
+  write,
+  read,
+  onChange,
+}: {
   readonly pointer: string
   readonly label: string
   readonly hint: string
@@ -32,7 +40,11 @@ export function Lines<T>({ pointer, label, hint, values, write, read, onChange }
           onChange(read(value))
         }}
       />
-      {inner !== undefined && <Text c="red" fz="xs">{inner}</Text>}
+      {inner !== undefined && (
+        <Text c="red" fz="xs">
+          {inner}
+        </Text>
+      )}
     </div>
   )
 }

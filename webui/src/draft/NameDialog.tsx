@@ -18,7 +18,12 @@ export interface NameDialogProps {
 export function NameDialog(props: NameDialogProps) {
   const { t } = useTranslation()
   return (
-    <Modal opened={props.opened} onClose={props.close} title={props.title} closeButtonProps={{ 'aria-label': t('action.close') }}>
+    <Modal
+      opened={props.opened}
+      onClose={props.close}
+      title={props.title}
+      closeButtonProps={{ 'aria-label': t('action.close') }}
+    >
       {props.opened && <Body {...props} />}
     </Modal>
   )
@@ -28,7 +33,14 @@ function Body(props: NameDialogProps) {
   const { t } = useTranslation()
   const [name, setName] = useState(props.initial)
   const taken = name !== props.initial && props.taken.some((item) => item.name === name)
-  const problem = name === '' ? undefined : !isName(name) ? t('check.name') : taken ? t('check.duplicateName', { value: name }) : undefined
+  const problem =
+    name === ''
+      ? undefined
+      : !isName(name)
+        ? t('check.name')
+        : taken
+          ? t('check.duplicateName', { value: name })
+          : undefined
   const ready = name !== '' && problem === undefined
   return (
     <form

@@ -18,7 +18,8 @@ type Change = (document: ConfigurationDocument) => ConfigurationDocument
 export function DraftMark({ path }: { readonly path: string }) {
   const { t } = useTranslation()
   const { draft } = useEditing()
-  const touching = draft?.differences.filter((difference) => difference.path === path || difference.path.startsWith(`${path}/`)) ?? []
+  const touching =
+    draft?.differences.filter((difference) => difference.path === path || difference.path.startsWith(`${path}/`)) ?? []
   if (touching.length === 0) return null
   const added = touching.some((difference) => difference.path === path && difference.kind === 'added')
   return <span className="h-tag h-tag-draft">{added ? t('draft.new') : t('draft.edited')}</span>
@@ -38,7 +39,13 @@ export function ReadOnlyNote() {
 /** Somebody else is changing the same object. */
 function OthersNote({ part }: { readonly part: string }) {
   const { t } = useTranslation()
-  const names = [...new Set(useOthers().filter(({ draft }) => draft?.parts.includes(part)).map(({ user }) => user))]
+  const names = [
+    ...new Set(
+      useOthers()
+        .filter(({ draft }) => draft?.parts.includes(part))
+        .map(({ user }) => user),
+    ),
+  ]
   if (names.length === 0) return null
   return (
     <Text size="sm" mb="sm" role="status" data-testid="others-here">
@@ -48,7 +55,13 @@ function OthersNote({ part }: { readonly part: string }) {
 }
 
 /** Waits for the configuration, or says why it is not there. */
-export function WithDocument({ title, children }: { readonly title: string; readonly children: (document: ConfigurationDocument) => ReactNode }) {
+export function WithDocument({
+  title,
+  children,
+}: {
+  readonly title: string
+  readonly children: (document: ConfigurationDocument) => ReactNode
+}) {
   const { document, failure, retry } = useEditing()
   if (document !== undefined) return children(document)
   return (
@@ -95,7 +108,12 @@ export function ObjectPage(props: {
         }
         return (
           <>
-            <PageHead title={props.name} crumbs={crumbs} note={props.note} aside={<DraftMark path={`${props.part}/${props.name}`} />}>
+            <PageHead
+              title={props.name}
+              crumbs={crumbs}
+              note={props.note}
+              aside={<DraftMark path={`${props.part}/${props.name}`} />}
+            >
               <RoleButton role="operator" variant="default" onClick={() => setDialog('rename')}>
                 {t('action.rename')}
               </RoleButton>

@@ -8,7 +8,12 @@ interface OverlapsProps {
   /** By the path of the overlap. */
   readonly choices: ReadonlyMap<string, Side>
   readonly choose: (choices: ReadonlyMap<string, Side>) => void
-  readonly labels: { readonly mine: string; readonly theirs: string; readonly takeMine: string; readonly takeTheirs: string }
+  readonly labels: {
+    readonly mine: string
+    readonly theirs: string
+    readonly takeMine: string
+    readonly takeTheirs: string
+  }
 }
 
 export function Overlaps({ overlaps, choices, choose, labels }: OverlapsProps) {

@@ -36,16 +36,35 @@ export function Review({ opened, close }: { readonly opened: boolean; readonly c
       opened={opened}
       onClose={leave}
       size={880}
-      title={result === undefined ? t('review.title') : 'dueEpochMs' in result ? t('schedule.doneTitle') : t('review.doneTitle')}
+      title={
+        result === undefined
+          ? t('review.title')
+          : 'dueEpochMs' in result
+            ? t('schedule.doneTitle')
+            : t('review.doneTitle')
+      }
       closeButtonProps={{ 'aria-label': t('action.close') }}
     >
-      {opened && (result === undefined ? <ReviewBody close={close} applied={setResult} /> : 'dueEpochMs' in result ? <Scheduled schedule={result} close={leave} /> : <Applied result={result} close={leave} />)}
+      {opened &&
+        (result === undefined ? (
+          <ReviewBody close={close} applied={setResult} />
+        ) : 'dueEpochMs' in result ? (
+          <Scheduled schedule={result} close={leave} />
+        ) : (
+          <Applied result={result} close={leave} />
+        ))}
     </Modal>
   )
 }
 
 /** `close`: the way back to editing. */
-export function ReviewBody({ close, applied }: { readonly close: () => void; readonly applied: (result: ApplyResult | ScheduleView) => void }) {
+export function ReviewBody({
+  close,
+  applied,
+}: {
+  readonly close: () => void
+  readonly applied: (result: ApplyResult | ScheduleView) => void
+}) {
   const { t } = useTranslation()
   const { draft, current, problems, validation, validationFailure, newestRevision, retry } = useEditing()
   const [comment, setComment] = useState('')
@@ -65,7 +84,11 @@ export function ReviewBody({ close, applied }: { readonly close: () => void; rea
   if (draft === undefined) return <Text c="dimmed">{t('changes.none')}</Text>
 
   if (stale) {
-    return current === undefined || current.revision < newest ? <Waiting /> : <Conflict draft={draft} current={current} close={close} />
+    return current === undefined || current.revision < newest ? (
+      <Waiting />
+    ) : (
+      <Conflict draft={draft} current={current} close={close} />
+    )
   }
   const dueEpochMs = due === undefined ? undefined : new Date(due).getTime()
   const isOver = dueEpochMs !== undefined && !(dueEpochMs > now)
@@ -74,7 +97,11 @@ export function ReviewBody({ close, applied }: { readonly close: () => void; rea
     setFailure(undefined)
     try {
       if (dueEpochMs !== undefined) {
-        const made = await call<ScheduleView>('POST', `/config/schedules?dueEpochMs=${dueEpochMs}&comment=${encodeURIComponent(comment.trim())}`, { body: draft.document, ifMatch: draft.base.revision })
+        const made = await call<ScheduleView>(
+          'POST',
+          `/config/schedules?dueEpochMs=${dueEpochMs}&comment=${encodeURIComponent(comment.trim())}`,
+          { body: draft.document, ifMatch: draft.base.revision },
+        )
         for (const key of ['schedules', 'audit']) void queries.invalidateQueries({ queryKey: [key] })
         discardDraft()
         return applied(made)
@@ -83,7 +110,9 @@ export function ReviewBody({ close, applied }: { readonly close: () => void; rea
         body: draft.document,
         ifMatch: draft.base.revision,
       })
-      queries.setQueryData<ConfigView>(['config'], (before) => (before === undefined ? before : { ...before, document: draft.document, revision: result.revision }))
+      queries.setQueryData<ConfigView>(['config'], (before) =>
+        before === undefined ? before : { ...before, document: draft.document, revision: result.revision },
+      )
       void queries.invalidateQueries({ queryKey: ['config'] })
       void queries.invalidateQueries({ queryKey: ['revisions'] })
       void queries.invalidateQueries({ queryKey: ['audit'] })
@@ -121,7 +150,13 @@ export function ReviewBody({ close, applied }: { readonly close: () => void; rea
           />
         </Group>
         {problems.length > 0 && (
-          <Alert color="red" variant="light" title={t('review.problems', { count: problems.length })} className="h-alert-bad" role="alert">
+          <Alert
+            color="red"
+            variant="light"
+            title={t('review.problems', { count: problems.length })}
+            className="h-alert-bad"
+            role="alert"
+          >
             <ul className="h-problems">
               {problems.slice(0, 30).map((problem) => (
                 <li key={`${problem.field} ${problem.text}`}>
@@ -168,7 +203,9 @@ export function ReviewBody({ close, applied }: { readonly close: () => void; rea
         />
         <Group gap="sm" align="flex-end">
           <div>
-            <Text size="sm" fw={500} mb={2} id="apply-when">{t('schedule.when')}</Text>
+            <Text size="sm" fw={500} mb={2} id="apply-when">
+              {t('schedule.when')}
+            </Text>
             <SegmentedControl
               aria-labelledby="apply-when"
               value={due === undefined ? 'now' : 'later'}
@@ -180,15 +217,32 @@ export function ReviewBody({ close, applied }: { readonly close: () => void; rea
             />
           </div>
           {due !== undefined && (
-            <TextInput type="datetime-local" size="xs" label={t('schedule.at')} value={due} onChange={(event) => setDue(event.currentTarget.value)} error={isOver && t('schedule.over')} data-testid="schedule-at" />
+            <TextInput
+              type="datetime-local"
+              size="xs"
+              label={t('schedule.at')}
+              value={due}
+              onChange={(event) => setDue(event.currentTarget.value)}
+              error={isOver && t('schedule.over')}
+              data-testid="schedule-at"
+            />
           )}
         </Group>
-        {due !== undefined && <Text size="xs" c="dimmed">{t('schedule.zone')} {t('schedule.text')}</Text>}
+        {due !== undefined && (
+          <Text size="xs" c="dimmed">
+            {t('schedule.zone')} {t('schedule.text')}
+          </Text>
+        )}
         <Group justify="flex-end" gap="xs">
           <Button variant="default" onClick={close}>
             {t('review.back')}
           </Button>
-          <Button type="submit" loading={busy} disabled={validation?.valid !== true || problems.length > 0 || isOver} data-testid="apply">
+          <Button
+            type="submit"
+            loading={busy}
+            disabled={validation?.valid !== true || problems.length > 0 || isOver}
+            data-testid="apply"
+          >
             {due === undefined ? t('review.apply') : t('schedule.action')}
           </Button>
         </Group>
@@ -219,8 +273,13 @@ function DraftDiff({ isSplit }: { readonly isSplit: boolean }) {
       const [{ createTwoFilesPatch }, { stringify }] = await Promise.all([import('diff'), import('yaml')])
       if (draft === undefined) return ''
       return createTwoFilesPatch(
-        t('diff.revision', { revision: draft.base.revision }), t('draft.word'),
-        stringify(draft.base.document), stringify(draft.document), '', '', { context: 3 },
+        t('diff.revision', { revision: draft.base.revision }),
+        t('draft.word'),
+        stringify(draft.base.document),
+        stringify(draft.document),
+        '',
+        '',
+        { context: 3 },
       )
     },
     enabled: draft !== undefined,
@@ -228,7 +287,11 @@ function DraftDiff({ isSplit }: { readonly isSplit: boolean }) {
   })
   if (diff.error !== null) return <FailureNote error={diff.error} />
   if (diff.data === undefined) return <Waiting />
-  return isSplit ? <SideBySide text={diff.data} label={t('diff.split')} /> : <UnifiedDiff text={diff.data} label={t('diff.yaml')} />
+  return isSplit ? (
+    <SideBySide text={diff.data} label={t('diff.split')} />
+  ) : (
+    <UnifiedDiff text={diff.data} label={t('diff.yaml')} />
+  )
 }
 
 /** The next two o'clock at night, as a field for local time has it. */
@@ -243,11 +306,17 @@ function Scheduled({ schedule, close }: { readonly schedule: ScheduleView; reado
   const { t } = useTranslation()
   return (
     <Stack gap="sm" data-testid="scheduled">
-      <Status kind="ok">{t('schedule.done')} <Instant at={schedule.dueEpochMs} /></Status>
+      <Status kind="ok">
+        {t('schedule.done')} <Instant at={schedule.dueEpochMs} />
+      </Status>
       <Text c="dimmed">{t('schedule.doneNext')}</Text>
       <Group justify="flex-end" gap="xs">
-        <Button variant="default" component={Link} href="/revisions" onClick={close}>{t('schedule.list')}</Button>
-        <Button onClick={close} data-autofocus>{t('action.close')}</Button>
+        <Button variant="default" component={Link} href="/revisions" onClick={close}>
+          {t('schedule.list')}
+        </Button>
+        <Button onClick={close} data-autofocus>
+          {t('action.close')}
+        </Button>
       </Group>
     </Stack>
   )
@@ -259,7 +328,11 @@ function Applied({ result, close }: { readonly result: ApplyResult; readonly clo
   const nodes = useOverviewPart((overview) => overview.nodes.filter((node) => node.role === 'node')) ?? []
   return (
     <Stack gap="sm" data-testid="applied">
-      <Status kind="ok">{result.changed ? t('review.committed', { revision: result.revision }) : t('review.unchanged', { revision: result.revision })}</Status>
+      <Status kind="ok">
+        {result.changed
+          ? t('review.committed', { revision: result.revision })
+          : t('review.unchanged', { revision: result.revision })}
+      </Status>
       <table className="h-plain">
         <tbody>
           {nodes.map((node) => {
@@ -268,9 +341,13 @@ function Applied({ result, close }: { readonly result: ApplyResult; readonly clo
               <tr key={node.id}>
                 <th scope="row">{node.id}</th>
                 <td>
-                  {inForce ? <Status kind="ok">{t('review.inForce')}</Status>
-                  : !node.reachable ? <Status kind="bad">{t('review.unreachable')}</Status>
-                  : <Status kind="busy">{t('review.taking')}</Status>}
+                  {inForce ? (
+                    <Status kind="ok">{t('review.inForce')}</Status>
+                  ) : !node.reachable ? (
+                    <Status kind="bad">{t('review.unreachable')}</Status>
+                  ) : (
+                    <Status kind="busy">{t('review.taking')}</Status>
+                  )}
                 </td>
                 <td>{said(node.report?.degraded ?? '')}</td>
               </tr>
@@ -280,7 +357,13 @@ function Applied({ result, close }: { readonly result: ApplyResult; readonly clo
       </table>
       <Group justify="flex-end" gap="xs">
         {result.changed && (
-          <Button variant="default" component={Link} href={`/revisions/${result.revision}?undo`} onClick={close} data-testid="undo">
+          <Button
+            variant="default"
+            component={Link}
+            href={`/revisions/${result.revision}?undo`}
+            onClick={close}
+            data-testid="undo"
+          >
             {t('effect.undo')}
           </Button>
         )}

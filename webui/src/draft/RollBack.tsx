@@ -15,7 +15,19 @@ import { Status } from '../display/Status.tsx'
 import { commentLimit } from './Review.tsx'
 
 /** `revision`: to go back to; `undone`: the newest one, when it is that which is taken back. */
-export function RollBack({ opened, revision, current, undone, close }: { readonly opened: boolean; readonly revision: number; readonly current: number; readonly undone: boolean; readonly close: () => void }) {
+export function RollBack({
+  opened,
+  revision,
+  current,
+  undone,
+  close,
+}: {
+  readonly opened: boolean
+  readonly revision: number
+  readonly current: number
+  readonly undone: boolean
+  readonly close: () => void
+}) {
   const { t } = useTranslation()
   const [, navigate] = useLocation()
   const [comment, setComment] = useState('')
@@ -30,20 +42,47 @@ export function RollBack({ opened, revision, current, undone, close }: { readonl
     enabled: opened && target.data !== undefined,
   })
   const run = async () => {
-    const result = await call<ApplyResult>('POST', '/config/rollback', { body: { toRevision: revision, comment: comment.trim() }, ifMatch: current })
+    const result = await call<ApplyResult>('POST', '/config/rollback', {
+      body: { toRevision: revision, comment: comment.trim() },
+      ifMatch: current,
+    })
     for (const key of ['config', 'revisions', 'audit']) void queries.invalidateQueries({ queryKey: [key] })
     isDone.current = true
     navigate(`/revisions/${result.revision}`)
   }
   return (
-    <Confirm opened={opened} title={undone ? t('effect.undoTitle', { revision: current }) : t('revision.rollBackTitle', { revision })} action={t('revision.rollBackAction', { revision })} run={run} close={() => isDone.current || close()}>
+    <Confirm
+      opened={opened}
+      title={undone ? t('effect.undoTitle', { revision: current }) : t('revision.rollBackTitle', { revision })}
+      action={t('revision.rollBackAction', { revision })}
+      run={run}
+      close={() => isDone.current || close()}
+    >
       <Text>{t('revision.rollBackText', { revision, next: current + 1 })}</Text>
       <div className="h-scroll h-scroll-short">
-        {diff.error !== null ? <FailureNote error={diff.error} retry={() => void diff.refetch()} /> : diff.data === undefined ? <Waiting lines={3} /> : <ChangeList changes={diff.data.changes} />}
+        {diff.error !== null ? (
+          <FailureNote error={diff.error} retry={() => void diff.refetch()} />
+        ) : diff.data === undefined ? (
+          <Waiting lines={3} />
+        ) : (
+          <ChangeList changes={diff.data.changes} />
+        )}
       </div>
       {checked.data?.valid === true && <EffectList effects={checked.data.effects ?? []} />}
-      <TextInput label={t('review.comment')} maxLength={commentLimit} value={comment} onChange={(event) => setComment(event.currentTarget.value)} data-autofocus data-testid="comment" />
-      <Text size="xs" c="dimmed"><Status kind="info">{t('revision.rollBackNote')}</Status> <Anchor component={Link} href="/revisions" size="xs">{t('nav.revisions')}</Anchor></Text>
+      <TextInput
+        label={t('review.comment')}
+        maxLength={commentLimit}
+        value={comment}
+        onChange={(event) => setComment(event.currentTarget.value)}
+        data-autofocus
+        data-testid="comment"
+      />
+      <Text size="xs" c="dimmed">
+        <Status kind="info">{t('revision.rollBackNote')}</Status>{' '}
+        <Anchor component={Link} href="/revisions" size="xs">
+          {t('nav.revisions')}
+        </Anchor>
+      </Text>
     </Confirm>
   )
 }

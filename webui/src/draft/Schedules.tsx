@@ -40,46 +40,88 @@ export function Schedules() {
   const { t } = useTranslation()
   const failureText = useFailureText()
   const { draft } = useEditing()
-  const schedules = useQuery({ queryKey: ['schedules'], queryFn: ({ signal }) => call<readonly ScheduleView[]>('GET', '/config/schedules', { signal }), refetchInterval: askEveryMs })
+  const schedules = useQuery({
+    queryKey: ['schedules'],
+    queryFn: ({ signal }) => call<readonly ScheduleView[]>('GET', '/config/schedules', { signal }),
+    refetchInterval: askEveryMs,
+  })
   const [ending, setEnding] = useState<ScheduleView>()
   const [isOpen, setOpen] = useState(false)
   /** To be put back into the draft, and how many changes of another draft are lost by that. */
   const [taking, setTaking] = useState<{ readonly schedule: ScheduleView; readonly lost: number }>()
   const [isTaking, setIsTaking] = useState(false)
-  if (schedules.error !== null && schedules.data === undefined) return <Panel title={t('schedule.title')}><FailureNote error={schedules.error} retry={() => void schedules.refetch()} /></Panel>
+  if (schedules.error !== null && schedules.data === undefined)
+    return (
+      <Panel title={t('schedule.title')}>
+        <FailureNote error={schedules.error} retry={() => void schedules.refetch()} />
+      </Panel>
+    )
   const rows = schedules.data ?? []
   const isOver = ending !== undefined && ending.refusal !== ''
   const take = (schedule: ScheduleView) => {
     const lost = draft?.differences.length ?? 0
-    if (schedule.refusal !== '' && lost === 0) return void takeBack(schedule.id).catch((error: unknown) => notify(failureText(error)))
+    if (schedule.refusal !== '' && lost === 0)
+      return void takeBack(schedule.id).catch((error: unknown) => notify(failureText(error)))
     setTaking({ schedule, lost })
     setIsTaking(true)
   }
   const columns: Column<ScheduleView>[] = [
     { key: 'due', title: t('schedule.due'), width: 170, cell: (row) => <Instant at={row.dueEpochMs} /> },
     {
-      key: 'state', title: t('column.state'), width: '24%',
-      cell: (row) => row.refusal !== '' ? <Status kind="bad">{t('schedule.refused', { reason: said(row.refusal) })}</Status>
-        : row.obstacle !== '' ? <Status kind="warn">{t('schedule.obstacle', { reason: said(row.obstacle) })}</Status>
-        : <Status kind="busy">{t('schedule.waits')}</Status>,
+      key: 'state',
+      title: t('column.state'),
+      width: '24%',
+      cell: (row) =>
+        row.refusal !== '' ? (
+          <Status kind="bad">{t('schedule.refused', { reason: said(row.refusal) })}</Status>
+        ) : row.obstacle !== '' ? (
+          <Status kind="warn">{t('schedule.obstacle', { reason: said(row.obstacle) })}</Status>
+        ) : (
+          <Status kind="busy">{t('schedule.waits')}</Status>
+        ),
     },
     { key: 'who', title: t('column.who'), width: 90, cell: (row) => row.author },
     { key: 'comment', title: t('column.comment'), width: '18%', cell: (row) => row.comment },
     {
-      key: 'changes', title: t('column.changes'), width: '24%',
+      key: 'changes',
+      title: t('column.changes'),
+      width: '24%',
       cell: (row) => (
         <ul className="h-summary">
-          {row.changes.slice(0, summaryLines).map(({ path, text }) => <li key={path}>{said(text)}</li>)}
-          {row.changes.length > summaryLines && <li className="h-dim">{t('revision.more', { count: row.changes.length - summaryLines })}</li>}
+          {row.changes.slice(0, summaryLines).map(({ path, text }) => (
+            <li key={path}>{said(text)}</li>
+          ))}
+          {row.changes.length > summaryLines && (
+            <li className="h-dim">{t('revision.more', { count: row.changes.length - summaryLines })}</li>
+          )}
         </ul>
       ),
     },
     {
-      key: 'actions', title: t('column.actions'), width: 150,
+      key: 'actions',
+      title: t('column.actions'),
+      width: 150,
       cell: (row) => (
         <Stack gap={4} align="flex-start">
-          <RoleButton role="operator" variant="default" size="compact-xs" testId="take-schedule" onClick={() => take(row)}>{t('schedule.take')}</RoleButton>
-          <RoleButton role="operator" variant="default" size="compact-xs" testId="end-schedule" onClick={() => { setEnding(row); setOpen(true) }}>
+          <RoleButton
+            role="operator"
+            variant="default"
+            size="compact-xs"
+            testId="take-schedule"
+            onClick={() => take(row)}
+          >
+            {t('schedule.take')}
+          </RoleButton>
+          <RoleButton
+            role="operator"
+            variant="default"
+            size="compact-xs"
+            testId="end-schedule"
+            onClick={() => {
+              setEnding(row)
+              setOpen(true)
+            }}
+          >
             {row.refusal === '' ? t('schedule.cancel') : t('schedule.remove')}
           </RoleButton>
         </Stack>
@@ -90,24 +132,44 @@ export function Schedules() {
     <>
       {rows.length > 0 && (
         <Panel title={t('schedule.title')} flush>
-          <DataTable caption={t('schedule.title')} columns={columns} rows={rows} rowKey={(row) => row.id} top minWidth={880} testId="schedule-list" />
+          <DataTable
+            caption={t('schedule.title')}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.id}
+            top
+            minWidth={880}
+            testId="schedule-list"
+          />
         </Panel>
       )}
       <Confirm
-        opened={isOpen} title={isOver ? t('schedule.remove') : t('schedule.cancelTitle')} action={isOver ? t('schedule.remove') : t('schedule.cancel')}
+        opened={isOpen}
+        title={isOver ? t('schedule.remove') : t('schedule.cancelTitle')}
+        action={isOver ? t('schedule.remove') : t('schedule.cancel')}
         close={() => setOpen(false)}
         run={() => end(ending?.id ?? '')}
       >
         <Text>{isOver ? t('schedule.removeText') : t('schedule.cancelText')}</Text>
-        <div className="h-scroll h-scroll-short"><ChangeList changes={ending?.changes ?? []} /></div>
+        <div className="h-scroll h-scroll-short">
+          <ChangeList changes={ending?.changes ?? []} />
+        </div>
       </Confirm>
       <Confirm
-        opened={isTaking} title={t('schedule.takeTitle')} action={t('schedule.take')} dangerous={taking !== undefined && taking.lost > 0}
-        close={() => setIsTaking(false)} run={() => takeBack(taking?.schedule.id ?? '')}
+        opened={isTaking}
+        title={t('schedule.takeTitle')}
+        action={t('schedule.take')}
+        dangerous={taking !== undefined && taking.lost > 0}
+        close={() => setIsTaking(false)}
+        run={() => takeBack(taking?.schedule.id ?? '')}
       >
         {taking?.schedule.refusal === '' && <Text>{t('schedule.takeText')}</Text>}
-        {taking !== undefined && taking.lost > 0 && <Status kind="warn">{t('schedule.takeLost', { count: taking.lost })}</Status>}
-        <div className="h-scroll h-scroll-short"><ChangeList changes={taking?.schedule.changes ?? []} /></div>
+        {taking !== undefined && taking.lost > 0 && (
+          <Status kind="warn">{t('schedule.takeLost', { count: taking.lost })}</Status>
+        )}
+        <div className="h-scroll h-scroll-short">
+          <ChangeList changes={taking?.schedule.changes ?? []} />
+        </div>
       </Confirm>
     </>
   )

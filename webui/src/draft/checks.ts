@@ -5,8 +5,24 @@
 import type { ConfigurationDocument } from '../../../node/api/types.ts'
 
 export type CheckCode =
-  | 'required' | 'name' | 'duplicateName' | 'address' | 'addressOrName' | 'addressAndPortTaken' | 'duration' | 'integer'
-  | 'path' | 'host' | 'status' | 'unknownPool' | 'unknownVip' | 'noPlace' | 'twoPlaces' | 'tcpNeedsPool' | 'duplicateAddress' | 'fieldOrCookie'
+  | 'required'
+  | 'name'
+  | 'duplicateName'
+  | 'address'
+  | 'addressOrName'
+  | 'addressAndPortTaken'
+  | 'duration'
+  | 'integer'
+  | 'path'
+  | 'host'
+  | 'status'
+  | 'unknownPool'
+  | 'unknownVip'
+  | 'noPlace'
+  | 'twoPlaces'
+  | 'tcpNeedsPool'
+  | 'duplicateAddress'
+  | 'fieldOrCookie'
 export interface Finding {
   readonly field: string
   readonly code: CheckCode
@@ -56,7 +72,8 @@ function isIpv6(text: string): boolean {
 
 export function check(document: ConfigurationDocument): Finding[] {
   const found: Finding[] = []
-  const add = (field: string, code: CheckCode, rest: Omit<Finding, 'field' | 'code'> = {}) => found.push({ field, code, ...rest })
+  const add = (field: string, code: CheckCode, rest: Omit<Finding, 'field' | 'code'> = {}) =>
+    found.push({ field, code, ...rest })
   const integer = (field: string, value: unknown, min: number, max: number) => {
     if (typeof value !== 'number') add(field, 'required')
     else if (!Number.isInteger(value) || value < min || value > max) add(field, 'integer', { min, max })
@@ -98,11 +115,13 @@ export function check(document: ConfigurationDocument): Finding[] {
     names(`${at}/members`, pool.members)
     const places = new Set<string>()
     pool.members.forEach((member, m) => {
-      if (!isHost(member.address)) add(`${at}/members/${m}/address`, member.address === '' ? 'required' : 'addressOrName')
+      if (!isHost(member.address))
+        add(`${at}/members/${m}/address`, member.address === '' ? 'required' : 'addressOrName')
       integer(`${at}/members/${m}/port`, member.port, 0, 65535)
       if (member.checkPort !== undefined) integer(`${at}/members/${m}/checkPort`, member.checkPort, 1, 65535)
       integer(`${at}/members/${m}/weight`, member.weight, 0, 256)
-      if (member.maxConnections !== undefined) integer(`${at}/members/${m}/maxConnections`, member.maxConnections, 0, 1000000)
+      if (member.maxConnections !== undefined)
+        integer(`${at}/members/${m}/maxConnections`, member.maxConnections, 0, 1000000)
       if (member.priority !== undefined) integer(`${at}/members/${m}/priority`, member.priority, 0, 255)
       const place = `${member.address} ${member.port}`
       if (member.address !== '' && places.has(place)) add(`${at}/members/${m}/address`, 'addressAndPortTaken')
@@ -110,13 +129,15 @@ export function check(document: ConfigurationDocument): Finding[] {
     })
     if (pool.hash !== undefined) {
       const { on, name, balanceFactor } = pool.hash
-      if ((on === 'header' || on === 'cookie') && !fieldOrCookiePattern.test(name ?? '')) add(`${at}/hash/name`, (name ?? '') === '' ? 'required' : 'fieldOrCookie')
+      if ((on === 'header' || on === 'cookie') && !fieldOrCookiePattern.test(name ?? ''))
+        add(`${at}/hash/name`, (name ?? '') === '' ? 'required' : 'fieldOrCookie')
       if (balanceFactor !== 0) integer(`${at}/hash/balanceFactor`, balanceFactor, 101, 10000)
     }
     if (pool.persistence !== undefined) {
       const { type, cookieName, header, ttl, maxEntries, ipv6PrefixLength, cookie } = pool.persistence
       const named = (field: string, name: string | undefined) => {
-        if (!fieldOrCookiePattern.test(name ?? '')) add(`${at}/persistence/${field}`, (name ?? '') === '' ? 'required' : 'fieldOrCookie')
+        if (!fieldOrCookiePattern.test(name ?? ''))
+          add(`${at}/persistence/${field}`, (name ?? '') === '' ? 'required' : 'fieldOrCookie')
       }
       if (type === 'app-cookie' || cookieName !== undefined) named('cookieName', cookieName)
       if (type === 'header') named('header', header)
@@ -134,13 +155,20 @@ export function check(document: ConfigurationDocument): Finding[] {
     }
     if (probe.port !== undefined) integer(`${at}/healthCheck/port`, probe.port, 1, 65535)
     if (probe.address !== undefined) address(`${at}/healthCheck/address`, probe.address)
-    if (probe.type === 'script' && !isName(probe.script ?? '')) add(`${at}/healthCheck/script`, probe.script === undefined ? 'required' : 'name')
-    for (const [field, value] of [['healthCheck/downInterval', probe.downInterval], ['healthCheck/maxLatency', probe.maxLatency], ['slowStart', pool.slowStart], ['drainTimeout', pool.drainTimeout]] as const) {
+    if (probe.type === 'script' && !isName(probe.script ?? ''))
+      add(`${at}/healthCheck/script`, probe.script === undefined ? 'required' : 'name')
+    for (const [field, value] of [
+      ['healthCheck/downInterval', probe.downInterval],
+      ['healthCheck/maxLatency', probe.maxLatency],
+      ['slowStart', pool.slowStart],
+      ['drainTimeout', pool.drainTimeout],
+    ] as const) {
       if (value !== undefined) duration(`${at}/${field}`, value)
     }
     if (pool.panicThreshold !== undefined) integer(`${at}/panicThreshold`, pool.panicThreshold, 0, 100)
     if (pool.passiveHealth !== undefined) {
-      const { failures, statuses, ejectionTime, maxEjectionTime, maxEjected, errorRate, window, minimumRequests } = pool.passiveHealth
+      const { failures, statuses, ejectionTime, maxEjectionTime, maxEjected, errorRate, window, minimumRequests } =
+        pool.passiveHealth
       integer(`${at}/passiveHealth/failures`, failures, 1, 1000)
       if (!statusPattern.test(statuses)) add(`${at}/passiveHealth/statuses`, 'status')
       duration(`${at}/passiveHealth/ejectionTime`, ejectionTime)
@@ -185,27 +213,33 @@ export function check(document: ConfigurationDocument): Finding[] {
     } else if (listener.address !== undefined) address(`${at}/address`, listener.address)
     else add(`${at}/vip`, 'noPlace')
     integer(`${at}/port`, listener.port, 1, 65535)
-    if (listener.portEnd !== undefined) integer(`${at}/portEnd`, listener.portEnd, listener.port, Math.min(65535, listener.port + 999))
-    for (const field of ['udpTimeout', 'drainTimeout'] as const) if (listener[field] !== undefined) duration(`${at}/${field}`, listener[field])
+    if (listener.portEnd !== undefined)
+      integer(`${at}/portEnd`, listener.portEnd, listener.port, Math.min(65535, listener.port + 999))
+    for (const field of ['udpTimeout', 'drainTimeout'] as const)
+      if (listener[field] !== undefined) duration(`${at}/${field}`, listener[field])
     if (listener.udpResponses !== undefined) integer(`${at}/udpResponses`, listener.udpResponses, 0, 1000)
     // UDP and TCP have ports of their own.
     const place = `${listener.protocol === 'udp' ? 'udp' : 'tcp'} ${listener.vip ?? ''} ${listener.address ?? ''} ${listener.port}`
     if (bound.has(place)) add(`${at}/port`, 'addressAndPortTaken')
     bound.add(place)
-    if (listener.pool !== undefined && !pools.has(listener.pool)) add(`${at}/pool`, 'unknownPool', { value: listener.pool })
-    if ((listener.protocol === 'tcp' || listener.protocol === 'udp') && listener.pool === undefined) add(`${at}/pool`, 'tcpNeedsPool')
+    if (listener.pool !== undefined && !pools.has(listener.pool))
+      add(`${at}/pool`, 'unknownPool', { value: listener.pool })
+    if ((listener.protocol === 'tcp' || listener.protocol === 'udp') && listener.pool === undefined)
+      add(`${at}/pool`, 'tcpNeedsPool')
     names(`${at}/routes`, listener.routes)
     listener.routes.forEach((route, r) => {
       const here = `${at}/routes/${r}`
       route.hosts.forEach((host, h) => hostPattern.test(host) || add(`${here}/hosts/${h}`, 'host', { value: host }))
       route.paths.forEach((path, p) => pathPattern.test(path) || add(`${here}/paths/${p}`, 'path', { value: path }))
       if (route.pool === '') add(`${here}/pool`, 'required')
-      else if (route.pool !== undefined && !pools.has(route.pool)) add(`${here}/pool`, 'unknownPool', { value: route.pool })
+      else if (route.pool !== undefined && !pools.has(route.pool))
+        add(`${here}/pool`, 'unknownPool', { value: route.pool })
       route.pools?.forEach(({ pool, weight }, p) => {
         if (!pools.has(pool)) add(`${here}/pools/${p}/pool`, 'unknownPool', { value: pool })
         integer(`${here}/pools/${p}/weight`, weight, 0, 1000)
       })
-      if (route.mirror !== undefined && !pools.has(route.mirror.pool)) add(`${here}/mirror/pool`, 'unknownPool', { value: route.mirror.pool })
+      if (route.mirror !== undefined && !pools.has(route.mirror.pool))
+        add(`${here}/mirror/pool`, 'unknownPool', { value: route.mirror.pool })
       for (const field of ['request', 'serverIdle', 'tunnel'] as const) {
         const value = route.timeouts?.[field]
         if (value !== undefined) duration(`${here}/timeouts/${field}`, value)
@@ -214,7 +248,8 @@ export function check(document: ConfigurationDocument): Finding[] {
     if (listener.tls !== undefined) {
       const { certificates, clientAuth, handshakeTimeout, maxHandshakes } = listener.tls
       if (certificates.length === 0) add(`${at}/tls/certificates`, 'required')
-      if (clientAuth.mode !== 'none' && clientAuth.authority === undefined) add(`${at}/tls/clientAuth/authority`, 'required')
+      if (clientAuth.mode !== 'none' && clientAuth.authority === undefined)
+        add(`${at}/tls/clientAuth/authority`, 'required')
       duration(`${at}/tls/handshakeTimeout`, handshakeTimeout)
       integer(`${at}/tls/maxHandshakes`, maxHandshakes, 1, 100_000)
     }

@@ -31,7 +31,8 @@ export function isNamedList(value: unknown): value is readonly (Fields & Named)[
 
 export function sameValue(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true
-  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, at) => sameValue(item, b[at]))
+  if (Array.isArray(a))
+    return Array.isArray(b) && a.length === b.length && a.every((item, at) => sameValue(item, b[at]))
   if (!isFields(a) || !isFields(b)) return false
   const keys = new Set([...Object.keys(a), ...Object.keys(b)])
   return [...keys].every((key) => sameValue(a[key], b[key]))
@@ -54,15 +55,26 @@ function compare(path: string, before: unknown, after: unknown, found: Differenc
     return
   }
   if (sameValue(before, after)) return
-  found.push({ path, kind: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed', before, after })
+  found.push({
+    path,
+    kind: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed',
+    before,
+    after,
+  })
 }
 
-function compareLists(path: string, before: readonly (Fields & Named)[], after: readonly (Fields & Named)[], found: Difference[]): void {
+function compareLists(
+  path: string,
+  before: readonly (Fields & Named)[],
+  after: readonly (Fields & Named)[],
+  found: Difference[],
+): void {
   const old = new Map(before.map((item) => [item.name, item]))
   const now = new Map(after.map((item) => [item.name, item]))
   for (const item of before) {
     const other = now.get(item.name)
-    if (other === undefined) found.push({ path: `${path}/${item.name}`, kind: 'removed', before: item, after: undefined })
+    if (other === undefined)
+      found.push({ path: `${path}/${item.name}`, kind: 'removed', before: item, after: undefined })
     else compare(`${path}/${item.name}`, item, other, found)
   }
   for (const item of after) {

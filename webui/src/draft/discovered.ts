@@ -38,7 +38,9 @@ export function withMemberField(member: Member, field: keyof Member, value: Memb
     return withOptional(isServiceName(next.address) ? { ...next, port: 0 } : next, 'overrides', undefined)
   }
   if (field !== 'name') return next
-  const renamed = member.overrides?.map(({ name, state }) =>
-    ({ name: next.name + name.slice(name.lastIndexOf('@')), state }))
+  const renamed = member.overrides?.map(({ name, state }) => ({
+    name: next.name + name.slice(name.lastIndexOf('@')),
+    state,
+  }))
   return withOptional(next, 'overrides', renamed)
 }

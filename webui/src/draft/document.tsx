@@ -70,7 +70,10 @@ export function EditingProvider({ children }: { readonly children: ReactNode }) 
 
   const problems = useMemo(() => {
     if (!changed) return []
-    const found: FieldProblem[] = check(draft.document).map((finding) => ({ field: finding.field, text: findingText(t, finding) }))
+    const found: FieldProblem[] = check(draft.document).map((finding) => ({
+      field: finding.field,
+      text: findingText(t, finding),
+    }))
     const known = new Set(found.map((problem) => problem.field))
     for (const problem of fresh?.problems ?? []) {
       if (!known.has(problem.field)) found.push({ field: problem.field, text: said(problem.message) })
@@ -123,10 +126,17 @@ async function validate(document: ConfigurationDocument, signal: AbortSignal): P
 }
 
 /** Every code has its text; the compiler gives up on the product of all texts and values, so it is told only what is used here. */
-type CheckText = (key: `check.${Finding['code']}`, values: { readonly value: string; readonly min: number; readonly max: number }) => string
+type CheckText = (
+  key: `check.${Finding['code']}`,
+  values: { readonly value: string; readonly min: number; readonly max: number },
+) => string
 
 function findingText(t: unknown, finding: Finding): string {
-  return (t as CheckText)(`check.${finding.code}`, { value: finding.value ?? '', min: finding.min ?? 0, max: finding.max ?? 0 })
+  return (t as CheckText)(`check.${finding.code}`, {
+    value: finding.value ?? '',
+    min: finding.min ?? 0,
+    max: finding.max ?? 0,
+  })
 }
 
 export function useEditing(): Editing {

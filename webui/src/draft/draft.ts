@@ -55,7 +55,9 @@ function become(base: ConfigView | undefined, document?: ConfigurationDocument):
   } else {
     const found = differences(base.document, document)
     const touched = found.length > 0 || undo.length > 0 || redo.length > 0
-    draft = touched ? { base, document, differences: found, canUndo: undo.length > 0, canRedo: redo.length > 0 } : undefined
+    draft = touched
+      ? { base, document, differences: found, canUndo: undo.length > 0, canRedo: redo.length > 0 }
+      : undefined
   }
   draftOf = draft === undefined ? undefined : { base: draft.base, document: draft.document }
   kept.value = draftOf
@@ -65,9 +67,16 @@ function become(base: ConfigView | undefined, document?: ConfigurationDocument):
  * Edits the draft, or begins one from `current`. `field`: edits of one field in quick succession are one step of undo;
  * empty: always a step of its own.
  */
-export function edit(current: ConfigView, field: string, change: (document: ConfigurationDocument) => ConfigurationDocument): void {
+export function edit(
+  current: ConfigView,
+  field: string,
+  change: (document: ConfigurationDocument) => ConfigurationDocument,
+): void {
   const draft = own()
-  const live = draft !== undefined && (draft.differences.length > 0 || draft.base.revision === current.revision) ? draft : undefined
+  const live =
+    draft !== undefined && (draft.differences.length > 0 || draft.base.revision === current.revision)
+      ? draft
+      : undefined
   const base = live?.base ?? current
   const before = live?.document ?? current.document
   if (live === undefined) undo = []
@@ -119,7 +128,9 @@ export function moveDraft(base: ConfigView, document: ConfigurationDocument): vo
 /** For another node's console; null: there is none. */
 export function currentDraft(): { readonly revision: number; readonly document: ConfigurationDocument } | null {
   const draft = own()
-  return draft === undefined || draft.differences.length === 0 ? null : { revision: draft.base.revision, document: draft.document }
+  return draft === undefined || draft.differences.length === 0
+    ? null
+    : { revision: draft.base.revision, document: draft.document }
 }
 
 export function useDraft(): Draft | undefined {

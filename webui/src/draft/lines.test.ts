@@ -12,24 +12,38 @@ test('rules about values', (t) => {
   ]
   t.is(ruleLines(rules), 'X-A\nX-B = one two\n!X-C ^= beta/\nX-D ~ ^a = b$\nX-E = ')
   t.deepEqual(rulesOf(ruleLines(rules)), rules)
-  t.deepEqual(rulesOf(' \n!a\n  b   =   c  \n'), [{ name: 'a', not: true }, { name: 'b', equals: 'c', not: false }])
+  t.deepEqual(rulesOf(' \n!a\n  b   =   c  \n'), [
+    { name: 'a', not: true },
+    { name: 'b', equals: 'c', not: false },
+  ])
 })
 
 test('header fields', (t) => {
-  const fields = [{ name: 'A', value: 'b: c' }, { name: 'D', value: '' }]
+  const fields = [
+    { name: 'A', value: 'b: c' },
+    { name: 'D', value: '' },
+  ]
   t.is(fieldLines(fields), 'A: b: c\nD: ')
   t.deepEqual(fieldsOf(fieldLines(fields)), fields)
-  t.deepEqual(fieldsOf('A\n\n b : c '), [{ name: 'A', value: '' }, { name: 'b', value: 'c' }])
+  t.deepEqual(fieldsOf('A\n\n b : c '), [
+    { name: 'A', value: '' },
+    { name: 'b', value: 'c' },
+  ])
 })
 
 test('a typed value with a variable expands it, and a stored literal value stays literal', (t) => {
   const stored = [{ name: 'X-Old', value: '$host' }]
   t.deepEqual(fieldsOf('X-Old: $host\nX-Real-IP: $client_ip\nX-Price: $5', stored), [
-    { name: 'X-Old', value: '$host' }, { name: 'X-Real-IP', value: '$client_ip', variables: true }, { name: 'X-Price', value: '$5' },
+    { name: 'X-Old', value: '$host' },
+    { name: 'X-Real-IP', value: '$client_ip', variables: true },
+    { name: 'X-Price', value: '$5' },
   ])
 })
 
 test('replacements', (t) => {
-  const replacements = [{ from: 'http://app:8080/', to: '/' }, { from: 'internal', to: '' }]
+  const replacements = [
+    { from: 'http://app:8080/', to: '/' },
+    { from: 'internal', to: '' },
+  ]
   t.deepEqual(replacementsOf(replacementLines(replacements)), replacements)
 })

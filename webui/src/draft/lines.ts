@@ -16,7 +16,14 @@ export interface Replacement {
 export function ruleLines(rules: readonly ValueRule[]): string {
   return rules
     .map(({ name, equals, prefix, regex, not }) => {
-      const test = equals !== undefined ? ` = ${equals}` : prefix !== undefined ? ` ^= ${prefix}` : regex !== undefined ? ` ~ ${regex}` : ''
+      const test =
+        equals !== undefined
+          ? ` = ${equals}`
+          : prefix !== undefined
+            ? ` ^= ${prefix}`
+            : regex !== undefined
+              ? ` ~ ${regex}`
+              : ''
       return `${not ? '!' : ''}${name}${test}`
     })
     .join('\n')
@@ -42,7 +49,13 @@ export function fieldsOf(text: string, before: readonly NamedValue[] = []): Name
   return lines(text).map((line) => {
     const colon = line.indexOf(':')
     const [name, value] = colon < 0 ? [line, ''] : [line.slice(0, colon).trim(), line.slice(colon + 1).trim()]
-    return before.find((field) => field.name === name && field.value === value) ?? { name, value, ...(variable.test(value) ? { variables: true } : {}) }
+    return (
+      before.find((field) => field.name === name && field.value === value) ?? {
+        name,
+        value,
+        ...(variable.test(value) ? { variables: true } : {}),
+      }
+    )
   })
 }
 
@@ -69,5 +82,8 @@ export function numberOf(text: string): number | undefined {
 }
 
 function lines(text: string): string[] {
-  return text.split('\n').map((line) => line.trim()).filter((line) => line !== '')
+  return text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '')
 }

@@ -12,7 +12,12 @@ const quietMs = 400
 
 /** `pools/web/members/b/port` belongs to `pools/web`; of the parts that have no names, to the part. Pure. */
 export function partsOf(differences: readonly Difference[]): string[] {
-  const parts = differences.map(({ path }) => path.split('/').slice(0, /^(pools|listeners|vips|accessLists)\//.test(path) ? 2 : 1).join('/'))
+  const parts = differences.map(({ path }) =>
+    path
+      .split('/')
+      .slice(0, /^(pools|listeners|vips|accessLists)\//.test(path) ? 2 : 1)
+      .join('/'),
+  )
   return [...new Set(parts)].slice(0, maxParts)
 }
 
@@ -22,12 +27,19 @@ export function useTellDraft(draft: Draft | undefined): void {
   const changes = draft?.differences.length ?? 0
   const parts = partsOf(draft?.differences ?? []).join(' ')
   useEffect(() => {
-    const timer = setTimeout(() => tellDraft(changes === 0 ? null : { revision, changes, parts: parts.split(' ') }), quietMs)
+    const timer = setTimeout(
+      () => tellDraft(changes === 0 ? null : { revision, changes, parts: parts.split(' ') }),
+      quietMs,
+    )
     return () => clearTimeout(timer)
   }, [revision, changes, parts])
 }
 
 /** Everybody but this window; those who are changing something first. */
 export function useOthers(): readonly Person[] {
-  return useOverviewPart((overview) => overview.nodes.flatMap((node) => node.report?.people ?? []).filter(({ window }) => window !== ownWindow)) ?? []
+  return (
+    useOverviewPart((overview) =>
+      overview.nodes.flatMap((node) => node.report?.people ?? []).filter(({ window }) => window !== ownWindow),
+    ) ?? []
+  )
 }

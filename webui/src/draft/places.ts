@@ -9,7 +9,10 @@ export interface Place {
 }
 
 export function placeOf(pointer: string, document: ConfigurationDocument | undefined): Place {
-  const keys = pointer.split('/').slice(1).map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
+  const keys = pointer
+    .split('/')
+    .slice(1)
+    .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
   const names: string[] = []
   let value: unknown = document
   for (const key of keys) {

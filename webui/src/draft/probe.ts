@@ -16,9 +16,21 @@ const dialogues: readonly Type[] = ['tcp', 'tls', 'udp']
 
 /** Optional fields, with the types that look at them; the others are for all. */
 const usedBy = {
-  method: requests, headers: requests, expectBody: requests, expectBodyPattern: requests, verify: handshakes, sni: handshakes,
-  send: dialogues, expect: dialogues, script: ['script'],
-  steps: ['tcp', 'tls'], user: logins, password: logins, database: ['postgresql'], role: databases, tls: protocols,
+  method: requests,
+  headers: requests,
+  expectBody: requests,
+  expectBodyPattern: requests,
+  verify: handshakes,
+  sni: handshakes,
+  send: dialogues,
+  expect: dialogues,
+  script: ['script'],
+  steps: ['tcp', 'tls'],
+  user: logins,
+  password: logins,
+  database: ['postgresql'],
+  role: databases,
+  tls: protocols,
 } as const satisfies { readonly [field in keyof HealthCheck]?: readonly Type[] }
 
 /** Whether checks of this type use an optional field. */

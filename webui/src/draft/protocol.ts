@@ -13,35 +13,53 @@ const raw: readonly Protocol[] = ['tcp', 'tls-passthrough', 'udp']
 
 /** Optional fields, with the protocols that know them; the others are known to all. */
 const knownTo = {
-  headers: http, normalizePath: http, requestId: http, trace: http,
-  via: http, maxRequestBodyBytes: http, rewriteResponse: http, errorPages: http,
+  headers: http,
+  normalizePath: http,
+  requestId: http,
+  trace: http,
+  via: http,
+  maxRequestBodyBytes: http,
+  rewriteResponse: http,
+  errorPages: http,
   // It leads to another listener, which speaks https.
   redirectToHttps: ['http'],
   tls: ['https', 'tcp'],
-  proxyProtocol: [...http, 'tcp', 'tls-passthrough'], trustedSources: [...http, 'tcp', 'tls-passthrough'],
-  memberPort: raw, forward: ['tcp', 'udp'], udpTimeout: ['udp'], udpResponses: ['udp'],
+  proxyProtocol: [...http, 'tcp', 'tls-passthrough'],
+  trustedSources: [...http, 'tcp', 'tls-passthrough'],
+  memberPort: raw,
+  forward: ['tcp', 'udp'],
+  udpTimeout: ['udp'],
+  udpResponses: ['udp'],
 } as const satisfies { readonly [field in keyof Listener]?: readonly Protocol[] }
 
 /** Fields that are always there: where they mean nothing they have their defaults. */
 const limitsKnownTo = {
-  clientKeepAlive: http, clientIdleTimeout: http, maxHeadBytes: http, maxHeaders: http, forwardedHeaders: http,
+  clientKeepAlive: http,
+  clientIdleTimeout: http,
+  maxHeadBytes: http,
+  maxHeaders: http,
+  forwardedHeaders: http,
   tunnelTimeout: [...http, 'tcp', 'tls-passthrough'],
 } as const satisfies { readonly [field in keyof Listener]?: readonly Protocol[] }
 
 export function withProtocol(listener: Listener, protocol: Protocol): Listener {
   let next: Listener = { ...listener, protocol, routes: routesFor(listener.routes, protocol) }
   for (const [field, known] of Object.entries(knownTo)) {
-    if (!(known as readonly Protocol[]).includes(protocol)) next = withOptional(next, field as keyof typeof knownTo, undefined)
+    if (!(known as readonly Protocol[]).includes(protocol))
+      next = withOptional(next, field as keyof typeof knownTo, undefined)
   }
   const defaults = newListener('')
   for (const [field, known] of Object.entries(limitsKnownTo)) {
-    if (!(known as readonly Protocol[]).includes(protocol)) next = { ...next, [field]: defaults[field as keyof typeof limitsKnownTo] }
+    if (!(known as readonly Protocol[]).includes(protocol))
+      next = { ...next, [field]: defaults[field as keyof typeof limitsKnownTo] }
   }
   const seesRequests = http.includes(protocol)
-  if (!seesRequests && next.proxyProtocol !== 'accept') next = { ...next, requestHeadTimeout: defaults.requestHeadTimeout }
+  if (!seesRequests && next.proxyProtocol !== 'accept')
+    next = { ...next, requestHeadTimeout: defaults.requestHeadTimeout }
   if (!seesRequests && next.rateLimit !== undefined) next = { ...next, rateLimit: bySource(next.rateLimit) }
   if (protocol === 'https') return { ...next, tls: { ...(next.tls ?? newListenerTls), alpn: [] } }
-  if (next.tls?.clientAuth.forwardHeaders === true) return { ...next, tls: { ...next.tls, clientAuth: { ...next.tls.clientAuth, forwardHeaders: false } } }
+  if (next.tls?.clientAuth.forwardHeaders === true)
+    return { ...next, tls: { ...next.tls, clientAuth: { ...next.tls.clientAuth, forwardHeaders: false } } }
   return next
 }
 
@@ -53,12 +71,20 @@ function routesFor(routes: readonly Route[], protocol: Protocol): Route[] {
   if (http.includes(protocol)) return [...routes]
   if (protocol !== 'tls-passthrough') return []
   return routes
-    .filter(({ hosts, paths, match, pool }) => hosts.length > 0 && paths.length === 0 && match === undefined && pool !== undefined)
+    .filter(
+      ({ hosts, paths, match, pool }) =>
+        hosts.length > 0 && paths.length === 0 && match === undefined && pool !== undefined,
+    )
     .map(({ name, hosts, pool, priority, rateLimit, timeouts }) => {
       const { request: _, ...others } = timeouts ?? {}
       return {
-        name, hosts, paths: [], ...(pool === undefined ? {} : { pool }), ...(priority === undefined ? {} : { priority }),
-        ...(rateLimit === undefined ? {} : { rateLimit: bySource(rateLimit) }), ...(Object.keys(others).length === 0 ? {} : { timeouts: others }),
+        name,
+        hosts,
+        paths: [],
+        ...(pool === undefined ? {} : { pool }),
+        ...(priority === undefined ? {} : { priority }),
+        ...(rateLimit === undefined ? {} : { rateLimit: bySource(rateLimit) }),
+        ...(Object.keys(others).length === 0 ? {} : { timeouts: others }),
       }
     })
 }

@@ -24,13 +24,25 @@ export interface Rebased<T> {
 type Fields = { readonly [key: string]: unknown }
 
 /** `choices`: by the path of the overlap. */
-export function rebase<T extends object = ConfigurationDocument>(base: T, mine: T, theirs: T, choices: ReadonlyMap<string, Side> = new Map()): Rebased<T> {
+export function rebase<T extends object = ConfigurationDocument>(
+  base: T,
+  mine: T,
+  theirs: T,
+  choices: ReadonlyMap<string, Side> = new Map(),
+): Rebased<T> {
   const overlaps: Overlap[] = []
   const document = merge('', base, mine, theirs, choices, overlaps) as T
   return { document, overlaps }
 }
 
-function merge(path: string, base: unknown, mine: unknown, theirs: unknown, choices: ReadonlyMap<string, Side>, overlaps: Overlap[]): unknown {
+function merge(
+  path: string,
+  base: unknown,
+  mine: unknown,
+  theirs: unknown,
+  choices: ReadonlyMap<string, Side>,
+  overlaps: Overlap[],
+): unknown {
   if (sameValue(mine, theirs)) return theirs
   if (sameValue(base, mine)) return theirs
   if (sameValue(base, theirs)) return mine
@@ -81,7 +93,8 @@ function mergeOrder(
 ): string[] {
   const names = (list: readonly Named[]) => list.map((item) => item.name)
   const [b, m, t] = [names(base), names(mine), names(theirs)]
-  const everywhere = (list: readonly string[]) => list.filter((name) => b.includes(name) && m.includes(name) && t.includes(name))
+  const everywhere = (list: readonly string[]) =>
+    list.filter((name) => b.includes(name) && m.includes(name) && t.includes(name))
   const mineMoved = !sameValue(everywhere(b), everywhere(m))
   const theirsMoved = !sameValue(everywhere(b), everywhere(t))
   let side: Side = mineMoved ? 'mine' : 'theirs'

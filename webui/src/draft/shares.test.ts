@@ -6,7 +6,16 @@ const of = (...weights: readonly number[]) => weights.map((weight, at) => ({ poo
 const weights = (shares: ReturnType<typeof of>) => shares.map(({ weight }) => weight)
 
 test('canary steps read as percent, and there is a way back', (t) => {
-  t.deepEqual(canarySteps.map((percent) => weights([...withShare(of(100, 0), 1, percent)])), [[99, 1], [95, 5], [75, 25], [50, 50], [0, 100]])
+  t.deepEqual(
+    canarySteps.map((percent) => weights([...withShare(of(100, 0), 1, percent)])),
+    [
+      [99, 1],
+      [95, 5],
+      [75, 25],
+      [50, 50],
+      [0, 100],
+    ],
+  )
   t.deepEqual(withShare(of(0, 100), 1, 0), of(100, 0))
   t.is(sharesText(of(19, 1)), 'p0 95 %, p1 5 %')
   t.is(sharesText(of(0, 0)), 'p0 0 %, p1 0 %')
@@ -19,10 +28,17 @@ test('the others share the rest as before', (t) => {
 })
 
 test('whatever the weights were, the wish is met to a tenth of a percent and the node takes them', (t) => {
-  fc.assert(fc.property(fc.array(fc.nat({ max: 1000 }), { minLength: 2, maxLength: 8 }), fc.nat(), fc.nat({ max: 1000 }), (before, pick, tenths) => {
-    const index = pick % before.length
-    const after = withShare(of(...before), index, tenths / 10)
-    t.true(Math.abs(percentOf(after, index) - tenths / 10) < 0.001)
-    for (const { weight } of after) t.true(Number.isInteger(weight) && weight >= 0 && weight <= 1000)
-  }))
+  fc.assert(
+    fc.property(
+      fc.array(fc.nat({ max: 1000 }), { minLength: 2, maxLength: 8 }),
+      fc.nat(),
+      fc.nat({ max: 1000 }),
+      (before, pick, tenths) => {
+        const index = pick % before.length
+        const after = withShare(of(...before), index, tenths / 10)
+        t.true(Math.abs(percentOf(after, index) - tenths / 10) < 0.001)
+        for (const { weight } of after) t.true(Number.isInteger(weight) && weight >= 0 && weight <= 1000)
+      },
+    ),
+  )
 })

@@ -33,7 +33,9 @@ export function withShare(shares: Shares, index: number, percent: number): Share
 
 /** The same shares in percent where that can be said in whole numbers: people read the document, too. */
 function simplest(shares: Shares): Shares {
-  return shares.every(({ weight }) => weight % 10 === 0) ? shares.map((share) => ({ ...share, weight: share.weight / 10 })) : shares
+  return shares.every(({ weight }) => weight % 10 === 0)
+    ? shares.map((share) => ({ ...share, weight: share.weight / 10 }))
+    : shares
 }
 
 /** Percent of the requests; 0 when nobody gets any. */

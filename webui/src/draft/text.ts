@@ -27,7 +27,11 @@ export function keepText(text: EditedText | undefined): void {
  * @param choices by the path of an overlap; `mine` is the text's value
  * @returns where text and draft have changed the same differently, as long as that is not all chosen: then nothing was done
  */
-export function takeText({ base, begun = base.document }: EditedText, document: ConfigurationDocument, choices: ReadonlyMap<string, Side> = new Map()): readonly Overlap[] {
+export function takeText(
+  { base, begun = base.document }: EditedText,
+  document: ConfigurationDocument,
+  choices: ReadonlyMap<string, Side> = new Map(),
+): readonly Overlap[] {
   const draft = currentDraft()
   const merged = draft === null ? { document, overlaps: [] } : rebase(begun, document, draft.document, choices)
   if (merged.overlaps.some(({ path }) => !choices.has(path))) return merged.overlaps

@@ -21,9 +21,14 @@ export function AnchorBanner({ state, anchor }: DynamicQuorumView) {
   return (
     <>
       <Alert
-        color={kind === 'warn' ? 'yellow' : 'red'} variant="light" mb="sm" className={`h-alert-${kind}`}
-        icon={<StatusIcon kind={kind} size={18} />} title={t(state, { anchor })}
-        data-testid="anchor-banner" data-state={state}
+        color={kind === 'warn' ? 'yellow' : 'red'}
+        variant="light"
+        mb="sm"
+        className={`h-alert-${kind}`}
+        icon={<StatusIcon kind={kind} size={18} />}
+        title={t(state, { anchor })}
+        data-testid="anchor-banner"
+        data-state={state}
       >
         <Stack gap="xs" align="flex-start">
           {t(`${state}Text`, { anchor })}
@@ -35,8 +40,13 @@ export function AnchorBanner({ state, anchor }: DynamicQuorumView) {
         </Stack>
       </Alert>
       <Confirm
-        opened={isOverriding} title={t('overrideTitle', { anchor })} action={t('overrideAction')} typed={anchor} dangerous
-        run={override} close={() => setOverriding(false)}
+        opened={isOverriding}
+        title={t('overrideTitle', { anchor })}
+        action={t('overrideAction')}
+        typed={anchor}
+        dangerous
+        run={override}
+        close={() => setOverriding(false)}
       >
         <Status kind="bad">{t('overrideRisk', { anchor })}</Status>
         <Text>{t('overrideText', { anchor })}</Text>

@@ -6,5 +6,11 @@ import { Later } from '../shell/Later.tsx'
 const AnchorBanner = lazy(async () => ({ default: (await import('./AnchorBanner.tsx')).AnchorBanner }))
 
 export function AnchorNotice({ view }: { readonly view: DynamicQuorumView | undefined }) {
-  return view !== undefined && <Later wanted><AnchorBanner {...view} /></Later>
+  return (
+    view !== undefined && (
+      <Later wanted>
+        <AnchorBanner {...view} />
+      </Later>
+    )
+  )
 }

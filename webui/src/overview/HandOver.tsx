@@ -21,17 +21,32 @@ interface Run {
 /** After this long without the VIPs having moved, it is said that something is wrong, milliseconds. */
 const patienceMs = 15_000
 
-export function HandOver({ overview, opened, close }: { readonly overview: ClusterOverview; readonly opened: boolean; readonly close: () => void }) {
+export function HandOver({
+  overview,
+  opened,
+  close,
+}: {
+  readonly overview: ClusterOverview
+  readonly opened: boolean
+  readonly close: () => void
+}) {
   const { t } = useTranslation()
   return (
-    <Modal opened={opened} onClose={close} title={t('handOver.title')} size={560} closeButtonProps={{ 'aria-label': t('action.close') }}>
+    <Modal
+      opened={opened}
+      onClose={close}
+      title={t('handOver.title')}
+      size={560}
+      closeButtonProps={{ 'aria-label': t('action.close') }}
+    >
       {opened && <Body overview={overview} close={close} />}
     </Modal>
   )
 }
 
 /** Of one group, or all. */
-const vipsOf = (overview: ClusterOverview, group: string) => movable(overview).filter((vip) => group === '' || vip.group === group)
+const vipsOf = (overview: ClusterOverview, group: string) =>
+  movable(overview).filter((vip) => group === '' || vip.group === group)
 
 function Body({ overview, close }: { readonly overview: ClusterOverview; readonly close: () => void }) {
   const { t } = useTranslation()
@@ -45,7 +60,12 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
   const start = async () => {
     setFailure(undefined)
     setAccepted(false)
-    setRun({ target, group, from: new Map(movable(overview).map((vip) => [vip.name, vip.holder])), startedEpochMs: Date.now() })
+    setRun({
+      target,
+      group,
+      from: new Map(movable(overview).map((vip) => [vip.name, vip.holder])),
+      startedEpochMs: Date.now(),
+    })
     try {
       await call('POST', '/hand-over', { body: { to: target, ...(group === '' ? {} : { group }) } })
       setAccepted(true)
@@ -62,7 +82,10 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
         {groups.length > 0 && (
           <Select
             label={t('vipGroup.what')}
-            data={[{ value: '', label: t('vipGroup.everything') }, ...groups.map((name) => ({ value: name, label: t('vipGroup.one', { name }) }))]}
+            data={[
+              { value: '', label: t('vipGroup.everything') },
+              ...groups.map((name) => ({ value: name, label: t('vipGroup.one', { name }) })),
+            ]}
             value={group}
             onChange={(value) => {
               setGroup(value ?? '')
@@ -81,7 +104,11 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
                   key={node.id}
                   value={node.id}
                   label={`${node.id} (${node.address})`}
-                  description={node.report?.degraded === '' || node.report === null ? undefined : t('handOver.degraded', { detail: said(node.report.degraded) })}
+                  description={
+                    node.report?.degraded === '' || node.report === null
+                      ? undefined
+                      : t('handOver.degraded', { detail: said(node.report.degraded) })
+                  }
                 />
               ))}
             </Stack>
@@ -102,7 +129,12 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
   return <Progress overview={overview} run={run} accepted={accepted} close={close} />
 }
 
-function Progress(props: { readonly overview: ClusterOverview; readonly run: Run; readonly accepted: boolean; readonly close: () => void }) {
+function Progress(props: {
+  readonly overview: ClusterOverview
+  readonly run: Run
+  readonly accepted: boolean
+  readonly close: () => void
+}) {
   const { overview, run, accepted, close } = props
   const { t } = useTranslation()
   const format = useFormat()
@@ -121,26 +153,33 @@ function Progress(props: { readonly overview: ClusterOverview; readonly run: Run
     <Stack gap="sm" data-testid="hand-over-progress" data-done={done} role="status" aria-live="polite">
       <ol className="h-steps">
         <li>
-          <Status kind={step(accepted)}>{t(accepted ? 'handOver.accepted' : 'handOver.asking', { node: run.target })}</Status>
+          <Status kind={step(accepted)}>
+            {t(accepted ? 'handOver.accepted' : 'handOver.asking', { node: run.target })}
+          </Status>
         </li>
         {run.group === '' && (
           <li>
-            <Status kind={step(leads)}>{t(leads ? 'handOver.leads' : 'handOver.leadership', { node: run.target })}</Status>
+            <Status kind={step(leads)}>
+              {t(leads ? 'handOver.leads' : 'handOver.leadership', { node: run.target })}
+            </Status>
           </li>
         )}
         {vips.map((vip) => (
           <li key={vip.name}>
             <Status kind={step(vip.holder === run.target)}>
-              {t('handOver.vip', { name: vip.name, address: vip.address })}: {run.from.get(vip.name) === '' ? t('vip.nobody') : run.from.get(vip.name)} →{' '}
+              {t('handOver.vip', { name: vip.name, address: vip.address })}:{' '}
+              {run.from.get(vip.name) === '' ? t('vip.nobody') : run.from.get(vip.name)} →{' '}
               {vip.holder === '' ? t('vip.nobody') : vip.holder}
             </Status>
           </li>
         ))}
       </ol>
       <Text c="dimmed">
-        {done ? t('handOver.done', { span: format.span(now - run.startedEpochMs) })
-        : late ? t('handOver.late')
-        : t('handOver.running', { span: format.span(now - run.startedEpochMs) })}
+        {done
+          ? t('handOver.done', { span: format.span(now - run.startedEpochMs) })
+          : late
+            ? t('handOver.late')
+            : t('handOver.running', { span: format.span(now - run.startedEpochMs) })}
       </Text>
       <Group justify="flex-end">
         <Button onClick={close}>{t('action.close')}</Button>

@@ -7,10 +7,22 @@ import { Panel, Waiting } from '../display/Panel.tsx'
 const TrafficPanel = lazy(() => import('./TrafficPanel.tsx'))
 
 /** @param live the newest overview, for the last five minutes of the cluster */
-export function Traffic({ series, live }: { readonly series: string; readonly live?: Pick<ClusterOverview, 'traffic' | 'atEpochMs'> }) {
+export function Traffic({
+  series,
+  live,
+}: {
+  readonly series: string
+  readonly live?: Pick<ClusterOverview, 'traffic' | 'atEpochMs'>
+}) {
   const { t } = useTranslation()
   return (
-    <Suspense fallback={<Panel title={t(series === 'node' ? 'traffic.node' : 'traffic.title')}><Waiting lines={6} /></Panel>}>
+    <Suspense
+      fallback={
+        <Panel title={t(series === 'node' ? 'traffic.node' : 'traffic.title')}>
+          <Waiting lines={6} />
+        </Panel>
+      }
+    >
       <TrafficPanel key={series} series={series} live={live} />
     </Suspense>
   )

@@ -25,7 +25,11 @@ export default function TrafficPanel({ series, live }: { readonly series: string
   const isLive = live !== undefined && range.ms === historyMs && range.untilEpochMs === undefined
   const history = useHistory(series, range, !isLive)
   const view = isLive ? undefined : history.data
-  const data = useMemo(() => (isLive ? fromLive(live) : view === undefined ? undefined : fromHistory(view, range.untilEpochMs === undefined)), [isLive, live, view, range.untilEpochMs])
+  const data = useMemo(
+    () =>
+      isLive ? fromLive(live) : view === undefined ? undefined : fromHistory(view, range.untilEpochMs === undefined),
+    [isLive, live, view, range.untilEpochMs],
+  )
   const named = ranges.find((name) => name === range.text && range.untilEpochMs === undefined)
   const show = (next: Pick<PlotRange, 'text' | 'untilEpochMs'>) => {
     const query = searchWith(search, next)
@@ -33,7 +37,9 @@ export default function TrafficPanel({ series, live }: { readonly series: string
   }
   const notes = [
     series === 'cluster' ? t('traffic.cluster') : '',
-    view === undefined || view.sinceEpochMs === null ? '' : t('traffic.recorded', { node: view.node, since: format.instant(view.sinceEpochMs).slice(0, 16) }),
+    view === undefined || view.sinceEpochMs === null
+      ? ''
+      : t('traffic.recorded', { node: view.node, since: format.instant(view.sinceEpochMs).slice(0, 16) }),
   ]
   return (
     <Panel
@@ -43,13 +49,27 @@ export default function TrafficPanel({ series, live }: { readonly series: string
       testId="traffic-panel"
       actions={
         <>
-          <Anchor href="/metrics" target="_blank" rel="noreferrer" size="xs">{t('traffic.prometheus')}</Anchor>
+          <Anchor href="/metrics" target="_blank" rel="noreferrer" size="xs">
+            {t('traffic.prometheus')}
+          </Anchor>
           {range.untilEpochMs !== undefined && (
-            <Button variant="default" size="compact-xs" onClick={() => show({ text: around(range, Date.now()) })} data-testid="zoom-out">
+            <Button
+              variant="default"
+              size="compact-xs"
+              onClick={() => show({ text: around(range, Date.now()) })}
+              data-testid="zoom-out"
+            >
               {t('traffic.back')}
             </Button>
           )}
-          <ActionIcon variant="default" size="sm" aria-label={t('traffic.earlier')} title={t('traffic.earlier')} onClick={() => show(moved(range, -1, Date.now()))} data-testid="traffic-earlier">
+          <ActionIcon
+            variant="default"
+            size="sm"
+            aria-label={t('traffic.earlier')}
+            title={t('traffic.earlier')}
+            onClick={() => show(moved(range, -1, Date.now()))}
+            data-testid="traffic-earlier"
+          >
             <IconChevronLeft size={14} aria-hidden />
           </ActionIcon>
           <TextInput
@@ -66,12 +86,26 @@ export default function TrafficPanel({ series, live }: { readonly series: string
             }}
             data-testid="traffic-until"
           />
-          <ActionIcon variant="default" size="sm" aria-label={t('traffic.later')} title={t('traffic.later')} disabled={range.untilEpochMs === undefined} onClick={() => show(moved(range, 1, Date.now()))} data-testid="traffic-later">
+          <ActionIcon
+            variant="default"
+            size="sm"
+            aria-label={t('traffic.later')}
+            title={t('traffic.later')}
+            disabled={range.untilEpochMs === undefined}
+            onClick={() => show(moved(range, 1, Date.now()))}
+            data-testid="traffic-later"
+          >
             <IconChevronRight size={14} aria-hidden />
           </ActionIcon>
           <Button.Group aria-label={t('traffic.range')} data-testid="traffic-range">
             {ranges.map((name) => (
-              <Button key={name} variant={name === named ? 'filled' : 'default'} size="compact-xs" aria-pressed={name === named} onClick={() => show({ text: name })}>
+              <Button
+                key={name}
+                variant={name === named ? 'filled' : 'default'}
+                size="compact-xs"
+                aria-pressed={name === named}
+                onClick={() => show({ text: name })}
+              >
                 {t(`traffic.ranges.${name}`)}
               </Button>
             ))}
@@ -80,11 +114,20 @@ export default function TrafficPanel({ series, live }: { readonly series: string
       }
     >
       {data === undefined ? (
-        history.error === null ? <Waiting lines={6} /> : <FailureNote error={history.error} retry={() => void history.refetch()} />
+        history.error === null ? (
+          <Waiting lines={6} />
+        ) : (
+          <FailureNote error={history.error} retry={() => void history.refetch()} />
+        )
       ) : view?.sinceEpochMs === null ? (
         <Text c="dimmed">{t('traffic.nothing', { node: view.node })}</Text>
       ) : (
-        <Plots series={series} data={data} range={named === undefined ? format.span(range.ms) : t(`traffic.ranges.${named}`)} zoom={(from, until) => show(zoomed(from, until))} />
+        <Plots
+          series={series}
+          data={data}
+          range={named === undefined ? format.span(range.ms) : t(`traffic.ranges.${named}`)}
+          zoom={(from, until) => show(zoomed(from, until))}
+        />
       )}
     </Panel>
   )
@@ -95,17 +138,34 @@ function localTime(epochMs: number): string {
   return new Date(epochMs - new Date(epochMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
 }
 
-function Plots({ series, ...shared }: { readonly series: string; readonly data: PlotData; readonly range: string; readonly zoom: (fromEpochMs: number, untilEpochMs: number) => void }) {
+function Plots({
+  series,
+  ...shared
+}: {
+  readonly series: string
+  readonly data: PlotData
+  readonly range: string
+  readonly zoom: (fromEpochMs: number, untilEpochMs: number) => void
+}) {
   const { t } = useTranslation()
   const format = useFormat()
   const plots = useMemo(() => {
     const rate = (value: number): Quantity => ({ value: format.rate(value), unit: '/s' })
-    const milliseconds = (value: number): Quantity => ({ value: value < 10 ? value.toFixed(1) : format.count(value), unit: 'ms' })
-    const count = (value: number): Quantity => ({ value: Number.isInteger(value) ? format.count(value) : value.toFixed(1), unit: '' })
+    const milliseconds = (value: number): Quantity => ({
+      value: value < 10 ? value.toFixed(1) : format.count(value),
+      unit: 'ms',
+    })
+    const count = (value: number): Quantity => ({
+      value: Number.isInteger(value) ? format.count(value) : value.toFixed(1),
+      unit: '',
+    })
     const percent = (value: number): Quantity => ({ value: format.count(value * 100), unit: '%' })
     if (series === 'node') {
       return [
-        plot(t('traffic.held'), 1, count, [[t('nav.vips'), 'vips', '--h-plot-1'], [t('overview.leader'), 'leader', '--h-plot-4']]),
+        plot(t('traffic.held'), 1, count, [
+          [t('nav.vips'), 'vips', '--h-plot-1'],
+          [t('overview.leader'), 'leader', '--h-plot-4'],
+        ]),
         plot(t('traffic.processors'), 0.5, percent, [['', 'processors', '--h-plot-1']]),
         plot(t('traffic.memory'), 64 * 2 ** 20, format.memory, [['', 'residentBytes', '--h-plot-3']]),
       ]
@@ -114,33 +174,54 @@ function Plots({ series, ...shared }: { readonly series: string; readonly data: 
       plot(t('traffic.requests'), 10, rate, [['', 'requestsPerSecond', '--h-plot-1']]),
       plot(t('traffic.errors'), 1, rate, [['', 'errorsPerSecond', '--h-plot-2']]),
       series.startsWith('pool/')
-        ? plot(t('traffic.latency'), 10, milliseconds, [['p99', 'p99Ms', '--h-plot-3'], ['p50', 'p50Ms', '--h-plot-4']])
-        : plot(t('traffic.bytes'), 1000, format.speed, [[t('traffic.out'), 'bytesOutPerSecond', '--h-plot-3'], [t('traffic.in'), 'bytesInPerSecond', '--h-plot-4']]),
+        ? plot(t('traffic.latency'), 10, milliseconds, [
+            ['p99', 'p99Ms', '--h-plot-3'],
+            ['p50', 'p50Ms', '--h-plot-4'],
+          ])
+        : plot(t('traffic.bytes'), 1000, format.speed, [
+            [t('traffic.out'), 'bytesOutPerSecond', '--h-plot-3'],
+            [t('traffic.in'), 'bytesInPerSecond', '--h-plot-4'],
+          ]),
     ]
   }, [t, format, series])
   return (
     <div className="h-plots" data-testid="traffic" title={t('traffic.zoom')}>
-      {plots.map((one) => <TrafficPlot key={one.title} {...one} {...shared} />)}
+      {plots.map((one) => (
+        <TrafficPlot key={one.title} {...one} {...shared} />
+      ))}
     </div>
   )
 }
 
 /** `lines`: label (empty: that of the plot), values, colour. */
-function plot(title: string, leastTop: number, format: (value: number) => Quantity, lines: readonly (readonly [string, string, Line['color']])[]) {
-  return { title, leastTop, format, lines: lines.map(([label, quantity, color]): Line => ({ label: label === '' ? title : label, quantity, color })) }
+function plot(
+  title: string,
+  leastTop: number,
+  format: (value: number) => Quantity,
+  lines: readonly (readonly [string, string, Line['color']])[],
+) {
+  return {
+    title,
+    leastTop,
+    format,
+    lines: lines.map(([label, quantity, color]): Line => ({ label: label === '' ? title : label, quantity, color })),
+  }
 }
 
 function fromLive({ traffic, atEpochMs }: Live): PlotData {
   const points: { readonly atEpochMs: number; readonly point: TrafficPoint | null }[] = []
   for (const point of traffic) {
     const before = points.at(-1)
-    if (before !== undefined && point.atEpochMs - before.atEpochMs > gapMs) points.push({ atEpochMs: before.atEpochMs + 1000, point: null })
+    if (before !== undefined && point.atEpochMs - before.atEpochMs > gapMs)
+      points.push({ atEpochMs: before.atEpochMs + 1000, point: null })
     points.push({ atEpochMs: point.atEpochMs, point })
   }
   const quantities = ['requestsPerSecond', 'errorsPerSecond', 'bytesInPerSecond', 'bytesOutPerSecond'] as const
   return {
     atEpochMs: points.map((point) => point.atEpochMs),
-    values: Object.fromEntries(quantities.map((quantity) => [quantity, points.map(({ point }) => point?.[quantity] ?? null)])),
+    values: Object.fromEntries(
+      quantities.map((quantity) => [quantity, points.map(({ point }) => point?.[quantity] ?? null)]),
+    ),
     fromEpochMs: atEpochMs - historyMs,
     untilEpochMs: atEpochMs,
     isLive: true,

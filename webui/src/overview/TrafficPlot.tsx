@@ -47,7 +47,25 @@ interface Latest {
 const plotHeight = 150
 const daySeconds = 86_400
 /** Distances between the marks of the time axis, seconds. */
-const steps = [1, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 10_800, 21_600, 43_200, daySeconds, 2 * daySeconds, 5 * daySeconds]
+const steps = [
+  1,
+  5,
+  10,
+  30,
+  60,
+  120,
+  300,
+  600,
+  1800,
+  3600,
+  7200,
+  10_800,
+  21_600,
+  43_200,
+  daySeconds,
+  2 * daySeconds,
+  5 * daySeconds,
+]
 /** A shorter mark is a click, pixels. */
 const leastMark = 6
 
@@ -61,7 +79,9 @@ const binarySteps = Array.from({ length: 50 }, (_, power) => 2 ** power)
 
 /** Values between two gaps: no line goes there, so they get a point. */
 function alone(values: ArrayLike<number | null | undefined>): number[] {
-  return Array.from(values).flatMap((value, at) => (value != null && values[at - 1] == null && values[at + 1] == null ? [at] : []))
+  return Array.from(values).flatMap((value, at) =>
+    value != null && values[at - 1] == null && values[at + 1] == null ? [at] : [],
+  )
 }
 
 export default function TrafficPlot(props: TrafficPlotProps) {
@@ -73,12 +93,27 @@ export default function TrafficPlot(props: TrafficPlotProps) {
   const [at, setAt] = useState<number | null>(null)
   const { lines, data: given, leastTop } = props
   const data = useMemo<uPlot.AlignedData>(
-    () => [given.atEpochMs.map((epochMs) => epochMs / 1000), ...lines.map(({ quantity }) => [...(given.values[quantity] ?? [])])],
+    () => [
+      given.atEpochMs.map((epochMs) => epochMs / 1000),
+      ...lines.map(({ quantity }) => [...(given.values[quantity] ?? [])]),
+    ],
     [given, lines],
   )
-  const latest = useRef<Latest>({ data: [[]], format: props.format, instant: format.instant, range: [0, 1], zoom: props.zoom })
+  const latest = useRef<Latest>({
+    data: [[]],
+    format: props.format,
+    instant: format.instant,
+    range: [0, 1],
+    zoom: props.zoom,
+  })
   useLayoutEffect(() => {
-    latest.current = { data, format: props.format, instant: format.instant, range: [given.fromEpochMs / 1000, given.untilEpochMs / 1000], zoom: props.zoom }
+    latest.current = {
+      data,
+      format: props.format,
+      instant: format.instant,
+      range: [given.fromEpochMs / 1000, given.untilEpochMs / 1000],
+      zoom: props.zoom,
+    }
   })
   const colors = lines.map((line) => line.color).join()
 
@@ -88,7 +123,12 @@ export default function TrafficPlot(props: TrafficPlotProps) {
     const style = getComputedStyle(document.documentElement)
     const color = (name: string) => style.getPropertyValue(name).trim()
     const font = `11px ${style.getPropertyValue('--mantine-font-family')}`
-    const axis = { stroke: color('--mantine-color-dimmed'), font, grid: { stroke: color('--h-plot-grid'), width: 1 }, ticks: { show: false } }
+    const axis = {
+      stroke: color('--mantine-color-dimmed'),
+      font,
+      grid: { stroke: color('--h-plot-grid'), width: 1 },
+      ticks: { show: false },
+    }
     const made = new uPlot(
       {
         width: Math.max(120, box.clientWidth),
@@ -118,34 +158,46 @@ export default function TrafficPlot(props: TrafficPlotProps) {
           y: { range: (_self, _low, high) => [0, Math.max(leastTop, (high ?? 0) * 1.1)] },
         },
         axes: [
-          { ...axis, size: 22, space: 70, values: (_self, splits, _axis, _space, step) => splits.map((split) => mark(latest.current.instant(split * 1000), step)), incrs: steps },
+          {
+            ...axis,
+            size: 22,
+            space: 70,
+            values: (_self, splits, _axis, _space, step) =>
+              splits.map((split) => mark(latest.current.instant(split * 1000), step)),
+            incrs: steps,
+          },
           {
             ...axis,
             size: 66,
             space: 34,
             // Else the marks of memory are crooked numbers.
             ...(latest.current.format(2 ** 20).unit === 'MiB' ? { incrs: binarySteps } : {}),
-            values: (_self, splits) => splits.map((split) => {
-              const { value, unit } = latest.current.format(split)
-              return `${value} ${unit}`
-            }),
+            values: (_self, splits) =>
+              splits.map((split) => {
+                const { value, unit } = latest.current.format(split)
+                return `${value} ${unit}`
+              }),
           },
         ],
         series: [
           {},
-          ...colors.split(',').map((name, index) => ({
-            stroke: color(name),
-            width: 1.5,
-            points: { show: false, size: 4, filter: (self: uPlot, series: number) => alone(self.data[series] ?? []) },
-            ...(index === 0 ? { fill: `${color(name)}1f` } : {}),
-          })),
+          ...colors
+            .split(',')
+            .map((name, index) => ({
+              stroke: color(name),
+              width: 1.5,
+              points: { show: false, size: 4, filter: (self: uPlot, series: number) => alone(self.data[series] ?? []) },
+              ...(index === 0 ? { fill: `${color(name)}1f` } : {}),
+            })),
         ],
       },
       latest.current.data,
       box,
     )
     plot.current = made
-    const observer = new ResizeObserver(() => made.setSize({ width: Math.max(120, box.clientWidth), height: plotHeight }))
+    const observer = new ResizeObserver(() =>
+      made.setSize({ width: Math.max(120, box.clientWidth), height: plotHeight }),
+    )
     observer.observe(box)
     return () => {
       observer.disconnect()
@@ -161,7 +213,11 @@ export default function TrafficPlot(props: TrafficPlotProps) {
   const shownAt = at === null || at >= given.atEpochMs.length ? newest : at
   const isNow = given.isLive && at === null && newest === first.length - 1
   const instant = format.instant(given.atEpochMs[shownAt] ?? given.untilEpochMs)
-  const time = isNow ? t('traffic.now') : given.untilEpochMs - given.fromEpochMs > 2 * 3600_000 ? instant.slice(5, 16) : instant.slice(11)
+  const time = isNow
+    ? t('traffic.now')
+    : given.untilEpochMs - given.fromEpochMs > 2 * 3600_000
+      ? instant.slice(5, 16)
+      : instant.slice(11)
   const shown = lines.map((line) => {
     const value = given.values[line.quantity]?.[shownAt] ?? null
     return { line, ...(value === null ? { value: '–', unit: '' } : props.format(value)) }
@@ -182,7 +238,12 @@ export default function TrafficPlot(props: TrafficPlotProps) {
           <span className="h-plot-at">{time}</span>
         </span>
       </div>
-      <div ref={place} className="h-plot-canvas" role="img" aria-label={t('traffic.spoken', { title: props.title, range: props.range, at: time, values: spoken })} />
+      <div
+        ref={place}
+        className="h-plot-canvas"
+        role="img"
+        aria-label={t('traffic.spoken', { title: props.title, range: props.range, at: time, values: spoken })}
+      />
     </div>
   )
 }

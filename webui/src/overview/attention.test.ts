@@ -5,24 +5,82 @@ import { attentionOf } from './attention.ts'
 
 const dayMs = 86_400_000
 const overview = (expiring: readonly ExpiringCertificate[]): ClusterOverview => ({
-  clusterId: 'c', self: 'n1', atEpochMs: 1_000 * dayMs, revision: 1, leader: 'n1', term: 1, quorum: true, nodes: [], vips: [], listeners: [], pools: [], traffic: [], expiring,
+  clusterId: 'c',
+  self: 'n1',
+  atEpochMs: 1_000 * dayMs,
+  revision: 1,
+  leader: 'n1',
+  term: 1,
+  quorum: true,
+  nodes: [],
+  vips: [],
+  listeners: [],
+  pools: [],
+  traffic: [],
+  expiring,
 })
-const certificate = (name: string, state: ExpiringCertificate['state'], days: number): ExpiringCertificate => ({ name, kind: 'key-pair', state, notAfterEpochMs: (1_000 + days) * dayMs, what: `CN=${name}` })
+const certificate = (name: string, state: ExpiringCertificate['state'], days: number): ExpiringCertificate => ({
+  name,
+  kind: 'key-pair',
+  state,
+  notAfterEpochMs: (1_000 + days) * dayMs,
+  what: `CN=${name}`,
+})
 
 test('certificates that expire are told of, the expired and urgent ones first and in red', (t) => {
   t.deepEqual(attentionOf(overview([]), []), [])
-  const found = attentionOf(overview([certificate('later', 'soon', 20.5), certificate('old', 'expired', -3), certificate('now', 'urgent', 0.5)]), [])
+  const found = attentionOf(
+    overview([
+      certificate('later', 'soon', 20.5),
+      certificate('old', 'expired', -3),
+      certificate('now', 'urgent', 0.5),
+    ]),
+    [],
+  )
   t.deepEqual(found, [
     { code: 'certificateExpired', severity: 'bad', values: { name: 'old', what: 'CN=old' }, href: '/certificates' },
-    { code: 'certificateExpires', severity: 'bad', values: { name: 'now', what: 'CN=now', days: 0 }, href: '/certificates' },
-    { code: 'certificateExpires', severity: 'warn', values: { name: 'later', what: 'CN=later', days: 20 }, href: '/certificates' },
+    {
+      code: 'certificateExpires',
+      severity: 'bad',
+      values: { name: 'now', what: 'CN=now', days: 0 },
+      href: '/certificates',
+    },
+    {
+      code: 'certificateExpires',
+      severity: 'warn',
+      values: { name: 'later', what: 'CN=later', days: 20 },
+      href: '/certificates',
+    },
   ])
 })
 
 test('bug: the cluster was healthy while a disk was nearly full: alarms of what the overview does not show count, unless they are silenced', (t) => {
-  const alarm = (condition: 'disk-full' | 'clock-off' | 'node-gone', silenced: boolean): AlarmsView['present'][number] => ({
-    condition, object: 'n1', severity: condition === 'disk-full' ? 'critical' : 'warning', detail: '120 MiB', title: '', next: '', sinceEpochMs: 0, clearedEpochMs: null, acknowledged: null, silenced,
+  const alarm = (
+    condition: 'disk-full' | 'clock-off' | 'node-gone',
+    silenced: boolean,
+  ): AlarmsView['present'][number] => ({
+    condition,
+    object: 'n1',
+    severity: condition === 'disk-full' ? 'critical' : 'warning',
+    detail: '120 MiB',
+    title: '',
+    next: '',
+    sinceEpochMs: 0,
+    clearedEpochMs: null,
+    acknowledged: null,
+    silenced,
   })
-  const found = attentionOf(overview([]), [alarm('clock-off', false), alarm('disk-full', false), alarm('node-gone', false), alarm('disk-full', true)])
-  t.deepEqual(found.map(({ severity, values }) => [severity, values['condition']]), [['bad', 'disk-full'], ['warn', 'clock-off']])
+  const found = attentionOf(overview([]), [
+    alarm('clock-off', false),
+    alarm('disk-full', false),
+    alarm('node-gone', false),
+    alarm('disk-full', true),
+  ])
+  t.deepEqual(
+    found.map(({ severity, values }) => [severity, values['condition']]),
+    [
+      ['bad', 'disk-full'],
+      ['warn', 'clock-off'],
+    ],
+  )
 })

@@ -3,8 +3,26 @@ import type { AlarmsView, ClusterOverview } from '../../../node/api/types.ts'
 import { said } from '../words/said.ts'
 
 export type AttentionCode =
-  | 'standsAlone' | 'pairObstacle' | 'noQuorum' | 'vipUnheld' | 'vipError' | 'nodeUnreachable' | 'pathDown' | 'nodeDegraded' | 'nodeBehind' | 'circuitOpen' | 'membersEjected' | 'poolDown' | 'memberDown' | 'membersDown'
-  | 'listenerProblem' | 'loopGap' | 'noRedundancy' | 'stateDiffers' | 'certificateExpires' | 'certificateExpired'
+  | 'standsAlone'
+  | 'pairObstacle'
+  | 'noQuorum'
+  | 'vipUnheld'
+  | 'vipError'
+  | 'nodeUnreachable'
+  | 'pathDown'
+  | 'nodeDegraded'
+  | 'nodeBehind'
+  | 'circuitOpen'
+  | 'membersEjected'
+  | 'poolDown'
+  | 'memberDown'
+  | 'membersDown'
+  | 'listenerProblem'
+  | 'loopGap'
+  | 'noRedundancy'
+  | 'stateDiffers'
+  | 'certificateExpires'
+  | 'certificateExpired'
   /** One that the overview itself does not show; its text is the alarm's, by `condition` and `object`. */
   | 'alarm'
 
@@ -23,21 +41,40 @@ const loopGapWarnMs = 100
 type Alarm = AlarmsView['present'][number]
 export type AlarmCondition = Alarm['condition']
 /** Alarms of what is not in the overview. */
-const others: ReadonlySet<AlarmCondition> = new Set(['workers-missing', 'fence-missing', 'disk-full', 'clock-off', 'foreign-claim', 'destination-failing', 'schedule-refused', 'release-given-up', 'discovery-failing', 'storage-failing'])
+const others: ReadonlySet<AlarmCondition> = new Set([
+  'workers-missing',
+  'fence-missing',
+  'disk-full',
+  'clock-off',
+  'foreign-claim',
+  'destination-failing',
+  'schedule-refused',
+  'release-given-up',
+  'discovery-failing',
+  'storage-failing',
+])
 
 /** `alarms`: those that are present. One that was silenced needs nobody's attention. */
 export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[]): Attention[] {
   const found: Attention[] = []
-  const add = (severity: Attention['severity'], code: AttentionCode, values: Attention['values'], href = '') => found.push({ code, severity, values, href })
+  const add = (severity: Attention['severity'], code: AttentionCode, values: Attention['values'], href = '') =>
+    found.push({ code, severity, values, href })
 
   const { pair, self } = overview
   if (pair?.state === 'alone') add('bad', 'standsAlone', { name: self }, '/nodes')
-  else if ((pair?.obstacle ?? '') !== '') add('bad', 'pairObstacle', { name: self, detail: said(pair?.obstacle ?? '') }, '/nodes')
+  else if ((pair?.obstacle ?? '') !== '')
+    add('bad', 'pairObstacle', { name: self, detail: said(pair?.obstacle ?? '') }, '/nodes')
   // One of a pair that stands alone has said so above. An anchor node that is alone or lost has its own banner.
   const hasBanner = (overview.dynamicQuorum?.state ?? 'anchored') !== 'anchored'
   if (!overview.quorum && pair?.state !== 'alone' && !hasBanner) add('bad', 'noQuorum', {}, '/nodes')
   for (const vip of overview.vips) {
-    if (vip.error !== '') add(vip.holder === '' ? 'bad' : 'warn', 'vipError', { name: vip.name, detail: said(vip.error) }, `/vips/${vip.name}`)
+    if (vip.error !== '')
+      add(
+        vip.holder === '' ? 'bad' : 'warn',
+        'vipError',
+        { name: vip.name, detail: said(vip.error) },
+        `/vips/${vip.name}`,
+      )
     else if (vip.holder === '') add('bad', 'vipUnheld', { name: vip.name, address: vip.address }, '/nodes')
   }
   for (const pool of overview.pools) {
@@ -45,14 +82,36 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
     const down = wanted.filter((member) => member.health === 'down')
     const href = `/pools/${pool.name}`
     const ejected = wanted.filter((member) => member.health === 'ejected')
-    if (ejected.length > 0) add('warn', 'membersEjected', { pool: pool.name, names: ejected.slice(0, 3).map((member) => member.name).join(', '), count: ejected.length }, href)
+    if (ejected.length > 0)
+      add(
+        'warn',
+        'membersEjected',
+        {
+          pool: pool.name,
+          names: ejected
+            .slice(0, 3)
+            .map((member) => member.name)
+            .join(', '),
+          count: ejected.length,
+        },
+        href,
+      )
     if (pool.circuit === 'open') add('bad', 'circuitOpen', { name: pool.name }, href)
-    if (wanted.length > 0 && down.length === wanted.length) add('bad', 'poolDown', { name: pool.name, count: down.length }, href)
-    else if (down.length === 1) add('warn', 'memberDown', { pool: pool.name, name: down[0]?.name ?? '', detail: said(down[0]?.lastProbe ?? '') }, href)
-    else if (down.length > 1) add('warn', 'membersDown', { pool: pool.name, count: down.length, all: pool.members.length }, href)
+    if (wanted.length > 0 && down.length === wanted.length)
+      add('bad', 'poolDown', { name: pool.name, count: down.length }, href)
+    else if (down.length === 1)
+      add(
+        'warn',
+        'memberDown',
+        { pool: pool.name, name: down[0]?.name ?? '', detail: said(down[0]?.lastProbe ?? '') },
+        href,
+      )
+    else if (down.length > 1)
+      add('warn', 'membersDown', { pool: pool.name, count: down.length, all: pool.members.length }, href)
   }
   for (const listener of overview.listeners) {
-    for (const problem of listener.problems.slice(0, 3)) add('bad', 'listenerProblem', { name: listener.name, detail: said(problem) }, `/listeners/${listener.name}`)
+    for (const problem of listener.problems.slice(0, 3))
+      add('bad', 'listenerProblem', { name: listener.name, detail: said(problem) }, `/listeners/${listener.name}`)
   }
   for (const node of overview.nodes) {
     if (!node.reachable && !node.self) {
@@ -60,18 +119,32 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
       continue
     }
     for (const path of node.paths ?? []) {
-      if (!path.up) add('warn', 'pathDown', { name: node.id, self: overview.self, path: path.name, ms: path.lastHeardAgoMs }, '/nodes')
+      if (!path.up)
+        add(
+          'warn',
+          'pathDown',
+          { name: node.id, self: overview.self, path: path.name, ms: path.lastHeardAgoMs },
+          '/nodes',
+        )
     }
     const report = node.report
     if (report === null || node.role === 'witness') continue
     if (report.degraded !== '') add('warn', 'nodeDegraded', { name: node.id, detail: said(report.degraded) }, '/nodes')
-    else if (report.revisionInForce < overview.revision) add('warn', 'nodeBehind', { name: node.id, revision: report.revisionInForce, newest: overview.revision }, '/nodes')
-    if (report.heartLoopGapMs >= loopGapWarnMs) add('warn', 'loopGap', { name: node.id, ms: Math.round(report.heartLoopGapMs) }, '/nodes')
+    else if (report.revisionInForce < overview.revision)
+      add(
+        'warn',
+        'nodeBehind',
+        { name: node.id, revision: report.revisionInForce, newest: overview.revision },
+        '/nodes',
+      )
+    if (report.heartLoopGapMs >= loopGapWarnMs)
+      add('warn', 'loopGap', { name: node.id, ms: Math.round(report.heartLoopGapMs) }, '/nodes')
   }
   for (const { name, state, what, notAfterEpochMs } of (overview.expiring ?? []).slice(0, 10)) {
     const days = Math.max(0, Math.floor((notAfterEpochMs - overview.atEpochMs) / 86_400_000))
     if (state === 'expired') add('bad', 'certificateExpired', { name, what: said(what) }, '/certificates')
-    else add(state === 'urgent' ? 'bad' : 'warn', 'certificateExpires', { name, what: said(what), days }, '/certificates')
+    else
+      add(state === 'urgent' ? 'bad' : 'warn', 'certificateExpires', { name, what: said(what), days }, '/certificates')
   }
   // The state machine is deterministic: the same entries applied must give the same state on every node.
   const states = new Map<number, { readonly id: string; readonly hash: string }>()
@@ -79,21 +152,27 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
     const report = node.report
     if (report === null || node.role === 'witness' || (report.stateHash ?? '') === '') continue
     const other = states.get(report.appliedIndex)
-    if (other !== undefined && other.hash !== report.stateHash) add('bad', 'stateDiffers', { name: node.id, other: other.id, index: report.appliedIndex }, '/nodes')
+    if (other !== undefined && other.hash !== report.stateHash)
+      add('bad', 'stateDiffers', { name: node.id, other: other.id, index: report.appliedIndex }, '/nodes')
     states.set(report.appliedIndex, { id: node.id, hash: report.stateHash })
   }
   for (const { condition, object, detail, severity, silenced } of alarms) {
-    if (others.has(condition) && !silenced) add(severity === 'critical' ? 'bad' : 'warn', 'alarm', { condition, object, detail: said(detail) }, '/alarms')
+    if (others.has(condition) && !silenced)
+      add(severity === 'critical' ? 'bad' : 'warn', 'alarm', { condition, object, detail: said(detail) }, '/alarms')
   }
   const serving = overview.nodes.filter((node) => node.role === 'node' && (node.reachable || node.self))
-  if (overview.nodes.filter((node) => node.role === 'node').length === 1 && serving.length === 1) add('warn', 'noRedundancy', {}, '/nodes')
+  if (overview.nodes.filter((node) => node.role === 'node').length === 1 && serving.length === 1)
+    add('warn', 'noRedundancy', {}, '/nodes')
   return found.sort((a, b) => (a.severity === b.severity ? 0 : a.severity === 'bad' ? -1 : 1))
 }
 
 /** Entries that a node's log is behind the newest known one; null when unknown. */
 export function logLag(overview: Pick<ClusterOverview, 'nodes'>, id: string): number | null {
   const position = (node: ClusterOverview['nodes'][number]) => node.matchIndex ?? node.report?.appliedIndex ?? null
-  const newest = Math.max(0, ...overview.nodes.map((node) => Math.max(position(node) ?? 0, node.report?.appliedIndex ?? 0)))
+  const newest = Math.max(
+    0,
+    ...overview.nodes.map((node) => Math.max(position(node) ?? 0, node.report?.appliedIndex ?? 0)),
+  )
   const own = overview.nodes.find((node) => node.id === id)
   const at = own === undefined ? null : position(own)
   return at === null ? null : Math.max(0, newest - at)

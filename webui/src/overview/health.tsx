@@ -3,14 +3,27 @@ import { useTranslation } from 'react-i18next'
 import type { ClusterOverview, MemberHealth, NodeView } from '../../../node/api/types.ts'
 import { Status, type StatusKind } from '../display/Status.tsx'
 
-const kinds: Readonly<Record<MemberHealth, StatusKind>> = { up: 'ok', down: 'bad', checking: 'busy', draining: 'warn', disabled: 'off', ejected: 'bad' }
+const kinds: Readonly<Record<MemberHealth, StatusKind>> = {
+  up: 'ok',
+  down: 'bad',
+  checking: 'busy',
+  draining: 'warn',
+  disabled: 'off',
+  ejected: 'bad',
+}
 
 export function Health({ health }: { readonly health: MemberHealth }) {
   const { t } = useTranslation()
   return <Status kind={kinds[health]}>{t(`health.${health}`)}</Status>
 }
 
-export function NodeState({ node, revision }: { readonly node: NodeView; readonly revision: ClusterOverview['revision'] }) {
+export function NodeState({
+  node,
+  revision,
+}: {
+  readonly node: NodeView
+  readonly revision: ClusterOverview['revision']
+}) {
   const { t } = useTranslation()
   if (!node.reachable && !node.self) return <Status kind="bad">{t('node.unreachable')}</Status>
   if (node.storage !== undefined) return <Status kind="bad">{t(`node.storage.${node.storage.state}`)}</Status>

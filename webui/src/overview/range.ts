@@ -47,12 +47,20 @@ export function zoomed(fromEpochMs: number, untilEpochMs: number): PlotRange {
 }
 
 /** The same length of time, `steps` of it later or earlier; one that would end in the future ends now, and goes on. */
-export function moved({ text, ms, untilEpochMs }: PlotRange, steps: number, nowEpochMs: number): Pick<PlotRange, 'text' | 'untilEpochMs'> {
+export function moved(
+  { text, ms, untilEpochMs }: PlotRange,
+  steps: number,
+  nowEpochMs: number,
+): Pick<PlotRange, 'text' | 'untilEpochMs'> {
   return endingAt({ text, ms }, Math.round(((untilEpochMs ?? nowEpochMs) + steps * ms) / 1000) * 1000, nowEpochMs)
 }
 
 /** The same length of time, up to an instant. */
-export function endingAt({ text }: Pick<PlotRange, 'text' | 'ms'>, untilEpochMs: number, nowEpochMs: number): Pick<PlotRange, 'text' | 'untilEpochMs'> {
+export function endingAt(
+  { text }: Pick<PlotRange, 'text' | 'ms'>,
+  untilEpochMs: number,
+  nowEpochMs: number,
+): Pick<PlotRange, 'text' | 'untilEpochMs'> {
   return untilEpochMs >= nowEpochMs ? { text } : { text, untilEpochMs }
 }
 

@@ -2,10 +2,13 @@
 import type { ClusterOverview } from '../../../node/api/types.ts'
 
 /** VIPs that one node holds: those of all nodes stay where they are. */
-export const movable = (overview: ClusterOverview): ClusterOverview['vips'] => overview.vips.filter((vip) => vip.holders === undefined)
+export const movable = (overview: ClusterOverview): ClusterOverview['vips'] =>
+  overview.vips.filter((vip) => vip.holders === undefined)
 
 /** Nodes that can take over: serving, reachable and not holding everything already. */
 export function targetsOf(overview: ClusterOverview): ClusterOverview['nodes'] {
   const held = movable(overview).filter((vip) => vip.holder !== '')
-  return overview.nodes.filter((node) => node.role === 'node' && node.reachable && held.some((vip) => vip.holder !== node.id))
+  return overview.nodes.filter(
+    (node) => node.role === 'node' && node.reachable && held.some((vip) => vip.holder !== node.id),
+  )
 }

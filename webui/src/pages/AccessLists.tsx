@@ -25,24 +25,61 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
       const next = change(old.accessLists ?? [])
       return withOptional(old, 'accessLists', next.length === 0 ? undefined : [...next])
     })
-  const users = (name: string) => document.listeners.filter((listener) => [...(listener.allow ?? []), ...(listener.deny ?? [])].includes(name)).map((listener) => listener.name)
+  const users = (name: string) =>
+    document.listeners
+      .filter((listener) => [...(listener.allow ?? []), ...(listener.deny ?? [])].includes(name))
+      .map((listener) => listener.name)
   const add = (
-    <RoleButton role="operator" variant="default" size="compact-sm" leftSection={<IconPlus size={14} aria-hidden />} onClick={() => put('', (old) => [...old, { name: freeName('addresses', old), prefixes: [] }])} testId="add-access-list">
+    <RoleButton
+      role="operator"
+      variant="default"
+      size="compact-sm"
+      leftSection={<IconPlus size={14} aria-hidden />}
+      onClick={() => put('', (old) => [...old, { name: freeName('addresses', old), prefixes: [] }])}
+      testId="add-access-list"
+    >
       {t('accessList.add')}
     </RoleButton>
   )
   return (
     <Panel title={t('accessList.title')} note={t('accessList.note')} actions={add} testId="access-lists">
-      {lists.length === 0 && <Text c="dimmed" fz="sm">{t('accessList.none')}</Text>}
+      {lists.length === 0 && (
+        <Text c="dimmed" fz="sm">
+          {t('accessList.none')}
+        </Text>
+      )}
       {lists.map((list, at) => {
         const usedBy = users(list.name)
         return (
           <Group key={at} align="flex-start" wrap="nowrap" mb="sm">
-            <TextField pointer={`/accessLists/${at}/name`} label={t('column.name')} value={list.name} hint={usedBy.length === 0 ? t('accessList.unused') : usedBy.join(', ')} onChange={(name) => edit(`/accessLists/${at}/name`, renamed(at, name))} />
-            <Prefixes list={list} pointer={`/accessLists/${at}/prefixes`} onChange={(prefixes) => put(`${at}/prefixes`, (old) => old.map((one, index) => (index === at ? { ...one, prefixes } : one)))} />
+            <TextField
+              pointer={`/accessLists/${at}/name`}
+              label={t('column.name')}
+              value={list.name}
+              hint={usedBy.length === 0 ? t('accessList.unused') : usedBy.join(', ')}
+              onChange={(name) => edit(`/accessLists/${at}/name`, renamed(at, name))}
+            />
+            <Prefixes
+              list={list}
+              pointer={`/accessLists/${at}/prefixes`}
+              onChange={(prefixes) =>
+                put(`${at}/prefixes`, (old) => old.map((one, index) => (index === at ? { ...one, prefixes } : one)))
+              }
+            />
             {mayEdit && (
-              <Tooltip label={usedBy.length === 0 ? t('accessList.remove', { name: list.name }) : t('object.inUse', { names: usedBy.join(', ') })}>
-                <ActionIcon mt={24} disabled={usedBy.length > 0} aria-label={t('accessList.remove', { name: list.name })} onClick={() => put('', (old) => old.filter((_, index) => index !== at))}>
+              <Tooltip
+                label={
+                  usedBy.length === 0
+                    ? t('accessList.remove', { name: list.name })
+                    : t('object.inUse', { names: usedBy.join(', ') })
+                }
+              >
+                <ActionIcon
+                  mt={24}
+                  disabled={usedBy.length > 0}
+                  aria-label={t('accessList.remove', { name: list.name })}
+                  onClick={() => put('', (old) => old.filter((_, index) => index !== at))}
+                >
                   <IconTrash size={16} stroke={1.7} />
                 </ActionIcon>
               </Tooltip>
@@ -84,7 +121,15 @@ function entriesOf(text: string): string[] {
     .filter((word) => word !== '')
 }
 
-function Prefixes({ list, pointer, onChange }: { readonly list: AccessList; readonly pointer: string; readonly onChange: (prefixes: string[]) => void }) {
+function Prefixes({
+  list,
+  pointer,
+  onChange,
+}: {
+  readonly list: AccessList
+  readonly pointer: string
+  readonly onChange: (prefixes: string[]) => void
+}) {
   const { t } = useTranslation()
   const format = useFormat()
   const problemOf = useProblem()
@@ -92,10 +137,18 @@ function Prefixes({ list, pointer, onChange }: { readonly list: AccessList; read
   /** What is being typed, and of which list it is a change: with another revision there may be another one at this place. */
   const [typed, setTyped] = useState<{ readonly of: AccessList; readonly text: string }>()
   const text = typed?.of.name === list.name ? typed.text : undefined
-  if (list.prefixes.length > maxShown) return <Text fz="sm" mt={28} style={{ flex: 1 }}>{t('accessList.long', { count: list.prefixes.length, shown: format.count(list.prefixes.length) })}</Text>
-  const problem = problemOf(pointer) ?? list.prefixes.map((_, at) => problemOf(`${pointer}/${at}`)).find((found) => found !== undefined)
+  if (list.prefixes.length > maxShown)
+    return (
+      <Text fz="sm" mt={28} style={{ flex: 1 }}>
+        {t('accessList.long', { count: list.prefixes.length, shown: format.count(list.prefixes.length) })}
+      </Text>
+    )
+  const problem =
+    problemOf(pointer) ??
+    list.prefixes.map((_, at) => problemOf(`${pointer}/${at}`)).find((found) => found !== undefined)
   const save = () => {
-    if (typed !== undefined && text !== undefined) onChange(mergedPrefixes(typed.of.prefixes, entriesOf(text), list.prefixes))
+    if (typed !== undefined && text !== undefined)
+      onChange(mergedPrefixes(typed.of.prefixes, entriesOf(text), list.prefixes))
     setTyped(undefined)
   }
   return (
@@ -115,7 +168,11 @@ function Prefixes({ list, pointer, onChange }: { readonly list: AccessList; read
         onBlur={save}
         data-testid="access-list-prefixes"
       />
-      {text !== undefined && <Button mt={4} size="compact-xs" variant="default" onClick={save}>{t('accessList.take')}</Button>}
+      {text !== undefined && (
+        <Button mt={4} size="compact-xs" variant="default" onClick={save}>
+          {t('accessList.take')}
+        </Button>
+      )}
     </div>
   )
 }

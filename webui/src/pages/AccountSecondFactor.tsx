@@ -17,7 +17,10 @@ const fewCodes = 3
 
 export function AccountSecondFactor() {
   const { t } = useTranslation()
-  const answer = useQuery({ queryKey: ['second-factor'], queryFn: ({ signal }) => call<SecondFactorView>('GET', '/session/second-factor', { signal }) })
+  const answer = useQuery({
+    queryKey: ['second-factor'],
+    queryFn: ({ signal }) => call<SecondFactorView>('GET', '/session/second-factor', { signal }),
+  })
   const [dialog, setDialog] = useState<'add' | 'remove'>()
   const [password, setPassword] = useState('')
   const close = () => {
@@ -34,27 +37,65 @@ export function AccountSecondFactor() {
       actions={
         answer.data !== undefined && (
           <>
-            {since !== null && <Button size="xs" variant="default" onClick={() => setDialog('remove')} data-testid="remove-second-factor">{t('factor.remove')}</Button>}
-            <Button size="xs" variant={since === null ? 'filled' : 'default'} onClick={() => setDialog('add')} data-testid="add-second-factor">{since === null ? t('factor.add') : t('factor.replace')}</Button>
+            {since !== null && (
+              <Button
+                size="xs"
+                variant="default"
+                onClick={() => setDialog('remove')}
+                data-testid="remove-second-factor"
+              >
+                {t('factor.remove')}
+              </Button>
+            )}
+            <Button
+              size="xs"
+              variant={since === null ? 'filled' : 'default'}
+              onClick={() => setDialog('add')}
+              data-testid="add-second-factor"
+            >
+              {since === null ? t('factor.add') : t('factor.replace')}
+            </Button>
           </>
         )
       }
     >
-      {answer.error !== null ? <FailureNote error={answer.error} retry={() => void answer.refetch()} />
-      : answer.isPending ? <Waiting lines={1} />
-      : since === null ? <Status kind="off">{t('factor.off')}</Status>
-      : (
+      {answer.error !== null ? (
+        <FailureNote error={answer.error} retry={() => void answer.refetch()} />
+      ) : answer.isPending ? (
+        <Waiting lines={1} />
+      ) : since === null ? (
+        <Status kind="off">{t('factor.off')}</Status>
+      ) : (
         <Group gap="lg">
-          <Status kind="ok">{t('factor.on')} <Instant at={since} /></Status>
+          <Status kind="ok">
+            {t('factor.on')} <Instant at={since} />
+          </Status>
           <Status kind={left < fewCodes ? 'warn' : 'ok'}>{t('factor.left', { count: left })}</Status>
           {left < fewCodes && <Text c="dimmed">{t('factor.few')}</Text>}
         </Group>
       )}
-      <Modal opened={dialog === 'add'} onClose={close} title={t('factor.title')} size={520} closeButtonProps={{ 'aria-label': t('action.close') }}>
+      <Modal
+        opened={dialog === 'add'}
+        onClose={close}
+        title={t('factor.title')}
+        size={520}
+        closeButtonProps={{ 'aria-label': t('action.close') }}
+      >
         {dialog === 'add' && <Add close={close} />}
       </Modal>
       {dialog === 'remove' && (
-        <Confirm opened dangerous title={t('factor.removeTitle')} action={t('factor.remove')} disabled={password === ''} close={close} run={async () => { await call('POST', '/session/second-factor/remove', { body: { password } }); refresh() }}>
+        <Confirm
+          opened
+          dangerous
+          title={t('factor.removeTitle')}
+          action={t('factor.remove')}
+          disabled={password === ''}
+          close={close}
+          run={async () => {
+            await call('POST', '/session/second-factor/remove', { body: { password } })
+            refresh()
+          }}
+        >
           <Text>{t('factor.removeText')}</Text>
           <Password value={password} change={setPassword} />
         </Confirm>
@@ -69,7 +110,17 @@ function refresh(): void {
 
 function Password({ value, change }: { readonly value: string; readonly change: (password: string) => void }) {
   const { t } = useTranslation()
-  return <PasswordInput label={t('password.current')} autoComplete="current-password" value={value} onChange={(event) => change(event.currentTarget.value)} visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }} data-autofocus data-testid="own-password" />
+  return (
+    <PasswordInput
+      label={t('password.current')}
+      autoComplete="current-password"
+      value={value}
+      onChange={(event) => change(event.currentTarget.value)}
+      visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }}
+      data-autofocus
+      data-testid="own-password"
+    />
+  )
 }
 
 function Add({ close }: { readonly close: () => void }) {
@@ -84,9 +135,16 @@ function Add({ close }: { readonly close: () => void }) {
     setBusy(true)
     setFailure(undefined)
     try {
-      if (offer === undefined) setOffer(await call<SecondFactorOffer>('POST', '/session/second-factor', { body: { password } }))
+      if (offer === undefined)
+        setOffer(await call<SecondFactorOffer>('POST', '/session/second-factor', { body: { password } }))
       else {
-        setRecoveryCodes((await call<{ recoveryCodes: string[] }>('PUT', '/session/second-factor', { body: { offer: offer.offer, code } })).recoveryCodes)
+        setRecoveryCodes(
+          (
+            await call<{ recoveryCodes: string[] }>('PUT', '/session/second-factor', {
+              body: { offer: offer.offer, code },
+            })
+          ).recoveryCodes,
+        )
         refresh()
       }
     } catch (error) {
@@ -99,9 +157,13 @@ function Add({ close }: { readonly close: () => void }) {
   if (recoveryCodes !== undefined) {
     return (
       <Stack gap="sm" data-testid="recovery-codes">
-        <Alert color="yellow" variant="light" className="h-alert-warn" title={t('factor.codes')}>{t('factor.codesText')}</Alert>
+        <Alert color="yellow" variant="light" className="h-alert-warn" title={t('factor.codes')}>
+          {t('factor.codesText')}
+        </Alert>
         <CodeLine text={recoveryCodes.join(' ')} label={t('factor.copyCodes')} />
-        <Group justify="flex-end"><Button onClick={close}>{t('factor.kept')}</Button></Group>
+        <Group justify="flex-end">
+          <Button onClick={close}>{t('factor.kept')}</Button>
+        </Group>
       </Stack>
     )
   }
@@ -129,8 +191,17 @@ function Add({ close }: { readonly close: () => void }) {
         )}
         {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="flex-end" gap="xs">
-          <Button variant="default" onClick={close}>{t('action.cancel')}</Button>
-          <Button type="submit" loading={busy} disabled={offer === undefined ? password === '' : code === ''} data-testid="second-factor-next">{offer === undefined ? t('factor.next') : t('factor.confirm')}</Button>
+          <Button variant="default" onClick={close}>
+            {t('action.cancel')}
+          </Button>
+          <Button
+            type="submit"
+            loading={busy}
+            disabled={offer === undefined ? password === '' : code === ''}
+            data-testid="second-factor-next"
+          >
+            {offer === undefined ? t('factor.next') : t('factor.confirm')}
+          </Button>
         </Group>
       </Stack>
     </form>
@@ -139,7 +210,18 @@ function Add({ close }: { readonly close: () => void }) {
 
 function CodeInput({ value, change }: { readonly value: string; readonly change: (code: string) => void }) {
   const { t } = useTranslation()
-  return <TextInput key="code" label={t('signIn.code')} autoComplete="one-time-code" inputMode="numeric" value={value} onChange={(event) => change(event.currentTarget.value)} autoFocus data-testid="second-factor-code" />
+  return (
+    <TextInput
+      key="code"
+      label={t('signIn.code')}
+      autoComplete="one-time-code"
+      inputMode="numeric"
+      value={value}
+      onChange={(event) => change(event.currentTarget.value)}
+      autoFocus
+      data-testid="second-factor-code"
+    />
+  )
 }
 
 /** Dark on light in both themes: not every camera reads the inverse. */
@@ -147,7 +229,15 @@ function QrCode({ text, label }: { readonly text: string; readonly label: string
   const { data, size } = encode(text, { border: 4 })
   const path = data.flatMap((row, y) => row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : []))).join('')
   return (
-    <svg viewBox={`0 0 ${size} ${size}`} width={220} height={220} role="img" aria-label={label} shapeRendering="crispEdges" style={{ alignSelf: 'center' }}>
+    <svg
+      viewBox={`0 0 ${size} ${size}`}
+      width={220}
+      height={220}
+      role="img"
+      aria-label={label}
+      shapeRendering="crispEdges"
+      style={{ alignSelf: 'center' }}
+    >
       <rect width={size} height={size} fill="#fff" />
       <path d={path} fill="#000" />
     </svg>

@@ -15,11 +15,23 @@ import { Instant } from '../display/Values.tsx'
 export function AccountSessions() {
   const { t } = useTranslation()
   const isAdministrator = useMay('administrator')
-  const answer = useQuery({ queryKey: ['sign-ins'], queryFn: ({ signal }) => call<readonly SignInView[]>('GET', '/sign-ins', { signal }) })
+  const answer = useQuery({
+    queryKey: ['sign-ins'],
+    queryFn: ({ signal }) => call<readonly SignInView[]>('GET', '/sign-ins', { signal }),
+  })
   const [ending, setEnding] = useState<SignInView>()
   const columns: Column<SignInView>[] = [
     ...(isAdministrator ? [{ key: 'user', title: t('signIn.name'), cell: ({ user }: SignInView) => user }] : []),
-    { key: 'client', title: t('account.client'), cell: ({ client, current }) => <span className="h-inline">{client === '' ? '–' : client}{current && <span className="h-tag h-tag-current">{t('account.thisOne')}</span>}</span> },
+    {
+      key: 'client',
+      title: t('account.client'),
+      cell: ({ client, current }) => (
+        <span className="h-inline">
+          {client === '' ? '–' : client}
+          {current && <span className="h-tag h-tag-current">{t('account.thisOne')}</span>}
+        </span>
+      ),
+    },
     { key: 'from', title: t('column.address'), cell: ({ from }) => <span className="h-mono">{from}</span> },
     { key: 'node', title: t('word.node'), cell: ({ node }) => (node === '' ? '–' : node) },
     { key: 'since', title: t('account.since'), cell: ({ atEpochMs }) => <Instant at={atEpochMs} /> },
@@ -27,14 +39,38 @@ export function AccountSessions() {
     {
       key: 'tools',
       title: <span className="h-hidden">{t('column.actions')}</span>,
-      cell: (one) => !one.current && <Group justify="flex-end"><Button variant="default" size="compact-xs" aria-label={t('account.endOf', { user: one.user, client: one.client })} onClick={() => setEnding(one)}>{t('account.end')}</Button></Group>,
+      cell: (one) =>
+        !one.current && (
+          <Group justify="flex-end">
+            <Button
+              variant="default"
+              size="compact-xs"
+              aria-label={t('account.endOf', { user: one.user, client: one.client })}
+              onClick={() => setEnding(one)}
+            >
+              {t('account.end')}
+            </Button>
+          </Group>
+        ),
     },
   ]
   return (
     <Panel flush title={t('account.sessions')} note={t('account.sessionsNote')}>
-      {answer.error !== null ? <FailureNote error={answer.error} retry={() => void answer.refetch()} />
-      : answer.isPending ? <Waiting lines={2} />
-      : <DataTable caption={t('account.sessions')} columns={columns} rows={answer.data} rowKey={({ id }) => id} searchText={({ user, from, client }) => `${user} ${from} ${client}`} minWidth={760} testId="sign-in-list" />}
+      {answer.error !== null ? (
+        <FailureNote error={answer.error} retry={() => void answer.refetch()} />
+      ) : answer.isPending ? (
+        <Waiting lines={2} />
+      ) : (
+        <DataTable
+          caption={t('account.sessions')}
+          columns={columns}
+          rows={answer.data}
+          rowKey={({ id }) => id}
+          searchText={({ user, from, client }) => `${user} ${from} ${client}`}
+          minWidth={760}
+          testId="sign-in-list"
+        />
+      )}
       {ending !== undefined && (
         <Confirm
           opened

@@ -25,20 +25,35 @@ export function Alarms() {
   const alarms = useAlarms()
   const [asked, setAsked] = useState<{ readonly what: 'acknowledge' | 'silence'; readonly alarm: AlarmView }>()
   const { data } = alarms
-  if (data === undefined) return alarms.error === null ? <Waiting /> : <FailureNote error={alarms.error} retry={() => void alarms.refetch()} />
+  if (data === undefined)
+    return alarms.error === null ? (
+      <Waiting />
+    ) : (
+      <FailureNote error={alarms.error} retry={() => void alarms.refetch()} />
+    )
   const close = () => setAsked(undefined)
   return (
     <>
       <PageHead title={t('nav.alarms')} note={t('alarm.note')} />
       <Stack gap="md">
         <Panel title={t('alarm.present')} flush>
-          {data.present.length === 0
-            ? <EmptyState title={t('alarm.none')} next={t('alarm.noneNext')} />
-            : <Present alarms={data.present} ask={(what, alarm) => setAsked({ what, alarm })} />}
+          {data.present.length === 0 ? (
+            <EmptyState title={t('alarm.none')} next={t('alarm.noneNext')} />
+          ) : (
+            <Present alarms={data.present} ask={(what, alarm) => setAsked({ what, alarm })} />
+          )}
         </Panel>
-        {data.silences.length > 0 && <Panel title={t('alarm.silences')} flush><Silences silences={data.silences} /></Panel>}
+        {data.silences.length > 0 && (
+          <Panel title={t('alarm.silences')} flush>
+            <Silences silences={data.silences} />
+          </Panel>
+        )}
         <AlarmDestinations view={data} />
-        {data.recent.length > 0 && <Panel title={t('alarm.recent')} note={t('alarm.recentNote', { node: data.node })} flush><Recent alarms={data.recent} /></Panel>}
+        {data.recent.length > 0 && (
+          <Panel title={t('alarm.recent')} note={t('alarm.recentNote', { node: data.node })} flush>
+            <Recent alarms={data.recent} />
+          </Panel>
+        )}
       </Stack>
       {asked?.what === 'acknowledge' && <Acknowledge alarm={asked.alarm} close={close} />}
       {asked?.what === 'silence' && <Silence alarm={asked.alarm} close={close} />}
@@ -58,70 +73,166 @@ function What({ alarm }: { readonly alarm: AlarmView }) {
   )
 }
 
-function Present({ alarms, ask }: { readonly alarms: AlarmsView['present']; readonly ask: (what: 'acknowledge' | 'silence', alarm: AlarmView) => void }) {
+function Present({
+  alarms,
+  ask,
+}: {
+  readonly alarms: AlarmsView['present']
+  readonly ask: (what: 'acknowledge' | 'silence', alarm: AlarmView) => void
+}) {
   const { t } = useTranslation()
   const columns: Column<AlarmView>[] = [
-    { key: 'severity', title: t('alarm.severity'), width: 110, cell: ({ severity }) => <Status kind={kinds[severity]}>{t(`alarm.severities.${severity}`)}</Status> },
+    {
+      key: 'severity',
+      title: t('alarm.severity'),
+      width: 110,
+      cell: ({ severity }) => <Status kind={kinds[severity]}>{t(`alarm.severities.${severity}`)}</Status>,
+    },
     { key: 'what', title: t('alarm.one'), cell: (alarm) => <What alarm={alarm} /> },
     { key: 'since', title: t('alarm.since'), width: 120, cell: ({ sinceEpochMs }) => <Since at={sinceEpochMs} /> },
     {
-      key: 'state', title: t('column.state'), width: 200,
+      key: 'state',
+      title: t('column.state'),
+      width: 200,
       cell: ({ acknowledged, silenced }) => (
         <Stack gap={2}>
-          {acknowledged !== null && <Status kind="info">{t('alarm.lookedAfter', { name: acknowledged.by })}{acknowledged.comment !== '' && `: ${acknowledged.comment}`}</Status>}
+          {acknowledged !== null && (
+            <Status kind="info">
+              {t('alarm.lookedAfter', { name: acknowledged.by })}
+              {acknowledged.comment !== '' && `: ${acknowledged.comment}`}
+            </Status>
+          )}
           {silenced && <Status kind="off">{t('alarm.silenced')}</Status>}
         </Stack>
       ),
     },
     {
-      key: 'tools', title: <span className="h-hidden">{t('column.actions')}</span>, width: 210,
+      key: 'tools',
+      title: <span className="h-hidden">{t('column.actions')}</span>,
+      width: 210,
       cell: (alarm) => {
         const name = t(`alarm.what.${alarm.condition}`, { object: alarm.object })
         return (
           <Group gap={6} wrap="nowrap" justify="flex-end">
-            <RoleButton role="operator" variant="default" size="compact-xs" label={`${t('alarm.acknowledge')}: ${name}`} onClick={() => ask('acknowledge', alarm)} testId={`acknowledge-${alarm.condition}`}>{t('alarm.acknowledge')}</RoleButton>
-            <RoleButton role="operator" variant="default" size="compact-xs" label={`${t('alarm.silence')}: ${name}`} onClick={() => ask('silence', alarm)} testId={`silence-${alarm.condition}`}>{t('alarm.silence')}</RoleButton>
+            <RoleButton
+              role="operator"
+              variant="default"
+              size="compact-xs"
+              label={`${t('alarm.acknowledge')}: ${name}`}
+              onClick={() => ask('acknowledge', alarm)}
+              testId={`acknowledge-${alarm.condition}`}
+            >
+              {t('alarm.acknowledge')}
+            </RoleButton>
+            <RoleButton
+              role="operator"
+              variant="default"
+              size="compact-xs"
+              label={`${t('alarm.silence')}: ${name}`}
+              onClick={() => ask('silence', alarm)}
+              testId={`silence-${alarm.condition}`}
+            >
+              {t('alarm.silence')}
+            </RoleButton>
           </Group>
         )
       },
     },
   ]
-  return <DataTable caption={t('alarm.present')} columns={columns} rows={alarms} rowKey={keyOf} top minWidth={900} testId="alarm-list" />
+  return (
+    <DataTable
+      caption={t('alarm.present')}
+      columns={columns}
+      rows={alarms}
+      rowKey={keyOf}
+      top
+      minWidth={900}
+      testId="alarm-list"
+    />
+  )
 }
 
 function Recent({ alarms }: { readonly alarms: AlarmsView['recent'] }) {
   const { t } = useTranslation()
   const format = useFormat()
   const columns: Column<AlarmView>[] = [
-    { key: 'over', title: t('alarm.over'), width: 170, cell: ({ clearedEpochMs }) => <Instant at={clearedEpochMs ?? 0} /> },
-    { key: 'lasted', title: t('alarm.lasted'), width: 130, cell: ({ sinceEpochMs, clearedEpochMs }) => format.span((clearedEpochMs ?? 0) - sinceEpochMs) },
+    {
+      key: 'over',
+      title: t('alarm.over'),
+      width: 170,
+      cell: ({ clearedEpochMs }) => <Instant at={clearedEpochMs ?? 0} />,
+    },
+    {
+      key: 'lasted',
+      title: t('alarm.lasted'),
+      width: 130,
+      cell: ({ sinceEpochMs, clearedEpochMs }) => format.span((clearedEpochMs ?? 0) - sinceEpochMs),
+    },
     { key: 'what', title: t('alarm.one'), cell: (alarm) => <What alarm={alarm} /> },
   ]
-  return <DataTable caption={t('alarm.recent')} columns={columns} rows={alarms} rowKey={keyOf} top pageSize={20} minWidth={640} testId="alarm-recent" />
+  return (
+    <DataTable
+      caption={t('alarm.recent')}
+      columns={columns}
+      rows={alarms}
+      rowKey={keyOf}
+      top
+      pageSize={20}
+      minWidth={640}
+      testId="alarm-recent"
+    />
+  )
 }
 
 function Silences({ silences }: { readonly silences: AlarmsView['silences'] }) {
   const { t } = useTranslation()
   const [ending, setEnding] = useState<AlarmSilence>()
-  const nameOf = ({ condition, object }: AlarmSilence) => t(`alarm.what.${condition}`, { object: object === '' ? '*' : object })
+  const nameOf = ({ condition, object }: AlarmSilence) =>
+    t(`alarm.what.${condition}`, { object: object === '' ? '*' : object })
   const columns: Column<AlarmSilence>[] = [
     { key: 'what', title: t('alarm.one'), cell: nameOf },
     { key: 'until', title: t('alarm.until'), width: 170, cell: ({ untilEpochMs }) => <Instant at={untilEpochMs} /> },
     { key: 'by', title: t('column.who'), width: 120, cell: ({ by }) => by },
     { key: 'comment', title: t('column.comment'), cell: ({ comment }) => comment },
     {
-      key: 'tools', title: <span className="h-hidden">{t('column.actions')}</span>, width: 110,
-      cell: (silence) => <RoleButton role="operator" variant="default" size="compact-xs" label={`${t('alarm.end')}: ${nameOf(silence)}`} onClick={() => setEnding(silence)} testId="end-silence">{t('alarm.end')}</RoleButton>,
+      key: 'tools',
+      title: <span className="h-hidden">{t('column.actions')}</span>,
+      width: 110,
+      cell: (silence) => (
+        <RoleButton
+          role="operator"
+          variant="default"
+          size="compact-xs"
+          label={`${t('alarm.end')}: ${nameOf(silence)}`}
+          onClick={() => setEnding(silence)}
+          testId="end-silence"
+        >
+          {t('alarm.end')}
+        </RoleButton>
+      ),
     },
   ]
   return (
     <>
-      <DataTable caption={t('alarm.silences')} columns={columns} rows={silences} rowKey={({ id }) => id} minWidth={700} testId="silence-list" />
+      <DataTable
+        caption={t('alarm.silences')}
+        columns={columns}
+        rows={silences}
+        rowKey={({ id }) => id}
+        minWidth={700}
+        testId="silence-list"
+      />
       {ending !== undefined && (
-        <Confirm opened title={t('alarm.endTitle')} action={t('alarm.end')} close={() => setEnding(undefined)} run={async () => {
-          await call('DELETE', `/alarms/silences/${ending.id}`)
-          await renewed()
-        }}>
+        <Confirm
+          opened
+          title={t('alarm.endTitle')}
+          action={t('alarm.end')}
+          close={() => setEnding(undefined)}
+          run={async () => {
+            await call('DELETE', `/alarms/silences/${ending.id}`)
+            await renewed()
+          }}
+        >
           <Text>{nameOf(ending)}</Text>
         </Confirm>
       )}
@@ -136,19 +247,37 @@ interface AskProps {
 
 function Comment({ value, onChange }: { readonly value: string; readonly onChange: (value: string) => void }) {
   const { t } = useTranslation()
-  return <TextInput label={t('column.comment')} description={t('alarm.commentHint')} value={value} onChange={(event) => onChange(event.currentTarget.value)} maxLength={300} autoComplete="off" data-testid="alarm-comment" />
+  return (
+    <TextInput
+      label={t('column.comment')}
+      description={t('alarm.commentHint')}
+      value={value}
+      onChange={(event) => onChange(event.currentTarget.value)}
+      maxLength={300}
+      autoComplete="off"
+      data-testid="alarm-comment"
+    />
+  )
 }
 
 function Acknowledge({ alarm: { condition, object }, close }: AskProps) {
   const { t } = useTranslation()
   const [comment, setComment] = useState('')
   return (
-    <Confirm opened title={t('alarm.acknowledgeTitle')} action={t('alarm.acknowledge')} close={close} run={async () => {
-      await call('POST', '/alarms/acknowledge', { body: { condition, object, comment } })
-      await renewed()
-    }}>
+    <Confirm
+      opened
+      title={t('alarm.acknowledgeTitle')}
+      action={t('alarm.acknowledge')}
+      close={close}
+      run={async () => {
+        await call('POST', '/alarms/acknowledge', { body: { condition, object, comment } })
+        await renewed()
+      }}
+    >
       <Text fw={600}>{t(`alarm.what.${condition}`, { object })}</Text>
-      <Text size="sm" c="dimmed">{t('alarm.acknowledgeText')}</Text>
+      <Text size="sm" c="dimmed">
+        {t('alarm.acknowledgeText')}
+      </Text>
       <Comment value={comment} onChange={setComment} />
     </Confirm>
   )
@@ -161,13 +290,29 @@ function Silence({ alarm: { condition, object }, close }: AskProps) {
   const [minutes, setMinutes] = useState(String(silenceMinutes[1]))
   const [every, setEvery] = useState(false)
   return (
-    <Confirm opened title={t('alarm.silenceTitle')} action={t('alarm.silence')} close={close} run={async () => {
-      await call('POST', '/alarms/silences', { body: { condition, object: every ? '' : object, minutes: Number(minutes), comment } })
-      await renewed()
-    }}>
+    <Confirm
+      opened
+      title={t('alarm.silenceTitle')}
+      action={t('alarm.silence')}
+      close={close}
+      run={async () => {
+        await call('POST', '/alarms/silences', {
+          body: { condition, object: every ? '' : object, minutes: Number(minutes), comment },
+        })
+        await renewed()
+      }}
+    >
       <Text fw={600}>{t(`alarm.what.${condition}`, { object: every ? '*' : object })}</Text>
-      <Text size="sm" c="dimmed">{t('alarm.silenceText')}</Text>
-      <Select label={t('alarm.for')} data={silenceMinutes.map((value) => ({ value: String(value), label: format.span(value * 60_000) }))} value={minutes} allowDeselect={false} onChange={(value) => setMinutes(value ?? minutes)} />
+      <Text size="sm" c="dimmed">
+        {t('alarm.silenceText')}
+      </Text>
+      <Select
+        label={t('alarm.for')}
+        data={silenceMinutes.map((value) => ({ value: String(value), label: format.span(value * 60_000) }))}
+        value={minutes}
+        allowDeselect={false}
+        onChange={(value) => setMinutes(value ?? minutes)}
+      />
       <Switch label={t('alarm.every')} checked={every} onChange={(event) => setEvery(event.currentTarget.checked)} />
       <Comment value={comment} onChange={setComment} />
     </Confirm>

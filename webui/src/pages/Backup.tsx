@@ -27,10 +27,19 @@ export function BackupPage() {
       <PageHead title={t('nav.backup')} note={t('backup.note')} />
       {may ? (
         <div className="h-columns">
-          <div><Backup /><Support /></div>
-          <div><Restore /></div>
+          <div>
+            <Backup />
+            <Support />
+          </div>
+          <div>
+            <Restore />
+          </div>
         </div>
-      ) : <Panel><EmptyState title={t('backup.notAllowed')} next={t('role.needed', { role: t('role.administrator') })} /></Panel>}
+      ) : (
+        <Panel>
+          <EmptyState title={t('backup.notAllowed')} next={t('role.needed', { role: t('role.administrator') })} />
+        </Panel>
+      )}
     </>
   )
 }
@@ -54,7 +63,12 @@ function useWork() {
 }
 
 /** Saves the answer under the name that the node gives it. `arrived`: bytes so far. */
-async function download(method: 'GET' | 'POST', path: string, body: unknown, arrived: (bytes: number) => void): Promise<string> {
+async function download(
+  method: 'GET' | 'POST',
+  path: string,
+  body: unknown,
+  arrived: (bytes: number) => void,
+): Promise<string> {
   const response = await send(method, path, '*/*', { ...(body === undefined ? {} : { body }), patienceMs })
   const parts: BlobPart[] = []
   let bytes = 0
@@ -98,12 +112,34 @@ function Backup() {
       <form onSubmit={make}>
         <Stack gap="sm" align="stretch">
           <Text>{t('backup.text')}</Text>
-          <Passphrase label={t('backup.passphrase')} hint={t('backup.passphraseHint', { min: leastPassphrase })} value={passphrase} onChange={setPassphrase} error={short ? t('password.short', { min: leastPassphrase }) : undefined} testId="backup-passphrase" fresh />
-          <Passphrase label={t('backup.again')} value={again} onChange={setAgain} error={differs ? t('password.differs') : undefined} testId="backup-again" fresh />
+          <Passphrase
+            label={t('backup.passphrase')}
+            hint={t('backup.passphraseHint', { min: leastPassphrase })}
+            value={passphrase}
+            onChange={setPassphrase}
+            error={short ? t('password.short', { min: leastPassphrase }) : undefined}
+            testId="backup-passphrase"
+            fresh
+          />
+          <Passphrase
+            label={t('backup.again')}
+            value={again}
+            onChange={setAgain}
+            error={differs ? t('password.differs') : undefined}
+            testId="backup-again"
+            fresh
+          />
           {failure !== undefined && <FailureNote error={failure} />}
           <Group justify="space-between">
             <span role="status">{made !== '' && <Status kind="ok">{made}</Status>}</span>
-            <Button type="submit" loading={busy} disabled={passphrase.length < leastPassphrase || again !== passphrase} data-testid="backup-make">{t('backup.make')}</Button>
+            <Button
+              type="submit"
+              loading={busy}
+              disabled={passphrase.length < leastPassphrase || again !== passphrase}
+              data-testid="backup-make"
+            >
+              {t('backup.make')}
+            </Button>
           </Group>
         </Stack>
       </form>
@@ -123,7 +159,9 @@ function Support() {
   const make = () =>
     void run(async () => {
       let size = ''
-      const name = await download('GET', '/support-bundle', undefined, (bytes) => setState(t('backup.arrived', { size: (size = sized(bytes)) })))
+      const name = await download('GET', '/support-bundle', undefined, (bytes) =>
+        setState(t('backup.arrived', { size: (size = sized(bytes)) })),
+      )
       setState(t('backup.saved', { name, size }))
     })
   return (
@@ -134,7 +172,9 @@ function Support() {
         {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="space-between">
           <span role="status">{state !== '' && <Status kind={busy ? 'busy' : 'ok'}>{state}</Status>}</span>
-          <Button loading={busy} onClick={make} data-testid="support-make">{t('backup.makeBundle')}</Button>
+          <Button loading={busy} onClick={make} data-testid="support-make">
+            {t('backup.makeBundle')}
+          </Button>
         </Group>
       </Stack>
     </Panel>
@@ -151,12 +191,24 @@ function Restore() {
   const [plan, setPlan] = useState<RestoreView>()
   const ask = async (dryRun: boolean): Promise<void> => {
     const body = { backup: file === undefined ? '' : await base64Of(file), passphrase, replaceCertificates, users }
-    const answer = await call<RestoreView>('POST', dryRun ? '/restore?dryRun=true' : '/restore', { body, patienceMs, ...(dryRun || plan === undefined ? {} : { ifMatch: plan.revision }) })
+    const answer = await call<RestoreView>('POST', dryRun ? '/restore?dryRun=true' : '/restore', {
+      body,
+      patienceMs,
+      ...(dryRun || plan === undefined ? {} : { ifMatch: plan.revision }),
+    })
     setPlan(answer)
     if (!dryRun) void queries.invalidateQueries()
   }
   if (plan !== undefined) {
-    return <Plan plan={plan} busy={busy} failure={failure} back={() => setPlan(undefined)} restore={() => void run(() => ask(false))} />
+    return (
+      <Plan
+        plan={plan}
+        busy={busy}
+        failure={failure}
+        back={() => setPlan(undefined)}
+        restore={() => void run(() => ask(false))}
+      />
+    )
   }
   const look = (event: FormEvent) => {
     event.preventDefault()
@@ -169,16 +221,42 @@ function Restore() {
           <Text>{t('backup.restoreText')}</Text>
           <Group gap="xs">
             <FileButton accept=".backup" onChange={(chosen) => setFile(chosen ?? undefined)}>
-              {(button) => <Button {...button} variant="default" leftSection={<IconFileUpload size={15} aria-hidden />}>{t('certificate.chooseFile')}</Button>}
+              {(button) => (
+                <Button {...button} variant="default" leftSection={<IconFileUpload size={15} aria-hidden />}>
+                  {t('certificate.chooseFile')}
+                </Button>
+              )}
             </FileButton>
             <Text c={file === undefined ? 'dimmed' : 'inherit'}>{file?.name ?? t('certificate.noFile')}</Text>
           </Group>
-          <Passphrase label={t('backup.itsPassphrase')} value={passphrase} onChange={setPassphrase} testId="restore-passphrase" />
-          <Checkbox label={t('backup.users')} description={t('backup.usersHint')} checked={users} onChange={(event) => setUsers(event.currentTarget.checked)} />
-          <Checkbox label={t('backup.replace')} description={t('backup.replaceHint')} checked={replaceCertificates} onChange={(event) => setReplace(event.currentTarget.checked)} />
+          <Passphrase
+            label={t('backup.itsPassphrase')}
+            value={passphrase}
+            onChange={setPassphrase}
+            testId="restore-passphrase"
+          />
+          <Checkbox
+            label={t('backup.users')}
+            description={t('backup.usersHint')}
+            checked={users}
+            onChange={(event) => setUsers(event.currentTarget.checked)}
+          />
+          <Checkbox
+            label={t('backup.replace')}
+            description={t('backup.replaceHint')}
+            checked={replaceCertificates}
+            onChange={(event) => setReplace(event.currentTarget.checked)}
+          />
           {failure !== undefined && <FailureNote error={failure} />}
           <Group justify="flex-end">
-            <Button type="submit" loading={busy} disabled={file === undefined || passphrase === ''} data-testid="restore-look">{t('backup.look')}</Button>
+            <Button
+              type="submit"
+              loading={busy}
+              disabled={file === undefined || passphrase === ''}
+              data-testid="restore-look"
+            >
+              {t('backup.look')}
+            </Button>
           </Group>
         </Stack>
       </form>
@@ -186,27 +264,81 @@ function Restore() {
   )
 }
 
-function Plan({ plan, busy, failure, back, restore }: { readonly plan: RestoreView; readonly busy: boolean; readonly failure: unknown; readonly back: () => void; readonly restore: () => void }) {
+function Plan({
+  plan,
+  busy,
+  failure,
+  back,
+  restore,
+}: {
+  readonly plan: RestoreView
+  readonly busy: boolean
+  readonly failure: unknown
+  readonly back: () => void
+  readonly restore: () => void
+}) {
   const { t } = useTranslation()
   const { backup, changes, certificates, users, provider, revision, applied } = plan
-  const items = [...certificates.map((one) => ({ ...one, what: t('backup.certificate', { name: one.name }) })), ...users.map((one) => ({ ...one, what: t('backup.user', { name: one.name, role: t(`role.${one.role}`) }) })), ...(provider === null ? [] : [{ action: provider, what: t('backup.provider') }])]
+  const items = [
+    ...certificates.map((one) => ({ ...one, what: t('backup.certificate', { name: one.name }) })),
+    ...users.map((one) => ({ ...one, what: t('backup.user', { name: one.name, role: t(`role.${one.role}`) }) })),
+    ...(provider === null ? [] : [{ action: provider, what: t('backup.provider') }]),
+  ]
   const brought = items.filter(({ action }) => action === 'added' || action === 'replaced')
   const kept = items.filter(({ action }) => action === 'kept')
   const nothing = changes.length + brought.length === 0
   return (
-    <Panel title={t(applied ? 'backup.restored' : 'backup.plan')} note={<>{t('backup.from', { cluster: backup.clusterId.slice(0, 8), revision: backup.revision })} <Instant at={backup.atEpochMs} /></>} testId="restore-plan">
+    <Panel
+      title={t(applied ? 'backup.restored' : 'backup.plan')}
+      note={
+        <>
+          {t('backup.from', { cluster: backup.clusterId.slice(0, 8), revision: backup.revision })}{' '}
+          <Instant at={backup.atEpochMs} />
+        </>
+      }
+      testId="restore-plan"
+    >
       <Stack gap="sm" align="stretch">
         {applied && <Status kind="ok">{t('backup.inForce', { revision })}</Status>}
         {nothing && !applied && <Status kind="info">{t('backup.nothing')}</Status>}
-        {changes.length > 0 && <div className="h-scroll"><ChangeList changes={changes} /></div>}
-        <Items title={t('backup.comes')} items={brought.map(({ what, action }) => `${what}: ${t(action === 'replaced' ? 'backup.replaced' : 'changes.added')}`)} />
+        {changes.length > 0 && (
+          <div className="h-scroll">
+            <ChangeList changes={changes} />
+          </div>
+        )}
+        <Items
+          title={t('backup.comes')}
+          items={brought.map(
+            ({ what, action }) => `${what}: ${t(action === 'replaced' ? 'backup.replaced' : 'changes.added')}`,
+          )}
+        />
         <Items title={t('backup.stays')} items={kept.map(({ what }) => what)} />
         {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="space-between">
-          {applied ? <Anchor component={Link} href="/revisions" underline="always">{t('backup.wayBack')}</Anchor> : <Text c="dimmed" size="xs">{t('backup.wayBackNote')}</Text>}
+          {applied ? (
+            <Anchor component={Link} href="/revisions" underline="always">
+              {t('backup.wayBack')}
+            </Anchor>
+          ) : (
+            <Text c="dimmed" size="xs">
+              {t('backup.wayBackNote')}
+            </Text>
+          )}
           <Group gap="xs">
-            <Button variant="default" onClick={back}>{t(applied ? 'action.close' : 'action.cancel')}</Button>
-            {!applied && <RoleButton role="administrator" loading={busy} blocked={nothing ? t('backup.nothing') : undefined} onClick={restore} testId="restore-apply">{t('backup.restoreNow')}</RoleButton>}
+            <Button variant="default" onClick={back}>
+              {t(applied ? 'action.close' : 'action.cancel')}
+            </Button>
+            {!applied && (
+              <RoleButton
+                role="administrator"
+                loading={busy}
+                blocked={nothing ? t('backup.nothing') : undefined}
+                onClick={restore}
+                testId="restore-apply"
+              >
+                {t('backup.restoreNow')}
+              </RoleButton>
+            )}
           </Group>
         </Group>
       </Stack>
@@ -219,16 +351,33 @@ function Items({ title, items }: { readonly title: string; readonly items: reado
   return (
     <div>
       <Text fw={600}>{title}</Text>
-      <ul className="h-problems">{items.map((item) => <li key={item}>{item}</li>)}</ul>
+      <ul className="h-problems">
+        {items.map((item) => (
+          <li key={item}>{item}</li>
+        ))}
+      </ul>
     </div>
   )
 }
 
-function Passphrase(props: { readonly label: string; readonly hint?: string; readonly value: string; readonly onChange: (value: string) => void; readonly error?: ReactNode; readonly testId: string; /** A new one: the browser must not fill in another. */ readonly fresh?: boolean }) {
+function Passphrase(props: {
+  readonly label: string
+  readonly hint?: string
+  readonly value: string
+  readonly onChange: (value: string) => void
+  readonly error?: ReactNode
+  readonly testId: string
+  /** A new one: the browser must not fill in another. */ readonly fresh?: boolean
+}) {
   const { t } = useTranslation()
   return (
     <PasswordInput
-      label={props.label} description={props.hint} value={props.value} error={props.error} data-testid={props.testId} autoComplete={props.fresh === true ? 'new-password' : 'off'}
+      label={props.label}
+      description={props.hint}
+      value={props.value}
+      error={props.error}
+      data-testid={props.testId}
+      autoComplete={props.fresh === true ? 'new-password' : 'off'}
       onChange={(event) => props.onChange(event.currentTarget.value)}
       visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }}
     />

@@ -31,17 +31,31 @@ export function ChangePassword({ name }: { readonly name: string }) {
             <Title order={1}>{t('password.mustTitle')}</Title>
           </Group>
           <Text c="dimmed">{t('password.mustNext')}</Text>
-          <PasswordForm name={name} cancel={t('header.signOut')} onCancel={() => void signOut()} done={() => undefined} />
+          <PasswordForm
+            name={name}
+            cancel={t('header.signOut')}
+            onCancel={() => void signOut()}
+            done={() => undefined}
+          />
         </Stack>
       </Paper>
     </main>
   )
 }
 
-export function ChangePasswordDialog(props: { readonly name: string; readonly opened: boolean; readonly close: () => void }) {
+export function ChangePasswordDialog(props: {
+  readonly name: string
+  readonly opened: boolean
+  readonly close: () => void
+}) {
   const { t } = useTranslation()
   return (
-    <Modal opened={props.opened} onClose={props.close} title={t('password.title')} closeButtonProps={{ 'aria-label': t('action.close') }}>
+    <Modal
+      opened={props.opened}
+      onClose={props.close}
+      title={t('password.title')}
+      closeButtonProps={{ 'aria-label': t('action.close') }}
+    >
       <Text c="dimmed" mb="sm">
         {t('password.note')}
       </Text>
@@ -50,7 +64,12 @@ export function ChangePasswordDialog(props: { readonly name: string; readonly op
   )
 }
 
-function PasswordForm(props: { readonly name: string; readonly cancel: string; readonly onCancel: () => void; readonly done: () => void }) {
+function PasswordForm(props: {
+  readonly name: string
+  readonly cancel: string
+  readonly onCancel: () => void
+  readonly done: () => void
+}) {
   const { t } = useTranslation()
   const failureText = useFailureText()
   const [busy, setBusy] = useState(false)
@@ -58,7 +77,11 @@ function PasswordForm(props: { readonly name: string; readonly cancel: string; r
     initialValues: { current: '', next: '', again: '' },
     validate: {
       next: (next, { current }) =>
-        next.length < minimumPasswordLength ? t('password.short', { min: minimumPasswordLength }) : next === current ? t('password.same') : null,
+        next.length < minimumPasswordLength
+          ? t('password.short', { min: minimumPasswordLength })
+          : next === current
+            ? t('password.same')
+            : null,
       again: (again, { next }) => (again === next ? null : t('password.differs')),
     },
   })
@@ -70,7 +93,10 @@ function PasswordForm(props: { readonly name: string; readonly cancel: string; r
       props.done()
     } catch (error) {
       const wrong = error instanceof ApiFailure && (error.status === 401 || error.status === 403)
-      const faults = error instanceof ApiFailure ? (error.problem?.problems ?? []).map((problem) => said(problem.message)).join(' ') : ''
+      const faults =
+        error instanceof ApiFailure
+          ? (error.problem?.problems ?? []).map((problem) => said(problem.message)).join(' ')
+          : ''
       if (wrong) form.setFieldError('current', t('password.wrong'))
       else form.setFieldError('next', faults === '' ? failureText(error) : faults)
     } finally {
@@ -82,7 +108,13 @@ function PasswordForm(props: { readonly name: string; readonly cancel: string; r
     <form onSubmit={submit}>
       <Stack gap="sm">
         <input type="text" name="username" autoComplete="username" value={props.name} readOnly hidden />
-        <PasswordInput label={t('password.current')} autoComplete="current-password" data-autofocus {...toggle} {...form.getInputProps('current')} />
+        <PasswordInput
+          label={t('password.current')}
+          autoComplete="current-password"
+          data-autofocus
+          {...toggle}
+          {...form.getInputProps('current')}
+        />
         <PasswordInput
           label={t('password.next')}
           description={t('password.rule', { min: minimumPasswordLength })}
@@ -90,7 +122,12 @@ function PasswordForm(props: { readonly name: string; readonly cancel: string; r
           {...toggle}
           {...form.getInputProps('next')}
         />
-        <PasswordInput label={t('password.again')} autoComplete="new-password" {...toggle} {...form.getInputProps('again')} />
+        <PasswordInput
+          label={t('password.again')}
+          autoComplete="new-password"
+          {...toggle}
+          {...form.getInputProps('again')}
+        />
         <Group justify="flex-end" gap="xs">
           <Button variant="default" onClick={props.onCancel}>
             {props.cancel}

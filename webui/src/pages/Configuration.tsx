@@ -42,7 +42,11 @@ function View({ document }: { readonly document: ConfigurationDocument }) {
   const editing = useEditedText()
   const [importing, setImporting] = useState(false)
   const drafted = draft !== undefined && draft.differences.length > 0
-  const node = useQuery({ queryKey: ['config', 'yaml', current?.revision], queryFn: ({ signal }) => configurationAsYaml(signal), enabled: !drafted })
+  const node = useQuery({
+    queryKey: ['config', 'yaml', current?.revision],
+    queryFn: ({ signal }) => configurationAsYaml(signal),
+    enabled: !drafted,
+  })
   const text = useMemo(() => (drafted ? stringify(document) : (node.data ?? '')), [drafted, document, node.data])
   const begin = (from: string) => {
     if (drafted) keepText({ base: draft.base, begun: draft.document, text: from })
@@ -51,14 +55,29 @@ function View({ document }: { readonly document: ConfigurationDocument }) {
   if (editing !== undefined && mayEdit) return <Editor edited={editing} />
   return (
     <>
-      <PageHead title={t('nav.configuration')} note={drafted ? t('yaml.draftNote', { revision: draft.base.revision }) : t('yaml.note', { revision: current?.revision ?? 0 })}>
-        <Button variant="default" onClick={() => save(text, `haechi-revision-${current?.revision ?? 0}${drafted ? '-draft' : ''}.yaml`)}>
+      <PageHead
+        title={t('nav.configuration')}
+        note={
+          drafted
+            ? t('yaml.draftNote', { revision: draft.base.revision })
+            : t('yaml.note', { revision: current?.revision ?? 0 })
+        }
+      >
+        <Button
+          variant="default"
+          onClick={() => save(text, `haechi-revision-${current?.revision ?? 0}${drafted ? '-draft' : ''}.yaml`)}
+        >
           {t('yaml.download')}
         </Button>
         <RoleButton role="operator" variant="default" onClick={() => setImporting(true)} testId="import">
           {t('import.open')}
         </RoleButton>
-        <RoleButton role="operator" onClick={() => begin(text)} blocked={text === '' ? t('state.loading') : undefined} testId="edit-yaml">
+        <RoleButton
+          role="operator"
+          onClick={() => begin(text)}
+          blocked={text === '' ? t('state.loading') : undefined}
+          testId="edit-yaml"
+        >
           {t('yaml.edit')}
         </RoleButton>
       </PageHead>
@@ -73,9 +92,13 @@ function View({ document }: { readonly document: ConfigurationDocument }) {
         }}
       />
       <Panel title="YAML" actions={<Copy text={text} label={t('yaml.copy')} />}>
-        {node.error !== null && !drafted ? <FailureNote error={node.error} retry={() => void node.refetch()} />
-        : text === '' ? <Waiting lines={8} />
-        : <LongText text={text} label={t('nav.configuration')} testId="yaml" />}
+        {node.error !== null && !drafted ? (
+          <FailureNote error={node.error} retry={() => void node.refetch()} />
+        ) : text === '' ? (
+          <Waiting lines={8} />
+        ) : (
+          <LongText text={text} label={t('nav.configuration')} testId="yaml" />
+        )}
       </Panel>
     </>
   )
@@ -112,7 +135,8 @@ function isTooDeep(text: string): boolean {
 /** Syntax errors, which need no request. The node reads the values: it expands aliases and normalizes spellings. */
 function parse(text: string): Parsed {
   const nowhere = () => ({ line: 1, column: 1 })
-  if (text.length > textLimit) return { problems: [{ line: 1, column: 1, field: '', text: `> ${textLimit}` }], lineOf: nowhere }
+  if (text.length > textLimit)
+    return { problems: [{ line: 1, column: 1, field: '', text: `> ${textLimit}` }], lineOf: nowhere }
   if (isTooDeep(text)) {
     const problem = { ...nowhere(), field: '', text: `nested deeper than ${maxDepth} levels` }
     return { problems: [problem], lineOf: nowhere }
@@ -125,12 +149,19 @@ function parse(text: string): Parsed {
   }
   // The node names the cause of these: an unquoted `*`, a code fence, a tab, a no-break space.
   const errors = /^```|^ *\t|\u00a0/m.test(text) ? [] : parsed.errors.filter(({ code }) => code !== 'BAD_ALIAS')
-  const problems = errors.map((error) => ({ ...at(error.pos[0]), field: '', text: (error.message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, '') }))
+  const problems = errors.map((error) => ({
+    ...at(error.pos[0]),
+    field: '',
+    text: (error.message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, ''),
+  }))
   if (problems.length > 0) return { problems, lineOf: nowhere }
   return {
     problems: [],
     lineOf: (pointer) => {
-      const keys = pointer.split('/').slice(1).map((key) => (/^\d+$/.test(key) ? Number(key) : key.replaceAll('~1', '/').replaceAll('~0', '~')))
+      const keys = pointer
+        .split('/')
+        .slice(1)
+        .map((key) => (/^\d+$/.test(key) ? Number(key) : key.replaceAll('~1', '/').replaceAll('~0', '~')))
       for (; ; keys.pop()) {
         const found: unknown = keys.length === 0 ? parsed.contents : parsed.getIn(keys, true)
         if (isNode(found) && found.range) return at(found.range[0])
@@ -160,7 +191,8 @@ function Editor({ edited }: { readonly edited: EditedText }) {
       try {
         return await call<ValidateResult>('POST', '/config/validate?document=true', { yaml: settled, signal })
       } catch (error) {
-        if (error instanceof ApiFailure && error.problem?.problems !== undefined) return { valid: false, problems: error.problem.problems, changes: [] }
+        if (error instanceof ApiFailure && error.problem?.problems !== undefined)
+          return { valid: false, problems: error.problem.problems, changes: [] }
         throw error
       }
     },
@@ -170,7 +202,9 @@ function Editor({ edited }: { readonly edited: EditedText }) {
   const problems: TextProblem[] = [
     ...parsed.problems,
     ...(validation.data?.problems ?? []).map(({ field, message, line, column = 1 }) => ({
-      ...(line === undefined ? parsed.lineOf(field) : { line, column }), field, text: message,
+      ...(line === undefined ? parsed.lineOf(field) : { line, column }),
+      field,
+      text: message,
     })),
   ]
   const canonical = validation.data?.document
@@ -182,7 +216,11 @@ function Editor({ edited }: { readonly edited: EditedText }) {
   const goTo = (line: number) => {
     const field = area.current
     if (field === null) return
-    const start = text.split('\n').slice(0, line - 1).join('\n').length + (line > 1 ? 1 : 0)
+    const start =
+      text
+        .split('\n')
+        .slice(0, line - 1)
+        .join('\n').length + (line > 1 ? 1 : 0)
     field.focus()
     field.setSelectionRange(start, start + (text.split('\n')[line - 1]?.length ?? 0))
     const height = field.scrollHeight / lines
@@ -191,7 +229,9 @@ function Editor({ edited }: { readonly edited: EditedText }) {
   return (
     <>
       <PageHead title={t('yaml.editTitle')} note={t('yaml.editNote', { revision: edited.base.revision })}>
-        <Button variant="default" onClick={() => keepText(undefined)}>{t('action.cancel')}</Button>
+        <Button variant="default" onClick={() => keepText(undefined)}>
+          {t('action.cancel')}
+        </Button>
         <Button
           disabled={!ready}
           onClick={() => {
@@ -204,16 +244,33 @@ function Editor({ edited }: { readonly edited: EditedText }) {
         </Button>
       </PageHead>
       <Confirm
-        opened={overlaps.length > 0} title={t('yaml.overlapTitle')} action={t('yaml.takeOver')} size="lg" disabled={choices.size < overlaps.length}
-        close={() => setOverlaps([])} run={async () => take(choices)}
+        opened={overlaps.length > 0}
+        title={t('yaml.overlapTitle')}
+        action={t('yaml.takeOver')}
+        size="lg"
+        disabled={choices.size < overlaps.length}
+        close={() => setOverlaps([])}
+        run={async () => take(choices)}
       >
         <Text>{t('yaml.overlapText')}</Text>
-        <Overlaps overlaps={overlaps} choices={choices} choose={setChoices} labels={{ mine: t('yaml.ofText'), theirs: t('yaml.ofDraft'), takeMine: t('yaml.takeText'), takeTheirs: t('yaml.takeDraft') }} />
+        <Overlaps
+          overlaps={overlaps}
+          choices={choices}
+          choose={setChoices}
+          labels={{
+            mine: t('yaml.ofText'),
+            theirs: t('yaml.ofDraft'),
+            takeMine: t('yaml.takeText'),
+            takeTheirs: t('yaml.takeDraft'),
+          }}
+        />
       </Confirm>
       <div className="h-columns h-columns-text">
         <Panel title="YAML" flush>
           <div className="h-editor">
-            <pre ref={numbers} aria-hidden>{Array.from({ length: lines }, (_, at) => at + 1).join('\n')}</pre>
+            <pre ref={numbers} aria-hidden>
+              {Array.from({ length: lines }, (_, at) => at + 1).join('\n')}
+            </pre>
             <textarea
               ref={area}
               aria-label={t('yaml.editTitle')}
@@ -240,18 +297,26 @@ function Editor({ edited }: { readonly edited: EditedText }) {
                 <ul className="h-problems">
                   {problems.slice(0, 50).map((problem) => (
                     <li key={`${problem.line} ${problem.field} ${problem.text}`}>
-                      <button type="button" className="h-link" onClick={() => goTo(problem.line)}>{t('yaml.line', { line: problem.line })}</button>{' '}
+                      <button type="button" className="h-link" onClick={() => goTo(problem.line)}>
+                        {t('yaml.line', { line: problem.line })}
+                      </button>{' '}
                       {problem.field !== '' && <code>{problem.field}</code>} {said(problem.text)}
                     </li>
                   ))}
                 </ul>
               </>
-            ) : validation.error !== null ? <FailureNote error={validation.error} retry={() => void validation.refetch()} />
-            : !ready ? <Group gap="xs"><Status kind="busy">{t('yaml.checking')}</Status></Group>
-            : (
+            ) : validation.error !== null ? (
+              <FailureNote error={validation.error} retry={() => void validation.refetch()} />
+            ) : !ready ? (
+              <Group gap="xs">
+                <Status kind="busy">{t('yaml.checking')}</Status>
+              </Group>
+            ) : (
               <>
                 <Status kind="ok">{t('yaml.valid')}</Status>
-                <Text c="dimmed" mt="xs" mb={4}>{t('yaml.changes')}</Text>
+                <Text c="dimmed" mt="xs" mb={4}>
+                  {t('yaml.changes')}
+                </Text>
                 <ChangeList changes={validation.data?.changes ?? []} />
               </>
             )}

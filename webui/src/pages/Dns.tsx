@@ -15,7 +15,12 @@ type Dns = NonNullable<ConfigurationDocument['dns']>
 
 const families = ['prefer-ipv4', 'prefer-ipv6', 'ipv4', 'ipv6', 'both'] as const
 const defaults: Dns = {
-  resolvers: [], search: [], family: 'prefer-ipv4', minTtl: '5s', maxTtl: '5m', queryTimeout: '2s',
+  resolvers: [],
+  search: [],
+  family: 'prefer-ipv4',
+  minTtl: '5s',
+  maxTtl: '5m',
+  queryTimeout: '2s',
 }
 
 /** `192.0.2.1`, `192.0.2.1:5353`, `2001:db8::1` or `[2001:db8::1]:5353`. */
@@ -30,8 +35,11 @@ export function DnsSettings({ document }: { readonly document: ConfigurationDocu
   const dns = document.dns ?? defaults
   const set = <K extends keyof Dns>(field: K, value: Dns[K]) =>
     edit(`/dns/${field}`, (before) => ({ ...before, dns: { ...(before.dns ?? defaults), [field]: value } }))
-  const bound = (field: keyof Dns) =>
-    ({ pointer: `/dns/${field}`, label: t(`dns.${field}`), hint: t(`dns.${field}Hint`) })
+  const bound = (field: keyof Dns) => ({
+    pointer: `/dns/${field}`,
+    label: t(`dns.${field}`),
+    hint: t(`dns.${field}Hint`),
+  })
   const resolvers = dns.resolvers.map(({ address, port }) => (port === 53 ? address : place(address, port)))
   return (
     <FoldingPanel title={t('dns.title')} testId="dns" pointers={['/dns']} holds={resolvers}>
@@ -63,7 +71,10 @@ export function DnsSettings({ document }: { readonly document: ConfigurationDocu
 }
 
 /** How many of a name's `members` are up, and why its lookup fails. */
-export function NameState({ source, members }: {
+export function NameState({
+  source,
+  members,
+}: {
   readonly source: DiscoveryView
   readonly members: readonly MemberView[]
 }) {
@@ -73,7 +84,9 @@ export function NameState({ source, members }: {
     <>
       <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
       {source.state === 'failing' && (
-        <Text fz="xs" className="h-status-bad">{t('dns.failing', { detail: said(source.error) })}</Text>
+        <Text fz="xs" className="h-status-bad">
+          {t('dns.failing', { detail: said(source.error) })}
+        </Text>
       )}
     </>
   )

@@ -21,9 +21,19 @@ export function Drills() {
   const drills = useDrills()
   const [asked, setAsked] = useState<DrillKind>()
   const { data } = drills
-  if (data === undefined) return drills.error === null ? <Waiting /> : <FailureNote error={drills.error} retry={() => void drills.refetch()} />
+  if (data === undefined)
+    return drills.error === null ? (
+      <Waiting />
+    ) : (
+      <FailureNote error={drills.error} retry={() => void drills.refetch()} />
+    )
   const offered: Column<Offered>[] = [
-    { key: 'name', title: t('column.name'), width: 200, cell: ({ drill }) => <strong>{t(`drill.name.${drill}`)}</strong> },
+    {
+      key: 'name',
+      title: t('column.name'),
+      width: 200,
+      cell: ({ drill }) => <strong>{t(`drill.name.${drill}`)}</strong>,
+    },
     { key: 'what', title: t('drill.what'), cell: ({ drill }) => t(`drill.does.${drill}`) },
     { key: 'traffic', title: t('drill.traffic'), cell: ({ drill }) => t(`drill.notice.${drill}`) },
     {
@@ -31,7 +41,15 @@ export function Drills() {
       title: <span className="h-hidden">{t('column.actions')}</span>,
       width: 110,
       cell: ({ drill, obstacles }) => (
-        <RoleButton role="administrator" variant="default" size="compact-sm" label={t('drill.runOf', { name: t(`drill.name.${drill}`) })} blocked={obstacles.length === 0 ? undefined : obstacles.map(said).join(' ')} onClick={() => setAsked(drill)} testId={`drill-${drill}`}>
+        <RoleButton
+          role="administrator"
+          variant="default"
+          size="compact-sm"
+          label={t('drill.runOf', { name: t(`drill.name.${drill}`) })}
+          blocked={obstacles.length === 0 ? undefined : obstacles.map(said).join(' ')}
+          onClick={() => setAsked(drill)}
+          testId={`drill-${drill}`}
+        >
           {t('drill.run')}
         </RoleButton>
       ),
@@ -44,15 +62,31 @@ export function Drills() {
       <Stack gap="md">
         {data.running !== null && <Running running={data.running} silent={drills.error !== null} />}
         <Panel flush>
-          <DataTable caption={t('nav.drills')} columns={offered} rows={data.drills} rowKey={({ drill }) => drill} top minWidth={860} testId="drill-list" />
+          <DataTable
+            caption={t('nav.drills')}
+            columns={offered}
+            rows={data.drills}
+            rowKey={({ drill }) => drill}
+            top
+            minWidth={860}
+            testId="drill-list"
+          />
           {data.running === null && obstacles.length > 0 && (
             <Stack gap={4} p="sm">
-              {obstacles.map((obstacle) => <Status key={obstacle} kind="warn">{said(obstacle)}</Status>)}
+              {obstacles.map((obstacle) => (
+                <Status key={obstacle} kind="warn">
+                  {said(obstacle)}
+                </Status>
+              ))}
             </Stack>
           )}
         </Panel>
         <Panel title={t('drill.reports')} note={t('drill.reportsNote')} flush>
-          {data.reports.length === 0 ? <EmptyState title={t('drill.none')} next={t('drill.noneNext')} /> : <Reports reports={data.reports} />}
+          {data.reports.length === 0 ? (
+            <EmptyState title={t('drill.none')} next={t('drill.noneNext')} />
+          ) : (
+            <Reports reports={data.reports} />
+          )}
         </Panel>
       </Stack>
       {asked !== undefined && (
@@ -69,7 +103,9 @@ export function Drills() {
         >
           <Text>{t(`drill.does.${asked}`)}</Text>
           <Status kind="warn">{t(`drill.notice.${asked}`)}</Status>
-          <Text c="dimmed" size="sm">{t('drill.how')}</Text>
+          <Text c="dimmed" size="sm">
+            {t('drill.how')}
+          </Text>
         </Confirm>
       )}
     </>
@@ -77,7 +113,13 @@ export function Drills() {
 }
 
 /** `silent`: this node does not answer just now. It may be the one that is struck. */
-function Running({ running, silent }: { readonly running: NonNullable<DrillsView['running']>; readonly silent: boolean }) {
+function Running({
+  running,
+  silent,
+}: {
+  readonly running: NonNullable<DrillsView['running']>
+  readonly silent: boolean
+}) {
   const { t } = useTranslation()
   const format = useFormat()
   const now = useNow()
@@ -88,7 +130,9 @@ function Running({ running, silent }: { readonly running: NonNullable<DrillsView
         <Status kind={struckEpochMs === null ? 'busy' : 'ok'}>{t('drill.steady', { node: observer })}</Status>
         {struckEpochMs !== null && <Status kind="busy">{t('drill.struck', { node: holder })}</Status>}
         {silent && <Status kind="info">{t('drill.silent')}</Status>}
-        <Text c="dimmed" size="sm">{t('drill.since', { span: format.span(now - startedEpochMs) })}</Text>
+        <Text c="dimmed" size="sm">
+          {t('drill.since', { span: format.span(now - startedEpochMs) })}
+        </Text>
       </Stack>
     </Panel>
   )
@@ -103,22 +147,65 @@ function Reports({ reports }: { readonly reports: readonly DrillReport[] }) {
     { key: 'drill', title: t('drill.one'), cell: ({ drill }) => t(`drill.name.${drill}`) },
     { key: 'holder', title: t('drill.on'), width: 120, cell: ({ holder }) => holder },
     {
-      key: 'blackout', title: t('drill.blackout'), width: 180, numeric: true,
-      cell: ({ problem, blackoutMs }) => (problem === '' ? time(blackoutMs) : <span title={said(problem)}><Status kind="warn">{t('drill.notMeasured')}</Status></span>),
+      key: 'blackout',
+      title: t('drill.blackout'),
+      width: 180,
+      numeric: true,
+      cell: ({ problem, blackoutMs }) =>
+        problem === '' ? (
+          time(blackoutMs)
+        ) : (
+          <span title={said(problem)}>
+            <Status kind="warn">{t('drill.notMeasured')}</Status>
+          </span>
+        ),
     },
-    { key: 'dual', title: t('drill.dual'), width: 140, numeric: true, cell: ({ dualHolderMs }) => (dualHolderMs === null || dualHolderMs === 0 ? time(dualHolderMs) : <Status kind="bad">{time(dualHolderMs)}</Status>) },
-    { key: 'unanswered', title: t('drill.unanswered'), width: 150, numeric: true, cell: ({ problem, asked, unanswered }) => (problem === '' ? t('drill.of', { some: unanswered, all: asked }) : '–') },
+    {
+      key: 'dual',
+      title: t('drill.dual'),
+      width: 140,
+      numeric: true,
+      cell: ({ dualHolderMs }) =>
+        dualHolderMs === null || dualHolderMs === 0 ? (
+          time(dualHolderMs)
+        ) : (
+          <Status kind="bad">{time(dualHolderMs)}</Status>
+        ),
+    },
+    {
+      key: 'unanswered',
+      title: t('drill.unanswered'),
+      width: 150,
+      numeric: true,
+      cell: ({ problem, asked, unanswered }) =>
+        problem === '' ? t('drill.of', { some: unanswered, all: asked }) : '–',
+    },
     { key: 'by', title: t('column.who'), width: 110, cell: ({ by }) => by },
     {
-      key: 'report', title: t('drill.report'), width: 130,
+      key: 'report',
+      title: t('drill.report'),
+      width: 130,
       cell: ({ id }) => (
         <>
-          <Anchor href={`/api/v1/drills/${id}/page`} target="_blank" underline="always">{t('drill.open')}</Anchor>
+          <Anchor href={`/api/v1/drills/${id}/page`} target="_blank" underline="always">
+            {t('drill.open')}
+          </Anchor>
           {' · '}
-          <Anchor href={`/api/v1/drills/${id}`} download={`haechi-drill-${id.slice(0, 8)}.json`} underline="always">JSON</Anchor>
+          <Anchor href={`/api/v1/drills/${id}`} download={`haechi-drill-${id.slice(0, 8)}.json`} underline="always">
+            JSON
+          </Anchor>
         </>
       ),
     },
   ]
-  return <DataTable caption={t('drill.reports')} columns={columns} rows={reports} rowKey={({ id }) => id} minWidth={980} testId="drill-reports" />
+  return (
+    <DataTable
+      caption={t('drill.reports')}
+      columns={columns}
+      rows={reports}
+      rowKey={({ id }) => id}
+      minWidth={980}
+      testId="drill-reports"
+    />
+  )
 }

@@ -25,7 +25,17 @@ const newErrorPage: ErrorPage = { statuses: [502, 503, 504], contentType: 'text/
 
 export function BodyLimitField({ pointer, value, onChange, hint }: Editor<number> & { readonly hint: string }) {
   const { t } = useTranslation()
-  return <TextField mono pointer={pointer} label={t('http.bodyLimit')} hint={hint} value={String(value ?? '')} onChange={(text) => onChange(numberOf(text))} testId="body-limit" />
+  return (
+    <TextField
+      mono
+      pointer={pointer}
+      label={t('http.bodyLimit')}
+      hint={hint}
+      value={String(value ?? '')}
+      onChange={(text) => onChange(numberOf(text))}
+      testId="body-limit"
+    />
+  )
 }
 
 export function ResponseRewriteFields({ pointer, value, onChange }: Editor<Rewrite>) {
@@ -39,7 +49,16 @@ export function ResponseRewriteFields({ pointer, value, onChange }: Editor<Rewri
   return (
     <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
       {(['location', 'cookieDomain', 'cookiePath'] as const).map((field) => (
-        <Lines key={field} pointer={`${pointer}/${field}`} label={t(`http.${field}`)} hint={t(`http.${field}Hint`)} values={rewrite[field]} write={replacementLines} read={replacementsOf} onChange={(next) => put(field, next)} />
+        <Lines
+          key={field}
+          pointer={`${pointer}/${field}`}
+          label={t(`http.${field}`)}
+          hint={t(`http.${field}Hint`)}
+          values={rewrite[field]}
+          write={replacementLines}
+          read={replacementsOf}
+          onChange={(next) => put(field, next)}
+        />
       ))}
       {(['cookieSecure', 'cookieHttpOnly'] as const).map((field) => (
         <ChoiceField
@@ -65,25 +84,56 @@ export function ResponseRewriteFields({ pointer, value, onChange }: Editor<Rewri
 export function ErrorPageFields({ pointer, value: pages = [], onChange }: Editor<ErrorPage[]>) {
   const { t } = useTranslation()
   const { mayEdit } = useEditing()
-  const change = (at: number, fields: Partial<ErrorPage>) => onChange(pages.map((page, index) => (index === at ? { ...page, ...fields } : page)))
+  const change = (at: number, fields: Partial<ErrorPage>) =>
+    onChange(pages.map((page, index) => (index === at ? { ...page, ...fields } : page)))
   return (
     <>
       {pages.map((page, at) => (
         <div key={at} style={{ marginBottom: 12 }}>
           <Group align="flex-end" gap="sm">
-            <ListField pointer={`${pointer}/${at}/statuses`} label={t('http.statuses')} placeholder="503" values={page.statuses.map(String)} onChange={(values) => change(at, { statuses: values.map((text) => numberOf(text) ?? 0) })} />
-            <TextField mono pointer={`${pointer}/${at}/contentType`} label={t('route.contentType')} value={page.contentType} onChange={(contentType) => change(at, { contentType })} />
+            <ListField
+              pointer={`${pointer}/${at}/statuses`}
+              label={t('http.statuses')}
+              placeholder="503"
+              values={page.statuses.map(String)}
+              onChange={(values) => change(at, { statuses: values.map((text) => numberOf(text) ?? 0) })}
+            />
+            <TextField
+              mono
+              pointer={`${pointer}/${at}/contentType`}
+              label={t('route.contentType')}
+              value={page.contentType}
+              onChange={(contentType) => change(at, { contentType })}
+            />
             {mayEdit && (
-              <ActionIcon aria-label={t('http.removePage', { n: at + 1 })} onClick={() => onChange(pages.length === 1 ? undefined : pages.filter((_, index) => index !== at))}>
+              <ActionIcon
+                aria-label={t('http.removePage', { n: at + 1 })}
+                onClick={() => onChange(pages.length === 1 ? undefined : pages.filter((_, index) => index !== at))}
+              >
                 <IconTrash size={16} stroke={1.7} />
               </ActionIcon>
             )}
           </Group>
-          <LongTextField mono apart rows={4} pointer={`${pointer}/${at}/body`} label={t('http.page')} hint={t('http.pageHint')} value={page.body} onChange={(body) => change(at, { body })} />
+          <LongTextField
+            mono
+            apart
+            rows={4}
+            pointer={`${pointer}/${at}/body`}
+            label={t('http.page')}
+            hint={t('http.pageHint')}
+            value={page.body}
+            onChange={(body) => change(at, { body })}
+          />
         </div>
       ))}
       {mayEdit && (
-        <Button variant="default" size="compact-sm" leftSection={<IconPlus size={14} aria-hidden />} onClick={() => onChange([...pages, pages.length === 0 ? newErrorPage : { ...newErrorPage, statuses: [] }])} data-testid="add-error-page">
+        <Button
+          variant="default"
+          size="compact-sm"
+          leftSection={<IconPlus size={14} aria-hidden />}
+          onClick={() => onChange([...pages, pages.length === 0 ? newErrorPage : { ...newErrorPage, statuses: [] }])}
+          data-testid="add-error-page"
+        >
           {t('http.addPage')}
         </Button>
       )}

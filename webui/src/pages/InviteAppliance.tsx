@@ -11,7 +11,13 @@ import { CodeLine, Instant } from '../display/Values.tsx'
 
 const minutes = 60
 
-export function RoleChoice({ role, choose }: { readonly role: 'node' | 'witness'; readonly choose: (role: 'node' | 'witness') => void }) {
+export function RoleChoice({
+  role,
+  choose,
+}: {
+  readonly role: 'node' | 'witness'
+  readonly choose: (role: 'node' | 'witness') => void
+}) {
   const { t } = useTranslation()
   return (
     <Radio.Group label={t('token.role')} value={role} onChange={(value) => choose(value as 'node' | 'witness')}>
@@ -23,7 +29,13 @@ export function RoleChoice({ role, choose }: { readonly role: 'node' | 'witness'
   )
 }
 
-export function InviteAppliance({ wanted, close }: { readonly wanted: 'node' | 'witness'; readonly close: () => void }) {
+export function InviteAppliance({
+  wanted,
+  close,
+}: {
+  readonly wanted: 'node' | 'witness'
+  readonly close: () => void
+}) {
   const { t } = useTranslation()
   const nodes = useOverviewPart((overview) => overview.nodes) ?? []
   const [role, setRole] = useState(wanted)
@@ -51,8 +63,12 @@ export function InviteAppliance({ wanted, close }: { readonly wanted: 'node' | '
         <RoleChoice role={role} choose={setRole} />
         {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="flex-end" gap="xs">
-          <Button variant="default" onClick={close}>{t('action.cancel')}</Button>
-          <Button loading={busy} onClick={() => void create()} data-autofocus data-testid="create-secret">{t('invite.create')}</Button>
+          <Button variant="default" onClick={close}>
+            {t('action.cancel')}
+          </Button>
+          <Button loading={busy} onClick={() => void create()} data-autofocus data-testid="create-secret">
+            {t('invite.create')}
+          </Button>
         </Group>
       </Stack>
     )
@@ -65,12 +81,25 @@ export function InviteAppliance({ wanted, close }: { readonly wanted: 'node' | '
       </Alert>
       <Text fw={600}>{t('invite.press')}</Text>
       <Text fw={600}>{t('invite.type')}</Text>
-      <div><Text size="sm">{t('invite.secret')}</Text><CodeLine text={made.secret} label={t('invite.copySecret')} /></div>
-      <div><Text size="sm">{t('invite.address')}</Text><CodeLine text={made.address} label={t('invite.copyAddress')} /></div>
+      <div>
+        <Text size="sm">{t('invite.secret')}</Text>
+        <CodeLine text={made.secret} label={t('invite.copySecret')} />
+      </div>
+      <div>
+        <Text size="sm">{t('invite.address')}</Text>
+        <CodeLine text={made.address} label={t('invite.copyAddress')} />
+      </div>
       <Text size="sm">{t(`invite.as.${role}`)}</Text>
       <div role="status" data-testid="joining" data-joined={fresh.some(({ voter }) => voter)}>
-        {fresh.length === 0 ? <Status kind="busy">{t('invite.waiting')}</Status>
-        : fresh.map(({ id, voter }) => <Status key={id} kind={voter ? 'ok' : 'busy'}>{t(voter ? 'token.votes' : 'token.joined', { name: id })}</Status>)}
+        {fresh.length === 0 ? (
+          <Status kind="busy">{t('invite.waiting')}</Status>
+        ) : (
+          fresh.map(({ id, voter }) => (
+            <Status key={id} kind={voter ? 'ok' : 'busy'}>
+              {t(voter ? 'token.votes' : 'token.joined', { name: id })}
+            </Status>
+          ))
+        )}
       </div>
       <Group justify="flex-end">
         <Button onClick={close}>{t('action.close')}</Button>

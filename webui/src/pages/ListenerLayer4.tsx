@@ -5,7 +5,16 @@ import type { Listener } from '../../../node/api/types.ts'
 import { DurationField, ListField, NumberField, SwitchField, TextField } from '../draft/Fields.tsx'
 import { FoldingPanel } from '../draft/Fold.tsx'
 
-const fields = ['portEnd', 'memberPort', 'forward', 'proxyProtocol', 'trustedSources', 'udpTimeout', 'udpResponses', 'drainTimeout'] as const
+const fields = [
+  'portEnd',
+  'memberPort',
+  'forward',
+  'proxyProtocol',
+  'trustedSources',
+  'udpTimeout',
+  'udpResponses',
+  'drainTimeout',
+] as const
 type Optional = (typeof fields)[number]
 
 interface Part {
@@ -52,23 +61,79 @@ export function ListenerLayer4({ listener, pointer, set }: Part) {
       ]}
     >
       <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
-        <TextField mono pointer={`${pointer}/portEnd`} label={t('layer4.portEnd')} hint={t('layer4.portEndHint')} value={String(listener.portEnd ?? '')} onChange={(value) => put('portEnd', portOf(value.trim()))} testId="listener-port-end" />
-        <DurationField pointer={`${pointer}/drainTimeout`} label={t('layer4.drain')} hint={t('layer4.drainHint')} value={listener.drainTimeout ?? ''} onChange={(value) => put('drainTimeout', given(value))} />
+        <TextField
+          mono
+          pointer={`${pointer}/portEnd`}
+          label={t('layer4.portEnd')}
+          hint={t('layer4.portEndHint')}
+          value={String(listener.portEnd ?? '')}
+          onChange={(value) => put('portEnd', portOf(value.trim()))}
+          testId="listener-port-end"
+        />
+        <DurationField
+          pointer={`${pointer}/drainTimeout`}
+          label={t('layer4.drain')}
+          hint={t('layer4.drainHint')}
+          value={listener.drainTimeout ?? ''}
+          onChange={(value) => put('drainTimeout', given(value))}
+        />
         {raw && (
-          <SwitchField pointer={`${pointer}/memberPort`} label={t('layer4.samePort')} hint={t('layer4.samePortHint')} value={listener.memberPort === 'same'} onChange={(on) => put('memberPort', on ? 'same' : undefined)} />
+          <SwitchField
+            pointer={`${pointer}/memberPort`}
+            label={t('layer4.samePort')}
+            hint={t('layer4.samePortHint')}
+            value={listener.memberPort === 'same'}
+            onChange={(on) => put('memberPort', on ? 'same' : undefined)}
+          />
         )}
         {(udp || listener.protocol === 'tcp') && (
-          <SwitchField pointer={`${pointer}/forward`} label={t('layer4.nat')} hint={t('layer4.natHint')} value={listener.forward === 'nat'} onChange={(on) => put('forward', on ? 'nat' : undefined)} testId="listener-forward" />
+          <SwitchField
+            pointer={`${pointer}/forward`}
+            label={t('layer4.nat')}
+            hint={t('layer4.natHint')}
+            value={listener.forward === 'nat'}
+            onChange={(on) => put('forward', on ? 'nat' : undefined)}
+            testId="listener-forward"
+          />
         )}
         {udp && (
           <>
-            <DurationField pointer={`${pointer}/udpTimeout`} label={t('layer4.udpTimeout')} hint={t('layer4.udpTimeoutHint')} value={listener.udpTimeout ?? ''} onChange={(value) => put('udpTimeout', given(value))} testId="listener-udp-timeout" />
-            <NumberField pointer={`${pointer}/udpResponses`} label={t('layer4.udpResponses')} hint={t('layer4.udpResponsesHint')} value={listener.udpResponses ?? 0} onChange={(value) => put('udpResponses', value === 0 ? undefined : value)} />
+            <DurationField
+              pointer={`${pointer}/udpTimeout`}
+              label={t('layer4.udpTimeout')}
+              hint={t('layer4.udpTimeoutHint')}
+              value={listener.udpTimeout ?? ''}
+              onChange={(value) => put('udpTimeout', given(value))}
+              testId="listener-udp-timeout"
+            />
+            <NumberField
+              pointer={`${pointer}/udpResponses`}
+              label={t('layer4.udpResponses')}
+              hint={t('layer4.udpResponsesHint')}
+              value={listener.udpResponses ?? 0}
+              onChange={(value) => put('udpResponses', value === 0 ? undefined : value)}
+            />
           </>
         )}
-        {!udp && <SwitchField pointer={`${pointer}/proxyProtocol`} label={t('layer4.accept')} hint={t('layer4.acceptHint')} value={accepts} onChange={trust} testId="listener-proxy-protocol" />}
+        {!udp && (
+          <SwitchField
+            pointer={`${pointer}/proxyProtocol`}
+            label={t('layer4.accept')}
+            hint={t('layer4.acceptHint')}
+            value={accepts}
+            onChange={trust}
+            testId="listener-proxy-protocol"
+          />
+        )}
         {accepts && (
-          <ListField pointer={`${pointer}/trustedSources`} label={t('layer4.trusted')} hint={t('layer4.trustedHint')} placeholder="10.0.0.0/8" values={listener.trustedSources ?? []} onChange={(values) => put('trustedSources', values.length === 0 ? undefined : values)} />
+          <ListField
+            pointer={`${pointer}/trustedSources`}
+            label={t('layer4.trusted')}
+            hint={t('layer4.trustedHint')}
+            placeholder="10.0.0.0/8"
+            values={listener.trustedSources ?? []}
+            onChange={(values) => put('trustedSources', values.length === 0 ? undefined : values)}
+          />
         )}
       </SimpleGrid>
     </FoldingPanel>

@@ -26,7 +26,12 @@ function proposedListener(name: string, document: ConfigurationDocument): Listen
   const pool = document.pools[0]?.name
   const taken = new Set(document.listeners.filter((listener) => listener.vip === vip).map((listener) => listener.port))
   const port = [80, 8080, 8081, 8082, 8083].find((candidate) => !taken.has(candidate)) ?? 8090
-  return { ...newListener(name), port, ...(vip === undefined ? { address: '' } : { vip }), ...(pool === undefined ? {} : { pool }) }
+  return {
+    ...newListener(name),
+    port,
+    ...(vip === undefined ? { address: '' } : { vip }),
+    ...(pool === undefined ? {} : { pool }),
+  }
 }
 
 export function Listeners() {
@@ -35,9 +40,16 @@ export function Listeners() {
   const { edit } = useEditing()
   const [, navigate] = useLocation()
   const [creating, setCreating] = useState(false)
-  const live = new Map((useOverviewPart((overview) => overview.listeners) ?? []).map((listener) => [listener.name, listener]))
+  const live = new Map(
+    (useOverviewPart((overview) => overview.listeners) ?? []).map((listener) => [listener.name, listener]),
+  )
   const create = (
-    <RoleButton role="operator" leftSection={<IconPlus size={15} aria-hidden />} onClick={() => setCreating(true)} testId="new-listener">
+    <RoleButton
+      role="operator"
+      leftSection={<IconPlus size={15} aria-hidden />}
+      onClick={() => setCreating(true)}
+      testId="new-listener"
+    >
       {t('listener.create')}
     </RoleButton>
   )
@@ -45,14 +57,20 @@ export function Listeners() {
     <WithDocument title={t('nav.listeners')}>
       {(document) => {
         const addresses = new Map(document.vips.map((vip) => [vip.name, vip.address]))
-        const pool = (name: string) => <Anchor component={Link} href={`/pools/${name}`}>{name}</Anchor>
+        const pool = (name: string) => (
+          <Anchor component={Link} href={`/pools/${name}`}>
+            {name}
+          </Anchor>
+        )
         const columns: Column<Listener>[] = [
           {
             key: 'name',
             title: t('word.listener'),
             cell: (listener) => (
               <span className="h-inline">
-                <Anchor component={Link} href={`/listeners/${listener.name}`} fw={600}>{listener.name}</Anchor>
+                <Anchor component={Link} href={`/listeners/${listener.name}`} fw={600}>
+                  {listener.name}
+                </Anchor>
                 <DraftMark path={`listeners/${listener.name}`} />
               </span>
             ),
@@ -62,7 +80,13 @@ export function Listeners() {
             title: t('column.address'),
             cell: (listener) => (
               <>
-                <span className="h-mono">{place(listener.vip === undefined ? (listener.address ?? '?') : (addresses.get(listener.vip) ?? '?'), listener.port)}{listener.portEnd === undefined ? '' : `-${listener.portEnd}`}</span>
+                <span className="h-mono">
+                  {place(
+                    listener.vip === undefined ? (listener.address ?? '?') : (addresses.get(listener.vip) ?? '?'),
+                    listener.port,
+                  )}
+                  {listener.portEnd === undefined ? '' : `-${listener.portEnd}`}
+                </span>
                 {listener.vip !== undefined && <span className="h-dim"> {listener.vip}</span>}
               </>
             ),
@@ -73,8 +97,14 @@ export function Listeners() {
             title: t('listener.target'),
             cell: (listener) => (
               <>
-                {listener.pool === undefined ? <span className="h-dim">{t('listener.noPool')}</span> : pool(listener.pool)}
-                {listener.routes.length > 0 && <span className="h-dim"> {t('listener.andRoutes', { count: listener.routes.length })}</span>}
+                {listener.pool === undefined ? (
+                  <span className="h-dim">{t('listener.noPool')}</span>
+                ) : (
+                  pool(listener.pool)
+                )}
+                {listener.routes.length > 0 && (
+                  <span className="h-dim"> {t('listener.andRoutes', { count: listener.routes.length })}</span>
+                )}
               </>
             ),
           },
@@ -84,26 +114,49 @@ export function Listeners() {
             cell: (listener) => {
               const now = live.get(listener.name)
               if (now === undefined) return <Status kind="off">{t('state.notApplied')}</Status>
-              return now.problems.length === 0 ? <Status kind="ok">{t('listener.listening')}</Status> : <Status kind="bad">{now.problems.map(said).join(' · ')}</Status>
+              return now.problems.length === 0 ? (
+                <Status kind="ok">{t('listener.listening')}</Status>
+              ) : (
+                <Status kind="bad">{now.problems.map(said).join(' · ')}</Status>
+              )
             },
           },
-          { key: 'connections', title: t('column.connections'), numeric: true, cell: (listener) => format.count(live.get(listener.name)?.connections ?? 0) },
-          { key: 'requests', title: t('column.requests'), numeric: true, cell: (listener) => <Rate value={live.get(listener.name)?.requestsPerSecond ?? 0} /> },
+          {
+            key: 'connections',
+            title: t('column.connections'),
+            numeric: true,
+            cell: (listener) => format.count(live.get(listener.name)?.connections ?? 0),
+          },
+          {
+            key: 'requests',
+            title: t('column.requests'),
+            numeric: true,
+            cell: (listener) => <Rate value={live.get(listener.name)?.requestsPerSecond ?? 0} />,
+          },
         ]
         return (
           <>
-            <PageHead title={t('nav.listeners')} note={t('listener.note')}>{create}</PageHead>
+            <PageHead title={t('nav.listeners')} note={t('listener.note')}>
+              {create}
+            </PageHead>
             <ReadOnlyNote />
             <Panel flush>
               {document.listeners.length === 0 ? (
-                <EmptyState title={t('listener.none')} next={document.pools.length === 0 ? t('listener.nonePoolFirst') : t('listener.noneNext')}>{create}</EmptyState>
+                <EmptyState
+                  title={t('listener.none')}
+                  next={document.pools.length === 0 ? t('listener.nonePoolFirst') : t('listener.noneNext')}
+                >
+                  {create}
+                </EmptyState>
               ) : (
                 <DataTable
                   caption={t('nav.listeners')}
                   columns={columns}
                   rows={document.listeners}
                   rowKey={(listener) => listener.name}
-                  searchText={(listener) => `${listener.name} ${listener.vip ?? ''} ${listener.address ?? ''} ${listener.port} ${listener.pool ?? ''}`}
+                  searchText={(listener) =>
+                    `${listener.name} ${listener.vip ?? ''} ${listener.address ?? ''} ${listener.port} ${listener.pool ?? ''}`
+                  }
                   minWidth={800}
                   testId="listener-list"
                 />

@@ -15,8 +15,18 @@ import { said } from '../words/said.ts'
 const againMs = 5000
 
 /** `enabled`: at once and again when anything of it changes; else only by `refetch`. */
-export function useTriedMember({ name, healthCheck, tls, sendProxyProtocol }: Pool, { address, port, checkPort }: Member, enabled: boolean) {
-  const pool = { name, healthCheck, ...(tls === undefined ? {} : { tls }), ...(sendProxyProtocol === undefined ? {} : { sendProxyProtocol }), members: [{ name: 'tried', address, port, checkPort }] }
+export function useTriedMember(
+  { name, healthCheck, tls, sendProxyProtocol }: Pool,
+  { address, port, checkPort }: Member,
+  enabled: boolean,
+) {
+  const pool = {
+    name,
+    healthCheck,
+    ...(tls === undefined ? {} : { tls }),
+    ...(sendProxyProtocol === undefined ? {} : { sendProxyProtocol }),
+    members: [{ name: 'tried', address, port, checkPort }],
+  }
   return useQuery({
     queryKey: ['try-member', pool],
     queryFn: ({ signal }) => call<TriedMemberView>('POST', '/try/member', { body: { pool }, signal }),
@@ -28,7 +38,15 @@ export function useTriedMember({ name, healthCheck, tls, sendProxyProtocol }: Po
 }
 
 /** "Try" beside the state of a member, and what came of it. `children`: the state. */
-export function MemberTry({ pool, member, children }: { readonly pool: Pool; readonly member: Member; readonly children: ReactNode }) {
+export function MemberTry({
+  pool,
+  member,
+  children,
+}: {
+  readonly pool: Pool
+  readonly member: Member
+  readonly children: ReactNode
+}) {
   const { t } = useTranslation()
   const failureText = useFailureText()
   const mayTry = useMay('operator')
@@ -38,13 +56,24 @@ export function MemberTry({ pool, member, children }: { readonly pool: Pool; rea
     <>
       <span className="h-inline">
         {children}
-        <Button variant="default" size="compact-xs" loading={tried.isFetching} aria-label={t('member.tryOf', { name: member.name })} onClick={() => void tried.refetch()} data-testid={`try-${member.name}`}>
+        <Button
+          variant="default"
+          size="compact-xs"
+          loading={tried.isFetching}
+          aria-label={t('member.tryOf', { name: member.name })}
+          onClick={() => void tried.refetch()}
+          data-testid={`try-${member.name}`}
+        >
           {t('member.try')}
         </Button>
       </span>
       {!tried.isFetching && (tried.error !== null || tried.data !== undefined) && (
         <Text fz="xs" role="status" data-testid={`tried-${member.name}`}>
-          <Status kind={tried.data?.ok === true ? 'ok' : 'bad'}>{tried.error !== null ? failureText(tried.error) : t('member.tried', { detail: said(tried.data?.detail ?? ''), node: tried.data?.node ?? '' })}</Status>
+          <Status kind={tried.data?.ok === true ? 'ok' : 'bad'}>
+            {tried.error !== null
+              ? failureText(tried.error)
+              : t('member.tried', { detail: said(tried.data?.detail ?? ''), node: tried.data?.node ?? '' })}
+          </Status>
         </Text>
       )}
     </>

@@ -1,7 +1,20 @@
 /** The cluster's nodes: their part in consensus, how they are, and how one joins or leaves. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { ActionIcon, Alert, Button, Group, Modal, NativeSelect, SegmentedControl, SimpleGrid, Stack, Text, TextInput, Tooltip } from '@mantine/core'
+import {
+  ActionIcon,
+  Alert,
+  Button,
+  Group,
+  Modal,
+  NativeSelect,
+  SegmentedControl,
+  SimpleGrid,
+  Stack,
+  Text,
+  TextInput,
+  Tooltip,
+} from '@mantine/core'
 import { IconCrown, IconExternalLink, IconPlus, IconTrash } from '@tabler/icons-react'
 import type { ClusterOverview, JoinToken, NodeView } from '../../../node/api/types.ts'
 import { call } from '../api/client.ts'
@@ -36,19 +49,44 @@ export function Nodes() {
   return (
     <>
       <PageHead title={t('nav.nodes')} note={t('node.note')}>
-        <RoleButton role="administrator" leftSection={<IconPlus size={15} aria-hidden />} onClick={() => setAdding(true)} testId="new-token">
+        <RoleButton
+          role="administrator"
+          leftSection={<IconPlus size={15} aria-hidden />}
+          onClick={() => setAdding(true)}
+          testId="new-token"
+        >
           {t('node.add')}
         </RoleButton>
       </PageHead>
       <AnchorNotice view={status.data?.dynamicQuorum} />
       <Panel flush>
-        {status.data !== undefined ? <List overview={status.data} />
-        : status.error !== null ? <FailureNote error={status.error} retry={() => void status.refetch()} />
-        : <Waiting />}
+        {status.data !== undefined ? (
+          <List overview={status.data} />
+        ) : status.error !== null ? (
+          <FailureNote error={status.error} retry={() => void status.refetch()} />
+        ) : (
+          <Waiting />
+        )}
       </Panel>
       <Traffic series="node" />
-      <Panel title={t('authority.title')} actions={<Button component="a" variant="default" size="compact-sm" href="/api/v1/authority" download="haechi-ca.pem" data-testid="authority">{t('authority.download')}</Button>}>
-        <Text c="dimmed" mb="sm">{t('authority.text')}</Text>
+      <Panel
+        title={t('authority.title')}
+        actions={
+          <Button
+            component="a"
+            variant="default"
+            size="compact-sm"
+            href="/api/v1/authority"
+            download="haechi-ca.pem"
+            data-testid="authority"
+          >
+            {t('authority.download')}
+          </Button>
+        }
+      >
+        <Text c="dimmed" mb="sm">
+          {t('authority.text')}
+        </Text>
         <OwnCertificate />
       </Panel>
       <AddNode opened={adding} close={() => setAdding(false)} />
@@ -61,7 +99,8 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
   const format = useFormat()
   const mayRemove = useMay('administrator')
   const [removing, setRemoving] = useState<NodeView>()
-  const memory = (bytes: number | undefined) => (bytes === undefined || bytes === 0 ? '–' : <Unit {...format.memory(bytes)} />)
+  const memory = (bytes: number | undefined) =>
+    bytes === undefined || bytes === 0 ? '–' : <Unit {...format.memory(bytes)} />
   const columns: Column<NodeView>[] = [
     {
       key: 'id',
@@ -81,23 +120,56 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
       title: t('node.raft'),
       cell: (node) => (
         <span className="h-inline">
-          {node.leader ? <span className="h-nowrap"><IconCrown size={14} aria-hidden className="h-status-info" /> {t('node.leader')}</span> : node.voter ? t('node.follower') : t('node.learner')}
+          {node.leader ? (
+            <span className="h-nowrap">
+              <IconCrown size={14} aria-hidden className="h-status-info" /> {t('node.leader')}
+            </span>
+          ) : node.voter ? (
+            t('node.follower')
+          ) : (
+            t('node.learner')
+          )}
           {node.role === 'witness' && <span className="h-tag">{t('node.witness')}</span>}
         </span>
       ),
     },
     { key: 'state', title: t('column.state'), cell: (node) => <NodeState node={node} revision={overview.revision} /> },
-    { key: 'heard', title: t('node.heard'), numeric: true, cell: (node) => (node.self ? '–' : node.lastHeardAgoMs === null ? t('node.never') : t('node.ago', { span: format.span(node.lastHeardAgoMs) })) },
+    {
+      key: 'heard',
+      title: t('node.heard'),
+      numeric: true,
+      cell: (node) =>
+        node.self
+          ? '–'
+          : node.lastHeardAgoMs === null
+            ? t('node.never')
+            : t('node.ago', { span: format.span(node.lastHeardAgoMs) }),
+    },
     {
       key: 'paths',
-      title: <Tooltip label={t('node.pathsHint')}><span tabIndex={0}>{t('node.paths')}</span></Tooltip>,
-      cell: (node) => (node.paths === undefined || node.paths.length === 0 ? '–' : node.paths.map(({ name, address, up, lastHeardAgoMs, roundTripMs }) => (
-        <div key={`${name} ${address}`}>
-          <Status kind={up ? 'ok' : 'bad'}>{name}</Status> <span className="h-dim">{up ? `${roundTripMs.toFixed(1)} ms` : t('node.ago', { span: format.span(lastHeardAgoMs) })}</span>
-        </div>
-      ))),
+      title: (
+        <Tooltip label={t('node.pathsHint')}>
+          <span tabIndex={0}>{t('node.paths')}</span>
+        </Tooltip>
+      ),
+      cell: (node) =>
+        node.paths === undefined || node.paths.length === 0
+          ? '–'
+          : node.paths.map(({ name, address, up, lastHeardAgoMs, roundTripMs }) => (
+              <div key={`${name} ${address}`}>
+                <Status kind={up ? 'ok' : 'bad'}>{name}</Status>{' '}
+                <span className="h-dim">
+                  {up ? `${roundTripMs.toFixed(1)} ms` : t('node.ago', { span: format.span(lastHeardAgoMs) })}
+                </span>
+              </div>
+            )),
     },
-    { key: 'revision', title: t('node.revision'), numeric: true, cell: (node) => (node.role === 'witness' ? '–' : (node.report?.revisionInForce ?? '–')) },
+    {
+      key: 'revision',
+      title: t('node.revision'),
+      numeric: true,
+      cell: (node) => (node.role === 'witness' ? '–' : (node.report?.revisionInForce ?? '–')),
+    },
     {
       key: 'log',
       title: t('node.position'),
@@ -109,14 +181,22 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
         return (
           <>
             {format.count(at)}
-            {lag !== null && <div className={lag > worthNoticing ? 'h-status-warn' : 'h-dim'}>{t('node.behindBy', { count: lag })}</div>}
+            {lag !== null && (
+              <div className={lag > worthNoticing ? 'h-status-warn' : 'h-dim'}>
+                {t('node.behindBy', { count: lag })}
+              </div>
+            )}
           </>
         )
       },
     },
     {
       key: 'memory',
-      title: <Tooltip label={t('node.memoryHint')}><span tabIndex={0}>{t('node.memory')}</span></Tooltip>,
+      title: (
+        <Tooltip label={t('node.memoryHint')}>
+          <span tabIndex={0}>{t('node.memory')}</span>
+        </Tooltip>
+      ),
       numeric: true,
       cell: (node) => (
         <>
@@ -127,11 +207,21 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
     },
     {
       key: 'gap',
-      title: <Tooltip label={t('node.gapHint')}><span tabIndex={0}>{t('node.gap')}</span></Tooltip>,
+      title: (
+        <Tooltip label={t('node.gapHint')}>
+          <span tabIndex={0}>{t('node.gap')}</span>
+        </Tooltip>
+      ),
       numeric: true,
-      cell: (node) => (node.report === null ? '–' : <Unit value={format.count(Math.round(node.report.heartLoopGapMs))} unit="ms" />),
+      cell: (node) =>
+        node.report === null ? '–' : <Unit value={format.count(Math.round(node.report.heartLoopGapMs))} unit="ms" />,
     },
-    { key: 'up', title: t('node.running'), numeric: true, cell: (node) => (node.report === null ? '–' : <Since at={node.report.startedEpochMs} />) },
+    {
+      key: 'up',
+      title: t('node.running'),
+      numeric: true,
+      cell: (node) => (node.report === null ? '–' : <Since at={node.report.startedEpochMs} />),
+    },
     { key: 'version', title: t('node.version'), cell: (node) => node.report?.version ?? '–' },
     {
       key: 'tools',
@@ -140,12 +230,20 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
         <Group gap={2} wrap="nowrap" justify="flex-end">
           {!node.self && node.apiAddress !== '' && node.role === 'node' && (
             <Tooltip label={t('node.console', { name: node.id })}>
-              <ActionIcon component="a" href={consoleOf(node.apiAddress)} aria-label={t('node.console', { name: node.id })}><IconExternalLink size={16} stroke={1.7} /></ActionIcon>
+              <ActionIcon
+                component="a"
+                href={consoleOf(node.apiAddress)}
+                aria-label={t('node.console', { name: node.id })}
+              >
+                <IconExternalLink size={16} stroke={1.7} />
+              </ActionIcon>
             </Tooltip>
           )}
           {mayRemove && (
             <Tooltip label={t('node.removeOf', { name: node.id })}>
-              <ActionIcon aria-label={t('node.removeOf', { name: node.id })} onClick={() => setRemoving(node)}><IconTrash size={16} stroke={1.7} /></ActionIcon>
+              <ActionIcon aria-label={t('node.removeOf', { name: node.id })} onClick={() => setRemoving(node)}>
+                <IconTrash size={16} stroke={1.7} />
+              </ActionIcon>
             </Tooltip>
           )}
         </Group>
@@ -163,7 +261,11 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
         rowKey={(node) => node.id}
         minWidth={980}
         testId="node-list"
-        below={(node) => (node.report !== null && node.report.degraded !== '' ? <Status kind="warn">{said(node.report.degraded)}</Status> : null)}
+        below={(node) =>
+          node.report !== null && node.report.degraded !== '' ? (
+            <Status kind="warn">{said(node.report.degraded)}</Status>
+          ) : null
+        }
       />
       <Confirm
         opened={removing !== undefined}
@@ -178,8 +280,16 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
         close={() => setRemoving(undefined)}
       >
         <Text>{t('node.removeText')}</Text>
-        <Text>{t('node.removeQuorum', { after, majority: Math.floor(after / 2) + 1, spare: Math.max(0, Math.ceil(after / 2) - 1) })}</Text>
-        {overview.pair?.state === 'alone' && removing?.self === false && <Status kind="warn">{t('node.removeLost', { name: removing.id })}</Status>}
+        <Text>
+          {t('node.removeQuorum', {
+            after,
+            majority: Math.floor(after / 2) + 1,
+            spare: Math.max(0, Math.ceil(after / 2) - 1),
+          })}
+        </Text>
+        {overview.pair?.state === 'alone' && removing?.self === false && (
+          <Status kind="warn">{t('node.removeLost', { name: removing.id })}</Status>
+        )}
         {removing?.leader === true && <Status kind="warn">{t('node.removeLeader')}</Status>}
       </Confirm>
     </>
@@ -191,10 +301,24 @@ const lifetimes = [15, 60, 240, 1440]
 const dataDirectory = '/var/lib/haechi'
 
 /** `role`: as what the new machine joins, unless one chooses otherwise. */
-export function AddNode({ opened, close, role = 'node' }: { readonly opened: boolean; readonly close: () => void; readonly role?: 'node' | 'witness' }) {
+export function AddNode({
+  opened,
+  close,
+  role = 'node',
+}: {
+  readonly opened: boolean
+  readonly close: () => void
+  readonly role?: 'node' | 'witness'
+}) {
   const { t } = useTranslation()
   return (
-    <Modal opened={opened} onClose={close} title={t('node.add')} size={680} closeButtonProps={{ 'aria-label': t('action.close') }}>
+    <Modal
+      opened={opened}
+      onClose={close}
+      title={t('node.add')}
+      size={680}
+      closeButtonProps={{ 'aria-label': t('action.close') }}
+    >
       {opened && <Invite close={close} wanted={role} />}
     </Modal>
   )
@@ -206,7 +330,9 @@ function OwnCertificate() {
   const { document, edit } = useEditing()
   const { data = [] } = useCertificates()
   const chosen = document?.console?.certificate ?? ''
-  const names = [...new Set([...data.filter(({ kind }) => kind === 'key-pair').map(({ name }) => name), chosen])].filter((name) => name !== '').sort()
+  const names = [...new Set([...data.filter(({ kind }) => kind === 'key-pair').map(({ name }) => name), chosen])]
+    .filter((name) => name !== '')
+    .sort()
   return (
     <div style={{ maxWidth: 420 }}>
       <ChoiceField
@@ -215,7 +341,11 @@ function OwnCertificate() {
         hint={t('authority.ownHint')}
         value={chosen}
         choices={[{ value: '', label: t('authority.ofCluster') }, ...names.map((value) => ({ value, label: value }))]}
-        onChange={(certificate) => edit('/console/certificate', (old) => withOptional(old, 'console', certificate === '' ? undefined : { certificate }))}
+        onChange={(certificate) =>
+          edit('/console/certificate', (old) =>
+            withOptional(old, 'console', certificate === '' ? undefined : { certificate }),
+          )
+        }
         testId="console-certificate"
       />
     </div>
@@ -233,7 +363,9 @@ function Joining({ name }: { readonly name: string }) {
   const node = useOverviewPart((overview) => overview.nodes.find(({ id }) => id === name))
   return (
     <div role="status" data-testid="joining" data-joined={node?.voter === true}>
-      <Status kind={node?.voter === true ? 'ok' : 'busy'}>{t(node === undefined ? 'token.waiting' : node.voter ? 'token.votes' : 'token.joined', { name })}</Status>
+      <Status kind={node?.voter === true ? 'ok' : 'busy'}>
+        {t(node === undefined ? 'token.waiting' : node.voter ? 'token.votes' : 'token.joined', { name })}
+      </Status>
     </div>
   )
 }
@@ -241,7 +373,9 @@ function Joining({ name }: { readonly name: string }) {
 /** Machines of one kind as a rule: what this one is comes first. */
 function Invite(props: { readonly close: () => void; readonly wanted: 'node' | 'witness' }) {
   const { t } = useTranslation()
-  const isAppliance = useOverviewPart((overview) => overview.nodes.some(({ self, report }) => self && report?.appliance !== undefined)) ?? false
+  const isAppliance =
+    useOverviewPart((overview) => overview.nodes.some(({ self, report }) => self && report?.appliance !== undefined)) ??
+    false
   const [kind, setKind] = useState(isAppliance ? 'appliance' : 'other')
   return (
     <Stack gap="sm">
@@ -249,7 +383,10 @@ function Invite(props: { readonly close: () => void; readonly wanted: 'node' | '
         aria-label={t('invite.kind')}
         value={kind}
         onChange={setKind}
-        data={[{ value: 'appliance', label: t('invite.appliance') }, { value: 'other', label: t('invite.other') }]}
+        data={[
+          { value: 'appliance', label: t('invite.appliance') },
+          { value: 'other', label: t('invite.other') },
+        ]}
       />
       {kind === 'appliance' ? <InviteAppliance {...props} /> : <AddNodeBody {...props} />}
     </Stack>
@@ -268,7 +405,14 @@ function AddNodeBody({ close, wanted }: { readonly close: () => void; readonly w
   const [busy, setBusy] = useState(false)
 
   const taken = nodes.some((node) => node.id === name)
-  const nameFault = name === '' ? undefined : !isName(name) ? t('check.name') : taken ? t('check.duplicateName', { value: name }) : undefined
+  const nameFault =
+    name === ''
+      ? undefined
+      : !isName(name)
+        ? t('check.name')
+        : taken
+          ? t('check.duplicateName', { value: name })
+          : undefined
   const addressFault = address === '' || isAddress(address) ? undefined : t('check.address')
   const ready = name !== '' && address !== '' && nameFault === undefined && addressFault === undefined
   // The new machine listens on the ports that this node uses.
@@ -296,7 +440,10 @@ function AddNodeBody({ close, wanted }: { readonly close: () => void; readonly w
         <Text fw={600}>{t('token.step')}</Text>
         <CodeLine text={join} label={t('token.copyCommand')} />
         <Text fw={600}>{t('token.start')}</Text>
-        <CodeLine text={`haechi ${role === 'node' ? 'start' : 'witness'} --dir ${dataDirectory}`} label={t('token.copyStart')} />
+        <CodeLine
+          text={`haechi ${role === 'node' ? 'start' : 'witness'} --dir ${dataDirectory}`}
+          label={t('token.copyStart')}
+        />
         <Joining name={name} />
         <Group justify="flex-end">
           <Button onClick={close}>{t('action.close')}</Button>
@@ -315,19 +462,45 @@ function AddNodeBody({ close, wanted }: { readonly close: () => void; readonly w
         <Text c="dimmed">{t('token.note')}</Text>
         <RoleChoice role={role} choose={setRole} />
         <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
-          <TextInput label={t('token.name')} description={t('field.nameHint')} error={nameFault} value={name} onChange={(event) => setName(event.currentTarget.value)} autoComplete="off" spellCheck={false} data-autofocus data-testid="node-name" />
-          <TextInput label={t('token.address')} description={t('token.addressHint')} error={addressFault} value={address} onChange={(event) => setAddress(event.currentTarget.value.trim())} autoComplete="off" spellCheck={false} data-testid="node-address" />
+          <TextInput
+            label={t('token.name')}
+            description={t('field.nameHint')}
+            error={nameFault}
+            value={name}
+            onChange={(event) => setName(event.currentTarget.value)}
+            autoComplete="off"
+            spellCheck={false}
+            data-autofocus
+            data-testid="node-name"
+          />
+          <TextInput
+            label={t('token.address')}
+            description={t('token.addressHint')}
+            error={addressFault}
+            value={address}
+            onChange={(event) => setAddress(event.currentTarget.value.trim())}
+            autoComplete="off"
+            spellCheck={false}
+            data-testid="node-address"
+          />
         </SimpleGrid>
         <NativeSelect
           label={t('token.lifetime')}
           value={String(ttlMinutes)}
           onChange={(event) => setTtlMinutes(Number(event.currentTarget.value))}
-          data={lifetimes.map((minutes) => ({ value: String(minutes), label: minutes < 60 ? t('token.minutes', { count: minutes }) : t('token.hours', { count: minutes / 60 }) }))}
+          data={lifetimes.map((minutes) => ({
+            value: String(minutes),
+            label: minutes < 60 ? t('token.minutes', { count: minutes }) : t('token.hours', { count: minutes / 60 }),
+          }))}
         />
         {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="flex-end" gap="xs">
-          <Button variant="default" onClick={close}>{t('action.cancel')}</Button>
-          <Button type="submit" disabled={!ready} loading={busy} data-testid="create-token">{t('token.create')}</Button>
+          <Button variant="default" onClick={close}>
+            {t('action.cancel')}
+          </Button>
+          <Button type="submit" disabled={!ready} loading={busy} data-testid="create-token">
+            {t('token.create')}
+          </Button>
         </Group>
       </Stack>
     </form>

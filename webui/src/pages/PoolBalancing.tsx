@@ -9,7 +9,14 @@ import { editPool, withOptional } from '../draft/operations.ts'
 
 type Hash = NonNullable<Pool['hash']>
 
-const balances = ['round-robin', 'least-connections', 'random-two-choices', 'least-response-time', 'hash', 'first-available'] as const
+const balances = [
+  'round-robin',
+  'least-connections',
+  'random-two-choices',
+  'least-response-time',
+  'hash',
+  'first-available',
+] as const
 const inputs = ['source', 'uri', 'path', 'header', 'cookie'] as const
 const defaultHash: Hash = { on: 'source', balanceFactor: 0 }
 
@@ -23,7 +30,8 @@ export function BalanceFields({ pool, pointer }: { readonly pool: Pool; readonly
     put('balance', (before) => {
       // What the other algorithms do not look at goes: it would be refused.
       const hashed = balance === 'hash' ? before : withOptional(before, 'hash', undefined)
-      const kept = balance === 'hash' || balance === 'first-available' ? withOptional(hashed, 'dynamicWeights', undefined) : hashed
+      const kept =
+        balance === 'hash' || balance === 'first-available' ? withOptional(hashed, 'dynamicWeights', undefined) : hashed
       return { ...(balance === 'first-available' ? withOptional(kept, 'slowStart', undefined) : kept), balance }
     })
   const chooseInput = (on: Hash['on']) => {
@@ -51,9 +59,23 @@ export function BalanceFields({ pool, pointer }: { readonly pool: Pool; readonly
             onChange={(value) => chooseInput(value as Hash['on'])}
           />
           {(hash.on === 'header' || hash.on === 'cookie') && (
-            <TextField mono pointer={`${pointer}/hash/name`} label={t(hash.on === 'header' ? 'balance.headerName' : 'balance.cookieName')} hint={t('balance.nameHint')} value={hash.name ?? ''} onChange={(name) => putHash('name', { ...hash, name: name.trim() })} />
+            <TextField
+              mono
+              pointer={`${pointer}/hash/name`}
+              label={t(hash.on === 'header' ? 'balance.headerName' : 'balance.cookieName')}
+              hint={t('balance.nameHint')}
+              value={hash.name ?? ''}
+              onChange={(name) => putHash('name', { ...hash, name: name.trim() })}
+            />
           )}
-          <NumberField pointer={`${pointer}/hash/balanceFactor`} label={t('balance.factor')} hint={t('balance.factorHint')} unit="%" value={hash.balanceFactor} onChange={(balanceFactor) => putHash('balanceFactor', { ...hash, balanceFactor })} />
+          <NumberField
+            pointer={`${pointer}/hash/balanceFactor`}
+            label={t('balance.factor')}
+            hint={t('balance.factorHint')}
+            unit="%"
+            value={hash.balanceFactor}
+            onChange={(balanceFactor) => putHash('balanceFactor', { ...hash, balanceFactor })}
+          />
         </>
       ) : pool.balance === 'first-available' ? null : (
         <SwitchField
@@ -61,7 +83,9 @@ export function BalanceFields({ pool, pointer }: { readonly pool: Pool; readonly
           label={t('balance.dynamic')}
           hint={t('balance.dynamicHint')}
           value={pool.dynamicWeights ?? false}
-          onChange={(value) => put('dynamicWeights', (before) => withOptional(before, 'dynamicWeights', value ? true : undefined))}
+          onChange={(value) =>
+            put('dynamicWeights', (before) => withOptional(before, 'dynamicWeights', value ? true : undefined))
+          }
         />
       )}
       <NumberField
@@ -69,7 +93,9 @@ export function BalanceFields({ pool, pointer }: { readonly pool: Pool; readonly
         label={t('balance.minimum')}
         hint={t('balance.minimumHint')}
         value={pool.minimumMembers ?? 1}
-        onChange={(value) => put('minimumMembers', (before) => withOptional(before, 'minimumMembers', value === 1 ? undefined : value))}
+        onChange={(value) =>
+          put('minimumMembers', (before) => withOptional(before, 'minimumMembers', value === 1 ? undefined : value))
+        }
       />
     </>
   )
@@ -81,9 +107,13 @@ export function MemberShares({ pool, pointer }: { readonly pool: Pool; readonly 
   const { edit } = useEditing()
   if (pool.members.length === 0) return null
   const put = <K extends keyof Member>(at: number, field: K, value: Member[K] | undefined) =>
-    edit(`${pointer}/members/${at}/${field}`, editPool(pool.name, (before) => ({
-      ...before, members: before.members.map((member, index) => (index === at ? withOptional(member, field, value) : member)),
-    })))
+    edit(
+      `${pointer}/members/${at}/${field}`,
+      editPool(pool.name, (before) => ({
+        ...before,
+        members: before.members.map((member, index) => (index === at ? withOptional(member, field, value) : member)),
+      })),
+    )
   const indexed = pool.members.map((member, at) => ({ member, at }))
   type Row = (typeof indexed)[number]
   const columns: Column<Row>[] = [
@@ -93,7 +123,13 @@ export function MemberShares({ pool, pointer }: { readonly pool: Pool; readonly 
       title: t('member.limit'),
       width: '25%',
       cell: ({ member, at }) => (
-        <NumberField inTable pointer={`${pointer}/members/${at}/maxConnections`} label={t('member.limitOf', { name: member.name })} value={member.maxConnections ?? 0} onChange={(value) => put(at, 'maxConnections', value === 0 ? undefined : value)} />
+        <NumberField
+          inTable
+          pointer={`${pointer}/members/${at}/maxConnections`}
+          label={t('member.limitOf', { name: member.name })}
+          value={member.maxConnections ?? 0}
+          onChange={(value) => put(at, 'maxConnections', value === 0 ? undefined : value)}
+        />
       ),
     },
     {
@@ -101,7 +137,13 @@ export function MemberShares({ pool, pointer }: { readonly pool: Pool; readonly 
       title: t('member.priority'),
       width: '20%',
       cell: ({ member, at }) => (
-        <NumberField inTable pointer={`${pointer}/members/${at}/priority`} label={t('member.priorityOf', { name: member.name })} value={member.priority ?? 0} onChange={(value) => put(at, 'priority', value === 0 ? undefined : value)} />
+        <NumberField
+          inTable
+          pointer={`${pointer}/members/${at}/priority`}
+          label={t('member.priorityOf', { name: member.name })}
+          value={member.priority ?? 0}
+          onChange={(value) => put(at, 'priority', value === 0 ? undefined : value)}
+        />
       ),
     },
     {
@@ -109,7 +151,13 @@ export function MemberShares({ pool, pointer }: { readonly pool: Pool; readonly 
       title: t('member.backup'),
       width: '20%',
       cell: ({ member, at }) => (
-        <SwitchField inTable pointer={`${pointer}/members/${at}/backup`} label={t('member.backupOf', { name: member.name })} value={member.backup ?? false} onChange={(value) => put(at, 'backup', value ? true : undefined)} />
+        <SwitchField
+          inTable
+          pointer={`${pointer}/members/${at}/backup`}
+          label={t('member.backupOf', { name: member.name })}
+          value={member.backup ?? false}
+          onChange={(value) => put(at, 'backup', value ? true : undefined)}
+        />
       ),
     },
   ]
@@ -119,14 +167,23 @@ export function MemberShares({ pool, pointer }: { readonly pool: Pool; readonly 
       note={t('member.sharesNote')}
       flush
       testId="member-shares"
-      pointers={pool.members.flatMap((_, at) => ['maxConnections', 'priority', 'backup'].map((field) => `${pointer}/members/${at}/${field}`))}
+      pointers={pool.members.flatMap((_, at) =>
+        ['maxConnections', 'priority', 'backup'].map((field) => `${pointer}/members/${at}/${field}`),
+      )}
       holds={[
         pool.members.some(({ maxConnections }) => maxConnections !== undefined) && t('member.limit'),
         pool.members.some(({ priority }) => priority !== undefined) && t('member.priority'),
         pool.members.some(({ backup }) => backup === true) && t('member.backup'),
       ]}
     >
-      <DataTable caption={t('member.shares')} columns={columns} rows={indexed} rowKey={({ at }) => String(at)} minWidth={560} testId="member-shares-editor" />
+      <DataTable
+        caption={t('member.shares')}
+        columns={columns}
+        rows={indexed}
+        rowKey={({ at }) => String(at)}
+        minWidth={560}
+        testId="member-shares-editor"
+      />
     </FoldingPanel>
   )
 }

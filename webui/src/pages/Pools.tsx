@@ -30,7 +30,12 @@ export function Pools() {
   const [opened, setOpened] = useState<ReadonlySet<string>>(new Set())
   const live = new Map((useOverviewPart((overview) => overview.pools) ?? []).map((pool) => [pool.name, pool]))
   const create = (
-    <RoleButton role="operator" leftSection={<IconPlus size={15} aria-hidden />} onClick={() => setCreating(true)} testId="new-pool">
+    <RoleButton
+      role="operator"
+      leftSection={<IconPlus size={15} aria-hidden />}
+      onClick={() => setCreating(true)}
+      testId="new-pool"
+    >
       {t('pool.create')}
     </RoleButton>
   )
@@ -44,12 +49,23 @@ export function Pools() {
             cell: (pool) => (
               <span className="h-inline">
                 <UnstyledButton
-                  aria-expanded={opened.has(pool.name)} aria-label={t('pool.members', { name: pool.name })} className="h-toggle" data-testid={`open-${pool.name}`}
-                  onClick={() => setOpened((before) => (before.has(pool.name) ? new Set([...before].filter((name) => name !== pool.name)) : new Set([...before, pool.name])))}
+                  aria-expanded={opened.has(pool.name)}
+                  aria-label={t('pool.members', { name: pool.name })}
+                  className="h-toggle"
+                  data-testid={`open-${pool.name}`}
+                  onClick={() =>
+                    setOpened((before) =>
+                      before.has(pool.name)
+                        ? new Set([...before].filter((name) => name !== pool.name))
+                        : new Set([...before, pool.name]),
+                    )
+                  }
                 >
                   {opened.has(pool.name) ? <IconChevronDown size={15} /> : <IconChevronRight size={15} />}
                 </UnstyledButton>
-                <Anchor component={Link} href={`/pools/${pool.name}`} fw={600}>{pool.name}</Anchor>
+                <Anchor component={Link} href={`/pools/${pool.name}`} fw={600}>
+                  {pool.name}
+                </Anchor>
                 <DraftMark path={`pools/${pool.name}`} />
               </span>
             ),
@@ -59,7 +75,11 @@ export function Pools() {
             title: t('pool.health'),
             cell: (pool) => {
               const now = live.get(pool.name)
-              return now === undefined ? <Status kind="off">{t('state.notApplied')}</Status> : <PoolState up={now.up} members={now.members.length} />
+              return now === undefined ? (
+                <Status kind="off">{t('state.notApplied')}</Status>
+              ) : (
+                <PoolState up={now.up} members={now.members.length} />
+              )
             },
           },
           { key: 'balance', title: t('pool.balance'), cell: (pool) => t(`balance.${pool.balance}`) },
@@ -69,7 +89,12 @@ export function Pools() {
             cell: (pool) => {
               const probe = pool.healthCheck
               if (probe.type === 'none') return <span className="h-dim">{t('probe.none')}</span>
-              const what = probe.type === 'http' || probe.type === 'https' ? probe.path : probe.type === 'script' ? (probe.script ?? '') : ''
+              const what =
+                probe.type === 'http' || probe.type === 'https'
+                  ? probe.path
+                  : probe.type === 'script'
+                    ? (probe.script ?? '')
+                    : ''
               return `${t(`probe.${probe.type}`)} ${what} · ${t('probe.every', { interval: probe.interval })}`
             },
           },
@@ -78,34 +103,68 @@ export function Pools() {
             title: t('pool.usedBy'),
             cell: (pool) => {
               const names = users?.get(pool.name) ?? []
-              return names.length === 0 ? <span className="h-dim">{t('pool.unused')}</span> : names.map((name, at) => (
-                <span key={name}>{at > 0 && ', '}<Anchor component={Link} href={`/listeners/${name}`}>{name}</Anchor></span>
-              ))
+              return names.length === 0 ? (
+                <span className="h-dim">{t('pool.unused')}</span>
+              ) : (
+                names.map((name, at) => (
+                  <span key={name}>
+                    {at > 0 && ', '}
+                    <Anchor component={Link} href={`/listeners/${name}`}>
+                      {name}
+                    </Anchor>
+                  </span>
+                ))
+              )
             },
           },
-          { key: 'active', title: t('column.active'), numeric: true, cell: (pool) => format.count(live.get(pool.name)?.active ?? 0) },
-          { key: 'requests', title: t('column.requests'), numeric: true, cell: (pool) => <Rate value={live.get(pool.name)?.requestsPerSecond ?? 0} /> },
-          { key: 'latency', title: <span title={t('observe.latencyHint')}>{t('observe.latency')}</span>, numeric: true, cell: (pool) => <Latency of={live.get(pool.name)?.latency ?? null} /> },
+          {
+            key: 'active',
+            title: t('column.active'),
+            numeric: true,
+            cell: (pool) => format.count(live.get(pool.name)?.active ?? 0),
+          },
+          {
+            key: 'requests',
+            title: t('column.requests'),
+            numeric: true,
+            cell: (pool) => <Rate value={live.get(pool.name)?.requestsPerSecond ?? 0} />,
+          },
+          {
+            key: 'latency',
+            title: <span title={t('observe.latencyHint')}>{t('observe.latency')}</span>,
+            numeric: true,
+            cell: (pool) => <Latency of={live.get(pool.name)?.latency ?? null} />,
+          },
         ]
         return (
           <>
-            <PageHead title={t('nav.pools')} note={t('pool.note')}>{create}</PageHead>
+            <PageHead title={t('nav.pools')} note={t('pool.note')}>
+              {create}
+            </PageHead>
             <ReadOnlyNote />
             <Panel flush>
               {document.pools.length === 0 ? (
-                <EmptyState title={t('pool.none')} next={t('pool.noneNext')}>{create}</EmptyState>
+                <EmptyState title={t('pool.none')} next={t('pool.noneNext')}>
+                  {create}
+                </EmptyState>
               ) : (
                 <DataTable
                   caption={t('nav.pools')}
                   columns={columns}
                   rows={document.pools}
                   rowKey={(pool) => pool.name}
-                  searchText={(pool) => `${pool.name} ${pool.members.map((member) => `${member.name} ${member.address}`).join(' ')}`}
+                  searchText={(pool) =>
+                    `${pool.name} ${pool.members.map((member) => `${member.name} ${member.address}`).join(' ')}`
+                  }
                   minWidth={760}
                   pageSize={25}
                   below={({ name }) => {
                     const [inForce, now] = [current?.document.pools.find((pool) => pool.name === name), live.get(name)]
-                    return opened.has(name) && inForce !== undefined && now !== undefined && <MemberSteps pool={inForce} live={now} />
+                    return (
+                      opened.has(name) &&
+                      inForce !== undefined &&
+                      now !== undefined && <MemberSteps pool={inForce} live={now} />
+                    )
                   }}
                   testId="pool-list"
                 />

@@ -34,17 +34,19 @@ export function ProtocolFields({ check, pointer, change }: CheckProps) {
     change(`${pointer}/${field}`, (before) => withOptional(before, field, value))
   return (
     <>
-      {(['user', 'password', 'database'] as const).filter((field) => probeUses(check.type, field)).map((field) => (
-        <TextField
-          key={field}
-          secret={field === 'password'}
-          pointer={`${pointer}/${field}`}
-          label={t(`protocolCheck.${field}`)}
-          hint={t(`protocolCheck.${field}Hint`)}
-          value={check[field] ?? ''}
-          onChange={(value) => put(field, given(value))}
-        />
-      ))}
+      {(['user', 'password', 'database'] as const)
+        .filter((field) => probeUses(check.type, field))
+        .map((field) => (
+          <TextField
+            key={field}
+            secret={field === 'password'}
+            pointer={`${pointer}/${field}`}
+            label={t(`protocolCheck.${field}`)}
+            hint={t(`protocolCheck.${field}Hint`)}
+            value={check[field] ?? ''}
+            onChange={(value) => put(field, given(value))}
+          />
+        ))}
       {probeUses(check.type, 'role') && (
         <ChoiceField
           pointer={`${pointer}/role`}
@@ -78,7 +80,8 @@ export function CheckSteps({ check, pointer, change }: CheckProps) {
   // `send` and `expect` cannot stay beside steps, so they become the first one.
   const add = () =>
     change(`${pointer}/steps`, ({ send = '', expect = '', ...rest }) => ({
-      ...rest, steps: [...steps, { ...(send === '' ? {} : { send }), ...(expect === '' ? {} : { expect }) }],
+      ...rest,
+      steps: [...steps, { ...(send === '' ? {} : { send }), ...(expect === '' ? {} : { expect }) }],
     }))
   return (
     <FoldingPart
@@ -98,12 +101,27 @@ export function CheckSteps({ check, pointer, change }: CheckProps) {
                 label={t(`protocolCheck.${field}`)}
                 hint={t(field === 'pattern' ? 'protocolCheck.patternHint' : 'probe.sendHint')}
                 value={step[field] ?? ''}
-                onChange={(value) => put(`/${at}/${field}`, steps.map((one) => (one === step ? withOptional(one, field, given(value)) : one)))}
+                onChange={(value) =>
+                  put(
+                    `/${at}/${field}`,
+                    steps.map((one) => (one === step ? withOptional(one, field, given(value)) : one)),
+                  )
+                }
               />
             ))}
           </SimpleGrid>
           {mayEdit && (
-            <Button variant="default" size="compact-xs" mt="sm" onClick={() => put(`/${at}`, steps.filter((one) => one !== step))}>
+            <Button
+              variant="default"
+              size="compact-xs"
+              mt="sm"
+              onClick={() =>
+                put(
+                  `/${at}`,
+                  steps.filter((one) => one !== step),
+                )
+              }
+            >
               {t('action.remove')}
             </Button>
           )}
@@ -111,7 +129,9 @@ export function CheckSteps({ check, pointer, change }: CheckProps) {
       ))}
       {mayEdit && (
         <Group>
-          <Button variant="default" disabled={steps.length >= maxSteps} onClick={add}>{t('protocolCheck.addStep')}</Button>
+          <Button variant="default" disabled={steps.length >= maxSteps} onClick={add}>
+            {t('protocolCheck.addStep')}
+          </Button>
         </Group>
       )}
     </FoldingPart>
@@ -125,10 +145,15 @@ export function CheckPorts({ pool, pointer }: { readonly pool: Pool; readonly po
   if (pool.members.length === 0) return null
   const pointerOf = (at: number): string => `${pointer}/members/${at}/checkPort`
   const put = (at: number, port: number | undefined) =>
-    edit(pointerOf(at), editPool(pool.name, (before) => ({
-      ...before,
-      members: before.members.map((member, index) => (index === at ? withOptional(member, 'checkPort', port) : member)),
-    })))
+    edit(
+      pointerOf(at),
+      editPool(pool.name, (before) => ({
+        ...before,
+        members: before.members.map((member, index) =>
+          index === at ? withOptional(member, 'checkPort', port) : member,
+        ),
+      })),
+    )
   return (
     <FoldingPart
       title={t('protocolCheck.ports')}

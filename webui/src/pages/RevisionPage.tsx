@@ -27,7 +27,11 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
   const diff = useDiff(newer, older)
   const [view, setView] = useState('unified')
   /** As it was asked: a newer revision must not turn the question around. */
-  const [asking, setAsking] = useState<{ readonly revision: number; readonly current: number; readonly undone: boolean }>()
+  const [asking, setAsking] = useState<{
+    readonly revision: number
+    readonly current: number
+    readonly undone: boolean
+  }>()
   // The link after an apply leads here with the question open. When somebody has changed more since, there is nothing to undo any more.
   const isUndoing = search.has('undo') && isCurrent
   // Of the revision in force: it is taken back.
@@ -44,7 +48,9 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
           role="operator"
           variant="default"
           leftSection={<IconRestore size={15} aria-hidden />}
-          blocked={target === 0 ? t('revision.alreadyCurrent') : config.data === undefined ? t('state.loading') : undefined}
+          blocked={
+            target === 0 ? t('revision.alreadyCurrent') : config.data === undefined ? t('state.loading') : undefined
+          }
           onClick={() => setAsking({ revision: target, current, undone: isCurrent })}
           testId="roll-back"
         >
@@ -52,15 +58,44 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
         </RoleButton>
       </PageHead>
       <Panel>
-        {shown.error !== null ? <FailureNote error={shown.error} retry={() => void shown.refetch()} />
-        : shown.data === undefined ? <Waiting lines={2} />
-        : (
+        {shown.error !== null ? (
+          <FailureNote error={shown.error} retry={() => void shown.refetch()} />
+        ) : shown.data === undefined ? (
+          <Waiting lines={2} />
+        ) : (
           <dl className="h-facts">
-            <div><dt>{t('column.when')}</dt><dd><Instant at={shown.data.atEpochMs} /></dd></div>
-            <div><dt>{t('column.who')}</dt><dd>{shown.data.author}</dd></div>
-            <div><dt>{t('column.comment')}</dt><dd>{shown.data.comment === '' ? <span className="h-dim">{t('live.noComment')}</span> : shown.data.comment}</dd></div>
-            <div><dt>{t('revision.contents')}</dt><dd>{t('revision.counts', { vips: shown.data.document.vips.length, listeners: shown.data.document.listeners.length, pools: shown.data.document.pools.length })}</dd></div>
-            <div><dt>{t('revision.hash')}</dt><dd className="h-mono" title={shown.data.hash}>{shown.data.hash.slice(0, 16)}…</dd></div>
+            <div>
+              <dt>{t('column.when')}</dt>
+              <dd>
+                <Instant at={shown.data.atEpochMs} />
+              </dd>
+            </div>
+            <div>
+              <dt>{t('column.who')}</dt>
+              <dd>{shown.data.author}</dd>
+            </div>
+            <div>
+              <dt>{t('column.comment')}</dt>
+              <dd>
+                {shown.data.comment === '' ? <span className="h-dim">{t('live.noComment')}</span> : shown.data.comment}
+              </dd>
+            </div>
+            <div>
+              <dt>{t('revision.contents')}</dt>
+              <dd>
+                {t('revision.counts', {
+                  vips: shown.data.document.vips.length,
+                  listeners: shown.data.document.listeners.length,
+                  pools: shown.data.document.pools.length,
+                })}
+              </dd>
+            </div>
+            <div>
+              <dt>{t('revision.hash')}</dt>
+              <dd className="h-mono" title={shown.data.hash}>
+                {shown.data.hash.slice(0, 16)}…
+              </dd>
+            </div>
           </dl>
         )}
       </Panel>
@@ -69,10 +104,29 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
         actions={
           <>
             <Group gap={6} wrap="nowrap">
-              <Text size="xs" c="dimmed" component="label" htmlFor="against">{t('diff.against')}</Text>
-              <NumberInput id="against" size="xs" w={84} hideControls={false} min={0} max={Math.max(current, revision)} value={against} onChange={(value) => typeof value === 'number' && compare(value)} />
-              {against !== previous && <Anchor component="button" type="button" size="xs" onClick={() => compare(previous)}>{t('diff.previous')}</Anchor>}
-              {against !== current && !isCurrent && current > 0 && <Anchor component="button" type="button" size="xs" onClick={() => compare(current)}>{t('diff.current')}</Anchor>}
+              <Text size="xs" c="dimmed" component="label" htmlFor="against">
+                {t('diff.against')}
+              </Text>
+              <NumberInput
+                id="against"
+                size="xs"
+                w={84}
+                hideControls={false}
+                min={0}
+                max={Math.max(current, revision)}
+                value={against}
+                onChange={(value) => typeof value === 'number' && compare(value)}
+              />
+              {against !== previous && (
+                <Anchor component="button" type="button" size="xs" onClick={() => compare(previous)}>
+                  {t('diff.previous')}
+                </Anchor>
+              )}
+              {against !== current && !isCurrent && current > 0 && (
+                <Anchor component="button" type="button" size="xs" onClick={() => compare(current)}>
+                  {t('diff.current')}
+                </Anchor>
+              )}
             </Group>
             <SegmentedControl
               aria-label={t('review.view')}
@@ -87,15 +141,22 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
           </>
         }
       >
-        {diff.error !== null ? <FailureNote error={diff.error} retry={() => void diff.refetch()} />
-        : diff.data === undefined ? <Waiting />
-        : view === 'list' ? <ChangeList changes={diff.data.changes} />
-        : view === 'split' ? <SideBySide text={diff.data.unified} label={t('diff.title', { from: name(older), to: name(newer) })} />
-        : <UnifiedDiff text={diff.data.unified} label={t('diff.title', { from: name(older), to: name(newer) })} />}
+        {diff.error !== null ? (
+          <FailureNote error={diff.error} retry={() => void diff.refetch()} />
+        ) : diff.data === undefined ? (
+          <Waiting />
+        ) : view === 'list' ? (
+          <ChangeList changes={diff.data.changes} />
+        ) : view === 'split' ? (
+          <SideBySide text={diff.data.unified} label={t('diff.title', { from: name(older), to: name(newer) })} />
+        ) : (
+          <UnifiedDiff text={diff.data.unified} label={t('diff.title', { from: name(older), to: name(newer) })} />
+        )}
       </Panel>
       {current > 0 && target > 0 && (
         <RollBack
-          opened={asking !== undefined || isUndoing} {...(asking ?? { revision: target, current, undone: isCurrent })}
+          opened={asking !== undefined || isUndoing}
+          {...(asking ?? { revision: target, current, undone: isCurrent })}
           close={() => {
             setAsking(undefined)
             if (isUndoing) setSearch({}, { replace: true })

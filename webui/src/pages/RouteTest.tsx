@@ -56,7 +56,14 @@ export function RouteTest({ listener }: { readonly listener: Listener }) {
     queryKey: ['route-test', listener.name, asked, asked === undefined ? undefined : (document ?? current?.revision)],
     queryFn: ({ signal }) => {
       const { method, url, source, headers } = asked!
-      const body = { listener: listener.name, method, ...partsOf(url), headers: fieldsOf(headers), ...(source === '' ? {} : { source }), ...(document === undefined ? {} : { document }) }
+      const body = {
+        listener: listener.name,
+        method,
+        ...partsOf(url),
+        headers: fieldsOf(headers),
+        ...(source === '' ? {} : { source }),
+        ...(document === undefined ? {} : { document }),
+      }
       return call<RouteTestView>('POST', '/route-test', { body, signal })
     },
     enabled: asked !== undefined && (document === undefined || validation?.valid === true),
@@ -65,7 +72,11 @@ export function RouteTest({ listener }: { readonly listener: Listener }) {
     gcTime: 30_000,
   })
   return (
-    <Panel title={t('routeTest.title')} note={t(document === undefined ? 'routeTest.note' : 'routeTest.draftNote')} testId="route-test">
+    <Panel
+      title={t('routeTest.title')}
+      note={t(document === undefined ? 'routeTest.note' : 'routeTest.draftNote')}
+      testId="route-test"
+    >
       <form
         className="h-try"
         data-short={!requests}
@@ -74,19 +85,65 @@ export function RouteTest({ listener }: { readonly listener: Listener }) {
           if (parts !== undefined && !badSource) setAsked(typed)
         }}
       >
-        {requests && <Select label={t('routeTest.method')} data={methods} value={typed.method} allowDeselect={false} onChange={(method) => put({ method: method ?? 'GET' })} />}
-        <TextInput label={t(requests ? 'routeTest.url' : 'routeTest.name')} error={parts === undefined && t('routeTest.urlRule')} value={typed.url} onChange={(event) => put({ url: event.currentTarget.value })} classNames={{ input: 'h-mono' }} spellCheck={false} autoComplete="off" data-testid="route-test-url" />
+        {requests && (
+          <Select
+            label={t('routeTest.method')}
+            data={methods}
+            value={typed.method}
+            allowDeselect={false}
+            onChange={(method) => put({ method: method ?? 'GET' })}
+          />
+        )}
+        <TextInput
+          label={t(requests ? 'routeTest.url' : 'routeTest.name')}
+          error={parts === undefined && t('routeTest.urlRule')}
+          value={typed.url}
+          onChange={(event) => put({ url: event.currentTarget.value })}
+          classNames={{ input: 'h-mono' }}
+          spellCheck={false}
+          autoComplete="off"
+          data-testid="route-test-url"
+        />
         {requests && (
           <>
-            <TextInput label={t('routeTest.source')} placeholder={t('routeTest.anySource')} error={badSource && t('check.address')} value={typed.source} onChange={(event) => put({ source: event.currentTarget.value.trim() })} classNames={{ input: 'h-mono' }} spellCheck={false} autoComplete="off" data-testid="route-test-source" />
-            <Textarea label={t('routeTest.headers')} placeholder="Cookie: group=beta" autosize minRows={1} maxRows={6} value={typed.headers} onChange={(event) => put({ headers: event.currentTarget.value })} classNames={{ input: 'h-mono' }} spellCheck={false} data-testid="route-test-headers" />
+            <TextInput
+              label={t('routeTest.source')}
+              placeholder={t('routeTest.anySource')}
+              error={badSource && t('check.address')}
+              value={typed.source}
+              onChange={(event) => put({ source: event.currentTarget.value.trim() })}
+              classNames={{ input: 'h-mono' }}
+              spellCheck={false}
+              autoComplete="off"
+              data-testid="route-test-source"
+            />
+            <Textarea
+              label={t('routeTest.headers')}
+              placeholder="Cookie: group=beta"
+              autosize
+              minRows={1}
+              maxRows={6}
+              value={typed.headers}
+              onChange={(event) => put({ headers: event.currentTarget.value })}
+              classNames={{ input: 'h-mono' }}
+              spellCheck={false}
+              data-testid="route-test-headers"
+            />
           </>
         )}
-        <Button type="submit" variant="default" data-testid="route-test-run">{t('routeTest.run')}</Button>
+        <Button type="submit" variant="default" data-testid="route-test-run">
+          {t('routeTest.run')}
+        </Button>
       </form>
-      {asked !== undefined && document !== undefined && problems.length > 0 ? <Text mt="sm" c="dimmed">{t('routeTest.problems')}</Text>
-      : answer.error !== null ? <FailureNote error={answer.error} />
-      : answer.data !== undefined && <Answer view={answer.data} listener={listener} />}
+      {asked !== undefined && document !== undefined && problems.length > 0 ? (
+        <Text mt="sm" c="dimmed">
+          {t('routeTest.problems')}
+        </Text>
+      ) : answer.error !== null ? (
+        <FailureNote error={answer.error} />
+      ) : (
+        answer.data !== undefined && <Answer view={answer.data} listener={listener} />
+      )}
     </Panel>
   )
 }
@@ -105,9 +162,13 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
       key: 'verdict',
       title: t('routeTest.verdict'),
       cell: ({ at, matches, fails }) =>
-        at === chosen ? <Status kind="ok">{t('routeTest.takes')}</Status>
-        : matches ? <Status kind="off">{t('routeTest.later')}</Status>
-        : <span>{t('routeTest.fails', { rules: fails.map((kind) => t(`routeTest.rule.${kind}`)).join(', ') })}</span>,
+        at === chosen ? (
+          <Status kind="ok">{t('routeTest.takes')}</Status>
+        ) : matches ? (
+          <Status kind="off">{t('routeTest.later')}</Status>
+        ) : (
+          <span>{t('routeTest.fails', { rules: fails.map((kind) => t(`routeTest.rule.${kind}`)).join(', ') })}</span>
+        ),
     },
   ]
   const bad = view.outcome === 'none' || view.outcome === 'refused' || view.outcome === 'malformed'
@@ -117,8 +178,23 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
         <div>
           <dt>{t('routeTest.takenBy')}</dt>
           <dd>
-            {bad ? <Status kind="bad">{t(view.outcome === 'malformed' && !requests ? 'routeTest.noName' : `routeTest.${view.outcome as 'none'}`)}</Status>
-            : <Status kind="ok">{redirects ? t('routeTest.bySelf') : view.outcome === 'route' ? t('routeTest.byRoute', { name: view.route }) : t('routeTest.byListener')}</Status>}
+            {bad ? (
+              <Status kind="bad">
+                {t(
+                  view.outcome === 'malformed' && !requests
+                    ? 'routeTest.noName'
+                    : `routeTest.${view.outcome as 'none'}`,
+                )}
+              </Status>
+            ) : (
+              <Status kind="ok">
+                {redirects
+                  ? t('routeTest.bySelf')
+                  : view.outcome === 'route'
+                    ? t('routeTest.byRoute', { name: view.route })
+                    : t('routeTest.byListener')}
+              </Status>
+            )}
           </dd>
         </div>
         {view.pools.length > 0 && (
@@ -126,17 +202,51 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
             <dt>{t('routeTest.goesTo')}</dt>
             <dd>
               {view.pools.map(({ pool, weight }, at) => (
-                <span key={pool}>{at > 0 && ' · '}<Anchor component={Link} href={`/pools/${pool}`}>{pool}</Anchor>{view.pools.length > 1 && ` ${shareOf(weight, all)}`}</span>
+                <span key={pool}>
+                  {at > 0 && ' · '}
+                  <Anchor component={Link} href={`/pools/${pool}`}>
+                    {pool}
+                  </Anchor>
+                  {view.pools.length > 1 && ` ${shareOf(weight, all)}`}
+                </span>
               ))}
             </dd>
           </div>
         )}
-        {view.status > 0 && <div><dt>{t('routeTest.answered')}</dt><dd>{view.status}</dd></div>}
-        {view.location !== '' && <div><dt>{t('routeTest.location')}</dt><dd className="h-mono">{view.location}</dd></div>}
-        {view.target !== '' && <div><dt>{t('routeTest.target')}</dt><dd className="h-mono">{view.target}</dd></div>}
-        {requests && view.memberHost !== '' && <div><dt>{t('routeTest.host')}</dt><dd className="h-mono">{view.memberHost}</dd></div>}
+        {view.status > 0 && (
+          <div>
+            <dt>{t('routeTest.answered')}</dt>
+            <dd>{view.status}</dd>
+          </div>
+        )}
+        {view.location !== '' && (
+          <div>
+            <dt>{t('routeTest.location')}</dt>
+            <dd className="h-mono">{view.location}</dd>
+          </div>
+        )}
+        {view.target !== '' && (
+          <div>
+            <dt>{t('routeTest.target')}</dt>
+            <dd className="h-mono">{view.target}</dd>
+          </div>
+        )}
+        {requests && view.memberHost !== '' && (
+          <div>
+            <dt>{t('routeTest.host')}</dt>
+            <dd className="h-mono">{view.memberHost}</dd>
+          </div>
+        )}
       </dl>
-      {view.routes.length > 0 && !redirects && view.outcome !== 'refused' && <DataTable caption={t('routeTest.verdict')} columns={columns} rows={view.routes.map((route, at) => ({ ...route, at }))} rowKey={({ name }) => name} testId="route-test-routes" />}
+      {view.routes.length > 0 && !redirects && view.outcome !== 'refused' && (
+        <DataTable
+          caption={t('routeTest.verdict')}
+          columns={columns}
+          rows={view.routes.map((route, at) => ({ ...route, at }))}
+          rowKey={({ name }) => name}
+          testId="route-test-routes"
+        />
+      )}
     </div>
   )
 }

@@ -36,15 +36,32 @@ export function Sessions() {
   const sessions = useSessions(filter.toString())
   const rows = sessions.data?.pages.flatMap((page) => page.entries) ?? []
   const total = sessions.data?.pages.at(-1)?.total ?? 0
-  const pools = (config.data?.document.pools ?? []).filter(({ persistence }) => persistence !== undefined && persistence.type !== 'none' && persistence.type !== 'cookie')
+  const pools = (config.data?.document.pools ?? []).filter(
+    ({ persistence }) => persistence !== undefined && persistence.type !== 'none' && persistence.type !== 'cookie',
+  )
   // The live ones: a member with a DNS name stands for several.
-  const members = useOverviewPart((overview) => overview.pools.find(({ name }) => name === pool)?.members.map(({ name }) => name)) ?? []
+  const members =
+    useOverviewPart((overview) => overview.pools.find(({ name }) => name === pool)?.members.map(({ name }) => name)) ??
+    []
   const filtered = filter.size > 0
-  const remaining = ({ remainingMs }: SessionEntryView) => (remainingMs === null ? '–' : remainingMs === 0 ? t('sessions.expired') : format.span(remainingMs))
-  const forgetOne = (row: SessionEntryView) => setPurge({ query: new URLSearchParams({ pool: row.pool, client: row.client }), title: t('sessions.forgetTitle', { client: row.client }) })
+  const remaining = ({ remainingMs }: SessionEntryView) =>
+    remainingMs === null ? '–' : remainingMs === 0 ? t('sessions.expired') : format.span(remainingMs)
+  const forgetOne = (row: SessionEntryView) =>
+    setPurge({
+      query: new URLSearchParams({ pool: row.pool, client: row.client }),
+      title: t('sessions.forgetTitle', { client: row.client }),
+    })
   const columns: Column<SessionEntryView>[] = [
     { key: 'client', title: t('sessions.client'), cell: (row) => <span className="h-mono">{row.client}</span> },
-    { key: 'type', title: t('sessions.by'), width: 180, cell: (row) => (row.type === 'source' || row.type === 'header' || row.type === 'app-cookie' ? t(`persistence.${row.type}`) : row.type) },
+    {
+      key: 'type',
+      title: t('sessions.by'),
+      width: 180,
+      cell: (row) =>
+        row.type === 'source' || row.type === 'header' || row.type === 'app-cookie'
+          ? t(`persistence.${row.type}`)
+          : row.type,
+    },
     { key: 'pool', title: t('word.pool'), width: 150, cell: (row) => row.pool },
     { key: 'member', title: t('sessions.member'), width: 150, cell: (row) => row.member },
     { key: 'remaining', title: t('sessions.remaining'), width: 120, numeric: true, cell: remaining },
@@ -53,7 +70,15 @@ export function Sessions() {
       title: <span className="h-hidden">{t('column.actions')}</span>,
       width: 100,
       cell: (row) => (
-        <RoleButton role="operator" variant="default" size="compact-xs" label={t('sessions.forgetOf', { client: row.client })} onClick={() => forgetOne(row)}>{t('sessions.forget')}</RoleButton>
+        <RoleButton
+          role="operator"
+          variant="default"
+          size="compact-xs"
+          label={t('sessions.forgetOf', { client: row.client })}
+          onClick={() => forgetOne(row)}
+        >
+          {t('sessions.forget')}
+        </RoleButton>
       ),
     },
   ]
@@ -61,7 +86,15 @@ export function Sessions() {
   return (
     <>
       <PageHead title={t('nav.sessions')} note={t('sessions.note')}>
-        <RoleButton role="operator" variant="default" blocked={rows.length === 0 ? t('sessions.nothing') : undefined} onClick={() => setPurge({ query: all, title: filtered ? t('sessions.purgeTitle') : t('sessions.purgeAllTitle') })} testId="purge-sessions">
+        <RoleButton
+          role="operator"
+          variant="default"
+          blocked={rows.length === 0 ? t('sessions.nothing') : undefined}
+          onClick={() =>
+            setPurge({ query: all, title: filtered ? t('sessions.purgeTitle') : t('sessions.purgeAllTitle') })
+          }
+          testId="purge-sessions"
+        >
           {filtered ? t('sessions.purge') : t('sessions.purgeAll')}
         </RoleButton>
       </PageHead>
@@ -75,7 +108,10 @@ export function Sessions() {
             clearable
             searchable
             nothingFoundMessage={t('table.noMatch')}
-            onChange={(value) => { setPool(value ?? ''); setMember('') }}
+            onChange={(value) => {
+              setPool(value ?? '')
+              setMember('')
+            }}
           />
           <Select
             label={t('sessions.member')}
@@ -86,16 +122,50 @@ export function Sessions() {
             clearable
             onChange={(value) => setMember(value ?? '')}
           />
-          <TextInput label={t('sessions.client')} description={t('sessions.clientHint')} value={text} onChange={(event) => setText(event.currentTarget.value)} spellCheck={false} autoComplete="off" maxLength={128} classNames={{ input: 'h-mono' }} data-testid="session-search" />
-          <Text c="dimmed" size="sm" pb={6}>{t('sessions.total', { count: total })}</Text>
+          <TextInput
+            label={t('sessions.client')}
+            description={t('sessions.clientHint')}
+            value={text}
+            onChange={(event) => setText(event.currentTarget.value)}
+            spellCheck={false}
+            autoComplete="off"
+            maxLength={128}
+            classNames={{ input: 'h-mono' }}
+            data-testid="session-search"
+          />
+          <Text c="dimmed" size="sm" pb={6}>
+            {t('sessions.total', { count: total })}
+          </Text>
         </Group>
-        {sessions.error !== null ? <FailureNote error={sessions.error} retry={() => void sessions.refetch()} />
-        : sessions.isPending ? <Waiting />
-        : rows.length === 0 ? <EmptyState title={filtered ? t('table.noMatch') : t('sessions.none')} next={filtered ? '' : t('sessions.noneNext')} />
-        : <DataTable caption={t('nav.sessions')} columns={columns} rows={rows} rowKey={(row) => row.key} pageSize={1000} minWidth={760} testId="session-list" />}
+        {sessions.error !== null ? (
+          <FailureNote error={sessions.error} retry={() => void sessions.refetch()} />
+        ) : sessions.isPending ? (
+          <Waiting />
+        ) : rows.length === 0 ? (
+          <EmptyState
+            title={filtered ? t('table.noMatch') : t('sessions.none')}
+            next={filtered ? '' : t('sessions.noneNext')}
+          />
+        ) : (
+          <DataTable
+            caption={t('nav.sessions')}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => row.key}
+            pageSize={1000}
+            minWidth={760}
+            testId="session-list"
+          />
+        )}
         {sessions.hasNextPage && (
           <Center py="sm">
-            <Button variant="default" loading={sessions.isFetchingNextPage} onClick={() => void sessions.fetchNextPage()}>{t('sessions.more')}</Button>
+            <Button
+              variant="default"
+              loading={sessions.isFetchingNextPage}
+              onClick={() => void sessions.fetchNextPage()}
+            >
+              {t('sessions.more')}
+            </Button>
           </Center>
         )}
       </Panel>

@@ -24,11 +24,19 @@ import type { StepProps } from '../setup/StepPanel.tsx'
 import { TestStep } from '../setup/TestStep.tsx'
 import { addWords } from '../words/words.ts'
 
-await addWords('setup', { en: async () => (await import('../words/setup-en.ts')).setupEn, ko: async () => (await import('../words/setup-ko.ts')).setupKo })
+await addWords('setup', {
+  en: async () => (await import('../words/setup-en.ts')).setupEn,
+  ko: async () => (await import('../words/setup-ko.ts')).setupKo,
+})
 
 /** A VIP that is there is most likely the one that is meant. */
 function newPlan(document: ConfigurationDocument): Plan {
-  return { step: 'cluster', name: freeServiceName(document), vip: document.vips[0]?.name ?? freeName('main', document.vips), placed: false }
+  return {
+    step: 'cluster',
+    name: freeServiceName(document),
+    vip: document.vips[0]?.name ?? freeName('main', document.vips),
+    placed: false,
+  }
 }
 
 export function Setup() {
@@ -43,7 +51,11 @@ function Steps({ document }: { readonly document: ConfigurationDocument }) {
   const asked = new URLSearchParams(useSearch()).get('step')
   const stored = usePlan()
   // In force, and left without the last button: whoever comes again wants another service.
-  const isOver = asked === null && stored?.step === 'test' && current !== undefined && listenerOf(current.document, stored) !== undefined
+  const isOver =
+    asked === null &&
+    stored?.step === 'test' &&
+    current !== undefined &&
+    listenerOf(current.document, stored) !== undefined
   const kept = isOver ? undefined : stored
   const plan = kept ?? newPlan(document)
   const step = steps.find((one) => one === asked) ?? plan.step
@@ -71,32 +83,64 @@ function Steps({ document }: { readonly document: ConfigurationDocument }) {
   const vip = document.vips.find(({ name }) => name === plan.vip)
   const applied = current !== undefined && listenerOf(current.document, plan) !== undefined
   const reached: Readonly<Record<Step, boolean>> = {
-    cluster: true, address: true, servers: plan.placed, port: plan.placed && servers > 0, review: listener !== undefined && servers > 0, test: applied,
+    cluster: true,
+    address: true,
+    servers: plan.placed,
+    port: plan.placed && servers > 0,
+    review: listener !== undefined && servers > 0,
+    test: applied,
   }
   const notes: Readonly<Record<Step, string>> = {
-    cluster: '', address: !plan.placed ? '' : plan.vip === '' ? t('done.own') : (vip?.address ?? ''), servers: servers === 0 ? '' : t('done.servers', { count: servers }),
-    port: listener === undefined ? '' : String(listener.port), review: applied ? t('done.applied') : '', test: '',
+    cluster: '',
+    address: !plan.placed ? '' : plan.vip === '' ? t('done.own') : (vip?.address ?? ''),
+    servers: servers === 0 ? '' : t('done.servers', { count: servers }),
+    port: listener === undefined ? '' : String(listener.port),
+    review: applied ? t('done.applied') : '',
+    test: '',
   }
   const props: StepProps = { document, plan, go }
   const views: Readonly<Record<Step, () => ReactNode>> = {
-    cluster: () => <ClusterStep {...props} />, address: () => <AddressStep {...props} />, servers: () => <ServersStep {...props} />,
-    port: () => <PortStep {...props} />, review: () => <ReviewStep {...props} />, test: () => <TestStep {...props} />,
+    cluster: () => <ClusterStep {...props} />,
+    address: () => <AddressStep {...props} />,
+    servers: () => <ServersStep {...props} />,
+    port: () => <PortStep {...props} />,
+    review: () => <ReviewStep {...props} />,
+    test: () => <TestStep {...props} />,
   }
   return (
     <>
       <PageHead title={t('title')} note={t('note')}>
-        {step !== 'test' && <Button variant="default" title={t('leaveHint')} onClick={() => navigate('/')} data-testid="setup-leave">{t('leave')}</Button>}
+        {step !== 'test' && (
+          <Button variant="default" title={t('leaveHint')} onClick={() => navigate('/')} data-testid="setup-leave">
+            {t('leave')}
+          </Button>
+        )}
       </PageHead>
       <ReadOnlyNote />
       <div className="h-setup">
         <nav aria-label={t('steps')} className="h-setup-steps">
-          <Stepper active={steps.indexOf(step)} orientation="vertical" size="xs" iconSize={26} onStepClick={(at) => go({ step: steps[at]! })}>
+          <Stepper
+            active={steps.indexOf(step)}
+            orientation="vertical"
+            size="xs"
+            iconSize={26}
+            onStepClick={(at) => go({ step: steps[at]! })}
+          >
             {steps.map((one) => (
-              <Stepper.Step key={one} label={t(`step.${one}`)} description={notes[one]} allowStepSelect={reached[one]} data-testid={`setup-step-${one}`} {...(one === step ? { 'aria-current': 'step' as const } : {})} />
+              <Stepper.Step
+                key={one}
+                label={t(`step.${one}`)}
+                description={notes[one]}
+                allowStepSelect={reached[one]}
+                data-testid={`setup-step-${one}`}
+                {...(one === step ? { 'aria-current': 'step' as const } : {})}
+              />
             ))}
           </Stepper>
         </nav>
-        <div key={step} ref={view} tabIndex={-1}>{views[step]()}</div>
+        <div key={step} ref={view} tabIndex={-1}>
+          {views[step]()}
+        </div>
       </div>
     </>
   )

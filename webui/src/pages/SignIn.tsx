@@ -15,7 +15,9 @@ function refusedText(t: TFunction<'console'>): string {
   const why = new URLSearchParams(location.search).get('refused')
   if (why === null) return ''
   if (why === 'groups' || why === 'upgrade') return t(`signIn.refused.${why}`)
-  return why === 'role' || why === 'name' || why === 'quorum' || why === 'cancelled' ? t(`signIn.refused.${why}`) : t('signIn.refused.failed')
+  return why === 'role' || why === 'name' || why === 'quorum' || why === 'cancelled'
+    ? t(`signIn.refused.${why}`)
+    : t('signIn.refused.failed')
 }
 
 export function SignIn({ ended }: { readonly ended: boolean }) {
@@ -29,12 +31,18 @@ export function SignIn({ ended }: { readonly ended: boolean }) {
   const [provider, setProvider] = useState('')
   useEffect(() => {
     // Without an answer there is the form.
-    call<ProviderOffer>('GET', '/session/provider').then(({ label }) => setProvider(label ?? ''), () => undefined)
+    call<ProviderOffer>('GET', '/session/provider').then(
+      ({ label }) => setProvider(label ?? ''),
+      () => undefined,
+    )
   }, [])
   // A refusal is over once somebody has signed in.
-  useEffect(() => () => {
-    if (location.search.startsWith('?refused=')) history.replaceState(null, '', location.pathname)
-  }, [])
+  useEffect(
+    () => () => {
+      if (location.search.startsWith('?refused=')) history.replaceState(null, '', location.pathname)
+    },
+    [],
+  )
   const [waitSeconds, setWaitSeconds] = useState(0)
   const waiting = waitSeconds > 0
   useEffect(() => {
@@ -65,12 +73,15 @@ export function SignIn({ ended }: { readonly ended: boolean }) {
       setBusy(false)
     }
   })
-  const message =
-    waiting ? t('signIn.wait', { seconds: waitSeconds })
-    : failure instanceof ApiFailure && failure.code === 'wrong-credentials' ? t('signIn.wrong')
-    : failure instanceof ApiFailure && failure.status === 429 ? ''
-    : failure === undefined ? refusedText(t)
-    : failureText(failure)
+  const message = waiting
+    ? t('signIn.wait', { seconds: waitSeconds })
+    : failure instanceof ApiFailure && failure.code === 'wrong-credentials'
+      ? t('signIn.wrong')
+      : failure instanceof ApiFailure && failure.status === 429
+        ? ''
+        : failure === undefined
+          ? refusedText(t)
+          : failureText(failure)
 
   return (
     <main className="h-sign-in">
@@ -95,8 +106,27 @@ export function SignIn({ ended }: { readonly ended: boolean }) {
               {message}
             </Alert>
           )}
-          {asksCode && <TextInput label={t('signIn.code')} description={t('signIn.codeHint')} autoComplete="one-time-code" autoFocus required withAsterisk={false} data-testid="sign-in-code" {...form.getInputProps('code')} />}
-          <TextInput display={asksCode ? 'none' : undefined} label={t('signIn.name')} autoComplete="username" autoFocus required withAsterisk={false} {...form.getInputProps('name')} />
+          {asksCode && (
+            <TextInput
+              label={t('signIn.code')}
+              description={t('signIn.codeHint')}
+              autoComplete="one-time-code"
+              autoFocus
+              required
+              withAsterisk={false}
+              data-testid="sign-in-code"
+              {...form.getInputProps('code')}
+            />
+          )}
+          <TextInput
+            display={asksCode ? 'none' : undefined}
+            label={t('signIn.name')}
+            autoComplete="username"
+            autoFocus
+            required
+            withAsterisk={false}
+            {...form.getInputProps('name')}
+          />
           <PasswordInput
             display={asksCode ? 'none' : undefined}
             label={t('signIn.password')}
@@ -110,11 +140,21 @@ export function SignIn({ ended }: { readonly ended: boolean }) {
             {t('signIn.action')}
           </Button>
           {!asksCode && provider !== '' && (
-            <Button component="a" variant="default" href={`/api/v1/session/provider/begin?to=${encodeURIComponent(location.pathname)}`} onClick={expectSession} data-testid="sign-in-provider">
+            <Button
+              component="a"
+              variant="default"
+              href={`/api/v1/session/provider/begin?to=${encodeURIComponent(location.pathname)}`}
+              onClick={expectSession}
+              data-testid="sign-in-provider"
+            >
               {t('signIn.through', { label: provider })}
             </Button>
           )}
-          {asksCode && <Button variant="default" onClick={() => setAsksCode(false)}>{t('action.cancel')}</Button>}
+          {asksCode && (
+            <Button variant="default" onClick={() => setAsksCode(false)}>
+              {t('action.cancel')}
+            </Button>
+          )}
           {!asksCode && (
             <Text c="dimmed" size="xs">
               {t('signIn.help')}

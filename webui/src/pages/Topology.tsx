@@ -43,10 +43,14 @@ function Loaded({ document }: { readonly document: ConfigurationDocument }) {
   const filter = useDeferredValue(typed)
   const overview = useOverview().data
   const live = useMemo(() => livePartsOf(overview), [overview])
-  const graph = useMemo(() => chosenOf(graphOf(document, focus.startsWith('pool/') ? focus.slice('pool/'.length) : ''), focus, filter), [document, focus, filter])
+  const graph = useMemo(
+    () => chosenOf(graphOf(document, focus.startsWith('pool/') ? focus.slice('pool/'.length) : ''), focus, filter),
+    [document, focus, filter],
+  )
   const show = (next: { readonly focus?: string; readonly filter?: string }, replace = false) => {
     const search = new URLSearchParams()
-    for (const [key, value] of Object.entries({ focus, filter: typed, ...next })) if (value !== '') search.set(key, value)
+    for (const [key, value] of Object.entries({ focus, filter: typed, ...next }))
+      if (value !== '') search.set(key, value)
     navigate(`/topology${search.size === 0 ? '' : `?${search.toString()}`}`, { replace })
   }
   const setFocus = (id: string) => show({ focus: id, filter: '' })
@@ -55,25 +59,55 @@ function Loaded({ document }: { readonly document: ConfigurationDocument }) {
     <>
       <PageHead title={t('nav.topology')} note={t('topology.note')} />
       {none ? (
-        <Panel><EmptyState title={t('listener.none')} next={t('listener.nonePoolFirst')}><Button component={Link} href="/pools">{t('pool.goTo')}</Button></EmptyState></Panel>
+        <Panel>
+          <EmptyState title={t('listener.none')} next={t('listener.nonePoolFirst')}>
+            <Button component={Link} href="/pools">
+              {t('pool.goTo')}
+            </Button>
+          </EmptyState>
+        </Panel>
       ) : (
         <>
           <Group gap="sm" mb="sm">
             <TextInput
-              w={280} aria-label={t('topology.filter')} placeholder={t('topology.filter')} leftSection={<IconSearch size={14} aria-hidden />} autoComplete="off" spellCheck={false}
-              value={typed} onChange={(event) => show({ filter: event.currentTarget.value }, true)} data-testid="topology-filter"
+              w={280}
+              aria-label={t('topology.filter')}
+              placeholder={t('topology.filter')}
+              leftSection={<IconSearch size={14} aria-hidden />}
+              autoComplete="off"
+              spellCheck={false}
+              value={typed}
+              onChange={(event) => show({ filter: event.currentTarget.value }, true)}
+              data-testid="topology-filter"
             />
             {focus !== '' && (
-              <Button variant="default" leftSection={<IconFocus2 size={15} aria-hidden />} rightSection={<IconX size={14} aria-hidden />} aria-label={t('topology.all', { name: spoken(focus) })} onClick={() => show({ focus: '' })} data-testid="topology-all">
+              <Button
+                variant="default"
+                leftSection={<IconFocus2 size={15} aria-hidden />}
+                rightSection={<IconX size={14} aria-hidden />}
+                aria-label={t('topology.all', { name: spoken(focus) })}
+                onClick={() => show({ focus: '' })}
+                data-testid="topology-all"
+              >
                 {t('topology.focused', { name: spoken(focus) })}
               </Button>
             )}
-            <Text size="xs" c="dimmed" role="status">{t('topology.count', { count: graph.parts.length })}</Text>
+            <Text size="xs" c="dimmed" role="status">
+              {t('topology.count', { count: graph.parts.length })}
+            </Text>
           </Group>
           <Panel flush testId="topology">
-            {graph.parts.length === 0 ? <EmptyState title={t('table.noMatch')} next={t('topology.noMatchNext')}><Button variant="default" onClick={() => show({ focus: '', filter: '' })}>{t('topology.showAll')}</Button></EmptyState>
-            : graph.parts.length > partsDrawn ? <TooMany graph={graph} live={live} setFocus={setFocus} />
-            : <Diagram graph={graph} live={live} focus={focus} setFocus={setFocus} />}
+            {graph.parts.length === 0 ? (
+              <EmptyState title={t('table.noMatch')} next={t('topology.noMatchNext')}>
+                <Button variant="default" onClick={() => show({ focus: '', filter: '' })}>
+                  {t('topology.showAll')}
+                </Button>
+              </EmptyState>
+            ) : graph.parts.length > partsDrawn ? (
+              <TooMany graph={graph} live={live} setFocus={setFocus} />
+            ) : (
+              <Diagram graph={graph} live={live} focus={focus} setFocus={setFocus} />
+            )}
           </Panel>
           <Ways graph={graph} live={live} />
         </>
@@ -86,12 +120,26 @@ function Loaded({ document }: { readonly document: ConfigurationDocument }) {
 const spoken = (id: string): string => id.slice(id.indexOf('/') + 1).replace(/\/$/, '')
 
 /** Where to begin: what is wrong, then what has most to do. */
-function TooMany({ graph, live, setFocus }: { readonly graph: Graph; readonly live: LiveParts; readonly setFocus: (id: string) => void }) {
+function TooMany({
+  graph,
+  live,
+  setFocus,
+}: {
+  readonly graph: Graph
+  readonly live: LiveParts
+  readonly setFocus: (id: string) => void
+}) {
   const { t } = useTranslation()
   return (
     <EmptyState title={t('topology.tooMany', { count: graph.parts.length })} next={t('topology.tooManyNext')}>
       {urgentOf(graph, live).map(({ part, isWrong }) => (
-        <Button key={part.id} variant="default" size="compact-sm" onClick={() => setFocus(part.id)} data-testid="topology-begin">
+        <Button
+          key={part.id}
+          variant="default"
+          size="compact-sm"
+          onClick={() => setFocus(part.id)}
+          data-testid="topology-begin"
+        >
           {isWrong ? <Status kind="bad">{part.name}</Status> : part.name}
         </Button>
       ))}
@@ -102,20 +150,69 @@ function TooMany({ graph, live, setFocus }: { readonly graph: Graph; readonly li
 function Ways({ graph, live }: { readonly graph: Graph; readonly live: LiveParts }) {
   const { t } = useTranslation()
   const ways = useMemo(() => waysOf(graph), [graph])
-  const to = (part: Part | undefined): ReactNode => (part === undefined ? <span className="h-dim">–</span> : <Anchor component={Link} href={part.href}>{part.name === '' ? t('topology.rest') : part.name}</Anchor>)
+  const to = (part: Part | undefined): ReactNode =>
+    part === undefined ? (
+      <span className="h-dim">–</span>
+    ) : (
+      <Anchor component={Link} href={part.href}>
+        {part.name === '' ? t('topology.rest') : part.name}
+      </Anchor>
+    )
   const rate = ({ last }: Way) => (last === undefined ? undefined : rateOf(last, live))
   const columns: Column<Way>[] = [
     { key: 'vip', title: t('word.vip'), cell: ({ vip }) => to(vip) },
     { key: 'listener', title: t('word.listener'), cell: ({ listener }) => to(listener) },
-    { key: 'route', title: t('routeTest.route'), cell: ({ route }) => (route?.answers === undefined ? to(route) : <>{to(route)} <span className="h-dim">{t(`route.${route.answers}`)}</span></>) },
-    { key: 'pool', title: t('word.pool'), cell: ({ pool, last }) => <>{to(pool)}{last?.share !== undefined && ` ${Math.round(last.share * 10) / 10} %`}{last?.copies === true && <span className="h-dim"> {t('topology.copies')}</span>}</> },
-    { key: 'members', title: t('word.members'), cell: ({ pool }) => (pool === undefined ? '–' : <Members pool={live.pools.get(pool.name)} />) },
+    {
+      key: 'route',
+      title: t('routeTest.route'),
+      cell: ({ route }) =>
+        route?.answers === undefined ? (
+          to(route)
+        ) : (
+          <>
+            {to(route)} <span className="h-dim">{t(`route.${route.answers}`)}</span>
+          </>
+        ),
+    },
+    {
+      key: 'pool',
+      title: t('word.pool'),
+      cell: ({ pool, last }) => (
+        <>
+          {to(pool)}
+          {last?.share !== undefined && ` ${Math.round(last.share * 10) / 10} %`}
+          {last?.copies === true && <span className="h-dim"> {t('topology.copies')}</span>}
+        </>
+      ),
+    },
+    {
+      key: 'members',
+      title: t('word.members'),
+      cell: ({ pool }) => (pool === undefined ? '–' : <Members pool={live.pools.get(pool.name)} />),
+    },
     { key: 'requests', title: t('column.requests'), numeric: true, cell: (way) => rated(rate(way)?.requestsPerSecond) },
-    { key: 'errors', title: t('column.errors'), numeric: true, cell: (way) => <span className={(rate(way)?.errorsPerSecond ?? 0) >= 0.05 ? 'h-status-bad' : ''}>{rated(rate(way)?.errorsPerSecond)}</span> },
+    {
+      key: 'errors',
+      title: t('column.errors'),
+      numeric: true,
+      cell: (way) => (
+        <span className={(rate(way)?.errorsPerSecond ?? 0) >= 0.05 ? 'h-status-bad' : ''}>
+          {rated(rate(way)?.errorsPerSecond)}
+        </span>
+      ),
+    },
   ]
   return (
     <Panel title={t('topology.ways')} note={t('topology.waysNote')} flush>
-      <DataTable caption={t('topology.ways')} columns={columns} rows={ways} rowKey={({ id }) => id} pageSize={25} minWidth={760} testId="topology-ways" />
+      <DataTable
+        caption={t('topology.ways')}
+        columns={columns}
+        rows={ways}
+        rowKey={({ id }) => id}
+        pageSize={25}
+        minWidth={760}
+        testId="topology-ways"
+      />
     </Panel>
   )
 }
@@ -124,6 +221,15 @@ const rated = (value: number | undefined): ReactNode => (value === undefined ? '
 
 function Members({ pool }: { readonly pool: PoolView | undefined }) {
   if (pool === undefined) return '–'
-  if (pool.members.length === 0 || pool.members.length > membersNamed) return <PoolState up={pool.up} members={pool.members.length} />
-  return <span className="h-inline" style={{ columnGap: 14 }}>{pool.members.map((member) => <span key={member.name}>{member.name} <Health health={member.health} /></span>)}</span>
+  if (pool.members.length === 0 || pool.members.length > membersNamed)
+    return <PoolState up={pool.up} members={pool.members.length} />
+  return (
+    <span className="h-inline" style={{ columnGap: 14 }}>
+      {pool.members.map((member) => (
+        <span key={member.name}>
+          {member.name} <Health health={member.health} />
+        </span>
+      ))}
+    </span>
+  )
 }

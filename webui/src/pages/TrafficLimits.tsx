@@ -19,7 +19,13 @@ const newQueue: NonNullable<Pool['queue']> = { maxLength: 1000, timeout: '10s' }
 const given = (value: number): number | undefined => (value === 0 || value === null ? undefined : value)
 
 /** A rate limit, which need not be there. `requests`: there are header fields to count by. */
-export function RateLimitFields({ limit, pointer, requests, onChange, testId }: {
+export function RateLimitFields({
+  limit,
+  pointer,
+  requests,
+  onChange,
+  testId,
+}: {
   readonly limit: RateLimit | undefined
   readonly pointer: string
   readonly requests: boolean
@@ -28,15 +34,41 @@ export function RateLimitFields({ limit, pointer, requests, onChange, testId }: 
 }) {
   const { t } = useTranslation()
   const now = { ...newRateLimit, ...limit }
-  const put = <K extends keyof RateLimit>(field: K, value: RateLimit[K] | undefined) => onChange(field, withOptional(now, field, value))
+  const put = <K extends keyof RateLimit>(field: K, value: RateLimit[K] | undefined) =>
+    onChange(field, withOptional(now, field, value))
   return (
     <>
-      <SwitchField pointer={pointer} label={t('limit.rate')} hint={t('limit.rateHint')} value={limit !== undefined} onChange={(on) => onChange('', on ? newRateLimit : undefined)} {...(testId === undefined ? {} : { testId })} />
+      <SwitchField
+        pointer={pointer}
+        label={t('limit.rate')}
+        hint={t('limit.rateHint')}
+        value={limit !== undefined}
+        onChange={(on) => onChange('', on ? newRateLimit : undefined)}
+        {...(testId === undefined ? {} : { testId })}
+      />
       {limit !== undefined && (
         <>
-          <NumberField pointer={`${pointer}/requests`} label={t('limit.requests')} hint={t('limit.requestsHint')} value={now.requests} onChange={(value) => put('requests', value)} />
-          <DurationField pointer={`${pointer}/per`} label={t('limit.per')} hint={t('limit.perHint')} value={now.per} onChange={(value) => put('per', value.trim())} />
-          <NumberField pointer={`${pointer}/burst`} label={t('limit.burst')} hint={t('limit.burstHint')} value={now.burst ?? 0} onChange={(value) => put('burst', given(value))} />
+          <NumberField
+            pointer={`${pointer}/requests`}
+            label={t('limit.requests')}
+            hint={t('limit.requestsHint')}
+            value={now.requests}
+            onChange={(value) => put('requests', value)}
+          />
+          <DurationField
+            pointer={`${pointer}/per`}
+            label={t('limit.per')}
+            hint={t('limit.perHint')}
+            value={now.per}
+            onChange={(value) => put('per', value.trim())}
+          />
+          <NumberField
+            pointer={`${pointer}/burst`}
+            label={t('limit.burst')}
+            hint={t('limit.burstHint')}
+            value={now.burst ?? 0}
+            onChange={(value) => put('burst', given(value))}
+          />
           {requests && (
             <ChoiceField
               pointer={`${pointer}/key`}
@@ -44,10 +76,26 @@ export function RateLimitFields({ limit, pointer, requests, onChange, testId }: 
               hint={t('limit.keyHint')}
               value={now.key}
               choices={(['source', 'header'] as const).map((value) => ({ value, label: t(`limit.${value}`) }))}
-              onChange={(key) => onChange('key', key === 'header' ? { ...now, key, header: now.header ?? 'X-Api-Key' } : { ...withOptional(now, 'header', undefined), key: 'source' })}
+              onChange={(key) =>
+                onChange(
+                  'key',
+                  key === 'header'
+                    ? { ...now, key, header: now.header ?? 'X-Api-Key' }
+                    : { ...withOptional(now, 'header', undefined), key: 'source' },
+                )
+              }
             />
           )}
-          {now.key === 'header' && <TextField mono pointer={`${pointer}/header`} label={t('limit.field')} hint={t('limit.fieldHint')} value={now.header ?? ''} onChange={(value) => put('header', value.trim())} />}
+          {now.key === 'header' && (
+            <TextField
+              mono
+              pointer={`${pointer}/header`}
+              label={t('limit.field')}
+              hint={t('limit.fieldHint')}
+              value={now.header ?? ''}
+              onChange={(value) => put('header', value.trim())}
+            />
+          )}
         </>
       )}
     </>
@@ -65,7 +113,8 @@ export function ListenerAccess({ listener, pointer, set }: ListenerPart) {
   const { t } = useTranslation()
   const { document } = useEditing()
   const lists = (document?.accessLists ?? []).map(({ name }) => name)
-  const put = <K extends keyof Listener>(field: K, value: Listener[K] | undefined) => set(field, (old) => withOptional(old, field, value))
+  const put = <K extends keyof Listener>(field: K, value: Listener[K] | undefined) =>
+    set(field, (old) => withOptional(old, field, value))
   const names = (field: 'allow' | 'deny') => (
     <ListField
       pointer={`${pointer}/${field}`}
@@ -92,12 +141,21 @@ export function ListenerAccess({ listener, pointer, set }: ListenerPart) {
       <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
         {names('allow')}
         {names('deny')}
-        <NumberField pointer={`${pointer}/maxConnectionsPerSource`} label={t('limit.perSource')} hint={t('limit.perSourceHint')} value={listener.maxConnectionsPerSource ?? 0} onChange={(value) => put('maxConnectionsPerSource', given(value))} testId="listener-per-source" />
+        <NumberField
+          pointer={`${pointer}/maxConnectionsPerSource`}
+          label={t('limit.perSource')}
+          hint={t('limit.perSourceHint')}
+          value={listener.maxConnectionsPerSource ?? 0}
+          onChange={(value) => put('maxConnectionsPerSource', given(value))}
+          testId="listener-per-source"
+        />
         <RateLimitFields
           limit={listener.rateLimit}
           pointer={`${pointer}/rateLimit`}
           requests={listener.protocol === 'http' || listener.protocol === 'https'}
-          onChange={(field, limit) => set(field === '' ? 'rateLimit' : `rateLimit/${field}`, (old) => withOptional(old, 'rateLimit', limit))}
+          onChange={(field, limit) =>
+            set(field === '' ? 'rateLimit' : `rateLimit/${field}`, (old) => withOptional(old, 'rateLimit', limit))
+          }
           testId="listener-rate-limit"
         />
       </SimpleGrid>
@@ -109,8 +167,11 @@ export function ListenerAccess({ listener, pointer, set }: ListenerPart) {
 export function ListenerObservation({ listener, pointer, set }: ListenerPart) {
   const { t } = useTranslation()
   const { accessLog, requestId, trace } = listener
-  const put = <K extends 'accessLog' | 'requestId' | 'trace'>(field: K, inner: string, value: Listener[K] | undefined) =>
-    set(inner === '' ? field : `${field}/${inner}`, (old) => withOptional(old, field, value))
+  const put = <K extends 'accessLog' | 'requestId' | 'trace'>(
+    field: K,
+    inner: string,
+    value: Listener[K] | undefined,
+  ) => set(inner === '' ? field : `${field}/${inner}`, (old) => withOptional(old, field, value))
   const log = { ...newAccessLog, ...accessLog }
   const id = { ...newRequestId, ...requestId }
   const requests = listener.protocol === 'http' || listener.protocol === 'https'
@@ -120,7 +181,11 @@ export function ListenerObservation({ listener, pointer, set }: ListenerPart) {
       note={t('observe.note')}
       testId="listener-observation"
       pointers={['accessLog', 'requestId', 'trace'].map((field) => `${pointer}/${field}`)}
-      holds={[accessLog !== undefined && log.format !== 'off' && t('observe.log'), requestId !== undefined && t('observe.id'), trace !== undefined && t('observe.trace')]}
+      holds={[
+        accessLog !== undefined && log.format !== 'off' && t('observe.log'),
+        requestId !== undefined && t('observe.id'),
+        trace !== undefined && t('observe.trace'),
+      ]}
     >
       <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
         <ChoiceField
@@ -128,35 +193,89 @@ export function ListenerObservation({ listener, pointer, set }: ListenerPart) {
           label={t('observe.log')}
           hint={t('observe.logHint')}
           value={accessLog === undefined ? 'off' : log.format}
-          choices={(['off', 'json', 'common', 'combined'] as const).map((value) => ({ value, label: t(`observe.${value}`) }))}
-          onChange={(format) => put('accessLog', 'format', format === 'off' ? undefined : { ...log, format: format as typeof log.format })}
+          choices={(['off', 'json', 'common', 'combined'] as const).map((value) => ({
+            value,
+            label: t(`observe.${value}`),
+          }))}
+          onChange={(format) =>
+            put('accessLog', 'format', format === 'off' ? undefined : { ...log, format: format as typeof log.format })
+          }
           testId="listener-access-log"
         />
         {accessLog !== undefined && log.format !== 'off' && (
           <>
-            <NumberField pointer={`${pointer}/accessLog/sample`} label={t('observe.sample')} hint={t('observe.sampleHint')} unit="%" value={log.sample} onChange={(sample) => put('accessLog', 'sample', { ...log, sample })} />
+            <NumberField
+              pointer={`${pointer}/accessLog/sample`}
+              label={t('observe.sample')}
+              hint={t('observe.sampleHint')}
+              unit="%"
+              value={log.sample}
+              onChange={(sample) => put('accessLog', 'sample', { ...log, sample })}
+            />
             <ChoiceField
               pointer={`${pointer}/accessLog/destination`}
               label={t('observe.destination')}
               hint={t('observe.destinationHint')}
               value={log.destination}
               choices={(['file', 'stdout'] as const).map((value) => ({ value, label: t(`observe.${value}`) }))}
-              onChange={(destination) => put('accessLog', 'destination', { ...log, destination: destination as typeof log.destination })}
+              onChange={(destination) =>
+                put('accessLog', 'destination', { ...log, destination: destination as typeof log.destination })
+              }
             />
           </>
         )}
         {requests && (
           <>
-            <SwitchField pointer={`${pointer}/requestId`} label={t('observe.id')} hint={t('observe.idHint')} value={requestId !== undefined} onChange={(on) => put('requestId', '', on ? newRequestId : undefined)} />
+            <SwitchField
+              pointer={`${pointer}/requestId`}
+              label={t('observe.id')}
+              hint={t('observe.idHint')}
+              value={requestId !== undefined}
+              onChange={(on) => put('requestId', '', on ? newRequestId : undefined)}
+            />
             {requestId !== undefined && (
               <>
-                <TextField mono pointer={`${pointer}/requestId/header`} label={t('observe.idHeader')} hint={t('observe.idHeaderHint')} value={id.header} onChange={(header) => put('requestId', 'header', { ...id, header: header.trim() })} />
-                <SwitchField pointer={`${pointer}/requestId/trust`} label={t('observe.trust')} hint={t('observe.trustHint')} value={id.trust} onChange={(trust) => put('requestId', 'trust', { ...id, trust })} />
-                <SwitchField pointer={`${pointer}/requestId/respond`} label={t('observe.respond')} hint={t('observe.respondHint')} value={id.respond} onChange={(respond) => put('requestId', 'respond', { ...id, respond })} />
+                <TextField
+                  mono
+                  pointer={`${pointer}/requestId/header`}
+                  label={t('observe.idHeader')}
+                  hint={t('observe.idHeaderHint')}
+                  value={id.header}
+                  onChange={(header) => put('requestId', 'header', { ...id, header: header.trim() })}
+                />
+                <SwitchField
+                  pointer={`${pointer}/requestId/trust`}
+                  label={t('observe.trust')}
+                  hint={t('observe.trustHint')}
+                  value={id.trust}
+                  onChange={(trust) => put('requestId', 'trust', { ...id, trust })}
+                />
+                <SwitchField
+                  pointer={`${pointer}/requestId/respond`}
+                  label={t('observe.respond')}
+                  hint={t('observe.respondHint')}
+                  value={id.respond}
+                  onChange={(respond) => put('requestId', 'respond', { ...id, respond })}
+                />
               </>
             )}
-            <SwitchField pointer={`${pointer}/trace`} label={t('observe.trace')} hint={t('observe.traceHint')} value={trace !== undefined} onChange={(on) => put('trace', '', on ? { sample: 100 } : undefined)} />
-            {trace !== undefined && <NumberField pointer={`${pointer}/trace/sample`} label={t('observe.traceSample')} hint={t('observe.traceSampleHint')} unit="%" value={trace.sample} onChange={(sample) => put('trace', 'sample', { sample })} />}
+            <SwitchField
+              pointer={`${pointer}/trace`}
+              label={t('observe.trace')}
+              hint={t('observe.traceHint')}
+              value={trace !== undefined}
+              onChange={(on) => put('trace', '', on ? { sample: 100 } : undefined)}
+            />
+            {trace !== undefined && (
+              <NumberField
+                pointer={`${pointer}/trace/sample`}
+                label={t('observe.traceSample')}
+                hint={t('observe.traceSampleHint')}
+                unit="%"
+                value={trace.sample}
+                onChange={(sample) => put('trace', 'sample', { sample })}
+              />
+            )}
           </>
         )}
       </SimpleGrid>
@@ -165,7 +284,17 @@ export function ListenerObservation({ listener, pointer, set }: ListenerPart) {
 }
 
 /** Of a route: its class in the queue where it goes to members, and its rate limit. */
-export function RouteLimits({ route, pointer, requests, onChange }: { readonly route: Route; readonly pointer: string; /** There are header fields to count by. */ readonly requests: boolean; readonly onChange: (field: string, route: Route) => void }) {
+export function RouteLimits({
+  route,
+  pointer,
+  requests,
+  onChange,
+}: {
+  readonly route: Route
+  readonly pointer: string
+  /** There are header fields to count by. */ readonly requests: boolean
+  readonly onChange: (field: string, route: Route) => void
+}) {
   const { t } = useTranslation()
   return (
     <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
@@ -176,10 +305,26 @@ export function RouteLimits({ route, pointer, requests, onChange }: { readonly r
           hint={t('limit.priorityHint')}
           value={route.priority ?? 'normal'}
           choices={(['high', 'normal', 'low'] as const).map((value) => ({ value, label: t(`limit.${value}`) }))}
-          onChange={(value) => onChange('priority', withOptional(route, 'priority', value === 'normal' ? undefined : (value as NonNullable<Route['priority']>)))}
+          onChange={(value) =>
+            onChange(
+              'priority',
+              withOptional(
+                route,
+                'priority',
+                value === 'normal' ? undefined : (value as NonNullable<Route['priority']>),
+              ),
+            )
+          }
         />
       )}
-      <RateLimitFields limit={route.rateLimit} pointer={`${pointer}/rateLimit`} requests={requests} onChange={(field, limit) => onChange(field === '' ? 'rateLimit' : `rateLimit/${field}`, withOptional(route, 'rateLimit', limit))} />
+      <RateLimitFields
+        limit={route.rateLimit}
+        pointer={`${pointer}/rateLimit`}
+        requests={requests}
+        onChange={(field, limit) =>
+          onChange(field === '' ? 'rateLimit' : `rateLimit/${field}`, withOptional(route, 'rateLimit', limit))
+        }
+      />
     </SimpleGrid>
   )
 }
@@ -191,7 +336,10 @@ export function PoolQueue({ pool, pointer }: { readonly pool: Pool; readonly poi
   const { queue } = pool
   const now = { ...newQueue, ...queue }
   const put = <K extends 'queue' | 'maxConnections'>(field: K, inner: string, value: Pool[K] | undefined) =>
-    edit(`${pointer}/${field}${inner === '' ? '' : `/${inner}`}`, editPool(pool.name, (before) => withOptional(before, field, value)))
+    edit(
+      `${pointer}/${field}${inner === '' ? '' : `/${inner}`}`,
+      editPool(pool.name, (before) => withOptional(before, field, value)),
+    )
   return (
     <FoldingPanel
       title={t('queue.title')}
@@ -201,13 +349,51 @@ export function PoolQueue({ pool, pointer }: { readonly pool: Pool; readonly poi
       holds={[pool.maxConnections !== undefined && t('queue.limit'), queue !== undefined && t('queue.on')]}
     >
       <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm" verticalSpacing="sm">
-        <NumberField pointer={`${pointer}/maxConnections`} label={t('queue.limit')} hint={t('queue.limitHint')} value={pool.maxConnections ?? 0} onChange={(value) => put('maxConnections', '', given(value))} testId="pool-max-connections" />
-        <SwitchField pointer={`${pointer}/queue`} label={t('queue.on')} hint={t('queue.onHint')} value={queue !== undefined} onChange={(on) => put('queue', '', on ? newQueue : undefined)} />
+        <NumberField
+          pointer={`${pointer}/maxConnections`}
+          label={t('queue.limit')}
+          hint={t('queue.limitHint')}
+          value={pool.maxConnections ?? 0}
+          onChange={(value) => put('maxConnections', '', given(value))}
+          testId="pool-max-connections"
+        />
+        <SwitchField
+          pointer={`${pointer}/queue`}
+          label={t('queue.on')}
+          hint={t('queue.onHint')}
+          value={queue !== undefined}
+          onChange={(on) => put('queue', '', on ? newQueue : undefined)}
+        />
         {queue !== undefined && (
           <>
-            <NumberField pointer={`${pointer}/queue/maxLength`} label={t('queue.length')} hint={t('queue.lengthHint')} value={now.maxLength} onChange={(maxLength) => put('queue', 'maxLength', { ...now, maxLength })} />
-            <DurationField pointer={`${pointer}/queue/timeout`} label={t('queue.timeout')} hint={t('queue.timeoutHint')} value={now.timeout} onChange={(timeout) => put('queue', 'timeout', { ...now, timeout: timeout.trim() })} />
-            <TextField mono pointer={`${pointer}/queue/priorityHeader`} label={t('queue.header')} hint={t('queue.headerHint')} value={now.priorityHeader ?? ''} onChange={(value) => put('queue', 'priorityHeader', withOptional(now, 'priorityHeader', value.trim() === '' ? undefined : value.trim()))} />
+            <NumberField
+              pointer={`${pointer}/queue/maxLength`}
+              label={t('queue.length')}
+              hint={t('queue.lengthHint')}
+              value={now.maxLength}
+              onChange={(maxLength) => put('queue', 'maxLength', { ...now, maxLength })}
+            />
+            <DurationField
+              pointer={`${pointer}/queue/timeout`}
+              label={t('queue.timeout')}
+              hint={t('queue.timeoutHint')}
+              value={now.timeout}
+              onChange={(timeout) => put('queue', 'timeout', { ...now, timeout: timeout.trim() })}
+            />
+            <TextField
+              mono
+              pointer={`${pointer}/queue/priorityHeader`}
+              label={t('queue.header')}
+              hint={t('queue.headerHint')}
+              value={now.priorityHeader ?? ''}
+              onChange={(value) =>
+                put(
+                  'queue',
+                  'priorityHeader',
+                  withOptional(now, 'priorityHeader', value.trim() === '' ? undefined : value.trim()),
+                )
+              }
+            />
           </>
         )}
       </SimpleGrid>

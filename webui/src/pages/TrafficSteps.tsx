@@ -44,39 +44,88 @@ export function useStep(route: string, shares: Shares, put: Put): (next: Shares)
 }
 
 /** `put`: changes the draft; `field`: what is one step of undo, empty: a step of its own. */
-export function TrafficSteps({ route, shares, put }: { readonly route: string; readonly shares: Shares; readonly put: Put }) {
+export function TrafficSteps({
+  route,
+  shares,
+  put,
+}: {
+  readonly route: string
+  readonly shares: Shares
+  readonly put: Put
+}) {
   const { t } = useTranslation()
   const format = useFormat()
   const { mayEdit } = useEditing()
   const step = useStep(route, shares, put)
   // The newest version is where least goes as yet; of several the last, as it was added last.
-  const [chosen, setChosen] = useState(() => shares.reduce((least, { weight }, at) => (weight <= shares[least]!.weight ? at : least), 0))
+  const [chosen, setChosen] = useState(() =>
+    shares.reduce((least, { weight }, at) => (weight <= shares[least]!.weight ? at : least), 0),
+  )
   const at = Math.min(chosen, shares.length - 1)
   const pool = shares[at]!.pool
   const percent = Math.round(percentOf(shares, at) * 10) / 10
   const before = sharesBefore(route)
-  const canGoBack = before !== undefined && before.length === shares.length && before.every((share, index) => share.pool === shares[index]!.pool) && sharesText(before) !== sharesText(shares)
+  const canGoBack =
+    before !== undefined &&
+    before.length === shares.length &&
+    before.every((share, index) => share.pool === shares[index]!.pool) &&
+    sharesText(before) !== sharesText(shares)
   if (!mayEdit) return null
   return (
     <div className="h-steps-of" data-testid="traffic-steps">
       <Group gap="sm" mb={6}>
         <Text fw={600}>{t('steps.title')}</Text>
-        <SegmentedControl size="xs" aria-label={t('steps.which')} value={String(at)} onChange={(value) => setChosen(Number(value))} data={shares.map((share, index) => ({ value: String(index), label: share.pool }))} />
+        <SegmentedControl
+          size="xs"
+          aria-label={t('steps.which')}
+          value={String(at)}
+          onChange={(value) => setChosen(Number(value))}
+          data={shares.map((share, index) => ({ value: String(index), label: share.pool }))}
+        />
       </Group>
       <Slider
-        maw={560} min={0} max={100} step={1} value={percent} label={(value) => `${format.count(value)} %`} thumbLabel={t('steps.share', { name: pool })}
-        marks={[0, 25, 50, 75, 100].map((value) => ({ value, label: `${value} %` }))} mb={26} mx={8}
-        onChange={(value) => value !== percent && put('shares', withShare(shares, at, value))} data-testid="steps-slider"
+        maw={560}
+        min={0}
+        max={100}
+        step={1}
+        value={percent}
+        label={(value) => `${format.count(value)} %`}
+        thumbLabel={t('steps.share', { name: pool })}
+        marks={[0, 25, 50, 75, 100].map((value) => ({ value, label: `${value} %` }))}
+        mb={26}
+        mx={8}
+        onChange={(value) => value !== percent && put('shares', withShare(shares, at, value))}
+        data-testid="steps-slider"
       />
       <Group gap={6}>
         {canarySteps.map((value) => (
-          <Button key={value} variant="default" size="compact-sm" disabled={percent === value} aria-label={t('steps.to', { name: pool, percent: value })} onClick={() => step(withShare(shares, at, value))} data-testid={`step-${value}`}>{value} %</Button>
+          <Button
+            key={value}
+            variant="default"
+            size="compact-sm"
+            disabled={percent === value}
+            aria-label={t('steps.to', { name: pool, percent: value })}
+            onClick={() => step(withShare(shares, at, value))}
+            data-testid={`step-${value}`}
+          >
+            {value} %
+          </Button>
         ))}
         {canGoBack && (
-          <Button variant="default" size="compact-sm" leftSection={<IconArrowBackUp size={15} aria-hidden />} onClick={() => step(before)} data-testid="step-back">{t('steps.back', { shares: sharesText(before) })}</Button>
+          <Button
+            variant="default"
+            size="compact-sm"
+            leftSection={<IconArrowBackUp size={15} aria-hidden />}
+            onClick={() => step(before)}
+            data-testid="step-back"
+          >
+            {t('steps.back', { shares: sharesText(before) })}
+          </Button>
         )}
       </Group>
-      <Text size="xs" c="dimmed" mt={6}>{t('steps.note')}</Text>
+      <Text size="xs" c="dimmed" mt={6}>
+        {t('steps.note')}
+      </Text>
     </div>
   )
 }
@@ -86,13 +135,29 @@ export function PoolNow({ name }: { readonly name: string }) {
   const { t } = useTranslation()
   const live = useOverviewPart((overview) => {
     const pool = overview.pools.find((candidate) => candidate.name === name)
-    return pool === undefined ? null : { requests: pool.requestsPerSecond, errors: pool.members.reduce((sum, member) => sum + member.errorsPerSecond, 0), latency: pool.latency, up: pool.up }
+    return pool === undefined
+      ? null
+      : {
+          requests: pool.requestsPerSecond,
+          errors: pool.members.reduce((sum, member) => sum + member.errorsPerSecond, 0),
+          latency: pool.latency,
+          up: pool.up,
+        }
   })
   if (live === undefined || live === null) return <span data-now />
-  if (live.up === 0) return <Text fz="xs" className="h-status-bad" data-now>{t('steps.noneUp')}</Text>
+  if (live.up === 0)
+    return (
+      <Text fz="xs" className="h-status-bad" data-now>
+        {t('steps.noneUp')}
+      </Text>
+    )
   return (
     <Text fz="xs" data-now title={t('steps.nowHint')}>
-      <Rate value={live.requests} /> · <span className={live.errors >= 0.05 ? 'h-status-bad' : ''}>{t('column.errors')} <Rate value={live.errors} /></span> · <Latency of={live.latency} />
+      <Rate value={live.requests} /> ·{' '}
+      <span className={live.errors >= 0.05 ? 'h-status-bad' : ''}>
+        {t('column.errors')} <Rate value={live.errors} />
+      </span>{' '}
+      · <Latency of={live.latency} />
     </Text>
   )
 }

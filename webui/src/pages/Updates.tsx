@@ -23,7 +23,8 @@ export function Updates() {
   const { t } = useTranslation()
   const updates = useUpdates()
   const { data, error } = updates
-  if (data === undefined) return error === null ? <Waiting /> : <FailureNote error={error} retry={() => void updates.refetch()} />
+  if (data === undefined)
+    return error === null ? <Waiting /> : <FailureNote error={error} retry={() => void updates.refetch()} />
   const { job, machines } = data
   const hasAppliances = machines.some(({ appliance }) => appliance !== null)
   return (
@@ -31,20 +32,29 @@ export function Updates() {
       <PageHead title={t('nav.updates')} note={t('update.note')} />
       <Stack gap="md">
         {!hasAppliances && data.obstacle !== '' ? (
-          <Panel testId="updates-elsewhere"><Status kind="info">{t('update.elsewhere')}</Status></Panel>
+          <Panel testId="updates-elsewhere">
+            <Status kind="info">{t('update.elsewhere')}</Status>
+          </Panel>
         ) : (
           <>
             {job !== null && <Last job={job} silent={error !== null} />}
             {job?.state !== 'running' && <Release view={data} />}
           </>
         )}
-        <Panel title={t('update.machines')} flush><Machines machines={machines} job={job} /></Panel>
+        <Panel title={t('update.machines')} flush>
+          <Machines machines={machines} job={job} />
+        </Panel>
       </Stack>
     </>
   )
 }
 
-const stateKinds: Readonly<Record<Job['state'], StatusKind>> = { running: 'busy', done: 'ok', stopped: 'bad', cancelled: 'warn' }
+const stateKinds: Readonly<Record<Job['state'], StatusKind>> = {
+  running: 'busy',
+  done: 'ok',
+  stopped: 'bad',
+  cancelled: 'warn',
+}
 
 /** `silent`: this node does not answer just now. It may be the one that restarts. */
 function Last({ job, silent }: { readonly job: Job; readonly silent: boolean }) {
@@ -55,19 +65,29 @@ function Last({ job, silent }: { readonly job: Job; readonly silent: boolean }) 
     <Panel title={t('update.to', { version: job.version })} testId="update-job">
       <Stack gap="xs" role="status" aria-live="polite">
         <Group gap="md">
-          <Status kind={stateKinds[job.state]}>{t(`update.state.${job.state}`, { done, all: job.machines.length })}</Status>
-          <Text c="dimmed" size="sm">{t('update.by', { name: job.actor.name })} <Instant at={job.atEpochMs} /></Text>
+          <Status kind={stateKinds[job.state]}>
+            {t(`update.state.${job.state}`, { done, all: job.machines.length })}
+          </Status>
+          <Text c="dimmed" size="sm">
+            {t('update.by', { name: job.actor.name })} <Instant at={job.atEpochMs} />
+          </Text>
         </Group>
         {job.reason !== '' && <Text size="sm">{said(job.reason)}</Text>}
         {silent && <Status kind="info">{t('update.silent')}</Status>}
         {job.state === 'running' && (
           <Group>
-            <RoleButton role="administrator" variant="default" onClick={() => setAsked(true)} testId="update-cancel">{t('update.cancel')}</RoleButton>
+            <RoleButton role="administrator" variant="default" onClick={() => setAsked(true)} testId="update-cancel">
+              {t('update.cancel')}
+            </RoleButton>
           </Group>
         )}
       </Stack>
       <Confirm
-        opened={isAsked} title={t('update.cancel')} action={t('update.cancel')} dangerous close={() => setAsked(false)}
+        opened={isAsked}
+        title={t('update.cancel')}
+        action={t('update.cancel')}
+        dangerous
+        close={() => setAsked(false)}
         run={async () => {
           await call('POST', '/updates/cancel')
           await refresh()
@@ -104,28 +124,57 @@ function Release({ view }: { readonly view: UpdatesView }) {
     <Panel title={t('update.release')}>
       <Stack gap="sm">
         {obstacle !== '' && <Status kind="warn">{t('update.notHere', { reason: said(obstacle) })}</Status>}
-        {bundle === null ? <Text size="sm">{t('update.none')}</Text> : (
+        {bundle === null ? (
+          <Text size="sm">{t('update.none')}</Text>
+        ) : (
           <div data-testid="update-bundle">
             <Status kind="ok">{t('update.there', { version: bundle.version })}</Status>
-            <Text c="dimmed" size="xs" style={{ overflowWrap: 'anywhere' }}>SHA-256 {bundle.sha256}</Text>
+            <Text c="dimmed" size="xs" style={{ overflowWrap: 'anywhere' }}>
+              SHA-256 {bundle.sha256}
+            </Text>
           </div>
         )}
         {sent !== undefined && (
           <div>
-            <Text size="sm">{sent < 100 ? t('update.sending', { percent: Math.floor(sent) }) : t('update.checking')}</Text>
+            <Text size="sm">
+              {sent < 100 ? t('update.sending', { percent: Math.floor(sent) }) : t('update.checking')}
+            </Text>
             <Progress value={sent} aria-label={t('update.sending', { percent: Math.floor(sent) })} />
           </div>
         )}
         {failure !== undefined && <FailureNote error={failure} />}
         <Group>
           {mayUpload && obstacle === '' ? (
-            <FileButton accept=".raucb" onChange={(file) => file !== null && void upload(file)} inputProps={{ 'aria-label': t('update.choose') }}>
-              {(props) => <Button {...props} variant="default" loading={sent !== undefined} data-testid="update-upload">{t('update.choose')}</Button>}
+            <FileButton
+              accept=".raucb"
+              onChange={(file) => file !== null && void upload(file)}
+              inputProps={{ 'aria-label': t('update.choose') }}
+            >
+              {(props) => (
+                <Button {...props} variant="default" loading={sent !== undefined} data-testid="update-upload">
+                  {t('update.choose')}
+                </Button>
+              )}
             </FileButton>
           ) : (
-            <RoleButton role="administrator" variant="default" blocked={said(obstacle)} onClick={() => undefined} testId="update-upload">{t('update.choose')}</RoleButton>
+            <RoleButton
+              role="administrator"
+              variant="default"
+              blocked={said(obstacle)}
+              onClick={() => undefined}
+              testId="update-upload"
+            >
+              {t('update.choose')}
+            </RoleButton>
           )}
-          <RoleButton role="administrator" blocked={bundle === null ? t('update.none') : sent === undefined ? undefined : t('update.checking')} onClick={() => setAsked(true)} testId="update-start">{t('update.start')}</RoleButton>
+          <RoleButton
+            role="administrator"
+            blocked={bundle === null ? t('update.none') : sent === undefined ? undefined : t('update.checking')}
+            onClick={() => setAsked(true)}
+            testId="update-start"
+          >
+            {t('update.start')}
+          </RoleButton>
         </Group>
       </Stack>
       {isAsked && bundle !== null && <Start bundle={bundle} machines={view.machines} close={() => setAsked(false)} />}
@@ -133,7 +182,15 @@ function Release({ view }: { readonly view: UpdatesView }) {
   )
 }
 
-function Start({ bundle, machines, close }: { readonly bundle: UpdateBundle; readonly machines: readonly Machine[]; readonly close: () => void }) {
+function Start({
+  bundle,
+  machines,
+  close,
+}: {
+  readonly bundle: UpdateBundle
+  readonly machines: readonly Machine[]
+  readonly close: () => void
+}) {
   const { t } = useTranslation()
   const [allowDowngrade, setDowngrade] = useState(false)
   const [allowInterruption, setInterruption] = useState(false)
@@ -143,27 +200,62 @@ function Start({ bundle, machines, close }: { readonly bundle: UpdateBundle; rea
   const without = silent.filter((id) => left.includes(id))
   return (
     <Confirm
-      opened title={t('update.confirm', { version: bundle.version })} action={t('update.start')} disabled={without.length < silent.length} close={close}
+      opened
+      title={t('update.confirm', { version: bundle.version })}
+      action={t('update.start')}
+      disabled={without.length < silent.length}
+      close={close}
       run={async () => {
-        await call('POST', '/updates', { body: { sha256: bundle.sha256, allowDowngrade, allowInterruption, ...(without.length === 0 ? {} : { without }) } })
+        await call('POST', '/updates', {
+          body: {
+            sha256: bundle.sha256,
+            allowDowngrade,
+            allowInterruption,
+            ...(without.length === 0 ? {} : { without }),
+          },
+        })
         await refresh()
       }}
     >
       <Text>{t('update.how')}</Text>
       {silent.map((id) => (
         <Checkbox
-          key={id} checked={left.includes(id)} onChange={(event) => setLeft(event.currentTarget.checked ? [...left, id] : left.filter((other) => other !== id))}
-          label={t('update.leaveOut', { name: id })} description={t('update.leaveOutNote')} data-testid={`leave-out-${id}`}
+          key={id}
+          checked={left.includes(id)}
+          onChange={(event) =>
+            setLeft(event.currentTarget.checked ? [...left, id] : left.filter((other) => other !== id))
+          }
+          label={t('update.leaveOut', { name: id })}
+          description={t('update.leaveOutNote')}
+          data-testid={`leave-out-${id}`}
         />
       ))}
-      <Checkbox checked={allowInterruption} onChange={(event) => setInterruption(event.currentTarget.checked)} label={t('update.interruption')} description={t('update.interruptionNote')} />
-      <Checkbox checked={allowDowngrade} onChange={(event) => setDowngrade(event.currentTarget.checked)} label={t('update.downgrade')} description={t('update.downgradeNote')} />
+      <Checkbox
+        checked={allowInterruption}
+        onChange={(event) => setInterruption(event.currentTarget.checked)}
+        label={t('update.interruption')}
+        description={t('update.interruptionNote')}
+      />
+      <Checkbox
+        checked={allowDowngrade}
+        onChange={(event) => setDowngrade(event.currentTarget.checked)}
+        label={t('update.downgrade')}
+        description={t('update.downgradeNote')}
+      />
     </Confirm>
   )
 }
 
 const stepKinds: Readonly<Record<UpdateMachine['step'], StatusKind>> = {
-  waiting: 'off', fetching: 'busy', ready: 'info', leaving: 'busy', installing: 'busy', restarting: 'busy', done: 'ok', failed: 'bad', 'rolled-back': 'bad',
+  waiting: 'off',
+  fetching: 'busy',
+  ready: 'info',
+  leaving: 'busy',
+  installing: 'busy',
+  restarting: 'busy',
+  done: 'ok',
+  failed: 'bad',
+  'rolled-back': 'bad',
 }
 
 function Machines({ machines, job }: { readonly machines: readonly Machine[]; readonly job: Job | null }) {
@@ -173,9 +265,23 @@ function Machines({ machines, job }: { readonly machines: readonly Machine[]; re
     { key: 'release', title: t('update.version'), width: 130, cell: ({ appliance }) => appliance?.version ?? '–' },
     { key: 'slot', title: t('update.slot'), width: 90, cell: ({ appliance }) => appliance?.slot || '–' },
     { key: 'other', title: t('update.otherSlot'), width: 130, cell: ({ appliance }) => appliance?.otherVersion || '–' },
-    { key: 'step', title: t('update.progress'), cell: (machine) => <Step machine={machine} own={job?.machines.find(({ id }) => id === machine.id)} /> },
+    {
+      key: 'step',
+      title: t('update.progress'),
+      cell: (machine) => <Step machine={machine} own={job?.machines.find(({ id }) => id === machine.id)} />,
+    },
   ]
-  return <DataTable caption={t('update.machines')} columns={columns} rows={machines} rowKey={({ id }) => id} top minWidth={760} testId="update-machines" />
+  return (
+    <DataTable
+      caption={t('update.machines')}
+      columns={columns}
+      rows={machines}
+      rowKey={({ id }) => id}
+      top
+      minWidth={760}
+      testId="update-machines"
+    />
+  )
 }
 
 function Step({ machine, own }: { readonly machine: Machine; readonly own: UpdateMachine | undefined }) {
@@ -186,10 +292,16 @@ function Step({ machine, own }: { readonly machine: Machine; readonly own: Updat
   return (
     <Stack gap={4}>
       {!reachable && <Status kind={own?.step === 'restarting' ? 'info' : 'bad'}>{t('update.away')}</Status>}
-      {own !== undefined ? <Status kind={stepKinds[own.step]}>{t(`update.step.${own.step}`)}</Status> : appliance === null && <Status kind="off">{t('update.noAppliance')}</Status>}
+      {own !== undefined ? (
+        <Status kind={stepKinds[own.step]}>{t(`update.step.${own.step}`)}</Status>
+      ) : (
+        appliance === null && <Status kind="off">{t('update.noAppliance')}</Status>
+      )}
       {own?.step === 'installing' && <Progress value={own.percent} aria-label={t('update.step.installing')} />}
       {own !== undefined && own.text !== '' && <Text size="xs">{said(own.text)}</Text>}
-      {!isTold && appliance !== null && appliance.failure !== '' && <Status kind="warn">{t('update.failure', { text: said(appliance.failure) })}</Status>}
+      {!isTold && appliance !== null && appliance.failure !== '' && (
+        <Status kind="warn">{t('update.failure', { text: said(appliance.failure) })}</Status>
+      )}
     </Stack>
   )
 }

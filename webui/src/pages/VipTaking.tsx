@@ -9,28 +9,50 @@ import '../words/quorum.ts'
 export function TakingFields({ vip, pointer }: { readonly vip: Vip; readonly pointer: string }) {
   const { t } = useTranslation()
   const { edit } = useEditing()
-  const set = <K extends 'detectDuplicates' | 'virtualMac'>(field: K, value: Vip[K]) => edit(`${pointer}/${field}`, changeVip(vip.name, (old) => withOptional(old, field, value)))
+  const set = <K extends 'detectDuplicates' | 'virtualMac'>(field: K, value: Vip[K]) =>
+    edit(
+      `${pointer}/${field}`,
+      changeVip(vip.name, (old) => withOptional(old, field, value)),
+    )
   return (
     <>
       <NumberField
-        pointer={`${pointer}/virtualMac`} label={t('taking.virtualMac')} hint={t('taking.virtualMacHint')} testId="vip-virtual-mac"
-        value={vip.virtualMac as number} onChange={(value) => set('virtualMac', (value as number | null) ?? undefined)}
+        pointer={`${pointer}/virtualMac`}
+        label={t('taking.virtualMac')}
+        hint={t('taking.virtualMacHint')}
+        testId="vip-virtual-mac"
+        value={vip.virtualMac as number}
+        onChange={(value) => set('virtualMac', (value as number | null) ?? undefined)}
       />
       <SwitchField
-        pointer={`${pointer}/detectDuplicates`} label={t('taking.detect')} hint={t('taking.detectHint')} testId="vip-detect-duplicates"
-        value={vip.detectDuplicates !== false} onChange={(value) => set('detectDuplicates', value ? undefined : false)}
+        pointer={`${pointer}/detectDuplicates`}
+        label={t('taking.detect')}
+        hint={t('taking.detectHint')}
+        testId="vip-detect-duplicates"
+        value={vip.detectDuplicates !== false}
+        onChange={(value) => set('detectDuplicates', value ? undefined : false)}
       />
     </>
   )
 }
 
 /** Of `failover`. */
-export function OutOfReachField({ failover, set }: { readonly failover: Failover; readonly set: (field: 'membersOutOfReach', value: NonNullable<Failover['membersOutOfReach']>) => void }) {
+export function OutOfReachField({
+  failover,
+  set,
+}: {
+  readonly failover: Failover
+  readonly set: (field: 'membersOutOfReach', value: NonNullable<Failover['membersOutOfReach']>) => void
+}) {
   const { t } = useTranslation()
   return (
     <SwitchField
-      pointer="/failover/membersOutOfReach" label={t('taking.outOfReach')} hint={t('taking.outOfReachHint')} testId="failover-out-of-reach"
-      value={failover.membersOutOfReach !== 'stay'} onChange={(value) => set('membersOutOfReach', value ? 'hand-over' : 'stay')}
+      pointer="/failover/membersOutOfReach"
+      label={t('taking.outOfReach')}
+      hint={t('taking.outOfReachHint')}
+      testId="failover-out-of-reach"
+      value={failover.membersOutOfReach !== 'stay'}
+      onChange={(value) => set('membersOutOfReach', value ? 'hand-over' : 'stay')}
     />
   )
 }
@@ -39,17 +61,32 @@ export function DynamicQuorumField(props: { readonly value: boolean; readonly on
   const { t } = useTranslation('quorum')
   return (
     <SwitchField
-      pointer="/failover/dynamicQuorum" label={t('setting')} hint={t('settingHint')} testId="failover-dynamic-quorum" {...props}
+      pointer="/failover/dynamicQuorum"
+      label={t('setting')}
+      hint={t('settingHint')}
+      testId="failover-dynamic-quorum"
+      {...props}
     />
   )
 }
 
-export function DrainField({ failover, set }: { readonly failover: Failover; readonly set: (field: 'drainTimeout', value: string) => void }) {
+export function DrainField({
+  failover,
+  set,
+}: {
+  readonly failover: Failover
+  readonly set: (field: 'drainTimeout', value: string) => void
+}) {
   const { t } = useTranslation()
   return (
     <TextField
-      pointer="/failover/drainTimeout" label={t('taking.drain')} hint={t('taking.drainHint')} testId="failover-drain-timeout"
-      placeholder="30s" value={failover.drainTimeout ?? ''} onChange={(value) => set('drainTimeout', value.trim())}
+      pointer="/failover/drainTimeout"
+      label={t('taking.drain')}
+      hint={t('taking.drainHint')}
+      testId="failover-drain-timeout"
+      placeholder="30s"
+      value={failover.drainTimeout ?? ''}
+      onChange={(value) => set('drainTimeout', value.trim())}
     />
   )
 }

@@ -18,7 +18,16 @@ import { changeFailover, changeGroupOfVip, changePair } from '../draft/groups.ts
 import { NameDialog } from '../draft/NameDialog.tsx'
 import { BgpCard } from './Bgp.tsx'
 import { DraftMark, ObjectPage, ReadOnlyNote, WithDocument } from '../draft/ObjectPage.tsx'
-import { changeVip, freeName, newFailover, newVip, putVip, removeVip, renameVip, usersOfVip } from '../draft/operations.ts'
+import {
+  changeVip,
+  freeName,
+  newFailover,
+  newVip,
+  putVip,
+  removeVip,
+  renameVip,
+  usersOfVip,
+} from '../draft/operations.ts'
 import { VipGroups } from './VipGroups.tsx'
 import { VipDrains } from './VipDrains.tsx'
 import { DrainField, DynamicQuorumField, OutOfReachField, TakingFields } from './VipTaking.tsx'
@@ -29,8 +38,20 @@ function Holder({ name }: { readonly name: string }) {
   const live = useOverviewPart((overview) => overview.vips.find((vip) => vip.name === name))
   if (live === undefined) return <Status kind="off">{t('state.notApplied')}</Status>
   const holders = (live.holders ?? [live.holder]).join(', ')
-  if (live.error !== '') return <Status kind={live.holder === '' ? 'bad' : 'warn'}>{live.holder === '' ? said(live.error) : `${holders} · ${said(live.error)}`}</Status>
-  return live.holder === '' ? <Status kind="bad">{t('vip.nobody')}</Status> : <><Status kind="ok">{holders}</Status><VipDrains draining={live.draining} /></>
+  if (live.error !== '')
+    return (
+      <Status kind={live.holder === '' ? 'bad' : 'warn'}>
+        {live.holder === '' ? said(live.error) : `${holders} · ${said(live.error)}`}
+      </Status>
+    )
+  return live.holder === '' ? (
+    <Status kind="bad">{t('vip.nobody')}</Status>
+  ) : (
+    <>
+      <Status kind="ok">{holders}</Status>
+      <VipDrains draining={live.draining} />
+    </>
+  )
 }
 
 export function Vips() {
@@ -41,7 +62,12 @@ export function Vips() {
   const [creating, setCreating] = useState(false)
   const live = new Map((useOverviewPart((overview) => overview.vips) ?? []).map((vip) => [vip.name, vip]))
   const create = (
-    <RoleButton role="operator" leftSection={<IconPlus size={15} aria-hidden />} onClick={() => setCreating(true)} testId="new-vip">
+    <RoleButton
+      role="operator"
+      leftSection={<IconPlus size={15} aria-hidden />}
+      onClick={() => setCreating(true)}
+      testId="new-vip"
+    >
       {t('vip.create')}
     </RoleButton>
   )
@@ -54,40 +80,102 @@ export function Vips() {
             title: t('word.vip'),
             cell: (vip) => (
               <span className="h-inline">
-                <Anchor component={Link} href={`/vips/${vip.name}`} fw={600}>{vip.name}</Anchor>
+                <Anchor component={Link} href={`/vips/${vip.name}`} fw={600}>
+                  {vip.name}
+                </Anchor>
                 <DraftMark path={`vips/${vip.name}`} />
               </span>
             ),
           },
-          { key: 'address', title: t('column.address'), cell: (vip) => <span className="h-mono">{vip.address === '' ? '–' : `${vip.address}/${vip.prefixLength ?? (vip.address.includes(':') ? 128 : 32)}`}</span> },
+          {
+            key: 'address',
+            title: t('column.address'),
+            cell: (vip) => (
+              <span className="h-mono">
+                {vip.address === ''
+                  ? '–'
+                  : `${vip.address}/${vip.prefixLength ?? (vip.address.includes(':') ? 128 : 32)}`}
+              </span>
+            ),
+          },
           { key: 'mode', title: t('vip.mode'), cell: (vip) => t(`vipMode.${vip.mode}`) },
-          { key: 'interface', title: t('vip.interface'), cell: (vip) => (vip.mode === 'active-active' ? <span className="h-mono">lo</span> : vip.interface === '' ? <span className="h-dim">{t('vip.interfaceAuto')}</span> : <span className="h-mono">{vip.interface}</span>) },
+          {
+            key: 'interface',
+            title: t('vip.interface'),
+            cell: (vip) =>
+              vip.mode === 'active-active' ? (
+                <span className="h-mono">lo</span>
+              ) : vip.interface === '' ? (
+                <span className="h-dim">{t('vip.interfaceAuto')}</span>
+              ) : (
+                <span className="h-mono">{vip.interface}</span>
+              ),
+          },
           { key: 'holder', title: t('vip.holder'), cell: (vip) => <Holder name={vip.name} /> },
-          { key: 'since', title: t('vip.since'), numeric: true, cell: (vip) => ((live.get(vip.name)?.holder ?? '') === '' ? '–' : <Since at={live.get(vip.name)?.sinceEpochMs ?? 0} />) },
-          { key: 'lease', title: t('vip.lease'), numeric: true, cell: (vip) => ((live.get(vip.name)?.holder ?? '') === '' || live.get(vip.name)?.holders !== undefined ? '–' : <Unit value={format.count(live.get(vip.name)?.leaseRemainingMs ?? 0)} unit="ms" />) },
+          {
+            key: 'since',
+            title: t('vip.since'),
+            numeric: true,
+            cell: (vip) =>
+              (live.get(vip.name)?.holder ?? '') === '' ? '–' : <Since at={live.get(vip.name)?.sinceEpochMs ?? 0} />,
+          },
+          {
+            key: 'lease',
+            title: t('vip.lease'),
+            numeric: true,
+            cell: (vip) =>
+              (live.get(vip.name)?.holder ?? '') === '' || live.get(vip.name)?.holders !== undefined ? (
+                '–'
+              ) : (
+                <Unit value={format.count(live.get(vip.name)?.leaseRemainingMs ?? 0)} unit="ms" />
+              ),
+          },
           {
             key: 'usedBy',
             title: t('nav.listeners'),
             cell: (vip) => {
               const users = usersOfVip(document, vip.name)
-              return users.length === 0 ? <span className="h-dim">{t('vip.unused')}</span> : users.map((name, at) => (
-                <span key={name}>{at > 0 && ', '}<Anchor component={Link} href={`/listeners/${name}`}>{name}</Anchor></span>
-              ))
+              return users.length === 0 ? (
+                <span className="h-dim">{t('vip.unused')}</span>
+              ) : (
+                users.map((name, at) => (
+                  <span key={name}>
+                    {at > 0 && ', '}
+                    <Anchor component={Link} href={`/listeners/${name}`}>
+                      {name}
+                    </Anchor>
+                  </span>
+                ))
+              )
             },
           },
         ]
         return (
           <>
-            <PageHead title={t('nav.vips')} note={t('vip.note')}>{create}</PageHead>
+            <PageHead title={t('nav.vips')} note={t('vip.note')}>
+              {create}
+            </PageHead>
             <ReadOnlyNote />
             <Panel flush>
               {document.vips.length === 0 ? (
-                <EmptyState title={t('vip.none')} next={t('vip.noneNext')}>{create}</EmptyState>
+                <EmptyState title={t('vip.none')} next={t('vip.noneNext')}>
+                  {create}
+                </EmptyState>
               ) : (
-                <DataTable caption={t('nav.vips')} columns={columns} rows={document.vips} rowKey={(vip) => vip.name} searchText={(vip) => `${vip.name} ${vip.address}`} minWidth={820} testId="vip-list" />
+                <DataTable
+                  caption={t('nav.vips')}
+                  columns={columns}
+                  rows={document.vips}
+                  rowKey={(vip) => vip.name}
+                  searchText={(vip) => `${vip.name} ${vip.address}`}
+                  minWidth={820}
+                  testId="vip-list"
+                />
               )}
             </Panel>
-            {(document.bgp !== undefined || document.vips.some(({ mode }) => mode === 'active-active')) && <BgpCard bgp={document.bgp} />}
+            {(document.bgp !== undefined || document.vips.some(({ mode }) => mode === 'active-active')) && (
+              <BgpCard bgp={document.bgp} />
+            )}
             <FailoverCard document={document} />
             <NameDialog
               opened={creating}
@@ -119,38 +207,121 @@ function FailoverCard({ document }: { readonly document: ConfigurationDocument }
   const isPair = members.length === 2 && nodes.length === 2
   const pairs = (['closed', 'alone'] as const).map((value) => ({ value, label: t(`failover.pairs.${value}`) }))
   const preferred = failover.preferredNode ?? ''
-  const set = <K extends keyof Failover>(field: K, value: Failover[K]) => edit(`/failover/${field}`, changeFailover({ [field]: value }))
+  const set = <K extends keyof Failover>(field: K, value: Failover[K]) =>
+    edit(`/failover/${field}`, changeFailover({ [field]: value }))
   const choices = [
     { value: '', label: t('failover.nobody') },
     ...nodes.map((id) => ({ value: id, label: id })),
-    ...(preferred === '' || nodes.includes(preferred) ? [] : [{ value: preferred, label: t('failover.noSuchNode', { name: preferred }) }]),
+    ...(preferred === '' || nodes.includes(preferred)
+      ? []
+      : [{ value: preferred, label: t('failover.noSuchNode', { name: preferred }) }]),
   ]
-  const timings = (['fast', 'balanced', 'wan'] as const).map((value) => ({ value, label: t(`failover.timings.${value}`) }))
+  const timings = (['fast', 'balanced', 'wan'] as const).map((value) => ({
+    value,
+    label: t(`failover.timings.${value}`),
+  }))
   const inForce = useOverviewPart((overview) => overview.timing)
-  const figures = inForce === undefined ? t('failover.timingHint') : t('failover.timingInForce', { profile: inForce.profile, lease: inForce.leaseMs, from: inForce.minElectionMs, to: inForce.maxElectionMs })
+  const figures =
+    inForce === undefined
+      ? t('failover.timingHint')
+      : t('failover.timingInForce', {
+          profile: inForce.profile,
+          lease: inForce.leaseMs,
+          from: inForce.minElectionMs,
+          to: inForce.maxElectionMs,
+        })
   return (
     <>
-    <Panel title={t('failover.title')} note={<>{t('failover.note')} <DraftMark path="failover" /></>} testId="failover">
-      <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
-        <ChoiceField pointer="/failover/preferredNode" label={t('failover.preferred')} hint={t('failover.preferredHint')} value={preferred} choices={choices} onChange={(value) => set('preferredNode', value)} testId="failover-preferred" />
-        <ChoiceField pointer="/failover/timing" label={t('failover.timing')} hint={figures} value={failover.timing ?? 'balanced'} choices={timings} onChange={(value) => set('timing', value as NonNullable<Failover['timing']>)} testId="failover-timing" />
-        {(isPair || failover.pair !== undefined) && (
-          <ChoiceField pointer="/failover/pair" label={t('failover.pair')} hint={t('failover.pairHint')} value={failover.pair === undefined ? 'closed' : 'alone'} choices={pairs} onChange={(value) => edit('/failover/pair', changePair(value === 'alone'))} testId="failover-pair" />
-        )}
+      <Panel
+        title={t('failover.title')}
+        note={
+          <>
+            {t('failover.note')} <DraftMark path="failover" />
+          </>
+        }
+        testId="failover"
+      >
+        <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
+          <ChoiceField
+            pointer="/failover/preferredNode"
+            label={t('failover.preferred')}
+            hint={t('failover.preferredHint')}
+            value={preferred}
+            choices={choices}
+            onChange={(value) => set('preferredNode', value)}
+            testId="failover-preferred"
+          />
+          <ChoiceField
+            pointer="/failover/timing"
+            label={t('failover.timing')}
+            hint={figures}
+            value={failover.timing ?? 'balanced'}
+            choices={timings}
+            onChange={(value) => set('timing', value as NonNullable<Failover['timing']>)}
+            testId="failover-timing"
+          />
+          {(isPair || failover.pair !== undefined) && (
+            <ChoiceField
+              pointer="/failover/pair"
+              label={t('failover.pair')}
+              hint={t('failover.pairHint')}
+              value={failover.pair === undefined ? 'closed' : 'alone'}
+              choices={pairs}
+              onChange={(value) => edit('/failover/pair', changePair(value === 'alone'))}
+              testId="failover-pair"
+            />
+          )}
+          {failover.pair !== undefined && (
+            <TextField
+              mono
+              pointer="/failover/gateway"
+              label={t('failover.gateway')}
+              hint={t('failover.gatewayHint')}
+              value={failover.gateway ?? ''}
+              onChange={(value) => edit('/failover/gateway', changePair(true, value.trim()))}
+              testId="failover-gateway"
+            />
+          )}
+          <SwitchField
+            pointer="/failover/preempt"
+            label={t('failover.preempt')}
+            hint={t('failover.preemptHint')}
+            value={failover.preempt}
+            disabled={preferred === ''}
+            onChange={(value) => set('preempt', value)}
+            testId="failover-preempt"
+          />
+          {preferred !== '' && failover.preempt && (
+            <DurationField
+              pointer="/failover/preemptDelay"
+              label={t('failover.delay')}
+              hint={t('failover.delayHint')}
+              value={failover.preemptDelay}
+              onChange={(value) => set('preemptDelay', value.trim())}
+              testId="failover-delay"
+            />
+          )}
+          <OutOfReachField failover={failover} set={set} />
+          <DynamicQuorumField
+            value={failover.dynamicQuorum ?? true}
+            onChange={(value) => set('dynamicQuorum', value)}
+          />
+          <DrainField failover={failover} set={set} />
+        </SimpleGrid>
         {failover.pair !== undefined && (
-          <TextField mono pointer="/failover/gateway" label={t('failover.gateway')} hint={t('failover.gatewayHint')} value={failover.gateway ?? ''} onChange={(value) => edit('/failover/gateway', changePair(true, value.trim()))} testId="failover-gateway" />
+          <Alert
+            color="yellow"
+            variant="light"
+            className="h-alert-warn"
+            mt="sm"
+            title={t('failover.pairRisk')}
+            data-testid="failover-pair-risk"
+          >
+            {t('failover.pairRiskText')}
+          </Alert>
         )}
-        <SwitchField pointer="/failover/preempt" label={t('failover.preempt')} hint={t('failover.preemptHint')} value={failover.preempt} disabled={preferred === ''} onChange={(value) => set('preempt', value)} testId="failover-preempt" />
-        {preferred !== '' && failover.preempt && (
-          <DurationField pointer="/failover/preemptDelay" label={t('failover.delay')} hint={t('failover.delayHint')} value={failover.preemptDelay} onChange={(value) => set('preemptDelay', value.trim())} testId="failover-delay" />
-        )}
-        <OutOfReachField failover={failover} set={set} />
-        <DynamicQuorumField value={failover.dynamicQuorum ?? true} onChange={(value) => set('dynamicQuorum', value)} />
-        <DrainField failover={failover} set={set} />
-      </SimpleGrid>
-      {failover.pair !== undefined && <Alert color="yellow" variant="light" className="h-alert-warn" mt="sm" title={t('failover.pairRisk')} data-testid="failover-pair-risk">{t('failover.pairRiskText')}</Alert>}
-    </Panel>
-    <VipGroups document={document} choices={choices} />
+      </Panel>
+      <VipGroups document={document} choices={choices} />
     </>
   )
 }
@@ -162,7 +333,14 @@ export function VipPage({ name }: { readonly name: string }) {
   const live = useOverviewPart((overview) => overview.vips.find((vip) => vip.name === name))
   const usedBy = document === undefined ? [] : usersOfVip(document, name)
   return (
-    <ObjectPage part="vips" name={name} note={usedBy.length === 0 ? t('vip.notUsed') : t('vip.usedByNames', { names: usedBy.join(', ') })} usedBy={usedBy} rename={(next) => renameVip(name, next)} remove={removeVip(name)}>
+    <ObjectPage
+      part="vips"
+      name={name}
+      note={usedBy.length === 0 ? t('vip.notUsed') : t('vip.usedByNames', { names: usedBy.join(', ') })}
+      usedBy={usedBy}
+      rename={(next) => renameVip(name, next)}
+      remove={removeVip(name)}
+    >
       {(index) => {
         const vip = document?.vips[index]
         if (vip === undefined) return null
@@ -172,14 +350,40 @@ export function VipPage({ name }: { readonly name: string }) {
           <>
             <Panel title={t('vip.now')}>
               <dl className="h-facts">
-                <div><dt>{t('vip.holder')}</dt><dd><Holder name={name} /></dd></div>
-                <div><dt>{t('vip.since')}</dt><dd>{live === undefined || live.holder === '' ? '–' : <Since at={live.sinceEpochMs} />}</dd></div>
-                <div><dt>{t('vip.lease')}</dt><dd>{live === undefined || live.holder === '' || live.holders !== undefined ? '–' : <Unit value={format.count(live.leaseRemainingMs)} unit="ms" />}</dd></div>
+                <div>
+                  <dt>{t('vip.holder')}</dt>
+                  <dd>
+                    <Holder name={name} />
+                  </dd>
+                </div>
+                <div>
+                  <dt>{t('vip.since')}</dt>
+                  <dd>{live === undefined || live.holder === '' ? '–' : <Since at={live.sinceEpochMs} />}</dd>
+                </div>
+                <div>
+                  <dt>{t('vip.lease')}</dt>
+                  <dd>
+                    {live === undefined || live.holder === '' || live.holders !== undefined ? (
+                      '–'
+                    ) : (
+                      <Unit value={format.count(live.leaseRemainingMs)} unit="ms" />
+                    )}
+                  </dd>
+                </div>
               </dl>
             </Panel>
             <Panel title={t('object.settings')}>
               <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
-                <TextField mono pointer={`${pointer}/address`} label={t('vip.address')} hint={t('vip.addressHint')} placeholder="10.0.0.100" value={vip.address} onChange={(value) => set('address', (old) => ({ ...old, address: value.trim() }))} testId="vip-address" />
+                <TextField
+                  mono
+                  pointer={`${pointer}/address`}
+                  label={t('vip.address')}
+                  hint={t('vip.addressHint')}
+                  placeholder="10.0.0.100"
+                  value={vip.address}
+                  onChange={(value) => set('address', (old) => ({ ...old, address: value.trim() }))}
+                  testId="vip-address"
+                />
                 <NumberField
                   pointer={`${pointer}/prefixLength`}
                   label={t('vip.prefix')}
@@ -192,10 +396,41 @@ export function VipPage({ name }: { readonly name: string }) {
                     })
                   }
                 />
-                <TextField mono pointer={`${pointer}/interface`} label={t('vip.interface')} hint={t('vip.interfaceHint')} placeholder={t('vip.interfaceAuto')} value={vip.interface} onChange={(value) => set('interface', (old) => ({ ...old, interface: value.trim() }))} />
-                {vip.mode === 'active-passive' && <TextField pointer={`${pointer}/group`} label={t('vipGroup.group')} hint={t('vipGroup.groupHint')} placeholder={t('vipGroup.none')} value={vip.group ?? ''} onChange={(value) => edit(`${pointer}/group`, changeGroupOfVip(name, value.trim()))} testId="vip-group" />}
-                <ChoiceField pointer={`${pointer}/mode`} label={t('vip.mode')} hint={t('vip.modeHint')} value={vip.mode} choices={(['active-passive', 'active-active'] as const).map((mode) => ({ value: mode, label: t(`vipMode.${mode}`) }))} onChange={(mode) => set('mode', (old) => ({ ...old, mode: mode as Vip['mode'] }))} testId="vip-mode" />
-                {(vip.mode === 'active-passive' || vip.virtualMac !== undefined || vip.detectDuplicates !== undefined) && <TakingFields vip={vip} pointer={pointer} />}
+                <TextField
+                  mono
+                  pointer={`${pointer}/interface`}
+                  label={t('vip.interface')}
+                  hint={t('vip.interfaceHint')}
+                  placeholder={t('vip.interfaceAuto')}
+                  value={vip.interface}
+                  onChange={(value) => set('interface', (old) => ({ ...old, interface: value.trim() }))}
+                />
+                {vip.mode === 'active-passive' && (
+                  <TextField
+                    pointer={`${pointer}/group`}
+                    label={t('vipGroup.group')}
+                    hint={t('vipGroup.groupHint')}
+                    placeholder={t('vipGroup.none')}
+                    value={vip.group ?? ''}
+                    onChange={(value) => edit(`${pointer}/group`, changeGroupOfVip(name, value.trim()))}
+                    testId="vip-group"
+                  />
+                )}
+                <ChoiceField
+                  pointer={`${pointer}/mode`}
+                  label={t('vip.mode')}
+                  hint={t('vip.modeHint')}
+                  value={vip.mode}
+                  choices={(['active-passive', 'active-active'] as const).map((mode) => ({
+                    value: mode,
+                    label: t(`vipMode.${mode}`),
+                  }))}
+                  onChange={(mode) => set('mode', (old) => ({ ...old, mode: mode as Vip['mode'] }))}
+                  testId="vip-mode"
+                />
+                {(vip.mode === 'active-passive' ||
+                  vip.virtualMac !== undefined ||
+                  vip.detectDuplicates !== undefined) && <TakingFields vip={vip} pointer={pointer} />}
               </SimpleGrid>
             </Panel>
           </>

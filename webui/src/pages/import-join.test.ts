@@ -8,5 +8,8 @@ test('VIPs and groups are added; the preferred node and the head comment stay', 
   const yaml = '# BLOCKED: x\nvips: [{name: b}]\nfailover: {preferredNode: n2, groups: [{name: g}]}\n'
   const text = joined(present as unknown as ConfigurationDocument, yaml)
   t.true(text.startsWith('# BLOCKED: x\n'))
-  t.like(parse(text), { vips: [{ name: 'a' }, { name: 'b' }], failover: { preferredNode: 'n1', groups: [{ name: 'g' }] } })
+  t.like(parse(text), {
+    vips: [{ name: 'a' }, { name: 'b' }],
+    failover: { preferredNode: 'n1', groups: [{ name: 'g' }] },
+  })
 })

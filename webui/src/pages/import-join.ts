@@ -9,13 +9,18 @@ export function joined(document: ConfigurationDocument, yaml: string): string {
   const groups = [...(document.failover?.groups ?? []), ...(made.failover?.groups ?? [])]
   const present = document.failover
   const preference = present?.preferredNode === undefined ? { ...present, ...made.failover } : present
-  return /^(?:#.*\n)*/.exec(yaml)![0] + stringify({
-    ...made,
-    ...document,
-    vips: [...document.vips, ...(made.vips ?? [])],
-    pools: [...document.pools, ...(made.pools ?? [])],
-    listeners: [...document.listeners, ...(made.listeners ?? [])],
-    ...(accessLists.length === 0 ? {} : { accessLists }),
-    ...(made.failover === undefined ? {} : { failover: { ...preference, ...(groups.length === 0 ? {} : { groups }) } }),
-  })
+  return (
+    /^(?:#.*\n)*/.exec(yaml)![0] +
+    stringify({
+      ...made,
+      ...document,
+      vips: [...document.vips, ...(made.vips ?? [])],
+      pools: [...document.pools, ...(made.pools ?? [])],
+      listeners: [...document.listeners, ...(made.listeners ?? [])],
+      ...(accessLists.length === 0 ? {} : { accessLists }),
+      ...(made.failover === undefined
+        ? {}
+        : { failover: { ...preference, ...(groups.length === 0 ? {} : { groups }) } }),
+    })
+  )
 }

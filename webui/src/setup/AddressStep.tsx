@@ -24,8 +24,18 @@ export function AddressStep({ document, plan, go }: StepProps) {
   // What was drafted here in an earlier visit is changed, not added once more.
   const drafted = document.vips.find((vip) => vip.name === plan.vip && !applied.some(({ name }) => name === vip.name))
   const others = document.vips.filter((vip) => vip !== drafted)
-  const [choice, setChoice] = useState(plan.placed && plan.vip === '' ? own : others.some(({ name }) => name === plan.vip) ? `${vipPrefix}${plan.vip}` : fresh)
-  const [text, setText] = useState(drafted === undefined ? '' : `${drafted.address}${drafted.prefixLength === undefined ? '' : `/${drafted.prefixLength}`}`)
+  const [choice, setChoice] = useState(
+    plan.placed && plan.vip === ''
+      ? own
+      : others.some(({ name }) => name === plan.vip)
+        ? `${vipPrefix}${plan.vip}`
+        : fresh,
+  )
+  const [text, setText] = useState(
+    drafted === undefined
+      ? ''
+      : `${drafted.address}${drafted.prefixLength === undefined ? '' : `/${drafted.prefixLength}`}`,
+  )
   const read = readVipAddress(text)
   const isFresh = choice === fresh
   const [asked] = useDebouncedValue(isFresh ? (read?.address ?? '') : '', 400)
@@ -35,17 +45,33 @@ export function AddressStep({ document, plan, go }: StepProps) {
   const networks = (around.data?.networks ?? []).map(({ network }) => network)
 
   const next = () => {
-    const name = isFresh ? (drafted?.name ?? freeName(document.vips.length === 0 ? 'main' : 'vip', document.vips)) : choice === own ? '' : choice.slice(vipPrefix.length)
+    const name = isFresh
+      ? (drafted?.name ?? freeName(document.vips.length === 0 ? 'main' : 'vip', document.vips))
+      : choice === own
+        ? ''
+        : choice.slice(vipPrefix.length)
     if (isFresh && read !== undefined) edit('', putAddress(name, read))
     edit('', moveTo({ name: plan.name, vip: name }, isFresh ? '' : (drafted?.name ?? '')))
     go({ vip: name, placed: true, step: 'servers' })
   }
   return (
-    <StepPanel title={t('address.title')} back={() => go({ step: 'cluster' })} next={next} ready={!isFresh || isChecked}>
+    <StepPanel
+      title={t('address.title')}
+      back={() => go({ step: 'cluster' })}
+      next={next}
+      ready={!isFresh || isChecked}
+    >
       <Radio.Group value={choice} onChange={setChoice} aria-label={t('address.title')}>
         <Stack gap="xs">
-          {others.map(({ name, address }) => <Radio key={name} value={`${vipPrefix}${name}`} label={t('address.vip', { name, address })} />)}
-          <Radio value={fresh} label={t('address.fresh')} description={t('address.freshHint')} data-testid="setup-new-vip" />
+          {others.map(({ name, address }) => (
+            <Radio key={name} value={`${vipPrefix}${name}`} label={t('address.vip', { name, address })} />
+          ))}
+          <Radio
+            value={fresh}
+            label={t('address.fresh')}
+            description={t('address.freshHint')}
+            data-testid="setup-new-vip"
+          />
           <Radio value={own} label={t('address.own')} description={t('address.ownHint')} data-testid="setup-no-vip" />
         </Stack>
       </Radio.Group>
@@ -53,7 +79,11 @@ export function AddressStep({ document, plan, go }: StepProps) {
         <div className="h-setup-field">
           <TextInput
             label={t('address.field')}
-            description={networks.length === 0 ? t('address.fieldHintPlain') : t('address.fieldHint', { networks: networks.join(', '), example: exampleIn(networks[0]!) })}
+            description={
+              networks.length === 0
+                ? t('address.fieldHintPlain')
+                : t('address.fieldHint', { networks: networks.join(', '), example: exampleIn(networks[0]!) })
+            }
             error={text !== '' && read === undefined && t('address.wrong')}
             value={text}
             onChange={(event) => setText(event.currentTarget.value)}
@@ -66,10 +96,18 @@ export function AddressStep({ document, plan, go }: StepProps) {
         </div>
       )}
       {isFresh && read !== undefined && (
-        <div role="status" data-testid="setup-address-check" data-obstacle={asked === read.address ? check.data?.obstacle : undefined}>
-          {asked !== read.address || check.isFetching ? <Status kind="busy">{t('address.checking')}</Status>
-          : check.error !== null ? <FailureNote error={check.error} retry={() => void check.refetch()} />
-          : check.data !== undefined && <Verdict view={check.data} again={() => void check.refetch()} />}
+        <div
+          role="status"
+          data-testid="setup-address-check"
+          data-obstacle={asked === read.address ? check.data?.obstacle : undefined}
+        >
+          {asked !== read.address || check.isFetching ? (
+            <Status kind="busy">{t('address.checking')}</Status>
+          ) : check.error !== null ? (
+            <FailureNote error={check.error} retry={() => void check.refetch()} />
+          ) : (
+            check.data !== undefined && <Verdict view={check.data} again={() => void check.refetch()} />
+          )}
         </div>
       )}
     </StepPanel>
@@ -84,19 +122,30 @@ function Verdict({ view, again }: { readonly view: VipAddressView; readonly agai
     return (
       <>
         <Status kind="bad">{t(`address.obstacle.${obstacle}`, { by, node, networks })}</Status>
-        {obstacle === 'taken' && <div><Button variant="default" size="compact-xs" mt={6} onClick={again}>{t('address.again')}</Button></div>}
+        {obstacle === 'taken' && (
+          <div>
+            <Button variant="default" size="compact-xs" mt={6} onClick={again}>
+              {t('address.again')}
+            </Button>
+          </div>
+        )}
       </>
     )
   }
   if (view.asked) return <Status kind="ok">{t('address.free', { interface: device })}</Status>
   // On loopback there is nobody else.
-  return device === 'lo' ? <Status kind="ok">{t('address.fits', { interface: device })}</Status> : <Status kind="warn">{t('address.fitsUnasked', { interface: device })}</Status>
+  return device === 'lo' ? (
+    <Status kind="ok">{t('address.fits', { interface: device })}</Status>
+  ) : (
+    <Status kind="warn">{t('address.fitsUnasked', { interface: device })}</Status>
+  )
 }
 
 function useVipAddress(address: string, enabled = true) {
   return useQuery({
     queryKey: ['vip-address', address],
-    queryFn: ({ signal }) => call<VipAddressView>('POST', '/try/vip-address', { body: address === '' ? {} : { address }, signal }),
+    queryFn: ({ signal }) =>
+      call<VipAddressView>('POST', '/try/vip-address', { body: address === '' ? {} : { address }, signal }),
     enabled,
     gcTime: 10_000,
   })

@@ -28,22 +28,52 @@ export function ClusterStep({ go }: StepProps) {
   return (
     <>
       <StepPanel title={t('cluster.title')} next={() => go({ step: 'address' })}>
-        <Text data-testid="setup-standing" data-standing={standing}>{t(`cluster.${standing}`)}</Text>
+        <Text data-testid="setup-standing" data-standing={standing}>
+          {t(`cluster.${standing}`)}
+        </Text>
         <table className="h-plain">
           <tbody>
             {nodes.map((node) => (
               <tr key={node.id}>
                 <th scope="row">{node.id}</th>
-                <td>{node.role === 'witness' ? common('node.witness') : common('word.node')}{node.self && ` · ${common('node.self')}`}</td>
+                <td>
+                  {node.role === 'witness' ? common('node.witness') : common('word.node')}
+                  {node.self && ` · ${common('node.self')}`}
+                </td>
                 <td className="h-mono">{node.address}</td>
-                <td>{node.voter ? <NodeState node={node} revision={overview?.revision ?? 0} /> : <Status kind="busy">{t('cluster.joining')}</Status>}</td>
+                <td>
+                  {node.voter ? (
+                    <NodeState node={node} revision={overview?.revision ?? 0} />
+                  ) : (
+                    <Status kind="busy">{t('cluster.joining')}</Status>
+                  )}
+                </td>
               </tr>
             ))}
           </tbody>
         </table>
         <div>
-          <RoleButton role="administrator" variant="default" size="compact-sm" mr="xs" leftSection={<IconPlus size={14} aria-hidden />} onClick={() => invite('node')} testId="invite-node">{t('cluster.inviteNode')}</RoleButton>
-          <RoleButton role="administrator" variant="default" size="compact-sm" leftSection={<IconPlus size={14} aria-hidden />} onClick={() => invite('witness')} testId="invite-witness">{t('cluster.inviteWitness')}</RoleButton>
+          <RoleButton
+            role="administrator"
+            variant="default"
+            size="compact-sm"
+            mr="xs"
+            leftSection={<IconPlus size={14} aria-hidden />}
+            onClick={() => invite('node')}
+            testId="invite-node"
+          >
+            {t('cluster.inviteNode')}
+          </RoleButton>
+          <RoleButton
+            role="administrator"
+            variant="default"
+            size="compact-sm"
+            leftSection={<IconPlus size={14} aria-hidden />}
+            onClick={() => invite('witness')}
+            testId="invite-witness"
+          >
+            {t('cluster.inviteWitness')}
+          </RoleButton>
         </div>
       </StepPanel>
       {/* Not inside: its form would send the one of the step, too. */}

@@ -24,8 +24,27 @@ export function PortStep({ document, plan, go }: StepProps) {
   }
   return (
     <StepPanel title={t('port.title')} back={() => go({ step: 'servers' })} next={next} blocked={fault}>
-      <NumberInput className="h-setup-field" label={t('port.field')} description={t(speech === 'http' ? 'port.hint' : 'port.hintTcp')} error={fault} value={port} onChange={setPort} allowDecimal={false} allowNegative={false} clampBehavior="none" data-first data-testid="setup-port" />
-      {fault === '' && <Text>{t('port.result')} <code className="h-mono">{urlOf(speech, address === '' ? window.location.hostname : address, Number(port))}</code></Text>}
+      <NumberInput
+        className="h-setup-field"
+        label={t('port.field')}
+        description={t(speech === 'http' ? 'port.hint' : 'port.hintTcp')}
+        error={fault}
+        value={port}
+        onChange={setPort}
+        allowDecimal={false}
+        allowNegative={false}
+        clampBehavior="none"
+        data-first
+        data-testid="setup-port"
+      />
+      {fault === '' && (
+        <Text>
+          {t('port.result')}{' '}
+          <code className="h-mono">
+            {urlOf(speech, address === '' ? window.location.hostname : address, Number(port))}
+          </code>
+        </Text>
+      )}
       {isPort && port < 1024 && address.startsWith('127.') && <Text c="dimmed">{t('port.low')}</Text>}
     </StepPanel>
   )

@@ -31,8 +31,13 @@ export function ReviewStep({ document, plan, go }: StepProps) {
   }
   return (
     <StepPanel title={t('review.title')}>
-      <EmptyState title={isThere ? t('review.nothing') : t('review.missing')} next={isThere ? t('review.nothingNext') : t('review.missingNext')}>
-        <Button onClick={() => go({ step: isThere ? 'test' : 'servers' })}>{t(isThere ? 'step.test' : 'step.servers')}</Button>
+      <EmptyState
+        title={isThere ? t('review.nothing') : t('review.missing')}
+        next={isThere ? t('review.nothingNext') : t('review.missingNext')}
+      >
+        <Button onClick={() => go({ step: isThere ? 'test' : 'servers' })}>
+          {t(isThere ? 'step.test' : 'step.servers')}
+        </Button>
       </EmptyState>
     </StepPanel>
   )

@@ -38,14 +38,36 @@ export function ServersStep({ document, plan, go }: StepProps) {
   }
   const rename = (next: string) => {
     setName(next)
-    if (!isName(next) || [...document.pools, ...document.listeners].some((one) => one.name === next && one.name !== plan.name)) return
+    if (
+      !isName(next) ||
+      [...document.pools, ...document.listeners].some((one) => one.name === next && one.name !== plan.name)
+    )
+      return
     edit('setup/name', renameService(plan.name, next))
     go({ name: next })
   }
-  const blocked = members.length === 0 ? t('servers.none') : nameFault ?? (speech === 'http' && !isPath ? t('servers.pathWrong') : '')
+  const blocked =
+    members.length === 0
+      ? t('servers.none')
+      : (nameFault ?? (speech === 'http' && !isPath ? t('servers.pathWrong') : ''))
   return (
-    <StepPanel title={t('servers.title')} back={() => go({ step: 'address' })} next={() => (text.trim() === '' ? go({ step: 'port' }) : add())} {...(text.trim() === '' ? { blocked } : {})}>
-      <TextInput className="h-setup-field" label={t('servers.name')} description={t('servers.nameHint')} error={nameFault} value={name} onChange={(event) => rename(event.currentTarget.value)} spellCheck={false} autoComplete="off" data-testid="setup-name" />
+    <StepPanel
+      title={t('servers.title')}
+      back={() => go({ step: 'address' })}
+      next={() => (text.trim() === '' ? go({ step: 'port' }) : add())}
+      {...(text.trim() === '' ? { blocked } : {})}
+    >
+      <TextInput
+        className="h-setup-field"
+        label={t('servers.name')}
+        description={t('servers.nameHint')}
+        error={nameFault}
+        value={name}
+        onChange={(event) => rename(event.currentTarget.value)}
+        spellCheck={false}
+        autoComplete="off"
+        data-testid="setup-name"
+      />
       <div className="h-setup-row">
         <TextInput
           label={t('servers.field')}
@@ -67,13 +89,36 @@ export function ServersStep({ document, plan, go }: StepProps) {
           data-first
           data-testid="setup-server"
         />
-        <Button variant="default" leftSection={<IconPlus size={14} aria-hidden />} onClick={add} disabled={text.trim() === ''} data-testid="setup-add-server">{t('servers.add')}</Button>
+        <Button
+          variant="default"
+          leftSection={<IconPlus size={14} aria-hidden />}
+          onClick={add}
+          disabled={text.trim() === ''}
+          data-testid="setup-add-server"
+        >
+          {t('servers.add')}
+        </Button>
       </div>
       {pool !== undefined && members.length > 0 && (
         <table className="h-plain" data-testid="setup-servers">
-          <thead><tr><th scope="col">{t('servers.server')}</th><th scope="col">{t('servers.probe')}</th><th><span className="h-hidden">{common('column.actions')}</span></th></tr></thead>
+          <thead>
+            <tr>
+              <th scope="col">{t('servers.server')}</th>
+              <th scope="col">{t('servers.probe')}</th>
+              <th>
+                <span className="h-hidden">{common('column.actions')}</span>
+              </th>
+            </tr>
+          </thead>
           <tbody>
-            {members.map((member) => <Server key={member.name} pool={pool} member={member} remove={() => edit('', removeServer(plan, member.name))} />)}
+            {members.map((member) => (
+              <Server
+                key={member.name}
+                pool={pool}
+                member={member}
+                remove={() => edit('', removeServer(plan, member.name))}
+              />
+            ))}
           </tbody>
         </table>
       )}
@@ -109,7 +154,15 @@ export function ServersStep({ document, plan, go }: StepProps) {
   )
 }
 
-function Server({ pool, member, remove }: { readonly pool: Pool; readonly member: Member; readonly remove: () => void }) {
+function Server({
+  pool,
+  member,
+  remove,
+}: {
+  readonly pool: Pool
+  readonly member: Member
+  readonly remove: () => void
+}) {
   const { t } = useTranslation('setup')
   const failureText = useFailureText()
   const tried = useTriedMember(pool, member, true)
@@ -117,15 +170,32 @@ function Server({ pool, member, remove }: { readonly pool: Pool; readonly member
   const { data } = tried
   return (
     <tr data-row={where} data-ok={data?.ok}>
-      <th scope="row" className="h-mono">{where}</th>
+      <th scope="row" className="h-mono">
+        {where}
+      </th>
       <td role="status">
-        {data === undefined ? (tried.error === null ? <Status kind="busy">{t('servers.trying')}</Status> : <Status kind="warn">{failureText(tried.error)}</Status>)
-        : <Status kind={data.ok ? 'ok' : 'bad'}>{said(data.detail)} <span className="h-dim">{t('servers.from', { node: data.node })}</span></Status>}
-        {data?.ok === false && <Text fz="xs" maw={520}>{t(`servers.advice.${adviceForServer(data.detail)}`)}</Text>}
+        {data === undefined ? (
+          tried.error === null ? (
+            <Status kind="busy">{t('servers.trying')}</Status>
+          ) : (
+            <Status kind="warn">{failureText(tried.error)}</Status>
+          )
+        ) : (
+          <Status kind={data.ok ? 'ok' : 'bad'}>
+            {said(data.detail)} <span className="h-dim">{t('servers.from', { node: data.node })}</span>
+          </Status>
+        )}
+        {data?.ok === false && (
+          <Text fz="xs" maw={520}>
+            {t(`servers.advice.${adviceForServer(data.detail)}`)}
+          </Text>
+        )}
       </td>
       <td>
         <Tooltip label={t('servers.remove', { place: where })}>
-          <ActionIcon aria-label={t('servers.remove', { place: where })} onClick={remove}><IconTrash size={16} stroke={1.7} /></ActionIcon>
+          <ActionIcon aria-label={t('servers.remove', { place: where })} onClick={remove}>
+            <IconTrash size={16} stroke={1.7} />
+          </ActionIcon>
         </Tooltip>
       </td>
     </tr>

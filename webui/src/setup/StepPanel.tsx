@@ -16,7 +16,14 @@ export interface StepProps {
 }
 
 /** The end of each step: the way back, and on. */
-export function StepPanel(props: { readonly title: string; readonly back?: () => void; readonly next?: () => void; /** Why one cannot go on yet. */ readonly blocked?: string; /** False: one cannot, and the step itself says why. */ readonly ready?: boolean; readonly children: ReactNode }) {
+export function StepPanel(props: {
+  readonly title: string
+  readonly back?: () => void
+  readonly next?: () => void
+  /** Why one cannot go on yet. */ readonly blocked?: string
+  /** False: one cannot, and the step itself says why. */ readonly ready?: boolean
+  readonly children: ReactNode
+}) {
   const { t } = useTranslation('setup')
   const { mayEdit } = useEditing()
   const { next, blocked = '', ready = true } = props
@@ -33,9 +40,21 @@ export function StepPanel(props: { readonly title: string; readonly back?: () =>
         {props.children}
         {(props.back !== undefined || next !== undefined) && (
           <div className="h-setup-end">
-            {props.back !== undefined && <Button variant="default" onClick={props.back} data-testid="setup-back">{t('back')}</Button>}
-            {blocked !== '' && <span className="h-dim" role="status">{blocked}</span>}
-            {next !== undefined && <Button type="submit" disabled={!isOpen} data-testid="setup-next">{t('next')}</Button>}
+            {props.back !== undefined && (
+              <Button variant="default" onClick={props.back} data-testid="setup-back">
+                {t('back')}
+              </Button>
+            )}
+            {blocked !== '' && (
+              <span className="h-dim" role="status">
+                {blocked}
+              </span>
+            )}
+            {next !== undefined && (
+              <Button type="submit" disabled={!isOpen} data-testid="setup-next">
+                {t('next')}
+              </Button>
+            )}
           </div>
         )}
       </form>

@@ -38,10 +38,24 @@ export function TestStep({ plan, go }: StepProps) {
     navigate('/')
     keepPlan(undefined)
   }
-  return <Requests name={listener.name} isEverywhere={listener.vip === undefined} isHttp={listener.protocol === 'http'} path={current?.document.pools.find(({ name }) => name === plan.name)?.healthCheck.path ?? '/'} finish={finish} />
+  return (
+    <Requests
+      name={listener.name}
+      isEverywhere={listener.vip === undefined}
+      isHttp={listener.protocol === 'http'}
+      path={current?.document.pools.find(({ name }) => name === plan.name)?.healthCheck.path ?? '/'}
+      finish={finish}
+    />
+  )
 }
 
-function Requests(props: { readonly name: string; /** On all addresses of the nodes. */ readonly isEverywhere: boolean; readonly isHttp: boolean; readonly path: string; readonly finish: () => void }) {
+function Requests(props: {
+  readonly name: string
+  /** On all addresses of the nodes. */ readonly isEverywhere: boolean
+  readonly isHttp: boolean
+  readonly path: string
+  readonly finish: () => void
+}) {
   const { t } = useTranslation('setup')
   const { t: common } = useTranslation()
   const { name, isHttp } = props
@@ -61,7 +75,10 @@ function Requests(props: { readonly name: string; /** On all addresses of the no
       setFailure(undefined)
       for (;;) {
         try {
-          const answer = await call<TestRequestView>('POST', '/try/request', { body: { listener: name, ...(isHttp ? { path: round.path } : {}) }, signal: ended.signal })
+          const answer = await call<TestRequestView>('POST', '/try/request', {
+            body: { listener: name, ...(isHttp ? { path: round.path } : {}) },
+            signal: ended.signal,
+          })
           setLatest(answer)
           if (answer.ok) setAnswers((before) => [answer, ...before].slice(0, kept))
           if (answer.ok || performance.now() > untilMs) break
@@ -85,28 +102,64 @@ function Requests(props: { readonly name: string; /** On all addresses of the no
   // An older node does not say which one.
   const memberOf = ({ member }: TestRequestView) => (member === '' ? t('test.someServer') : member)
   const adviceOf = ({ error }: TestRequestView) => t(`test.advice.${adviceForRequest(error)}`, { error })
-  const url = latest === undefined ? '' : urlOf(isHttp ? 'http' : 'tcp', props.isEverywhere ? window.location.hostname : latest.address, latest.port)
+  const url =
+    latest === undefined
+      ? ''
+      : urlOf(isHttp ? 'http' : 'tcp', props.isEverywhere ? window.location.hostname : latest.address, latest.port)
   const isFine = latest?.ok === true && (latest.status === 0 || latest.status < 400)
   return (
     <StepPanel title={t('test.title')}>
       {latest !== undefined && <Text c="dimmed">{t('test.note', { url, node: latest.node })}</Text>}
-      <div role="status" className="h-setup-result" data-testid="setup-result" data-result={busy ? 'busy' : isFine ? 'ok' : 'bad'}>
-        {failure !== undefined ? <FailureNote error={failure} />
-        : busy && latest?.ok !== true ? <Status kind="busy">{latest === undefined ? t('test.waiting') : t('test.waitingFor', { advice: adviceOf(latest) })}</Status>
-        : latest === undefined ? null
-        : isFine ? <Status kind="ok">{isHttp ? t('test.ok', { member: memberOf(latest) }) : t('test.okTcp')}</Status>
-        : latest.ok ? (
-          <Alert color="yellow" variant="light" className="h-alert-warn" title={t('test.status', { status: latest.status })}>{t('test.statusNext', { member: memberOf(latest) })}</Alert>
+      <div
+        role="status"
+        className="h-setup-result"
+        data-testid="setup-result"
+        data-result={busy ? 'busy' : isFine ? 'ok' : 'bad'}
+      >
+        {failure !== undefined ? (
+          <FailureNote error={failure} />
+        ) : busy && latest?.ok !== true ? (
+          <Status kind="busy">
+            {latest === undefined ? t('test.waiting') : t('test.waitingFor', { advice: adviceOf(latest) })}
+          </Status>
+        ) : latest === undefined ? null : isFine ? (
+          <Status kind="ok">{isHttp ? t('test.ok', { member: memberOf(latest) }) : t('test.okTcp')}</Status>
+        ) : latest.ok ? (
+          <Alert
+            color="yellow"
+            variant="light"
+            className="h-alert-warn"
+            title={t('test.status', { status: latest.status })}
+          >
+            {t('test.statusNext', { member: memberOf(latest) })}
+          </Alert>
         ) : (
           <Alert color="red" variant="light" className="h-alert-bad" title={t('test.failed')}>
             {adviceOf(latest)}{' '}
-            <Anchor component={Link} href={`/listeners/${name}`}>{common('word.listener')}</Anchor> · <Anchor component={Link} href={`/pools/${name}`}>{common('word.pool')}</Anchor> · <Anchor component={Link} href="/vips">{common('nav.vips')}</Anchor>
+            <Anchor component={Link} href={`/listeners/${name}`}>
+              {common('word.listener')}
+            </Anchor>{' '}
+            ·{' '}
+            <Anchor component={Link} href={`/pools/${name}`}>
+              {common('word.pool')}
+            </Anchor>{' '}
+            ·{' '}
+            <Anchor component={Link} href="/vips">
+              {common('nav.vips')}
+            </Anchor>
           </Alert>
         )}
       </div>
       {answers.length > 0 && (
         <table className="h-plain" data-testid="setup-answers">
-          <thead><tr><th scope="col">{t('test.answer')}</th>{isHttp && <th scope="col">{t('test.member')}</th>}{isHttp && <th scope="col">{t('test.through')}</th>}<th scope="col">{t('test.time')}</th></tr></thead>
+          <thead>
+            <tr>
+              <th scope="col">{t('test.answer')}</th>
+              {isHttp && <th scope="col">{t('test.member')}</th>}
+              {isHttp && <th scope="col">{t('test.through')}</th>}
+              <th scope="col">{t('test.time')}</th>
+            </tr>
+          </thead>
           <tbody>
             {answers.map((answer, at) => (
               // The newest is on top: places from below stay the same.
@@ -114,30 +167,72 @@ function Requests(props: { readonly name: string; /** On all addresses of the no
                 <td>{answer.status === 0 ? t('test.connected') : answer.status}</td>
                 {isHttp && <td className="h-mono">{answer.member}</td>}
                 {isHttp && <td>{answer.answeredBy}</td>}
-                <td><Unit value={answer.durationMs.toFixed(1)} unit="ms" /></td>
+                <td>
+                  <Unit value={answer.durationMs.toFixed(1)} unit="ms" />
+                </td>
               </tr>
             ))}
           </tbody>
         </table>
       )}
       <div className="h-setup-row">
-        {isHttp && <TextInput label={t('test.path')} value={path} onChange={(event) => setPath(event.currentTarget.value)} error={!/^\/[!-~]*$/.test(path) && t('servers.pathWrong')} classNames={{ input: 'h-mono' }} spellCheck={false} autoComplete="off" />}
-        <Button variant="default" loading={busy} disabled={!/^\/[!-~]*$/.test(path)} onClick={() => setRound({ path })} data-testid="setup-again">{t('test.again')}</Button>
+        {isHttp && (
+          <TextInput
+            label={t('test.path')}
+            value={path}
+            onChange={(event) => setPath(event.currentTarget.value)}
+            error={!/^\/[!-~]*$/.test(path) && t('servers.pathWrong')}
+            classNames={{ input: 'h-mono' }}
+            spellCheck={false}
+            autoComplete="off"
+          />
+        )}
+        <Button
+          variant="default"
+          loading={busy}
+          disabled={!/^\/[!-~]*$/.test(path)}
+          onClick={() => setRound({ path })}
+          data-testid="setup-again"
+        >
+          {t('test.again')}
+        </Button>
       </div>
       {isFine && (
         <div>
           <Text fw={600}>{t('test.more')}</Text>
           <ul className="h-steps">
-            <li><Anchor component={Link} href="/certificates">{t('test.https')}</Anchor></li>
-            <li><Anchor component={Link} href="/nodes">{t('test.nodes')}</Anchor></li>
-            <li><Anchor component={Link} href="/alarms">{t('test.alarms')}</Anchor></li>
-            <li><Anchor component={Link} href="/drills">{t('test.drills')}</Anchor></li>
+            <li>
+              <Anchor component={Link} href="/certificates">
+                {t('test.https')}
+              </Anchor>
+            </li>
+            <li>
+              <Anchor component={Link} href="/nodes">
+                {t('test.nodes')}
+              </Anchor>
+            </li>
+            <li>
+              <Anchor component={Link} href="/alarms">
+                {t('test.alarms')}
+              </Anchor>
+            </li>
+            <li>
+              <Anchor component={Link} href="/drills">
+                {t('test.drills')}
+              </Anchor>
+            </li>
           </ul>
         </div>
       )}
       <div className="h-setup-end">
-        {isHttp && url !== '' && <Anchor href={url} target="_blank" rel="noreferrer">{t('test.open', { url })}</Anchor>}
-        <Button onClick={props.finish} data-testid="setup-finish">{t('test.finish')}</Button>
+        {isHttp && url !== '' && (
+          <Anchor href={url} target="_blank" rel="noreferrer">
+            {t('test.open', { url })}
+          </Anchor>
+        )}
+        <Button onClick={props.finish} data-testid="setup-finish">
+          {t('test.finish')}
+        </Button>
       </div>
     </StepPanel>
   )

@@ -3,9 +3,16 @@ import { adviceForRequest, adviceForServer } from './advice.ts'
 
 test('what a probe says leads to what to do', (t) => {
   for (const [detail, advice] of [
-    ['connection refused', 'refused'], ['404 in 3 ms', 'status'], ['not HTTP: "......."', 'needsTls'], ['not HTTP: "SSH-2.0-OpenSSH"', 'noHttp'],
-    ['host unreachable', 'unreachable'], ['no connection within 2000 ms', 'silent'], ['no answer within 2000 ms', 'silent'], ['connection reset', 'other'],
-  ] as const) t.is(adviceForServer(detail), advice, detail)
+    ['connection refused', 'refused'],
+    ['404 in 3 ms', 'status'],
+    ['not HTTP: "......."', 'needsTls'],
+    ['not HTTP: "SSH-2.0-OpenSSH"', 'noHttp'],
+    ['host unreachable', 'unreachable'],
+    ['no connection within 2000 ms', 'silent'],
+    ['no answer within 2000 ms', 'silent'],
+    ['connection reset', 'other'],
+  ] as const)
+    t.is(adviceForServer(detail), advice, detail)
 })
 
 test('codes that are not known yet have an advice, too', (t) => {

@@ -14,12 +14,33 @@ export function adviceForServer(detail: string): ServerAdvice {
   return 'other'
 }
 
-export type RequestAdvice = 'noMember' | 'memberFailed' | 'vipAway' | 'notListening' | 'noAnswer' | 'tls' | 'limited' | 'other'
+export type RequestAdvice =
+  | 'noMember'
+  | 'memberFailed'
+  | 'vipAway'
+  | 'notListening'
+  | 'noAnswer'
+  | 'tls'
+  | 'limited'
+  | 'other'
 
 const byCode: Readonly<Record<string, RequestAdvice>> = {
-  'no-member-available': 'noMember', 'circuit-open': 'noMember', maintenance: 'noMember',
-  'member-connect-failed': 'memberFailed', 'member-connect-timeout': 'memberFailed', 'member-timeout': 'memberFailed', 'member-closed': 'memberFailed', 'bad-member-response': 'memberFailed', 'member-tls-failed': 'memberFailed', closed: 'memberFailed',
-  unreachable: 'vipAway', 'no-connection': 'vipAway', refused: 'notListening', 'no-answer': 'noAnswer', tls: 'tls', 'rate-limited': 'limited',
+  'no-member-available': 'noMember',
+  'circuit-open': 'noMember',
+  maintenance: 'noMember',
+  'member-connect-failed': 'memberFailed',
+  'member-connect-timeout': 'memberFailed',
+  'member-timeout': 'memberFailed',
+  'member-closed': 'memberFailed',
+  'bad-member-response': 'memberFailed',
+  'member-tls-failed': 'memberFailed',
+  closed: 'memberFailed',
+  unreachable: 'vipAway',
+  'no-connection': 'vipAway',
+  refused: 'notListening',
+  'no-answer': 'noAnswer',
+  tls: 'tls',
+  'rate-limited': 'limited',
 }
 
 /** @param error as `POST /try/request` says it */

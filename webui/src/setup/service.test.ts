@@ -1,13 +1,31 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../node/api/types.ts'
 import { check } from '../draft/checks.ts'
-import { addServers, freePort, freeServiceName, isTaken, listenOn, moveTo, putAddress, readPlace, readPlaces, readVipAddress, removeServer, renameService, speak } from './service.ts'
+import {
+  addServers,
+  freePort,
+  freeServiceName,
+  isTaken,
+  listenOn,
+  moveTo,
+  putAddress,
+  readPlace,
+  readPlaces,
+  readVipAddress,
+  removeServer,
+  renameService,
+  speak,
+} from './service.ts'
 
 const empty: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
 const service = { name: 'web', vip: 'main' }
 const built = [
   putAddress('main', { address: '10.0.0.100', prefixLength: 24 }),
-  addServers(service, [{ address: '10.0.0.21', port: 8080 }, { address: '10.0.0.22', port: 8080 }, { address: '10.0.0.21', port: 8080 }]),
+  addServers(service, [
+    { address: '10.0.0.21', port: 8080 },
+    { address: '10.0.0.22', port: 8080 },
+    { address: '10.0.0.21', port: 8080 },
+  ]),
   listenOn(service, 80),
 ].reduce((document, change) => change(document), empty)
 
@@ -17,11 +35,26 @@ test('places of servers as people write them', (t) => {
   t.deepEqual(readPlace('http://10.0.0.21:3000/healthz', 80), { address: '10.0.0.21', port: 3000 })
   t.deepEqual(readPlace('[2001:db8::1]:81', 80), { address: '2001:db8::1', port: 81 })
   t.deepEqual(readPlace('2001:db8::1', 80), { address: '2001:db8::1', port: 80 })
-  for (const text of ['', 'shop.example', '10.0.0.21:', '10.0.0.21:0', '10.0.0.21:70000', '10.0.0.300', '10.0.0.21:80:80']) t.is(readPlace(text, 80), undefined, text)
+  for (const text of [
+    '',
+    'shop.example',
+    '10.0.0.21:',
+    '10.0.0.21:0',
+    '10.0.0.21:70000',
+    '10.0.0.300',
+    '10.0.0.21:80:80',
+  ])
+    t.is(readPlace(text, 80), undefined, text)
 })
 
 test('several places at once', (t) => {
-  t.deepEqual(readPlaces(' 10.0.0.21:8080, 10.0.0.22\n10.0.0.23:81 ', 80), { places: [{ address: '10.0.0.21', port: 8080 }, { address: '10.0.0.22', port: 8080 }, { address: '10.0.0.23', port: 81 }] })
+  t.deepEqual(readPlaces(' 10.0.0.21:8080, 10.0.0.22\n10.0.0.23:81 ', 80), {
+    places: [
+      { address: '10.0.0.21', port: 8080 },
+      { address: '10.0.0.22', port: 8080 },
+      { address: '10.0.0.23', port: 81 },
+    ],
+  })
   t.deepEqual(readPlaces('10.0.0.21 shop', 80), { wrong: 'shop' })
   t.deepEqual(readPlaces('', 80), { places: [] })
 })
@@ -29,13 +62,17 @@ test('several places at once', (t) => {
 test('addresses of VIPs, with and without a prefix', (t) => {
   t.deepEqual(readVipAddress(' 10.0.0.100/24 '), { address: '10.0.0.100', prefixLength: 24 })
   t.deepEqual(readVipAddress('2001:db8::1'), { address: '2001:db8::1' })
-  for (const text of ['', '10.0.0', '10.0.0.100/', '10.0.0.100/33', '10.0.0.100/24/1', '10.0.0.100/x']) t.is(readVipAddress(text), undefined, text)
+  for (const text of ['', '10.0.0', '10.0.0.100/', '10.0.0.100/33', '10.0.0.100/24/1', '10.0.0.100/x'])
+    t.is(readVipAddress(text), undefined, text)
 })
 
 test('a VIP, servers and a port make a valid document with nothing left open', (t) => {
   t.deepEqual(check(built), [])
   t.like(built.vips[0], { name: 'main', address: '10.0.0.100', prefixLength: 24 })
-  t.deepEqual(built.pools[0]?.members.map(({ name, address, port }) => `${name} ${address}:${port}`), ['web-1 10.0.0.21:8080', 'web-2 10.0.0.22:8080'])
+  t.deepEqual(
+    built.pools[0]?.members.map(({ name, address, port }) => `${name} ${address}:${port}`),
+    ['web-1 10.0.0.21:8080', 'web-2 10.0.0.22:8080'],
+  )
   t.like(built.listeners[0], { name: 'web', vip: 'main', port: 80, protocol: 'http', pool: 'web' })
 })
 
@@ -50,7 +87,10 @@ test('steps can be gone back to: each changes what is there', (t) => {
   t.deepEqual(check(own), [])
   const renamed = renameService('web', 'shop')(built)
   t.like(renamed.listeners[0], { name: 'shop', pool: 'shop' })
-  t.deepEqual(renamed.pools[0]?.members.map(({ name }) => name), ['shop-1', 'shop-2'])
+  t.deepEqual(
+    renamed.pools[0]?.members.map(({ name }) => name),
+    ['shop-1', 'shop-2'],
+  )
 })
 
 test('ports and names that others have are passed over', (t) => {

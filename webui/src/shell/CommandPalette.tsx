@@ -3,7 +3,17 @@ import { useTranslation } from 'react-i18next'
 import { Spotlight, spotlight, type SpotlightActionGroupData } from '@mantine/spotlight'
 import '@mantine/spotlight/styles.css'
 import { useMantineColorScheme } from '@mantine/core'
-import { IconArrowsSplit2, IconCertificate, IconLanguage, IconLogout, IconNetwork, IconRoute, IconSearch, IconStack2, IconSunMoon } from '@tabler/icons-react'
+import {
+  IconArrowsSplit2,
+  IconCertificate,
+  IconLanguage,
+  IconLogout,
+  IconNetwork,
+  IconRoute,
+  IconSearch,
+  IconStack2,
+  IconSunMoon,
+} from '@tabler/icons-react'
 import { useLocation } from 'wouter'
 import { useEditing } from '../draft/document.tsx'
 import { changeLanguage } from '../words/words.ts'
@@ -48,13 +58,48 @@ export function CommandPalette() {
     {
       group: t('palette.actions'),
       actions: [
-        { id: 'setup', label: t('palette.setup'), leftSection: <IconRoute size={17} stroke={1.7} />, onClick: () => navigate('/setup') },
-        { id: 'certificate', label: t('palette.certificates'), leftSection: <IconCertificate size={17} stroke={1.7} />, onClick: () => navigate('/certificates') },
-        { id: 'handover', label: t('handOver.open'), leftSection: <IconNetwork size={17} stroke={1.7} />, onClick: () => navigate('/?hand-over') },
-        { id: 'light', label: t('palette.light'), leftSection: <IconSunMoon size={17} stroke={1.7} />, onClick: () => setColorScheme('light') },
-        { id: 'dark', label: t('palette.dark'), leftSection: <IconSunMoon size={17} stroke={1.7} />, onClick: () => setColorScheme('dark') },
-        { id: 'language', label: t('palette.language'), leftSection: <IconLanguage size={17} stroke={1.7} />, onClick: () => void changeLanguage(other) },
-        { id: 'sign-out', label: t('header.signOut'), leftSection: <IconLogout size={17} stroke={1.7} />, onClick: () => leave() },
+        {
+          id: 'setup',
+          label: t('palette.setup'),
+          leftSection: <IconRoute size={17} stroke={1.7} />,
+          onClick: () => navigate('/setup'),
+        },
+        {
+          id: 'certificate',
+          label: t('palette.certificates'),
+          leftSection: <IconCertificate size={17} stroke={1.7} />,
+          onClick: () => navigate('/certificates'),
+        },
+        {
+          id: 'handover',
+          label: t('handOver.open'),
+          leftSection: <IconNetwork size={17} stroke={1.7} />,
+          onClick: () => navigate('/?hand-over'),
+        },
+        {
+          id: 'light',
+          label: t('palette.light'),
+          leftSection: <IconSunMoon size={17} stroke={1.7} />,
+          onClick: () => setColorScheme('light'),
+        },
+        {
+          id: 'dark',
+          label: t('palette.dark'),
+          leftSection: <IconSunMoon size={17} stroke={1.7} />,
+          onClick: () => setColorScheme('dark'),
+        },
+        {
+          id: 'language',
+          label: t('palette.language'),
+          leftSection: <IconLanguage size={17} stroke={1.7} />,
+          onClick: () => void changeLanguage(other),
+        },
+        {
+          id: 'sign-out',
+          label: t('header.signOut'),
+          leftSection: <IconLogout size={17} stroke={1.7} />,
+          onClick: () => leave(),
+        },
       ],
     },
   ]
@@ -64,7 +109,11 @@ export function CommandPalette() {
       shortcut={null}
       limit={12}
       nothingFound={t('palette.nothing')}
-      searchProps={{ leftSection: <IconSearch size={17} />, placeholder: t('palette.placeholder'), 'aria-label': t('palette.placeholder') }}
+      searchProps={{
+        leftSection: <IconSearch size={17} />,
+        placeholder: t('palette.placeholder'),
+        'aria-label': t('palette.placeholder'),
+      }}
     />
   )
 }

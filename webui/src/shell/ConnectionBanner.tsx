@@ -38,7 +38,15 @@ function Lost({ sinceEpochMs }: { readonly sinceEpochMs: number }) {
   const others = useOverviewPart((overview) => overview.nodes.filter((node) => !node.self && node.apiAddress !== ''))
   if (now - sinceEpochMs < blipMs) return null
   return (
-    <Alert color="red" variant="light" mb="md" role="alert" title={t('live.bannerTitle')} data-testid="connection-lost" className="h-alert-bad">
+    <Alert
+      color="red"
+      variant="light"
+      mb="md"
+      role="alert"
+      title={t('live.bannerTitle')}
+      data-testid="connection-lost"
+      className="h-alert-bad"
+    >
       <Text>
         {t('live.bannerSince')} <Since at={sinceEpochMs} />. {t('live.bannerNext')}
       </Text>

@@ -15,9 +15,19 @@ import { LanguageMenu, Mark, ThemeMenu } from './Menus.tsx'
 import { leave } from './sign-out.ts'
 
 const People = lazy(async () => ({ default: (await import('./People.tsx')).People }))
-const ChangePasswordDialog = lazy(async () => ({ default: (await import('../pages/ChangePassword.tsx')).ChangePasswordDialog }))
+const ChangePasswordDialog = lazy(async () => ({
+  default: (await import('../pages/ChangePassword.tsx')).ChangePasswordDialog,
+}))
 
-export function Header({ menuOpen, toggleMenu, openPalette }: { readonly menuOpen: boolean; readonly toggleMenu: () => void; readonly openPalette: () => void }) {
+export function Header({
+  menuOpen,
+  toggleMenu,
+  openPalette,
+}: {
+  readonly menuOpen: boolean
+  readonly toggleMenu: () => void
+  readonly openPalette: () => void
+}) {
   const { t } = useTranslation()
   const session = useSession()
   const others = useOthers()
@@ -41,7 +51,11 @@ export function Header({ menuOpen, toggleMenu, openPalette }: { readonly menuOpe
         <ConnectionState />
       </Group>
       <Group gap={4} wrap="nowrap">
-        {others.length > 0 && <Suspense fallback={null}><People others={others} /></Suspense>}
+        {others.length > 0 && (
+          <Suspense fallback={null}>
+            <People others={others} />
+          </Suspense>
+        )}
         <Button
           variant="default"
           size="xs"
@@ -57,7 +71,14 @@ export function Header({ menuOpen, toggleMenu, openPalette }: { readonly menuOpe
         <ThemeMenu />
         <Menu position="bottom-end" withinPortal>
           <Menu.Target>
-            <Button variant="subtle" color="gray" leftSection={<IconUserCircle size={18} stroke={1.7} aria-hidden />} aria-label={t('header.user', { name: user?.name ?? '' })} data-testid="user-menu" className="h-user">
+            <Button
+              variant="subtle"
+              color="gray"
+              leftSection={<IconUserCircle size={18} stroke={1.7} aria-hidden />}
+              aria-label={t('header.user', { name: user?.name ?? '' })}
+              data-testid="user-menu"
+              className="h-user"
+            >
               {user?.name}
             </Button>
           </Menu.Target>
@@ -75,7 +96,11 @@ export function Header({ menuOpen, toggleMenu, openPalette }: { readonly menuOpe
           </Menu.Dropdown>
         </Menu>
       </Group>
-      {user !== undefined && <Later wanted={passwordOpen}><ChangePasswordDialog name={user.name} opened={passwordOpen} close={password.close} /></Later>}
+      {user !== undefined && (
+        <Later wanted={passwordOpen}>
+          <ChangePasswordDialog name={user.name} opened={passwordOpen} close={password.close} />
+        </Later>
+      )}
     </Group>
   )
 }
@@ -86,7 +111,14 @@ function ConnectionState() {
   const kind = live.phase === 'live' ? 'ok' : live.phase === 'lost' ? 'bad' : 'busy'
   return (
     <Tooltip label={t(`live.${live.phase}Hint`)}>
-      <span role="status" aria-live="polite" data-testid="connection" data-phase={live.phase} tabIndex={0} className="h-header-state">
+      <span
+        role="status"
+        aria-live="polite"
+        data-testid="connection"
+        data-phase={live.phase}
+        tabIndex={0}
+        className="h-header-state"
+      >
         <Status kind={kind}>{t(`live.${live.phase}`)}</Status>
       </span>
     </Tooltip>

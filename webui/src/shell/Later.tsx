@@ -6,5 +6,11 @@ import { ErrorBoundary } from './ErrorBoundary.tsx'
 export function Later({ wanted, children }: { readonly wanted: boolean; readonly children: ReactNode }) {
   const [isThere, setThere] = useState(wanted)
   if (wanted && !isThere) setThere(true)
-  return isThere && <ErrorBoundary><Suspense fallback={null}>{children}</Suspense></ErrorBoundary>
+  return (
+    isThere && (
+      <ErrorBoundary>
+        <Suspense fallback={null}>{children}</Suspense>
+      </ErrorBoundary>
+    )
+  )
 }

@@ -67,7 +67,10 @@ function Frame() {
   const palette = () => {
     setPaletteWanted(true)
     // It opens when it has been loaded; when it cannot be, the boundary around it says so.
-    import('./CommandPalette.tsx').then(({ togglePalette }) => togglePalette(), () => undefined)
+    import('./CommandPalette.tsx').then(
+      ({ togglePalette }) => togglePalette(),
+      () => undefined,
+    )
   }
   useHotkeys([['mod+K', palette]], ['INPUT', 'TEXTAREA', 'SELECT'])
 
@@ -101,7 +104,10 @@ function Frame() {
           void queries.invalidateQueries({ queryKey: ['revisions'] })
           void queries.invalidateQueries({ queryKey: ['audit'] })
           if (message.author !== currentUserName()) {
-            notify(message.comment === '' ? t('live.noComment') : message.comment, t('live.revisionTitle', { revision: message.revision, author: message.author }))
+            notify(
+              message.comment === '' ? t('live.noComment') : message.comment,
+              t('live.revisionTitle', { revision: message.revision, author: message.author }),
+            )
           }
         }
       }),
@@ -134,7 +140,10 @@ function Frame() {
             {places
               .filter((place) => place.group === group)
               .map((place) => {
-                const active = place.href === '/' ? location === '/' : location === place.href || location.startsWith(`${place.href}/`)
+                const active =
+                  place.href === '/'
+                    ? location === '/'
+                    : location === place.href || location.startsWith(`${place.href}/`)
                 return (
                   <NavLink
                     key={place.href}
@@ -210,8 +219,19 @@ function Frame() {
 /** Alarms that nobody looks after yet. */
 function AlarmBadge() {
   const { t } = useTranslation()
-  const open = (useAlarms().data?.present ?? []).filter(({ acknowledged, silenced }) => acknowledged === null && !silenced)
+  const open = (useAlarms().data?.present ?? []).filter(
+    ({ acknowledged, silenced }) => acknowledged === null && !silenced,
+  )
   if (open.length === 0) return null
   const isBad = open.some(({ severity }) => severity === 'critical')
-  return <span className={isBad ? 'h-tag h-tag-bad' : 'h-tag h-tag-draft'} role="img" aria-label={t('alarm.open', { count: open.length })} data-testid="alarm-badge">{open.length}</span>
+  return (
+    <span
+      className={isBad ? 'h-tag h-tag-bad' : 'h-tag h-tag-draft'}
+      role="img"
+      aria-label={t('alarm.open', { count: open.length })}
+      data-testid="alarm-badge"
+    >
+      {open.length}
+    </span>
+  )
 }

@@ -7,7 +7,14 @@ import { leaveAnyway, stay, useAsking } from './sign-out.ts'
 export function SignOutDialog() {
   const { t } = useTranslation()
   return (
-    <Confirm opened={useAsking()} title={t('header.signOut')} action={t('header.signOutAnyway')} dangerous run={leaveAnyway} close={stay}>
+    <Confirm
+      opened={useAsking()}
+      title={t('header.signOut')}
+      action={t('header.signOutAnyway')}
+      dangerous
+      run={leaveAnyway}
+      close={stay}
+    >
       <Text>{t('header.signOutLoses')}</Text>
     </Confirm>
   )

@@ -1,6 +1,23 @@
 /** The pages of the navigation, in its order. */
 import {
-  IconActivity, IconArrowsSplit2, IconBell, IconCertificate, IconDownload, IconFileCode, IconFileText, IconFlame, IconHistory, IconLifebuoy, IconKey, IconListDetails, IconNetwork, IconServer2, IconSitemap, IconStack2, IconUsers, IconUsersGroup,
+  IconActivity,
+  IconArrowsSplit2,
+  IconBell,
+  IconCertificate,
+  IconDownload,
+  IconFileCode,
+  IconFileText,
+  IconFlame,
+  IconHistory,
+  IconLifebuoy,
+  IconKey,
+  IconListDetails,
+  IconNetwork,
+  IconServer2,
+  IconSitemap,
+  IconStack2,
+  IconUsers,
+  IconUsersGroup,
 } from '@tabler/icons-react'
 
 export const places = [

@@ -2,7 +2,20 @@
 import '@xyflow/react/dist/base.css'
 import './topology.css'
 import { createContext, useContext, useEffect, useMemo, useState, type ReactNode } from 'react'
-import { BaseEdge, Controls, EdgeLabelRenderer, getBezierPath, Handle, Position, ReactFlow, type Edge, type EdgeProps, type Node, type NodeProps, type ReactFlowInstance } from '@xyflow/react'
+import {
+  BaseEdge,
+  Controls,
+  EdgeLabelRenderer,
+  getBezierPath,
+  Handle,
+  Position,
+  ReactFlow,
+  type Edge,
+  type EdgeProps,
+  type Node,
+  type NodeProps,
+  type ReactFlowInstance,
+} from '@xyflow/react'
 import type { TFunction } from 'i18next'
 import { useTranslation } from 'react-i18next'
 import { ActionIcon } from '@mantine/core'
@@ -43,27 +56,77 @@ export function Diagram({ graph, ...shown }: Shown & { readonly graph: Graph }) 
   const [flow, setFlow] = useState<ReactFlowInstance<PartNode, LineEdge>>()
   const layout = useMemo(() => layOut(graph), [graph])
   const nodes = useMemo(
-    () => graph.parts.map((part): PartNode => ({ id: part.id, type: 'part', data: { part }, position: layout.places.get(part.id)!, width: partWidth, height: partHeight })),
+    () =>
+      graph.parts.map((part): PartNode => ({
+        id: part.id,
+        type: 'part',
+        data: { part },
+        position: layout.places.get(part.id)!,
+        width: partWidth,
+        height: partHeight,
+      })),
     [graph, layout],
   )
-  const edges = useMemo(() => graph.lines.map((line): LineEdge => ({ id: line.id, type: 'line', source: line.from, target: line.to, data: { line } })), [graph])
+  const edges = useMemo(
+    () =>
+      graph.lines.map((line): LineEdge => ({
+        id: line.id,
+        type: 'line',
+        source: line.from,
+        target: line.to,
+        data: { line },
+      })),
+    [graph],
+  )
   const zoom = Math.max(leastZoom, Math.min(1, (width - 2 * margin) / layout.width))
-  const canvas = { width: Math.max(width, layout.width * zoom + 2 * margin), height: layout.height * zoom + tools + 2 * margin }
-  useEffect(() => void flow?.setViewport({ x: Math.max(margin, (canvas.width - layout.width * zoom) / 2), y: tools, zoom }), [flow, canvas.width, layout.width, zoom])
+  const canvas = {
+    width: Math.max(width, layout.width * zoom + 2 * margin),
+    height: layout.height * zoom + tools + 2 * margin,
+  }
+  useEffect(
+    () => void flow?.setViewport({ x: Math.max(margin, (canvas.width - layout.width * zoom) / 2), y: tools, zoom }),
+    [flow, canvas.width, layout.width, zoom],
+  )
   return (
     <div ref={ref} className="t-scroll">
       {width > 0 && (
         <Context value={shown}>
-          <div style={canvas} role="group" aria-label={t('topology.picture', { count: graph.parts.length })} data-testid="topology-picture">
+          <div
+            style={canvas}
+            role="group"
+            aria-label={t('topology.picture', { count: graph.parts.length })}
+            data-testid="topology-picture"
+          >
             <ReactFlow
-              nodes={nodes} edges={edges} nodeTypes={nodeTypes} edgeTypes={edgeTypes} onInit={setFlow}
-              nodesDraggable={false} nodesConnectable={false} nodesFocusable={false} edgesFocusable={false} elementsSelectable={false}
-              zoomOnScroll={false} zoomOnDoubleClick={false} preventScrolling={false} minZoom={0.3} maxZoom={2}
+              nodes={nodes}
+              edges={edges}
+              nodeTypes={nodeTypes}
+              edgeTypes={edgeTypes}
+              onInit={setFlow}
+              nodesDraggable={false}
+              nodesConnectable={false}
+              nodesFocusable={false}
+              edgesFocusable={false}
+              elementsSelectable={false}
+              zoomOnScroll={false}
+              zoomOnDoubleClick={false}
+              preventScrolling={false}
+              minZoom={0.3}
+              maxZoom={2}
               ariaLabelConfig={{
-                'handle.ariaLabel': '', 'controls.ariaLabel': t('topology.zoom'), 'controls.zoomIn.ariaLabel': t('topology.zoomIn'), 'controls.zoomOut.ariaLabel': t('topology.zoomOut'), 'controls.fitView.ariaLabel': t('topology.zoomAll'),
+                'handle.ariaLabel': '',
+                'controls.ariaLabel': t('topology.zoom'),
+                'controls.zoomIn.ariaLabel': t('topology.zoomIn'),
+                'controls.zoomOut.ariaLabel': t('topology.zoomOut'),
+                'controls.fitView.ariaLabel': t('topology.zoomAll'),
               }}
             >
-              <Controls showInteractive={false} position="top-right" orientation="horizontal" fitViewOptions={{ maxZoom: 1, padding: 0.02 }} />
+              <Controls
+                showInteractive={false}
+                position="top-right"
+                orientation="horizontal"
+                fitViewOptions={{ maxZoom: 1, padding: 0.02 }}
+              />
             </ReactFlow>
           </div>
         </Context>
@@ -82,11 +145,19 @@ function PartBox({ data: { part } }: NodeProps<PartNode>) {
       <Handle type="source" position={Position.Right} isConnectable={false} aria-hidden />
       <div className="t-name">
         <span className="h-hidden">{part.kind === 'route' ? t('routeTest.route') : t(`word.${part.kind}`)} </span>
-        <Link href={part.href} title={name}>{name}</Link>
+        <Link href={part.href} title={name}>
+          {name}
+        </Link>
       </div>
       <div className="t-state">{stateOf(part, live, t)}</div>
       {focus !== part.id && (
-        <ActionIcon className="t-focus" size={24} aria-label={t('topology.focus', { name })} title={t('topology.focus', { name })} onClick={() => setFocus(part.id)}>
+        <ActionIcon
+          className="t-focus"
+          size={24}
+          aria-label={t('topology.focus', { name })}
+          title={t('topology.focus', { name })}
+          onClick={() => setFocus(part.id)}
+        >
           <IconFocus2 size={15} stroke={1.7} />
         </ActionIcon>
       )}
@@ -104,21 +175,44 @@ function stateOf(part: Part, live: LiveParts, t: TFunction): ReactNode {
   switch (part.kind) {
     case 'vip': {
       const now = live.vips.get(part.name)
-      return now === undefined ? off : now.holder === '' ? <Status kind="bad">{t('vip.nobody')}</Status> : <Status kind={now.error === '' ? 'ok' : 'warn'}>{(now.holders ?? [now.holder]).join(', ')}</Status>
+      return now === undefined ? (
+        off
+      ) : now.holder === '' ? (
+        <Status kind="bad">{t('vip.nobody')}</Status>
+      ) : (
+        <Status kind={now.error === '' ? 'ok' : 'warn'}>{(now.holders ?? [now.holder]).join(', ')}</Status>
+      )
     }
     case 'listener': {
       const now = live.listeners.get(part.name)
-      return now === undefined ? off : now.problems.length > 0 ? <span title={now.problems.map(said).join(' · ')}><Status kind="bad">{now.problems.map(said).join(' · ')}</Status></span> : <Status kind="ok">{now.protocol.toUpperCase()} {now.port}</Status>
+      return now === undefined ? (
+        off
+      ) : now.problems.length > 0 ? (
+        <span title={now.problems.map(said).join(' · ')}>
+          <Status kind="bad">{now.problems.map(said).join(' · ')}</Status>
+        </span>
+      ) : (
+        <Status kind="ok">
+          {now.protocol.toUpperCase()} {now.port}
+        </Status>
+      )
     }
     case 'route':
-      return part.name === '' ? <span className="h-dim">{t('listener.defaultPool')}</span> : <span className="h-dim" title={part.takes}>{part.answers === undefined ? (part.takes ?? '') : `${t(`route.${part.answers}`)} ${part.takes ?? ''}`}</span>
+      return part.name === '' ? (
+        <span className="h-dim">{t('listener.defaultPool')}</span>
+      ) : (
+        <span className="h-dim" title={part.takes}>
+          {part.answers === undefined ? (part.takes ?? '') : `${t(`route.${part.answers}`)} ${part.takes ?? ''}`}
+        </span>
+      )
     case 'pool': {
       const now = live.pools.get(part.name)
       return now === undefined ? off : <PoolState up={now.up} members={now.members.length} />
     }
     case 'member': {
       const pool = live.pools.get(part.of)
-      if (part.members !== undefined && pool !== undefined) return <PoolState up={pool.up} members={pool.members.length} />
+      if (part.members !== undefined && pool !== undefined)
+        return <PoolState up={pool.up} members={pool.members.length} />
       const now = memberOf(live, part.of, part.name)
       return now === undefined ? off : <Health health={now.health} />
     }
@@ -133,17 +227,37 @@ function LineWithRate({ id, data, sourceX, sourceY, targetX, targetY }: EdgeProp
   const format = useFormat()
   const { live } = useShown()
   const line = data!.line
-  const [path, labelX, labelY] = getBezierPath({ sourceX, sourceY, sourcePosition: Position.Right, targetX, targetY, targetPosition: Position.Left, curvature: 0.4 })
+  const [path, labelX, labelY] = getBezierPath({
+    sourceX,
+    sourceY,
+    sourcePosition: Position.Right,
+    targetX,
+    targetY,
+    targetPosition: Position.Left,
+    curvature: 0.4,
+  })
   const rates = rateOf(line, live)
   const failing = rates !== undefined && rates.errorsPerSecond >= leastErrors
   const flows = rates === undefined ? (line.share ?? 0) > 0 : rates.requestsPerSecond > 0
   return (
     <>
-      <BaseEdge id={id} path={path} className={`t-line ${flows ? 't-flows' : ''} ${failing ? 't-failing' : ''} ${line.copies === true ? 't-copies' : ''}`} />
+      <BaseEdge
+        id={id}
+        path={path}
+        className={`t-line ${flows ? 't-flows' : ''} ${failing ? 't-failing' : ''} ${line.copies === true ? 't-copies' : ''}`}
+      />
       <EdgeLabelRenderer>
         <div className="t-rate" style={{ transform: `translate(-50%, -50%) translate(${labelX}px, ${labelY}px)` }}>
-          {line.copies === true ? t('topology.copies') : line.share !== undefined ? `${Math.round(line.share * 10) / 10} %` : rates !== undefined && rates.requestsPerSecond > 0 ? `${format.rate(rates.requestsPerSecond)} /s` : ''}
-          {failing && <span className="h-status-bad">{t('topology.errors', { rate: format.rate(rates.errorsPerSecond) })}</span>}
+          {line.copies === true
+            ? t('topology.copies')
+            : line.share !== undefined
+              ? `${Math.round(line.share * 10) / 10} %`
+              : rates !== undefined && rates.requestsPerSecond > 0
+                ? `${format.rate(rates.requestsPerSecond)} /s`
+                : ''}
+          {failing && (
+            <span className="h-status-bad">{t('topology.errors', { rate: format.rate(rates.errorsPerSecond) })}</span>
+          )}
         </div>
       </EdgeLabelRenderer>
     </>

@@ -43,9 +43,16 @@ const membersApart = 8
 
 /** `whole`: pool whose members are all drawn. */
 export function graphOf(document: ConfigurationDocument, whole = ''): Graph {
-  const parts: Part[] = document.vips.map(({ name }) => ({ id: `vip/${name}`, kind: 'vip', name, of: '', href: `/vips/${name}` }))
+  const parts: Part[] = document.vips.map(({ name }) => ({
+    id: `vip/${name}`,
+    kind: 'vip',
+    name,
+    of: '',
+    href: `/vips/${name}`,
+  }))
   const lines: Line[] = []
-  const join = (from: string, to: string, rest: Omit<Line, 'id' | 'from' | 'to'> = {}) => void lines.push({ id: `${from} ${to}${rest.copies === true ? ' copies' : ''}`, from, to, ...rest })
+  const join = (from: string, to: string, rest: Omit<Line, 'id' | 'from' | 'to'> = {}) =>
+    void lines.push({ id: `${from} ${to}${rest.copies === true ? ' copies' : ''}`, from, to, ...rest })
   for (const listener of document.listeners) addListener(listener, parts, join)
   for (const pool of document.pools) addPool(pool, pool.name === whole, parts, join)
   return { parts, lines }
@@ -62,9 +69,18 @@ function addListener(listener: Listener, parts: Part[], join: Join): void {
   for (const route of routes) {
     const routeId = `route/${name}/${route.name}`
     const answers = route.redirect !== undefined ? 'redirect' : route.respond !== undefined ? 'respond' : undefined
-    parts.push({ id: routeId, kind: 'route', name: route.name, of: name, href, takes: [...route.hosts, ...route.paths].join(' '), ...(answers === undefined ? {} : { answers }) })
+    parts.push({
+      id: routeId,
+      kind: 'route',
+      name: route.name,
+      of: name,
+      href,
+      takes: [...route.hosts, ...route.paths].join(' '),
+      ...(answers === undefined ? {} : { answers }),
+    })
     join(id, routeId)
-    for (const { pool: to, percent } of sharesOf(route)) join(routeId, `pool/${to}`, percent === undefined ? {} : { share: percent })
+    for (const { pool: to, percent } of sharesOf(route))
+      join(routeId, `pool/${to}`, percent === undefined ? {} : { share: percent })
     if (route.mirror !== undefined) join(routeId, `pool/${route.mirror.pool}`, { copies: true })
   }
   if (pool === undefined) return
@@ -90,7 +106,10 @@ function addPool({ name, members }: Pool, whole: boolean, parts: Part[], join: J
 }
 
 /** The pools of a route with their shares in percent; of a single one there is none to tell. */
-export function sharesOf({ pool, pools }: Route): readonly { readonly pool: string; readonly percent: number | undefined }[] {
+export function sharesOf({
+  pool,
+  pools,
+}: Route): readonly { readonly pool: string; readonly percent: number | undefined }[] {
   if (pools === undefined) return pool === undefined ? [] : [{ pool, percent: undefined }]
   const all = pools.reduce((sum, { weight }) => sum + weight, 0)
   // One pool may be named twice.
@@ -108,7 +127,10 @@ export function reachable(graph: Graph, ids: Iterable<string>): ReadonlySet<stri
     for (const id of seen) for (const other of next(id)) seen.add(other)
     return seen
   }
-  return new Set([...walk((id) => (onward.get(id) ?? []).map(({ to }) => to)), ...walk((id) => (back.get(id) ?? []).map(({ from }) => from))])
+  return new Set([
+    ...walk((id) => (onward.get(id) ?? []).map(({ to }) => to)),
+    ...walk((id) => (back.get(id) ?? []).map(({ from }) => from)),
+  ])
 }
 
 /**
@@ -116,12 +138,33 @@ export function reachable(graph: Graph, ids: Iterable<string>): ReadonlySet<stri
  * Either may be empty.
  */
 export function chosenOf(graph: Graph, focus: string, filter: string): Graph {
-  const words = filter.toLowerCase().split(/\s+/).filter((word) => word !== '')
-  const focused = focus === '' ? graph : only(graph, reachable(graph, graph.parts.filter(({ id }) => id === focus).map(({ id }) => id)))
+  const words = filter
+    .toLowerCase()
+    .split(/\s+/)
+    .filter((word) => word !== '')
+  const focused =
+    focus === ''
+      ? graph
+      : only(
+          graph,
+          reachable(
+            graph,
+            graph.parts.filter(({ id }) => id === focus).map(({ id }) => id),
+          ),
+        )
   if (words.length === 0) return focused
-  return only(focused, reachable(focused, focused.parts.filter(({ name }) => words.every((word) => name.toLowerCase().includes(word))).map(({ id }) => id)))
+  return only(
+    focused,
+    reachable(
+      focused,
+      focused.parts.filter(({ name }) => words.every((word) => name.toLowerCase().includes(word))).map(({ id }) => id),
+    ),
+  )
 }
 
 function only(graph: Graph, ids: ReadonlySet<string>): Graph {
-  return { parts: graph.parts.filter(({ id }) => ids.has(id)), lines: graph.lines.filter(({ from, to }) => ids.has(from) && ids.has(to)) }
+  return {
+    parts: graph.parts.filter(({ id }) => ids.has(id)),
+    lines: graph.lines.filter(({ from, to }) => ids.has(from) && ids.has(to)),
+  }
 }

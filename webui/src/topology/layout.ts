@@ -53,7 +53,8 @@ export function layOut(graph: Graph): Layout {
   const places = new Map<string, { readonly x: number; readonly y: number }>()
   const parts = new Set(graph.parts.map(({ id }) => id))
   best.forEach((column, at) => {
-    for (const item of column) if (parts.has(item.id)) places.set(item.id, { x: at * (partWidth + columnGap), y: Math.round(item.top - top) })
+    for (const item of column)
+      if (parts.has(item.id)) places.set(item.id, { x: at * (partWidth + columnGap), y: Math.round(item.top - top) })
   })
   return {
     places,
@@ -85,7 +86,8 @@ function columnsOf(graph: Graph): Item[][] {
       const end = columnOf.get(line.to)
       if (end === undefined || end <= column) continue
       let last = item
-      for (let passed = column + 1; passed < end; passed++) last = link(last, make(`${line.id} ${passed}`, passed, laneHeight))
+      for (let passed = column + 1; passed < end; passed++)
+        last = link(last, make(`${line.id} ${passed}`, passed, laneHeight))
       link(last, visit(line.to))
     }
     return item
@@ -121,7 +123,8 @@ function crossingsOf(columns: readonly (readonly Item[])[]): number {
   for (const column of columns) {
     const lines = column.flatMap((item) => item.after.map((to) => [item.at, to.at] as const))
     for (let a = 0; a < lines.length; a++) {
-      for (let b = a + 1; b < lines.length; b++) if ((lines[a]![0] - lines[b]![0]) * (lines[a]![1] - lines[b]![1]) < 0) sum++
+      for (let b = a + 1; b < lines.length; b++)
+        if ((lines[a]![0] - lines[b]![0]) * (lines[a]![1] - lines[b]![1]) < 0) sum++
     }
   }
   return sum
@@ -129,22 +132,33 @@ function crossingsOf(columns: readonly (readonly Item[])[]): number {
 
 /** Each column is stacked, and then follows its neighbours, from the right and from the left by turns. */
 function place(columns: readonly (readonly Item[])[]): void {
-  for (const column of columns) settle(column, column.map(() => 0))
+  for (const column of columns)
+    settle(
+      column,
+      column.map(() => 0),
+    )
   const middle = (item: Item): number => item.top + item.height / 2
   for (let round = 0; round < settling; round++) {
     const isForward = round % 2 === 1
     for (const column of isForward ? columns : columns.toReversed()) {
-      settle(column, column.map((item) => {
-        const near = isForward ? item.before : item.after
-        return (mean((near.length === 0 ? [item] : near).map(middle)) ?? 0) - item.height / 2
-      }))
+      settle(
+        column,
+        column.map((item) => {
+          const near = isForward ? item.before : item.after
+          return (mean((near.length === 0 ? [item] : near).map(middle)) ?? 0) - item.height / 2
+        }),
+      )
     }
   }
 }
 
 /** Sets the tops of a column: as near to the wished ones as order and gaps allow. Neighbours that would collide move as one block. */
 function settle(column: readonly Item[], wished: readonly number[]): void {
-  interface Block { readonly first: number; readonly count: number; readonly shift: number }
+  interface Block {
+    readonly first: number
+    readonly count: number
+    readonly shift: number
+  }
   const blocks: Block[] = []
   const offsets: number[] = []
   let offset = 0
@@ -159,5 +173,6 @@ function settle(column: readonly Item[], wished: readonly number[]): void {
     }
     blocks.push(block)
   })
-  for (const { first, count, shift } of blocks) for (let at = first; at < first + count; at++) column[at]!.top = offsets[at]! + shift
+  for (const { first, count, shift } of blocks)
+    for (let at = first; at < first + count; at++) column[at]!.top = offsets[at]! + shift
 }

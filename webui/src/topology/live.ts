@@ -9,7 +9,8 @@ export interface LiveParts {
 }
 
 export function livePartsOf(overview: ClusterOverview | undefined): LiveParts {
-  const byName = <T extends { readonly name: string }>(list: readonly T[] = []) => new Map(list.map((item) => [item.name, item]))
+  const byName = <T extends { readonly name: string }>(list: readonly T[] = []) =>
+    new Map(list.map((item) => [item.name, item]))
   return { vips: byName(overview?.vips), listeners: byName(overview?.listeners), pools: byName(overview?.pools) }
 }
 
@@ -23,7 +24,11 @@ export function routeRates({ listeners }: LiveParts, listener: string, route: st
   const now = listeners.get(listener)
   if (now?.routes === undefined) return undefined
   if (route !== '') return now.routes.find(({ name }) => name === route) ?? { requestsPerSecond: 0, errorsPerSecond: 0 }
-  const rest = (field: keyof LineRates) => Math.max(0, now.routes!.reduce((left, taken) => left - taken[field], now[field]))
+  const rest = (field: keyof LineRates) =>
+    Math.max(
+      0,
+      now.routes!.reduce((left, taken) => left - taken[field], now[field]),
+    )
   return { requestsPerSecond: rest('requestsPerSecond'), errorsPerSecond: rest('errorsPerSecond') }
 }
 
@@ -39,7 +44,8 @@ export function rateOf(line: Line, live: LiveParts): LineRates | undefined {
   if (to === 'route') return routeRates(live, other, last)
   if (from === 'listener') return live.listeners.get(owner)
   // Several pools have a share: who got how much is seen behind them.
-  if (from === 'route') return line.share !== undefined || line.copies === true ? undefined : routeRates(live, owner, name)
+  if (from === 'route')
+    return line.share !== undefined || line.copies === true ? undefined : routeRates(live, owner, name)
   if (last !== '') return memberOf(live, other, last)
   const members = live.pools.get(other)?.members ?? []
   return {

@@ -20,7 +20,13 @@ export function waysOf({ parts, lines }: Graph): Way[] {
   const walk = (way: Omit<Way, 'id'>, part: Part): void => {
     const here = { ...way, [part.kind]: part }
     const next = part.kind === 'pool' ? [] : (onward.get(part.id) ?? [])
-    if (next.length === 0) found.push({ ...here, id: [here.vip, here.listener, here.route, here.pool].map((one) => one?.id ?? '').join(' ') + (way.last?.copies === true ? ' copies' : '') })
+    if (next.length === 0)
+      found.push({
+        ...here,
+        id:
+          [here.vip, here.listener, here.route, here.pool].map((one) => one?.id ?? '').join(' ') +
+          (way.last?.copies === true ? ' copies' : ''),
+      })
     for (const line of next) walk({ ...here, last: line }, byId.get(line.to)!)
   }
   for (const part of parts) if (part.kind !== 'member' && !entered.has(part.id)) walk({}, part)

@@ -12,12 +12,28 @@ const member = (name: string) => ({ ...newMember(name), address: '10.0.0.1' })
 const document: ConfigurationDocument = {
   haechi: 1,
   vips: [newVip('public')],
-  pools: [{ ...newPool('shop'), members: [member('a'), member('b')] }, { ...newPool('next'), members: [member('c')] }, { ...newPool('many'), members: Array.from({ length: 20 }, (_, at) => member(`m${at}`)) }, newPool('unused')],
+  pools: [
+    { ...newPool('shop'), members: [member('a'), member('b')] },
+    { ...newPool('next'), members: [member('c')] },
+    { ...newPool('many'), members: Array.from({ length: 20 }, (_, at) => member(`m${at}`)) },
+    newPool('unused'),
+  ],
   listeners: [
     {
-      ...newListener('web'), vip: 'public', pool: 'shop',
+      ...newListener('web'),
+      vip: 'public',
+      pool: 'shop',
       routes: [
-        { name: 'canary', hosts: [], paths: ['/new'], pools: [{ pool: 'shop', weight: 3 }, { pool: 'next', weight: 1 }], mirror: { pool: 'many', percent: 100, maxBodyBytes: 0 } },
+        {
+          name: 'canary',
+          hosts: [],
+          paths: ['/new'],
+          pools: [
+            { pool: 'shop', weight: 3 },
+            { pool: 'next', weight: 1 },
+          ],
+          mirror: { pool: 'many', percent: 100, maxBodyBytes: 0 },
+        },
         { name: 'old', hosts: ['old.example'], paths: [], redirect: { status: 302, keepQuery: true } },
       ],
     },
@@ -28,20 +44,34 @@ const ids = ({ parts }: Graph) => parts.map(({ id }) => id).toSorted()
 
 test('the graph has every way of a request, shares and copies, and many members as one', (t) => {
   const graph = graphOf(document)
-  t.deepEqual(graph.lines.filter(({ from }) => from.startsWith('route/')).map(({ from, to, share, copies }) => ({ from, to, share, copies })), [
-    { from: 'route/web/canary', to: 'pool/shop', share: 75, copies: undefined },
-    { from: 'route/web/canary', to: 'pool/next', share: 25, copies: undefined },
-    { from: 'route/web/canary', to: 'pool/many', share: undefined, copies: true },
-    { from: 'route/web/', to: 'pool/shop', share: undefined, copies: undefined },
-  ])
+  t.deepEqual(
+    graph.lines
+      .filter(({ from }) => from.startsWith('route/'))
+      .map(({ from, to, share, copies }) => ({ from, to, share, copies })),
+    [
+      { from: 'route/web/canary', to: 'pool/shop', share: 75, copies: undefined },
+      { from: 'route/web/canary', to: 'pool/next', share: 25, copies: undefined },
+      { from: 'route/web/canary', to: 'pool/many', share: undefined, copies: true },
+      { from: 'route/web/', to: 'pool/shop', share: undefined, copies: undefined },
+    ],
+  )
   t.true(graph.lines.some(({ from, to }) => from === 'listener/mail' && to === 'pool/many'))
-  t.like(graph.parts.find(({ id }) => id === 'member/many/'), { members: 20 })
+  t.like(
+    graph.parts.find(({ id }) => id === 'member/many/'),
+    { members: 20 },
+  )
   t.is(graphOf(document, 'many').parts.filter(({ of }) => of === 'many').length, 20)
 })
 
 test('focus and filter leave what belongs to a part, in both directions', (t) => {
   const graph = graphOf(document)
-  t.deepEqual(ids(chosenOf(graph, 'pool/next', '')), ['listener/web', 'member/next/c', 'pool/next', 'route/web/canary', 'vip/public'])
+  t.deepEqual(ids(chosenOf(graph, 'pool/next', '')), [
+    'listener/web',
+    'member/next/c',
+    'pool/next',
+    'route/web/canary',
+    'vip/public',
+  ])
   t.deepEqual(ids(chosenOf(graph, '', 'MAIL')), ['listener/mail', 'member/many/', 'pool/many'])
   t.deepEqual(ids(chosenOf(graph, 'listener/mail', 'next')), [])
   t.deepEqual(ids(chosenOf(graph, 'pool/gone', '')), [])
@@ -49,21 +79,73 @@ test('focus and filter leave what belongs to a part, in both directions', (t) =>
 })
 
 test('the table has every way once, with parts that lead nowhere or that nothing leads to', (t) => {
-  const ways = waysOf(graphOf(document)).map(({ vip, listener, route, pool }) => [vip, listener, route, pool].map((part) => part?.name ?? '-').join(' '))
-  t.deepEqual(ways, ['public web canary shop', 'public web canary next', 'public web canary many', 'public web old -', 'public web  shop', '- mail - many', '- - - unused'])
+  const ways = waysOf(graphOf(document)).map(({ vip, listener, route, pool }) =>
+    [vip, listener, route, pool].map((part) => part?.name ?? '-').join(' '),
+  )
+  t.deepEqual(ways, [
+    'public web canary shop',
+    'public web canary next',
+    'public web canary many',
+    'public web old -',
+    'public web  shop',
+    '- mail - many',
+    '- - - unused',
+  ])
   t.is(new Set(waysOf(graphOf(document)).map(({ id }) => id)).size, ways.length)
 })
 
-const listenerView = (name: string, more: Partial<ListenerView>): ListenerView =>
-  ({ name, address: '', port: 80, protocol: 'http', connections: 0, requestsPerSecond: 0, bytesInPerSecond: 0, bytesOutPerSecond: 0, errorsPerSecond: 0, problems: [], ...more })
+const listenerView = (name: string, more: Partial<ListenerView>): ListenerView => ({
+  name,
+  address: '',
+  port: 80,
+  protocol: 'http',
+  connections: 0,
+  requestsPerSecond: 0,
+  bytesInPerSecond: 0,
+  bytesOutPerSecond: 0,
+  errorsPerSecond: 0,
+  problems: [],
+  ...more,
+})
 const poolView = (name: string, healths: readonly MemberView['health'][]): PoolView => ({
-  name, balance: 'round-robin', requestsPerSecond: 0, active: 0, up: 0, circuit: 'none', latency: null,
-  members: healths.map((health, at) => ({ name: String(at), address: '', port: 1, weight: 1, health, healthSinceEpochMs: 0, lastProbe: '', active: 0, requestsPerSecond: 2, errorsPerSecond: 1 })),
+  name,
+  balance: 'round-robin',
+  requestsPerSecond: 0,
+  active: 0,
+  up: 0,
+  circuit: 'none',
+  latency: null,
+  members: healths.map((health, at) => ({
+    name: String(at),
+    address: '',
+    port: 1,
+    weight: 1,
+    health,
+    healthSinceEpochMs: 0,
+    lastProbe: '',
+    active: 0,
+    requestsPerSecond: 2,
+    errorsPerSecond: 1,
+  })),
 })
 const live: LiveParts = {
   ...livePartsOf(undefined),
-  listeners: new Map([['web', listenerView('web', { requestsPerSecond: 10, errorsPerSecond: 1, routes: [{ name: 'canary', requestsPerSecond: 4, errorsPerSecond: 1 }] })], ['mail', listenerView('mail', { requestsPerSecond: 7 })]]),
-  pools: new Map([['many', poolView('many', ['up', 'down'])], ['next', poolView('next', ['down'])], ['shop', poolView('shop', ['up'])]]),
+  listeners: new Map([
+    [
+      'web',
+      listenerView('web', {
+        requestsPerSecond: 10,
+        errorsPerSecond: 1,
+        routes: [{ name: 'canary', requestsPerSecond: 4, errorsPerSecond: 1 }],
+      }),
+    ],
+    ['mail', listenerView('mail', { requestsPerSecond: 7 })],
+  ]),
+  pools: new Map([
+    ['many', poolView('many', ['up', 'down'])],
+    ['next', poolView('next', ['down'])],
+    ['shop', poolView('shop', ['up'])],
+  ]),
 }
 
 test('lines have the rates that were counted there, and none where nobody counted', (t) => {
@@ -80,44 +162,76 @@ test('lines have the rates that were counted there, and none where nobody counte
 })
 
 test('in a large configuration one begins with what is wrong, then with what is busy', (t) => {
-  t.deepEqual(urgentOf(graphOf(document), live).map(({ part, isWrong }) => `${part.name} ${isWrong}`), ['next true', 'many true', 'web false', 'mail false'])
+  t.deepEqual(
+    urgentOf(graphOf(document), live).map(({ part, isWrong }) => `${part.name} ${isWrong}`),
+    ['next true', 'many true', 'web false', 'mail false'],
+  )
 })
 
 const name = fc.nat({ max: 9 }).map((n) => `n${n}`)
-const anyDocument = fc.record({
-  pools: fc.uniqueArray(name, { minLength: 1 }),
-  members: fc.array(fc.nat({ max: 12 }), { minLength: 10, maxLength: 10 }),
-  listeners: fc.uniqueArray(fc.record({ name, onVip: fc.boolean(), pool: fc.nat(), routes: fc.array(fc.array(fc.nat(), { minLength: 1, maxLength: 3 }), { maxLength: 4 }) }), { selector: (one) => one.name }),
-}).map(({ pools, members, listeners }): ConfigurationDocument => ({
-  haechi: 1,
-  vips: [newVip('v')],
-  pools: pools.map((pool, at) => ({ ...newPool(pool), members: Array.from({ length: members[at]! }, (_, n) => member(`m${n}`)) })),
-  listeners: listeners.map((one) => ({
-    ...newListener(one.name), pool: pools[one.pool % pools.length]!, ...(one.onVip ? { vip: 'v' } : {}),
-    routes: one.routes.map((targets, at) => ({ name: `r${at}`, hosts: [], paths: [], pools: targets.map((to) => ({ pool: pools[to % pools.length]!, weight: 1 })) })),
-  })),
-}))
+const anyDocument = fc
+  .record({
+    pools: fc.uniqueArray(name, { minLength: 1 }),
+    members: fc.array(fc.nat({ max: 12 }), { minLength: 10, maxLength: 10 }),
+    listeners: fc.uniqueArray(
+      fc.record({
+        name,
+        onVip: fc.boolean(),
+        pool: fc.nat(),
+        routes: fc.array(fc.array(fc.nat(), { minLength: 1, maxLength: 3 }), { maxLength: 4 }),
+      }),
+      { selector: (one) => one.name },
+    ),
+  })
+  .map(({ pools, members, listeners }): ConfigurationDocument => ({
+    haechi: 1,
+    vips: [newVip('v')],
+    pools: pools.map((pool, at) => ({
+      ...newPool(pool),
+      members: Array.from({ length: members[at]! }, (_, n) => member(`m${n}`)),
+    })),
+    listeners: listeners.map((one) => ({
+      ...newListener(one.name),
+      pool: pools[one.pool % pools.length]!,
+      ...(one.onVip ? { vip: 'v' } : {}),
+      routes: one.routes.map((targets, at) => ({
+        name: `r${at}`,
+        hosts: [],
+        paths: [],
+        pools: targets.map((to) => ({ pool: pools[to % pools.length]!, weight: 1 })),
+      })),
+    })),
+  }))
 
 test('every part has a place of its own in the column of its kind, and all lines lead to the right', (t) => {
-  fc.assert(fc.property(anyDocument, (any) => {
-    const graph = graphOf(any)
-    const { places, width, height } = layOut(graph)
-    t.deepEqual(layOut(graph).places, places)
-    t.is(places.size, graph.parts.length)
-    t.is(new Set(graph.lines.map(({ id }) => id)).size, graph.lines.length)
-    for (const { from, to } of graph.lines) t.true(places.get(from)!.x < places.get(to)!.x)
-    for (const column of Map.groupBy(places.values(), ({ x }) => x).values()) {
-      const tops = column.map(({ y }) => y).toSorted((a, b) => a - b)
-      tops.forEach((top, at) => t.true(at === 0 ? top >= 0 : top - tops[at - 1]! >= partHeight))
-    }
-    for (const { x, y } of places.values()) t.true(x + partWidth <= width && y + partHeight <= height + 1)
-  }), { numRuns: 200 })
+  fc.assert(
+    fc.property(anyDocument, (any) => {
+      const graph = graphOf(any)
+      const { places, width, height } = layOut(graph)
+      t.deepEqual(layOut(graph).places, places)
+      t.is(places.size, graph.parts.length)
+      t.is(new Set(graph.lines.map(({ id }) => id)).size, graph.lines.length)
+      for (const { from, to } of graph.lines) t.true(places.get(from)!.x < places.get(to)!.x)
+      for (const column of Map.groupBy(places.values(), ({ x }) => x).values()) {
+        const tops = column.map(({ y }) => y).toSorted((a, b) => a - b)
+        tops.forEach((top, at) => t.true(at === 0 ? top >= 0 : top - tops[at - 1]! >= partHeight))
+      }
+      for (const { x, y } of places.values()) t.true(x + partWidth <= width && y + partHeight <= height + 1)
+    }),
+    { numRuns: 200 },
+  )
 })
 
 test('lines that need not cross do not', (t) => {
   const joined = { a: 'p', b: 'q', c: 'p', d: 'q' }
   const graph: Graph = {
-    parts: ['listener/a', 'listener/b', 'listener/c', 'listener/d', 'pool/p', 'pool/q'].map((id) => ({ id, kind: id.startsWith('pool') ? 'pool' : 'listener', name: id, of: '', href: '' })),
+    parts: ['listener/a', 'listener/b', 'listener/c', 'listener/d', 'pool/p', 'pool/q'].map((id) => ({
+      id,
+      kind: id.startsWith('pool') ? 'pool' : 'listener',
+      name: id,
+      of: '',
+      href: '',
+    })),
     lines: Object.entries(joined).map(([from, to]) => ({ id: from, from: `listener/${from}`, to: `pool/${to}` })),
   }
   const { places, crossings } = layOut(graph)

@@ -1,16 +1,22 @@
 /** Dynamic quorum. Loaded with the components that show it, not with the first load. */
 export const quorumEn = {
   anchored: 'Node {{anchor}} is the anchor node: it keeps serving if another voter fails.',
-  anchoredText: 'If {{anchor}} fails, there is no automatic failover: the others need it back, or an override by an administrator. The normal quorum returns as soon as the missing voter is back.',
+  anchoredText:
+    'If {{anchor}} fails, there is no automatic failover: the others need it back, or an override by an administrator. The normal quorum returns as soon as the missing voter is back.',
   alone: 'The anchor node {{anchor}} serves without a majority. The configuration is frozen.',
-  aloneText: 'Bring another voter back. Do not restart {{anchor}}: it would not serve until a majority is back. If it is lost, the others need an override by an administrator.',
+  aloneText:
+    'Bring another voter back. Do not restart {{anchor}}: it would not serve until a majority is back. If it is lost, the others need an override by an administrator.',
   blocked: 'The anchor node {{anchor}} is unreachable, and no leader is elected without it.',
-  blockedText: 'It may still be serving. Start or reconnect {{anchor}}. If that is not possible, power it off and override it.',
+  blockedText:
+    'It may still be serving. Start or reconnect {{anchor}}. If that is not possible, power it off and override it.',
   override: 'Override…',
   overrideTitle: 'Elect a leader without {{anchor}}?',
-  overrideRisk: 'Confirm only if {{anchor}} is powered off. If it is only cut off, it still serves, and two nodes will hold the VIPs.',
-  overrideText: 'A majority of the voters must be running. No confirmed change is lost, and {{anchor}} can rejoin with its data later. The override is recorded in the audit log.',
+  overrideRisk:
+    'Confirm only if {{anchor}} is powered off. If it is only cut off, it still serves, and two nodes will hold the VIPs.',
+  overrideText:
+    'A majority of the voters must be running. No confirmed change is lost, and {{anchor}} can rejoin with its data later. The override is recorded in the audit log.',
   overrideAction: 'It is powered off: override',
   setting: 'Dynamic quorum',
-  settingHint: 'With a voter down, the leader survives one more failure. If the leader fails then, the others need an override.',
+  settingHint:
+    'With a voter down, the leader survives one more failure. If the leader fails then, the others need an override.',
 } as const

@@ -62,7 +62,11 @@ export class Translator {
 
   /** @param unknown is told every clause that no template has, and every value: a test wants to know that the one is none, and the other no sentence */
   say(text: string, unknown?: (part: string) => void): string {
-    if (text.includes('\n')) return text.split('\n').map((line) => this.say(line, unknown)).join('\n')
+    if (text.includes('\n'))
+      return text
+        .split('\n')
+        .map((line) => this.say(line, unknown))
+        .join('\n')
     // What somebody has written.
     if (text.startsWith('“')) return text
     const bare = text.endsWith('.') ? text.slice(0, -1) : text
@@ -74,7 +78,9 @@ export class Translator {
     const small = smallFirst(text)
     const whole = this.#whole.get(small)
     if (whole !== undefined) return whole
-    const found = (firstWord(small) === '' ? undefined : find(this.#templates.get(firstWord(small)), small)) ?? find(this.#templates.get(''), text)
+    const found =
+      (firstWord(small) === '' ? undefined : find(this.#templates.get(firstWord(small)), small)) ??
+      find(this.#templates.get(''), text)
     if (found === undefined) return undefined
     const { template, values } = found
     return template.text.replace(new RegExp(hole, 'g'), (name, _, at: number) => {
@@ -90,7 +96,8 @@ export class Translator {
 
   #clauses(text: string, unknown?: (part: string) => void): string {
     // A single word is most likely a name.
-    const part = (words: string): string => (words.includes(' ') ? (this.#sentence(words, unknown) ?? this.#clauses(words, unknown)) : words)
+    const part = (words: string): string =>
+      words.includes(' ') ? (this.#sentence(words, unknown) ?? this.#clauses(words, unknown)) : words
     for (const separator of separators) {
       const at = indexOutside(text, separator)
       if (at < 0) continue
@@ -104,7 +111,10 @@ export class Translator {
   }
 }
 
-function find(templates: readonly Template[] | undefined, text: string): { readonly template: Template; readonly values: readonly string[] } | undefined {
+function find(
+  templates: readonly Template[] | undefined,
+  text: string,
+): { readonly template: Template; readonly values: readonly string[] } | undefined {
   for (const template of templates ?? []) {
     if (!text.includes(template.literal)) continue
     template.pattern ??= new RegExp(`^${template.source}$`)

@@ -25,14 +25,25 @@ test('particles follow the sound before them', (t) => {
 function placeholders(words: object, path = ''): Map<string, string> {
   const found = new Map<string, string>()
   for (const [key, value] of Object.entries(words)) {
-    if (typeof value === 'string') found.set(`${path}${key}`, [...value.matchAll(/\{\{(\w+)\}\}/g)].map((match) => match[1]).sort().join())
+    if (typeof value === 'string')
+      found.set(
+        `${path}${key}`,
+        [...value.matchAll(/\{\{(\w+)\}\}/g)]
+          .map((match) => match[1])
+          .sort()
+          .join(),
+      )
     else for (const [inner, names] of placeholders(value as object, `${path}${key}.`)) found.set(inner, names)
   }
   return found
 }
 
 test('every text has the same values in both languages', (t) => {
-  for (const [one, other] of [[en, ko], [setupEn, setupKo], [quorumEn, quorumKo]] as const) {
+  for (const [one, other] of [
+    [en, ko],
+    [setupEn, setupKo],
+    [quorumEn, quorumKo],
+  ] as const) {
     const english = placeholders(one)
     for (const [key, names] of placeholders(other)) t.is(names, english.get(key) ?? '(missing)', key)
   }

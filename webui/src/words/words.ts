@@ -18,12 +18,13 @@ declare module 'i18next' {
   }
 }
 
-const load = {
-  en: async () => (await import('./en.ts')).en,
-  ko: async () => (await import('./ko.ts')).ko,
-} as const
+const load = { en: async () => (await import('./en.ts')).en, ko: async () => (await import('./ko.ts')).ko } as const
 
-const particles: PostProcessorModule = { type: 'postProcessor', name: 'particles', process: (text) => chooseParticles(text) }
+const particles: PostProcessorModule = {
+  type: 'postProcessor',
+  name: 'particles',
+  process: (text) => chooseParticles(text),
+}
 
 function isLanguage(text: string | null | undefined): text is Language {
   return text === 'en' || text === 'ko'
@@ -46,15 +47,18 @@ function wanted(): Language {
 export async function startWords(): Promise<void> {
   const language = wanted()
   const resources: Resource = { [language]: { console: await load[language]() } }
-  await i18next.use(initReactI18next).use(particles).init({
-    postProcess: ['particles'],
-    lng: language,
-    fallbackLng: false,
-    defaultNS: 'console',
-    resources,
-    interpolation: { escapeValue: false },
-    returnNull: false,
-  })
+  await i18next
+    .use(initReactI18next)
+    .use(particles)
+    .init({
+      postProcess: ['particles'],
+      lng: language,
+      fallbackLng: false,
+      defaultNS: 'console',
+      resources,
+      interpolation: { escapeValue: false },
+      returnNull: false,
+    })
   document.documentElement.lang = language
 }
 
@@ -62,7 +66,10 @@ export async function startWords(): Promise<void> {
 const ofPages = new Map<string, { readonly [language in Language]: () => Promise<object> }>()
 
 /** Loads the words of a page in the language of now; those of another one follow when that is chosen. */
-export async function addWords(namespace: string, loaders: { readonly [language in Language]: () => Promise<object> }): Promise<void> {
+export async function addWords(
+  namespace: string,
+  loaders: { readonly [language in Language]: () => Promise<object> },
+): Promise<void> {
   ofPages.set(namespace, loaders)
   const language = i18next.language as Language
   i18next.addResourceBundle(language, namespace, await loaders[language]())
@@ -73,7 +80,8 @@ export async function changeLanguage(language: Language): Promise<void> {
     i18next.addResourceBundle(language, 'console', await load[language]())
   }
   for (const [namespace, loaders] of ofPages) {
-    if (!i18next.hasResourceBundle(language, namespace)) i18next.addResourceBundle(language, namespace, await loaders[language]())
+    if (!i18next.hasResourceBundle(language, namespace))
+      i18next.addResourceBundle(language, namespace, await loaders[language]())
   }
   await i18next.changeLanguage(language)
   document.documentElement.lang = language

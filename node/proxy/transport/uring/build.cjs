@@ -30,25 +30,57 @@ exports.digest = function () {
 exports.build = function (include, output, more) {
   var folder = fs.mkdtempSync(path.join(os.tmpdir(), 'haechi-ring-'))
   // The same bytes from every folder.
-  var common = ['-O2', '-Wall', '-Wextra', '-Wno-deprecated-declarations', '-fPIC', '-fvisibility=hidden', '-ffile-prefix-map=' + __dirname + '=.', '-I', include, '-DSOURCES="' + exports.digest() + '"'].concat(more || [])
+  var common = [
+    '-O2',
+    '-Wall',
+    '-Wextra',
+    '-Wno-deprecated-declarations',
+    '-fPIC',
+    '-fvisibility=hidden',
+    '-ffile-prefix-map=' + __dirname + '=.',
+    '-I',
+    include,
+    '-DSOURCES="' + exports.digest() + '"',
+  ].concat(more || [])
   function compile(command, args) {
     var result = childProcess.spawnSync(command, args, { cwd: __dirname, encoding: 'utf8' })
     if (result.error) return command + ' is not installed'
-    return result.status === 0 ? '' : (result.stderr.trim().split('\n').find(function (line) {
-      return /error/.test(line)
-    }) || command + ' ended with ' + result.status)
+    return result.status === 0
+      ? ''
+      : result.stderr
+          .trim()
+          .split('\n')
+          .find(function (line) {
+            return /error/.test(line)
+          }) || command + ' ended with ' + result.status
   }
   try {
     var at = function (name) {
       return path.join(folder, name)
     }
-    return compile('cc', ['-std=gnu11'].concat(common, ['-c', '-o', at('ring.o'), 'ring.c'])) ||
+    return (
+      compile('cc', ['-std=gnu11'].concat(common, ['-c', '-o', at('ring.o'), 'ring.c'])) ||
       compile('cc', ['-std=gnu11'].concat(common, ['-c', '-o', at('tls.o'), 'tls.c'])) ||
       compile('cc', ['-std=gnu11'].concat(common, ['-c', '-o', at('bulk.o'), 'bulk.c'])) ||
       compile('cc', ['-std=gnu11'].concat(common, ['-c', '-o', at('room.o'), 'room.c'])) ||
-      compile('c++', ['-std=c++20', '-fno-exceptions', '-fno-rtti'].concat(common, ['-c', '-o', at('context.o'), 'context.cc'])) ||
-      compile('c++', ['-shared', '-static-libgcc', '-static-libstdc++', '-Wl,--build-id=none'].concat(more || [], ['-o', at('ring.node'), at('ring.o'), at('tls.o'), at('bulk.o'), at('room.o'), at('context.o')])) ||
+      compile(
+        'c++',
+        ['-std=c++20', '-fno-exceptions', '-fno-rtti'].concat(common, ['-c', '-o', at('context.o'), 'context.cc']),
+      ) ||
+      compile(
+        'c++',
+        ['-shared', '-static-libgcc', '-static-libstdc++', '-Wl,--build-id=none'].concat(more || [], [
+          '-o',
+          at('ring.node'),
+          at('ring.o'),
+          at('tls.o'),
+          at('bulk.o'),
+          at('room.o'),
+          at('context.o'),
+        ]),
+      ) ||
       (fs.copyFileSync(at('ring.node'), output + '.new'), fs.renameSync(output + '.new', output), '')
+    )
   } finally {
     fs.rmSync(folder, { recursive: true, force: true })
   }

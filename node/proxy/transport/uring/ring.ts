@@ -10,7 +10,20 @@ import { getSystemErrorName } from 'node:util'
 
 // The numbers of ring.c.
 export const Op = {
-  receive: 1, send: 2, sendLast: 3, cancel: 4, cancelReceive: 5, close: 6, accept: 7, connect: 8, barrier: 9, finish: 10, secured: 11, session: 12, datagrams: 13, datagram: 14,
+  receive: 1,
+  send: 2,
+  sendLast: 3,
+  cancel: 4,
+  cancelReceive: 5,
+  close: 6,
+  accept: 7,
+  connect: 8,
+  barrier: 9,
+  finish: 10,
+  secured: 11,
+  session: 12,
+  datagrams: 13,
+  datagram: 14,
 } as const
 const maxCommands = 8192
 const commandWords = 4
@@ -60,8 +73,16 @@ interface Native {
   sender(start: number): string
   keep(on: number): void
   /** Begins a handshake. 0: it could not. Early: bytes of the peer that have arrived already. */
-  secure(slot: number, descriptor: number, flags: number, context: SecureContext, alpn: Buffer | undefined, early: Buffer | undefined,
-    name: string | ((serverName: string) => object | undefined) | undefined, more: Buffer | undefined): number
+  secure(
+    slot: number,
+    descriptor: number,
+    flags: number,
+    context: SecureContext,
+    alpn: Buffer | undefined,
+    early: Buffer | undefined,
+    name: string | ((serverName: string) => object | undefined) | undefined,
+    more: Buffer | undefined,
+  ): number
   facts(slot: number, name: string): HandshakeFacts
   session(slot: number): Buffer | undefined
   /** Bytes of `receive` that belong to a handshake. */
@@ -122,7 +143,10 @@ export class Ring {
 
   constructor(addon: Pick<Addon, 'ring'>) {
     const native = addon.ring((count) => this.#completed(count))
-    if (typeof native === 'number') throw Object.assign(new Error(`the kernel refuses it (${getSystemErrorName(-native)})`), { code: getSystemErrorName(-native) })
+    if (typeof native === 'number')
+      throw Object.assign(new Error(`the kernel refuses it (${getSystemErrorName(-native)})`), {
+        code: getSystemErrorName(-native),
+      })
     this.native = native
     this.#commands = new Int32Array(native.commands)
     this.#events = new Int32Array(native.events)
@@ -191,7 +215,7 @@ export class Ring {
   #completed(count: number): void {
     const events = this.#events
     const commands = this.#commands
-    for (let told = commands[2]!; told < count; ) {
+    for (let told = commands[2]!; told < count;) {
       const at = told * eventWords
       // Before its owner hears of it: should that be the end of the thread, what was accepted and not told is closed with it.
       commands[2] = ++told
@@ -247,7 +271,9 @@ interface Addon {
 /** What an addon has to be made of; undefined: the sources are not here, since it was built with the product. */
 function wantedSources(): string | undefined {
   const build = new URL('build.cjs', import.meta.url)
-  return existsSync(build) ? (createRequire(import.meta.url)(fileURLToPath(build)) as { digest(): string }).digest() : undefined
+  return existsSync(build)
+    ? (createRequire(import.meta.url)(fileURLToPath(build)) as { digest(): string }).digest()
+    : undefined
 }
 
 let found: Ring | undefined
@@ -260,10 +286,16 @@ export function threadRing(): Ring {
     addon = createRequire(import.meta.url)('./ring.node') as Addon
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    throw new Error(code === 'MODULE_NOT_FOUND' ? 'its addon was not built: that needs gcc and g++' : `its addon cannot be loaded: ${message}`, { cause: error })
+    throw new Error(
+      code === 'MODULE_NOT_FOUND'
+        ? 'its addon was not built: that needs gcc and g++'
+        : `its addon cannot be loaded: ${message}`,
+      { cause: error },
+    )
   }
   const wanted = wantedSources()
   // Both sides share memory: one that has it otherwise would read and write anywhere.
-  if (wanted !== undefined && addon.sources !== wanted) throw new Error('its addon was built from other sources than these: npm start builds it anew')
+  if (wanted !== undefined && addon.sources !== wanted)
+    throw new Error('its addon was built from other sources than these: npm start builds it anew')
   return (found = new Ring(addon))
 }

@@ -41,44 +41,57 @@ export const api: Templates = {
   'This node has not caught up with the cluster yet': '이 노드가 아직 클러스터와 동기화되지 않았습니다.',
 
   // Objects of the configuration.
-  'There is no {method} {path}. See /api/docs for what there is': '{method} {path} API가 없습니다. /api/docs를 확인하십시오.',
-  'The <what> {name} is still in use: {field} refers to it. Nothing was changed': '{field}에서 <what> {name}을(를) 사용하고 있습니다. 변경된 내용은 없습니다.',
+  'There is no {method} {path}. See /api/docs for what there is':
+    '{method} {path} API가 없습니다. /api/docs를 확인하십시오.',
+  'The <what> {name} is still in use: {field} refers to it. Nothing was changed':
+    '{field}에서 <what> {name}을(를) 사용하고 있습니다. 변경된 내용은 없습니다.',
   'refers to {name}': '{name}을(를) 참조합니다.',
-  'must be {name}, as in the path: to rename, change the whole document': '경로와 같은 {name}이어야 합니다. 이름을 바꾸려면 문서 전체를 변경하십시오.',
+  'must be {name}, as in the path: to rename, change the whole document':
+    '경로와 같은 {name}이어야 합니다. 이름을 바꾸려면 문서 전체를 변경하십시오.',
   'There is no revision {revision}': '리비전 {revision}이(가) 없습니다.',
   '{url} is no URL that can be called': '{url}은(는) 호출할 수 있는 URL이 아닙니다.',
-  'is newer than the cluster: give `haechi upgrade finish`': '클러스터의 현재 버전에서는 사용할 수 없습니다. `haechi upgrade finish`를 실행하십시오.',
-  'is newer than the cluster: upgrade <nodes>, then give `haechi upgrade finish`': '클러스터의 현재 버전에서는 사용할 수 없습니다. <nodes>을(를) 업그레이드한 다음 `haechi upgrade finish`를 실행하십시오.',
+  'is newer than the cluster: give `haechi upgrade finish`':
+    '클러스터의 현재 버전에서는 사용할 수 없습니다. `haechi upgrade finish`를 실행하십시오.',
+  'is newer than the cluster: upgrade <nodes>, then give `haechi upgrade finish`':
+    '클러스터의 현재 버전에서는 사용할 수 없습니다. <nodes>을(를) 업그레이드한 다음 `haechi upgrade finish`를 실행하십시오.',
   '{name} (version {version})': '{name}(버전 {version})',
-  '{name} is not connected to {other}, so it is not certain which version it runs': '{name}이(가) {other}에 연결되어 있지 않아 버전을 확인할 수 없습니다.',
+  '{name} is not connected to {other}, so it is not certain which version it runs':
+    '{name}이(가) {other}에 연결되어 있지 않아 버전을 확인할 수 없습니다.',
   'the body is empty; expected a configuration document': '본문이 비어 있습니다. 구성 문서를 입력하십시오.',
-  'cannot be read within {time} s: simplify it, or send it as JSON, which takes less': '{time}초 안에 읽을 수 없습니다. 내용을 줄이거나 더 빠른 JSON으로 보내십시오.',
+  'cannot be read within {time} s: simplify it, or send it as JSON, which takes less':
+    '{time}초 안에 읽을 수 없습니다. 내용을 줄이거나 더 빠른 JSON으로 보내십시오.',
   'cannot be read within {time} s': '{time}초 안에 읽을 수 없습니다.',
   'cannot be read: <reason>': '읽을 수 없습니다: <reason>',
   'cannot be read': '읽을 수 없습니다.',
   'The text <fault>': '<fault>',
   'is neither a haproxy.cfg nor an nginx.conf, as far as can be seen': 'haproxy.cfg나 nginx.conf로 보이지 않습니다.',
   'The document is not valid': '올바른 구성이 아닙니다.',
-  'Listeners of protocol {protocol} have no routes: all goes to their pool': '{protocol} 리스너에는 라우트가 없으며 모두 풀로 보냅니다.',
+  'Listeners of protocol {protocol} have no routes: all goes to their pool':
+    '{protocol} 리스너에는 라우트가 없으며 모두 풀로 보냅니다.',
   'is of protocol {protocol}': '{protocol} 프로토콜입니다.',
   'The address of the client is not one': '클라이언트 주소가 올바르지 않습니다.',
 
   'access lists': '접근 목록',
 
   // Schedules.
-  'The time is over already; to apply the document now, use PUT /api/v1/config': '이미 지난 시각입니다. 지금 적용하려면 예약하지 않고 적용하십시오.',
+  'The time is over already; to apply the document now, use PUT /api/v1/config':
+    '이미 지난 시각입니다. 지금 적용하려면 예약하지 않고 적용하십시오.',
   'The time is more than a year away': '1년 이내의 시각을 지정하십시오.',
-  'is over already; to apply the document now, use PUT /api/v1/config': '이미 지난 시각입니다. 지금 적용하려면 예약하지 않고 적용하십시오.',
+  'is over already; to apply the document now, use PUT /api/v1/config':
+    '이미 지난 시각입니다. 지금 적용하려면 예약하지 않고 적용하십시오.',
   'is more than a year away': '1년 이내의 시각을 지정하십시오.',
   'It was scheduled, and is over or cancelled already': '예약했지만 이미 적용되었거나 취소되었습니다.',
   'the cluster could not change its configuration at that time': '그 시각에 클러스터의 구성을 변경할 수 없었습니다.',
   '{name} may not change the configuration any more': '{name}에게 더 이상 구성을 변경할 권한이 없습니다.',
   'the destinations of alarms are for administrators': '경보 알림 대상은 관리자만 변경할 수 있습니다.',
-  'revision {revision}, on which it is based, is not kept any more': '기준이 된 리비전 {revision}이(가) 더 이상 보관되어 있지 않습니다.',
+  'revision {revision}, on which it is based, is not kept any more':
+    '기준이 된 리비전 {revision}이(가) 더 이상 보관되어 있지 않습니다.',
   'changed by others, too, since revision {revision}: <names>': '리비전 {revision} 이후 다른 사용자도 변경함: <names>',
   'there is a scheduled change {id} already': '예약된 변경 {id}이(가) 이미 있습니다.',
-  'there are {count} scheduled changes already; cancel some': '예약된 변경이 이미 {count}건 있습니다. 일부를 취소하십시오.',
-  'the scheduled changes would take too much room together; cancel some': '예약된 변경의 크기가 너무 큽니다. 일부를 취소하십시오.',
+  'there are {count} scheduled changes already; cancel some':
+    '예약된 변경이 이미 {count}건 있습니다. 일부를 취소하십시오.',
+  'the scheduled changes would take too much room together; cancel some':
+    '예약된 변경의 크기가 너무 큽니다. 일부를 취소하십시오.',
   'there is no change {id} that waits': '대기 중인 변경 {id}이(가) 없습니다.',
 
   // Nodes and hand-over.
@@ -89,12 +102,14 @@ export const api: Templates = {
   'is a witness': '위트니스입니다.',
   'No VIP is in a group {name}': '그룹 {name}에 속한 VIP가 없습니다.',
   'is not a group of VIPs': 'VIP 그룹이 아닙니다.',
-  'There is no report of a drill {id}; the newest 50 are kept': '훈련 {id}의 보고서가 없습니다. 최근 50건만 보관합니다.',
+  'There is no report of a drill {id}; the newest 50 are kept':
+    '훈련 {id}의 보고서가 없습니다. 최근 50건만 보관합니다.',
   'Another drill was begun at the same time': '동시에 다른 훈련이 시작되었습니다.',
 
   // Alarms.
   'There is no alarm {condition} of {object} (any more)': '경보가 이미 해소되었습니다({condition}, {object}).',
-  'There are {count} silences already; end some of them first': '알림 중지가 이미 {count}건 있습니다. 일부를 먼저 끝내십시오.',
+  'There are {count} silences already; end some of them first':
+    '알림 중지가 이미 {count}건 있습니다. 일부를 먼저 끝내십시오.',
   'There is no silence {id} (any more)': '알림 중지 {id}이(가) 이미 끝났습니다.',
   'The configuration in force has no destination {name} for alarms': '적용된 구성에 알림 대상 {name}이(가) 없습니다.',
 
@@ -108,23 +123,30 @@ export const api: Templates = {
   'The password <fault>': '비밀번호: <fault>',
   '{name} is not a user with a password': '{name}은(는) 비밀번호가 있는 사용자가 아닙니다.',
   'Send the code of your authenticator app as well, or a recovery code': '인증 앱의 코드나 복구 코드도 입력하십시오.',
-  'The browser does not come from the console of another node. Sign in': '다른 노드의 콘솔에서 온 요청이 아닙니다. 로그인하십시오.',
-  'The pass is not valid any more, or was given to another address. Sign in': '세션을 이어 갈 수 없습니다. 로그인하십시오.',
-  'There is no session, or it has ended. Sign in with POST /api/v1/session': '세션이 없거나 종료되었습니다. 로그인하십시오.',
-  'This API token has expired or was revoked. Make another one': 'API 토큰이 만료되었거나 폐기되었습니다. 새로 만드십시오.',
+  'The browser does not come from the console of another node. Sign in':
+    '다른 노드의 콘솔에서 온 요청이 아닙니다. 로그인하십시오.',
+  'The pass is not valid any more, or was given to another address. Sign in':
+    '세션을 이어 갈 수 없습니다. 로그인하십시오.',
+  'There is no session, or it has ended. Sign in with POST /api/v1/session':
+    '세션이 없거나 종료되었습니다. 로그인하십시오.',
+  'This API token has expired or was revoked. Make another one':
+    'API 토큰이 만료되었거나 폐기되었습니다. 새로 만드십시오.',
   'There is no such session (any more)': '이미 종료된 세션입니다.',
-  '{name} comes from the identity provider: role and password are given there': '{name}은(는) ID 공급자의 사용자입니다. 권한과 비밀번호는 ID 공급자에서 정합니다.',
+  '{name} comes from the identity provider: role and password are given there':
+    '{name}은(는) ID 공급자의 사용자입니다. 권한과 비밀번호는 ID 공급자에서 정합니다.',
   '{name} cannot be a user name': '{name}은(는) 사용자 이름으로 쓸 수 없습니다.',
-  'must have lower-case letters, digits, dots, underscores and hyphens only, at most 63': '영문 소문자, 숫자, 점, 밑줄, 하이픈만 사용할 수 있습니다(최대 63자).',
+  'must have lower-case letters, digits, dots, underscores and hyphens only, at most 63':
+    '영문 소문자, 숫자, 점, 밑줄, 하이픈만 사용할 수 있습니다(최대 63자).',
   'The name {name} is reserved': '{name}은(는) 사용할 수 없는 이름입니다.',
   'A new user needs a <what>': '새 사용자에게는 <what>이(가) 필요합니다.',
-  'role': '권한',
-  'password': '비밀번호',
+  role: '권한',
+  password: '비밀번호',
   'There is no user {name}': '사용자 {name}이(가) 없습니다.',
   'there would be more than {max} users': '사용자는 {max}명까지입니다.',
   'there are {count} users already': '사용자가 이미 {count}명 있습니다.',
   'somebody else has added a user {name} meanwhile': '그사이 다른 관리자가 사용자 {name}을(를) 추가했습니다.',
-  '{name} was changed or removed meanwhile: nothing was changed': '그사이 {name}이(가) 변경되거나 삭제되었습니다. 변경된 내용은 없습니다.',
+  '{name} was changed or removed meanwhile: nothing was changed':
+    '그사이 {name}이(가) 변경되거나 삭제되었습니다. 변경된 내용은 없습니다.',
   '{name} is another user': '{name}은(는) 다른 사용자입니다.',
   '{name} is the last administrator': '{name}은(는) 마지막 관리자입니다.',
   'the first user must be an administrator': '첫 사용자는 관리자여야 합니다.',
@@ -133,17 +155,20 @@ export const api: Templates = {
   'is too long for this user': '이 사용자에게는 너무 깁니다.',
   'With the name of {name} it may have {max} characters': '{name}의 토큰 이름은 {max}자까지입니다.',
   'is above that of {name}': '{name}의 권한보다 높습니다.',
-  '{name} has the role <role>: a token cannot have more': '{name}의 권한은 <role>입니다. 토큰에 더 높은 권한을 줄 수 없습니다.',
+  '{name} has the role <role>: a token cannot have more':
+    '{name}의 권한은 <role>입니다. 토큰에 더 높은 권한을 줄 수 없습니다.',
   '{name} is <role>: a token cannot be <other>': '{name}의 권한은 <role>이므로 토큰에 <other> 권한을 줄 수 없습니다.',
-  'viewer': '조회자',
-  'operator': '운영자',
-  'administrator': '관리자',
+  viewer: '조회자',
+  operator: '운영자',
+  administrator: '관리자',
   'Only administrators make tokens that do not expire': '만료되지 않는 토큰은 관리자만 만들 수 있습니다.',
   'is not a topic': '사용 범위에 없는 항목입니다.',
   'There is no topic {topic}. There are: <topics>': '사용 범위 {topic}이(가) 없습니다. 선택할 수 있는 범위: <topics>',
-  '{name} has a token {token} already. Choose another name, or revoke that one first': '{name}에게 토큰 {token}이(가) 이미 있습니다. 다른 이름을 선택하거나 먼저 폐기하십시오.',
+  '{name} has a token {token} already. Choose another name, or revoke that one first':
+    '{name}에게 토큰 {token}이(가) 이미 있습니다. 다른 이름을 선택하거나 먼저 폐기하십시오.',
   '{name} has a token {token} already': '{name}에게 토큰 {token}이(가) 이미 있습니다.',
-  '{name} has {count} tokens already: revoke some first': '{name}의 토큰이 이미 {count}개입니다. 일부를 먼저 폐기하십시오.',
+  '{name} has {count} tokens already: revoke some first':
+    '{name}의 토큰이 이미 {count}개입니다. 일부를 먼저 폐기하십시오.',
   'there are {count} tokens already: revoke some first': '토큰이 이미 {count}개입니다. 일부를 먼저 폐기하십시오.',
   'You have no token {id}': '토큰 {id}이(가) 없습니다.',
   'there is no token {id}': '토큰 {id}이(가) 없습니다.',
@@ -151,24 +176,29 @@ export const api: Templates = {
   'the join token is not known here, or was used already': '알 수 없거나 이미 사용된 참여 토큰입니다.',
   'the join token has expired': '참여 토큰이 만료되었습니다.',
   'the join token is for a <role>, not for a <other>': '이 참여 토큰은 <other>이(가) 아니라 <role>용입니다.',
-  'the version of {name} is too old: it understands command levels up to {understood}, the cluster is at {level}; install the cluster\'s version': '{name}의 버전이 오래되었습니다(지원 명령 레벨 {understood}, 클러스터 {level}). 클러스터와 같은 버전을 설치하십시오.',
+  "the version of {name} is too old: it understands command levels up to {understood}, the cluster is at {level}; install the cluster's version":
+    '{name}의 버전이 오래되었습니다(지원 명령 레벨 {understood}, 클러스터 {level}). 클러스터와 같은 버전을 설치하십시오.',
   'there is a node named {name} already': '노드 {name}이(가) 이미 있습니다.',
   'Only users have a second factor': '2단계 인증은 사용자만 설정할 수 있습니다.',
   'The offer is too old, or not yours. Begin again': '설정 시간이 지났습니다. 처음부터 다시 하십시오.',
   'is not valid any more': '더 이상 유효하지 않습니다.',
-  'The code does not fit the secret. Check the clock of the device that shows it': '코드가 올바르지 않습니다. 코드를 표시하는 기기의 시각을 확인하십시오.',
+  'The code does not fit the secret. Check the clock of the device that shows it':
+    '코드가 올바르지 않습니다. 코드를 표시하는 기기의 시각을 확인하십시오.',
   'This code was used already. Wait for the next one': '이미 사용한 코드입니다. 다음 코드를 기다리십시오.',
-  'The code is wrong. Check the clock of the device that shows it, or use a recovery code': '코드가 올바르지 않습니다. 기기의 시각을 확인하거나 복구 코드를 사용하십시오.',
+  'The code is wrong. Check the clock of the device that shows it, or use a recovery code':
+    '코드가 올바르지 않습니다. 기기의 시각을 확인하거나 복구 코드를 사용하십시오.',
   'was used already': '이미 사용되었습니다.',
   'this recovery code was used already': '이미 사용한 복구 코드입니다.',
   'this code was used already': '이미 사용한 코드입니다.',
   '{name} has no second factor': '{name}은(는) 2단계 인증을 사용하지 않습니다.',
   'This cluster has no identity provider': '이 클러스터에는 ID 공급자가 없습니다.',
-  '/{pointer} does not answer as an OpenID provider: <reason>': '/{pointer}: OpenID 공급자로 응답하지 않습니다: <reason>',
+  '/{pointer} does not answer as an OpenID provider: <reason>':
+    '/{pointer}: OpenID 공급자로 응답하지 않습니다: <reason>',
   'does not answer as an OpenID provider: <reason>': 'OpenID 공급자로 응답하지 않습니다: <reason>',
   'must be an https address': 'https 주소여야 합니다.',
   'must have openid among them': 'openid가 있어야 합니다.',
-  'must be an address without a path, such as https://haechi.example.com:8443': '경로가 없는 주소여야 합니다. 예: https://haechi.example.com:8443',
+  'must be an address without a path, such as https://haechi.example.com:8443':
+    '경로가 없는 주소여야 합니다. 예: https://haechi.example.com:8443',
   'must give a role to somebody': '권한을 받는 사용자가 있어야 합니다.',
   'must be given anew for another issuer': '발급자를 바꾸면 다시 입력해야 합니다.',
 
@@ -188,34 +218,44 @@ export const api: Templates = {
   'One member is tried at a time': '한 번에 멤버 하나만 점검할 수 있습니다.',
   'must have one member': '멤버가 하나여야 합니다.',
   'The address is not usable: expected <what>': '사용할 수 없는 주소입니다. <what>을(를) 입력하십시오.',
-  'Nobody has to answer a datagram: listeners of protocol udp cannot be tried like this': 'udp에는 응답이 없을 수 있으므로 이렇게 시험할 수 없습니다.',
+  'Nobody has to answer a datagram: listeners of protocol udp cannot be tried like this':
+    'udp에는 응답이 없을 수 있으므로 이렇게 시험할 수 없습니다.',
 
   // Certificates.
   'is not a field of the kind <kind>': '<kind>에는 없는 필드입니다.',
-  'must be <kind> as before: remove {name} first to change its kind': '이전과 같은 <kind>여야 합니다. 종류를 바꾸려면 {name}을(를) 먼저 삭제하십시오.',
+  'must be <kind> as before: remove {name} first to change its kind':
+    '이전과 같은 <kind>여야 합니다. 종류를 바꾸려면 {name}을(를) 먼저 삭제하십시오.',
   'key-pair': '인증서와 키',
   'key pair': '인증서와 키',
   'cannot be stored: <reason>': '저장할 수 없습니다. <reason>',
-  'says nothing: send certificate, key, pkcs12, ocspResponse or ocspFetch': '보낸 내용이 없습니다. 인증서, 키, PKCS#12, OCSP 응답 중 하나를 입력하십시오.',
+  'says nothing: send certificate, key, pkcs12, ocspResponse or ocspFetch':
+    '보낸 내용이 없습니다. 인증서, 키, PKCS#12, OCSP 응답 중 하나를 입력하십시오.',
   'is not base64': 'base64가 아닙니다.',
-  'there is no certificate named {name}: add it first (haechi certificate put {same})': '인증서 {name}이(가) 없습니다. 먼저 추가하십시오(haechi certificate put {same}).',
-  '{name} is an authority; expected a certificate with its key': '{name}은(는) 인증 기관입니다. 키가 있는 인증서를 선택하십시오.',
-  '{name} is a certificate with its key; expected an authority': '{name}은(는) 키가 있는 인증서입니다. 인증 기관을 선택하십시오.',
+  'there is no certificate named {name}: add it first (haechi certificate put {same})':
+    '인증서 {name}이(가) 없습니다. 먼저 추가하십시오(haechi certificate put {same}).',
+  '{name} is an authority; expected a certificate with its key':
+    '{name}은(는) 인증 기관입니다. 키가 있는 인증서를 선택하십시오.',
+  '{name} is a certificate with its key; expected an authority':
+    '{name}은(는) 키가 있는 인증서입니다. 인증 기관을 선택하십시오.',
   'there is no certificate {name}': '인증서 {name}이(가) 없습니다.',
   'there is no certificate {name} any more': '인증서 {name}이(가) 더 이상 없습니다.',
   'the certificate {name} has been replaced meanwhile': '그사이 인증서 {name}이(가) 교체되었습니다.',
   'the certificate {name} has been changed meanwhile': '그사이 인증서 {name}이(가) 변경되었습니다.',
-  '{name} is of the kind <kind>; remove it first to make it one of the kind <other>': '{name}의 종류는 <kind>입니다. <other>(으)로 바꾸려면 먼저 삭제하십시오.',
+  '{name} is of the kind <kind>; remove it first to make it one of the kind <other>':
+    '{name}의 종류는 <kind>입니다. <other>(으)로 바꾸려면 먼저 삭제하십시오.',
   '{name} is of the kind <kind>': '{name}의 종류는 <kind>입니다.',
   'there are {count} certificates already': '인증서가 이미 {count}개 있습니다.',
-  'all certificates together would have {count} bytes; at most {max} are taken': '모든 인증서의 크기가 {count}바이트가 됩니다. {max}바이트까지 저장할 수 있습니다.',
+  'all certificates together would have {count} bytes; at most {max} are taken':
+    '모든 인증서의 크기가 {count}바이트가 됩니다. {max}바이트까지 저장할 수 있습니다.',
   'it has {count} bytes; at most {max} are taken': '{count}바이트입니다. {max}바이트까지 저장할 수 있습니다.',
   'its key has {count} bytes; at most {max} are taken': '키가 {count}바이트입니다. {max}바이트까지 저장할 수 있습니다.',
   'Too many certificates are being read at once': '동시에 읽는 인증서가 너무 많습니다.',
   'does not belong to the certificate <subject>': '인증서 <subject>의 키가 아닙니다.',
   'does not belong to any of the {count} certificates': '인증서 {count}개 중 이 키와 맞는 것이 없습니다.',
-  'The certificate is one of a certificate authority: clients may refuse it': '인증 기관의 인증서입니다. 클라이언트가 거부할 수 있습니다.',
-  'The certificate names no host (subjectAltName): clients refuse it': '인증서에 호스트 이름(subjectAltName)이 없어 클라이언트가 거부합니다.',
+  'The certificate is one of a certificate authority: clients may refuse it':
+    '인증 기관의 인증서입니다. 클라이언트가 거부할 수 있습니다.',
+  'The certificate names no host (subjectAltName): clients refuse it':
+    '인증서에 호스트 이름(subjectAltName)이 없어 클라이언트가 거부합니다.',
   'cannot be used for TLS: <reason>': 'TLS에 사용할 수 없습니다: <reason>',
   'is required: there is no private key among the certificates': '필수 항목입니다. 인증서 파일에 개인 키가 없습니다.',
   'holds no PEM block of a private key': '개인 키의 PEM 블록이 없습니다.',
@@ -224,32 +264,42 @@ export const api: Templates = {
   'holds no certificate': '인증서가 없습니다.',
   'holds a certificate that cannot be read: <reason>': '읽을 수 없는 인증서가 있습니다: <reason>',
   'holds a private key that cannot be read: <reason>': '개인 키를 읽을 수 없습니다: <reason>',
-  'holds no PEM block of a certificate (-----BEGIN CERTIFICATE-----)': '인증서의 PEM 블록(-----BEGIN CERTIFICATE-----)이 없습니다.',
+  'holds no PEM block of a certificate (-----BEGIN CERTIFICATE-----)':
+    '인증서의 PEM 블록(-----BEGIN CERTIFICATE-----)이 없습니다.',
   'holds {count} certificates; at most {max} are taken': '인증서가 {count}개 있습니다. {max}개까지 넣을 수 있습니다.',
   'it is a {label}': '{label}입니다.',
   'certificate {at} cannot be read: <reason>': '{at}번째 인증서를 읽을 수 없습니다: <reason>',
   'is required: the private key is encrypted': '필수 항목입니다. 개인 키가 암호화되어 있습니다.',
   'is encrypted with more than {max} rounds': '암호화 반복 횟수가 {max}회를 넘습니다.',
   'does not open the private key (<reason>)': '이 암호로 개인 키를 열 수 없습니다(<reason>).',
-  'holds an RSA key of {bits} bits; at least {min} are needed': 'RSA 키가 {bits}비트입니다. {min}비트 이상이어야 합니다.',
-  'holds an RSA key of {bits} bits; at most {max} are taken': 'RSA 키가 {bits}비트입니다. {max}비트까지 사용할 수 있습니다.',
-  'holds a key of the curve {curve}; P-256, P-384 and P-521 are taken': '키의 곡선이 {curve}입니다. P-256, P-384, P-521만 사용할 수 있습니다.',
-  'holds a key of the type {type}; RSA, EC and Ed25519 are taken': '키의 종류가 {type}입니다. RSA, EC, Ed25519만 사용할 수 있습니다.',
-  'The certificates were put in order, the one of the key first': '인증서의 순서를 정리했습니다. 키의 인증서가 맨 앞입니다.',
+  'holds an RSA key of {bits} bits; at least {min} are needed':
+    'RSA 키가 {bits}비트입니다. {min}비트 이상이어야 합니다.',
+  'holds an RSA key of {bits} bits; at most {max} are taken':
+    'RSA 키가 {bits}비트입니다. {max}비트까지 사용할 수 있습니다.',
+  'holds a key of the curve {curve}; P-256, P-384 and P-521 are taken':
+    '키의 곡선이 {curve}입니다. P-256, P-384, P-521만 사용할 수 있습니다.',
+  'holds a key of the type {type}; RSA, EC and Ed25519 are taken':
+    '키의 종류가 {type}입니다. RSA, EC, Ed25519만 사용할 수 있습니다.',
+  'The certificates were put in order, the one of the key first':
+    '인증서의 순서를 정리했습니다. 키의 인증서가 맨 앞입니다.',
   '<subject> was left out: it is no part of the chain': '<subject>은(는) 체인에 속하지 않아 제외했습니다.',
-  'The certificate is signed by itself: clients trust it only when they were told to': '자체 서명된 인증서입니다. 신뢰하도록 설정한 클라이언트만 받아들입니다.',
-  'There is no certificate of the issuer (<issuer>): clients that do not have it refuse the connection': '발급자(<issuer>)의 인증서가 없습니다. 이 인증서가 없는 클라이언트는 연결을 거부합니다.',
+  'The certificate is signed by itself: clients trust it only when they were told to':
+    '자체 서명된 인증서입니다. 신뢰하도록 설정한 클라이언트만 받아들입니다.',
+  'There is no certificate of the issuer (<issuer>): clients that do not have it refuse the connection':
+    '발급자(<issuer>)의 인증서가 없습니다. 이 인증서가 없는 클라이언트는 연결을 거부합니다.',
   'the certificate <subject> has expired on <day>': '인증서 <subject>이(가) <day>에 만료되었습니다.',
   'the intermediate certificate <subject> has expired on <day>': '중간 인증서 <subject>이(가) <day>에 만료되었습니다.',
   '<subject> has expired on <day>': '<subject>이(가) <day>에 만료되었습니다.',
   '<subject> is not valid before <day>': '<subject>은(는) <day>부터 유효합니다.',
   '<subject> is not the certificate of an authority': '<subject>은(는) 인증 기관의 인증서가 아닙니다.',
   'have all expired': '모두 만료되었습니다.',
-  'holds no PEM block of a revocation list (-----BEGIN X509 CRL-----)': '폐기 목록의 PEM 블록(-----BEGIN X509 CRL-----)이 없습니다.',
+  'holds no PEM block of a revocation list (-----BEGIN X509 CRL-----)':
+    '폐기 목록의 PEM 블록(-----BEGIN X509 CRL-----)이 없습니다.',
   'list {at} cannot be read': '{at}번째 목록을 읽을 수 없습니다.',
   'list {at} cannot be read: <reason>': '{at}번째 목록을 읽을 수 없습니다: <reason>',
   'list {at} is not signed by any of the authorities': '{at}번째 목록은 이 인증 기관들이 서명한 것이 아닙니다.',
-  'The revocation list of <subject> was to be replaced by <day>: client certificates of it are refused until it is': '<subject>의 폐기 목록은 <day>까지 갱신해야 했습니다. 갱신할 때까지 이 기관의 클라이언트 인증서를 거부합니다.',
+  'The revocation list of <subject> was to be replaced by <day>: client certificates of it are refused until it is':
+    '<subject>의 폐기 목록은 <day>까지 갱신해야 했습니다. 갱신할 때까지 이 기관의 클라이언트 인증서를 거부합니다.',
   'the identity provider omitted the groups of {name}': 'ID 공급자가 {name}의 그룹 정보를 보내지 않았습니다.',
   'list {at} has an unsupported signature algorithm': '{at}번째 목록의 서명 알고리즘은 지원하지 않습니다.',
   'Certificates under <subject> are refused until its issuer <issuer> is added to the authority':
@@ -258,7 +308,8 @@ export const api: Templates = {
     '<subject>의 폐기 목록을 다른 목록과 함께 추가할 때까지 이 기관 아래의 인증서를 거부합니다.',
   'Certificates under <subject> are refused until its revocation list becomes valid at {time}':
     '<subject>의 폐기 목록이 유효해지는 {time}까지 이 기관 아래의 인증서를 거부합니다.',
-  'The certificate is revoked, so its OCSP response is no longer stapled': '인증서가 폐기되어 OCSP 응답을 더 이상 첨부하지 않습니다.',
+  'The certificate is revoked, so its OCSP response is no longer stapled':
+    '인증서가 폐기되어 OCSP 응답을 더 이상 첨부하지 않습니다.',
   'Replace the certificate': '인증서를 교체하십시오.',
   'is not newer than the response that reported the revocation': '폐기를 알린 응답보다 새로운 응답이 아닙니다.',
   'it is not protected by a passphrase': '암호로 보호된 파일이 아닙니다.',
@@ -269,15 +320,18 @@ export const api: Templates = {
   'is not a PKCS#12 file': 'PKCS#12 파일이 아닙니다.',
   'does not open the PKCS#12 file': '이 암호로 PKCS#12 파일을 열 수 없습니다.',
   'certificates are not in use: <reason>': '인증서를 적용하지 못했습니다: <reason>',
-  'certificate {name}: its key cannot be opened with this node\'s ca.key': '인증서 {name}의 키를 이 노드의 ca.key로 열 수 없습니다.',
-  'the keys of TLS session tickets cannot be opened with this node\'s ca.key': 'TLS 세션 티켓 키를 이 노드의 ca.key로 열 수 없습니다.',
+  "certificate {name}: its key cannot be opened with this node's ca.key":
+    '인증서 {name}의 키를 이 노드의 ca.key로 열 수 없습니다.',
+  "the keys of TLS session tickets cannot be opened with this node's ca.key":
+    'TLS 세션 티켓 키를 이 노드의 ca.key로 열 수 없습니다.',
   'this machine has no key to seal passwords with': '이 장비에 비밀번호를 암호화할 키가 없습니다.',
   'revocation list': '폐기 목록',
   'is not an OCSP response': 'OCSP 응답이 아닙니다.',
   'cannot be checked: the chain has no certificate of the issuer': '체인에 발급자의 인증서가 없어 확인할 수 없습니다.',
   'is a refusal of the responder (status {status})': '응답 서버가 거부했습니다(상태 {status}).',
   'is of an unknown kind': '알 수 없는 종류입니다.',
-  'is not signed by the issuer of the certificate, or by whom the issuer has charged with it': '인증서의 발급자나 발급자가 위임한 기관이 서명하지 않았습니다.',
+  'is not signed by the issuer of the certificate, or by whom the issuer has charged with it':
+    '인증서의 발급자나 발급자가 위임한 기관이 서명하지 않았습니다.',
   'is not about this certificate': '이 인증서에 대한 응답이 아닙니다.',
   'says that the certificate is revoked': '인증서가 폐기되었다고 응답합니다.',
   'says that the responder does not know the certificate': '응답 서버가 이 인증서를 알지 못합니다.',
@@ -288,15 +342,19 @@ export const api: Templates = {
   'did not come whole': '일부만 받았습니다.',
   'is longer than {max} bytes': '{max}바이트보다 깁니다.',
   'status {status}': '상태 코드 {status}',
-  '<place> is an address of this machine, of its link or of the cluster, which is not asked': '<place>은(는) 이 장비, 같은 링크 또는 클러스터의 주소이므로 요청하지 않습니다.',
+  '<place> is an address of this machine, of its link or of the cluster, which is not asked':
+    '<place>은(는) 이 장비, 같은 링크 또는 클러스터의 주소이므로 요청하지 않습니다.',
 
   // Backup and restore.
   'this is no backup of Haechi': 'Haechi 백업 파일이 아닙니다.',
-  'it was made by Haechi {version} in a form that this version does not know: upgrade this cluster first': 'Haechi {version}에서 만든 백업으로 이 버전에서는 읽을 수 없습니다. 클러스터를 먼저 업그레이드하십시오.',
-  'it was made by Haechi {version} and needs command level {level}, this cluster is at {current}: upgrade it first, up to haechi upgrade finish': 'Haechi {version}에서 만든 백업으로 명령 레벨 {level}이(가) 필요합니다(현재 {current}). 클러스터를 업그레이드하고 `haechi upgrade finish`까지 마치십시오.',
+  'it was made by Haechi {version} in a form that this version does not know: upgrade this cluster first':
+    'Haechi {version}에서 만든 백업으로 이 버전에서는 읽을 수 없습니다. 클러스터를 먼저 업그레이드하십시오.',
+  'it was made by Haechi {version} and needs command level {level}, this cluster is at {current}: upgrade it first, up to haechi upgrade finish':
+    'Haechi {version}에서 만든 백업으로 명령 레벨 {level}이(가) 필요합니다(현재 {current}). 클러스터를 업그레이드하고 `haechi upgrade finish`까지 마치십시오.',
   'it was made by Haechi {version}': 'Haechi {version}에서 만든 백업입니다.',
   '<reason>; it was made by Haechi {version}': '<reason> (Haechi {version}에서 만든 백업)',
-  'the file is damaged or not complete: copy it again, or take another backup': '파일이 손상되었거나 완전하지 않습니다. 다시 복사하거나 다른 백업을 사용하십시오.',
+  'the file is damaged or not complete: copy it again, or take another backup':
+    '파일이 손상되었거나 완전하지 않습니다. 다시 복사하거나 다른 백업을 사용하십시오.',
   'the passphrase is not the one that this backup was made with': '백업 암호가 올바르지 않습니다.',
   'the content cannot be read: <reason>': '내용을 읽을 수 없습니다: <reason>',
   'a password of the configuration': '구성의 비밀번호',
@@ -304,17 +362,25 @@ export const api: Templates = {
   'second factor of {name}': '{name}의 2단계 인증',
 
   // Updates of appliances.
-  'Send the release as it is, with Content-Type: application/octet-stream and its Content-Length': '릴리스 파일을 그대로 보내십시오(Content-Type: application/octet-stream, Content-Length 필요).',
+  'Send the release as it is, with Content-Type: application/octet-stream and its Content-Length':
+    '릴리스 파일을 그대로 보내십시오(Content-Type: application/octet-stream, Content-Length 필요).',
   'must be application/octet-stream': 'application/octet-stream이어야 합니다.',
   'must say how many bytes there are': '파일 크기가 있어야 합니다.',
-  'An update is under way, and needs the release that is there. Wait until it has ended, or cancel it': '업데이트가 진행 중이며 현재 릴리스를 사용하고 있습니다. 끝날 때까지 기다리거나 취소하십시오.',
-  'Nothing can be updated from here: <reason>. Ask a node that runs on an appliance; elsewhere install the new package': '이 노드에서는 업데이트할 수 없습니다: <reason>. 어플라이언스 노드에서 시작하거나, 어플라이언스가 없으면 새 패키지를 설치하십시오.',
-  'This cannot be done here: <reason>. Ask a node that runs on an appliance; elsewhere install the new package': '이 노드에서는 할 수 없습니다: <reason>. 어플라이언스 노드에서 하거나, 어플라이언스가 없으면 새 패키지를 설치하십시오.',
-  'Nothing was begun: <names> cannot be reached. Bring all machines back first, or remove those that are gone for good': '<names>에 연결할 수 없어 시작하지 않았습니다. 모든 장비를 복구하거나 완전히 잃은 장비를 먼저 삭제하십시오.',
-  'Nothing was begun: <reason>. Mend that first, or allow the interruption explicitly': '시작하지 않았습니다: <reason>. 먼저 해결하거나 중단을 허용하십시오.',
-  'No machine of the cluster has said yet that it is an appliance. Try again in a minute': '어플라이언스로 확인된 장비가 아직 없습니다. 1분 뒤 다시 시도하십시오.',
+  'An update is under way, and needs the release that is there. Wait until it has ended, or cancel it':
+    '업데이트가 진행 중이며 현재 릴리스를 사용하고 있습니다. 끝날 때까지 기다리거나 취소하십시오.',
+  'Nothing can be updated from here: <reason>. Ask a node that runs on an appliance; elsewhere install the new package':
+    '이 노드에서는 업데이트할 수 없습니다: <reason>. 어플라이언스 노드에서 시작하거나, 어플라이언스가 없으면 새 패키지를 설치하십시오.',
+  'This cannot be done here: <reason>. Ask a node that runs on an appliance; elsewhere install the new package':
+    '이 노드에서는 할 수 없습니다: <reason>. 어플라이언스 노드에서 하거나, 어플라이언스가 없으면 새 패키지를 설치하십시오.',
+  'Nothing was begun: <names> cannot be reached. Bring all machines back first, or remove those that are gone for good':
+    '<names>에 연결할 수 없어 시작하지 않았습니다. 모든 장비를 복구하거나 완전히 잃은 장비를 먼저 삭제하십시오.',
+  'Nothing was begun: <reason>. Mend that first, or allow the interruption explicitly':
+    '시작하지 않았습니다: <reason>. 먼저 해결하거나 중단을 허용하십시오.',
+  'No machine of the cluster has said yet that it is an appliance. Try again in a minute':
+    '어플라이언스로 확인된 장비가 아직 없습니다. 1분 뒤 다시 시도하십시오.',
   'All appliances run {version} already': '모든 어플라이언스가 이미 {version}입니다.',
-  '{name} was not removed: without it there would be no majority, since <names> cannot be reached. Bring that back, or remove it first': '{name}을(를) 삭제하지 않았습니다. <names>에 연결할 수 없어 과반이 되지 않습니다. 먼저 복구하거나 삭제하십시오.',
+  '{name} was not removed: without it there would be no majority, since <names> cannot be reached. Bring that back, or remove it first':
+    '{name}을(를) 삭제하지 않았습니다. <names>에 연결할 수 없어 과반이 되지 않습니다. 먼저 복구하거나 삭제하십시오.',
   'No update is under way': '진행 중인 업데이트가 없습니다.',
   '{name} is a node: it knows by itself': '{name}은(는) 노드이므로 직접 알 수 있습니다.',
   'This machine has another release': '이 장비에는 다른 릴리스가 있습니다.',
@@ -333,7 +399,8 @@ export const api: Templates = {
   'its health check has not decided yet': '상태 점검이 아직 끝나지 않았습니다.',
   'the connection to {name} broke: <reason>': '{name}과(와)의 연결이 끊어졌습니다: <reason>',
   'nobody takes over: <reason>': '넘겨받을 노드가 없습니다: <reason>',
-  'the machine does not know of this update: was it reset?': '장비에 이 업데이트의 기록이 없습니다. 초기화했는지 확인하십시오.',
+  'the machine does not know of this update: was it reset?':
+    '장비에 이 업데이트의 기록이 없습니다. 초기화했는지 확인하십시오.',
   'the machine at {address} is not {name}': '{address}의 장비는 {name}이(가) 아닙니다.',
   'the answer is too long': '응답이 너무 깁니다.',
   '<names> does not have the release yet': '<names>이(가) 아직 릴리스를 받지 못했습니다.',
@@ -347,12 +414,15 @@ export const api: Templates = {
   'has not said how it is': '상태를 알 수 없습니다.',
   'is degraded: <reason>': '기능 저하: <reason>',
   'does not have the newest configuration in force yet': '최신 구성이 아직 적용되지 않았습니다.',
-  'while {name} restarts, <left> of {all} members is left, which is no majority: nobody answers for the VIPs then': '{name}이(가) 재시작하는 동안 멤버 {all}대 중 <left>대만 남아 과반이 되지 않으므로 VIP가 응답하지 않습니다.',
-  'while {name} restarts, <left> of {all} members are left, which is no majority: nobody answers for the VIPs then': '{name}이(가) 재시작하는 동안 멤버 {all}대 중 <left>대만 남아 과반이 되지 않으므로 VIP가 응답하지 않습니다.',
+  'while {name} restarts, <left> of {all} members is left, which is no majority: nobody answers for the VIPs then':
+    '{name}이(가) 재시작하는 동안 멤버 {all}대 중 <left>대만 남아 과반이 되지 않으므로 VIP가 응답하지 않습니다.',
+  'while {name} restarts, <left> of {all} members are left, which is no majority: nobody answers for the VIPs then':
+    '{name}이(가) 재시작하는 동안 멤버 {all}대 중 <left>대만 남아 과반이 되지 않으므로 VIP가 응답하지 않습니다.',
   'there is no node to ask': '요청할 노드가 없습니다.',
   'no node answers': '응답하는 노드가 없습니다.',
   'cancelled by {name}': '{name}이(가) 취소함',
-  '{name} has started an update to {version}, and it is under way': '{name}이(가) 시작한 {version} 업데이트가 진행 중입니다.',
+  '{name} has started an update to {version}, and it is under way':
+    '{name}이(가) 시작한 {version} 업데이트가 진행 중입니다.',
   '{name} still has to end its turn of the last update': '지난 업데이트에서 {name}의 차례가 아직 끝나지 않았습니다.',
   'there is no machine to update': '업데이트할 장비가 없습니다.',
   'there is no such update any more': '더 이상 없는 업데이트입니다.',
@@ -380,11 +450,15 @@ export const api: Templates = {
   'rauc does not answer': 'rauc가 응답하지 않습니다.',
   'This machine installs a release already': '이 장비는 이미 릴리스를 설치하고 있습니다.',
   'Wait until that is done, and restart the machine then': '설치가 끝날 때까지 기다린 뒤 장비를 다시 시작하십시오.',
-  'The bundle is not signed with the key of this appliance\'s releases: nothing was installed': '이 어플라이언스의 릴리스 키로 서명된 번들이 아니어서 설치하지 않았습니다.',
-  'Take it again from where you got the appliance, and compare its checksum': '어플라이언스를 받은 곳에서 다시 내려받아 체크섬을 확인하십시오.',
-  'The bundle is for another kind of machine: nothing was installed': '다른 종류의 장비용 번들이어서 설치하지 않았습니다.',
+  "The bundle is not signed with the key of this appliance's releases: nothing was installed":
+    '이 어플라이언스의 릴리스 키로 서명된 번들이 아니어서 설치하지 않았습니다.',
+  'Take it again from where you got the appliance, and compare its checksum':
+    '어플라이언스를 받은 곳에서 다시 내려받아 체크섬을 확인하십시오.',
+  'The bundle is for another kind of machine: nothing was installed':
+    '다른 종류의 장비용 번들이어서 설치하지 않았습니다.',
   'Take the one for this processor': '이 프로세서용 번들을 사용하십시오.',
-  'What is in the bundle is not what was signed: it is damaged, or somebody has changed it': '번들의 내용이 서명과 다릅니다. 손상되었거나 누군가 변경했습니다.',
+  'What is in the bundle is not what was signed: it is damaged, or somebody has changed it':
+    '번들의 내용이 서명과 다릅니다. 손상되었거나 누군가 변경했습니다.',
   'This release goes on running': '현재 릴리스는 계속 동작합니다.',
   'Take the bundle again, and compare its checksum': '번들을 다시 내려받아 체크섬을 확인하십시오.',
   'There is no room left on this machine': '장비에 남은 공간이 없습니다.',
@@ -392,8 +466,10 @@ export const api: Templates = {
   'This is no Haechi release: a release ends with .raucb': 'Haechi 릴리스가 아닙니다. 릴리스 파일은 .raucb로 끝납니다.',
   'If it is one, it did not arrive whole; take it again': '릴리스 파일이 맞다면 일부만 받은 것이니 다시 보내십시오.',
   'The release could not be installed: <reason>': '릴리스를 설치하지 못했습니다: <reason>',
-  'Another release is arriving on this machine. Wait until it is there': '장비가 다른 릴리스를 받고 있습니다. 끝날 때까지 기다리십시오.',
-  'A release is being installed on this machine. Wait until that is done': '장비에 릴리스를 설치하고 있습니다. 끝날 때까지 기다리십시오.',
+  'Another release is arriving on this machine. Wait until it is there':
+    '장비가 다른 릴리스를 받고 있습니다. 끝날 때까지 기다리십시오.',
+  'A release is being installed on this machine. Wait until that is done':
+    '장비에 릴리스를 설치하고 있습니다. 끝날 때까지 기다리십시오.',
   'The release is being installed. Wait until that is done': '릴리스를 설치하고 있습니다. 끝날 때까지 기다리십시오.',
   'A release has at most {max}; this has <size>': '릴리스는 {max}까지 받습니다. 이 파일은 <size>입니다.',
   'More arrived than was announced': '알린 크기보다 많이 받았습니다.',
@@ -401,22 +477,28 @@ export const api: Templates = {
   'There is no release on this machine': '장비에 릴리스가 없습니다.',
   'There is no release on this machine: upload one first': '장비에 릴리스가 없습니다. 먼저 업로드하십시오.',
   'The release on this machine is another one: {version} ({sha256})': '장비의 릴리스가 다릅니다: {version} ({sha256})',
-  'The release {version} is older than {current}, which runs here. Older releases may not understand the data of the cluster. If you want it all the same, allow the downgrade explicitly': '릴리스 {version}은(는) 현재 {current}보다 오래되었습니다. 오래된 릴리스는 클러스터의 데이터를 이해하지 못할 수 있습니다. 그래도 설치하려면 더 오래된 릴리스의 설치를 허용하십시오.',
+  'The release {version} is older than {current}, which runs here. Older releases may not understand the data of the cluster. If you want it all the same, allow the downgrade explicitly':
+    '릴리스 {version}은(는) 현재 {current}보다 오래되었습니다. 오래된 릴리스는 클러스터의 데이터를 이해하지 못할 수 있습니다. 그래도 설치하려면 더 오래된 릴리스의 설치를 허용하십시오.',
   'This machine installs or receives a release already': '장비가 이미 릴리스를 받거나 설치하고 있습니다.',
-  'Installing': '설치 중',
+  Installing: '설치 중',
   'Installed: a restart begins it': '설치했습니다. 재시작하면 적용됩니다.',
-  'The release was not begun, since its trial could not be recorded: <reason>. Free some room on the data partition': '시험 기록을 남길 수 없어 릴리스를 시작하지 않았습니다: <reason>. 데이터 파티션의 공간을 확보하십시오.',
+  'The release was not begun, since its trial could not be recorded: <reason>. Free some room on the data partition':
+    '시험 기록을 남길 수 없어 릴리스를 시작하지 않았습니다: <reason>. 데이터 파티션의 공간을 확보하십시오.',
   'No release waits for a restart on this machine': '재시작을 기다리는 릴리스가 없습니다.',
   'The release could not be taken back: <reason>': '릴리스를 되돌리지 못했습니다: <reason>',
   'it was taken back before it was started': '시작하기 전에 되돌림',
-  'The storage of this node is stalled. Try again later, or ask another node': '이 노드의 스토리지가 멈췄습니다. 나중에 다시 시도하거나 다른 노드에 요청하십시오.',
-  'The data partition is too full for this release: it has <size>, and <free> have to stay free; <now> are. Give the machine a larger disk and restart it (the partition grows by itself), or remove old support bundles': '데이터 파티션의 공간이 부족합니다. 릴리스 크기는 <size>, 남겨야 할 공간은 <free>, 현재 남은 공간은 <now>입니다. 더 큰 디스크를 연결하고 재시작하거나(파티션은 자동으로 커집니다) 오래된 지원 번들을 삭제하십시오.',
+  'The storage of this node is stalled. Try again later, or ask another node':
+    '이 노드의 스토리지가 멈췄습니다. 나중에 다시 시도하거나 다른 노드에 요청하십시오.',
+  'The data partition is too full for this release: it has <size>, and <free> have to stay free; <now> are. Give the machine a larger disk and restart it (the partition grows by itself), or remove old support bundles':
+    '데이터 파티션의 공간이 부족합니다. 릴리스 크기는 <size>, 남겨야 할 공간은 <free>, 현재 남은 공간은 <now>입니다. 더 큰 디스크를 연결하고 재시작하거나(파티션은 자동으로 커집니다) 오래된 지원 번들을 삭제하십시오.',
 
   // Refusals of the replicated state.
   'the edit does not fit the configuration': '변경 내용이 현재 구성과 맞지 않습니다.',
-  'expected revision {revision}, the current one is {current}': '기준 리비전은 {revision}이지만 현재 리비전은 {current}입니다.',
+  'expected revision {revision}, the current one is {current}':
+    '기준 리비전은 {revision}이지만 현재 리비전은 {current}입니다.',
   'needs command level {level}, the cluster is at {current}': '명령 레벨 {level}이(가) 필요합니다(현재 {current}).',
-  'it is of level {level}, and the cluster\'s commands are of levels up to {current} so far': '명령 레벨 {level}이(가) 필요합니다(현재 {current}).',
+  "it is of level {level}, and the cluster's commands are of levels up to {current} so far":
+    '명령 레벨 {level}이(가) 필요합니다(현재 {current}).',
   'it is of level {level}': '명령 레벨 {level}입니다.',
   'this command was applied before, at index {index}: {code}': '이미 적용된 명령입니다(로그 {index}: {code}).',
   'no member is known yet': '아직 알려진 멤버가 없습니다.',
@@ -427,7 +509,8 @@ export const api: Templates = {
   'version not told': '버전 알 수 없음',
   'the level is {level} already': '이미 레벨 {level}입니다.',
   'this is cluster {id} already': '이미 클러스터 {id}입니다.',
-  'the ticket keys are of generation {generation}, not {expected}': '티켓 키의 세대는 {expected}이(가) 아니라 {generation}입니다.',
+  'the ticket keys are of generation {generation}, not {expected}':
+    '티켓 키의 세대는 {expected}이(가) 아니라 {generation}입니다.',
   'it would change nothing': '변경될 내용이 없습니다.',
 
   // What the audit log says beside the action.
@@ -483,11 +566,13 @@ export const api: Templates = {
   'to {name}': '{name}(으)로',
   'to the best other node': '다른 노드로',
   'group {name} to the best other node': '그룹 {name}을(를) 다른 노드로',
-  '{name}, without a majority: changes that only {same} had are lost': '{name}, 과반 없이 삭제: {same}에만 있던 변경은 사라짐',
+  '{name}, without a majority: changes that only {same} had are lost':
+    '{name}, 과반 없이 삭제: {same}에만 있던 변경은 사라짐',
   '{condition} of everything until {time}': '{condition}, 모든 대상, {time}까지',
   '{condition} of everything': '{condition}, 모든 대상',
   '{condition} {object} until {time}': '{condition}, {object}, {time}까지',
-  'revision {revision}, {certificates} certificates, {users} users': '리비전 {revision}, 인증서 {certificates}개, 사용자 {users}명',
+  'revision {revision}, {certificates} certificates, {users} users':
+    '리비전 {revision}, 인증서 {certificates}개, 사용자 {users}명',
   'revision {revision}': '리비전 {revision}',
   'backup of cluster {id}, revision {revision}, made {time}': '클러스터 {id}의 백업, 리비전 {revision}, {time} 생성',
   '{drill} on {holder}, measured by {observer}': '{drill}: 대상 {holder}, 측정 {observer}',
@@ -510,11 +595,14 @@ export const api: Templates = {
   'group {group} done': '그룹 {group} 완료',
   'There is no change {id} that waits or was refused': '대기 중이거나 거부된 변경 {id}이(가) 없습니다.',
   'is no member of the cluster': '클러스터의 구성원이 아닙니다.',
-  'Nothing was begun: it is not known which release runs on <names>': '시작하지 않았습니다. 다음 장비의 릴리스를 알 수 없습니다: <names>',
-  'Try again in a minute; a witness says it to port 8443 of the nodes': '1분 뒤에 다시 시도하십시오. 위트니스는 노드의 8443 포트로 릴리스를 알립니다.',
+  'Nothing was begun: it is not known which release runs on <names>':
+    '시작하지 않았습니다. 다음 장비의 릴리스를 알 수 없습니다: <names>',
+  'Try again in a minute; a witness says it to port 8443 of the nodes':
+    '1분 뒤에 다시 시도하십시오. 위트니스는 노드의 8443 포트로 릴리스를 알립니다.',
   'Leave out by name what is no appliance': '어플라이언스가 아닌 장비는 제외하십시오.',
   'All members of the cluster are left out': '클러스터의 모든 구성원이 제외되었습니다.',
-  'If-Match: * would overwrite settings that you have not seen. Send it': 'If-Match: *는 확인하지 않은 설정을 덮어쓰므로 사용할 수 없습니다.',
+  'If-Match: * would overwrite settings that you have not seen. Send it':
+    'If-Match: *는 확인하지 않은 설정을 덮어쓰므로 사용할 수 없습니다.',
   'client secret set': '클라이언트 비밀 키 설정',
   'identity provider changed': 'ID 공급자 변경',
   'the identity provider has been changed meanwhile': '그사이 ID 공급자 설정이 변경되었습니다.',

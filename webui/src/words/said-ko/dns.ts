@@ -9,7 +9,8 @@ export const dns: Templates = {
   'expected at most {limit} DNS names, found {count}': 'DNS 이름은 최대 {limit}개까지 가능하지만 {count}개입니다.',
   'must not be longer than `maxTtl`': '`maxTtl`보다 길 수 없습니다.',
   'expected labels of 1 to 63 characters': '각 레이블은 1~63자여야 합니다.',
-  'a member with a DNS name can have a name of at most {limit} characters': 'DNS 이름으로 지정한 멤버의 이름은 최대 {limit}자입니다.',
+  'a member with a DNS name can have a name of at most {limit} characters':
+    'DNS 이름으로 지정한 멤버의 이름은 최대 {limit}자입니다.',
   'must be left out or 0: SRV records give the ports': '생략하거나 0이어야 합니다. 포트는 SRV 레코드에서 가져옵니다.',
   'must begin with {prefix}': '{prefix}(으)로 시작해야 합니다.',
   '{name} has an override already': '{name}의 상태는 이미 지정되어 있습니다.',

@@ -15,7 +15,16 @@ import { typed } from './typed.ts'
 
 export const translator = new Translator({
   ...quorum,
-  ...importKeepalived, ...config, ...node, ...api, ...importNotes, ...importHaproxy, ...nginxImportNotes, ...protocolChecks, ...dns, ...typed,
+  ...importKeepalived,
+  ...config,
+  ...node,
+  ...api,
+  ...importNotes,
+  ...importHaproxy,
+  ...nginxImportNotes,
+  ...protocolChecks,
+  ...dns,
+  ...typed,
 })
 
 /** Tables say the same again every second. */

@@ -19,12 +19,14 @@ export const protocolChecks: Templates = {
   'the SCRAM signature of the server is invalid': '서버의 SCRAM 서명이 올바르지 않음',
   'unsupported authentication method: {method}': '지원하지 않는 인증 방식: {method}',
   'the login does not finish': '로그인이 끝나지 않음',
-  'the password was sealed by another cluster; enter it again': '다른 클러스터에서 암호화한 비밀번호입니다. 다시 입력하십시오.',
+  'the password was sealed by another cluster; enter it again':
+    '다른 클러스터에서 암호화한 비밀번호입니다. 다시 입력하십시오.',
 
   'cannot be combined with `panicThreshold`, which sends traffic to members that are down':
     '다운된 멤버에도 트래픽을 보내는 `panicThreshold`와 함께 사용할 수 없습니다.',
   'cannot be combined with `send` or `expect`': '`send`, `expect`와 함께 사용할 수 없습니다.',
-  'a step needs `send`, `expect`, `contains` or `pattern`': '단계에는 `send`, `expect`, `contains`, `pattern` 중 하나가 필요합니다.',
+  'a step needs `send`, `expect`, `contains` or `pattern`':
+    '단계에는 `send`, `expect`, `contains`, `pattern` 중 하나가 필요합니다.',
   'a check of type {type} needs a user to log in': '{type} 점검에는 로그인할 사용자가 필요합니다.',
   'a check of type {type} needs a password with `user`': '{type} 점검에서 `user`를 지정하면 비밀번호도 필요합니다.',
   'has no effect without `tls: true`': '`tls: true` 없이는 적용되지 않습니다.',

@@ -5,15 +5,19 @@ export const typed: Templates = {
   'the text is UTF-32; save it as UTF-8': 'UTF-32 텍스트입니다. UTF-8로 저장하세요.',
   'the text is not UTF-8 but in another encoding, such as Windows-1252 or EUC-KR; save it as UTF-8':
     'UTF-8이 아닌 인코딩(Windows-1252, EUC-KR 등)입니다. UTF-8로 저장하세요.',
-  'the text is damaged or truncated UTF-16; save it as UTF-8': '손상되었거나 잘린 UTF-16 텍스트입니다. UTF-8로 저장하세요.',
+  'the text is damaged or truncated UTF-16; save it as UTF-8':
+    '손상되었거나 잘린 UTF-16 텍스트입니다. UTF-8로 저장하세요.',
   'found a NUL byte: the file is binary or mixes encodings; save it as UTF-8':
     'NUL 바이트가 있습니다. 바이너리 파일이거나 인코딩이 섞여 있습니다. UTF-8로 저장하세요.',
   'found a no-break or invisible space; replace it with an ordinary space':
     '줄 바꿈 없는 공백 또는 보이지 않는 공백이 있습니다. 일반 공백으로 바꾸세요.',
-  'found a tab in the indentation; YAML is indented with spaces': '들여쓰기에 탭이 있습니다. YAML은 공백으로 들여씁니다.',
-  'found a Markdown code fence; remove the lines of backticks': 'Markdown 코드 블록 표시가 있습니다. 백틱 줄을 지우세요.',
+  'found a tab in the indentation; YAML is indented with spaces':
+    '들여쓰기에 탭이 있습니다. YAML은 공백으로 들여씁니다.',
+  'found a Markdown code fence; remove the lines of backticks':
+    'Markdown 코드 블록 표시가 있습니다. 백틱 줄을 지우세요.',
   '{value} has no unit; write {first} or {second}': '{value}에 단위가 없습니다. {first} 또는 {second} 형식으로 쓰세요.',
-  'the unit "M" can mean minutes or months; write "m" for minutes': '단위 "M"은 분일 수도 개월일 수도 있습니다. 분은 "m"으로 쓰세요.',
+  'the unit "M" can mean minutes or months; write "m" for minutes':
+    '단위 "M"은 분일 수도 개월일 수도 있습니다. 분은 "m"으로 쓰세요.',
   'expected a whole number of milliseconds': '밀리초 단위의 정수여야 합니다.',
   'the unit can mean powers of 1000 or of 1024; write {size} or the number of bytes':
     '단위가 1000 기준인지 1024 기준인지 모호합니다. {size} 또는 바이트 수로 쓰세요.',
@@ -32,7 +36,8 @@ export const typed: Templates = {
     '"192.0.2.10-192.0.2.20"과 같이 IPv4 주소 두 개 또는 IPv6 주소 두 개로 된 범위여야 합니다.',
   'the range ends before it starts': '범위의 끝이 시작보다 앞에 있습니다.',
   'the ranges expand to more prefixes than the list can hold': '범위를 펼치면 목록의 최대 프리픽스 수를 넘습니다.',
-  'a merge key needs an object or a list of objects, in YAML': '병합 키는 YAML에서 객체 또는 객체 목록과 함께 써야 합니다.',
+  'a merge key needs an object or a list of objects, in YAML':
+    '병합 키는 YAML에서 객체 또는 객체 목록과 함께 써야 합니다.',
   'ends in {number}, but {field} has another value; keep one of them':
     '주소 끝의 값({number})이 {field} 값과 다릅니다. 하나만 남기세요.',
   'YAML reads a value that starts with "*" as an alias; put it in quotes, as in "*.example.com"':
