@@ -84,7 +84,7 @@ program
   .option('--firmware <firmware>', 'bios or uefi', 'bios')
   .option('--timeout <seconds>', 'give up after this time, not counting waits for a busy processor', '600')
   .action(async (image: string | undefined, options: { until?: string; firmware: string; timeout: string }) => {
-    const { bootImage } = await import('./boot/smoke.ts')
+    const { bootImage } = await import('./build/smoke.ts')
     await bootImage(image, {
       until: options.until,
       uefi: options.firmware === 'uefi',

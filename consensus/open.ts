@@ -1,15 +1,28 @@
 /** Consensus on a real machine: the driver with this machine's clock, disk and network, or first the repair of its log. */
 import { join as joinPath } from 'node:path'
-import type { ConsensusOptions } from './consensus.ts'
+import type { ConsensusOptions } from './contract/consensus.ts'
 import type { Membership } from './core/types.ts'
-import { beginAnew, demandRepair, MemberMemory, readRepairMarker, rememberedMembers, setAside } from './damage.ts'
-import { Driver, type AbortableConsensus } from './driver.ts'
-import { realClock, realWorld, type NetworkParts, type World } from './environment.ts'
-import { certificateFingerprint, loadCredentials, loadIdentity, rewriteIdentity, type Identity } from './identity.ts'
-import { KnownNetworks } from './known-networks.ts'
-import { inGeneration } from './recovery.ts'
-import { rehearse } from './rehearse.ts'
-import { askForRepair } from './repair.ts'
+import {
+  beginAnew,
+  demandRepair,
+  MemberMemory,
+  readRepairMarker,
+  rememberedMembers,
+  setAside,
+} from './recovery/damage.ts'
+import { Driver, type AbortableConsensus } from './driver/driver.ts'
+import { realClock, realWorld, type NetworkParts, type World } from './contract/environment.ts'
+import {
+  certificateFingerprint,
+  loadCredentials,
+  loadIdentity,
+  rewriteIdentity,
+  type Identity,
+} from './identity/identity.ts'
+import { KnownNetworks } from './transport/known-networks.ts'
+import { inGeneration } from './recovery/recovery.ts'
+import { rehearse } from './driver/warm-up.ts'
+import { askForRepair } from './recovery/repair.ts'
 import { openLog } from './storage/level.ts'
 import { StorageError, type LogStorage } from './storage/storage.ts'
 import { parseHostPort } from './transport/address.ts'

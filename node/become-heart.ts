@@ -1,7 +1,7 @@
 /** How a process becomes the heart's (`heart-process.ts`): the command line at its start, and a heart that begins anew. */
 import { fileURLToPath } from 'node:url'
 import type { HeartOptions } from './heart.ts'
-import { heartEnvironment, heartFlags } from './heart-settings.ts'
+import { heartEnvironment, heartFlags } from './heart/settings.ts'
 
 type Role = keyof typeof heartFlags
 

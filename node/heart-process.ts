@@ -29,11 +29,11 @@ async function main(): Promise<void> {
   const { dir: directory, listen, api, workers } = values
   if (directory === undefined) throw new Error('--dir is missing: haechi start runs this')
   const { runHeart } = await import('./heart.ts')
-  const { loadIdentity } = await import('../consensus/identity.ts')
+  const { loadIdentity } = await import('../consensus/identity/identity.ts')
   // What the heart of a node loads when it starts belongs into the cache as well.
   const { role } = loadIdentity(directory)
   if (role === 'node')
-    await Promise.all([import('../vip/manager.ts'), import('../vip/kernel.ts'), import('./heart-optional.ts')])
+    await Promise.all([import('../vip/manager.ts'), import('../vip/prepare.ts'), import('./heart/optional.ts')])
   // The first start of this version has filled the cache, at the price of the compiler; start over from it.
   if (compilerIsLoaded() && values.compiled !== true) {
     flushCompileCache()

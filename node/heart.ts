@@ -10,29 +10,43 @@ import { Socket } from 'node:net'
 import { getPriority, setPriority } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import type { Entry, NodeId, SnapshotMeta, TimingProfile } from '../consensus/core/types.ts'
-import type { Consensus, ConsensusHooks, JoinRequest, JoinResponse, ProposeResult } from '../consensus/consensus.ts'
+import type {
+  Consensus,
+  ConsensusHooks,
+  JoinRequest,
+  JoinResponse,
+  ProposeResult,
+} from '../consensus/contract/consensus.ts'
 import { openConsensus } from '../consensus/open.ts'
-import { loadIdentity } from '../consensus/identity.ts'
-import { maxProductLength, spokenProtocols } from '../consensus/versions.ts'
-import type { VipManager, VipSpec, VipStatus } from '../vip/types.ts'
-import { anchorDelayMs } from './dynamic-quorum.ts'
-import { drainText, waitForDrains } from './draining.ts'
-import { Liveness, word, Words, type Word } from './fitness.ts'
-import type { Groups } from './groups.ts'
-import { environmentOfChild } from './heart-settings.ts'
-import { Impairment } from './impairment.ts'
-import { endLeftoverChildren } from './leftover.ts'
-import { aliveEveryMs, isToHeart, Link, type HeartStatus, type LinkResult, type ToChild, type ToHeart } from './link.ts'
-import { affordable, cutOff, Isolated, reached } from './networks.ts'
+import { loadIdentity } from '../consensus/identity/identity.ts'
+import { maxProductLength, spokenProtocols } from '../consensus/contract/versions.ts'
+import type { VipManager, VipSpec, VipStatus } from '../vip/kernel/types.ts'
+import { anchorDelayMs } from './failover/dynamic-quorum.ts'
+import { drainText, waitForDrains } from './failover/draining.ts'
+import { Liveness, word, Words, type Word } from './failover/readiness.ts'
+import type { Groups } from './failover/groups.ts'
+import { environmentOfChild } from './heart/settings.ts'
+import { Impairment } from './failover/degradation.ts'
+import { endLeftoverChildren } from './heart/leftover.ts'
+import {
+  aliveEveryMs,
+  isToHeart,
+  Link,
+  type HeartStatus,
+  type LinkResult,
+  type ToChild,
+  type ToHeart,
+} from './ipc/link.ts'
+import { affordable, cutOff, Isolated, reached } from './failover/networks.ts'
 import { createLog, type Log } from './observe/log.ts'
 import { droppedLogLines, stderrSink } from './observe/log-sink.ts'
-import { ChunkQueue } from './snapshot-transfer.ts'
-import { probeWrite, StorageWatch } from './storage-watch.ts'
-import { supervise, type Supervision } from './supervision.ts'
-import type { Survivor } from './survivor.ts'
-import { dies, sentinelDescriptor } from './proxy/sentinel.ts'
+import { ChunkQueue } from './ipc/snapshot-transfer.ts'
+import { probeWrite, StorageWatch } from './storage/watch.ts'
+import { supervise, type Supervision } from './heart/systemd.ts'
+import type { Survivor } from './failover/survivor.ts'
+import { dies, sentinelDescriptor } from './proxy/worker/parent-death.ts'
 import { commandLevel } from './state/level.ts'
-import { version } from './version.ts'
+import { version } from './support/version.ts'
 
 export interface HeartOptions {
   readonly directory: string
@@ -136,7 +150,7 @@ class Heart {
   #consensus!: Consensus
   #vips: VipManager | undefined
   /** Loaded when a node starts; a witness does without. */
-  #optional!: typeof import('./heart-optional.ts')
+  #optional!: typeof import('./heart/optional.ts')
   /** Once there have been groups of VIPs. */
   #groups: Groups | undefined
   /** Once `failover.pair` has been on. */
@@ -223,7 +237,7 @@ class Heart {
       // A witness is small: it does without what it never uses.
       const [{ createVipManager }, { prepareKernel }] = await Promise.all([
         import('../vip/manager.ts'),
-        import('../vip/kernel.ts'),
+        import('../vip/prepare.ts'),
       ])
       this.#vips = createVipManager({
         log: this.#log,
@@ -232,7 +246,7 @@ class Heart {
       })
       this.#vips.onChange((status) => this.#vipsChanged(status))
       prepareKernel()
-      this.#optional = await import('./heart-optional.ts')
+      this.#optional = await import('./heart/optional.ts')
     }
     this.#watchStarter()
     this.#consensus = await openConsensus({
@@ -251,9 +265,9 @@ class Heart {
     setInterval(() => this.#queueStatus(), statusEveryMs).unref()
     setInterval(() => this.#everyTick(), fitGossipEveryMs).unref()
     setInterval(() => this.#watchChild(), aliveEveryMs).unref()
-    const { keepWorkingSetSmall } = await import('./working-set.ts')
+    const { keepWorkingSetSmall } = await import('./heart/working-set.ts')
     keepWorkingSetSmall(this.#witness ? 'witness' : 'node')
-    const { lockCode } = await import('./locked-code.ts')
+    const { lockCode } = await import('./storage/locked-code.ts')
     void lockCode('touched', this.#log)
     this.#supervision.ready(() => this.#vips?.works() ?? true)
   }
@@ -740,7 +754,7 @@ class Heart {
     if (isBack()) return back
     if (this.#storage.own !== undefined) return { ok: false, detail: 'the storage of this node is stalled or full' }
     const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([
-      import('../consensus/recovery.ts'),
+      import('../consensus/recovery/recovery.ts'),
       import('./become-heart.ts'),
     ])
     try {

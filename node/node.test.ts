@@ -11,11 +11,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import test, { type ExecutionContext } from 'ava'
-import type { ClusterOverview, HistoryView } from './api/types.ts'
-import { request } from './cli/client.ts'
-import { initNode } from './cli/init.ts'
+import type { ClusterOverview, HistoryView } from './api/contract/types.ts'
+import { request } from './cli/core/client.ts'
+import { initNode } from './cli/commands/cluster/init.ts'
 import { openLog } from '../consensus/storage/level.ts'
-import { loadIdentity } from '../consensus/identity.ts'
+import { loadIdentity } from '../consensus/identity/identity.ts'
 import { commandLevel } from './state/level.ts'
 import { encodeCommand } from './state/state.ts'
 import { skipIf, whyNoRoot } from '../vip/testing/prerequisites.ts'
@@ -382,7 +382,7 @@ function handshake(
 test.serial(
   'a certificate goes from the API to new handshakes, is ciphertext on the disk, and clients resume after a restart',
   async (t) => {
-    const { makeCertificate } = await import('./certificates/test-chain.ts')
+    const { makeCertificate } = await import('./certificates/testing/chain.ts')
     const node = await make(t)
     const port = await freePort()
     node.start()

@@ -2,7 +2,7 @@
 import anyTest, { type TestFn } from 'ava'
 import { release } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
-import { addressLifetimeS, addressRenewMs, shortAddressRenewMs } from './addresses.ts'
+import { addressLifetimeS, addressRenewMs, shortAddressRenewMs } from './kernel/addresses.ts'
 import { Hosts, run, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
 import { skipIf } from './testing/prerequisites.ts'
 
@@ -208,8 +208,8 @@ onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a pa
   )
   // The same announcement from a host that guards without a lease, and from one that guards nothing.
   const announce = `
-    import { Announcer } from ${file('announce/packets.ts')}
-    import { Addresses } from ${file('addresses.ts')}
+    import { Announcer } from ${file('kernel/packets.ts')}
+    import { Addresses } from ${file('kernel/addresses.ts')}
     const link = new Addresses().link('eth0')
     for (const address of ['${v4}', '${v6}']) new Announcer().announce(address, 'eth0', link, () => true)`
   const [macA, macB] = [await hosts.mac('a'), await hosts.mac('b')]
@@ -546,7 +546,7 @@ onHosts('close() and setFit(false) have closed when they return, whatever leases
     `
     import { createVipManager } from ${file('manager.ts')}
     import { Fence } from ${file('fence/fence.ts')}
-    import { Addresses } from ${file('addresses.ts')}
+    import { Addresses } from ${file('kernel/addresses.ts')}
     const manager = createVipManager({ log: () => {} })
     const reader = new Fence({ clock: () => performance.now() })
     const lease = (term) => manager.lease({ term, untilMs: performance.now() + 60_000 })
@@ -583,8 +583,8 @@ onHosts(
       'a',
       `
     import { createVipManager } from ${file('manager.ts')}
-    import { Addresses } from ${file('addresses.ts')}
-    import { Announcer } from ${file('announce/packets.ts')}
+    import { Addresses } from ${file('kernel/addresses.ts')}
+    import { Announcer } from ${file('kernel/packets.ts')}
     const { reachable } = Addresses.prototype
     const { announce } = Announcer.prototype
     const manager = createVipManager({ log: () => {} })
@@ -653,7 +653,7 @@ onHosts('bug: the label of an address was taken for an interface, which nft and 
   const found = await hosts.script(
     'a',
     `
-    import { interfaceFor } from ${file('./addresses.ts')}
+    import { interfaceFor } from ${file('./kernel/addresses.ts')}
     console.log(JSON.stringify(interfaceFor('10.88.0.2')))`,
   )
   t.deepEqual(JSON.parse(found), { interface: 'eth0', prefixLength: 24 })

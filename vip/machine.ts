@@ -10,7 +10,7 @@
  * Draining: a VIP that was held when its hand-over was planned keeps its established connections after it is released,
  * until a deadline. That gives no right to anything else: it is neither open nor announced.
  */
-import type { VipLease, VipSpec, VipState } from './types.ts'
+import type { VipLease, VipSpec, VipState } from './kernel/types.ts'
 
 /** Instants after the acquisition at which a VIP is announced, milliseconds; then every `announceEveryMs`. */
 export const announceAtMs: readonly number[] = [0, 100, 500, 2000]
@@ -30,7 +30,7 @@ export type VipEvent =
   | { readonly type: 'guarded'; readonly name: string }
   /** A VIP cannot be had with what is known now (no permission, no interface), lease or not. Ends with `guarded`. */
   | { readonly type: 'refused'; readonly name: string; readonly error: string }
-  /** Whether another machine has the address (`rivals.ts`). Says nothing against a VIP that is held. Before the first word: none has. */
+  /** Whether another machine has the address (`conflict/detection.ts`). Says nothing against a VIP that is held. Before the first word: none has. */
   | { readonly type: 'rival'; readonly name: string; readonly mayClaim: boolean; readonly error: string }
   /** Fence open and address there (bind mode: lock taken and listening). */
   | { readonly type: 'acquired'; readonly name: string }

@@ -21,13 +21,13 @@ const ownWords = [
 ]
 
 const sources: readonly Source[] = [
-  { files: ['node/config/*.ts'], except: /reference|plan/, without: ['Duration', 'Port'] },
+  { files: ['node/config/**/*.ts'], except: /reference|plan/, without: ['Duration', 'Port'] },
   { files: ['node/certificates/*.ts'], except: /seal|ticket-keys|facts/, without: ['expiringText'], errors: true },
   // Left out: machines that join, programs with tokens or a stream of events, and the conversation of a browser with its node.
   {
-    files: ['node/api/*.ts'],
+    files: ['node/api/**/*.ts'],
     except:
-      /schemas|join-secret|events|idempotency|live|effects|console|server|claimant|guard|signed-session|provider|try/,
+      /client\/|schemas|join-secret|events|idempotency|live|effects|console|server|address-probe|guard|signed-session|provider|try/,
     without: [
       ...ownWords,
       'problemCodes',
@@ -44,7 +44,7 @@ const sources: readonly Source[] = [
     ],
   },
   {
-    files: ['node/api/{provider,try}.ts'],
+    files: ['node/api/routes/{users/provider,config/try}.ts'],
     without: [...ownWords, 'refuse', 'failed', 'next', 'inTurn', 'what', 'overageAdvice'],
   },
   // Destinations are told in English.
@@ -58,16 +58,29 @@ const sources: readonly Source[] = [
   { files: ['node/updates/*.ts', 'node/backup/*.ts'], without: ['authorizationFor'], errors: true },
   { files: ['node/state/*.ts'] },
   { files: ['node/discovery/*.ts'] },
-  { files: ['node/*.ts'], except: /join-secret|working-set|heart-process|become-heart/, without: ['watchStarter'] },
   {
-    files: ['vip/{manager,addresses,rivals}.ts', 'vip/fence/fence.ts', 'vip/announce/{anycast,bind,bird,stray}.ts'],
+    files: ['node/*.ts', 'node/{heart,child,ipc,failover,membership,storage}/*.ts'],
+    except: /join-secret|working-set|heart-process|become-heart/,
+    without: ['watchStarter'],
+  },
+  {
+    files: [
+      'vip/{manager,kernel/addresses,conflict/detection,fence/fence,announce/bind}.ts',
+      'vip/bgp/{anycast,bird,stray}.ts',
+    ],
     without: ['ask'],
   },
-  { files: ['node/proxy/*.ts'], except: /explain|fake/ },
+  {
+    files: [
+      'node/proxy/{control,worker,listener,runtime,pool}/*.ts',
+      'node/proxy/shared/{memory,slots,descriptors}.ts',
+    ],
+    except: /explain/,
+  },
   { files: ['node/proxy/tls/contexts.ts', 'node/nat/{forwarding,kernel}.ts'], errors: true },
-  { files: ['consensus/core/{leadership,membership,raft}.ts', 'consensus/{driver,proposals}.ts'] },
+  { files: ['consensus/core/{leadership,membership,raft}.ts', 'consensus/driver/{driver,proposals}.ts'] },
   { files: ['appliance-image/agent/{updates,rauc}.ts', 'appliance-image/health/*.ts'] },
-  { files: ['node/cli/import/*.ts'], without: ['body', 'wordSet', 'monitorPage'] },
+  { files: ['node/import/**/*.ts'], without: ['body', 'wordSet', 'monitorPage'] },
 ]
 
 for (const source of sources) {

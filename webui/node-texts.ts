@@ -38,7 +38,7 @@ export function isProse(text: string): boolean {
 
 export function nodeTexts({ files, except, without = [], errors = false }: Source): NodeText[] {
   const isRead = (file: string): boolean =>
-    !/\.test\.ts$|\/test-[^/]*$|\/fixture\//.test(file) && except?.test(file) !== true
+    !/\.test\.ts$|\/test-[^/]*$|\/(?:fixture|testing)\//.test(file) && except?.test(file) !== true
   return globSync([...files], { cwd: root })
     .filter(isRead)
     .sort()

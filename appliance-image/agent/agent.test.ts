@@ -1,4 +1,4 @@
-/** What the agent does and refuses, over its real sockets; the machine below it is played (`test-agent.ts`). */
+/** What the agent does and refuses, over its real sockets; the machine below it is played (`testing/agent.ts`). */
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { createServer } from 'node:http'
@@ -15,7 +15,7 @@ import { erase } from './factory-reset.ts'
 import { refusalOf } from './rauc.ts'
 import { prepareRecord, readRecord, writeRecord } from './record.ts'
 import type { SeedView } from './seed.ts'
-import { releaseOf, TestAgent } from './test-agent.ts'
+import { releaseOf, TestAgent } from './testing/agent.ts'
 import { syncEveryBytes } from './updates.ts'
 import { compareVersions } from './version.ts'
 

@@ -9,7 +9,7 @@
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { replaceFile, syncDirectory } from '../../consensus/durable-file.ts'
+import { replaceFile, syncDirectory } from '../../consensus/storage/durable-file.ts'
 import { Refusal } from './refusal.ts'
 
 /** In `/data/appliance`, until everything is erased. */

@@ -1,7 +1,7 @@
 /** A new password for an administrator, for whoever stands at the machine: asked of the node that runs here, which tells the cluster. */
-import { generatePassword } from '../../node/api/password.ts'
-import type { ApiProblem, UserView } from '../../node/api/types.ts'
-import { ConnectionFailed, request } from '../../node/cli/client.ts'
+import { generatePassword } from '../../node/api/auth/password.ts'
+import type { ApiProblem, UserView } from '../../node/api/contract/types.ts'
+import { ConnectionFailed, request } from '../../node/cli/core/client.ts'
 import { Refusal } from './refusal.ts'
 
 export interface NewPassword {

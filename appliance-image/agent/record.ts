@@ -4,7 +4,7 @@
  */
 import { mkdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { replaceFile, syncDirectory } from '../../consensus/durable-file.ts'
+import { replaceFile, syncDirectory } from '../../consensus/storage/durable-file.ts'
 import type { UpdateRecord } from '../../node/updates/agent.ts'
 
 const file = 'update.json'

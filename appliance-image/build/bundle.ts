@@ -16,9 +16,9 @@ export const nodePrograms: readonly string[] = [
   'node/cli/main.ts',
   'node/heart-process.ts',
   'node/main.ts',
-  'node/proxy/worker.ts',
-  'node/api/document-worker.ts',
-  'node/api/import-worker.ts',
+  'node/proxy/worker/worker.ts',
+  'node/api/core/document-worker.ts',
+  'node/api/routes/config/import-worker.ts',
   'node/certificates/import-worker.ts',
   'node/drills/claims.ts',
 ]

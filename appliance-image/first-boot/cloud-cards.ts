@@ -2,8 +2,8 @@
  * What all network formats of clouds have in common: a reader collects interfaces, routes and DNS settings, and
  * `finishNetwork` turns them into the `network` section of the settings. Pure.
  */
-import { familyOf, kindOf, readAddress } from '../../node/config/address.ts'
-import { addressBytes, contains, readNetwork } from '../../node/config/cidr.ts'
+import { familyOf, kindOf, readAddress } from '../../node/config/values/address.ts'
+import { addressBytes, contains, readNetwork } from '../../node/config/values/cidr.ts'
 import {
   defaultRoute,
   isDefaultRoute,

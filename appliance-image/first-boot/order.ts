@@ -6,7 +6,7 @@
 import { lstatSync } from 'node:fs'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readPlainFile, replaceFile } from '../../consensus/durable-file.ts'
+import { readPlainFile, replaceFile } from '../../consensus/storage/durable-file.ts'
 import type { NumberedCard } from '../settings/cards.ts'
 import { normalMac, readInterfaceAddress } from '../settings/rules.ts'
 import type { ClusterSettings, Settings } from '../settings/schema.ts'

@@ -2,8 +2,8 @@
  * A seed: the files of a volume from which a machine takes its first settings. Three forms are understood: `haechi.yaml`, NoCloud
  * (user-data, meta-data, network-config) and OpenStack's config drive. Pure: the files come in as text.
  */
-import type { Problem } from '../../node/config/schema.ts'
-import { readYaml, type YamlReading } from '../../node/config/yaml.ts'
+import type { Problem } from '../../node/config/schema/document.ts'
+import { readYaml, type YamlReading } from '../../node/config/yaml/yaml.ts'
 import { problemText, readSettings } from '../settings/read.ts'
 import { isHost, withoutFinalDot } from '../settings/rules.ts'
 import { type Settings, SettingsSchema } from '../settings/schema.ts'

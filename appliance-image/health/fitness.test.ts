@@ -1,6 +1,6 @@
 /** Whether a new release serves as well as the old one did. */
 import test from 'ava'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { conditionOf, obstacle } from './fitness.ts'
 
 const overviewOf = (degraded: Readonly<Record<string, string>>, self = 'n1', leader = 'n1'): ClusterOverview =>

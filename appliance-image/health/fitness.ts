@@ -1,6 +1,6 @@
 /** Whether a machine that runs a new release serves as well as it did before. */
-import type { ClusterOverview } from '../../node/api/types.ts'
-import { request } from '../../node/cli/client.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
+import { request } from '../../node/cli/core/client.ts'
 import type { UpdateRecord } from '../../node/updates/agent.ts'
 
 /** What the node of this machine says; undefined when it does not answer. */

@@ -1,5 +1,5 @@
 /** What the menu asks of the machine's agent (`../agent`), and how its answers read here. */
-import { ConnectionFailed, request } from '../../node/cli/client.ts'
+import { ConnectionFailed, request } from '../../node/cli/core/client.ts'
 import type { CardSettings, Settings } from '../settings/schema.ts'
 import type { MachineFacts } from './facts.ts'
 import type { CardChoice } from './menu.ts'

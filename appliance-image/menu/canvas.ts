@@ -4,7 +4,7 @@
  *
  * What is sent is what a VT100 understands, and with it every emulator of a terminal that there is.
  */
-import { textWidth } from '../../node/cli/terminal.ts'
+import { textWidth } from '../../node/cli/core/terminal.ts'
 
 export type Emphasis = 'strong' | 'good' | 'bad' | 'warning' | 'chosen'
 export interface Span {

@@ -1,5 +1,5 @@
 /** What the menu knows of its machine and the cluster. Types, and questions about them. Pure. */
-import type { EventData } from '../../node/api/types.ts'
+import type { EventData } from '../../node/api/contract/types.ts'
 
 export type Member = EventData['node']
 export type Vip = EventData['vip']

@@ -1,6 +1,6 @@
 /** What the first page says about the machine and the cluster: labelled rows, then what is wrong and what to do. Pure. */
 import { isCondition } from '../../node/alarms/catalogue.ts'
-import { printable, textWidth } from '../../node/cli/terminal.ts'
+import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, plainText, span, type Span, wrapped } from './canvas.ts'
 import { type Alarm, consoleUrls, type Facts, hasLostAddress, heldHere, type Member, type Vip } from './facts.ts'
 import type { Words } from './words/en.ts'

@@ -7,7 +7,7 @@
  *           └─ details, updates
  *     Where changes need a sign-in, that page comes before the first of them.
  */
-import { familyOf, readAddress } from '../../node/config/address.ts'
+import { familyOf, readAddress } from '../../node/config/values/address.ts'
 import type { SeedView } from '../agent/seed.ts'
 import type { Settings } from '../settings/schema.ts'
 import { type Facts, isNew } from './facts.ts'

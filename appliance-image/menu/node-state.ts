@@ -4,8 +4,8 @@
  */
 import { request as httpRequest } from 'node:http'
 import type { Membership } from '../../consensus/core/types.ts'
-import type { EventData } from '../../node/api/types.ts'
-import { type ApiAnswer, ConnectionFailed, request, type Target } from '../../node/cli/client.ts'
+import type { EventData } from '../../node/api/contract/types.ts'
+import { type ApiAnswer, ConnectionFailed, request, type Target } from '../../node/cli/core/client.ts'
 import type { Alarm, Member, Vip } from './facts.ts'
 
 export interface Told {

@@ -1,6 +1,6 @@
 /** Whole screens, as they are seen at 80 columns and 24 rows. */
 import test from 'ava'
-import { textWidth } from '../../node/cli/terminal.ts'
+import { textWidth } from '../../node/cli/core/terminal.ts'
 import { plainText } from './canvas.ts'
 import type { Settings } from '../settings/schema.ts'
 import { consoleUrls, type Facts } from './facts.ts'

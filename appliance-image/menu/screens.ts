@@ -1,5 +1,5 @@
 /** Every page of the menu as lines. Pure: a model in, a picture out. */
-import { printable, textWidth } from '../../node/cli/terminal.ts'
+import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, type Picture, type Size, span, wrapped } from './canvas.ts'
 import { hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
 import { type Form, shownFields } from './form.ts'

@@ -1,5 +1,5 @@
 /** A terminal for tests: takes what the menu sends and has the screen that a person would see. Knows only what the menu may send. */
-import { textWidth } from '../../node/cli/terminal.ts'
+import { textWidth } from '../../node/cli/core/terminal.ts'
 
 export interface SeenTerminal {
   write(text: string): void

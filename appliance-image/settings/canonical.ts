@@ -3,7 +3,7 @@
  * rejects the whole file for a value that it does not accept. So whatever it would reject is rewritten here, or moved
  * to a field of its own. Pure.
  */
-import { familyOf, kindOf } from '../../node/config/address.ts'
+import { familyOf, kindOf } from '../../node/config/values/address.ts'
 import { defaultRoute, isNeighbour, isRouterChecked, withoutFinalDot } from './rules.ts'
 import type { CardSettings, OnLinkRouteSettings, Settings } from './schema.ts'
 

@@ -1,7 +1,7 @@
 /** From any value, or from the text of a `haechi.yaml`, to complete settings, or to what is wrong with them. Pure. */
-import { compile, ProblemList, type SchemaNode } from '../../node/config/complete.ts'
-import type { Problem } from '../../node/config/schema.ts'
-import { readYaml } from '../../node/config/yaml.ts'
+import { compile, ProblemList, type SchemaNode } from '../../node/config/schema/complete.ts'
+import type { Problem } from '../../node/config/schema/document.ts'
+import { readYaml } from '../../node/config/yaml/yaml.ts'
 import { canonicalSettings } from './canonical.ts'
 import { checkSettings } from './rules.ts'
 import { type Settings, SettingsSchema } from './schema.ts'

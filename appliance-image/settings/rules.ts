@@ -1,9 +1,9 @@
 /** What settings must fulfil beyond their shape, each problem with the field at fault. Pure. */
-import { familyOf, kindOf, readAddress } from '../../node/config/address.ts'
-import { addressBytes, contains, type Network, readNetwork } from '../../node/config/cidr.ts'
-import { ProblemList } from '../../node/config/complete.ts'
-import { canonicalText } from '../../node/config/canonical.ts'
-import { checkSemantics } from '../../node/config/semantics.ts'
+import { familyOf, kindOf, readAddress } from '../../node/config/values/address.ts'
+import { addressBytes, contains, type Network, readNetwork } from '../../node/config/values/cidr.ts'
+import { ProblemList } from '../../node/config/schema/complete.ts'
+import { canonicalText } from '../../node/config/schema/canonical.ts'
+import { checkSemantics } from '../../node/config/rules/semantics.ts'
 import type { CardSettings, ClusterSettings, Settings } from './schema.ts'
 import { readAuthorizedKey } from './ssh-keys.ts'
 

@@ -3,11 +3,11 @@
  * `/data/appliance/settings.json`. One schema for all of them. What the cluster serves is not here: that is the
  * configuration document, which all nodes share.
  *
- * Only the keywords that `node/config/complete.ts` reads. What they cannot say is in `rules.ts`.
+ * Only the keywords that `node/config/schema/complete.ts` reads. What they cannot say is in `rules.ts`.
  */
 import Type, { type Static } from 'typebox'
 import { Address, closed, Name } from '../../node/config/parts.ts'
-import { ConfigurationDocument } from '../../node/config/schema.ts'
+import { ConfigurationDocument } from '../../node/config/schema/document.ts'
 
 const Text = (maxLength: number, description: string) => Type.String({ maxLength, description })
 

@@ -1,8 +1,8 @@
 /** Where the settings of this machine lie: one file on the data partition, replaced as a whole. */
 import { mkdir, readFile } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
-import { replaceFile } from '../../consensus/durable-file.ts'
-import { unknownFieldText } from '../../node/config/complete.ts'
+import { replaceFile } from '../../consensus/storage/durable-file.ts'
+import { unknownFieldText } from '../../node/config/schema/complete.ts'
 import { problemText, readSettings } from './read.ts'
 import type { Settings } from './schema.ts'
 import { unrestrictedKeys } from './ssh-keys.ts'

@@ -1,7 +1,7 @@
 /** Updates of a machine that is a witness (`node/updates/witness.ts`); on every other one it has nothing to do and ends. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { loadIdentity } from '../../consensus/identity.ts'
+import { loadIdentity } from '../../consensus/identity/identity.ts'
 import { createLog } from '../../node/observe/log.ts'
 import { WitnessUpdates } from '../../node/updates/witness.ts'
 

@@ -5,8 +5,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { connect } from 'node:net'
-import type { ProposeResult } from '../../consensus/consensus.ts'
-import { Link, type ToHeart } from '../../node/link.ts'
+import type { ProposeResult } from '../../consensus/contract/consensus.ts'
+import { Link, type ToHeart } from '../../node/ipc/link.ts'
 import { SessionBatch } from '../../node/sessions/batch.ts'
 import { encodeCommand } from '../../node/state/command.ts'
 import { EtcdConnection } from './etcd.ts'

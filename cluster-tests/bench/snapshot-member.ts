@@ -8,8 +8,8 @@ import { setPriority } from 'node:os'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Consensus, JoinRequest, JoinResponse } from '../../consensus/consensus.ts'
-import { loadIdentity, signCsr } from '../../consensus/identity.ts'
+import type { Consensus, JoinRequest, JoinResponse } from '../../consensus/contract/consensus.ts'
+import { loadIdentity, signCsr } from '../../consensus/identity/identity.ts'
 import { openConsensus } from '../../consensus/open.ts'
 
 export type SnapshotQuestion =

@@ -14,8 +14,14 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { fileURLToPath } from 'node:url'
-import { caFingerprint, encodeJoinToken, initCluster, joinCluster, loadIdentity } from '../../consensus/identity.ts'
-import { heartEnvironment, heartFlags } from '../../node/heart-settings.ts'
+import {
+  caFingerprint,
+  encodeJoinToken,
+  initCluster,
+  joinCluster,
+  loadIdentity,
+} from '../../consensus/identity/identity.ts'
+import { heartEnvironment, heartFlags } from '../../node/heart/settings.ts'
 import { ClusterState, encodeCommand } from '../../node/state/state.ts'
 import type { SnapshotAnswer, SnapshotQuestion } from './snapshot-member.ts'
 

@@ -6,15 +6,15 @@
 import { randomBytes } from 'node:crypto'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import type { ApiProblem, ConfigView } from '../../node/api/types.ts'
+import type { ApiProblem, ConfigView } from '../../node/api/contract/types.ts'
 import { describe, seedDocument, type LabNode } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
-import { inForceAt, summarise, type Observation } from './analysis.ts'
+import { inForceAt, summarise, type Observation } from './measure/analysis.ts'
 import type { Outcome } from './apply-under-kill.ts'
-import { monotonicMs } from './clock.ts'
-import type { Seen, WatchOptions } from './watch.ts'
+import { monotonicMs } from './measure/clock.ts'
+import type { Seen, WatchOptions } from './measure/watch.ts'
 
 export interface ApplyLatencyOptions {
   readonly lab: Lab
@@ -65,7 +65,7 @@ class Watch {
       periodMs: 5,
     }
     for (const node of nodes) this.#seen.set(node.name, [])
-    const program = fileURLToPath(new URL('watch.ts', import.meta.url))
+    const program = fileURLToPath(new URL('measure/watch.ts', import.meta.url))
     this.#child = lab
       .host('client')
       .spawn([process.execPath, program, JSON.stringify(settings)], { stdio: ['pipe', 'pipe', 'inherit'] })

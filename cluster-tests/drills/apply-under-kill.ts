@@ -12,12 +12,12 @@ import type {
   ConfigView,
   NodeView,
   RevisionSummary,
-} from '../../node/api/types.ts'
+} from '../../node/api/contract/types.ts'
 import { seedDocument, type LabNode } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { Clients } from './clients.ts'
-import type { PollerResult } from './poller.ts'
+import type { PollerResult } from './measure/poller.ts'
 import { repair } from './run.ts'
 
 export interface ApplyUnderKillOptions {

@@ -1,8 +1,8 @@
-/** Clients of the VIP that go on all the time (`poller.ts`), and what became of their requests. */
+/** Clients of the VIP that go on all the time (`measure/poller.ts`), and what became of their requests. */
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import type { PollerOptions, PollerResult } from './poller.ts'
+import type { PollerOptions, PollerResult } from './measure/poller.ts'
 import { seedDocument } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
@@ -29,7 +29,7 @@ export class Clients {
 
   constructor(lab: Lab, { clients, pauseMs, sessions = false }: Load, host = lab.plan.vip) {
     const settings: PollerOptions = { host, port: ports.listener, clients, pauseMs, timeoutMs: 1000, sessions }
-    const program = fileURLToPath(new URL('poller.ts', import.meta.url))
+    const program = fileURLToPath(new URL('measure/poller.ts', import.meta.url))
     this.#child = lab
       .host('client')
       .spawn([process.execPath, program, JSON.stringify(settings)], { stdio: ['pipe', 'pipe', 'inherit'] })

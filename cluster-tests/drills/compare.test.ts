@@ -3,7 +3,7 @@ import test from 'ava'
 import { comparePasses, compareTable, type Compared } from './compare.ts'
 import { keepalivedConfiguration } from './keepalived.ts'
 import { drillReport } from './report.ts'
-import type { RunResult } from './figures.ts'
+import type { RunResult } from './measure/figures.ts'
 
 const run = (dualMs: number, open = false, away = false): RunResult => ({
   run: 1,

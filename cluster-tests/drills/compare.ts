@@ -6,10 +6,10 @@ import type { Lab } from '../lab/lab.ts'
 import { comparable, type Drill } from './drills.ts'
 import type { DrillNode, DrillSystem } from './faults.ts'
 import { KeepalivedPair } from './keepalived.ts'
-import { seededRandom } from './random.ts'
+import { seededRandom } from './measure/random.ts'
 import { columns, drillReport, figure, passes, runInWords, type DrillReport } from './report.ts'
 import { runDrill } from './run.ts'
-import type { RunResult } from './figures.ts'
+import type { RunResult } from './measure/figures.ts'
 
 /** Adverts of keepalived: its default, and a tenth of it, seconds. */
 export const advertSeconds: readonly number[] = [1, 0.1]

@@ -1,7 +1,7 @@
 /** The drills: what each breaks, and how it is mended. `run.ts` does the measuring, the same way for all. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LabNode } from '../lab/cluster.ts'
-import { monotonicMs } from './clock.ts'
+import { monotonicMs } from './measure/clock.ts'
 import {
   crash,
   freeze,

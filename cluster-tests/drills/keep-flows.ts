@@ -44,7 +44,7 @@ async function configure(lab: Lab): Promise<void> {
   for (const host of backends) {
     const daemon = `${host.name}-flows`
     if (lab.processes.get(daemon) === undefined)
-      host.spawn([...program('flow-server.ts'), host.address, String(port)], { daemon })
+      host.spawn([...program('measure/flow-server.ts'), host.address, String(port)], { daemon })
   }
   const document = seedDocument(lab) as { pools: object[]; listeners: object[] }
   document.pools.push({

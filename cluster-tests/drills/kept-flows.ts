@@ -3,7 +3,7 @@
  * download, says `under way` once a tenth of it has come, and at the end, as one line of JSON, what has lived.
  */
 import { connect, type Socket } from 'node:net'
-import { pattern } from './flow-pattern.ts'
+import { pattern } from './measure/flow-pattern.ts'
 
 export interface KeptFlows {
   readonly received: number

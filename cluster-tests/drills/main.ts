@@ -22,7 +22,7 @@ import { KeepalivedPair, keepalivedVersion } from './keepalived.ts'
 import { keepClients } from './keep-clients.ts'
 import { keepFlows } from './keep-flows.ts'
 import { readReport, reportPage, type PageReport } from './page.ts'
-import { seededRandom } from './random.ts'
+import { seededRandom } from './measure/random.ts'
 import { dividedDocument, prepareForAll, randomDrills, type RandomOptions } from './randomised.ts'
 import {
   drillReport,
@@ -34,7 +34,7 @@ import {
   versions,
   type DrillReport,
 } from './report.ts'
-import type { RunResult } from './figures.ts'
+import type { RunResult } from './measure/figures.ts'
 import { clusterInWords, repair, runDrill } from './run.ts'
 import { scenarioDrill } from './scenario-drill.ts'
 import { judgeScenario, readScenario, verdictsInWords, type Scenario } from './scenario.ts'

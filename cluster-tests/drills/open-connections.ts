@@ -23,7 +23,7 @@ export interface OpenConnections {
 
 /** Opens `count` connections to each VIP of `tcpDocument`; `busy` of them send requests all the time. */
 export function openConnections(lab: Lab, count: number, busy: number): Promise<OpenConnections> {
-  const program = fileURLToPath(new URL('open-connections-client.ts', import.meta.url))
+  const program = fileURLToPath(new URL('measure/open-connections-client.ts', import.meta.url))
   const argv = [process.execPath, program, ...[port, count, busy].map(String), lab.plan.vip, lab.plan.vip6]
   return waitFor(
     'the connections',

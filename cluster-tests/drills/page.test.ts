@@ -2,7 +2,7 @@
 import test from 'ava'
 import { readReport, reportPage, type PageReport } from './page.ts'
 import { drillReport } from './report.ts'
-import type { RunResult } from './figures.ts'
+import type { RunResult } from './measure/figures.ts'
 
 const measured = (run: number, blackoutMs: number, dualMs = 0): RunResult => ({
   run,

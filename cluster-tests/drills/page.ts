@@ -5,7 +5,7 @@
 import { escape, pageStyle } from '../../node/drills/page.ts'
 import type { Compared } from './compare.ts'
 import { figure, type DrillReport, type Report } from './report.ts'
-import type { RunResult } from './figures.ts'
+import type { RunResult } from './measure/figures.ts'
 import type { Verdict } from './scenario.ts'
 
 /** What `--json` writes for drills: those of one system, or a comparison of several. */

@@ -1,6 +1,6 @@
 /** A randomised drill: which fault, upon whom, when and for how long, all of it from one number, so that the number replays it. Pure. */
 import type { FaultKind } from './faults.ts'
-import { seededRandom } from './random.ts'
+import { seededRandom } from './measure/random.ts'
 import { logUniform } from './scenario-drill.ts'
 import type { ScenarioFault, Target } from './scenario.ts'
 

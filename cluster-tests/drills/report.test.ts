@@ -1,10 +1,10 @@
 /** Verdicts: when drills pass, when replicas are equal, when a change is lost, when a cluster is healthy. */
 import test from 'ava'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { judge } from '../lab/cluster.ts'
 import { compareReplicas, lostChanges, type Replica } from './apply-under-kill.ts'
 import { drillReport, passes, runInWords, table } from './report.ts'
-import type { RunResult } from './figures.ts'
+import type { RunResult } from './measure/figures.ts'
 
 const measured = (run: number, blackout: number, dual = 0, dualHttp = 0): RunResult => ({
   run,

@@ -1,8 +1,8 @@
 /** The report of drills, as JSON and as a table for people; and whether it is a pass. Pure but for `machine`. */
 import { readFileSync } from 'node:fs'
 import { availableParallelism, cpus, loadavg, release, totalmem } from 'node:os'
-import { summarise, type Summary } from './analysis.ts'
-import type { RunFigures, RunResult } from './figures.ts'
+import { summarise, type Summary } from './measure/analysis.ts'
+import type { RunFigures, RunResult } from './measure/figures.ts'
 
 export interface DrillReport {
   readonly drill: string

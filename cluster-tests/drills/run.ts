@@ -3,16 +3,16 @@
  * seconds more, mending, and a healthy cluster again. What is measured is what the client's probe saw.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import type { LabNode } from '../lab/cluster.ts'
 import { mendHardware } from '../lab/hardware.ts'
 import type { Lab } from '../lab/lab.ts'
-import { dualHolder, dualHttpAnswers } from './analysis.ts'
-import { monotonicMs } from './clock.ts'
+import { dualHolder, dualHttpAnswers } from './measure/analysis.ts'
+import { monotonicMs } from './measure/clock.ts'
 import type { Drill } from './drills.ts'
 import { endWriting, type DrillNode, type DrillSystem } from './faults.ts'
-import { figuresOf, type Measured, type RunResult } from './figures.ts'
-import { Prober, type ProbeResult } from './prober.ts'
+import { figuresOf, type Measured, type RunResult } from './measure/figures.ts'
+import { Prober, type ProbeResult } from './measure/prober.ts'
 
 /** How long a new holder may take before the run counts as failed. */
 const newHolderTimeoutMs = 15_000

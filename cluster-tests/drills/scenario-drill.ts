@@ -1,6 +1,6 @@
 /** A scenario as a drill: its faults begin and end at their instants, while the probe goes on. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { monotonicMs } from './clock.ts'
+import { monotonicMs } from './measure/clock.ts'
 import type { Drill, DrillContext } from './drills.ts'
 import { faults, type Fault, type FaultKind } from './faults.ts'
 import { withOpenConnections } from './open-connections.ts'

@@ -3,9 +3,9 @@
  * Pure: text comes in, a scenario or what is wrong with it comes out; and the verdict on a report.
  */
 import Type, { type Static } from 'typebox'
-import { compile, ProblemList, type SchemaNode } from '../../node/config/complete.ts'
-import { readYaml } from '../../node/config/yaml.ts'
-import { parseDuration } from '../../node/config/duration.ts'
+import { compile, ProblemList, type SchemaNode } from '../../node/config/schema/complete.ts'
+import { readYaml } from '../../node/config/yaml/yaml.ts'
+import { parseDuration } from '../../node/config/values/duration.ts'
 import { closed, Name } from '../../node/config/parts.ts'
 import { faults, type FaultKind, type FaultWords } from './faults.ts'
 import type { DrillReport } from './report.ts'

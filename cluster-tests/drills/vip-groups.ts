@@ -3,16 +3,16 @@
  * the other node, and whoever uses the other group must not notice, whichever node led.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { describe, seedDocument, type LabNode } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
-import { blackout, dualHolder, failedRequests } from './analysis.ts'
+import { blackout, dualHolder, failedRequests } from './measure/analysis.ts'
 import type { Outcome } from './apply-under-kill.ts'
-import { monotonicMs } from './clock.ts'
+import { monotonicMs } from './measure/clock.ts'
 import { faults } from './faults.ts'
-import { Prober, httpPeriodMs, type ProbeResult } from './prober.ts'
+import { Prober, httpPeriodMs, type ProbeResult } from './measure/prober.ts'
 import { repair } from './run.ts'
 
 export interface VipGroupsOptions {

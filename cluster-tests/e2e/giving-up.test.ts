@@ -10,7 +10,7 @@ import { createLab, openLab, type Lab } from '../lab/lab.ts'
 import { runCommand } from '../lab/network.ts'
 import { namespaceOf } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 
 const test = anyTest as TestFn

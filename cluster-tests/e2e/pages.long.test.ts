@@ -1,6 +1,6 @@
 /** The main pages of a real cluster, in the languages and colour schemes that `browser.test.ts` leaves out. */
 import test from 'ava'
-import type { ConfigView } from '../../node/api/types.ts'
+import type { ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, password, visitPages, whyNoBrowser } from './browser.ts'
 import { DevCluster } from './dev-cluster.ts'

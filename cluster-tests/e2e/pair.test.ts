@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import test from 'ava'
 import { pairDrill } from '../drills/pair.ts'
-import type { AuditView, ClusterOverview, ConfigView } from '../../node/api/types.ts'
+import type { AuditView, ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { createLab, openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import test from 'ava'
-import { makeCertificate } from '../../node/certificates/test-chain.ts'
+import { makeCertificate } from '../../node/certificates/testing/chain.ts'
 import { DevCluster, until } from './dev-cluster.ts'
 
 interface Overview {

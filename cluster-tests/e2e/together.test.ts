@@ -4,7 +4,7 @@
  */
 import test from 'ava'
 import type { Browser, Page } from 'playwright-core'
-import type { ConfigView } from '../../node/api/types.ts'
+import type { ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, live, newPage, password, screenshot, signIn, whyNoBrowser } from './browser.ts'
 import { DevCluster, until } from './dev-cluster.ts'

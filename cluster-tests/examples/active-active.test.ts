@@ -1,7 +1,7 @@
 /** The example of active-active on the lab that it is made for. Needs root. */
 import { randomBytes } from 'node:crypto'
 import test from 'ava'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { startRouter } from '../lab/bgp.ts'
 import { createLab, openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'

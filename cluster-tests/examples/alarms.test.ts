@@ -6,7 +6,7 @@ import { parse } from 'yaml'
 import { destinationPlans } from '../../node/alarms/destination.ts'
 import type { Notice } from '../../node/alarms/notices.ts'
 import { httpReceiver, mailReceiver, tcpReceiver } from '../../node/alarms/test-receivers.ts'
-import { makeCertificate } from '../../node/certificates/test-chain.ts'
+import { makeCertificate } from '../../node/certificates/testing/chain.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 import { waitFor } from '../lab/wait.ts'
 

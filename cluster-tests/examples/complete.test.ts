@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
-import type { SchemaNode } from '../../node/config/complete.ts'
-import { ConfigurationDocument } from '../../node/config/schema.ts'
+import type { SchemaNode } from '../../node/config/schema/complete.ts'
+import { ConfigurationDocument } from '../../node/config/schema/document.ts'
 
 const directory = join(import.meta.dirname, '../../docs/examples')
 const tests = readdirSync(import.meta.dirname)

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
-import type { AuditView, ClusterOverview } from '../../node/api/types.ts'
+import type { AuditView, ClusterOverview } from '../../node/api/contract/types.ts'
 import { fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { changed } from './example.ts'

@@ -14,8 +14,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
-import { parseYaml } from '../../node/config/yaml.ts'
-import type { ConfigurationDocument } from '../../node/config/schema.ts'
+import { parseYaml } from '../../node/config/yaml/yaml.ts'
+import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
 
 const root = join(import.meta.dirname, '../..')
 

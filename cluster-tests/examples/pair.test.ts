@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
 import { parse } from 'yaml'
-import type { ConfigurationDocument } from '../../node/api/types.ts'
+import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 import { labPlan } from '../lab/plan.ts'
 

@@ -1,6 +1,6 @@
 /** TLS to members: verified, by name, with a certificate of the proxy's own; a member with another certificate gets nothing. */
 import test from 'ava'
-import { TestAuthority } from '../../node/proxy/tls/test-certificates.ts'
+import { TestAuthority } from '../../node/proxy/testing/certificates.ts'
 import { startExample, until } from './example.ts'
 import { certificateDirectory, secureMember } from './tls.ts'
 

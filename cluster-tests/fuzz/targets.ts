@@ -1,7 +1,7 @@
 /** What is fuzzed: a way to make inputs, a parser that gets them in pieces, and the reader that it must agree with. */
-import { Body, Framing } from '../../node/proxy/http/body.ts'
-import { ChunkedReader } from '../../node/proxy/http/chunked.ts'
-import { Head, HeadScanner } from '../../node/proxy/http/head.ts'
+import { Body, Framing } from '../../node/proxy/http1/body.ts'
+import { ChunkedReader } from '../../node/proxy/http1/chunked.ts'
+import { Head, HeadScanner } from '../../node/proxy/http/message/head.ts'
 import { readProxyHeader, scanProxyHeader } from '../../node/proxy/tcp/proxy-protocol.ts'
 import { HelloReader } from '../../node/proxy/tls/client-hello.ts'
 import { chunkedBodies, requests, responses, type Chance } from './inputs.ts'

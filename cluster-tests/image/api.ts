@@ -1,7 +1,7 @@
 /** The API of a machine over the network, as an administrator's program uses it. The certificate is the cluster's own: here nobody else can answer. */
 import { createReadStream, statSync } from 'node:fs'
 import { request } from 'node:https'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { addressOf, ports, type HostName } from './plan.ts'
 
 export interface Answer {

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { createServer } from 'node:http'
 import { once } from 'node:events'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
 import { ask, overview, signIn, type Headers } from './api.ts'
 import type { ImageLab, MachineWish } from './lab.ts'

@@ -1,5 +1,5 @@
 /** Updates as an administrator's program gives them: over the API of a node. */
-import type { ApiProblem, UpdateBundle, UpdateJob, UpdatesView } from '../../node/api/types.ts'
+import type { ApiProblem, UpdateBundle, UpdateJob, UpdatesView } from '../../node/api/contract/types.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
 import { ask, type Answer } from './api.ts'
 import type { ImageCluster } from './cluster.ts'

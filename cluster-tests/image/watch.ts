@@ -5,9 +5,9 @@
 import { ClaimProbe } from '../../node/drills/claim-probe.ts'
 import { RequestProbe } from '../../node/drills/request-probe.ts'
 import { blackout, type Blackout } from '../../node/drills/trace.ts'
-import { dualHolder, type ClaimSample, type DualHolder, type HttpSample } from '../drills/analysis.ts'
-import { readAnswer, type Answer } from '../drills/answer.ts'
-import { monotonicMs } from '../drills/clock.ts'
+import { dualHolder, type ClaimSample, type DualHolder, type HttpSample } from '../drills/measure/analysis.ts'
+import { readAnswer, type Answer } from '../drills/measure/response.ts'
+import { monotonicMs } from '../drills/measure/clock.ts'
 import { waitFor } from '../lab/wait.ts'
 import { addressOf, cardOfClient, ports } from './plan.ts'
 

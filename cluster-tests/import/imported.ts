@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import { runCli } from '../../node/cli/program.ts'
-import type { Terminal } from '../../node/cli/terminal.ts'
+import type { Terminal } from '../../node/cli/core/terminal.ts'
 import { startText, type Example, type ExampleOptions } from '../examples/example.ts'
 
 export interface Imported {

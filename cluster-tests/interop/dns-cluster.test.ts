@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import type { ClusterOverview, ConfigView, TriedMemberView } from '../../node/api/types.ts'
+import type { ClusterOverview, ConfigView, TriedMemberView } from '../../node/api/contract/types.ts'
 import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { startDnsmasq } from './dnsmasq.ts'
 import { freePort, testWith } from './programs.ts'

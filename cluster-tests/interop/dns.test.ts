@@ -1,9 +1,9 @@
 /** Members by DNS name against a real dnsmasq: lookups, and `haechi run` following a changed record. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { defaultDns, type Dns } from '../../node/config/dns-schema.ts'
+import { defaultDns, type Dns } from '../../node/config/schema/dns.ts'
 import { DnsLookup } from '../../node/discovery/dns-lookup.ts'
-import { TestAuthority } from '../../node/proxy/tls/test-certificates.ts'
+import { TestAuthority } from '../../node/proxy/testing/certificates.ts'
 import { startText, until } from '../examples/example.ts'
 import { certificateDirectory, secureMember } from '../examples/tls.ts'
 import { startDnsmasq } from './dnsmasq.ts'

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { ExecutionContext } from 'ava'
-import { importHaproxy } from '../../node/cli/import/haproxy.ts'
+import { importHaproxy } from '../../node/import/haproxy/haproxy.ts'
 import { testOnTransports } from './haechi.ts'
 import { accepts, freePort, scratchDirectory, startProgram } from './programs.ts'
 

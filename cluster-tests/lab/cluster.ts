@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClusterOverview, ConfigView, JoinToken, NodeReport } from '../../node/api/types.ts'
+import type { ClusterOverview, ConfigView, JoinToken, NodeReport } from '../../node/api/contract/types.ts'
 import { apiRequest, type ApiAnswer, type ApiRequestOptions } from './api.ts'
 import { hardwareEnvironment } from './hardware.ts'
 import type { Lab, LabHost } from './lab.ts'

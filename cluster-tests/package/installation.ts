@@ -4,7 +4,7 @@ import { chmodSync, cpSync, existsSync, readlinkSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ExecutionContext } from 'ava'
-import { version } from '../../node/version.ts'
+import { version } from '../../node/support/version.ts'
 import { startNginx } from '../interop/nginx.ts'
 import { freePort, scratchDirectory, startProgram, testWith } from '../interop/programs.ts'
 

@@ -11,9 +11,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import test, { type ExecutionContext } from 'ava'
-import type { ClusterOverview, ConfigView, HistoryView, SessionEntriesView, UpgradeView } from '../../node/api/types.ts'
-import { request } from '../../node/cli/client.ts'
-import { TestAuthority } from '../../node/proxy/tls/test-certificates.ts'
+import type {
+  ClusterOverview,
+  ConfigView,
+  HistoryView,
+  SessionEntriesView,
+  UpgradeView,
+} from '../../node/api/contract/types.ts'
+import { request } from '../../node/cli/core/client.ts'
+import { TestAuthority } from '../../node/proxy/testing/certificates.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { checkOut, currentCheckout, unavailableReason, type Checkout } from './checkout.ts'
 import { freePort, loopbackAddress, Machine, until } from './machine.ts'

@@ -6,7 +6,7 @@ import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { request, type ApiRequest } from '../../node/cli/client.ts'
+import { request, type ApiRequest } from '../../node/cli/core/client.ts'
 import type { Checkout } from './checkout.ts'
 
 const waitLimitMs: number = 120_000

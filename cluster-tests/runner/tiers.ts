@@ -14,10 +14,10 @@ const leaseFiles: readonly string[] = [
   'cluster-tests/e2e/{drain,drills,giving-up,networks,pair,live-drill,preferred,persistence,resumption}.test.ts',
   'cluster-tests/e2e/stalled-storage.test.ts',
   'cluster-tests/examples/{active-active,l4-nat,pair,cluster,dynamic-quorum}.test.ts',
-  'cluster-tests/{lab/*,drills/probe}.test.ts',
-  'node/{updates/cluster,nat/forwarding,api/claimant}.test.ts',
-  'vip/{kernel,latecomers,rivals-kernel,virtual-mac}.test.ts',
-  'vip/announce/{bird,questions,stray-packets}.test.ts',
+  'cluster-tests/{lab/*,drills/measure/probe}.test.ts',
+  'node/{updates/cluster,nat/forwarding,api/routes/config/address-probe}.test.ts',
+  'vip/{kernel,virtual-mac,handover/syn-relay-kernel}.test.ts',
+  'vip/{bgp/{bird,stray-packets},conflict/{detection-kernel,probes}}.test.ts',
 ]
 
 /** The system tier: files that need root, a browser or other programs, or that start many clusters. */
@@ -25,7 +25,7 @@ const systemFiles: readonly string[] = [
   '**/*.system.test.ts',
   'cluster-tests/{e2e,examples,import,interop}/**',
   'appliance-image/{firewall,build/bundle,first-boot/cluster}.test.ts',
-  'node/{node,api/provider}.test.ts',
+  'node/{node,api/routes/users/provider}.test.ts',
   ...leaseFiles,
 ]
 
@@ -33,7 +33,7 @@ const systemFiles: readonly string[] = [
 const clusterStart = 'cluster-tests/e2e/start.test.ts'
 
 /** The data plane's tests, which run on each transport. */
-const proxyFiles = 'node/proxy/{,http/,tcp/,tls/,udp/,filters/}*.test.ts'
+const proxyFiles = 'node/proxy/{,!(route|transport)/}*.test.ts'
 
 /** The tier of a test file, by its path from the project's root. */
 function tierOf(file: string): Tier {

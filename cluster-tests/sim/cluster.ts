@@ -14,8 +14,8 @@ import type {
   SnapshotMeta,
   TimingProfile,
 } from '../../consensus/core/types.ts'
-import { Driver } from '../../consensus/driver.ts'
-import { askForRepair } from '../../consensus/repair.ts'
+import { Driver } from '../../consensus/driver/driver.ts'
+import { askForRepair } from '../../consensus/recovery/repair.ts'
 import { randomFrom } from '../../consensus/scenarios/events.ts'
 import { peer } from '../../consensus/scenarios/harness.ts'
 import { StorageError } from '../../consensus/storage/records.ts'
@@ -449,7 +449,7 @@ export class SimulatedCluster {
 
   // ---- pairs --------------------------------------------------------------------------------------------------------
 
-  /** From now on the survivor of two nodes goes on alone, as `node/pair.ts` decides it: here a machine is silent only when it is dead or frozen. */
+  /** From now on the survivor of two nodes goes on alone, as `node/failover/pair.ts` decides it: here a machine is silent only when it is dead or frozen. */
   availabilityFirst(): void {
     const { now } = this.time
     for (const host of this.hosts.values()) {

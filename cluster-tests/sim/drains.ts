@@ -2,7 +2,7 @@
  * The production VIP machine on every simulated host, for one VIP, with drains that are planned, abandoned and
  * interrupted at random. It runs on true time and sets no timers, so it does not change what a seed does.
  */
-import type { Lease } from '../../consensus/consensus.ts'
+import type { Lease } from '../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import { randomFrom } from '../../consensus/scenarios/events.ts'
 import { handOverWithinMs, VipMachine, type Desired, type VipEvent } from '../../vip/machine.ts'

@@ -56,7 +56,7 @@
       find: "    if (now >= this.#shorterAtMs) this.#asked = this.#wanted"
       replace: "    this.#asked = this.#wanted"
 - name: a restarted voter waits as if its leader had had the balanced timing
-  file: consensus/driver.ts
+  file: consensus/driver/driver.ts
   find: "promisedMs: longestPromiseMs"
   replace: "promisedMs: balancedTiming.minElectionMs"
 - name: a lease before an entry of the term has committed
@@ -68,15 +68,15 @@
   find: "    leading.leaseGivenUp = true\n"
   replace: ""
   also:
-    - file: consensus/driver.ts
+    - file: consensus/driver/driver.ts
       find: "        this.#withheldTerm = term\n"
       replace: ""
 - name: leadership is handed over before the fence is closed
-  file: consensus/driver.ts
+  file: consensus/driver/driver.ts
   find: "          await this.#hooks.closeFence()\n        } catch"
   replace: "        } catch"
   also:
-    - file: consensus/driver.ts
+    - file: consensus/driver/driver.ts
       find: "        this.#withheldTerm = term\n        this.#publishLease(this.#clock.now())\n"
       replace: "        this.#withheldTerm = term\n        this.#lease = undefined\n"
 - name: appends are taken without looking at the entry before
@@ -108,7 +108,7 @@
   find: "    const held = this.#hardState !== undefined && this.#immediate.length > 0"
   replace: "    const held = false"
   also:
-    - file: consensus/driver.ts
+    - file: consensus/driver/driver.ts
       find: "    if (held) this.#hold(ready.immediate)"
       replace: "    if (held && this.#retired) this.#hold(ready.immediate)"
 - name: term and vote are not written
@@ -148,23 +148,23 @@
   find: "      this.#outbox.sendDurable({ type: 'snapshot-reply', from: this.id, to: from, term: this.#term, ok: true, index })\n"
   replace: "      this.#outbox.send({ type: 'snapshot-reply', from: this.id, to: from, term: this.#term, ok: true, index })\n"
 - name: a proposal of an earlier leadership counts as committed
-  file: consensus/proposals.ts
+  file: consensus/driver/proposals.ts
   find: "      if (term === item.term) this.#settle(item, { ok: true, index, term })"
   replace: "      if (term !== undefined) this.#settle(item, { ok: true, index, term })"
 - name: a proposal whose fate is unknown is called safe to repeat
-  file: consensus/proposals.ts
+  file: consensus/driver/proposals.ts
   find: "        this.#settle(item, refusal('lost', false, `the connection to ${leader} broke; its fate is not known`))\n"
   replace: "        this.#settle(item, refusal('lost', true, `the connection to ${leader} broke; its fate is not known`))\n"
 - name: a proposal is acknowledged when it is in the log
-  file: consensus/proposals.ts
+  file: consensus/driver/proposals.ts
   find: "    item.state = 'in-log'\n"
   replace: "    item.state = 'in-log'\n    item.resolve({ ok: true, index, term })\n"
 - name: a replay goes on where the last one was
-  file: consensus/feed.ts
+  file: consensus/driver/feed.ts
   find: "    this.#round += 1\n    this.#handed = 0\n"
   replace: "    this.#round += 1\n"
 - name: entries are handed on before they are committed
-  file: consensus/driver.ts
+  file: consensus/driver/driver.ts
   find: "      this.#feed.committed(to)\n"
   replace: "      this.#feed.committed(this.#storage.lastIndex)\n"
 - name: reads are answered without asking a majority
@@ -196,7 +196,7 @@
   find: "    if (this.#index >= index) this.#index = index - 1\n"
   replace: ""
 - name: an answer to a read that never comes is waited for
-  file: consensus/reads.ts
+  file: consensus/driver/reads.ts
   find: "await this.#inTime(reply)"
   replace: "await reply"
 - name: a name is promised to two claimants
@@ -224,7 +224,7 @@
   find: "    if (drain === undefined || nowMs >= drain.untilMs) return undefined"
   replace: "    if (drain === undefined || (!drain.released && nowMs >= drain.untilMs)) return undefined"
 - name: a name is given back before it is closed
-  file: consensus/driver.ts
+  file: consensus/driver/driver.ts
   find: "    await this.#hooks.settled?.()\n"
   replace: ""
 - name: a claim counts from the answer, not from the sending

@@ -2,7 +2,7 @@
  * Divided leases in the simulator: machines are told what to hold in ways that contradict each other, as when one has read a
  * configuration that another has not, and no name may ever have two holders by true time.
  */
-import type { Lease } from '../../consensus/consensus.ts'
+import type { Lease } from '../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import { randomFrom } from '../../consensus/scenarios/events.ts'
 import type { Host, SimulatedCluster } from './cluster.ts'

@@ -3,7 +3,7 @@
  * fast or slow. Between two events every promise that can go on has gone on, as in a real event loop.
  */
 import { setFlagsFromString } from 'node:v8'
-import type { Clock, Timer } from '../../consensus/environment.ts'
+import type { Clock, Timer } from '../../consensus/contract/environment.ts'
 import { EventQueue } from '../../consensus/scenarios/events.ts'
 
 setFlagsFromString('--allow-natives-syntax')

@@ -1,6 +1,6 @@
 /** The faults of a torture run: how each is injected into a lab, and how it is mended. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { seededRandom } from '../drills/random.ts'
+import { seededRandom } from '../drills/measure/random.ts'
 import type { LabNode } from '../lab/cluster.ts'
 import { fillDisk, freeDisk } from '../lab/hardware.ts'
 import type { Lab } from '../lab/lab.ts'

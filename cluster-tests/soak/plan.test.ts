@@ -1,6 +1,6 @@
 /** The plan of a torture run: given by its seed, and complete. */
 import test from 'ava'
-import { seededRandom } from '../drills/random.ts'
+import { seededRandom } from '../drills/measure/random.ts'
 import { faultKinds, Plan } from './plan.ts'
 
 test('a seed gives the same plan again, another seed another one', (t) => {

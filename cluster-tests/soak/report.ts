@@ -1,5 +1,5 @@
 /** The figures of a soak in lines of text. */
-import type { Summary } from '../drills/analysis.ts'
+import type { Summary } from '../drills/measure/analysis.ts'
 
 function isSummary(value: object): value is Summary {
   return 'p50' in value && 'n' in value

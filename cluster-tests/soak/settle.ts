@@ -1,6 +1,6 @@
 /** What a cluster looks like between faults and after them: calm while clients go on, equal once they have stopped. */
-import type { ClusterOverview, NodeReport, NodeView } from '../../node/api/types.ts'
-import { monotonicMs } from '../drills/clock.ts'
+import type { ClusterOverview, NodeReport, NodeView } from '../../node/api/contract/types.ts'
+import { monotonicMs } from '../drills/measure/clock.ts'
 import type { LabNode } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'

@@ -3,9 +3,9 @@
  * the hearts. A node that does not answer is not asked again before the next turn; nothing here disturbs it.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ClusterOverview } from '../../node/api/types.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import type { LabNode } from '../lab/cluster.ts'
-import { monotonicMs } from '../drills/clock.ts'
+import { monotonicMs } from '../drills/measure/clock.ts'
 
 export interface Observation {
   readonly atMs: number

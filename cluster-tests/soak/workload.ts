@@ -4,8 +4,8 @@
  * a value that no two changes share (the name of a pool). The history is judged by `../history`.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ConfigurationDocument, ConfigView } from '../../node/api/types.ts'
-import { monotonicMs } from '../drills/clock.ts'
+import type { ConfigurationDocument, ConfigView } from '../../node/api/contract/types.ts'
+import { monotonicMs } from '../drills/measure/clock.ts'
 import type { Operation } from '../history/linearizability.ts'
 import type { CasOp, CasResult, Revisioned } from '../history/models.ts'
 import type { LabNode } from '../lab/cluster.ts'

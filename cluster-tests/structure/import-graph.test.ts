@@ -81,6 +81,6 @@ test('the import graph keeps the rules', async (t) => {
     module.dependencies.map((dependency) => `${module.source} → ${dependency.resolved}`),
   )
   t.true(edges.includes('node/heart.ts → consensus/open.ts'))
-  t.true(edges.includes('node/main.ts → node/link.ts'))
-  t.true(edges.some((edge) => edge.startsWith('webui/') && edge.endsWith('node/api/types.ts')))
+  t.true(edges.includes('node/main.ts → node/ipc/link.ts'))
+  t.true(edges.some((edge) => edge.startsWith('webui/') && edge.endsWith('node/api/contract/types.ts')))
 })

@@ -1,7 +1,7 @@
 /**
  * Bugs that other implementations have had, one transcript each, where no file by topic has it already (search for
  * `bug of others`). One kind is not the core's: an applied index that is stored apart from what was applied. Here
- * nothing of that is stored at all: after a start the driver hands snapshot and log on again, see `../feed.test.ts`.
+ * nothing of that is stored at all: after a start the driver hands snapshot and log on again, see `../driver/feed.test.ts`.
  */
 import test from 'ava'
 import { encodeMembership } from '../core/membership.ts'

@@ -15,7 +15,7 @@ import { Buffer } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import { isMembership } from '../core/membership.ts'
 import type { Entry, HardState, SnapshotMeta } from '../core/types.ts'
-import { packEntries, unpackEntries } from '../entries.ts'
+import { packEntries, unpackEntries } from './entries.ts'
 
 /** Everything about the log that changes with a write, except the entries. */
 export interface StateRecord {

@@ -2,7 +2,7 @@
 import { createServer, request } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import test, { type ExecutionContext } from 'ava'
-import type { ConsensusHooks } from '../consensus.ts'
+import type { ConsensusHooks } from '../contract/consensus.ts'
 import { JoinServer } from './join.ts'
 
 const body = JSON.stringify({

@@ -7,7 +7,7 @@ import { request as httpsRequest } from 'node:https'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connect, type DetailedPeerCertificate } from 'node:tls'
 import { isMembership } from '../core/membership.ts'
-import type { ConsensusHooks, JoinRequest, JoinResponse } from '../consensus.ts'
+import type { ConsensusHooks, JoinRequest, JoinResponse } from '../contract/consensus.ts'
 import { parseHostPort } from './address.ts'
 
 const maxRequestBytes = 32 * 1024

@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net'
 import type { WebSocket } from 'ws'
 import type { NodeId } from '../core/types.ts'
-import { commonProtocol, noCommonProtocol, type Versions } from '../versions.ts'
+import { commonProtocol, noCommonProtocol, type Versions } from '../contract/versions.ts'
 import type { Frame, ReceivedFrame } from './wire.ts'
 import { decodeFrame, encodeFrame } from './wire.ts'
 

@@ -11,8 +11,8 @@ import { isIP } from 'node:net'
 import { Packr } from 'msgpackr'
 import type { ClaimMessage, Message, NodeId, Peer, PeerMessage, TimingProfile } from '../core/types.ts'
 import { timings } from '../core/timing.ts'
-import { packEntries, unpackEntries } from '../entries.ts'
-import { maxProductLength, type Versions } from '../versions.ts'
+import { packEntries, unpackEntries } from '../storage/entries.ts'
+import { maxProductLength, type Versions } from '../contract/versions.ts'
 
 /** Largest frame: one entry of the largest size and its envelope. */
 export const maxFrameBytes = 17 * 1024 * 1024

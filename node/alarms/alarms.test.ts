@@ -1,7 +1,7 @@
 /** Two nodes with the same alarms and one receiver: who tells, once, and what happens when the leader changes. */
 import test, { type ExecutionContext } from 'ava'
-import type { ClusterOverview } from '../api/types.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ClusterOverview } from '../api/contract/types.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { validateDocument } from '../config/validate.ts'
 import { ReportReader, ReportWriter } from '../observe/gossip.ts'
 import { entryDetail } from '../state/audit-content.ts'

@@ -1,5 +1,5 @@
 /** One destination of alarms: what it has been told, what it still has to be told, and how that goes. */
-import type { AlarmSettings } from '../config/alarm-schema.ts'
+import type { AlarmSettings } from '../config/schema/alarm.ts'
 import type { Severity } from './catalogue.ts'
 import type { Answer, Deliver } from './connection.ts'
 import { mail } from './mail.ts'

@@ -1,6 +1,6 @@
 /** What of a cluster's state is an alarm. */
 import test from 'ava'
-import type { ClusterOverview } from '../api/types.ts'
+import type { ClusterOverview } from '../api/contract/types.ts'
 import { withoutNftables } from '../../vip/fence/fence.ts'
 import { diskTroubles } from './disk.ts'
 import { findingsOf, isFenceMissing, isForeignClaim, maxFindings } from './findings.ts'

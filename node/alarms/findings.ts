@@ -1,5 +1,5 @@
 /** What is wrong just now, read from the overview of the cluster and from what the nodes say of themselves. Pure. */
-import type { ClusterOverview, DynamicQuorumView, NodeReport, NodeTrouble, NodeView } from '../api/types.ts'
+import type { ClusterOverview, DynamicQuorumView, NodeReport, NodeTrouble, NodeView } from '../api/contract/types.ts'
 import { type Condition, isCondition, type Severity } from './catalogue.ts'
 
 export interface Finding {
@@ -148,7 +148,7 @@ function lookAtClocks(self: string, clocks: ReadonlyMap<string, number>, add: Ad
   }
 }
 
-/** In the words of `vip/rivals.ts`, which has no others for it. */
+/** In the words of `vip/conflict/detection.ts`, which has no others for it. */
 export const isForeignClaim = (error: string): boolean =>
   /another machine, [0-9a-f:]+, has this address|claims this address, too/.test(error)
 /** In those of `vip/fence/fence.ts` and `vip/manager.ts`. */

@@ -1,6 +1,6 @@
 /** Alarms by e-mail: one plain text message, handed to a mail server by nodemailer on a connection of ours, so that it goes only to where a node may call. */
 import { isIPv6, type Socket } from 'node:net'
-import type { AlarmMail } from '../config/alarm-schema.ts'
+import type { AlarmMail } from '../config/schema/alarm.ts'
 import { type Deliver, failed, inShort, onConnection, type Sender, type Way } from './connection.ts'
 import type { Notice } from './notices.ts'
 

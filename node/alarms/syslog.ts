@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { isIP } from 'node:net'
 import { checkHost, ruledLookup } from '../certificates/responder-address.ts'
-import type { AlarmSyslog } from '../config/alarm-schema.ts'
+import type { AlarmSyslog } from '../config/schema/alarm.ts'
 import { type Answer, type Deliver, failed, onConnection, type Sender, type Way } from './connection.ts'
 import { inOneLine, type Notice } from './notices.ts'
 

@@ -1,5 +1,5 @@
 /** An overview of a healthy cluster for the tests of alarms: two nodes, a witness, a VIP, a pool of two. */
-import type { ClusterOverview, MemberView, NodeReport, NodeView, PoolView } from '../api/types.ts'
+import type { ClusterOverview, MemberView, NodeReport, NodeView, PoolView } from '../api/contract/types.ts'
 
 export function reportOf(id: string, more: Partial<NodeReport> = {}): NodeReport {
   return {

@@ -4,11 +4,11 @@
  */
 import { commandLevel } from '../state/level.ts'
 import type { StoredUser, UserRole } from '../state/types.ts'
-import { makeApiToken } from './api-token.ts'
-import { SessionRecord } from './session-record.ts'
-import { SignedSessions, sessionMs } from './signed-session.ts'
-import { call, document, problemOf, putConfig, test, type World } from './test-api.ts'
-import { listRoutes, passwords, storedUser, userNames } from './test-node.ts'
+import { makeApiToken } from './auth/api-token.ts'
+import { SessionRecord } from './auth/session-record.ts'
+import { SignedSessions, sessionMs } from './auth/signed-session.ts'
+import { call, document, problemOf, putConfig, test, type World } from './testing/api.ts'
+import { listRoutes, passwords, storedUser, userNames } from './testing/node.ts'
 
 interface Operation {
   readonly tags?: readonly string[]

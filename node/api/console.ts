@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import fastifyStatic from '@fastify/static'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { problem } from './problems.ts'
+import { problem } from './contract/problems.ts'
 
 /** Registers the files, and answers what no route has: index.html to a browser that opens an address, else 404. */
 export async function addConsole(app: FastifyInstance, directory: string): Promise<void> {

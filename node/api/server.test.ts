@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { connect as connectTls } from 'node:tls'
 import { Validator } from '@seriousme/openapi-schema-validator'
-import { makeCertificate } from '../certificates/test-chain.ts'
-import { request as overSocket } from '../cli/client.ts'
+import { makeCertificate } from '../certificates/testing/chain.ts'
+import { request as overSocket } from '../cli/core/client.ts'
 import { apiLimits, createApi } from './server.ts'
-import { call, document, problemOf, test } from './test-api.ts'
-import { listRoutes } from './test-node.ts'
+import { call, document, problemOf, test } from './testing/api.ts'
+import { listRoutes } from './testing/node.ts'
 
 test('what is not there is a problem, a page, or a file', async (t) => {
   const { api } = t.context

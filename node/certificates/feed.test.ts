@@ -1,13 +1,13 @@
 /** What the proxy gets of the store, when keys of session tickets are made, and what is logged of what expires. */
 import { generateKeyPairSync } from 'node:crypto'
 import test from 'ava'
-import type { Submission, SubmitResult } from '../api/context.ts'
+import type { Submission, SubmitResult } from '../api/core/context.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import type { StoredCertificate, StoredTicketKeys } from '../state/types.ts'
 import { isDescribed } from './describe.ts'
 import { CertificateFeed, type CertificateState } from './feed.ts'
 import { Sealer } from './seal.ts'
-import { dayMs, makeCertificate } from './test-chain.ts'
+import { dayMs, makeCertificate } from './testing/chain.ts'
 import { rotateEveryMs } from './ticket-keys.ts'
 
 const caKey = (): string =>

@@ -5,11 +5,11 @@ import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
-import { readCertificates } from '../cli/certificate-directory.ts'
+import { readCertificates } from '../cli/commands/config/certificate-directory.ts'
 import { derOf } from './facts.ts'
 import { textOfFile } from './file-text.ts'
 import { readCertificate } from './read.ts'
-import { Openssl } from './test-openssl.ts'
+import { Openssl } from './testing/openssl.ts'
 
 const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
 type Content = string | Uint8Array

@@ -4,7 +4,7 @@ import test from 'ava'
 import { validateDocument } from '../config/validate.ts'
 import { hostNamesOf } from './facts.ts'
 import { covers, lostHosts } from './hosts.ts'
-import { makeCertificate } from './test-chain.ts'
+import { makeCertificate } from './testing/chain.ts'
 
 test('a wildcard is one whole label, and the first one', async (t) => {
   const made = await makeCertificate('names', {

@@ -2,7 +2,7 @@
  * Which hosts a certificate is for, as clients compare them (RFC 9525 §6.3), and which ones listeners lose when another takes its
  * place. Pure.
  */
-import type { ConfigurationDocument, Listener } from '../config/schema.ts'
+import type { ConfigurationDocument, Listener } from '../config/schema/document.ts'
 
 /** A host, or a wildcard for many, and where the configuration has it: a JSON pointer. */
 export interface LostHost {

@@ -9,9 +9,9 @@ import { certificatesOf } from './facts.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
 import { checkOcspResponse, ocspFactsOf, ocspRequest, responderOf } from './ocsp.ts'
 import { responderRule, ruledLookup } from './responder-address.ts'
-import { dayMs, makeCertificate, type MadeCertificate } from './test-chain.ts'
-import { Openssl } from './test-openssl.ts'
-import { respond } from './test-responder.ts'
+import { dayMs, makeCertificate, type MadeCertificate } from './testing/chain.ts'
+import { Openssl } from './testing/openssl.ts'
+import { respond } from './testing/responder.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 /** Tests that need the responder. */

@@ -3,7 +3,7 @@
  * their users by it): sealed before it is stored, so that neither
  * revisions, differences and the audit log nor the witness have them in clear. Who sends the sealed text back leaves the secret as it is.
  */
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { type Sealer, sealerOf } from './seal.ts'
 
 const prefix = 'sealed:'

@@ -2,7 +2,7 @@
 import test from 'ava'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { readCertificate } from './read.ts'
-import { Openssl } from './test-openssl.ts'
+import { Openssl } from './testing/openssl.ts'
 
 const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
 const read = (pkcs12: string, passphrase: string) =>

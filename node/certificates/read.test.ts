@@ -8,7 +8,7 @@ import test, { type ExecutionContext } from 'ava'
 import { certificatesOf, factsOf, nextUpdateOf } from './facts.ts'
 import { importCertificate } from './import.ts'
 import { readCertificate, type KeyPairInput, type ReadResult } from './read.ts'
-import { dayMs, makeCertificate, makeRevocations, type KeyType } from './test-chain.ts'
+import { dayMs, makeCertificate, makeRevocations, type KeyType } from './testing/chain.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
 const root = await makeCertificate('Root', { ca: true })

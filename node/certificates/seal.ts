@@ -6,7 +6,7 @@
  * associated data what the ciphertext is: that of one name cannot be put in the place of another's.
  */
 import { createCipheriv, createDecipheriv, createPrivateKey, hkdfSync, randomBytes } from 'node:crypto'
-import { readHeldIfPresent } from '../../consensus/held-files.ts'
+import { readHeldIfPresent } from '../../consensus/storage/held-files.ts'
 
 const formatVersion = 1
 const nonceBytes = 12

@@ -3,22 +3,22 @@ import { mkdtempSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import anyTest, { type TestFn } from 'ava'
-import { releaseOf, TestAgent } from '../../appliance-image/agent/test-agent.ts'
+import { releaseOf, TestAgent } from '../../appliance-image/agent/testing/agent.ts'
 import { memberOf, overviewOf, poolOf } from '../alarms/test-overview.ts'
 import { createApi, type Api } from '../api/server.ts'
-import { passwords, storedUser, TestNode } from '../api/test-node.ts'
-import { makeCertificate } from '../certificates/test-chain.ts'
-import { Openssl } from '../certificates/test-openssl.ts'
+import { passwords, storedUser, TestNode } from '../api/testing/node.ts'
+import { makeCertificate } from '../certificates/testing/chain.ts'
+import { Openssl } from '../certificates/testing/openssl.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
-import { caFingerprint, initCluster } from '../../consensus/identity.ts'
-import { createAuthority } from '../../consensus/certificates.ts'
+import { caFingerprint, initCluster } from '../../consensus/identity/identity.ts'
+import { createAuthority } from '../../consensus/identity/certificates.ts'
 import { signatureOf, signed } from '../drills/signature.ts'
 import { commandLevel } from '../state/level.ts'
-import { request } from './client.ts'
+import { request } from './core/client.ts'
 import { printNames } from './completion/names.ts'
-import { wantsColour } from './process-terminal.ts'
+import { wantsColour } from './core/process-terminal.ts'
 import { runCli } from './program.ts'
-import type { Terminal } from './terminal.ts'
+import type { Terminal } from './core/terminal.ts'
 
 interface World {
   directory: string
@@ -760,7 +760,7 @@ skipIf(test, whyNoPrograms('openssl'))('certificate: put and show warn of an aut
 
 test('certificate: put, list, show and remove; the passphrase is asked for when one is needed', async (t) => {
   const { haechi, node, file } = t.context
-  const { makeCertificate } = await import('../certificates/test-chain.ts')
+  const { makeCertificate } = await import('../certificates/testing/chain.ts')
   const [root, other] = await Promise.all([
     makeCertificate('Root', { ca: true }),
     makeCertificate('Other', { ca: true }),
@@ -824,7 +824,7 @@ test('certificate: put, list, show and remove; the passphrase is asked for when 
 
 test('certificate: a replacement is looked at first, its effects are told, and it is undone', async (t) => {
   const { haechi, node, file } = t.context
-  const { makeCertificate } = await import('../certificates/test-chain.ts')
+  const { makeCertificate } = await import('../certificates/testing/chain.ts')
   const root = await makeCertificate('Root', { ca: true })
   const [web, other] = [
     await makeCertificate('web', { issuer: root, names: ['www.example.org'] }),

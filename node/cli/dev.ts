@@ -10,10 +10,10 @@ import { connect, createServer as createTcpServer } from 'node:net'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { joinCluster } from '../../consensus/identity.ts'
+import { joinCluster } from '../../consensus/identity/identity.ts'
 import { commandLevel } from '../state/level.ts'
-import { request } from './client.ts'
-import { initNode } from './init.ts'
+import { request } from './core/client.ts'
+import { initNode } from './commands/cluster/init.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 

@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import anyTest, { type TestFn } from 'ava'
 import { Secret, TOTP } from 'otpauth'
 import { type Api, createApi } from '../api/server.ts'
-import { passwords, TestNode } from '../api/test-node.ts'
-import type { SecondFactorOffer, SessionInfo } from '../api/types.ts'
-import { joinSecretBegins } from '../join-secret.ts'
+import { passwords, TestNode } from '../api/testing/node.ts'
+import type { SecondFactorOffer, SessionInfo } from '../api/contract/types.ts'
+import { joinSecretBegins } from '../membership/join-secret.ts'
 import { commandLevel } from '../state/level.ts'
 import { runCli } from './program.ts'
-import type { Terminal } from './terminal.ts'
+import type { Terminal } from './core/terminal.ts'
 
 interface World {
   readonly directory: string

@@ -1,5 +1,5 @@
 /** Entry point of the `haechi` command. */
-import { processTerminal } from './process-terminal.ts'
+import { processTerminal } from './core/process-terminal.ts'
 
 // `haechi … | head` is no error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -9,7 +9,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 const words = process.argv.slice(2)
 if (words.length === 1 && words[0] === '--version') {
   // Scripts and health probes ask often; the rest of the program takes longer to load than Node to start.
-  process.stdout.write(`${(await import('../version.ts')).version}\n`)
+  process.stdout.write(`${(await import('../support/version.ts')).version}\n`)
 } else if (words[0] === 'completion' && words[1] === 'names') {
   // What the completion scripts ask for. Somebody waits with a finger on Tab: without the rest of the program it takes a third of the time.
   const { printNames } = await import('./completion/names.ts')

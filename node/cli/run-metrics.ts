@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net'
 import type { HostPort } from '../../consensus/transport/address.ts'
 import type { Log } from '../observe/log.ts'
 import { metricsContentType, metricsText, type MetricsInput } from '../observe/metrics.ts'
-import type { Proxy } from '../proxy/proxy.ts'
+import type { Proxy } from '../proxy/control/proxy.ts'
 import { pemBlocks, type TlsMaterial } from '../proxy/tls/material.ts'
-import { version } from '../version.ts'
+import { version } from '../support/version.ts'
 
 export interface StandaloneState {
   /** 1 for the file as read at the start, and one more for each reload. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { readConfiguration } from './run.ts'
-import { Backend, Client, freePort, until } from '../proxy/test-proxy.ts'
+import { Backend, Client, freePort, until } from '../proxy/testing/proxy.ts'
 
 class Running {
   readonly child: ChildProcess

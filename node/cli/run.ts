@@ -5,20 +5,20 @@
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { HostPort } from '../../consensus/transport/address.ts'
-import { readDocument, withLines, YamlText } from '../api/document.ts'
+import { readDocument, withLines, YamlText } from '../api/core/document.ts'
 import { openPassword } from '../certificates/passwords.ts'
-import { pathProblems } from '../config/route-paths.ts'
-import type { ConfigurationDocument, Problem } from '../config/schema.ts'
+import { pathProblems } from '../config/rules/route-paths.ts'
+import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import { StandaloneDiscovery } from '../discovery/standalone.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../nat/plan.ts'
-import { createProxy } from '../proxy/manager.ts'
+import { createProxy } from '../proxy/control/manager.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
-import { readCertificates, withoutStale, type CertificatesRead } from './certificate-directory.ts'
+import { readCertificates, withoutStale, type CertificatesRead } from './commands/config/certificate-directory.ts'
 import type { StandaloneState } from './run-metrics.ts'
 import { persistenceSecret } from '../sessions/keys.ts'
-import { raiseThisThread } from '../proxy/thread-priority.ts'
+import { raiseThisThread } from '../proxy/worker/thread-priority.ts'
 
 export interface RunOptions {
   readonly file: string
@@ -30,7 +30,7 @@ export interface RunOptions {
   readonly secretFile?: string
   /** Where the programs of script checks are; without it such checks fail. */
   readonly checksDirectory?: string
-  /** Directory of certificates (`certificate-directory.ts`); without it there are none. */
+  /** Directory of certificates (`commands/config/certificate-directory.ts`); without it there are none. */
   readonly certificates?: string
   /** Where `/metrics` and `/health` are served; without it they are not. */
   readonly metricsAddress?: HostPort

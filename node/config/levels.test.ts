@@ -1,8 +1,8 @@
 /** Fields by level: which ones a document has, and that a younger field can be told from an older document. */
 import test from 'ava'
-import type { SchemaNode } from './complete.ts'
+import type { SchemaNode } from './schema/complete.ts'
 import { fieldLevels, newerFields } from './levels.ts'
-import { ConfigurationDocument } from './schema.ts'
+import { ConfigurationDocument } from './schema/document.ts'
 import { validateDocument } from './validate.ts'
 
 /** What keeps a line of `fieldLevels` from working, or an empty text. */

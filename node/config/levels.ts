@@ -2,10 +2,10 @@
  * Since which command level (`../state/level.ts`) a field may be in a document. A version that does not have the field refuses
  * the document, so until all members have it the others must refuse it, too: else the nodes of one cluster differ for good.
  */
-import { pointerToken } from './complete.ts'
-import { isHostName } from './host-name.ts'
-import { isProtocolCheck } from './protocol-check-schema.ts'
-import type { ConfigurationDocument } from './schema.ts'
+import { pointerToken } from './schema/complete.ts'
+import { isHostName } from './values/host-name.ts'
+import { isProtocolCheck } from './schema/protocol-check.ts'
+import type { ConfigurationDocument } from './schema/document.ts'
 
 export interface FieldLevel {
   /** JSON pointer; `[]` stands for every entry of a list: `/pools/[]/name`. */

@@ -1,10 +1,10 @@
 /** The reference in docs/ says what the schema says. */
 import test from 'ava'
 import { readFileSync } from 'node:fs'
-import type { SchemaNode } from './complete.ts'
+import type { SchemaNode } from './schema/complete.ts'
 import { exampleYaml, referenceMarkdown } from './reference.ts'
-import { ConfigurationDocument } from './schema.ts'
-import { parseYaml, toYaml } from './yaml.ts'
+import { ConfigurationDocument } from './schema/document.ts'
+import { parseYaml, toYaml } from './yaml/yaml.ts'
 
 test('docs/reference/configuration.md is up to date (node node/config/reference-cli.ts)', (t) => {
   t.is(readFileSync(new URL('../../docs/reference/configuration.md', import.meta.url), 'utf8'), referenceMarkdown())

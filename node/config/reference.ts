@@ -1,6 +1,6 @@
 /** The reference of the configuration document as Markdown, made from the schema, so that it cannot say anything else. */
-import type { SchemaNode } from './complete.ts'
-import { formatDuration } from './duration.ts'
+import type { SchemaNode } from './schema/complete.ts'
+import { formatDuration } from './values/duration.ts'
 import {
   ConfigurationDocument,
   documentLimits,
@@ -8,9 +8,9 @@ import {
   durationPattern,
   namePattern,
   patternText,
-} from './schema.ts'
+} from './schema/document.ts'
 import { validateDocument } from './validate.ts'
-import { toYaml } from './yaml.ts'
+import { toYaml } from './yaml/yaml.ts'
 
 /** A document that shows every kind of object; the test of this file checks that it is valid. */
 export const exampleYaml = `haechi: 1

@@ -1,6 +1,6 @@
 /** Address ranges and netmasks, as firewalls and block lists write them, turned into prefixes. Pure. */
 import ipaddr from 'ipaddr.js'
-import { readAddress } from './address.ts'
+import { readAddress } from './values/address.ts'
 import { Refusal } from './typed-values.ts'
 
 /** The prefix length of a netmask such as `255.255.255.0`; undefined for anything else. */

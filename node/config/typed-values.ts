@@ -1,6 +1,6 @@
 /** Single values as people type them, in the spelling that the schema has for them. Pure. */
-import { readAddress } from './address.ts'
-import { formatDuration, parseDuration } from './duration.ts'
+import { readAddress } from './values/address.ts'
+import { formatDuration, parseDuration } from './values/duration.ts'
 
 /** A value with more than one meaning, or with none. */
 export class Refusal {

@@ -1,16 +1,16 @@
 /** Configuration as people type it: what is accepted, and what is refused with line and cause. */
 import test from 'ava'
 import fc from 'fast-check'
-import { addressBytes, contains, readNetwork } from './cidr.ts'
+import { addressBytes, contains, readNetwork } from './values/cidr.ts'
 import { newerFields } from './levels.ts'
-import { parsePart } from './merge.ts'
-import { pathProblems } from './route-paths.ts'
-import type { ConfigurationDocument } from './schema.ts'
+import { parsePart } from './change/merge.ts'
+import { pathProblems } from './rules/route-paths.ts'
+import type { ConfigurationDocument } from './schema/document.ts'
 import { typedNetworks } from './typed-networks.ts'
 import { validateInput } from './typed.ts'
 import { validateDocument } from './validate.ts'
-import { updateYaml } from './yaml-update.ts'
-import { parseYaml, readYaml } from './yaml.ts'
+import { updateYaml } from './yaml/yaml-update.ts'
+import { parseYaml, readYaml } from './yaml/yaml.ts'
 
 // Each of these puts its argument on line 2.
 const pool = (fields: string): string => `pools:\n- {name: web, ${fields}}\n`

@@ -2,11 +2,11 @@
 import { Ajv } from 'ajv'
 import test from 'ava'
 import * as fc from 'fast-check'
-import { readAddress } from './address.ts'
-import { readHost } from './host-name.ts'
-import { compile, ProblemList, type SchemaNode } from './complete.ts'
+import { readAddress } from './values/address.ts'
+import { readHost } from './values/host-name.ts'
+import { compile, ProblemList, type SchemaNode } from './schema/complete.ts'
 import { arbitraryDocument, randomness } from './fixture/documents.ts'
-import { ConfigurationDocument } from './schema.ts'
+import { ConfigurationDocument } from './schema/document.ts'
 import { validateDocument, withoutDefaults } from './validate.ts'
 
 const pool = { name: 'web', members: [{ name: 'a', address: '10.0.0.1', port: 80 }] }

@@ -2,11 +2,11 @@
  * From any value to a complete configuration document, or to what is wrong with it. Deterministic and pure: the same code
  * runs in the API, in the CLI and, once more, when a revision is applied on each node.
  */
-import { compile, type Known, ProblemList, type SchemaNode } from './complete.ts'
-import { ConfigurationDocument, type Problem } from './schema.ts'
-import { canonicalText } from './canonical.ts'
-import { same } from './same.ts'
-import { checkSemantics } from './semantics.ts'
+import { compile, type Known, ProblemList, type SchemaNode } from './schema/complete.ts'
+import { ConfigurationDocument, type Problem } from './schema/document.ts'
+import { canonicalText } from './schema/canonical.ts'
+import { same } from './values/same.ts'
+import { checkSemantics } from './rules/semantics.ts'
 
 const reader = compile(ConfigurationDocument as unknown as SchemaNode)
 

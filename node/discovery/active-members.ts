@@ -1,7 +1,7 @@
 /** The expanded document that one node serves. Logs what discovery changes, and tells when to expand again. */
 import { networkInterfaces } from 'node:os'
-import { configuredNameOf } from '../config/host-name.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
+import { configuredNameOf } from '../config/values/host-name.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { HealthMonitor } from '../health/monitor.ts'
 import type { Log } from '../observe/log.ts'
 import type { DiscoveryResults } from '../state/discovery.ts'

@@ -1,8 +1,8 @@
 /** From a member's DNS name to its endpoints: the hosts file, search domains, address families and SRV targets. */
-import { familyOf, kindOf, readAddress } from '../config/address.ts'
-import { discoveryLimits, type Dns } from '../config/dns-schema.ts'
-import { durationMs } from '../config/duration.ts'
-import { isHostName, isServiceName, readHost } from '../config/host-name.ts'
+import { familyOf, kindOf, readAddress } from '../config/values/address.ts'
+import { discoveryLimits, type Dns } from '../config/schema/dns.ts'
+import { durationMs } from '../config/values/duration.ts'
+import { isHostName, isServiceName, readHost } from '../config/values/host-name.ts'
 import type { Endpoint } from '../state/discovery.ts'
 import { DnsClient, type QueryResult } from './dns-client.ts'
 import type { QueryType } from './dns-message.ts'

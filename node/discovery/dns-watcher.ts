@@ -1,8 +1,8 @@
 /** Looks up the DNS names of a document again and again, and publishes each result that differs from the stored one. */
-import { dnsKey, hostNamesOf } from '../config/dns-rules.ts'
-import { defaultDns, type Dns } from '../config/dns-schema.ts'
-import { same } from '../config/same.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
+import { dnsKey, hostNamesOf } from '../config/rules/dns.ts'
+import { defaultDns, type Dns } from '../config/schema/dns.ts'
+import { same } from '../config/values/same.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { maxDiscoveryUpdates, type DiscoveryResults, type DiscoveryUpdate } from '../state/discovery.ts'
 import type { DnsLookup } from './dns-lookup.ts'
 

@@ -1,8 +1,8 @@
 /** From discovery results to members: names, SRV weights, loops, limits, and the overlap of old and new members. */
 import test from 'ava'
 import { findingsOf } from '../alarms/findings.ts'
-import type { ClusterOverview } from '../api/types.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ClusterOverview } from '../api/contract/types.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { validateDocument } from '../config/validate.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import type { DiscoveryResults, Endpoint } from '../state/discovery.ts'

@@ -2,17 +2,17 @@
  * Replaces each member that has a DNS name by one member for each discovered endpoint. The proxy, the health checks and
  * the views see only the result. The same input gives the same names and order on every node. Pure.
  */
-import type { DiscoveryView } from '../api/types.ts'
-import { dnsKey } from '../config/dns-rules.ts'
-import { configuredNameOf, isHostName, serverNameOf } from '../config/host-name.ts'
+import type { DiscoveryView } from '../api/contract/types.ts'
+import { dnsKey } from '../config/rules/dns.ts'
+import { configuredNameOf, isHostName, serverNameOf } from '../config/values/host-name.ts'
 import {
   documentLimits,
   type ConfigurationDocument,
   type ExpandedMember,
   type Member,
   type Pool,
-} from '../config/schema.ts'
-import { sha256Hex } from '../config/sha256.ts'
+} from '../config/schema/document.ts'
+import { sha256Hex } from '../config/values/sha256.ts'
 import type { DiscoveryResults, Endpoint } from '../state/discovery.ts'
 import { loopingMembers } from './loops.ts'
 

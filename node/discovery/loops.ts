@@ -1,8 +1,8 @@
 /** Finds discovered members that would send traffic back into the listener it came from. Pure. */
-import { familyOf, kindOf } from '../config/address.ts'
-import { lastPortOf, transportOf } from '../config/layer4-rules.ts'
-import { poolsOfRoute } from '../config/route-rules.ts'
-import type { ConfigurationDocument, ExpandedMember, Listener } from '../config/schema.ts'
+import { familyOf, kindOf } from '../config/values/address.ts'
+import { lastPortOf, transportOf } from '../config/rules/layer4.ts'
+import { poolsOfRoute } from '../config/rules/route.ts'
+import type { ConfigurationDocument, ExpandedMember, Listener } from '../config/schema/document.ts'
 
 /**
  * The discovered members that lie on a cycle of listeners. Leading to another listener alone is fine.

@@ -1,6 +1,6 @@
 /** Keeps replaced members in service until their successors have passed or failed their first health checks. Pure. */
-import { configuredNameOf } from '../config/host-name.ts'
-import { documentLimits, type ConfigurationDocument, type Pool } from '../config/schema.ts'
+import { configuredNameOf } from '../config/values/host-name.ts'
+import { documentLimits, type ConfigurationDocument, type Pool } from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { maxPoolMembers, statesOf, type Expansion } from './expand.ts'
 

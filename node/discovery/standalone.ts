@@ -1,6 +1,6 @@
 /** Discovery for `haechi run`: this process resolves the names and keeps the results in memory. */
-import { discoveryKeysOf } from '../config/dns-rules.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
+import { discoveryKeysOf } from '../config/rules/dns.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { withUpdates, type DiscoveryResults } from '../state/discovery.ts'
 import { ActiveMembers, type ActiveMembersOptions } from './active-members.ts'
 import { DnsLookup } from './dns-lookup.ts'

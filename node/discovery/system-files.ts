@@ -1,7 +1,7 @@
 /** The machine's hosts file and resolver configuration (hosts(5), resolv.conf(5)), read again when they change. */
 import { readFile, stat } from 'node:fs/promises'
 import { isIP } from 'node:net'
-import { completesWithin } from '../disk-access.ts'
+import { completesWithin } from '../storage/disk-access.ts'
 import type { DnsServer } from './dns-client.ts'
 
 export interface ResolverConfiguration {

@@ -1,8 +1,8 @@
 /** Probes a member once on request. A member with a DNS name is resolved first, and its first address is probed. */
-import { dnsKey } from '../config/dns-rules.ts'
-import { defaultDns } from '../config/dns-schema.ts'
-import { isHostName } from '../config/host-name.ts'
-import type { ConfigurationDocument, Member, Pool } from '../config/schema.ts'
+import { dnsKey } from '../config/rules/dns.ts'
+import { defaultDns } from '../config/schema/dns.ts'
+import { isHostName } from '../config/values/host-name.ts'
+import type { ConfigurationDocument, Member, Pool } from '../config/schema/document.ts'
 import type { ProbeResult } from '../health/probes.ts'
 import type { DnsLookup } from './dns-lookup.ts'
 import { expandDocument } from './expand.ts'

@@ -1,6 +1,6 @@
 /** What the probe asks, and what it takes for a claim: by RFC 826 and RFC 4861, on frames as hosts send them. */
 import test from 'ava'
-import { gratuitousArp, unsolicitedAdvertisement } from '../../vip/announce/frames.ts'
+import { gratuitousArp, unsolicitedAdvertisement } from '../../vip/kernel/frames.ts'
 import { questionsFor } from './neighbour-frames.ts'
 
 const mac = '02:00:00:77:00:11'

@@ -4,9 +4,9 @@
  */
 import { networkInterfaces } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
-import { interfaceFor } from '../../vip/addresses.ts'
-import type { NodeContext } from '../api/context.ts'
-import type { DrillMoment, DrillReport, NodeReport } from '../api/types.ts'
+import { interfaceFor } from '../../vip/kernel/addresses.ts'
+import type { NodeContext } from '../api/core/context.ts'
+import type { DrillMoment, DrillReport, NodeReport } from '../api/contract/types.ts'
 import { ClaimProbe, mayWatchClaims } from './claim-probe.ts'
 import type { RunningDrill } from './record.ts'
 import { RequestProbe } from './request-probe.ts'

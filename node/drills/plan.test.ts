@@ -1,6 +1,6 @@
 /** When a drill must not begin, and who does what in one that may. */
 import test from 'ava'
-import type { ClusterOverview, DrillKind, NodeReport, NodeView } from '../api/types.ts'
+import type { ClusterOverview, DrillKind, NodeReport, NodeView } from '../api/contract/types.ts'
 import { drillKinds, planDrill } from './plan.ts'
 
 const report = (id: string, more: Partial<NodeReport> = {}): NodeReport =>

@@ -1,6 +1,6 @@
 /** Drills as the audit log tells of them: the same on every node, whatever is in the log. */
 import test from 'ava'
-import type { DrillReport } from '../api/types.ts'
+import type { DrillReport } from '../api/contract/types.ts'
 import { entryDetail, inWords } from '../state/audit-content.ts'
 import type { AuditEntry } from '../state/types.ts'
 import { began, DrillRecord, ended, longestMs, strike } from './record.ts'

@@ -2,8 +2,8 @@
  * Plays this node's part in the cluster's drills, as the log calls for it: the observer measures, the holder strikes itself. Both act on entries
  * only when they are news: what is replayed after a start has been done already, by a process that may not have survived it.
  */
-import type { NodeContext } from '../api/context.ts'
-import type { DrillKind, DrillReport } from '../api/types.ts'
+import type { NodeContext } from '../api/core/context.ts'
+import type { DrillKind, DrillReport } from '../api/contract/types.ts'
 import type { Log } from '../observe/log.ts'
 import { entryDetail } from '../state/audit-content.ts'
 import { observe, type Figures } from './observation.ts'

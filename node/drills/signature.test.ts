@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
-import { createAuthority } from '../../consensus/certificates.ts'
+import { createAuthority } from '../../consensus/identity/certificates.ts'
 import { canonicalJson, signatureOf, signed, verifyReport } from './signature.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'haechi-signature-'))

@@ -3,8 +3,8 @@
  * cluster's CA, which every node has and a witness has not; the text that is signed begins with words that no certificate begins with.
  */
 import { createPrivateKey, sign, verify, X509Certificate } from 'node:crypto'
-import { readHeld } from '../../consensus/held-files.ts'
-import { certificateFingerprint } from '../../consensus/identity.ts'
+import { readHeld } from '../../consensus/storage/held-files.ts'
+import { certificateFingerprint } from '../../consensus/identity/identity.ts'
 
 export interface Signature {
   /** PEM: the certificate of the cluster's CA. */

@@ -3,7 +3,7 @@
  * of that, out of its chunks. A text is searched for as it is, a pattern once and in linear time, so that no answer can make the
  * search slow. Pure and incremental.
  */
-import type { Regex } from '../config/regex.ts'
+import type { Regex } from '../config/values/regex.ts'
 import { StatusReader } from './status-line.ts'
 
 export type AnswerResult =

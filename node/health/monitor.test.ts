@@ -1,7 +1,7 @@
 /** The monitor with probes that the test answers, and once with real ones. */
 import test from 'ava'
 import { createServer, type AddressInfo } from 'node:net'
-import type { Pool } from '../config/schema.ts'
+import type { Pool } from '../config/schema/document.ts'
 import { validateDocument } from '../config/validate.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { createHealthMonitor, type HealthMonitor, type HealthMonitorOptions } from './monitor.ts'

@@ -2,10 +2,10 @@
  * The active health checks of a node: probes every member at its interval and says when its health changes. The jitter
  * keeps probes of many members, and of many nodes, from falling into step.
  */
-import { durationMs } from '../config/duration.ts'
-import { patternsOfCheck } from '../config/protocol-check-rules.ts'
-import { regexOf, type Regex } from '../config/regex.ts'
-import type { ExpandedMember, HealthCheck, Member, Pool } from '../config/schema.ts'
+import { durationMs } from '../config/values/duration.ts'
+import { patternsOfCheck } from '../config/rules/protocol-check.ts'
+import { regexOf, type Regex } from '../config/values/regex.ts'
+import type { ExpandedMember, HealthCheck, Member, Pool } from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { bytesOf } from './payload.ts'
 import { createProbe, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'

@@ -4,8 +4,8 @@
  */
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
-import type { ProtocolCheckType } from '../config/protocol-check-schema.ts'
-import type { Regex } from '../config/regex.ts'
+import type { ProtocolCheckType } from '../config/schema/protocol-check.ts'
+import type { Regex } from '../config/values/regex.ts'
 import { AnswerReader, type AnswerResult } from './answer.ts'
 import { beginsWith } from './payload.ts'
 import { probeProtocol } from './protocols/probe.ts'

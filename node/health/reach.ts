@@ -2,8 +2,8 @@
  * Members that this node alone does not reach: its uplink to them, its routes or its address are at fault, not they. Compares the
  * verdicts of its own probes with those of the other nodes. Pure: instants come as arguments, milliseconds.
  */
-import { durationMs } from '../config/duration.ts'
-import type { ConfigurationDocument, Pool } from '../config/schema.ts'
+import { durationMs } from '../config/values/duration.ts'
+import type { ConfigurationDocument, Pool } from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 
 /** One node's verdict on a member. */

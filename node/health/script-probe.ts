@@ -6,7 +6,7 @@ import { setPriority } from 'node:os'
 import { spawn } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileResponds, isStorageStalled } from '../disk-access.ts'
+import { fileResponds, isStorageStalled } from '../storage/disk-access.ts'
 import type { Attempt, ProbeTarget } from './probes.ts'
 
 const atOnce = 8

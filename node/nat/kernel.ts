@@ -10,7 +10,7 @@ import {
   netlinkMessage,
   NLM_F_DUMP,
   NLM_F_REQUEST,
-} from '../../vip/syscalls.ts'
+} from '../../vip/kernel/syscalls.ts'
 import { closes, natTable, type IpVersion } from './ruleset.ts'
 
 /** Never whatever `nft` is first in PATH: this process may be root. */

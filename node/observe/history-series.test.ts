@@ -1,7 +1,7 @@
 import test from 'ava'
 import { tmpdir } from 'node:os'
-import type { ClusterOverview } from '../api/types.ts'
-import { TestNode } from '../api/test-node.ts'
+import type { ClusterOverview } from '../api/contract/types.ts'
+import { TestNode } from '../api/testing/node.ts'
 import { quantities, sampleValues, samplesOf, stepFor } from './history-series.ts'
 
 const rates = {

@@ -2,7 +2,7 @@
  * What the history keeps: a sample a second of the cluster, of this node, and of listeners and pools; and how many samples become one.
  * Pure.
  */
-import type { ClusterOverview, NodeReport } from '../api/types.ts'
+import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
 
 /** How several values become one. Rates: the average, so that the total stays true. What has to be enough for the worst moment: the maximum. */
 type Rollup = 'average' | 'maximum' | 'minimum'

@@ -1,5 +1,5 @@
 import test from 'ava'
-import type { NodeReport } from '../api/types.ts'
+import type { NodeReport } from '../api/contract/types.ts'
 import { escapeLabel, metricsText } from './metrics.ts'
 
 const report: NodeReport = {

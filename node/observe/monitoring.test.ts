@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import { TestNode } from '../api/test-node.ts'
+import { TestNode } from '../api/testing/node.ts'
 import { metricsText } from './metrics.ts'
 import { allocateTraffic, Traffic } from './traffic.ts'
 

@@ -15,9 +15,9 @@ import type {
   PoolView,
   RouteView,
   VipView,
-} from '../api/types.ts'
-import type { ConfigurationDocument, Listener, Member, Pool } from '../config/schema.ts'
-import type { HeartStatus } from '../link.ts'
+} from '../api/contract/types.ts'
+import type { ConfigurationDocument, Listener, Member, Pool } from '../config/schema/document.ts'
+import type { HeartStatus } from '../ipc/link.ts'
 import type { ListenerCounters, MemberCounters, MemberHealth } from './counters.ts'
 import { Rates } from './rates.ts'
 

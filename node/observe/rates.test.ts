@@ -1,5 +1,5 @@
 import test from 'ava'
-import type { NodeReport } from '../api/types.ts'
+import type { NodeReport } from '../api/contract/types.ts'
 import { absentMemberMs, Rates, trafficPoints } from './rates.ts'
 
 function report(id: string, atEpochMs: number, requests: number, more: Partial<NodeReport> = {}): NodeReport {

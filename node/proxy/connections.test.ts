@@ -1,7 +1,7 @@
 /** Clients that treat a connection badly, on real sockets: what they do must cost neither the worker nor its memory. */
 import { connect } from 'node:net'
 import test from 'ava'
-import { Backend, TestProxy, until } from './test-proxy.ts'
+import { Backend, TestProxy, until } from './testing/proxy.ts'
 
 for (const protocol of ['http', 'tcp']) {
   test(`bug: ${protocol}: a client that broke off before it was accepted ended the worker, where members get a PROXY header`, async (t) => {

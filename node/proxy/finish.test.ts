@@ -1,6 +1,6 @@
 /** What clients see of a hand-over that is about to begin. */
 import test from 'ava'
-import { Backend, TestProxy, until } from './test-proxy.ts'
+import { Backend, TestProxy, until } from './testing/proxy.ts'
 
 const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'
 

@@ -1,9 +1,9 @@
 /** What the data plane measures of members for the balancing: by requests, by connections, by failures; and what becomes of it. */
 import test from 'ava'
-import { dynamicFactors, unmeasured } from './balance/weights.ts'
-import { DynamicWeights } from './dynamic-weights.ts'
-import { FakeConnection, FakeProxy } from './fake-transport.ts'
-import { Factor, MemberField } from './shared.ts'
+import { dynamicFactors, unmeasured } from './pool/balance/weights.ts'
+import { DynamicWeights } from './control/dynamic-weights.ts'
+import { FakeConnection, FakeProxy } from './testing/fake-transport.ts'
+import { Factor, MemberField } from './shared/memory.ts'
 import { TcpSession } from './tcp/session.ts'
 
 const get = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'

@@ -1,7 +1,7 @@
 /** Health by live traffic through a real proxy with several workers: what its main thread reports, and what clients get. */
 import test from 'ava'
 import type { Socket } from 'node:net'
-import { Backend, TestProxy, until } from './test-proxy.ts'
+import { Backend, TestProxy, until } from './testing/proxy.ts'
 
 const request = 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'
 

@@ -1,6 +1,6 @@
 /** Routes change under traffic: a real proxy and real connections. */
 import test from 'ava'
-import { Backend, TestProxy } from './test-proxy.ts'
+import { Backend, TestProxy } from './testing/proxy.ts'
 
 test('blue and green are exchanged in one step, and the connections of clients go on', async (t) => {
   const blue = await Backend.answering('blue')

@@ -1,6 +1,6 @@
 /** The parts of the state that grow with use, each with its bound. The bounds are part of the state machine: every node
  *  drops the same entries at the same index. */
-import { sha256Hex } from '../config/sha256.ts'
+import { sha256Hex } from '../config/values/sha256.ts'
 import type { AuditEntry, OutcomeCode } from './types.ts'
 
 export const stateLimits = {

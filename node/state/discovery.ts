@@ -1,9 +1,9 @@
 /**
- * What service discovery has found, by key (`../config/dns-rules.ts`). The results are replicated, so every node has
+ * What service discovery has found, by key (`../config/rules/dns.ts`). The results are replicated, so every node has
  * the same members and keeps them while the source is down. They make no revision and no audit entry. Bounded; pure.
  */
-import { readAddress } from '../config/address.ts'
-import { discoveryLimits } from '../config/dns-schema.ts'
+import { readAddress } from '../config/values/address.ts'
+import { discoveryLimits } from '../config/schema/dns.ts'
 import { Fields } from './fields.ts'
 import { FormatError } from './msgpack.ts'
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import test from 'ava'
 import * as fc from 'fast-check'
 import { arbitraryDocument, randomness } from '../config/fixture/documents.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { ClusterState, encodeCommand } from './state.ts'
 import type { Command, Outcome } from './types.ts'
 

@@ -2,7 +2,7 @@
  * A change of the configuration as the characters in which its canonical text differs from that of the revision before. A document
  * with thousands of members has half a megabyte, and a change of it a few bytes: the log, the network and every node have that much less to do.
  */
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { checkDocument, type CheckResult } from '../config/validate.ts'
 import { applySplice, spliceBetween, type Splice } from './history.ts'
 import type { Command } from './types.ts'

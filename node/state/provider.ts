@@ -1,5 +1,5 @@
 /** Which settings of the identity provider are in force, so that nobody replaces what he has not seen. Pure. */
-import { sha256Hex } from '../config/sha256.ts'
+import { sha256Hex } from '../config/values/sha256.ts'
 import type { StoredProvider } from './types.ts'
 
 /** Of what they are and not of when they were set: it is the same on a node that has them from an older snapshot. 32 hexadecimal digits, or `none`. */

@@ -1,5 +1,5 @@
 /** A revision and its document as readers get them: read on demand, and never changed. */
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { RevisionMeta } from './snapshot.ts'
 import type { Revision } from './types.ts'
 

@@ -2,12 +2,12 @@
  * The replicated state machine. Entries of the log go in, one by one; what the cluster has agreed on comes out. Pure, total
  * and deterministic: the same entries give the same state on every node, byte for byte, whatever is in them.
  */
-import { canonicalText } from '../config/canonical.ts'
-import { diffDocuments } from '../config/diff.ts'
-import { discoveryKeysOf } from '../config/dns-rules.ts'
+import { canonicalText } from '../config/schema/canonical.ts'
+import { diffDocuments } from '../config/change/diff.ts'
+import { discoveryKeysOf } from '../config/rules/dns.ts'
 import { fieldLevels, newerFields, type FieldLevel } from '../config/levels.ts'
-import type { ConfigurationDocument } from '../config/schema.ts'
-import { sha256Hex } from '../config/sha256.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { sha256Hex } from '../config/values/sha256.ts'
 import { checkDocument, validateDocument, type CheckResult, type ValidationResult } from '../config/validate.ts'
 import type { Entry, Membership } from '../../consensus/core/types.ts'
 import { applyApiTokenCommand } from './api-tokens.ts'

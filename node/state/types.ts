@@ -3,7 +3,7 @@
  * `apply` is total and deterministic: same log, same state, byte for byte, on every node; a command that does not fit
  * yields an outcome with a code and changes nothing but the dedupe record.
  */
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { NodeId, Peer } from '../../consensus/core/types.ts'
 import type { DiscoveryUpdate } from './discovery.ts'
 import type { Splice } from './history.ts'
@@ -233,7 +233,7 @@ export interface StoredApiToken {
   /** Never above the owner's. */
   readonly role: UserRole
   readonly readOnly: boolean
-  /** What it may be used for (`node/api/guard.ts`); empty: everything. */
+  /** What it may be used for (`node/api/auth/guard.ts`); empty: everything. */
   readonly topics: readonly string[]
   /** 0: never. */
   readonly expiresEpochMs: number

@@ -2,7 +2,7 @@
  * Taking secrets out of what leaves the cluster for others to look at. Twice: values that the configuration says are secret, or may be, are removed
  * there and wherever else they occur; and whatever looks like a key, a token or a password is removed in any text. Pure.
  */
-import type { ConfigurationDocument } from '../config/schema.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 
 const removed = '[removed]'
 /** Shorter ones occur everywhere by chance. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import type { Peer } from '../../consensus/core/types.ts'
-import { initNode } from '../cli/init.ts'
+import { initNode } from '../cli/commands/cluster/init.ts'
 import { authorizationFor, memberOf, newChallenge } from './member.ts'
 
 test('bug: every second challenge had an underscore too many, and no answer to it counted', async (t) => {

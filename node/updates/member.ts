@@ -17,7 +17,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
 import type { Membership, Peer } from '../../consensus/core/types.ts'
-import { loadCredentials } from '../../consensus/identity.ts'
+import { loadCredentials } from '../../consensus/identity/identity.ts'
 
 const scheme = 'Haechi-Member'
 /** A challenge has to be answered within this time, milliseconds. */

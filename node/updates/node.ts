@@ -1,7 +1,7 @@
 /** Updates of a machine that is a node: its place in the cluster comes from the node itself. Elsewhere than on an appliance it does nothing. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { NodeContext } from '../api/context.ts'
-import { drainOf, drainText } from '../draining.ts'
+import type { NodeContext } from '../api/core/context.ts'
+import { drainOf, drainText } from '../failover/draining.ts'
 import type { Log } from '../observe/log.ts'
 import { hasTurn, updateLevel } from '../state/update-job.ts'
 import { type AgentStatus, askAgent } from './agent.ts'

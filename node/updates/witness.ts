@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path'
 import type { Membership, Peer } from '../../consensus/core/types.ts'
-import { readPlainFile } from '../../consensus/durable-file.ts'
-import { loadIdentity } from '../../consensus/identity.ts'
+import { readPlainFile } from '../../consensus/storage/durable-file.ts'
+import { loadIdentity } from '../../consensus/identity/identity.ts'
 import type { Log } from '../observe/log.ts'
 import type { UpdateJob, UpdateStep } from '../state/update-job.ts'
 import { type AgentStatus, askAgent } from './agent.ts'

@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createVipManager, type VipManagerOptions } from '../manager.ts'
-import type { VipManager, VipSpec, VipState } from '../types.ts'
+import type { VipManager, VipSpec, VipState } from '../kernel/types.ts'
 
 /** A UDP port that nobody has, for the locks of one test. */
 async function freePort(address: string): Promise<number> {

@@ -1,5 +1,5 @@
 /** Closing the fence from another process than the heart: what the child does when its heart has gone. */
-import { Netlink, NETLINK_NETFILTER, refusalIn } from '../syscalls.ts'
+import { Netlink, NETLINK_NETFILTER, refusalIn } from '../kernel/syscalls.ts'
 import { batch } from './nftables.ts'
 import { allFamilies, closeAll, defaultTable } from './ruleset.ts'
 

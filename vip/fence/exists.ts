@@ -1,5 +1,5 @@
 /** Whether a table of nftables stands, whoever made it. */
-import { Netlink, NETLINK_NETFILTER, netlinkMessage, NLM_F_REQUEST, refusalIn } from '../syscalls.ts'
+import { Netlink, NETLINK_NETFILTER, netlinkMessage, NLM_F_REQUEST, refusalIn } from '../kernel/syscalls.ts'
 import { getTable, typeOf, type Family } from './nftables.ts'
 
 /** False without the right to ask. */

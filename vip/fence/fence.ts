@@ -16,7 +16,7 @@ import {
   NLM_F_REQUEST,
   refusalIn,
   SyscallError,
-} from '../syscalls.ts'
+} from '../kernel/syscalls.ts'
 import {
   addElements,
   batch,
@@ -328,7 +328,7 @@ export class Fence {
     return this.#transact(leave(this.#table, addresses, timeoutMs)).code
   }
 
-  /** Changes the elements of the drain's sets (`../drain/rules.ts`). Returns the error code, or empty. */
+  /** Changes the elements of the drain's sets (`../handover/rules.ts`). Returns the error code, or empty. */
   drain(change: (table: string) => readonly NftMessage[]): string {
     return this.#transact(change(this.#table)).code
   }

@@ -2,7 +2,7 @@
  * Detects changes that other programs make to the fence's tables, from the kernel's nftables notifications. It looks
  * only at the table's name, so it covers every chain, rule, set and element.
  */
-import { attributesOf, Netlink, NETLINK_NETFILTER } from '../syscalls.ts'
+import { attributesOf, Netlink, NETLINK_NETFILTER } from '../kernel/syscalls.ts'
 
 /** Bit of NFNLGRP_NFTABLES. */
 const nftablesGroup = 1 << 6

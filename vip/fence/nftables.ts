@@ -14,7 +14,7 @@ import {
   NLM_F_CREATE,
   NLM_F_REQUEST,
   netlinkMessage,
-} from '../syscalls.ts'
+} from '../kernel/syscalls.ts'
 
 const subsystem = 10
 const BATCH_BEGIN = 0x10

@@ -1,7 +1,7 @@
 /** A process that announces a VIP by BIRD on a host of the tests. Each line of standard input is a plan; answered with the state. */
 import { createInterface } from 'node:readline'
-import type { BirdPlan } from '../announce/bird-config.ts'
-import { Bird } from '../announce/bird.ts'
+import type { BirdPlan } from '../bgp/bird-config.ts'
+import { Bird } from '../bgp/bird.ts'
 
 const bird = new Bird({
   directory: process.argv[2]!,

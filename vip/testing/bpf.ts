@@ -1,5 +1,5 @@
 /** A reader of classic BPF, as far as the filters here use it. */
-import type { BpfInstruction } from '../syscalls.ts'
+import type { BpfInstruction } from '../kernel/syscalls.ts'
 
 /** Bytes of the frame that the program lets pass. */
 export function passes(program: readonly BpfInstruction[], frame: Buffer): number {

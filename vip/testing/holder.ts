@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline'
 import { createVipManager } from '../manager.ts'
-import type { DrainPlan, VipSpec } from '../types.ts'
+import type { DrainPlan, VipSpec } from '../kernel/types.ts'
 import type { HolderOptions } from './hosts.ts'
 
 const { vips, members = [], ...fence } = JSON.parse(process.argv[2]!) as HolderOptions

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import type { DrainPlan, VipSpec, VipStatus } from '../types.ts'
+import type { DrainPlan, VipSpec, VipStatus } from '../kernel/types.ts'
 import { whyNoPrograms } from './prerequisites.ts'
 
 /** Only the system's own programs: npm puts node_modules/.bin first in PATH, where an unrelated `nft` may live. */

@@ -5,10 +5,12 @@ import { Button, Center, Loader, Stack, Text } from '@mantine/core'
 import { queries } from './api/queries.ts'
 import { openSession, useSession } from './api/session.ts'
 import { StatusIcon } from './display/Status.tsx'
-import { SignIn } from './pages/SignIn.tsx'
+import { SignIn } from './pages/users/SignIn.tsx'
 import { Shell } from './shell/Shell.tsx'
 
-const ChangePassword = lazy(async () => ({ default: (await import('./pages/ChangePassword.tsx')).ChangePassword }))
+const ChangePassword = lazy(async () => ({
+  default: (await import('./pages/users/ChangePassword.tsx')).ChangePassword,
+}))
 
 export function App() {
   const { t } = useTranslation()

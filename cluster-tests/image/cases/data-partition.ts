@@ -1,7 +1,7 @@
 /** A data partition that is damaged or full: the machine says so, and what can be served is served. */
 import { partition } from '../../../appliance-image/boot/layout.ts'
 import { keyOf } from '../../../appliance-image/menu/menu.ts'
-import type { AlarmsView } from '../../../node/api/types.ts'
+import type { AlarmsView } from '../../../node/api/contract/types.ts'
 import { runCommand } from '../../lab/network.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { ask } from '../api.ts'

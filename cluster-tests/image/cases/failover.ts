@@ -1,5 +1,5 @@
 /** Three machines become a cluster by their seeds, serve, lose the one that holds the VIP, and get it back. */
-import { monotonicMs } from '../../drills/clock.ts'
+import { monotonicMs } from '../../drills/measure/clock.ts'
 import type { Case } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import type { MemberName } from '../plan.ts'

@@ -1,5 +1,5 @@
 /** What hangs is noticed and started anew: the heart, and the system below it. */
-import { monotonicMs } from '../../drills/clock.ts'
+import { monotonicMs } from '../../drills/measure/clock.ts'
 import type { Case } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import { Screen } from '../screen.ts'

@@ -1,5 +1,5 @@
 /** A machine with an empty disk is installed from the medium, by BIOS from a CD and by UEFI from a USB stick, and serves what its seed says. */
-import { monotonicMs } from '../../drills/clock.ts'
+import { monotonicMs } from '../../drills/measure/clock.ts'
 import type { Case, CaseContext } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import { Watch } from '../watch.ts'

@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { UpdateJob } from '../../../node/api/types.ts'
-import { monotonicMs } from '../../drills/clock.ts'
-import { seededRandom } from '../../drills/random.ts'
+import type { UpdateJob } from '../../../node/api/contract/types.ts'
+import { monotonicMs } from '../../drills/measure/clock.ts'
+import { seededRandom } from '../../drills/measure/random.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { releases } from '../bundles.ts'
 import type { Case } from '../case.ts'

@@ -1,7 +1,7 @@
 /** Releases over a cluster: a good one goes from machine to machine under traffic, one that does not come up goes back by itself. */
 import { keyOf } from '../../../appliance-image/menu/menu.ts'
-import type { UpdateBundle } from '../../../node/api/types.ts'
-import { monotonicMs } from '../../drills/clock.ts'
+import type { UpdateBundle } from '../../../node/api/contract/types.ts'
+import { monotonicMs } from '../../drills/measure/clock.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { releases } from '../bundles.ts'
 import type { Case } from '../case.ts'

@@ -1,7 +1,7 @@
 /** The typed client against a running node, and that its types are those of the API. */
 import { readFileSync } from 'node:fs'
-import { pool, test } from '../test-api.ts'
-import { passwords, userNames } from '../test-node.ts'
+import { pool, test } from '../testing/api.ts'
+import { passwords, userNames } from '../testing/node.ts'
 import { haechiClient, nextPage } from './client.ts'
 import { generatedTypes } from './generate.ts'
 import type { components } from './schema.ts'

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import openapiTS, { astToString, type OpenAPI3 } from 'openapi-typescript'
-import { openApiDocument, TestNode } from '../test-node.ts'
+import { openApiDocument, TestNode } from '../testing/node.ts'
 
 const head =
   '/** The API as types. Made from its OpenAPI document: do not edit, run `node node/api/client/generate.ts`. */\n\n'

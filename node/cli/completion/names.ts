@@ -3,9 +3,9 @@
  * gives up soon, and says nothing of what went wrong.
  */
 import { parseArgs } from 'node:util'
-import type { ConfigView, NodeView, RevisionSummary, UserView } from '../../api/types.ts'
-import { connection, type Connection } from '../connection.ts'
-import { Failure, printable, type Terminal } from '../terminal.ts'
+import type { ConfigView, NodeView, RevisionSummary, UserView } from '../../api/contract/types.ts'
+import { connection, type Connection } from '../core/connection.ts'
+import { Failure, printable, type Terminal } from '../core/terminal.ts'
 import type { NameKind } from './tree.ts'
 
 const patienceMs = 1500

@@ -1,6 +1,6 @@
 import test from 'ava'
-import type { ClusterOverview, MemberView, PoolView } from '../../api/types.ts'
-import { textWidth, type Terminal } from '../terminal.ts'
+import type { ClusterOverview, MemberView, PoolView } from '../../api/contract/types.ts'
+import { textWidth, type Terminal } from '../core/terminal.ts'
 import { cut, firstView, frame, type View } from './frame.ts'
 import { pressed } from './top.ts'
 

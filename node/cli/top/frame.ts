@@ -1,6 +1,16 @@
 /** What `haechi top` shows: one screen of lines from one overview. Pure. */
-import type { ClusterOverview, ListenerView, MemberView, NodeView, PoolView } from '../../api/types.ts'
-import { bytes, duration, paint, printable, rate, table, textWidth, type Colour, type Terminal } from '../terminal.ts'
+import type { ClusterOverview, ListenerView, MemberView, NodeView, PoolView } from '../../api/contract/types.ts'
+import {
+  bytes,
+  duration,
+  paint,
+  printable,
+  rate,
+  table,
+  textWidth,
+  type Colour,
+  type Terminal,
+} from '../core/terminal.ts'
 
 export const tables = ['listeners', 'pools', 'members'] as const
 

@@ -1,10 +1,10 @@
 /** `haechi top`: traffic, errors, latency, who holds the VIPs and which members are down, live. */
 import type { Command } from 'commander'
-import type { ClusterOverview } from '../../api/types.ts'
-import { Connection } from '../connection.ts'
+import type { ClusterOverview } from '../../api/contract/types.ts'
+import { Connection } from '../core/connection.ts'
 import type { CommandContext, GlobalOptions } from '../program.ts'
-import type { Screen } from '../screen.ts'
-import { exit, Failure } from '../terminal.ts'
+import type { Screen } from '../core/screen.ts'
+import { exit, Failure } from '../core/terminal.ts'
 import { columnsOf, firstView, frame, tables, type Trouble, type View } from './frame.ts'
 
 const everyMs = 1000

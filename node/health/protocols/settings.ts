@@ -1,8 +1,8 @@
 /** Turns the configured steps and login of a check into what a probe uses. Pure. */
-import { probesTrafficPort } from '../../config/protocol-check-rules.ts'
-import { isProtocolCheck } from '../../config/protocol-check-schema.ts'
-import type { Regex } from '../../config/regex.ts'
-import type { HealthCheck, Member, Pool } from '../../config/schema.ts'
+import { probesTrafficPort } from '../../config/rules/protocol-check.ts'
+import { isProtocolCheck } from '../../config/schema/protocol-check.ts'
+import type { Regex } from '../../config/values/regex.ts'
+import type { HealthCheck, Member, Pool } from '../../config/schema/document.ts'
 import { bytesOf } from '../payload.ts'
 
 export type Role = NonNullable<HealthCheck['role']>

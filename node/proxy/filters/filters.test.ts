@@ -1,11 +1,11 @@
 /** Whom an address counts for. */
 import test from 'ava'
-import { buildAddressSet } from './address-set.ts'
+import { buildAddressSet } from '../shared/address-set.ts'
 import { Filters } from './filters.ts'
-import type { FiltersPlan } from './plan.ts'
-import { allocateRateTable, KeyHash } from './rate-table.ts'
-import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
-import { rateOf } from './token-bucket.ts'
+import type { FiltersPlan } from '../route/filter-plan.ts'
+import { allocateRateTable, KeyHash } from '../shared/rate-table.ts'
+import { allocateSourceConnections, SourceConnections } from '../shared/source-connections.ts'
+import { rateOf } from '../shared/token-bucket.ts'
 
 const nothing: FiltersPlan = {
   allow: [],

@@ -2,14 +2,14 @@
  * What a listener's connections and requests pass through before they cost anything: access lists, connections for each client
  * address, rate limits. One object for each listener and table; where nothing is configured, one flag says so.
  */
-import { inAddressSet, type AddressSetData } from './address-set.ts'
-import { parseAddress } from './address.ts'
-import { equalsIgnoreCase } from '../http/bytes.ts'
-import { fieldStride, type Head } from '../http/head.ts'
-import type { ErrorCode } from '../shared.ts'
-import type { FiltersPlan, RateLimitPlan } from './plan.ts'
-import { RateTable, type KeyHash } from './rate-table.ts'
-import type { SourceConnections } from './source-connections.ts'
+import { inAddressSet, type AddressSetData } from '../shared/address-set.ts'
+import { parseAddress } from '../shared/address.ts'
+import { equalsIgnoreCase } from '../http/message/bytes.ts'
+import { fieldStride, type Head } from '../http/message/head.ts'
+import type { ErrorCode } from '../shared/memory.ts'
+import type { FiltersPlan, RateLimitPlan } from '../route/filter-plan.ts'
+import { RateTable, type KeyHash } from '../shared/rate-table.ts'
+import type { SourceConnections } from '../shared/source-connections.ts'
 
 /** Kinds of keys, so that an address and a header value of the same bytes are not one key. */
 const Kind = { source: 1, header: 2, listener: 3 } as const

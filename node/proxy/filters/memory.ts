@@ -1,7 +1,7 @@
 /** The memory of filters that outlives a change of the document: buckets of rate limits, and address sets that did not change. */
-import { buildAddressSet, type AddressSetData } from './address-set.ts'
-import type { FilterMemory } from './plan.ts'
-import { allocateRateTable } from './rate-table.ts'
+import { buildAddressSet, type AddressSetData } from '../shared/address-set.ts'
+import type { FilterMemory } from '../route/filter-plan.ts'
+import { allocateRateTable } from '../shared/rate-table.ts'
 
 export class KeptFilterMemory implements FilterMemory {
   #tables = new Map<string, SharedArrayBuffer>()

@@ -4,10 +4,10 @@
  * whoever writes the head for the member leaves them out; new ones are appended to the written head.
  */
 import { maxFieldBytes, maxTargetBytes, type RequestNote } from '../../observe/access-line.ts'
-import { ascii } from '../http/bytes.ts'
-import { FieldKind, fieldStride, type Head } from '../http/head.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { fieldNamed } from './filters.ts'
-import type { FiltersPlan } from './plan.ts'
+import type { FiltersPlan } from '../route/filter-plan.ts'
 
 /** At most this much is appended to a head. */
 export const markBytes = 320

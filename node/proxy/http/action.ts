@@ -2,23 +2,23 @@
  * What a route does with the requests that it takes, prepared when the table comes into force: which pool, which answer, what is
  * changed on the way, which timeouts and retries. A request that nothing of this concerns costs a test of a field each.
  */
-import { schedule } from '../balance/schedule.ts'
-import type { PoolRuntime } from '../pool.ts'
+import { schedule } from '../pool/balance/schedule.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
 import type { HeaderEditsPlan, MirrorPlan, RetriesPlan, RoutePlan } from '../route/plan.ts'
 import { RetryBudget } from '../route/retry-budget.ts'
 import type { ListenerPlan } from '../route/table.ts'
-import { ascii } from './bytes.ts'
-import type { Answer } from './errors.ts'
+import { ascii } from './message/bytes.ts'
+import type { Answer } from './message/errors.ts'
 import { mergedEdits, ownAnswerEdits, type HeaderEdits } from './header-edits.ts'
 import { fixedAnswer, Redirection } from './redirect.ts'
 import { ResponseRewriting } from './response-rewrite.ts'
-import { Rewriting } from './rewriting.ts'
-import type { SignedInConnections } from './signed-in.ts'
+import { Rewriting } from './target-rewrite.ts'
+import type { SignedInConnections } from './private-connections.ts'
 
 /** Statuses of an answer are from here to 599. */
 const firstStatus = 500
 
-/** What errors say themselves (`errors.ts`). */
+/** What errors say themselves (`message/errors.ts`). */
 const saidByErrors = ['content-type', 'x-haechi-error', 'cache-control', 'retry-after']
 
 export class Action {

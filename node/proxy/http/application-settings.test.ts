@@ -2,7 +2,7 @@
 import test from 'ava'
 import { newerFields } from '../../config/levels.ts'
 import { validateDocument } from '../../config/validate.ts'
-import { FakeProxy } from '../fake-transport.ts'
+import { FakeProxy } from '../testing/fake-transport.ts'
 
 /** One request and response through a listener with these settings; what the member and the client got. */
 function through(listener, responseFields = '', request = 'GET / HTTP/1.1\r\nHost: www.example.com:8080\r\n\r\n') {

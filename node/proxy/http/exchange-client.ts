@@ -1,5 +1,5 @@
 /** What an exchange and the connection of its client know of each other. */
-import type { ErrorCode } from '../shared.ts'
+import type { ErrorCode } from '../shared/memory.ts'
 import type { Connection } from '../transport/transport.ts'
 
 /** Where an exchange is. `none`: there is none. */

@@ -3,13 +3,13 @@
  * and ends with one `finish`, whatever becomes of it.
  */
 import { RequestNote } from '../../observe/access-line.ts'
-import type { Observer } from '../filters/observer.ts'
+import type { Observer } from '../telemetry/observer.ts'
 import { noteRequest } from '../filters/request-id.ts'
-import type { PoolRuntime } from '../pool.ts'
-import type { ListenerRuntime } from '../runtime.ts'
-import type { ErrorCode } from '../shared.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import type { ListenerRuntime } from '../runtime/runtime.ts'
+import type { ErrorCode } from '../shared/memory.ts'
 import type { ExchangeClient } from './exchange-client.ts'
-import type { Head } from './head.ts'
+import type { Head } from './message/head.ts'
 
 /** Notes of this thread that no request has now: a connection that serves one request makes none of its own. */
 const spareNotes: RequestNote[] = []

@@ -6,7 +6,7 @@
  * Replay a failure: SEED=n ava node/proxy/http/exchange.test.ts
  */
 import test from 'ava'
-import { FakeProxy, type FakeConnection } from '../fake-transport.ts'
+import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
 
 const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
 const runs = process.env['SEED'] === undefined ? 400 : 1

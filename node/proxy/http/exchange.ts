@@ -4,14 +4,14 @@
  * to one client's connection, which uses it for one request after the other.
  */
 import { statusClass } from '../../observe/traffic.ts'
-import { ListenerField, MemberField, type ErrorCode } from '../shared.ts'
-import { SlowPeer } from '../slow-peer.ts'
+import { ListenerField, MemberField, type ErrorCode } from '../shared/memory.ts'
+import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection } from '../transport/transport.ts'
-import { Body, Framing, framingOfAnswer, isKept } from './body.ts'
-import { ascii } from './bytes.ts'
+import { Body, Framing, framingOfAnswer, isKept } from '../http1/body.ts'
+import { ascii } from './message/bytes.ts'
 import { Phase } from './exchange-client.ts'
 import { ExchangeRequest } from './exchange-request.ts'
-import { isIdempotent, type Head } from './head.ts'
+import { isIdempotent, type Head } from './message/head.ts'
 import { nameMember } from './member-question.ts'
 import { writeResponseHead } from './rewrite.ts'
 

@@ -1,7 +1,7 @@
 /** What attackers and the largest sizes do to routes and their actions, on fakes. */
 import test from 'ava'
-import { FakeProxy, type FakeConnection } from '../fake-transport.ts'
-import { ListenerField } from '../shared.ts'
+import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
+import { ListenerField } from '../shared/memory.ts'
 import { Redirection } from './redirect.ts'
 import { Action } from './action.ts'
 

@@ -1,12 +1,12 @@
 /** The head of a request as it goes to a member, with all that a route and the listener change in it; kept until its answer begins, in case it has to be sent again. */
-import type { Observer } from '../filters/observer.ts'
+import type { Observer } from '../telemetry/observer.ts'
 import { markBytes } from '../filters/request-id.ts'
-import type { ListenerRuntime, Runtime } from '../runtime.ts'
+import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { Action } from './action.ts'
 import type { ExchangeClient } from './exchange-client.ts'
-import type { Head } from './head.ts'
+import type { Head } from './message/head.ts'
 import { headRoomBytes, writeRequestHead } from './rewrite.ts'
-import { normalTarget } from './rewriting.ts'
+import { normalTarget } from './target-rewrite.ts'
 import type { RequestVariables } from './variables.ts'
 
 /** What nearly every head has room in. Buffers of this size go from exchange to exchange, of whatever connection. */

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { FakeProxy } from '../fake-transport.ts'
+import { FakeProxy } from '../testing/fake-transport.ts'
 
 /** What the member got and what the client got. */
 function pass(

@@ -3,8 +3,8 @@
  * make (`memberQuestion` in ../../sessions/keys.ts); the answer then names pool and member. Nobody else is told, and no member gets the question.
  */
 import { timingSafeEqual } from 'node:crypto'
-import { ascii } from './bytes.ts'
-import { fieldStride, type Head } from './head.ts'
+import { ascii } from './message/bytes.ts'
+import { fieldStride, type Head } from './message/head.ts'
 
 const name = ascii('X-Haechi-Member: ')
 

@@ -1,7 +1,7 @@
 /** Copies of requests are traffic like any other to the pool that gets them, and there are none of requests that got no place. */
 import test from 'ava'
-import { FakeProxy, type FakeConnection } from '../fake-transport.ts'
-import { ListenerField } from '../shared.ts'
+import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
+import { ListenerField } from '../shared/memory.ts'
 
 const request = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: a.example\r\n\r\n`
 const answer = (status: string): string => `HTTP/1.1 ${status}\r\nContent-Length: 0\r\n\r\n`

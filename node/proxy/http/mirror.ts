@@ -3,15 +3,15 @@
  * end and thrown away, and when too many are under way a copy is not made. To the shadow pool they are traffic like any other: its
  * maintenance and circuit breaker hold for them, and what becomes of them counts for the health of its members.
  */
-import { MemberField } from '../shared.ts'
-import type { PoolRuntime } from '../pool.ts'
-import { noEntry, Roster } from '../roster.ts'
-import type { Runtime, Timed } from '../runtime.ts'
+import { MemberField } from '../shared/memory.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import { noEntry, Roster } from '../shared/linked-list.ts'
+import type { Runtime, Timed } from '../runtime/runtime.ts'
 import { proxyHeader } from '../tcp/proxy-protocol.ts'
-import { AnswerReader } from './answer-reader.ts'
-import { Body, Framing, framingOfAnswer, isKept } from './body.ts'
-import { Head } from './head.ts'
-import type { MemberConnection, MemberPool, MemberUser } from './member.ts'
+import { AnswerReader } from '../http1/response-reader.ts'
+import { Body, Framing, framingOfAnswer, isKept } from '../http1/body.ts'
+import { Head } from './message/head.ts'
+import type { MemberConnection, MemberPool, MemberUser } from '../http1/member.ts'
 
 /** Copies under way at once on one worker. */
 export const maxCopies = 64

@@ -1,7 +1,7 @@
 /** What real servers need of a proxy: private signed-in connections, safe reuse, no Via, and sloppy responses delivered. */
 import test from 'ava'
-import { FakeProxy } from '../fake-transport.ts'
-import { ListenerField } from '../shared.ts'
+import { FakeProxy } from '../testing/fake-transport.ts'
+import { ListenerField } from '../shared/memory.ts'
 
 const get = (fields = '', path = '/') => `GET ${path} HTTP/1.1\r\nHost: a\r\n${fields}\r\n`
 const post = 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi'

@@ -2,10 +2,10 @@
 import { nameEnd, type Matcher } from '../route/matcher.ts'
 import { pathEndOf } from '../route/path.ts'
 import type { RedirectPlan, RespondPlan } from '../route/plan.ts'
-import { ascii } from './bytes.ts'
-import type { Answer } from './errors.ts'
-import type { Head } from './head.ts'
-import { reasonPhrase } from './reason-phrases.ts'
+import { ascii } from './message/bytes.ts'
+import type { Answer } from './message/errors.ts'
+import type { Head } from './message/head.ts'
+import { reasonPhrase } from './message/reason-phrases.ts'
 
 const slash = 0x2f
 

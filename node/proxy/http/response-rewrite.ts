@@ -2,9 +2,9 @@
  * Rewrites the redirects and cookies of a member's response, as nginx's `proxy_redirect` and `proxy_cookie_*` do. The
  * affected fields are marked as dropped in the parsed head and appended in their new form.
  */
-import type { RewriteResponse } from '../../config/http-schema.ts'
-import { ascii, copy, equalsIgnoreCase, find, put } from './bytes.ts'
-import { FieldKind, fieldStride, type Head } from './head.ts'
+import type { RewriteResponse } from '../../config/schema/http.ts'
+import { ascii, copy, equalsIgnoreCase, find, put } from './message/bytes.ts'
+import { FieldKind, fieldStride, type Head } from './message/head.ts'
 import { ByteTemplate, type RequestVariables } from './variables.ts'
 
 const SEMICOLON = 0x3b

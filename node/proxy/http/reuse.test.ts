@@ -3,7 +3,7 @@
  * another, nor another's member. Clients, members and the kernel do things at random here; each request names itself in every part.
  */
 import test from 'ava'
-import { FakeProxy, type FakeConnection } from '../fake-transport.ts'
+import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
 
 const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
 

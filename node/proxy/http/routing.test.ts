@@ -1,7 +1,7 @@
 /** What routes do with requests, on fakes: rewrites, redirects, fixed responses, weighted pools, copies, timeouts and retries. */
 import test from 'ava'
-import { FakeProxy, type FakeConnection } from '../fake-transport.ts'
-import { ListenerField } from '../shared.ts'
+import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
+import { ListenerField } from '../shared/memory.ts'
 
 const request = (path: string, more = '', method = 'GET'): string =>
   `${method} ${path} HTTP/1.1\r\nHost: a.example\r\n${more}\r\n`

@@ -7,7 +7,7 @@
  */
 import type { Socket } from 'node:net'
 import test, { type ExecutionContext } from 'ava'
-import { Backend, type Client, TestProxy, until } from '../test-proxy.ts'
+import { Backend, type Client, TestProxy, until } from '../testing/proxy.ts'
 
 const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
 const splitsPerCase = 3

@@ -1,10 +1,10 @@
-/** The values of a request's variables (`../../config/variables.ts`), and templates that write them as bytes. */
-import { parseTemplate, type VariableName } from '../../config/variables.ts'
+/** The values of a request's variables (`../../config/values/variables.ts`), and templates that write them as bytes. */
+import { parseTemplate, type VariableName } from '../../config/values/variables.ts'
 import type { RequestMarks } from '../filters/request-id.ts'
 import { nameEnd } from '../route/matcher.ts'
-import { ascii, copy, put } from './bytes.ts'
+import { ascii, copy, put } from './message/bytes.ts'
 import type { ExchangeClient } from './exchange-client.ts'
-import type { Head } from './head.ts'
+import type { Head } from './message/head.ts'
 
 /** No value is longer: a DNS name with a trailing dot and a port. A longer Host counts as empty. */
 const maxValueBytes = 260

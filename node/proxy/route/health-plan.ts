@@ -1,8 +1,8 @@
 /** What the workers and the main thread need of a pool's health settings. Pure. */
-import { durationMs } from '../../config/duration.ts'
-import { defaultFailures } from '../../config/health-schema.ts'
-import { checksRole } from '../../config/protocol-check-rules.ts'
-import type { Maintenance, Pool } from '../../config/schema.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import { defaultFailures } from '../../config/schema/health.ts'
+import { checksRole } from '../../config/rules/protocol-check.ts'
+import type { Maintenance, Pool } from '../../config/schema/document.ts'
 import type { CircuitLimits } from '../../health/circuit.ts'
 import type { EjectionPolicy, ErrorRate } from '../../health/ejection.ts'
 

@@ -1,8 +1,8 @@
 /** What a listener's plan says of layer 4. Pure. */
-import { durationMs } from '../../config/duration.ts'
-import { defaultListenerDrain, defaultUdpTimeout } from '../../config/layer4-schema.ts'
-import type { Listener } from '../../config/schema.ts'
-import { buildAddressSet, type AddressSetData } from '../filters/address-set.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import { defaultListenerDrain, defaultUdpTimeout } from '../../config/schema/layer4.ts'
+import type { Listener } from '../../config/schema/document.ts'
+import { buildAddressSet, type AddressSetData } from '../shared/address-set.ts'
 
 export interface Layer4Plan {
   /** Members are reached at the port that the client connected to. */

@@ -1,7 +1,7 @@
 /** The choice of a route: a listener's routes, prepared for matching on the bytes of a request head. No platform, no clock. */
-import { addressBytes, contains, type Network } from '../../config/cidr.ts'
-import { regexOf, type Regex } from '../../config/regex.ts'
-import { maxTargetBytes, Method, type Head } from '../http/head.ts'
+import { addressBytes, contains, type Network } from '../../config/values/cidr.ts'
+import { regexOf, type Regex } from '../../config/values/regex.ts'
+import { maxTargetBytes, Method, type Head } from '../http/message/head.ts'
 import { generousMatch, generousPrefix, isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { RoutePlan } from './plan.ts'
 import { same, ValueRules } from './rules.ts'

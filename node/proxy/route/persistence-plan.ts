@@ -1,6 +1,6 @@
 /** Persistence of a pool as the workers need it. Pure. */
-import { durationMs } from '../../config/duration.ts'
-import type { Pool } from '../../config/schema.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import type { Pool } from '../../config/schema/document.ts'
 
 export interface PersistencePlan {
   readonly type: 'cookie' | 'app-cookie' | 'source' | 'header'

@@ -1,10 +1,10 @@
 /** A route of the document as the workers need it: plain data, names resolved, durations in milliseconds. Pure. */
-import { readNetwork, type Network } from '../../config/cidr.ts'
-import { Priority } from '../filters/plan.ts'
-import { durationMs } from '../../config/duration.ts'
-import type { RewriteResponse } from '../../config/http-schema.ts'
-import { withoutSlash } from '../../config/redirect-rules.ts'
-import type { HeaderEdits, Redirect, Route, ValueRule } from '../../config/route-schema.ts'
+import { readNetwork, type Network } from '../../config/values/cidr.ts'
+import { Priority } from './filter-plan.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import type { RewriteResponse } from '../../config/schema/http.ts'
+import { withoutSlash } from '../../config/rules/redirect.ts'
+import type { HeaderEdits, Redirect, Route, ValueRule } from '../../config/schema/route.ts'
 
 export interface RoutePlan {
   readonly name: string

@@ -1,7 +1,7 @@
 /** Rules about values of a request: header fields, cookies, query parameters; prepared once, tested on bytes in place. Pure. */
-import { regexOf, type Regex } from '../../config/regex.ts'
-import { equalsIgnoreCase } from '../http/bytes.ts'
-import { fieldStride, type Head } from '../http/head.ts'
+import { regexOf, type Regex } from '../../config/values/regex.ts'
+import { equalsIgnoreCase } from '../http/message/bytes.ts'
+import { fieldStride, type Head } from '../http/message/head.ts'
 import { escapedByte } from './path.ts'
 import type { ValueRulePlan } from './plan.ts'
 

@@ -2,13 +2,13 @@
  * The RouteTable: what the workers need of a configuration document, as immutable plain data that can be posted to them. The
  * choice of a route is in `matcher.ts`. Pure.
  */
-import type { Balance, HashOn } from '../../config/balance-schema.ts'
-import type { ConfigurationDocument, ExpandedMember, Pool } from '../../config/schema.ts'
-import type { ErrorPage, RewriteResponse } from '../../config/http-schema.ts'
-import { durationMs } from '../../config/duration.ts'
+import type { Balance, HashOn } from '../../config/schema/balance.ts'
+import type { ConfigurationDocument, ExpandedMember, Pool } from '../../config/schema/document.ts'
+import type { ErrorPage, RewriteResponse } from '../../config/schema/http.ts'
+import { durationMs } from '../../config/values/duration.ts'
 import { healthPlan, type HealthPlan } from './health-plan.ts'
 import { persistencePlan, type PersistencePlan } from './persistence-plan.ts'
-import { filtersOf, queueOf, type FilterMemory, type FiltersPlan, type QueuePlan } from '../filters/plan.ts'
+import { filtersOf, queueOf, type FilterMemory, type FiltersPlan, type QueuePlan } from './filter-plan.ts'
 import { layer4Of, proxyVersionOf, type Layer4Plan } from './layer4.ts'
 import { listenerTlsOf, memberTlsOf, type ListenerTlsPlan, type PoolTlsPlan } from './tls-plan.ts'
 import { headerEditsOf, routePlanOf, type HeaderEditsPlan, type RoutePlan } from './plan.ts'

@@ -1,6 +1,6 @@
 /** TLS of listeners and pools as the workers need it. Certificates are named only: the material comes on its own way. Pure. */
-import type { Listener, Pool } from '../../config/schema.ts'
-import { durationMs } from '../../config/duration.ts'
+import type { Listener, Pool } from '../../config/schema/document.ts'
+import { durationMs } from '../../config/values/duration.ts'
 
 export interface ListenerTlsPlan {
   readonly certificates: readonly string[]

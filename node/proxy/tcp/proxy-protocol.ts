@@ -3,7 +3,7 @@
  * before a proxy. Reads in place and strictly, writes both. Pure. Source: haproxy.org, doc/proxy-protocol.txt (2020/03/05).
  */
 import ipaddr from 'ipaddr.js'
-import { parseAddress } from '../filters/address.ts'
+import { parseAddress } from '../shared/address.ts'
 import type { Endpoints } from '../transport/transport.ts'
 
 /** The longest line of version 1, with CRLF (§2.1). */

@@ -1,7 +1,7 @@
 /** TCP sessions and tunnels on fakes: orders of events that real sockets show only by luck. Most were bugs once. */
 import test from 'ava'
-import { FakeConnection, FakeProxy } from '../fake-transport.ts'
-import { MemberField } from '../shared.ts'
+import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
+import { MemberField } from '../shared/memory.ts'
 import { TcpSession } from './session.ts'
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

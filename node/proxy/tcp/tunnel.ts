@@ -2,10 +2,10 @@
  * Bytes both ways between two connections, with half-close and backpressure: TCP listeners, and HTTP connections after a
  * switch of protocols. Ends after a silence in both directions.
  */
-import { ListenerField } from '../shared.ts'
-import { noEntry } from '../roster.ts'
-import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
-import { SlowPeer } from '../slow-peer.ts'
+import { ListenerField } from '../shared/memory.ts'
+import { noEntry } from '../shared/linked-list.ts'
+import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
+import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 
 /** Why it ended before both sides did; empty: they did, or one closed in order. */

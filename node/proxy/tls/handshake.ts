@@ -1,7 +1,7 @@
 /** An accepted connection until its TLS handshake is done: bounded in number and time, and counted when it fails. */
-import { noEntry } from '../roster.ts'
-import type { ListenerRuntime, Runtime, Timed } from '../runtime.ts'
-import type { ErrorCode } from '../shared.ts'
+import { noEntry } from '../shared/linked-list.ts'
+import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
+import type { ErrorCode } from '../shared/memory.ts'
 import type { Connection } from '../transport/transport.ts'
 
 /** A client that has had so long for its handshake may lose its place to another one, milliseconds. */

@@ -4,8 +4,8 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
-import { FakeConnection, FakeProxy } from '../fake-transport.ts'
-import { Backend, TestProxy, until } from '../test-proxy.ts'
+import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
+import { Backend, TestProxy, until } from '../testing/proxy.ts'
 import { Passthrough } from './passthrough.ts'
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

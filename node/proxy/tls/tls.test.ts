@@ -3,10 +3,10 @@ import { connect as connectPlain } from 'node:net'
 import type { Worker } from 'node:worker_threads'
 import { connect, type ConnectionOptions } from 'node:tls'
 import ava from 'ava'
-import { Backend, TestProxy, until } from '../test-proxy.ts'
+import { Backend, TestProxy, until } from '../testing/proxy.ts'
 import type { KeyPairMaterial, TlsMaterial } from './material.ts'
-import { TestAuthority } from './test-certificates.ts'
-import { authority, materialOf, pairs, TlsClient } from './test-tls.ts'
+import { TestAuthority } from '../testing/certificates.ts'
+import { authority, materialOf, pairs, TlsClient } from '../testing/tls.ts'
 
 // One after the other: each starts workers, and some look at deadlines.
 const test = ava.serial

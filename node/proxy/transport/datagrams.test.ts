@@ -1,6 +1,6 @@
 /** What every implementation of the seam for datagrams does. */
 import test from 'ava'
-import { freePort, isOpen, until } from '../test-proxy.ts'
+import { freePort, isOpen, until } from '../testing/proxy.ts'
 import {
   createNodeDatagrams,
   type DatagramOwner,
@@ -9,7 +9,7 @@ import {
   type DatagramTransport,
 } from './datagrams.ts'
 import { createRingDatagrams } from './uring-datagrams.ts'
-import { skipIf, whyNoIpv6 } from '../test-prerequisites.ts'
+import { skipIf, whyNoIpv6 } from '../testing/prerequisites.ts'
 
 class Recorder implements DatagramOwner {
   readonly got: Buffer[] = []

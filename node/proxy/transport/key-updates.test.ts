@@ -5,13 +5,13 @@ import { connect as connectPlain } from 'node:net'
 import { Duplex } from 'node:stream'
 import { connect as connectTls, createSecureContext } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
-import { freePort, until } from '../test-proxy.ts'
-import { TestAuthority } from '../tls/test-certificates.ts'
+import { freePort, until } from '../testing/proxy.ts'
+import { TestAuthority } from '../testing/certificates.ts'
 import { chooseTransport } from './choose.ts'
-import { Recorder } from './contract.ts'
+import { Recorder } from '../testing/transport-contract.ts'
 import { offendersInTurn } from './key-updates.ts'
 import type { Transport } from './transport.ts'
-import { skipIf } from '../test-prerequisites.ts'
+import { skipIf } from '../testing/prerequisites.ts'
 
 const authority = await TestAuthority.create('key updates')
 const pair = await authority.issue('server', ['server.test'])

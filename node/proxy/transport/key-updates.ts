@@ -6,8 +6,8 @@
  * peers at once would be a worker that hangs, so only a few have their turn before timers and plain connections have theirs.
  */
 import type { TLSSocket } from 'node:tls'
-import { takeToken, type Rate } from '../filters/token-bucket.ts'
-import { Roster } from '../roster.ts'
+import { takeToken, type Rate } from '../shared/token-bucket.ts'
+import { Roster } from '../shared/linked-list.ts'
 
 /** Of a connection, the peer's and our answers together. */
 const keyUpdates: Rate = { burst: 32, intervalMs: 1000 }

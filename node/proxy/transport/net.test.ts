@@ -1,8 +1,8 @@
 /** The transport on `node:net`: the contract, plain and inside TLS. */
 import { connect as connectPlain, createServer as createPlainServer, type AddressInfo } from 'node:net'
 import test from 'ava'
-import { contract, plain } from './contract.ts'
-import { insideTls } from './contract-tls.ts'
+import { contract, plain } from '../testing/transport-contract.ts'
+import { insideTls } from '../testing/transport-contract-tls.ts'
 import { createNetTransport } from './net.ts'
 import { readInto } from './reading.ts'
 

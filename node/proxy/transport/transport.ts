@@ -1,6 +1,6 @@
 /**
  * The seam to the kernel: connections and bytes, plain or inside TLS. Protocol code is written once against it; `net.ts` is the
- * implementation on `node:net` (with `tls.ts` on `node:tls`), others may follow. `contract.ts` is the suite that each of them passes.
+ * implementation on `node:net` (with `tls.ts` on `node:tls`), others may follow. `../testing/transport-contract.ts` is the suite that each of them passes.
  */
 import type { SecureContext } from 'node:tls'
 

@@ -19,13 +19,13 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
 import koffi from 'koffi'
-import { Backend, freePort, TestProxy, until } from '../test-proxy.ts'
-import { connectNarrow, contract, narrow, plain, setOption, type Variant } from './contract.ts'
-import { insideTls } from './contract-tls.ts'
+import { Backend, freePort, TestProxy, until } from '../testing/proxy.ts'
+import { connectNarrow, contract, narrow, plain, setOption, type Variant } from '../testing/transport-contract.ts'
+import { insideTls } from '../testing/transport-contract-tls.ts'
 import type { Connection, ConnectionOwner, DescriptorCount } from './transport.ts'
 import { largeBlocks, Op, Ring, threadRing, type RingUser } from './uring/ring.ts'
 import { createRingTransport } from './uring.ts'
-import { skipIf } from '../test-prerequisites.ts'
+import { skipIf } from '../testing/prerequisites.ts'
 
 let missing = ''
 try {
@@ -698,7 +698,7 @@ withCompiler(
         `
     import koffi from 'koffi'
     const [{ insideTls }, { createRingTransport }, { Op, threadRing }, { freePort, until }] =
-      await Promise.all(['contract-tls.ts', 'uring.ts', 'uring/ring.ts', '../test-proxy.ts'].map((name) => import(new URL(name, '${import.meta.url}'))))
+      await Promise.all(['../testing/transport-contract-tls.ts', 'uring.ts', 'uring/ring.ts', '../testing/proxy.ts'].map((name) => import(new URL(name, '${import.meta.url}'))))
     const refuse = koffi.load('${library}').func('void refuse(int)')
     const variant = insideTls('TLSv1.3')
     const ring = threadRing()

@@ -3,7 +3,7 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
-import { freePort, isOpen, until } from '../test-proxy.ts'
+import { freePort, isOpen, until } from '../testing/proxy.ts'
 import { bindWildcard } from './datagrams.ts'
 
 const echo = `

@@ -5,10 +5,10 @@
  * At its limit of sessions a listener refuses new ones: those that there are keep what they have, whoever floods.
  */
 import { uncounted } from '../filters/filters.ts'
-import { ListenerField } from '../shared.ts'
-import type { PoolRuntime } from '../pool.ts'
-import { noEntry } from '../roster.ts'
-import { sameMember, type ListenerRuntime, type Runtime, type Timed } from '../runtime.ts'
+import { ListenerField } from '../shared/memory.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import { noEntry } from '../shared/linked-list.ts'
+import { sameMember, type ListenerRuntime, type Runtime, type Timed } from '../runtime/runtime.ts'
 import {
   isDropped,
   type DatagramOwner,

@@ -1,10 +1,10 @@
 /** One client address and port of a UDP listener: its datagrams go to one member, whose answers go back. */
-import { ascii } from '../http/bytes.ts'
-import { chooseFor, type Stick } from '../persistence.ts'
-import { SessionFacts } from '../filters/observer.ts'
-import type { PoolRuntime } from '../pool.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { chooseFor, type Stick } from '../pool/persistence.ts'
+import { SessionFacts } from '../telemetry/observer.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
 import type { MemberPlan } from '../route/table.ts'
-import { MemberField } from '../shared.ts'
+import { MemberField } from '../shared/memory.ts'
 import { isDropped, type DatagramOwner, type DatagramPeer, type DatagramSocket } from '../transport/datagrams.ts'
 import type { UdpPort } from './port.ts'
 

@@ -1,8 +1,8 @@
 /** UDP listeners with real sockets on loopback. */
 import { createSocket, type Socket } from 'node:dgram'
 import ava from 'ava'
-import { TestProxy, until } from '../test-proxy.ts'
-import { skipIf, whyNoIpv6 } from '../test-prerequisites.ts'
+import { TestProxy, until } from '../testing/proxy.ts'
+import { skipIf, whyNoIpv6 } from '../testing/prerequisites.ts'
 
 const test = ava.serial
 const front = '127.15.1.1'

@@ -1,5 +1,5 @@
 /** One place that talks HTTP to this node: base path, CSRF header, problem documents, time limit. */
-import type { ApiProblem } from '../../../node/api/types.ts'
+import type { ApiProblem } from '../../../node/api/contract/types.ts'
 
 const base = '/api/v1'
 /** Longest wait for an answer, milliseconds. A change may need an election first. */

@@ -3,7 +3,7 @@
  * itself; while it is down the console says so and falls back to asking (see queries.ts).
  */
 import { useSyncExternalStore } from 'react'
-import type { LiveMessage, LiveNotice } from '../../../node/api/types.ts'
+import type { LiveMessage, LiveNotice } from '../../../node/api/contract/types.ts'
 
 export interface LiveState {
   readonly phase: 'connecting' | 'live' | 'lost'

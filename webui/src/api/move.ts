@@ -2,7 +2,12 @@
  * When the node behind this page is gone, the page goes on at the console of another one: with the same session, by a pass that the node
  * has given for that, at the same place, and with the draft. Everything that is needed for it is here before: nothing can be loaded then.
  */
-import type { ClusterOverview, ConfigView, ConfigurationDocument, SessionInfo } from '../../../node/api/types.ts'
+import type {
+  ClusterOverview,
+  ConfigView,
+  ConfigurationDocument,
+  SessionInfo,
+} from '../../../node/api/contract/types.ts'
 import { call } from './client.ts'
 import { isOverdue } from './live.ts'
 

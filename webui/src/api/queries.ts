@@ -14,10 +14,10 @@ import type {
   SessionEntriesView,
   UpdatesView,
   UserView,
-} from '../../../node/api/types.ts'
+} from '../../../node/api/contract/types.ts'
 import { withChanges } from './changes.ts'
 import { ApiFailure, call } from './client.ts'
-import type { PlotRange } from '../overview/range.ts'
+import type { PlotRange } from './range.ts'
 import { useLive } from './live.ts'
 
 /** Length of the traffic history, milliseconds. */

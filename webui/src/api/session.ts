@@ -1,6 +1,6 @@
 /** Who is signed in. The session itself is a cookie that this code never sees; here is what the node says about it. */
 import { useSyncExternalStore } from 'react'
-import type { SessionInfo, UserRole } from '../../../node/api/types.ts'
+import type { SessionInfo, UserRole } from '../../../node/api/contract/types.ts'
 import { ApiFailure, call, onSignedOut, setCsrfToken } from './client.ts'
 import { arrive } from './move.ts'
 

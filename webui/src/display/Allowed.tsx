@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Tooltip, type ButtonProps } from '@mantine/core'
-import type { UserRole } from '../../../node/api/types.ts'
+import type { UserRole } from '../../../node/api/contract/types.ts'
 import { useMay } from '../api/session.ts'
 
 export function RoleButton(

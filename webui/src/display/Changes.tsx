@@ -2,7 +2,7 @@
 import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Text } from '@mantine/core'
-import type { Change } from '../../../node/api/types.ts'
+import type { Change } from '../../../node/api/contract/types.ts'
 import { said } from '../words/said.ts'
 
 /** Nobody reads more at once, and a first large configuration is a thousand changes. */

@@ -1,7 +1,7 @@
 /** What a change does to the traffic of this moment, as the node has worked it out from its live counters. */
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
-import type { Effect } from '../../../node/api/types.ts'
+import type { Effect } from '../../../node/api/contract/types.ts'
 import { useFormat } from './format.ts'
 import { Status } from './Status.tsx'
 

@@ -5,14 +5,14 @@
 import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Alert, Button, Group, Stack, Text, Title } from '@mantine/core'
-import type { ConfigView } from '../../../node/api/types.ts'
+import type { ConfigView } from '../../../node/api/contract/types.ts'
 import { useDiff } from '../api/queries.ts'
 import { ChangeList } from '../display/Changes.tsx'
 import { FailureNote, Waiting } from '../display/Panel.tsx'
 import { Instant } from '../display/Values.tsx'
-import { discardDraft, moveDraft, type Draft } from './draft.ts'
+import { discardDraft, moveDraft, type Draft } from './model/draft.ts'
 import { Overlaps } from './Overlaps.tsx'
-import { rebase, type Side } from './rebase.ts'
+import { rebase, type Side } from './model/rebase.ts'
 
 export function Conflict({
   draft,

@@ -5,7 +5,7 @@ import { ActionIcon, Button, Group, Text, Tooltip } from '@mantine/core'
 import { IconArrowBackUp, IconArrowForwardUp } from '@tabler/icons-react'
 import { Confirm } from '../display/Confirm.tsx'
 import { Status } from '../display/Status.tsx'
-import { discardDraft, redoEdit, undoEdit } from './draft.ts'
+import { discardDraft, redoEdit, undoEdit } from './model/draft.ts'
 import { useEditing } from './document.tsx'
 
 export function DraftBar() {

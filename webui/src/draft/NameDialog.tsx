@@ -2,7 +2,7 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core'
-import { isName } from './checks.ts'
+import { isName } from './model/checks.ts'
 
 export interface NameDialogProps {
   readonly opened: boolean

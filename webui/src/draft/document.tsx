@@ -3,12 +3,18 @@ import { createContext, useCallback, useContext, useEffect, useMemo, type ReactN
 import { useDebouncedValue, useDisclosure } from '@mantine/hooks'
 import { useQuery } from '@tanstack/react-query'
 import { useTranslation } from 'react-i18next'
-import type { Change, ConfigView, ConfigurationDocument, UserRole, ValidateResult } from '../../../node/api/types.ts'
+import type {
+  Change,
+  ConfigView,
+  ConfigurationDocument,
+  UserRole,
+  ValidateResult,
+} from '../../../node/api/contract/types.ts'
 import { ApiFailure, call } from '../api/client.ts'
 import { queries, useConfig, useOverviewPart } from '../api/queries.ts'
 import { useMay } from '../api/session.ts'
-import { check, type Finding } from './checks.ts'
-import { edit, useDraft, type Draft } from './draft.ts'
+import { check, type Finding } from './model/checks.ts'
+import { edit, useDraft, type Draft } from './model/draft.ts'
 import { useTellDraft } from './people.ts'
 import { said } from '../words/said.ts'
 

@@ -1,10 +1,10 @@
 /** Who else has the console open, and what they are changing: two administrators should not meet in a conflict first. */
 import { useEffect } from 'react'
-import type { Person } from '../../../node/api/types.ts'
+import type { Person } from '../../../node/api/contract/types.ts'
 import { ownWindow, tellDraft } from '../api/live.ts'
 import { useOverviewPart } from '../api/queries.ts'
-import type { Difference } from './difference.ts'
-import type { Draft } from './draft.ts'
+import type { Difference } from './model/difference.ts'
+import type { Draft } from './model/draft.ts'
 
 /** The node takes no more, and is not told of every stroke. */
 const maxParts = 5

@@ -2,7 +2,7 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Alert, Stack, Text } from '@mantine/core'
-import type { DynamicQuorumView } from '../../../node/api/types.ts'
+import type { DynamicQuorumView } from '../../../node/api/contract/types.ts'
 import { call } from '../api/client.ts'
 import { queries } from '../api/queries.ts'
 import { RoleButton } from '../display/Allowed.tsx'

@@ -1,7 +1,7 @@
 /** Loads the banner of dynamic quorum only when the cluster has an anchor node. */
 import { lazy } from 'react'
-import type { DynamicQuorumView } from '../../../node/api/types.ts'
-import { Later } from '../shell/Later.tsx'
+import type { DynamicQuorumView } from '../../../node/api/contract/types.ts'
+import { Later } from '../display/Later.tsx'
 
 const AnchorBanner = lazy(async () => ({ default: (await import('./AnchorBanner.tsx')).AnchorBanner }))
 

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Group, Modal, Radio, Select, Stack, Text } from '@mantine/core'
-import type { ClusterOverview } from '../../../node/api/types.ts'
+import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { call } from '../api/client.ts'
 import { FailureNote } from '../display/Panel.tsx'
 import { Status, type StatusKind } from '../display/Status.tsx'

@@ -1,7 +1,7 @@
 /** Traffic of the cluster, of a listener or a pool, or what this node did: plots with a choice of the range. They are loaded when they are first shown. */
 import { lazy, Suspense } from 'react'
 import { useTranslation } from 'react-i18next'
-import type { ClusterOverview } from '../../../node/api/types.ts'
+import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { Panel, Waiting } from '../display/Panel.tsx'
 
 const TrafficPanel = lazy(() => import('./TrafficPanel.tsx'))

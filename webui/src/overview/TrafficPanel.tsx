@@ -4,11 +4,11 @@ import { useTranslation } from 'react-i18next'
 import { ActionIcon, Anchor, Button, Text, TextInput } from '@mantine/core'
 import { IconChevronLeft, IconChevronRight } from '@tabler/icons-react'
 import { useLocation, useSearch } from 'wouter'
-import type { ClusterOverview, HistoryView, TrafficPoint } from '../../../node/api/types.ts'
+import type { ClusterOverview, HistoryView, TrafficPoint } from '../../../node/api/contract/types.ts'
 import { historyMs, useHistory } from '../api/queries.ts'
 import { useFormat, type Quantity } from '../display/format.ts'
 import { FailureNote, Panel, Waiting } from '../display/Panel.tsx'
-import { around, endingAt, moved, rangeIn, ranges, searchWith, zoomed, type PlotRange } from './range.ts'
+import { around, endingAt, moved, rangeIn, ranges, searchWith, zoomed, type PlotRange } from '../api/range.ts'
 import TrafficPlot, { type Line, type PlotData } from './TrafficPlot.tsx'
 
 /** Without an overview for this long there is a gap in the live plots, milliseconds. */

@@ -1,6 +1,6 @@
 /** What the console calls for attention to: certificates, by how urgent they are. */
 import test from 'ava'
-import type { AlarmsView, ClusterOverview, ExpiringCertificate } from '../../../node/api/types.ts'
+import type { AlarmsView, ClusterOverview, ExpiringCertificate } from '../../../node/api/contract/types.ts'
 import { attentionOf } from './attention.ts'
 
 const dayMs = 86_400_000

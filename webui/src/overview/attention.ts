@@ -1,5 +1,5 @@
 /** What an operator should look at, worked out from the overview. Pure: words come from the caller. Worst first. */
-import type { AlarmsView, ClusterOverview } from '../../../node/api/types.ts'
+import type { AlarmsView, ClusterOverview } from '../../../node/api/contract/types.ts'
 import { said } from '../words/said.ts'
 
 export type AttentionCode =

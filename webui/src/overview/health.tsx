@@ -1,6 +1,6 @@
 /** Member health and node state in words, the same on every page. */
 import { useTranslation } from 'react-i18next'
-import type { ClusterOverview, MemberHealth, NodeView } from '../../../node/api/types.ts'
+import type { ClusterOverview, MemberHealth, NodeView } from '../../../node/api/contract/types.ts'
 import { Status, type StatusKind } from '../display/Status.tsx'
 
 const kinds: Readonly<Record<MemberHealth, StatusKind>> = {

@@ -1,5 +1,5 @@
 /** What can be handed over, and to whom. Pure. */
-import type { ClusterOverview } from '../../../node/api/types.ts'
+import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 
 /** VIPs that one node holds: those of all nodes stay where they are. */
 export const movable = (overview: ClusterOverview): ClusterOverview['vips'] =>

@@ -7,7 +7,7 @@ import { useOverview } from '../api/queries.ts'
 import { RoleButton } from '../display/Allowed.tsx'
 import { Status } from '../display/Status.tsx'
 import { NodeState } from '../overview/health.tsx'
-import { AddNode } from '../pages/Nodes.tsx'
+import { AddNode } from '../pages/cluster/Nodes.tsx'
 import { StepPanel, type StepProps } from './StepPanel.tsx'
 
 export function ClusterStep({ go }: StepProps) {

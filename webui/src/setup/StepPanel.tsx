@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button } from '@mantine/core'
-import type { ConfigurationDocument } from '../../../node/api/types.ts'
+import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
 import { Panel } from '../display/Panel.tsx'
 import { useEditing } from '../draft/document.tsx'
 import type { Plan } from './plan.ts'

@@ -1,6 +1,6 @@
 import test from 'ava'
-import type { ConfigurationDocument } from '../../../node/api/types.ts'
-import { check } from '../draft/checks.ts'
+import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
+import { check } from '../draft/model/checks.ts'
 import {
   addServers,
   freePort,

@@ -1,6 +1,6 @@
 /** The service that the setup puts together in the draft: a VIP, a pool and a listener. Functions from document to document. Pure. */
-import type { ConfigurationDocument, Listener, Pool } from '../../../node/api/types.ts'
-import { isAddress } from '../draft/checks.ts'
+import type { ConfigurationDocument, Listener, Pool } from '../../../node/api/contract/types.ts'
+import { isAddress } from '../draft/model/checks.ts'
 import {
   changeListener,
   changeVip,
@@ -17,7 +17,7 @@ import {
   renameListener,
   renamePool,
   withOptional,
-} from '../draft/operations.ts'
+} from '../draft/model/operations.ts'
 
 type Change = (document: ConfigurationDocument) => ConfigurationDocument
 

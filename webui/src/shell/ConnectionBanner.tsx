@@ -2,13 +2,13 @@
 import { useEffect } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Alert, Anchor, Button, Group, Text } from '@mantine/core'
-import type { ClusterOverview } from '../../../node/api/types.ts'
+import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { retryLive, useLive } from '../api/live.ts'
 import { consoleOf, goOnElsewhere } from '../api/move.ts'
 import { queries, useOverviewPart } from '../api/queries.ts'
 import { Since, useNow } from '../display/Values.tsx'
-import { currentDraft } from '../draft/draft.ts'
-import { editedText } from '../draft/text.ts'
+import { currentDraft } from '../draft/model/draft.ts'
+import { editedText } from '../draft/model/text.ts'
 
 /** A blip is not worth a banner, milliseconds. */
 const blipMs = 1_500

@@ -10,13 +10,13 @@ import { useOverviewPart } from '../api/queries.ts'
 import { useSession } from '../api/session.ts'
 import { Status } from '../display/Status.tsx'
 import { useOthers } from '../draft/people.ts'
-import { Later } from './Later.tsx'
+import { Later } from '../display/Later.tsx'
 import { LanguageMenu, Mark, ThemeMenu } from './Menus.tsx'
 import { leave } from './sign-out.ts'
 
 const People = lazy(async () => ({ default: (await import('./People.tsx')).People }))
 const ChangePasswordDialog = lazy(async () => ({
-  default: (await import('../pages/ChangePassword.tsx')).ChangePasswordDialog,
+  default: (await import('../pages/users/ChangePassword.tsx')).ChangePasswordDialog,
 }))
 
 export function Header({

@@ -2,7 +2,7 @@
 import { useTranslation } from 'react-i18next'
 import { Button, Popover, Text } from '@mantine/core'
 import { IconPencil, IconUsers } from '@tabler/icons-react'
-import type { Person } from '../../../node/api/types.ts'
+import type { Person } from '../../../node/api/contract/types.ts'
 import { currentUserName } from '../api/session.ts'
 
 export function People({ others }: { readonly others: readonly Person[] }) {

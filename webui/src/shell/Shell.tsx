@@ -8,41 +8,47 @@ import { connectLive } from '../api/live.ts'
 import { carriedWork, leftNode, rememberConsoles, rememberPass } from '../api/move.ts'
 import { queries, rememberOverview, useAlarms } from '../api/queries.ts'
 import { currentUserName, sessionEnded } from '../api/session.ts'
-import { ErrorBoundary } from './ErrorBoundary.tsx'
+import { ErrorBoundary } from '../display/ErrorBoundary.tsx'
 import { EditingProvider, useEditing } from '../draft/document.tsx'
-import { moveDraft } from '../draft/draft.ts'
-import { keepText } from '../draft/text.ts'
+import { moveDraft } from '../draft/model/draft.ts'
+import { keepText } from '../draft/model/text.ts'
 import { notify } from '../display/notify.ts'
 import { EmptyState, Waiting } from '../display/Panel.tsx'
-import { Overview } from '../pages/Overview.tsx'
+import { Overview } from '../pages/monitoring/Overview.tsx'
 import { ConnectionBanner } from './ConnectionBanner.tsx'
 import { Header } from './Header.tsx'
-import { Later } from './Later.tsx'
+import { Later } from '../display/Later.tsx'
 import { places } from './places.ts'
 import { useAsking } from './sign-out.ts'
 
-const Pools = lazy(async () => ({ default: (await import('../pages/Pools.tsx')).Pools }))
-const PoolPage = lazy(async () => ({ default: (await import('../pages/PoolPage.tsx')).PoolPage }))
-const Listeners = lazy(async () => ({ default: (await import('../pages/Listeners.tsx')).Listeners }))
-const ListenerPage = lazy(async () => ({ default: (await import('../pages/ListenerPage.tsx')).ListenerPage }))
-const Vips = lazy(async () => ({ default: (await import('../pages/Vips.tsx')).Vips }))
-const VipPage = lazy(async () => ({ default: (await import('../pages/Vips.tsx')).VipPage }))
-const Revisions = lazy(async () => ({ default: (await import('../pages/Revisions.tsx')).Revisions }))
-const RevisionPage = lazy(async () => ({ default: (await import('../pages/RevisionPage.tsx')).RevisionPage }))
-const Nodes = lazy(async () => ({ default: (await import('../pages/Nodes.tsx')).Nodes }))
-const Audit = lazy(async () => ({ default: (await import('../pages/Audit.tsx')).Audit }))
-const Users = lazy(async () => ({ default: (await import('../pages/Users.tsx')).Users }))
-const Account = lazy(async () => ({ default: (await import('../pages/Account.tsx')).Account }))
-const Certificates = lazy(async () => ({ default: (await import('../pages/Certificates.tsx')).Certificates }))
-const Sessions = lazy(async () => ({ default: (await import('../pages/Sessions.tsx')).Sessions }))
-const Alarms = lazy(async () => ({ default: (await import('../pages/Alarms.tsx')).Alarms }))
-const Topology = lazy(async () => ({ default: (await import('../pages/Topology.tsx')).Topology }))
-const Drills = lazy(async () => ({ default: (await import('../pages/Drills.tsx')).Drills }))
-const Logs = lazy(async () => ({ default: (await import('../pages/Logs.tsx')).Logs }))
-const Updates = lazy(async () => ({ default: (await import('../pages/Updates.tsx')).Updates }))
-const BackupPage = lazy(async () => ({ default: (await import('../pages/Backup.tsx')).BackupPage }))
-const Setup = lazy(async () => ({ default: (await import('../pages/Setup.tsx')).Setup }))
-const Configuration = lazy(async () => ({ default: (await import('../pages/Configuration.tsx')).Configuration }))
+const Pools = lazy(async () => ({ default: (await import('../pages/pools/Pools.tsx')).Pools }))
+const PoolPage = lazy(async () => ({ default: (await import('../pages/pools/PoolPage.tsx')).PoolPage }))
+const Listeners = lazy(async () => ({ default: (await import('../pages/listeners/Listeners.tsx')).Listeners }))
+const ListenerPage = lazy(async () => ({ default: (await import('../pages/listeners/ListenerPage.tsx')).ListenerPage }))
+const Vips = lazy(async () => ({ default: (await import('../pages/cluster/Vips.tsx')).Vips }))
+const VipPage = lazy(async () => ({ default: (await import('../pages/cluster/Vips.tsx')).VipPage }))
+const Revisions = lazy(async () => ({ default: (await import('../pages/configuration/Revisions.tsx')).Revisions }))
+const RevisionPage = lazy(async () => ({
+  default: (await import('../pages/configuration/RevisionPage.tsx')).RevisionPage,
+}))
+const Nodes = lazy(async () => ({ default: (await import('../pages/cluster/Nodes.tsx')).Nodes }))
+const Audit = lazy(async () => ({ default: (await import('../pages/monitoring/Audit.tsx')).Audit }))
+const Users = lazy(async () => ({ default: (await import('../pages/users/Users.tsx')).Users }))
+const Account = lazy(async () => ({ default: (await import('../pages/users/Account.tsx')).Account }))
+const Certificates = lazy(async () => ({
+  default: (await import('../pages/certificates/Certificates.tsx')).Certificates,
+}))
+const Sessions = lazy(async () => ({ default: (await import('../pages/pools/Sessions.tsx')).Sessions }))
+const Alarms = lazy(async () => ({ default: (await import('../pages/monitoring/Alarms.tsx')).Alarms }))
+const Topology = lazy(async () => ({ default: (await import('../pages/monitoring/Topology.tsx')).Topology }))
+const Drills = lazy(async () => ({ default: (await import('../pages/cluster/Drills.tsx')).Drills }))
+const Logs = lazy(async () => ({ default: (await import('../pages/monitoring/Logs.tsx')).Logs }))
+const Updates = lazy(async () => ({ default: (await import('../pages/cluster/Updates.tsx')).Updates }))
+const BackupPage = lazy(async () => ({ default: (await import('../pages/configuration/Backup.tsx')).BackupPage }))
+const Setup = lazy(async () => ({ default: (await import('../pages/setup/Setup.tsx')).Setup }))
+const Configuration = lazy(async () => ({
+  default: (await import('../pages/configuration/Configuration.tsx')).Configuration,
+}))
 const DraftBar = lazy(async () => ({ default: (await import('../draft/DraftBar.tsx')).DraftBar }))
 const Review = lazy(async () => ({ default: (await import('../draft/Review.tsx')).Review }))
 const SignOutDialog = lazy(async () => ({ default: (await import('./SignOutDialog.tsx')).SignOutDialog }))

@@ -1,8 +1,8 @@
 /** Signing out on purpose ends what is being edited, too: the next one at this browser is not to find it. */
 import { useSyncExternalStore } from 'react'
 import { signOut } from '../api/session.ts'
-import { currentDraft, discardDraft } from '../draft/draft.ts'
-import { editedText, keepText } from '../draft/text.ts'
+import { currentDraft, discardDraft } from '../draft/model/draft.ts'
+import { editedText, keepText } from '../draft/model/text.ts'
 
 let asking = false
 const listeners = new Set<() => void>()

@@ -2,7 +2,7 @@
  * The configuration as a graph: VIP → listener → route → pool → member, and what of it is shown. Pure. A listener on an address of its
  * own has nothing before it; one without routes leads straight to its pool.
  */
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../../node/api/types.ts'
+import type { ConfigurationDocument, Listener, Pool, Route } from '../../../node/api/contract/types.ts'
 
 export const kinds = ['vip', 'listener', 'route', 'pool', 'member'] as const
 export type PartKind = (typeof kinds)[number]

@@ -1,5 +1,5 @@
 /** What goes through the topology now, from the live overview: states of its parts, rates of its lines. Pure. */
-import type { ClusterOverview, ListenerView, MemberView, PoolView, VipView } from '../../../node/api/types.ts'
+import type { ClusterOverview, ListenerView, MemberView, PoolView, VipView } from '../../../node/api/contract/types.ts'
 import type { Line } from './graph.ts'
 
 export interface LiveParts {

@@ -1,0 +1,168 @@
+/**
+ * The driver's part of dynamic quorum (`../core/anchor.ts`): the state that operators see, the override for an anchor
+ * that is lost, and what a clean stop has to wait for.
+ */
+import type { ConsensusOptions, Outcome, QuorumStatus } from '../contract/consensus.ts'
+import { majority } from '../core/quorum.ts'
+import type { Raft } from '../core/raft.ts'
+import { longestPromiseMs } from '../core/timing.ts'
+import type { NodeId } from '../core/types.ts'
+import { pause, type Clock, type Network } from '../contract/environment.ts'
+
+/** A node without a leader asks the others this often: its own log may predate the anchor. */
+const askEveryMs = 1000
+/** How long an override waits for the election, and a stop for the anchor to move. */
+const electionMs = 8000
+const leaveMs = 1500
+
+export interface DynamicQuorumOptions {
+  readonly raft: Raft
+  readonly clock: Clock
+  readonly log: ConsensusOptions['log']
+  readonly network: () => Network
+  /** Resolves with true as soon as the condition holds after an input to the core, with false after the timeout. */
+  readonly until: (condition: () => boolean, timeoutMs: number) => Promise<boolean>
+}
+
+/** The anchor at the end of one voter's log. */
+interface LogEnd {
+  readonly anchor: NodeId | undefined
+  readonly lastTerm: number
+  readonly lastIndex: number
+}
+
+export class DynamicQuorum {
+  readonly #options: DynamicQuorumOptions
+  readonly #raft: Raft
+  #status: QuorumStatus | undefined
+  /** The newest log that another voter has reported since a leader was last known. */
+  #reported: LogEnd | undefined
+  #askMs = Infinity
+
+  constructor(options: DynamicQuorumOptions) {
+    this.#options = options
+    this.#raft = options.raft
+  }
+
+  get status(): QuorumStatus | undefined {
+    return this.#status
+  }
+
+  /** To be called after every input to the core. Returns whether the status has changed. */
+  follow(): boolean {
+    const now = this.#options.clock.now()
+    if (this.#raft.leader !== '') {
+      this.#reported = undefined
+      this.#askMs = Infinity
+    } else if (this.#askMs === Infinity) {
+      this.#askMs = now + askEveryMs
+    } else if (now >= this.#askMs) {
+      this.#askMs = now + askEveryMs
+      for (const id of this.#reachableVoters()) void this.#ask(id)
+    }
+    const before = this.#status
+    const status = this.#statusNow(now)
+    if (status?.state === before?.state && status?.anchor === before?.anchor) return false
+    this.#status = status
+    this.#options.log(status === undefined ? 'info' : 'warn', describe(status))
+    return true
+  }
+
+  #statusNow(now: number): QuorumStatus | undefined {
+    const raft = this.#raft
+    const reported = this.#reported
+    const { anchor } = reported !== undefined && isNewer(reported, this.#logEnd()) ? reported : raft.membership
+    if (anchor === undefined) return undefined
+    if (raft.lacksMajority(now)) return { state: 'alone', anchor }
+    const isBlocked = raft.leader === '' && anchor !== raft.id && !this.#options.network().connected(anchor)
+    return { state: isBlocked ? 'blocked' : 'anchored', anchor }
+  }
+
+  #logEnd(): LogEnd {
+    const { membership, lastIndex } = this.#raft
+    return { anchor: membership.anchor, lastIndex, lastTerm: this.#raft.termAt(lastIndex) ?? 0 }
+  }
+
+  #reachableVoters(): NodeId[] {
+    const network = this.#options.network()
+    return this.#raft.membership.voters
+      .map(({ id }) => id)
+      .filter((id) => id !== this.#raft.id && network.connected(id))
+  }
+
+  async #ask(id: NodeId, override?: NodeId): Promise<void> {
+    const reply = await this.#options
+      .network()
+      .request(id, { type: 'anchor', ...(override === undefined ? {} : { override }) })
+    const { anchor, lastTerm, lastIndex } = (typeof reply === 'object' && reply !== null ? reply : {}) as Record<
+      string,
+      unknown
+    >
+    if (typeof lastTerm !== 'number' || typeof lastIndex !== 'number' || this.#raft.leader !== '') return
+    const end = { anchor: typeof anchor === 'string' ? anchor : undefined, lastTerm, lastIndex }
+    if (this.#reported === undefined || isNewer(end, this.#reported)) this.#reported = end
+  }
+
+  /** Responds to an `anchor` request. A voter that still reaches the anchor knows that it is not off. */
+  serve(from: NodeId, override: NodeId | undefined): LogEnd {
+    if (override !== undefined && !this.#options.network().connected(override)) {
+      this.#options.log('warn', `${from} reports that an operator has confirmed that the anchor ${override} is off`)
+      this.#raft.overrideAnchor(override, this.#options.clock.now())
+    }
+    return this.#logEnd()
+  }
+
+  /** See `Consensus.overrideAnchor`. */
+  async override(anchor: NodeId): Promise<Outcome> {
+    const raft = this.#raft
+    const status = this.#status
+    const refuse = (detail: string): Outcome => ({ ok: false, detail })
+    if (status === undefined) return refuse('the cluster has no anchor node')
+    if (status.anchor !== anchor) return refuse(`the anchor node is ${status.anchor}, not ${anchor}`)
+    if (raft.leader !== '') return refuse(`${anchor} is running, or the cluster has a leader`)
+    // With a damaged log or a full disk it runs, but cannot vote.
+    if (status.state !== 'blocked') return refuse(`${anchor} is still reachable: stop it first`)
+    const others = this.#reachableVoters()
+    const missing = majority(raft.membership.voters.length) - 1 - others.length
+    if (missing > 0) return refuse(`a majority of the voters is needed: start ${missing} more, or see haechi recover`)
+    this.#options.log('warn', `an operator has confirmed that the anchor ${anchor} is off`)
+    raft.overrideAnchor(anchor, this.#options.clock.now())
+    // Whoever has the newest log wins, and that may be the witness.
+    for (const id of others) void this.#ask(id, anchor)
+    const isOver = (): boolean =>
+      raft.leader !== '' && raft.committedMembership.anchor !== anchor && raft.termAt(raft.commitIndex) === raft.term
+    return (await this.#options.until(isOver, electionMs)) ? { ok: true } : refuse('no leader was elected in time')
+  }
+
+  /**
+   * Before a clean stop, with the fence closed: the others must not be left waiting for this node's vote. A successor
+   * takes the role over; without one the normal quorum returns. `hasNames`: the lease is divided.
+   */
+  async leave(hasNames: boolean): Promise<void> {
+    const raft = this.#raft
+    const { clock, until } = this.#options
+    if (raft.membership.anchor === undefined || raft.lacksMajority(clock.now())) return
+    const isNeeded = (): boolean => raft.committedMembership.anchor === raft.id || raft.membership.anchor === raft.id
+    raft.setDynamicQuorum('off')
+    await until(() => !isNeeded(), leaveMs)
+    // A new anchor holds names by itself only after earlier promises have ended.
+    if (hasNames && raft.membership.anchor !== undefined) await pause(clock, longestPromiseMs + raft.timing.leaseMs)
+  }
+}
+
+function isNewer(a: LogEnd, b: LogEnd): boolean {
+  return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex > b.lastIndex)
+}
+
+function describe(status: QuorumStatus | undefined): string {
+  switch (status?.state) {
+    case undefined:
+      return 'the normal quorum applies again'
+    case 'anchored':
+      return `${status.anchor} is the anchor node: it survives another failure, and no leader is elected without it`
+    case 'alone':
+      return 'no majority responds: this node keeps serving as the anchor node, and the configuration is frozen'
+    case 'blocked':
+      return `no leader can be elected without the anchor node ${status.anchor}: start it, or see haechi quorum override`
+  }
+}

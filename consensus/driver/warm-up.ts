@@ -1,0 +1,59 @@
+/**
+ * An election played in memory. A node may follow for months, and then everything that a new leader does would be compiled while
+ * the clients wait. Touches nothing but the core's code.
+ */
+import { balancedTiming, type Entry, type Message, type NodeId } from '../core/types.ts'
+import { Raft } from '../core/raft.ts'
+
+/** Three voters elect a leader, which commits an entry, gets a lease and hands over. False: it did not come to that. */
+export function rehearse(): boolean {
+  const voters = ['a', 'b', 'c'].map((id) => ({ id, role: 'node' as const, address: '', apiAddress: '' }))
+  const cores = new Map<NodeId, Raft>(
+    voters.map(({ id }, at) => [
+      id,
+      new Raft({
+        id,
+        timing: balancedTiming,
+        promisedMs: 0,
+        random: () => at / voters.length,
+        now: 0,
+        hardState: { term: 0, vote: '' },
+        membership: { voters, learners: [] },
+        snapshot: undefined,
+        entries: [],
+      }),
+    ]),
+  )
+  /** One for all: they agree. */
+  const log = new Map<number, Entry>()
+  let handedOver = false
+  for (let now = 0; now < 2000; now += 10) {
+    for (const core of cores.values()) {
+      core.tick(now)
+      deliver(cores, log, core, now)
+      if (core.lease(now) === undefined) continue
+      if (handedOver) return true
+      handedOver = core.transfer(undefined, now).ok
+    }
+  }
+  return false
+}
+
+/** Everything that a core has ready is durable and delivered at once. */
+function deliver(cores: ReadonlyMap<NodeId, Raft>, log: Map<number, Entry>, from: Raft, now: number): void {
+  const messages: Message[] = []
+  for (let ready = from.ready(); ready !== undefined; ready = from.ready()) {
+    messages.push(...ready.immediate, ...ready.afterPersist)
+    for (const entry of ready.append) log.set(entry.index, entry)
+    const last = ready.append.at(-1)
+    if (last !== undefined) from.persisted(last.index, last.term, now)
+  }
+  for (const message of messages) {
+    const to = cores.get(message.to)
+    if (to === undefined) continue
+    const isLoaded = message.type !== 'append' || message.count === 0
+    const entries = isLoaded ? [] : Array.from({ length: message.count }, (_, i) => log.get(message.prevIndex + 1 + i)!)
+    to.step(isLoaded ? message : { ...message, entries }, now)
+    deliver(cores, log, to, now)
+  }
+}

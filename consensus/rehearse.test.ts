@@ -1,6 +1,0 @@
-import test from 'ava'
-import { rehearse } from './rehearse.ts'
-
-test('the rehearsal comes to its end: elected, committed, leased, handed over', (t) => {
-  t.true(rehearse())
-})

@@ -1,0 +1,87 @@
+/**
+ * API tokens: `haechi_ID_SECRET`. The id is public and says which one it is, should a token be found somewhere; the secret has 256
+ * random bits, so a plain hash of it can be kept and nothing has to be slowed down. Every node knows them by the replicated state.
+ */
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import type { Log } from '../../observe/log.ts'
+import { apiTokenLevel } from '../../state/api-tokens.ts'
+import type { StoredApiToken, StoredUser } from '../../state/types.ts'
+import type { NodeContext } from '../core/context.ts'
+
+/** A use is told to the cluster when the last one it knows of is older than this. */
+const tellUseAfterMs = 3600_000
+/** Shortest time between two attempts at that. */
+const tellAgainAfterMs = 60_000
+/** Most uses remembered here. */
+const maxRemembered = 10_000
+
+const pattern = /^haechi_([0-9a-f]{12})_[\w-]{43}$/
+
+export function makeApiToken(): { readonly id: string; readonly token: string; readonly secretHash: string } {
+  const id = randomBytes(6).toString('hex')
+  const token = `haechi_${id}_${randomBytes(32).toString('base64url')}`
+  return { id, token, secretHash: hashOf(token).toString('hex') }
+}
+
+export const isApiToken = (text: string): boolean => pattern.test(text)
+
+export class ApiTokens {
+  readonly #context: NodeContext
+  readonly #log: Log
+  /** Uses on this node by id, wall-clock milliseconds: the last one, and when the cluster was last told. */
+  readonly #uses = new Map<string, { readonly lastEpochMs: number; readonly toldEpochMs: number }>()
+
+  constructor(context: NodeContext, log: Log) {
+    this.#context = context
+    this.#log = log
+  }
+
+  /** The token and its owner; undefined when it is not, or no longer, good. Notes the use. */
+  verify(text: string): { readonly token: StoredApiToken; readonly owner: StoredUser } | undefined {
+    const id = pattern.exec(text)?.[1]
+    const token = id === undefined ? undefined : this.#context.state().apiToken(id)
+    if (token === undefined || !timingSafeEqual(hashOf(text), Buffer.from(token.secretHash, 'hex'))) return undefined
+    const owner = this.owner(token)
+    if (owner === undefined) return undefined
+    this.#note(token)
+    return { token, owner }
+  }
+
+  /** Of a token that was verified before, if it is still good now. */
+  owner({ id, secretHash, role }: StoredApiToken): StoredUser | undefined {
+    const state = this.#context.state()
+    const token = state.apiToken(id)
+    if (
+      token === undefined ||
+      token.secretHash !== secretHash ||
+      token.role !== role ||
+      (token.expiresEpochMs !== 0 && token.expiresEpochMs <= Date.now())
+    )
+      return undefined
+    return state.user(token.owner)
+  }
+
+  /** When it was last used: exact for this node, within the hour for others. 0: not yet. */
+  lastUsedEpochMs({ id, usedEpochMs }: StoredApiToken): number {
+    return Math.max(usedEpochMs, this.#uses.get(id)?.lastEpochMs ?? 0)
+  }
+
+  #note({ id, usedEpochMs }: StoredApiToken): void {
+    const nowEpochMs = Date.now()
+    const toldEpochMs = this.#uses.get(id)?.toldEpochMs ?? 0
+    const due = nowEpochMs - usedEpochMs > tellUseAfterMs && nowEpochMs - toldEpochMs > tellAgainAfterMs
+    this.#uses.delete(id)
+    this.#uses.set(id, { lastEpochMs: nowEpochMs, toldEpochMs: due ? nowEpochMs : toldEpochMs })
+    if (this.#uses.size > maxRemembered) this.#uses.delete(this.#uses.keys().next().value!)
+    if (!due) return
+    const actor = { name: 'system', from: '', node: this.#context.selfId }
+    // Not awaited, and no harm when it fails: it is for people who look for tokens that nobody needs any more.
+    this.#context
+      .submit({ kind: 'api-token-used', level: apiTokenLevel, actor, token: id })
+      .catch((error: unknown) => this.#log('debug', 'the use of an API token could not be recorded', { error }))
+  }
+}
+
+function hashOf(token: string): Buffer {
+  return createHash('sha256').update(token).digest()
+}

@@ -1,0 +1,392 @@
+/**
+ * Who may do what: every route names the access that it needs in `config.access`, and a route that does not name any
+ * cannot be registered. Runs before a body is read.
+ */
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import '@fastify/cookie'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { readHeldIfPresent } from '../../../consensus/storage/held-files.ts'
+import type { Peer } from '../../../consensus/core/types.ts'
+import { memberOf } from '../../updates/member.ts'
+import { roleRanks } from '../../state/api-tokens.ts'
+import type { Actor, StoredApiToken, StoredUser, UserRole } from '../../state/types.ts'
+import { type ApiTokens, isApiToken } from './api-token.ts'
+import type { NodeContext } from '../core/context.ts'
+import { PasswordsBusy, verifyPassword } from './password.ts'
+import { paceForOneself } from '../core/rate-limit.ts'
+import { problem } from '../contract/problems.ts'
+import type { SignInAudit } from './sign-in-audit.ts'
+import type { SignInLimit } from './sign-in-limit.ts'
+import type { Session, SignedSessions } from './signed-session.ts'
+
+/** `public`: no sign-in. `session`: anyone signed in, even before the first password is changed. Else at least that role.
+ *  `member`: another machine of the cluster, in its own name (`../../updates/member.ts`), and nobody else. `metrics`: a viewer, who may also use HTTP Basic, because Prometheus cannot sign in. */
+export type Access = 'public' | 'session' | 'metrics' | 'member' | UserRole
+
+/** Who makes a request. */
+export interface Identity {
+  /** Of the user, also when a token of the user's is used. */
+  readonly name: string
+  readonly role: UserRole
+  readonly mustChangePassword: boolean
+  readonly via: 'local' | 'cookie' | 'bearer' | 'basic' | 'token'
+  /** Undefined for `local`, `basic` and `token`. */
+  readonly session: Session | undefined
+  /** The API token, where it is one. */
+  readonly token?: StoredApiToken
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    access?: Access
+    /** false: for people only, not by an API token. `unconfined`: by none that is for some topics only, because it leads to all of them. */
+    byToken?: false | 'unconfined'
+    /** false: changes nothing, whatever its method. */
+    changes?: false
+    /** Its body is large: it may take as long as it comes. */
+    takesLong?: true
+  }
+  interface FastifyInstance {
+    /** Of all guarded routes. */
+    topics: Set<string>
+  }
+  interface FastifyRequest {
+    identity: Identity | null
+    /** Who asks, on routes for members. */
+    member: Peer | null
+    /** Before a user changes his own access: takes a turn. 0, or how long to wait for the next one, milliseconds. Null: it needs none. */
+    takeTurn: (() => number) | null
+  }
+}
+
+export const sessionCookie = 'haechi_session'
+
+export const safeMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS'])
+
+/** The administrator of the unix socket: whoever can open the socket owns the node. */
+const local: Identity = {
+  name: 'local',
+  role: 'administrator',
+  mustChangePassword: false,
+  via: 'local',
+  session: undefined,
+}
+
+export interface GuardOptions {
+  /** Every request is the local administrator (unix socket). */
+  readonly local: boolean
+  readonly sessions: SignedSessions
+  readonly apiTokens: ApiTokens
+  readonly signInLimit: SignInLimit
+  readonly signInAudit: SignInAudit
+  readonly context: NodeContext
+  /** Monotonic milliseconds. */
+  readonly now: () => number
+}
+
+/** Adds the guard to every route of the instance. Call before any route is added. */
+export function addGuard(app: FastifyInstance, options: GuardOptions): void {
+  const basic = new BasicCredentials(options)
+  const pace = paceForOneself()
+  app.decorateRequest('identity', null)
+  app.decorateRequest('member', null)
+  app.decorateRequest('takeTurn', null)
+  app.decorate('topics', new Set<string>())
+  app.addHook('onRoute', (route) => {
+    if (route.config?.access === undefined)
+      throw new Error(`route ${String(route.method)} ${route.url} does not say who may use it`)
+    // The tag of a route in the API's documentation is its topic, by which API tokens can be confined.
+    const topic = route.schema?.tags?.[0]
+    if (topic === undefined) throw new Error(`route ${String(route.method)} ${route.url} does not say its topic`)
+    if (!personal.has(topic)) app.topics.add(topic)
+  })
+  app.addHook('onRequest', async (request, reply) => {
+    const access = request.routeOptions.config.access
+    // Not a route: the handler for what is not found answers.
+    if (access === undefined) return undefined
+    if (!options.local) {
+      const refused = crossSite(request, reply)
+      if (refused !== undefined) return refused
+    }
+    if (access === 'member') {
+      request.member = askingMember(request, options) ?? null
+      return request.member === null
+        ? problem(reply, 'not-a-member', 'Only members of the cluster ask this, with their own certificates.')
+        : undefined
+    }
+    const identity = options.local ? local : await identify(request, options)
+    request.identity = identity
+    if (access === 'public') return undefined
+    if (access === 'metrics' && identity === null && request.headers.authorization?.startsWith('Basic ')) {
+      return await basic.check(request, reply)
+    }
+    if (identity === null) {
+      if (access === 'metrics') void reply.header('www-authenticate', 'Basic realm="haechi", charset="UTF-8"')
+      return problem(
+        reply,
+        'not-signed-in',
+        isApiToken(bearerOf(request) ?? '')
+          ? 'This API token has expired or was revoked. Make another one.'
+          : 'There is no session, or it has ended. Sign in with POST /api/v1/session.',
+      )
+    }
+    // By topic: making tokens, which a session is enough for, must not hold up a new password.
+    if (!options.local && isForOneself(access, request))
+      request.takeTurn = () => pace.take(`${identity.name} ${topicOf(request)}`, options.now())
+    return mayUse(identity, access, request, reply, options.sessions)
+  })
+}
+
+/** Changes something that every user may change for himself. What ends (tokens, sessions) was begun at this pace and ends once, so ending it never waits. */
+function isForOneself(access: Access, { method }: FastifyRequest): boolean {
+  return (access === 'viewer' || access === 'session') && method !== 'DELETE' && !safeMethods.has(method)
+}
+
+function topicOf({ routeOptions }: FastifyRequest): string {
+  return routeOptions.schema?.tags?.[0] ?? ''
+}
+
+function askingMember(request: FastifyRequest, { context, now }: GuardOptions): Peer | undefined {
+  const authority = readHeldIfPresent(context.directory, 'ca.pem')
+  if (authority === undefined) return undefined
+  const membership = context.heart()?.consensus.membership ?? context.state().membership
+  return memberOf(request.headers.authorization, request.method, request.url, membership, authority, now())
+}
+
+function mayUse(
+  identity: Identity,
+  access: Exclude<Access, 'public' | 'member'>,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  sessions: SignedSessions,
+): FastifyReply | undefined {
+  if (identity.via === 'cookie' && !safeMethods.has(request.method) && identity.session !== undefined) {
+    const given = request.headers['x-csrf-token']
+    if (!sessions.csrfTokenMatches(identity.session, typeof given === 'string' ? given : undefined)) {
+      return problem(reply, 'csrf-token', 'Send the csrfToken of GET /api/v1/session in the X-CSRF-Token header.')
+    }
+  }
+  const beyond = identity.token === undefined ? undefined : beyondToken(identity.token, request)
+  if (beyond !== undefined) return problem(reply, 'forbidden', beyond)
+  if (access === 'session') return undefined
+  if (identity.mustChangePassword) {
+    return problem(
+      reply,
+      'password-change-required',
+      'This password is for the first sign-in only. Set a new one with POST /api/v1/session/password.',
+    )
+  }
+  const needed = access === 'metrics' ? 'viewer' : access
+  if (roleRanks[identity.role] < roleRanks[needed]) {
+    return problem(
+      reply,
+      'forbidden',
+      `This needs the role ${needed}; ${actorName(identity)} has the role ${identity.role}.`,
+    )
+  }
+  return undefined
+}
+
+/** Topics that are about the person who has signed in: tokens have no part in them. */
+const personal: ReadonlySet<string> = new Set(['session'])
+
+/**
+ * Why the one who asks may not change how this user signs in; undefined: may. A token that is confined to topics would reach everything through an
+ * administrator whom it made, or whose password it set.
+ */
+export function untouchable(request: FastifyRequest, user: Pick<StoredUser, 'name' | 'role'>): string | undefined {
+  const { name, token } = identityOfRequest(request)
+  if (token === undefined) return undefined
+  if (name === user.name) return 'An API token cannot change how its user signs in: sign in yourself.'
+  if (token.topics.length > 0 && user.role === 'administrator')
+    return `The token ${token.name} is for ${token.topics.join(', ')} only: it cannot add, change or remove administrators. Sign in yourself.`
+  return undefined
+}
+
+/**
+ * Why the one who asks may not make this of a user (`known`: as it is); undefined: may. Whoever knows a password can sign in, and then no topics hold him.
+ */
+export function beyondTopics(
+  request: FastifyRequest,
+  known: StoredUser | undefined,
+  next: { readonly role?: UserRole | undefined; readonly password?: string | undefined },
+): string | undefined {
+  const { token } = identityOfRequest(request)
+  const raises = next.role !== undefined && next.role !== 'viewer' && next.role !== known?.role
+  if (token === undefined || token.topics.length === 0 || (next.password === undefined && !raises)) return undefined
+  return `The token ${token.name} is for ${token.topics.join(', ')} only: it sets no passwords and gives no role above viewer. Sign in yourself, or use a token without topics.`
+}
+
+/** Topics that a token can be confined to, in order. */
+export function topicsOf(app: FastifyInstance): readonly string[] {
+  return [...app.topics].toSorted()
+}
+
+/** Why the scope of an API token does not reach as far as the request, whatever its role; undefined when it does. */
+function beyondToken({ name, readOnly, topics }: StoredApiToken, request: FastifyRequest): string | undefined {
+  const { config } = request.routeOptions
+  const reads = safeMethods.has(request.method) || config.changes === false
+  const topic = topicOf(request)
+  if (config.byToken === false || (personal.has(topic) && !reads)) return 'An API token cannot do this: sign in.'
+  if (config.byToken === 'unconfined' && topics.length > 0)
+    return `The token ${name} is for ${topics.join(', ')} only, and this leads to everything else. Sign in yourself, or use a token without topics.`
+  if (readOnly && !reads) return `The token ${name} may only read.`
+  if (topics.length > 0 && !topics.includes(topic) && !personal.has(topic))
+    return `The token ${name} is for ${topics.join(', ')} only, and this is ${topic}.`
+  return undefined
+}
+
+/** Whether a browser sent this from a page of another site. Requests without an Origin do not come from a page's script;
+ *  the cookie is SameSite=Strict besides. A WebSocket with a cookie must have an Origin: browsers always send one. */
+function crossSite(request: FastifyRequest, reply: FastifyReply): FastifyReply | undefined {
+  const { origin, host, upgrade, authorization } = request.headers
+  if (origin === undefined) {
+    if (upgrade === undefined || authorization !== undefined) return undefined
+    return problem(reply, 'wrong-origin', 'A WebSocket with a cookie needs an Origin header.')
+  }
+  if (safeMethods.has(request.method) && upgrade === undefined) return undefined
+  const own = URL.canParse(origin) ? new URL(origin).host : ''
+  if (own !== '' && own === host) return undefined
+  return problem(reply, 'wrong-origin', 'The Origin header does not name this node.')
+}
+
+function bearerOf(request: FastifyRequest): string | undefined {
+  return /^Bearer ([\w.-]+)$/i.exec(request.headers.authorization ?? '')?.[1]
+}
+
+async function identify(request: FastifyRequest, { sessions, apiTokens }: GuardOptions): Promise<Identity | null> {
+  // Whoever sends a token means the token: a cookie that happens to be there must not stand in for a bad one.
+  const bearer = bearerOf(request)
+  if (request.headers.authorization !== undefined && bearer === undefined) return null
+  if (bearer !== undefined && isApiToken(bearer)) {
+    const known = apiTokens.verify(bearer)
+    // A password that has to be changed is the user's affair: programs go on.
+    return known === undefined
+      ? null
+      : {
+          name: known.owner.name,
+          role: known.token.role,
+          mustChangePassword: false,
+          via: 'token',
+          session: undefined,
+          token: known.token,
+        }
+  }
+  const token = bearer ?? request.cookies[sessionCookie]
+  if (token === undefined) return null
+  const found = await sessions.verify(token)
+  if (found === undefined) return null
+  return identityOf(found.user, bearer === undefined ? 'cookie' : 'bearer', found.session)
+}
+
+function identityOf(user: StoredUser, via: Identity['via'], session: Session | undefined): Identity {
+  return { name: user.name, role: user.role, mustChangePassword: user.mustChangePassword, via, session }
+}
+
+/** The identity of a request on a route that needs one. */
+export function identityOfRequest(request: FastifyRequest): Identity {
+  if (request.identity === null) throw new Error(`${request.method} ${request.url} ran without an identity`)
+  return request.identity
+}
+
+/** The client's address without the prefix of an IPv4-mapped one; empty on the unix socket. */
+export function clientAddress(request: FastifyRequest): string {
+  const address = request.ip ?? ''
+  return address.startsWith('::ffff:') ? address.slice(7) : address
+}
+
+/** As the audit log and the log name who did something: with an API token `owner/token`. */
+export function actorName({ name, token }: Identity): string {
+  return token === undefined ? name : `${name}/${token.name}`
+}
+
+/** Whether who was let in before still would be: for connections that stay open. */
+export function isStillWelcome(
+  { session, token }: Identity,
+  { sessions, apiTokens }: Pick<GuardOptions, 'sessions' | 'apiTokens'>,
+): boolean {
+  if (token !== undefined) return apiTokens.owner(token) !== undefined
+  return session === undefined || sessions.current(session)?.mustChangePassword === false
+}
+
+/** Who a change is recorded for. */
+export function actorOf(request: FastifyRequest, context: NodeContext): Actor {
+  return { name: actorName(identityOfRequest(request)), from: clientAddress(request), node: context.selfId }
+}
+
+const basicCacheMs = 5 * 60_000
+const maxBasicCached = 100
+/** No user's is longer. */
+const maxNameLength = 256
+
+function wrongCredentials(reply: FastifyReply): FastifyReply {
+  void reply.header('www-authenticate', 'Basic realm="haechi", charset="UTF-8"')
+  return problem(reply, 'wrong-credentials', 'The user name or the password is wrong.')
+}
+
+/** HTTP Basic (RFC 7617) for scrapers. What was right is remembered for a while as a keyed hash, so that a scrape every
+ *  few seconds does not cost an argon2 each. */
+class BasicCredentials {
+  readonly #options: GuardOptions
+  readonly #key = randomBytes(32)
+  readonly #cache = new Map<string, { readonly hash: Buffer; readonly generation: number; readonly untilMs: number }>()
+
+  constructor(options: GuardOptions) {
+    this.#options = options
+  }
+
+  async check(request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply | undefined> {
+    const { context, signInAudit, signInLimit, sessions, now } = this.#options
+    const bytes = Buffer.from(request.headers.authorization?.slice('Basic '.length) ?? '', 'base64')
+    const colon = bytes.indexOf(':')
+    // A string of its own: a part of a longer one would keep that in memory as long as the name is remembered.
+    const name = bytes.toString('utf8', 0, colon < 0 ? bytes.length : colon)
+    const password = colon < 0 ? '' : bytes.toString('utf8', colon + 1)
+    if (name.length > maxNameLength) return wrongCredentials(reply)
+    const user = context.state().user(name)
+    const hash = createHmac('sha256', this.#key).update(bytes).digest()
+    const cached = this.#cache.get(name)
+    let right =
+      user !== undefined &&
+      cached !== undefined &&
+      cached.untilMs > now() &&
+      cached.generation === user.generation &&
+      timingSafeEqual(cached.hash, hash)
+    if (!right) {
+      const address = clientAddress(request)
+      const permit = signInLimit.begin(address, name, now())
+      if (!permit.ok)
+        return problem(reply, 'too-many-requests', 'Too many failed sign-ins.', { retryAfterMs: permit.retryAfterMs })
+      try {
+        right = await verifyPassword(password.slice(0, 1024), user?.passwordHash)
+      } catch (error) {
+        if (!(error instanceof PasswordsBusy)) throw error
+        signInLimit.withdrawn(address, name)
+        return problem(reply, 'overloaded', 'Too many sign-ins at once.', { retryAfterMs: 1000 })
+      }
+      if (right && user !== undefined) {
+        signInLimit.succeeded(address, name)
+        this.#cache.delete(name)
+        this.#cache.set(name, { hash, generation: user.generation, untilMs: now() + basicCacheMs })
+        if (this.#cache.size > maxBasicCached) this.#cache.delete(this.#cache.keys().next().value!)
+      }
+    }
+    if (!right || user === undefined) {
+      signInAudit.failed(
+        user?.name,
+        clientAddress(request),
+        user === undefined ? undefined : 'wrong password, for the metrics',
+      )
+      return wrongCredentials(reply)
+    }
+    if (context.state().secondFactor(name) !== undefined)
+      return problem(
+        reply,
+        'second-factor-required',
+        'A password alone does not do for this user: use an API token for the topic metrics.',
+      )
+    const identity = identityOf(user, 'basic', undefined)
+    request.identity = identity
+    return mayUse(identity, 'metrics', request, reply, sessions)
+  }
+}

@@ -1,0 +1,88 @@
+/** The identity provider's settings, and from what it says of somebody to a user of the cluster. Pure. */
+import { roleRanks } from '../../state/api-tokens.ts'
+import { providerLevel } from '../../state/command.ts'
+import type { StoredProvider, UserRole } from '../../state/types.ts'
+import type { ProviderSettings } from '../contract/types.ts'
+
+type Claims = Readonly<Record<string, unknown>>
+
+/** Nodes below this level refuse a name with an apostrophe in their routes, so they could not remove such a user. */
+const apostropheLevel = 5
+
+/** Undefined: there is no provider. */
+export function settingsOf(stored: StoredProvider | undefined): ProviderSettings | undefined {
+  return stored === undefined ? undefined : (JSON.parse(stored.settings) as ProviderSettings)
+}
+
+/**
+ * Name of the user: what the claim says in lower case, with the provider's name behind an @ where there is none yet (`kim@sso`). Local users have
+ * no @ in their names, so nobody can become one of them. Undefined when the claim is missing or no name can be made of it.
+ */
+export function userNameOf(
+  claims: Readonly<Record<string, unknown>>,
+  { nameClaim }: Pick<ProviderSettings, 'nameClaim'>,
+): string | undefined {
+  const [text] = valuesOf(claims, nameClaim)
+  if (text === undefined) return undefined
+  const name = text.trim().toLowerCase()
+  const whole = name.includes('@') ? name : `${name}@sso`
+  return /^[a-z0-9]([a-z0-9._+'-]{0,62}[a-z0-9'])?@[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/.test(whole) ? whole : undefined
+}
+
+/** The command level that a user of this name needs. */
+export function levelOfName(name: string): number {
+  return name.includes("'") ? apostropheLevel : providerLevel
+}
+
+/** Whether the claims hold everything that name and role are made from. */
+export function isComplete(claims: Claims, settings: ProviderSettings): boolean {
+  const hasRoleClaim = !usesRoleClaim(settings) || claimOf(claims, settings.roleClaim) !== undefined
+  return hasRoleClaim && claimOf(claims, settings.nameClaim) !== undefined
+}
+
+/**
+ * Whether the provider says that it left out the role claim. It is then a distributed claim (OpenID Connect Core
+ * §5.6.2), or `hasgroups` stands in for it: Entra ID does either for a user with too many groups.
+ */
+export function isRoleClaimOmitted(claims: Claims, settings: ProviderSettings): boolean {
+  const { roleClaim } = settings
+  if (!usesRoleClaim(settings) || claimOf(claims, roleClaim) !== undefined) return false
+  const names = claims['_claim_names']
+  if (typeof names === 'object' && names !== null && Object.hasOwn(names, roleClaim)) return true
+  return roleClaim === 'groups' && (claims['hasgroups'] === true || claims['hasgroups'] === 'true')
+}
+
+function usesRoleClaim({ roles }: ProviderSettings): boolean {
+  return Object.values(roles).some((values) => values.length > 0)
+}
+
+/** The highest role of those that the values of the claim stand for; undefined: none. */
+export function roleOf(
+  claims: Readonly<Record<string, unknown>>,
+  { roleClaim, roles, others }: Pick<ProviderSettings, 'roleClaim' | 'roles' | 'others'>,
+): UserRole | undefined {
+  const values = new Set(valuesOf(claims, roleClaim))
+  const fitting = (Object.keys(roleRanks) as UserRole[]).filter((role) =>
+    roles[role].some((value) => values.has(value)),
+  )
+  return fitting.toSorted((a, b) => roleRanks[b] - roleRanks[a])[0] ?? others ?? undefined
+}
+
+/** Texts of a claim: one, or a list. */
+function valuesOf(claims: Claims, name: string): string[] {
+  const value = claimOf(claims, name)
+  return (Array.isArray(value) ? value : [value]).filter((item) => typeof item === 'string')
+}
+
+/** A name with dots also leads into objects, such as `realm_access.roles`. */
+function claimOf(claims: Claims, name: string): unknown {
+  let value: unknown = Object.hasOwn(claims, name) ? claims[name] : claims
+  if (value === claims) {
+    for (const part of name.split('.'))
+      value =
+        typeof value === 'object' && value !== null && Object.hasOwn(value, part)
+          ? (value as Record<string, unknown>)[part]
+          : undefined
+  }
+  return value
+}

@@ -1,0 +1,173 @@
+/** Talking to the OpenID provider: authorization code flow with PKCE, state and nonce (OpenID Connect Core §3.1, RFC 7636). */
+import { request as requestHttp } from 'node:http'
+import { request as requestHttps } from 'node:https'
+import * as oidc from 'openid-client'
+import { isComplete, isRoleClaimOmitted, userNameOf } from './provider-claims.ts'
+import type { ProviderSettings } from '../contract/types.ts'
+
+/** Of one answer of the provider. */
+const timeoutS = 10
+const maxAnswerBytes = 1024 * 1024
+/** After this its metadata are read again. */
+const freshMs = 3600_000
+
+/** What has to be the same when somebody comes back. */
+export interface Journey {
+  readonly state: string
+  readonly nonce: string
+  readonly verifier: string
+  readonly redirectUri: string
+}
+
+export interface Access {
+  readonly settings: ProviderSettings
+  /** In clear; empty: a public client. */
+  readonly secret: string
+  /** PEM of the authorities to trust instead of the system's. */
+  readonly authorities: string | undefined
+}
+
+export class ProviderClient {
+  #known:
+    | { readonly key: string; readonly untilMs: number; readonly configuration: Promise<oidc.Configuration> }
+    | undefined
+
+  /** Where to send the browser. Rejects when the provider does not answer as one. */
+  async begin(access: Access, redirectUri: string): Promise<{ readonly url: string; readonly journey: Journey }> {
+    const configuration = await this.#configuration(access)
+    const journey = {
+      state: oidc.randomState(),
+      nonce: oidc.randomNonce(),
+      verifier: oidc.randomPKCECodeVerifier(),
+      redirectUri,
+    }
+    const url = oidc.buildAuthorizationUrl(configuration, {
+      redirect_uri: redirectUri,
+      scope: access.settings.scopes,
+      state: journey.state,
+      nonce: journey.nonce,
+      code_challenge: await oidc.calculatePKCECodeChallenge(journey.verifier),
+      code_challenge_method: 'S256',
+    })
+    return { url: url.href, journey }
+  }
+
+  /** What the provider says of who came back with `query`. Rejects when anything does not fit. */
+  async finish(
+    access: Access,
+    { state, nonce, verifier, redirectUri }: Journey,
+    query: string,
+  ): Promise<Readonly<Record<string, unknown>> & { readonly iss: string; readonly sub: string }> {
+    const configuration = await this.#configuration(access)
+    const tokens = await oidc.authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), {
+      pkceCodeVerifier: verifier,
+      expectedState: state,
+      expectedNonce: nonce,
+      idTokenExpected: true,
+    })
+    const claims = tokens.claims()
+    if (claims === undefined) throw new Error('the provider gave no ID token')
+    const { settings } = access
+    // Userinfo only fills gaps in the ID token, and some providers refuse their own access tokens there.
+    if (isComplete(claims, settings) || configuration.serverMetadata().userinfo_endpoint === undefined) return claims
+    try {
+      return { ...(await oidc.fetchUserInfo(configuration, tokens.access_token, claims.sub)), ...claims }
+    } catch (error) {
+      const hasName = userNameOf(claims, settings) !== undefined
+      // The token itself explains the missing role claim, and the caller reports that.
+      if (hasName && isRoleClaimOmitted(claims, settings)) return claims
+      const claim = hasName ? settings.roleClaim : settings.nameClaim
+      throw new Error(`the ID token has no usable claim ${claim}, and the userinfo request failed`, { cause: error })
+    }
+  }
+
+  #configuration(access: Access): Promise<oidc.Configuration> {
+    const key = JSON.stringify(access)
+    if (this.#known?.key === key && this.#known.untilMs > performance.now()) return this.#known.configuration
+    const configuration = discover(access)
+    const known = { key, untilMs: performance.now() + freshMs, configuration }
+    this.#known = known
+    // The next one tries again.
+    configuration.catch(() => {
+      if (this.#known === known) this.#known = undefined
+    })
+    return configuration
+  }
+}
+
+async function discover({ settings, secret, authorities }: Access): Promise<oidc.Configuration> {
+  const issuer = new URL(settings.issuer)
+  return await oidc.discovery(
+    issuer,
+    settings.clientId,
+    undefined,
+    secret === '' ? oidc.None() : secretAuthentication(secret),
+    {
+      [oidc.customFetch]: fetchTrusting(authorities),
+      timeout: timeoutS,
+      // `isIssuer` lets http through on loopback only.
+      execute: issuer.protocol === 'http:' ? [oidc.allowInsecureRequests] : [],
+    },
+  )
+}
+
+/** HTTP Basic, the default of OpenID Connect Discovery §3, unless the provider takes the secret only in the form. */
+function secretAuthentication(secret: string): oidc.ClientAuth {
+  return (server, ...request) => {
+    const methods = server.token_endpoint_auth_methods_supported
+    const offers = (method: string): boolean => Array.isArray(methods) && methods.includes(method)
+    const inForm = offers('client_secret_post') && !offers('client_secret_basic')
+    return (inForm ? oidc.ClientSecretPost(secret) : oidc.ClientSecretBasic(secret))(server, ...request)
+  }
+}
+
+/** Whether it can be an issuer: https, or http on this machine. */
+export function isIssuer(text: string): boolean {
+  if (!URL.canParse(text)) return false
+  const { protocol, hostname, search, hash, username } = new URL(text)
+  return (
+    search === '' &&
+    hash === '' &&
+    username === '' &&
+    (protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname)))
+  )
+}
+
+/** `fetch` cannot be given authorities of one's own. */
+function fetchTrusting(authorities: string | undefined): oidc.CustomFetch {
+  return (url, { method, headers, body, signal }) =>
+    new Promise((resolve, reject) => {
+      const options = {
+        method,
+        headers: { ...headers, connection: 'close' },
+        agent: false as const,
+        ...(signal === undefined ? {} : { signal }),
+        ...(authorities === undefined ? {} : { ca: authorities }),
+      }
+      const outgoing = (url.startsWith('https:') ? requestHttps : requestHttp)(url, options, (incoming) => {
+        const chunks: Buffer[] = []
+        let length = 0
+        incoming.on('data', (chunk: Buffer) => {
+          length += chunk.length
+          if (length > maxAnswerBytes) incoming.destroy(new Error('the provider says too much'))
+          else chunks.push(chunk)
+        })
+        incoming.on('error', reject)
+        incoming.on('end', () => {
+          const status = incoming.statusCode ?? 0
+          const answerHeaders = new Headers()
+          for (const [name, value] of Object.entries(incoming.headers))
+            if (value !== undefined) answerHeaders.set(name, String(value))
+          resolve(
+            new Response([204, 205, 304].includes(status) ? null : Buffer.concat(chunks), {
+              status,
+              headers: answerHeaders,
+            }),
+          )
+        })
+      })
+      outgoing.on('error', reject)
+      // It sends nothing but forms.
+      outgoing.end(body === undefined || body === null ? undefined : String(body))
+    })
+}

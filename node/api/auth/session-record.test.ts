@@ -1,0 +1,47 @@
+/** What is read of the audit log: all of it once, then what is new. */
+import test from 'ava'
+import type { AuditEntry } from '../../state/types.ts'
+import { SessionRecord, signOutDetail } from './session-record.ts'
+
+test('sign-ins and sign-outs are found in a long log, and in what is added to it', (t) => {
+  const entries: AuditEntry[] = []
+  let pages = 0
+  const add = (action: string, detail = '', from = '192.0.2.7'): void => {
+    entries.push({
+      index: entries.length * 3 + 5,
+      atEpochMs: 1,
+      actor: { name: 'kim', from, node: 'n1' },
+      action,
+      detail,
+      revision: null,
+    })
+  }
+  const record = new SessionRecord(() => ({
+    auditTotal: entries.length,
+    audit: (before, limit) => {
+      pages++
+      return entries
+        .filter(({ index }) => before === undefined || index < before)
+        .toReversed()
+        .slice(0, limit)
+    },
+  }))
+  t.false(record.hasEnded('one'))
+  const ended = (id: string): string => signOutDetail({ id, user: 'kim' }, '')
+  add('session.sign-out', ended('one'))
+  add('session.sign-in')
+  add('session.sign-in-failed', '', '198.51.100.9')
+  for (let index = 0; index < 2500; index++) add('config.apply')
+  t.true(record.hasEnded('one'))
+  t.true(record.hasSignedIn('192.0.2.7', 'kim'))
+  t.false(record.hasSignedIn('192.0.2.7', 'lee'))
+  t.false(record.hasSignedIn('198.51.100.9', 'kim'))
+  pages = 0
+  t.false(record.hasEnded('two'))
+  t.is(pages, 0, 'nothing is read when nothing is new')
+  add('session.sign-out', ended('two'))
+  add('session.sign-in', '', '2001:db8::1')
+  t.true(record.hasEnded('two'))
+  t.true(record.hasSignedIn('2001:db8::2', 'kim'), 'an IPv6 network is one place')
+  t.is(pages, 1)
+})

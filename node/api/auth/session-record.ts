@@ -1,0 +1,107 @@
+/**
+ * What the audit log says of sign-ins and sign-outs. It is replicated, so every node knows who is signed in where, which sessions were ended
+ * on another, and from where a user has signed in before; nothing else has to be kept for that.
+ */
+import { contentOf, entryDetail } from '../../state/audit-content.ts'
+import { AuditFollower, type AuditReader } from '../../state/audit-follower.ts'
+import { placeOf } from './sign-in-limit.ts'
+import type { Session } from './signed-session.ts'
+
+/** Actions of the audit entries. */
+export const signedIn = 'session.sign-in'
+export const signedOut = 'session.sign-out'
+
+/** Most sessions, and most places, remembered; the oldest are forgotten first. */
+const maxEntries = 10_000
+
+/** A session and where it was begun. */
+export interface SignIn extends Session {
+  readonly from: string
+  readonly node: string
+  /** Program and system, such as `Firefox, Linux`. */
+  readonly client: string
+  readonly atEpochMs: number
+}
+
+/** `words`: for people. */
+export function signInDetail(words: string, { id, generation, expiresEpochMs, client }: SignIn): string {
+  return entryDetail(words, { session: id, generation, expiresEpochMs, client })
+}
+
+export function signOutDetail({ id, user }: Pick<Session, 'id' | 'user'>, from: string): string {
+  return entryDetail(`session of ${user}${from === '' ? '' : ` from ${from}`}`, { session: id })
+}
+
+export class SessionRecord {
+  readonly #state: () => AuditReader
+  readonly #ended = new Set<string>()
+  readonly #signIns = new Map<string, SignIn>()
+  /** `place name` */
+  readonly #places = new Set<string>()
+  readonly #log = new AuditFollower()
+
+  /** `state` is read at each use. */
+  constructor(state: () => AuditReader) {
+    this.#state = state
+  }
+
+  /** Sessions that were begun and not ended, the newest first; whether they are still good is for `SignedSessions` to say. */
+  signIns(): readonly SignIn[] {
+    this.#follow()
+    return [...this.#signIns.values()].toReversed()
+  }
+
+  /** Begins it on this node, whatever becomes of the audit entry. */
+  begin(signIn: SignIn): void {
+    this.#signIns.set(signIn.id, signIn)
+    if (this.#signIns.size > maxEntries) this.#signIns.delete(this.#signIns.keys().next().value!)
+  }
+
+  /** Whether the session was ended, on any node. */
+  hasEnded(session: string): boolean {
+    this.#follow()
+    return this.#ended.has(session)
+  }
+
+  /** Ends it on this node, whatever becomes of the audit entry. */
+  end(session: string): void {
+    remember(this.#ended, session)
+    this.#signIns.delete(session)
+  }
+
+  /** Whether the user has signed in from this address, on any node. */
+  hasSignedIn(address: string, name: string): boolean {
+    this.#follow()
+    return this.#places.has(`${placeOf(address)} ${name}`)
+  }
+
+  #follow(): void {
+    for (const entry of this.#log.take(this.#state())) {
+      const { action, actor, atEpochMs } = entry
+      if (action !== signedIn && action !== signedOut) continue
+      const { session, generation, expiresEpochMs, client } = contentOf(entry) ?? {}
+      if (action === signedOut) {
+        if (typeof session === 'string') this.end(session)
+        continue
+      }
+      remember(this.#places, `${placeOf(actor.from)} ${actor.name}`)
+      if (typeof session !== 'string' || this.#ended.has(session)) continue
+      this.begin({
+        id: session,
+        user: actor.name,
+        generation: Number(generation),
+        expiresEpochMs: Number(expiresEpochMs),
+        from: actor.from,
+        node: actor.node,
+        client: String(client),
+        atEpochMs,
+      })
+    }
+  }
+}
+
+function remember(set: Set<string>, entry: string): void {
+  set.delete(entry)
+  set.add(entry)
+  if (set.size > maxEntries) set.delete(set.values().next().value!)
+}

@@ -1,0 +1,95 @@
+/**
+ * Sign-ins and wrong passwords in the audit log, at a bounded rate: whoever guesses passwords must not fill the log of the cluster, nor keep the
+ * sign-in out of it that succeeds at last, so failures and successes have a rate each. What was left out is counted in the next
+ * entry. A name that is no user's is not recorded: it may be a password typed into the wrong field.
+ */
+import type { Log } from '../../observe/log.ts'
+import type { NodeContext } from '../core/context.ts'
+import { type SignIn, signedIn, signInDetail } from './session-record.ts'
+
+interface SignInAuditOptions {
+  readonly context: NodeContext
+  readonly log: Log
+  /** Monotonic milliseconds. */
+  readonly now: () => number
+}
+
+const auditBurst = 10
+const auditEveryMs = 6000
+
+/** Which entries may still be made. */
+class AuditRate {
+  #tokens = auditBurst
+  #refilledMs: number
+  /** Since the last entry. */
+  leftOut = 0
+
+  constructor(nowMs: number) {
+    this.#refilledMs = nowMs
+  }
+
+  /** @returns false: this one is left out */
+  take(nowMs: number): boolean {
+    const refill = Math.floor((nowMs - this.#refilledMs) / auditEveryMs)
+    if (refill > 0) {
+      this.#tokens = Math.min(auditBurst, this.#tokens + refill)
+      this.#refilledMs += refill * auditEveryMs
+    }
+    if (this.#tokens === 0) {
+      this.leftOut++
+      return false
+    }
+    this.#tokens--
+    return true
+  }
+}
+
+/** One for the whole node: wherever passwords are guessed, the rate is the same. */
+export class SignInAudit {
+  readonly #options: SignInAuditOptions
+  readonly #successes: AuditRate
+  readonly #failures: AuditRate
+
+  constructor(options: SignInAuditOptions) {
+    this.#options = options
+    this.#successes = new AuditRate(options.now())
+    this.#failures = new AuditRate(options.now())
+  }
+
+  succeeded(signIn: SignIn): void {
+    this.#record(signedIn, signIn.user, signIn.from, '', signIn)
+  }
+
+  /** A wrong password or code. `name`: undefined when there is no such user. */
+  failed(
+    name: string | undefined,
+    from: string,
+    detail = name === undefined ? 'no such user' : 'wrong password',
+  ): void {
+    this.#record('session.sign-in-failed', name ?? 'unknown', from, detail)
+  }
+
+  #record(action: string, name: string, from: string, detail: string, signIn?: SignIn): void {
+    const { context, now, log } = this.#options
+    log(action === signedIn ? 'info' : 'warn', action, { user: name, from })
+    const rate = action === signedIn ? this.#successes : this.#failures
+    if (!rate.take(now())) return
+    const text =
+      rate.leftOut === 0
+        ? detail
+        : `${detail}${detail === '' ? '' : '; '}${rate.leftOut} more sign-ins were not recorded one by one`
+    rate.leftOut = 0
+    // Not awaited: a cluster without a quorum must not keep anybody from signing in.
+    void context
+      .submit({
+        kind: 'audit',
+        actor: { name, from, node: context.selfId },
+        action,
+        detail: signIn === undefined ? text : signInDetail(text, signIn),
+      })
+      .then((result) => {
+        if (!result.ok)
+          log('warn', 'a sign-in could not be recorded in the audit log', { user: name, reason: result.refusal.detail })
+      })
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * Sessions: a JWT (RFC 7519, HS256) signed with the key that all nodes share through the replicated state, so that a
+ * session made on one node is valid on every other and survives a failover. It names the user and the generation of the
+ * user's record; the role is looked up at each request. Signing out ends the session on every node (`session-record.ts`); a changed
+ * password or role ends all of the user's (it raises the generation).
+ */
+import { createHmac, randomUUID, timingSafeEqual } from 'node:crypto'
+import { jwtVerify, type JWTPayload, SignJWT } from 'jose'
+import type { ClusterSecrets, StoredUser } from '../../state/types.ts'
+import type { SessionRecord } from './session-record.ts'
+
+/** How long a pass holds, seconds: browsers get a new one with every ping. */
+const passS = 90
+
+/** Hours of a working day, so that a forgotten console does not stay open for ever. */
+export const sessionMs = 12 * 3600_000
+const maxTokenLength = 2048
+const issuer = 'haechi'
+
+export interface Session {
+  readonly id: string
+  readonly user: string
+  readonly generation: number
+  readonly expiresEpochMs: number
+}
+
+/** What sessions need of the replicated state, read at each use. */
+export interface SessionState {
+  readonly secrets: ClusterSecrets | undefined
+  readonly clusterId: string
+  user(name: string): StoredUser | undefined
+}
+
+export class SignedSessions {
+  readonly #state: () => SessionState
+  readonly #now: () => number
+  readonly #record: SessionRecord
+
+  /** `now`: wall-clock milliseconds since the epoch. */
+  constructor(state: () => SessionState, record: SessionRecord, now: () => number = Date.now) {
+    this.#state = state
+    this.#record = record
+    this.#now = now
+  }
+
+  /** A new session for a user who has proved who it is; undefined while the cluster's key is not known here. */
+  async issue(user: StoredUser): Promise<{ readonly session: Session; readonly token: string } | undefined> {
+    const key = this.#key()
+    if (key === undefined) return undefined
+    const issuedS = Math.floor(this.#now() / 1000)
+    const session = {
+      id: randomUUID(),
+      user: user.name,
+      generation: user.generation,
+      expiresEpochMs: issuedS * 1000 + sessionMs,
+    }
+    return { session, token: await this.#sign(session, key) }
+  }
+
+  #sign(
+    session: Session,
+    key: Uint8Array,
+    more: Readonly<Record<string, unknown>> = {},
+    audience = this.#state().clusterId,
+    expiresS = session.expiresEpochMs / 1000,
+  ): Promise<string> {
+    return new SignJWT({ gen: session.generation, ...more })
+      .setProtectedHeader({ alg: 'HS256' })
+      .setIssuer(issuer)
+      .setAudience(audience)
+      .setSubject(session.user)
+      .setJti(session.id)
+      .setIssuedAt(Math.floor(this.#now() / 1000))
+      .setExpirationTime(expiresS)
+      .sign(key)
+  }
+
+  /**
+   * A pass for a page whose node may go: with it the very same session goes on at another node, whose cookie the browser does not have.
+   * A script of the page can read it, unlike the cookie; so it is good for a moment only, and from the client's own address.
+   */
+  async pass(session: Session, address: string): Promise<string | undefined> {
+    const key = this.#key()
+    if (key === undefined) return undefined
+    return this.#sign(
+      session,
+      key,
+      { address, end: session.expiresEpochMs },
+      this.#passAudience,
+      Math.floor(this.#now() / 1000) + passS,
+    )
+  }
+
+  /** The session of a pass, and its token; undefined when the pass is not, or no longer, valid for a client at `address`. */
+  async proceed(
+    pass: string,
+    address: string,
+  ): Promise<{ readonly session: Session; readonly user: StoredUser; readonly token: string } | undefined> {
+    const key = this.#key()
+    const payload = await this.#payload(pass, this.#passAudience)
+    if (key === undefined || payload?.['address'] !== address || typeof payload['end'] !== 'number') return undefined
+    const session = sessionOf(payload, payload['end'])
+    const user = session === undefined ? undefined : this.current(session)
+    return session === undefined || user === undefined
+      ? undefined
+      : { session, user, token: await this.#sign(session, key) }
+  }
+
+  get #passAudience(): string {
+    return `${this.#state().clusterId}/pass`
+  }
+
+  /** The session and its user, or undefined when the token is not, or no longer, valid. */
+  async verify(token: string): Promise<{ readonly session: Session; readonly user: StoredUser } | undefined> {
+    const payload = await this.#payload(token, this.#state().clusterId)
+    const session = payload === undefined ? undefined : sessionOf(payload, (payload.exp ?? 0) * 1000)
+    const user = session === undefined ? undefined : this.current(session)
+    return session === undefined || user === undefined ? undefined : { session, user }
+  }
+
+  async #payload(token: string, audience: string): Promise<JWTPayload | undefined> {
+    const key = this.#key()
+    if (key === undefined || token.length > maxTokenLength) return undefined
+    try {
+      return (
+        await jwtVerify(token, key, { algorithms: ['HS256'], issuer, audience, currentDate: new Date(this.#now()) })
+      ).payload
+    } catch {
+      // jose throws for every kind of invalid token; which kind is nobody's business.
+      return undefined
+    }
+  }
+
+  /** The user of a session that was verified before, if it is still valid now. */
+  current(session: Session): StoredUser | undefined {
+    if (session.expiresEpochMs <= this.#now() || this.#record.hasEnded(session.id)) return undefined
+    const user = this.#state().user(session.user)
+    return user !== undefined && user.generation === session.generation ? user : undefined
+  }
+
+  /** The token that a page must send back with every change; bound to the session. */
+  csrfToken(session: Session): string {
+    return createHmac('sha256', this.#key() ?? '')
+      .update(`csrf ${session.id}`)
+      .digest('base64url')
+  }
+
+  csrfTokenMatches(session: Session, given: string | undefined): boolean {
+    const expected = Buffer.from(this.csrfToken(session))
+    const actual = Buffer.from(given ?? '')
+    return actual.length === expected.length && timingSafeEqual(actual, expected)
+  }
+
+  #key(): Uint8Array | undefined {
+    const text = this.#state().secrets?.sessionKey
+    if (text === undefined) return undefined
+    const key = Buffer.from(text, 'base64url')
+    // RFC 7518 §3.2: a key for HS256 has at least 256 bits.
+    return key.length >= 32 ? key : undefined
+  }
+}
+
+function sessionOf({ sub, jti, gen }: JWTPayload, expiresEpochMs: number): Session | undefined {
+  return typeof sub === 'string' && typeof jti === 'string' && typeof gen === 'number'
+    ? { id: jti, user: sub, generation: gen, expiresEpochMs }
+    : undefined
+}

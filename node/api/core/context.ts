@@ -1,0 +1,111 @@
+/** What the API needs from the node; `node/main.ts` implements it. */
+import type { ProposeResult } from '../../../consensus/contract/consensus.ts'
+import type { NodeId } from '../../../consensus/core/types.ts'
+import type { Member, Pool } from '../../config/schema/document.ts'
+import type { ProbeResult } from '../../health/probes.ts'
+import type { HeartStatus } from '../../ipc/link.ts'
+import type { History } from '../../observe/history.ts'
+import type { SessionKeeper } from '../../sessions/keeper.ts'
+import type { ClusterState } from '../../state/state.ts'
+import type { Actor, Command, Outcome } from '../../state/types.ts'
+import type { Witnesses } from '../../updates/witnesses.ts'
+import type { People } from './presence.ts'
+import type { AlarmsView, ClusterOverview } from '../contract/types.ts'
+
+/** A proposal's fate: applied here (with its outcome), or refused by consensus. */
+export type SubmitResult =
+  | { readonly ok: true; readonly outcome: Outcome }
+  | { readonly ok: false; readonly refusal: Extract<ProposeResult, { ok: false }> }
+
+export type ReadBarrier =
+  | { readonly ok: true }
+  /** `no-quorum`: no majority confirmed the leader. `not-ready`: it did, but this node is too far behind. */
+  | {
+      readonly ok: false
+      readonly code: 'no-quorum' | 'not-ready' | 'overloaded' | 'stopping'
+      readonly detail: string
+    }
+
+/** A command without the fields that `submit` adds. */
+export type Submission = Command extends infer C ? (C extends Command ? Omit<C, 'id' | 'atEpochMs'> : never) : never
+
+export interface NodeContext {
+  readonly selfId: NodeId
+  readonly version: string
+  readonly directory: string
+  /** The replicated state as applied on this node. Read only. */
+  state(): ClusterState
+  /** Proposes and resolves when this node has applied it, so that the caller reads its own write. `id`: of the command, at most 64
+   *  characters; one that has been there before is not applied again, on whatever node it was proposed. Left out: a new one. */
+  submit(submission: Submission, id?: string): Promise<SubmitResult>
+  /** Resolves when this node has applied everything that was committed anywhere when it was called: what is read of
+   *  `state()` from then on is linearizable. Bounded: without a quorum, or when this node cannot catch up, it is refused. */
+  readBarrier(): Promise<ReadBarrier>
+  heart(): HeartStatus | undefined
+  /** `history`: with the last five minutes of traffic. */
+  overview(history: boolean): ClusterOverview
+  /** What this node has recorded on its disk. */
+  readonly history: Pick<History, 'has' | 'read'>
+  /** Planned switchover, of everything or of one group of VIPs. Empty `to`: the best other node. */
+  handOver(to: NodeId, group?: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  removeNode(id: NodeId): Promise<ProposeResult>
+  /** For one of a pair that stands alone: the other one is lost for good. No majority can agree to it, so `detail` gets into the audit log by itself. */
+  goOnAlone(
+    actor: Actor,
+    detail: string,
+  ): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  /** Elects a leader without the anchor node, which an operator has confirmed to be off. */
+  overrideAnchor(anchor: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  /** SHA-256 fingerprint of the cluster CA, hex, and the consensus addresses: what a join token pins. */
+  joinAnchor(): { readonly caFingerprint: string; readonly addresses: readonly string[] }
+  /** The shared session table of this node; undefined while no pool has needed it. */
+  sessionTable(): Pick<SessionKeeper, 'remainingMs' | 'keyOfValue'> | undefined
+  /** Who has the console open through this node; a part of its report. */
+  readonly people: People
+  /** What witnesses, which send no reports, have said of their machines. */
+  readonly witnesses: Witnesses
+  /** Alarms as this node sees them. */
+  alarms(): AlarmsView
+  /** Sends a test message to a destination from this node, on behalf of `by`; undefined: there is no such destination. */
+  testAlarms(destination: string, by: string): Promise<{ readonly ok: boolean; readonly text: string } | undefined>
+  readonly logs: NodeLogs
+  /** Probes the member of a pool once as its check would, applied or not. `limitMs`: longest time, milliseconds. */
+  tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
+  /** Value of `X-Haechi-Who-Answers` for requests through the cluster's own listeners. */
+  readonly memberQuestion: string
+  /** Prometheus text. */
+  metrics(): string
+  /** Called when the overview changed in a way that should not wait for the next second. Returns the unsubscriber. */
+  onChange(listener: () => void): () => void
+}
+
+/** The logs of this node. Watchers are called from where the log is written: they may not wait, nor log. */
+export interface NodeLogs {
+  /** The newest lines, oldest first: JSON, also of the heart and of processes before this one. */
+  readonly lines: readonly string[]
+  /** `told` gets each line that comes; returns how to end that. */
+  watch(told: (line: string) => void): () => void
+  /** The end of the file of the access log: whole lines. */
+  accessTail(): string
+  /** `told` gets pieces of whole lines, which it may not keep. */
+  watchAccess(told: (piece: Buffer) => void): () => void
+}
+
+/** How the API is reached. Plain HTTP is served on loopback addresses only. */
+export interface ApiListenOptions {
+  readonly host: string
+  readonly port: number
+  /** PEM; absent: plain HTTP, refused unless `host` is a loopback address. */
+  readonly tls?: {
+    readonly certificate: string
+    readonly key: string
+    /** For clients that ask for a name (SNI): the certificate that the configuration says now, PEM; undefined: the one above. */
+    readonly named?: () => { readonly chain: string; readonly key: string } | undefined
+  }
+  /** Path of the unix socket for local administration. */
+  readonly socketPath: string
+  /** Whether the group of this process may use that socket, too. */
+  readonly isSocketForGroup?: boolean
+  /** Directory of the built console. */
+  readonly consoleDirectory: string
+}

@@ -1,0 +1,132 @@
+/**
+ * Idempotency-Key (draft-ietf-httpapi-idempotency-key-header): a change that is sent again with its key is made once, and answered as it was
+ * the first time, by whatever node.
+ *
+ * Nothing is stored for it. The sender, the key and the request make the id of the command, and the replicated state applies an id once and
+ * remembers the last 10,000 of them, on all nodes and in snapshots. The answer is made again from the entry that the command left in the
+ * audit log. A change that was refused leaves the key free: it can be mended and sent again with the same one.
+ */
+import { createHash } from 'node:crypto'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { AuditEntry } from '../../state/types.ts'
+import type { NodeContext } from './context.ts'
+import { YamlText } from './document.ts'
+import { identityOfRequest, safeMethods } from '../auth/guard.ts'
+import { problem } from '../contract/problems.ts'
+
+/** Answers as the first time. `entry`: what the command left in the audit log; undefined: it changed nothing. */
+export type AnswerAgain = (entry: AuditEntry | undefined, request: FastifyRequest, reply: FastifyReply) => FastifyReply
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** The route takes an Idempotency-Key; others that change something refuse it. It may submit one command a request with `submit`. */
+    answerAgain?: AnswerAgain
+  }
+  interface FastifyRequest {
+    /** Of the command that the request makes; null: any. */
+    commandId: string | null
+  }
+}
+
+/** For the OpenAPI document of routes that take it. */
+export const idempotencyKeyHeader = {
+  'idempotency-key': {
+    type: 'string',
+    description:
+      'Your own name for this change, such as a UUID: 1 to 200 visible ASCII characters. Sent again with the same key, also to another node, the change is made once and answered as the first time. Remembered for the last 10,000 changes of the cluster.',
+  },
+} as const
+
+/** Looks for the key before the handler runs. Call it after the guard was added: keys belong to who sends them. */
+export function addIdempotency(app: FastifyInstance, context: NodeContext): void {
+  app.decorateRequest('commandId', null)
+  app.addHook('preHandler', async (request, reply) => {
+    const header = request.headers['idempotency-key']
+    if (header === undefined || isDryRun(request)) return undefined
+    const { answerAgain: again, changes } = request.routeOptions.config
+    if (again === undefined) {
+      if (safeMethods.has(request.method) || changes === false) return undefined
+      // Whoever sends one relies on it.
+      return problem(
+        reply,
+        'invalid-request',
+        'Nothing was done: this route takes no Idempotency-Key. Send the request without one, and look at what became of it before you repeat it.',
+        { problems: [{ field: '/headers/idempotency-key', message: 'is not taken here' }] },
+      )
+    }
+    const key = /^\s*(?:"([!#-~]{1,200})"|([!#-~]{1,200}))\s*$/.exec(String(header))
+    if (key === null) {
+      const message = 'must be 1 to 200 visible ASCII characters without quotation marks, such as a UUID'
+      return problem(reply, 'invalid-request', `Idempotency-Key ${message}.`, {
+        problems: [{ field: '/headers/idempotency-key', message }],
+      })
+    }
+    // The name cannot end early: names have no control characters.
+    const sender = `key.${digest(`${identityOfRequest(request).name}\n${key[1] ?? key[2]}`)}.`
+    const id = `${sender}${digest(contentOf(request))}`
+    const made = context
+      .state()
+      .fates(sender)
+      .filter(([, { code }]) => code === 'ok')
+    if (made.some(([known]) => known === id)) return answerAgain(id, request, reply, context)
+    if (made.length > 0) {
+      return problem(
+        reply,
+        'idempotency-key-reused',
+        'Nothing was changed: this Idempotency-Key was used for another request, which has been done. Choose a new key for each change.',
+        { problems: [{ field: '/headers/idempotency-key', message: 'was used for another request' }] },
+      )
+    }
+    request.commandId = id
+    return undefined
+  })
+}
+
+/** The answer to a request whose command `id` was applied before. */
+export function answerAgain(
+  id: string,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  context: NodeContext,
+): FastifyReply {
+  const fate = context.state().fates(id)[0]?.[1]
+  const again = request.routeOptions.config.answerAgain
+  if (fate === undefined || again === undefined) throw new Error(`nothing is known of the command ${id}`)
+  const [entry] = context.state().audit(fate.index + 1, 1)
+  if (entry === undefined)
+    return problem(
+      reply,
+      'not-found',
+      'This was done before, and its answer is not kept any more. See GET /api/v1/config.',
+    )
+  void reply.header('idempotency-replayed', 'true')
+  return again(entry.index === fate.index ? entry : undefined, request, reply)
+}
+
+const underWay = new WeakMap<NodeContext, Map<string, Promise<unknown>>>()
+
+/** What is under way on this node already under the same id, which says what it is, is waited for instead of being begun again. */
+export function once<T>(context: NodeContext, id: string, begin: () => Promise<T>): Promise<T> {
+  const known = underWay.get(context) ?? new Map<string, Promise<unknown>>()
+  underWay.set(context, known)
+  const first = known.get(id) as Promise<T> | undefined
+  if (first !== undefined) return first
+  const result = begin().finally(() => known.delete(id))
+  known.set(id, result)
+  return result
+}
+
+function isDryRun(request: FastifyRequest): boolean {
+  return (request.query as { readonly dryRun?: boolean }).dryRun === true
+}
+
+/** What has to be the same for a request to be the same. */
+function contentOf({ method, url, headers, body }: FastifyRequest): string {
+  const text = body instanceof YamlText && body.decoded.ok ? body.decoded.text : JSON.stringify(body ?? null)
+  return [method, url, headers['if-match'] ?? '', text].join('\n')
+}
+
+/** 22 characters. */
+function digest(text: string): string {
+  return createHash('sha256').update(text).digest().subarray(0, 16).toString('base64url')
+}

@@ -1,0 +1,58 @@
+/**
+ * Who has the console open through this node, and what each of them is changing. Their browsers say so over the live connection; the
+ * other nodes hear of it in this node's report. Nothing rests on it: it is for people, so that two of them talk to each other.
+ */
+import type { Person } from '../contract/types.ts'
+
+/** People in a report: those who are changing something first. */
+const maxPeople = 50
+/** Names of objects that are told of one draft. A message of them all is below 1 KiB. */
+const maxParts = 5
+const maxPartLength = 130
+
+export class People {
+  /** By connection. */
+  readonly #present = new Map<object, Person>()
+
+  get list(): readonly Person[] {
+    const all = [...this.#present.values()]
+    return [...all.filter(({ draft }) => draft !== null), ...all.filter(({ draft }) => draft === null)].slice(
+      0,
+      maxPeople,
+    )
+  }
+
+  set(connection: object, person: Person): void {
+    this.#present.set(connection, person)
+  }
+
+  delete(connection: object): void {
+    this.#present.delete(connection)
+  }
+}
+
+/** What a browser has said; undefined when it is not as it should be. `user` is who has signed in, whatever the browser says. */
+export function readPerson(text: string, user: string): Person | undefined {
+  let said: unknown
+  try {
+    said = JSON.parse(text)
+  } catch {
+    return undefined
+  }
+  if (!isObject(said) || said['type'] !== 'present') return undefined
+  const { window, draft } = said
+  if (typeof window !== 'string' || !/^[0-9a-f]{8}$/.test(window)) return undefined
+  if (draft === null) return { user, window, draft }
+  if (!isObject(draft)) return undefined
+  const { revision, changes, parts } = draft
+  if (!isCount(revision) || !isCount(changes) || !Array.isArray(parts)) return undefined
+  // A draft may hold names that are not valid yet.
+  const told = parts.filter(
+    (part): part is string => typeof part === 'string' && part.length <= maxPartLength && /^[\w./-]+$/.test(part),
+  )
+  return { user, window, draft: { revision, changes, parts: told.slice(0, maxParts) } }
+}
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0

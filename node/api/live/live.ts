@@ -1,0 +1,233 @@
+/**
+ * Live updates over a WebSocket: the overview at once with its history, then every second and soon after a change, and
+ * every new revision; browsers say who is there. An overview is built and written out once for all sockets; those that ask for it get only what changed. A socket that does not keep up loses
+ * messages, and then its connection: what one client does not read must not fill the memory of the node.
+ */
+import type { FastifyInstance } from 'fastify'
+import type { Static } from 'typebox'
+import type { WebSocket } from 'ws'
+import { withoutCounters } from '../../observe/overview.ts'
+import { clientAddress, type Identity, identityOfRequest, isStillWelcome } from '../auth/guard.ts'
+import { OverviewChanges } from './live-changes.ts'
+import { readPerson } from '../core/presence.ts'
+import { problem } from '../contract/problems.ts'
+import type { RouteOptions } from '../core/route-kit.ts'
+import { LiveQuery } from '../contract/schemas.ts'
+import type { LiveMessage } from '../contract/types.ts'
+
+export interface LiveLimits {
+  readonly everyMs: number
+  /** Shortest time between two overviews. */
+  readonly leastMs: number
+  readonly pingEveryMs: number
+  /** Nothing more is sent to a socket with this much unread. Bytes. */
+  readonly maxBufferedBytes: number
+  /** A socket that has been that far behind for this long is closed. */
+  readonly maxBehindMs: number
+  readonly maxSockets: number
+  /** Messages that a socket may send between two pings. */
+  readonly maxNotices: number
+}
+
+export const liveLimits: LiveLimits = {
+  everyMs: 1000,
+  leastMs: 100,
+  pingEveryMs: 15_000,
+  maxBufferedBytes: 1024 * 1024,
+  maxBehindMs: 10_000,
+  maxSockets: 200,
+  maxNotices: 150,
+}
+
+/** Close codes of RFC 6455 §7.4: 4000 and above are the application's. */
+export const signedOutCode = 4401
+const tryAgainLater = 1013
+const policyViolation = 1008
+
+interface Client {
+  readonly socket: WebSocket
+  readonly identity: Identity
+  /** Of a browser: where it is. */
+  readonly address: string | undefined
+  readonly wantsChanges: boolean
+  /** It has had every message since a whole overview that others had, too: changes are enough for it. */
+  followed: boolean
+  /** What it was sent at first is not what the others had last. */
+  isNew: boolean
+  answered: boolean
+  notices: number
+  behindSinceMs: number | undefined
+}
+
+export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: LiveLimits = liveLimits): void {
+  const { context, now, log } = options
+  const clients = new Set<Client>()
+  const changes = new OverviewChanges()
+  let revision = 0
+  let lastMs = -Infinity
+  let soon: NodeJS.Timeout | undefined
+  let every: NodeJS.Timeout | undefined
+  let ping: NodeJS.Timeout | undefined
+  let unsubscribe: (() => void) | undefined
+
+  function send(client: Client, text: string): void {
+    const { socket } = client
+    client.followed = false
+    if (socket.readyState !== socket.OPEN) return
+    if (socket.bufferedAmount <= limits.maxBufferedBytes) {
+      client.behindSinceMs = undefined
+      client.followed = true
+      socket.send(text)
+      return
+    }
+    client.behindSinceMs ??= now()
+    if (now() - client.behindSinceMs <= limits.maxBehindMs) return
+    log('info', 'a live connection did not keep up and was closed', { bufferedBytes: socket.bufferedAmount })
+    clients.delete(client)
+    socket.terminate()
+  }
+
+  function signedOut(client: Client): boolean {
+    if (isStillWelcome(client.identity, options)) return false
+    send(client, text({ type: 'signed-out' }))
+    client.socket.close(signedOutCode, 'signed out')
+    clients.delete(client)
+    return true
+  }
+
+  function broadcast(): void {
+    clearTimeout(soon)
+    soon = undefined
+    lastMs = now()
+    for (const client of clients) signedOut(client)
+    if (clients.size === 0) return
+    const current = context.state().current
+    const overview = withoutCounters(context.overview(false))
+    const changed = changes.since(overview)
+    // Written when the first client needs it.
+    let whole: string | undefined
+    let part: string | undefined
+    const messageFor = ({ wantsChanges, followed, isNew }: Client): string =>
+      wantsChanges && followed && !isNew && changed !== undefined
+        ? (part ??= text({ type: 'changes', overview: changed }))
+        : (whole ??= text({ type: 'overview', overview }))
+    let announcement: string | undefined
+    if (current !== undefined && current.revision !== revision) {
+      revision = current.revision
+      announcement = text({ type: 'revision', revision, author: current.author, comment: current.comment })
+    }
+    for (const client of clients) {
+      const message = messageFor(client)
+      client.isNew = false
+      if (announcement !== undefined) send(client, announcement)
+      send(client, message)
+    }
+  }
+
+  /** At once if nothing was sent just now, else as soon as that is long enough ago: many changes make one message. */
+  function changed(): void {
+    if (soon !== undefined || clients.size === 0) return
+    soon = setTimeout(broadcast, Math.max(0, lastMs + limits.leastMs - now()))
+  }
+
+  function pingAll(): void {
+    for (const client of clients) {
+      if (!client.answered) {
+        client.socket.terminate()
+        continue
+      }
+      client.answered = false
+      client.notices = 0
+      client.socket.ping()
+      void sendPass(client)
+    }
+  }
+
+  /** With which a browser can go on elsewhere when this node goes. */
+  async function sendPass(client: Client): Promise<void> {
+    const { session } = client.identity
+    if (session === undefined || client.address === undefined) return
+    const pass = await options.sessions.pass(session, client.address)
+    const { socket } = client
+    // Not by send(): that it gets through says nothing of the overviews before.
+    if (pass !== undefined && socket.readyState === socket.OPEN && socket.bufferedAmount <= limits.maxBufferedBytes)
+      socket.send(text({ type: 'pass', pass }))
+  }
+
+  function start(): void {
+    // The last one may have been let go while its connection was still closing: then nothing was stopped.
+    stop()
+    revision = context.state().revision
+    every = setInterval(broadcast, limits.everyMs)
+    ping = setInterval(pingAll, limits.pingEveryMs)
+    unsubscribe = context.onChange(changed)
+  }
+
+  function stop(): void {
+    clearInterval(every)
+    clearInterval(ping)
+    clearTimeout(soon)
+    soon = undefined
+    unsubscribe?.()
+    unsubscribe = undefined
+  }
+
+  app.get<{ Querystring: Static<typeof LiveQuery> }>(
+    '/live',
+    {
+      websocket: true,
+      config: { access: 'viewer' },
+      schema: { tags: ['cluster'], summary: 'WebSocket: overview and revisions, live', querystring: LiveQuery },
+    },
+    (socket, request) => {
+      if (clients.size >= limits.maxSockets) {
+        socket.close(tryAgainLater, 'too many live connections')
+        return
+      }
+      const client: Client = {
+        socket,
+        identity: identityOfRequest(request),
+        address: identityOfRequest(request).via === 'cookie' ? clientAddress(request) : undefined,
+        wantsChanges: request.query.changes === true,
+        followed: false,
+        isNew: true,
+        answered: true,
+        notices: 0,
+        behindSinceMs: undefined,
+      }
+      const { name } = identityOfRequest(request)
+      socket.on('pong', () => (client.answered = true))
+      socket.on('message', (data) => {
+        if (++client.notices > limits.maxNotices) return socket.close(policyViolation, 'too many messages')
+        // What is not understood may come from the console of a newer version.
+        const person = readPerson(String(data), name)
+        if (person !== undefined) context.people.set(client, person)
+      })
+      socket.on('error', (error) => log('debug', 'a live connection failed', { reason: error.message }))
+      socket.on('close', () => {
+        clients.delete(client)
+        context.people.delete(client)
+        if (clients.size === 0) stop()
+      })
+      if (clients.size === 0) start()
+      clients.add(client)
+      send(client, text({ type: 'overview', overview: withoutCounters(context.overview(true)) }))
+      void sendPass(client)
+    },
+  )
+
+  app.addHook('preHandler', async (request, reply) =>
+    request.headers.upgrade === undefined
+      ? problem(
+          reply,
+          'upgrade-required',
+          'This is a WebSocket. GET /api/v1/events tells the same changes over plain HTTP.',
+        )
+      : undefined,
+  )
+  app.addHook('onClose', async () => stop())
+}
+
+function text(message: LiveMessage): string {
+  return JSON.stringify(message)
+}

@@ -1,0 +1,162 @@
+/** Alarms: which there are, who looks after them, which ones nobody wants to hear of, and whether a destination can be told. What raises them is in `../alarms`. */
+import { randomUUID } from 'node:crypto'
+import type { FastifyInstance } from 'fastify'
+import type { Static } from 'typebox'
+import { acknowledged, maxSilences, silenced, unsilenced } from '../../../alarms/record.ts'
+import { entryDetail } from '../../../state/audit-content.ts'
+import { submit } from '../../core/change.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import {
+  AcknowledgeBody,
+  AlarmSilence,
+  AlarmsView,
+  AlarmTestBody,
+  AlarmTestResult,
+  SilenceBody,
+  SilenceParameter,
+} from '../../contract/schemas.ts'
+
+/** Tests at once: each waits for somebody else. */
+const maxTests = 4
+
+export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  let tests = 0
+
+  app.get(
+    '/alarms',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['alarms'],
+        summary: 'Present and recent alarms, silences, and how telling the destinations goes',
+        response: { 200: AlarmsView },
+      },
+    },
+    () => context.alarms(),
+  )
+
+  app.post<{ Body: Static<typeof AcknowledgeBody> }>(
+    '/alarms/acknowledge',
+    {
+      config: { access: 'operator' },
+      schema: {
+        tags: ['alarms'],
+        summary: 'Say that you look after an alarm',
+        description: 'Everybody sees it. It holds until the alarm is over.',
+        body: AcknowledgeBody,
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const { condition, object, comment = '' } = request.body
+      if (!context.alarms().present.some((alarm) => alarm.condition === condition && alarm.object === object)) {
+        return problem(reply, 'not-found', `There is no alarm ${condition} of ${object} (any more).`)
+      }
+      const detail = entryDetail(withComment(`${condition} ${object}`, comment), { condition, object, comment })
+      const outcome = await submit(
+        context,
+        { kind: 'audit', actor: actorOf(request, context), action: acknowledged, detail },
+        reply,
+      )
+      return outcome === undefined ? reply : reply.code(204).send()
+    },
+  )
+
+  app.post<{ Body: Static<typeof SilenceBody> }>(
+    '/alarms/silences',
+    {
+      config: { access: 'operator' },
+      schema: {
+        tags: ['alarms'],
+        summary: 'Tell nobody of an alarm for some time',
+        description: 'It stays in the list. What is still so when the silence ends is told then.',
+        body: SilenceBody,
+        response: { 201: AlarmSilence },
+      },
+    },
+    async (request, reply) => {
+      const { condition, object = '', minutes, comment = '' } = request.body
+      if (context.alarms().silences.length >= maxSilences)
+        return problem(reply, 'invalid-request', `There are ${maxSilences} silences already; end some of them first.`)
+      const untilEpochMs = Date.now() + minutes * 60_000
+      const id = randomUUID()
+      const words = withComment(
+        `${condition} ${object === '' ? 'of everything' : object} until ${new Date(untilEpochMs).toISOString()}`,
+        comment,
+      )
+      const actor = actorOf(request, context)
+      const detail = entryDetail(words, { id, condition, object, untilEpochMs, comment })
+      if ((await submit(context, { kind: 'audit', actor, action: silenced, detail }, reply)) === undefined) return reply
+      const made = context.alarms().silences.find((silence) => silence.id === id)
+      return reply
+        .code(201)
+        .send(made ?? { id, condition, object, untilEpochMs, by: actor.name, atEpochMs: Date.now(), comment })
+    },
+  )
+
+  app.delete<{ Params: Static<typeof SilenceParameter> }>(
+    '/alarms/silences/:id',
+    {
+      config: { access: 'operator' },
+      schema: {
+        tags: ['alarms'],
+        summary: 'End a silence',
+        params: SilenceParameter,
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const { id } = request.params
+      const found = context.alarms().silences.find((silence) => silence.id === id)
+      if (found === undefined) return problem(reply, 'not-found', `There is no silence ${id} (any more).`)
+      const detail = entryDetail(`${found.condition} ${found.object === '' ? 'of everything' : found.object}`, { id })
+      const outcome = await submit(
+        context,
+        { kind: 'audit', actor: actorOf(request, context), action: unsilenced, detail },
+        reply,
+      )
+      return outcome === undefined ? reply : reply.code(204).send()
+    },
+  )
+
+  app.post<{ Body: Static<typeof AlarmTestBody> }>(
+    '/alarms/test',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['alarms'],
+        summary: 'Send a test message to a destination',
+        description:
+          'From the node that is asked, by the configuration in force. The answer is what the destination said.',
+        body: AlarmTestBody,
+        response: { 200: AlarmTestResult },
+      },
+    },
+    async (request, reply) => {
+      const { destination } = request.body
+      if (tests >= maxTests)
+        return problem(reply, 'too-many-requests', 'Other tests are under way.', { retryAfterMs: 5000 })
+      const actor = actorOf(request, context)
+      tests++
+      try {
+        const result = await context.testAlarms(destination, actor.name)
+        if (result === undefined)
+          return problem(reply, 'not-found', `The configuration in force has no destination ${destination} for alarms.`)
+        log('info', 'alarms.test', {
+          user: actor.name,
+          from: actor.from,
+          destination,
+          ok: result.ok,
+          answer: result.text,
+        })
+        return { ok: result.ok, answer: result.text, node: context.selfId }
+      } finally {
+        tests--
+      }
+    },
+  )
+}
+
+const withComment = (words: string, comment: string): string => (comment === '' ? words : `${words}: ${comment}`)

@@ -1,0 +1,75 @@
+/** The audit log: a page of it, a search over all entries that are kept, and the same as a file. */
+import { Readable } from 'node:stream'
+import { setImmediate as turn } from 'node:timers/promises'
+import type { FastifyInstance } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { type AuditFilter, csvHead, csvLine, searchAudit } from '../../../state/audit-search.ts'
+import type { AuditEntry } from '../../../state/types.ts'
+import { pageOf } from '../../core/paging.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { AuditExportQuery, AuditQuery, AuditView } from '../../contract/schemas.ts'
+
+const tags = ['cluster']
+
+export function auditRoutes(app: FastifyInstance, { context }: RouteOptions): void {
+  app.get<{ Querystring: Static<typeof AuditQuery> }>(
+    '/audit',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags,
+        summary: 'Audit log, newest first',
+        description: 'The filters look at all entries that are kept; `before` with the index of the last one goes on.',
+        querystring: AuditQuery,
+        response: { 200: Type.Array(AuditView) },
+      },
+    },
+    async (request, reply): Promise<readonly AuditEntry[]> => {
+      const { before, limit = 50, ...filter } = request.query
+      const found: AuditEntry[] = []
+      for (const piece of searchAudit(context.state(), filter, before)) {
+        found.push(...piece)
+        if (found.length > limit) break
+        await turn()
+      }
+      return pageOf(found, limit, ({ index }) => ['before', index], request, reply)
+    },
+  )
+
+  app.get<{ Querystring: Static<typeof AuditExportQuery> }>(
+    '/audit/export',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags,
+        summary: 'The audit log as a file, newest first',
+        description: 'All entries that match, as CSV (RFC 4180) or one JSON object a line.',
+        querystring: AuditExportQuery,
+        response: { 200: { type: 'string', description: 'text/csv or application/jsonl' } },
+      },
+    },
+    (request, reply) => {
+      const { format = 'csv', ...filter } = request.query
+      const state = context.state()
+      const name = `haechi-audit-${state.clusterId.slice(0, 8)}-${new Date().toISOString().slice(0, 10)}.${format}`
+      return reply
+        .type(format === 'csv' ? 'text/csv; charset=utf-8' : 'application/jsonl; charset=utf-8')
+        .header('content-disposition', `attachment; filename="${name}"`)
+        .send(Readable.from(lines(state, filter, format)))
+    },
+  )
+}
+
+/** In pieces, as fast as they are read. */
+async function* lines(
+  state: Parameters<typeof searchAudit>[0],
+  filter: AuditFilter,
+  format: 'csv' | 'jsonl',
+): AsyncGenerator<string> {
+  if (format === 'csv') yield csvHead
+  const line = format === 'csv' ? csvLine : (entry: AuditEntry) => `${JSON.stringify(entry)}\n`
+  for (const piece of searchAudit(state, filter)) {
+    if (piece.length > 0) yield piece.map(line).join('')
+    await turn()
+  }
+}

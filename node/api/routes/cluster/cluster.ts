@@ -1,0 +1,187 @@
+/** The cluster: its state, its nodes, who may join, metrics. */
+import { createHash, randomBytes, randomUUID } from 'node:crypto'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { readHeldIfPresent } from '../../../../consensus/storage/held-files.ts'
+import { encodeJoinToken } from '../../../../consensus/identity/token.ts'
+import { metricsContentType } from '../../../observe/metrics.ts'
+import { withoutCounters } from '../../../observe/overview.ts'
+import type { Outcome } from '../../../state/types.ts'
+import { refused, submit } from '../../core/change.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { ClusterOverview, Health, JoinToken, NodeParameter, NodeView, TokenBody } from '../../contract/schemas.ts'
+import type { JoinToken as JoinTokenType } from '../../contract/types.ts'
+
+export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context, log } = options
+
+  app.get(
+    '/health',
+    {
+      config: { access: 'public' },
+      schema: { tags: ['cluster'], summary: 'Whether this node answers', response: { 200: Health } },
+    },
+    // The console of another node may ask whether this one is there.
+    (_request, reply) => reply.header('cross-origin-resource-policy', 'cross-origin').send({ ok: true }),
+  )
+
+  app.get(
+    '/status',
+    {
+      config: { access: 'viewer' },
+      schema: { tags: ['cluster'], summary: 'Overview of the cluster', response: { 200: ClusterOverview } },
+    },
+    () => withoutCounters(context.overview(true)),
+  )
+
+  app.get(
+    '/authority',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'The certificate of the cluster’s own authority',
+        description: 'PEM. Browsers and programs that trust it trust the APIs of all nodes.',
+      },
+    },
+    (_request, reply) => {
+      const authority = readHeldIfPresent(context.directory, 'ca.pem')
+      if (authority === undefined) return problem(reply, 'not-found', 'This node has no authority.')
+      return reply.type('application/x-pem-file').serializer(String).send(authority)
+    },
+  )
+
+  app.get(
+    '/nodes',
+    {
+      config: { access: 'viewer' },
+      schema: { tags: ['cluster'], summary: 'All nodes', response: { 200: Type.Array(NodeView) } },
+    },
+    () => context.overview(false).nodes,
+  )
+
+  app.post<{ Body: Static<typeof TokenBody> }>(
+    '/nodes/tokens',
+    {
+      // A machine that joins gets every secret of the cluster.
+      config: { access: 'administrator', byToken: 'unconfined' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'A one-time token with which a machine joins the cluster',
+        description: 'Shown once; the cluster keeps only a hash of it.',
+        body: TokenBody,
+        response: { 201: JoinToken },
+      },
+    },
+    async (request, reply) => {
+      const { role, ttlMinutes } = request.body
+      const expiresEpochMs = Date.now() + (ttlMinutes ?? 60) * 60_000
+      const secret = randomBytes(32).toString('base64url')
+      const outcome = await submit(
+        context,
+        {
+          kind: 'token-create',
+          actor: actorOf(request, context),
+          tokenId: randomUUID(),
+          secretHash: createHash('sha256').update(secret).digest('hex'),
+          role,
+          expiresEpochMs,
+        },
+        reply,
+      )
+      if (outcome === undefined) return reply
+      const { caFingerprint, addresses } = context.joinAnchor()
+      const clusterId = context.heart()?.consensus.clusterId ?? context.overview(false).clusterId
+      const result: JoinTokenType = {
+        token: encodeJoinToken({ clusterId, caFingerprint, secret, addresses }),
+        role,
+        expiresEpochMs,
+      }
+      return reply.code(201).send(result)
+    },
+  )
+
+  app.delete<{ Params: Static<typeof NodeParameter> }>(
+    '/nodes/:id',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Remove a node from the cluster',
+        description:
+          'A node that stands alone (`failover.pair`) takes this as the word that the other one is lost for good: it goes on as the only voter, starts anew, and its configuration can be changed again.',
+        params: NodeParameter,
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const { id } = request.params
+      const nodes = context.overview(false).nodes
+      const node = nodes.find((candidate) => candidate.id === id)
+      if (node === undefined) return problem(reply, 'not-found', `There is no node named ${id}.`)
+      if (
+        node.role === 'node' &&
+        nodes.filter((candidate) => candidate.role === 'node' && candidate.voter).length <= 1 &&
+        node.voter
+      ) {
+        return problem(reply, 'last-node', `${id} is the last node that serves; a cluster needs one.`)
+      }
+      if (!node.self && context.overview(false).pair?.state === 'alone') {
+        const actor = actorOf(request, context)
+        log('warn', 'node.remove', { user: actor.name, from: actor.from, detail: id })
+        const result = await context.goOnAlone(actor, `${id}, without a majority: changes that only ${id} had are lost`)
+        return result.ok
+          ? reply.code(204).send()
+          : problem(reply, 'membership-refused', `${id} was not removed: ${result.detail}.`)
+      }
+      // Nothing could undo it: without a majority nobody leads, and members cannot be changed.
+      const others = nodes.filter((candidate) => candidate.voter && candidate.id !== id)
+      const silent = others
+        .filter((candidate) => !candidate.self && !candidate.reachable)
+        .map((candidate) => candidate.id)
+      if (node.voter && silent.length > 0 && silent.length >= others.length / 2) {
+        return problem(
+          reply,
+          'membership-refused',
+          `${id} was not removed: without it there would be no majority, since ${silent.join(' and ')} cannot be reached. Bring that back, or remove it first.`,
+        )
+      }
+      if ((await record('node.remove', id, request, reply)) === undefined) return reply
+      const result = await context.removeNode(id)
+      if (!result.ok) return refused(reply, result)
+      return reply.code(204).send()
+    },
+  )
+
+  /** Recorded before it is done: afterwards the leader may be gone, and an audit log with gaps is none. */
+  function record(
+    action: string,
+    detail: string,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<Outcome | undefined> {
+    const actor = actorOf(request, context)
+    log('info', action, { user: actor.name, from: actor.from, detail })
+    return submit(context, { kind: 'audit', actor, action, detail }, reply)
+  }
+}
+
+/** Also at /metrics without a prefix, where scrapers look. */
+export function metricsRoute(app: FastifyInstance, { context }: RouteOptions): void {
+  app.get(
+    '/metrics',
+    {
+      config: { access: 'metrics' },
+      schema: {
+        tags: ['metrics'],
+        summary: 'Metrics of this node for Prometheus',
+        response: {
+          200: { description: 'Prometheus text', content: { 'text/plain': { schema: { type: 'string' } } } },
+        },
+      },
+    },
+    (_request, reply) => reply.type(metricsContentType).serializer(String).send(context.metrics()),
+  )
+}

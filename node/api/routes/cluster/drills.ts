@@ -1,0 +1,131 @@
+/** Drills: which the cluster can run on itself, the one that runs, and what came of those before. What happens is in `../drills`. */
+import { randomUUID } from 'node:crypto'
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { Static } from 'typebox'
+import { drillPage } from '../../../drills/page.ts'
+import { drillKinds, drills, planDrill } from '../../../drills/plan.ts'
+import { began, DrillRecord, type StoredReport } from '../../../drills/record.ts'
+import { signed } from '../../../drills/signature.ts'
+import { entryDetail } from '../../../state/audit-content.ts'
+import { submit } from '../../core/change.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { DrillBody, DrillParameter, DrillStarted, DrillsView, SignedDrillReport } from '../../contract/schemas.ts'
+import type { DrillsView as DrillsViewType } from '../../contract/types.ts'
+
+export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  const known = new DrillRecord()
+  const record = (): DrillRecord => {
+    known.follow(context.state())
+    return known
+  }
+  const running = () => record().running(Date.now())
+
+  app.get(
+    '/drills',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['drills'],
+        summary: 'Drills that can be run now, the one that runs, and the reports',
+        response: { 200: DrillsView },
+      },
+    },
+    (): DrillsViewType => {
+      const [now, overview] = [running(), context.overview(false)]
+      return {
+        drills: drillKinds.map((drill) => {
+          const planned = planDrill(overview, drill, now !== undefined)
+          return { drill, ...drills[drill], obstacles: planned.ok ? [] : planned.obstacles }
+        }),
+        running:
+          now === undefined
+            ? null
+            : {
+                id: now.id,
+                drill: now.drill,
+                by: now.by,
+                holder: now.holder,
+                observer: now.observer,
+                startedEpochMs: now.startedEpochMs,
+                struckEpochMs: now.struckEpochMs,
+              },
+        reports: known.reports.map(({ report }) => report),
+      }
+    },
+  )
+
+  app.post<{ Body: Static<typeof DrillBody> }>(
+    '/drills',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['drills'],
+        summary: 'Run a drill on the cluster in service',
+        description:
+          'Clients notice it: GET /drills says how. It begins within 15 s or not at all, and its report follows within three minutes.',
+        body: DrillBody,
+        response: { 202: DrillStarted },
+      },
+    },
+    async (request, reply) => {
+      const { drill } = request.body
+      const planned = planDrill(context.overview(false), drill, running() !== undefined)
+      if (!planned.ok) return problem(reply, 'drill-refused', planned.obstacles.join(' '))
+      const { plan } = planned
+      const actor = actorOf(request, context)
+      const id = randomUUID()
+      log('info', began, { user: actor.name, from: actor.from, drill })
+      const detail = entryDetail(`${drill} on ${plan.holder}, measured by ${plan.observer}`, { id, drill, ...plan })
+      if ((await submit(context, { kind: 'audit', actor, action: began, detail }, reply)) === undefined) return reply
+      if (running()?.id !== id) return problem(reply, 'drill-refused', 'Another drill was begun at the same time.')
+      return reply.code(202).send({ id })
+    },
+  )
+
+  app.get<{ Params: Static<typeof DrillParameter> }>(
+    '/drills/:id',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['drills'],
+        summary: 'The report of a drill, signed by the cluster',
+        description: 'haechi drill verify tells whether it is as it was signed.',
+        params: DrillParameter,
+        response: { 200: SignedDrillReport },
+      },
+    },
+    (request, reply) => {
+      const found = stored(request.params.id, reply)
+      return found === undefined ? reply : signed(found.report, found.signature, context.directory)
+    },
+  )
+
+  app.get<{ Params: Static<typeof DrillParameter> }>(
+    '/drills/:id/page',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['drills'],
+        summary: 'The report of a drill as a page',
+        params: DrillParameter,
+        response: { 200: { description: 'A page', content: { 'text/html': { schema: { type: 'string' } } } } },
+      },
+    },
+    (request, reply) => {
+      const found = stored(request.params.id, reply)
+      if (found === undefined) return reply
+      const before = known.reports
+        .slice(known.reports.indexOf(found) + 1)
+        .find(({ report }) => report.drill === found.report.drill && report.problem === '')
+      return reply.type('text/html; charset=utf-8').serializer(String).send(drillPage(found.report, before?.report))
+    },
+  )
+
+  function stored(id: string, reply: FastifyReply): StoredReport | undefined {
+    const found = record().reports.find(({ report }) => report.id === id)
+    if (found === undefined) problem(reply, 'not-found', `There is no report of a drill ${id}; the newest 50 are kept.`)
+    return found
+  }
+}

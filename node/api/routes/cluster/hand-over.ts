@@ -1,0 +1,136 @@
+/**
+ * Planned hand-overs. "The best other node" is another one as soon as the VIPs have moved: a request that is sent again because its answer was lost
+ * would move them back. With an Idempotency-Key it is made once, whoever leads by then. Two entries of the log have ids made of the key: the first
+ * says that it has begun, and from where; the second one has the id of the request itself, and says that it is done.
+ */
+import type { FastifyInstance } from 'fastify'
+import { type Static, Type } from 'typebox'
+import type { Actor, Outcome } from '../../../state/types.ts'
+import { refused } from '../../core/change.ts'
+import type { SubmitResult } from '../../core/context.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { idempotencyKeyHeader, once } from '../../core/idempotency.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { HandOverBody } from '../../contract/schemas.ts'
+
+/** Longer than a hand-over takes that is under way on another node. Milliseconds. */
+const underWayMs = 3000
+const pollMs = 50
+
+interface Move {
+  /** Empty: the best other node. */
+  readonly to: string
+  /** Undefined: everything. */
+  readonly group: string | undefined
+  readonly actor: Actor
+}
+type Result =
+  | { readonly ok: true; readonly isRepeated: boolean }
+  | { readonly ok: false; readonly detail: string }
+  | Extract<SubmitResult, { ok: false }>
+
+export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  /** Who has what is to move, as far as this node knows; empty: nobody. VIPs without a group are with the leader. */
+  const holderOf = (group: string | undefined): string =>
+    group === undefined
+      ? (context.heart()?.consensus.leader ?? '')
+      : (context.overview(false).vips.find((vip) => vip.group === group)?.holder ?? '')
+
+  /** Recorded before it is done: afterwards the leader may be gone, and an audit log with gaps is none. */
+  function begin({ to, group, actor }: Move, id?: string): Promise<SubmitResult> {
+    const from = holderOf(group)
+    const detail = `${group === undefined ? '' : `group ${group} `}${from === '' ? '' : `from ${from} `}to ${to === '' ? 'the best other node' : to}`
+    log('info', 'cluster.hand-over', { user: actor.name, from: actor.from, detail })
+    return context.submit({ kind: 'audit', actor, action: 'cluster.hand-over', detail }, id)
+  }
+
+  /** Whether the same request came before, or to another node at the same time, and has come about. Else this one is to do it. */
+  async function isDone({ to, group }: Move, id: string, { code }: Outcome): Promise<boolean> {
+    const index = context.state().fates(`begun.${id}`)[0]?.[1].index ?? 0
+    const entry = context
+      .state()
+      .audit(index + 1, 1)
+      .find((one) => one.index === index)
+    // Of two nodes that propose it at once both see it applied.
+    if (code === 'ok' && entry?.actor.node === context.selfId) return false
+    const from = /\bfrom (\S+) to /.exec(entry?.detail ?? '')?.[1]
+    const isThere = (holder: string): boolean =>
+      to === '' ? from !== undefined && holder !== '' && holder !== from : holder === to
+    for (const deadline = performance.now() + underWayMs; performance.now() < deadline;) {
+      if (isThere(holderOf(group)) || context.state().fates(id).length > 0) return true
+      await new Promise((resolve) => setTimeout(resolve, pollMs))
+    }
+    // It came to nothing.
+    return false
+  }
+
+  /** `id`: of the request, made of its key. */
+  async function move(what: Move, id: string | null): Promise<Result> {
+    const begun = await begin(what, id === null ? undefined : `begun.${id}`)
+    if (!begun.ok) return begun
+    const isRepeated = id !== null && (await isDone(what, id, begun.outcome))
+    if (!isRepeated) {
+      const again = begun.outcome.code === 'duplicate' ? await begin(what) : begun
+      if (!again.ok) return again
+      const result = await context.handOver(what.to, what.group)
+      if (!result.ok) return result
+    }
+    // Nobody waits for it: until it is there, the first entry says enough.
+    if (id !== null)
+      void context.submit(
+        {
+          kind: 'audit',
+          actor: what.actor,
+          action: 'cluster.hand-over',
+          detail: `${what.group === undefined ? '' : `group ${what.group} `}done`,
+        },
+        id,
+      )
+    return { ok: true, isRepeated }
+  }
+
+  app.post<{ Body: Static<typeof HandOverBody> }>(
+    '/hand-over',
+    {
+      config: { access: 'operator', answerAgain: (_entry, _request, reply) => reply.send({ ok: true }) },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Planned switchover: another node takes the VIPs',
+        description:
+          'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it.',
+        headers: { type: 'object', properties: idempotencyKeyHeader },
+        body: HandOverBody,
+        response: { 200: Type.Object({ ok: Type.Literal(true) }) },
+      },
+    },
+    async (request, reply) => {
+      const { to = '', group } = request.body ?? {}
+      const target = context.overview(false).nodes.find((node) => node.id === to)
+      if (to !== '' && target === undefined) {
+        return problem(reply, 'invalid-request', `There is no node named ${to}.`, {
+          problems: [{ field: '/to', message: 'is not a node' }],
+        })
+      }
+      if (target?.role === 'witness') {
+        return problem(reply, 'invalid-request', `${to} is a witness and never holds a VIP.`, {
+          problems: [{ field: '/to', message: 'is a witness' }],
+        })
+      }
+      if (group !== undefined && !context.state().document.vips.some((vip) => vip.group === group)) {
+        return problem(reply, 'invalid-request', `No VIP is in a group ${group}.`, {
+          problems: [{ field: '/group', message: 'is not a group of VIPs' }],
+        })
+      }
+      const { commandId } = request
+      const what = { to, group, actor: actorOf(request, context) }
+      const result = await (commandId === null
+        ? move(what, null)
+        : once(context, commandId, () => move(what, commandId)))
+      if (result.ok)
+        return (result.isRepeated ? reply.header('idempotency-replayed', 'true') : reply).send({ ok: true })
+      if ('refusal' in result) return refused(reply, result.refusal)
+      return problem(reply, 'hand-over-refused', `Nothing was handed over: ${result.detail}.`)
+    },
+  )
+}

@@ -1,0 +1,78 @@
+/** What this node has recorded: traffic of the cluster, of listeners and pools, and the node itself, over up to 30 days. */
+import type { FastifyInstance } from 'fastify'
+import type { Static } from 'typebox'
+import { parseDuration } from '../../../config/values/duration.ts'
+import { minutesKeptMs } from '../../../observe/history-series.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { HistoryQuery, HistoryView } from '../../contract/schemas.ts'
+import type { HistoryView as View } from '../../contract/types.ts'
+
+const minRangeMs = 10_000
+/** Requests that read at the same time: 30 days are 1.3 MiB of file. */
+const maxReads = 4
+
+export function historyRoutes(app: FastifyInstance, { context }: RouteOptions): void {
+  let reads = 0
+
+  app.get<{ Querystring: Static<typeof HistoryQuery> }>(
+    '/history',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Traffic over time, as the answering node has recorded it',
+        description:
+          'Each node records for itself: a second at a time for the last hour, a minute at a time for 30 days. The answer has the finest steps that there are for the range, and at most 3,601 of them.',
+        querystring: HistoryQuery,
+        response: { 200: HistoryView },
+      },
+    },
+    async (request, reply) => {
+      const { series, range = '1h', until } = request.query
+      const refuse = (field: string, message: string) =>
+        problem(reply, 'invalid-request', `The parameter ${field} ${message}.`, {
+          problems: [{ field: `/querystring/${field}`, message }],
+        })
+      const rangeMs = rangeOf(range)
+      if (rangeMs === undefined || rangeMs < minRangeMs || rangeMs > minutesKeptMs)
+        return refuse('range', 'must be 10 seconds to 30 days, such as 5m, 24h or 7d')
+      if (!/^(cluster|node|(listener|pool)\/[a-z0-9-]+)$/.test(series))
+        return refuse('series', 'must be cluster, node, listener/NAME or pool/NAME')
+      if (!context.history.has(series) && !isConfigured(series))
+        return problem(
+          reply,
+          'not-found',
+          `There is no ${series.replace('/', ' ')}, and no history of one on ${context.selfId}.`,
+          { problems: [{ field: '/querystring/series', message: 'is not known' }] },
+        )
+      if (reads >= maxReads)
+        return problem(reply, 'too-many-requests', 'Too many others are reading the history.', { retryAfterMs: 1000 })
+      reads++
+      try {
+        const view: View = {
+          series,
+          node: context.selfId,
+          ...(await context.history.read(series, rangeMs, until, Date.now())),
+        }
+        // Thousands of values: the serializer that the schema makes would try each as a number and as null.
+        return reply.type('application/json; charset=utf-8').serializer(JSON.stringify).send(view)
+      } finally {
+        reads--
+      }
+    },
+  )
+
+  function isConfigured(series: string): boolean {
+    const [kind, name] = series.split('/')
+    if (name === undefined) return true
+    const { listeners, pools } = context.state().document
+    return (kind === 'listener' ? listeners : pools).some((part) => part.name === name)
+  }
+}
+
+/** Durations as in the document, and days. Undefined: it is none. */
+function rangeOf(text: string): number | undefined {
+  const days = /^([1-9][0-9]?)d$/.exec(text)
+  return days === null ? parseDuration(text) : Number(days[1]) * 24 * 3600_000
+}

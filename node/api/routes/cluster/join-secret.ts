@@ -1,0 +1,237 @@
+/**
+ * Machines that join by a secret (`../../../membership/join-secret.ts`): that of the cluster's seed, whose key only the node has that founded the cluster, or one
+ * that an administrator has made for them, whose key the node has that he asked. How long each may be used, and that it was ended, stands in the
+ * audit log: every node knows it.
+ */
+import { createHash } from 'node:crypto'
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { Static } from 'typebox'
+import { encodeJoinToken } from '../../../../consensus/identity/token.ts'
+import {
+  forgetInvitation,
+  forgetJoinKey,
+  hasSecret,
+  joinSecretBegins,
+  joinSecretInvites,
+  keepInvitation,
+  keptInvitation,
+  keptJoinKey,
+  makeTypedSecret,
+  sealToken,
+  tokenSecretFor,
+} from '../../../membership/join-secret.ts'
+import { contentOf, entryDetail } from '../../../state/audit-content.ts'
+import { AuditFollower, type AuditReader } from '../../../state/audit-follower.ts'
+import { refused, submit } from '../../core/change.ts'
+import { actorOf, clientAddress } from '../../auth/guard.ts'
+import { Pace } from '../../core/rate-limit.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { JoinSecretMade, JoinSecretView, SealedToken, SecretBody, SecretJoinBody } from '../../contract/schemas.ts'
+import { placeOf } from '../../auth/sign-in-limit.ts'
+import type { JoinSecretMade as JoinSecretMadeType } from '../../contract/types.ts'
+
+/** Action of the audit entry. */
+const secretEnds = 'join-secret.end'
+
+/** From the founding on. Milliseconds. */
+const secretMs = 24 * 3600_000
+/** A token that answers a request. Milliseconds. */
+const tokenMs = 15 * 60_000
+
+/** Until when machines may join by a secret, as the audit log has it. Epoch milliseconds. */
+class SecretRecord {
+  readonly #log = new AuditFollower()
+  /** By that of the seed. 0: it was ended; undefined: nothing is known of one (yet: a node that has just started learns it). */
+  seedEpochMs: number | undefined
+  /** By one that somebody has made, on any node. */
+  invitationsEpochMs = 0
+  /** What was made before is good for nothing. */
+  endedEpochMs = 0
+
+  follow(state: AuditReader): this {
+    for (const entry of this.#log.take(state)) {
+      const { action, atEpochMs } = entry
+      if (action === joinSecretBegins) this.seedEpochMs = atEpochMs + secretMs
+      else if (action === joinSecretInvites)
+        this.invitationsEpochMs = Math.max(this.invitationsEpochMs, Number(contentOf(entry)?.['untilEpochMs'] ?? 0))
+      else if (action === secretEnds) {
+        this.seedEpochMs = this.invitationsEpochMs = 0
+        this.endedEpochMs = atEpochMs
+      }
+    }
+    return this
+  }
+}
+
+export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: RouteOptions): void {
+  const record = new SecretRecord()
+  // A machine asks every few seconds, and several may come from one address.
+  const perAddress = new Pace(10, 1000)
+  const together = new Pace(50, 200)
+
+  const clusterId = (): string => context.heart()?.consensus.clusterId ?? context.state().clusterId
+  const untilEpochMs = (): number => {
+    const { seedEpochMs = 0, invitationsEpochMs } = record.follow(context.state())
+    const until = Math.max(seedEpochMs, invitationsEpochMs)
+    return until > Date.now() ? until : 0
+  }
+
+  const ownAddress = (): string => {
+    const { voters, learners } = context.state().membership
+    return [...voters, ...learners].find(({ id }) => id === context.selfId)?.apiAddress ?? ''
+  }
+
+  app.post<{ Body: Static<typeof SecretBody> }>(
+    '/nodes/secret',
+    {
+      config: { access: 'administrator', byToken: 'unconfined' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Make a secret by which machines may join',
+        description:
+          'Short enough to be typed at the screen of an appliance, together with the address of this node. Another one made here takes its place. That of the seed stays.',
+        body: SecretBody,
+        response: { 201: JoinSecretMade },
+      },
+    },
+    async (request, reply) => {
+      const actor = actorOf(request, context)
+      const madeEpochMs = Date.now()
+      const times = { madeEpochMs, untilEpochMs: madeEpochMs + request.body.minutes * 60_000 }
+      const secret = makeTypedSecret()
+      const detail = entryDetail(`machines with this secret may join for ${request.body.minutes} min`, {
+        untilEpochMs: times.untilEpochMs,
+      })
+      if ((await submit(context, { kind: 'audit', actor, action: joinSecretInvites, detail }, reply)) === undefined)
+        return reply
+      await keepInvitation(context.directory, secret, clusterId(), times)
+      log('info', joinSecretInvites, { user: actor.name, from: actor.from })
+      const made: JoinSecretMadeType = { secret, address: ownAddress(), untilEpochMs: times.untilEpochMs }
+      return reply.code(201).send(made)
+    },
+  )
+
+  app.get(
+    '/nodes/secret',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Whether machines may join by a secret',
+        response: { 200: JoinSecretView },
+      },
+    },
+    () => ({ open: untilEpochMs() > 0, untilEpochMs: untilEpochMs() }),
+  )
+
+  app.delete(
+    '/nodes/secret',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'End joining by a secret',
+        description: 'Machines that have joined stay. Further ones need a token.',
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      if (untilEpochMs() === 0) return reply.code(204).send()
+      const actor = actorOf(request, context)
+      log('info', secretEnds, { user: actor.name, from: actor.from })
+      if (
+        (await submit(
+          context,
+          { kind: 'audit', actor, action: secretEnds, detail: 'no machine joins by a secret any more' },
+          reply,
+        )) === undefined
+      )
+        return reply
+      return reply.code(204).send()
+    },
+  )
+
+  app.post<{ Body: Static<typeof SecretJoinBody> }>(
+    '/nodes/secret/join',
+    {
+      config: { access: 'public' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'A token for a machine that has the secret',
+        description:
+          'The answer can only be read with the secret. For `haechi.yaml` of the appliance; people use POST /nodes/tokens.',
+        body: SecretJoinBody,
+        response: { 200: SealedToken },
+      },
+    },
+    async (request, reply) => {
+      const from = clientAddress(request)
+      const waitMs = perAddress.take(placeOf(from), now()) || together.take('', now())
+      if (waitMs > 0)
+        return problem(reply, 'too-many-requests', 'Too many machines ask to join.', { retryAfterMs: waitMs })
+      const keys = keysInForce()
+      if (keys.length === 0) {
+        const isStarting = record.seedEpochMs === undefined && keptJoinKey(context.directory, clusterId()) !== undefined
+        return isStarting
+          ? problem(reply, 'not-ready', 'The node is starting. Ask again in a moment.', { retryAfterMs: 1000 })
+          : closed(reply)
+      }
+      const { body } = request
+      const key = keys.find((one) => hasSecret(one, body))
+      if (key === undefined) {
+        log('warn', 'a machine with another secret asked to join', { name: body.name, role: body.role, from })
+        return problem(
+          reply,
+          'wrong-secret',
+          'The secret of this machine is not that of the cluster. Compare them, letter by letter; seeds must have the same.',
+        )
+      }
+      const secret = tokenSecretFor(key, body)
+      const secretHash = createHash('sha256').update(secret).digest('hex')
+      // The same request is the same command, on whatever node: to send one again makes nothing new.
+      const result = await context.submit(
+        {
+          kind: 'token-create',
+          actor: { name: 'join-secret', from, node: context.selfId },
+          tokenId: `seed-${secretHash.slice(0, 16)}`,
+          secretHash,
+          role: body.role,
+          expiresEpochMs: Date.now() + tokenMs,
+        },
+        `seed-${secretHash.slice(0, 40)}`,
+      )
+      if (!result.ok) return refused(reply, result.refusal)
+      log('info', 'a machine with the secret of the seed may join', { name: body.name, role: body.role, from })
+      const { caFingerprint, addresses } = context.joinAnchor()
+      const token = encodeJoinToken({ clusterId: clusterId(), caFingerprint, secret, addresses })
+      return { sealed: sealToken(key, body, token) }
+    },
+  )
+
+  /** Keys go when their time is over. */
+  function keysInForce(): readonly Buffer[] {
+    const { seedEpochMs, invitationsEpochMs, endedEpochMs } = record.follow(context.state())
+    const keys: Buffer[] = []
+    const seed = (seedEpochMs ?? 0) > Date.now() ? keptJoinKey(context.directory, clusterId()) : undefined
+    if (seed !== undefined) keys.push(seed)
+    else if (seedEpochMs !== undefined && seedEpochMs <= Date.now()) forgetJoinKey(context.directory)
+    const invitation = keptInvitation(context.directory, clusterId())
+    if (invitation === undefined) return keys
+    if (invitation.untilEpochMs <= Date.now() || invitation.madeEpochMs <= endedEpochMs)
+      forgetInvitation(context.directory)
+    // A node that does not know its log yet cannot know either that it was ended.
+    else if (invitation.untilEpochMs <= invitationsEpochMs) keys.push(invitation.key)
+    return keys
+  }
+
+  function closed(reply: FastifyReply): FastifyReply {
+    return problem(
+      reply,
+      'joining-closed',
+      untilEpochMs() === 0
+        ? 'Joining by a secret has ended, or this cluster was made without one. Make one (Nodes in the console, or haechi node secret --new).'
+        : 'Another node has the secret: ask the one on which it was made (that of a seed: the first node), or use a token.',
+    )
+  }
+}

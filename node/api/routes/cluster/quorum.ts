@@ -1,0 +1,83 @@
+/** Dynamic quorum: the override for an anchor node that is lost. It runs on a node that has no leader. */
+import { randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { FastifyInstance } from 'fastify'
+import { type Static, Type } from 'typebox'
+import type { Actor } from '../../../state/types.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import type { DynamicQuorumView, QuorumOverrideResult } from '../../contract/types.ts'
+
+const action = 'cluster.quorum-override'
+/** The first leader may be the witness, which hands over at once, so the audit entry can need several attempts. */
+const auditRetryMs = 250
+const auditLimitMs = 60_000
+/** How long the response waits for the audit entry. */
+const auditWaitMs = 5000
+
+const OverrideBody = Type.Object(
+  {
+    node: Type.String({ minLength: 1, maxLength: 63, description: 'The anchor node.' }),
+    poweredOff: Type.Literal(true, { description: 'Confirms that the anchor node is powered off.' }),
+  },
+  { additionalProperties: false },
+)
+
+const OverrideResult = Type.Object({
+  node: Type.String({ description: 'The former anchor node.' }),
+  audited: Type.Boolean({ description: 'False: the audit entry is not committed yet. The node retries for a minute.' }),
+})
+
+export function quorumRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  app.post<{ Body: Static<typeof OverrideBody> }>(
+    '/quorum/override',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Elect a leader without the lost anchor node',
+        description:
+          'Only while `dynamicQuorum.state` is `blocked` and a majority of the voters is reachable; else ' +
+          '`override-refused`. An anchor node that is only cut off still serves: two nodes would then hold the VIPs.',
+        body: OverrideBody,
+        response: { 200: OverrideResult },
+      },
+    },
+    async (request, reply) => {
+      const { node } = request.body
+      const obstacle = overrideObstacle(context.heart()?.consensus.quorum, node)
+      if (obstacle !== '') return problem(reply, 'override-refused', `Nothing was changed: ${obstacle}.`)
+      const actor = actorOf(request, context)
+      log('warn', action, { user: actor.name, from: actor.from, detail: node })
+      const outcome = await context.overrideAnchor(node)
+      if (!outcome.ok) {
+        // An election can still succeed just after the timeout, and must not be missing from the audit log.
+        void audit(actor, `${node} confirmed as powered off; the override failed: ${outcome.detail}`)
+        return problem(reply, 'override-refused', `The override failed: ${outcome.detail}.`)
+      }
+      const recorded = audit(actor, `${node} confirmed as powered off`)
+      const audited = await Promise.race([recorded, sleep(auditWaitMs, false, { ref: false })])
+      return { node, audited } satisfies QuorumOverrideResult
+    },
+  )
+
+  /** All attempts share one command id, so the entry is applied once. */
+  async function audit(actor: Actor, detail: string): Promise<boolean> {
+    const id = randomUUID()
+    const deadlineMs = performance.now() + auditLimitMs
+    do {
+      if ((await context.submit({ kind: 'audit', actor, action, detail }, id)).ok) return true
+      await sleep(auditRetryMs, undefined, { ref: false })
+    } while (performance.now() < deadlineMs)
+    log('error', 'the quorum override is not in the audit log: no leader accepted it', { user: actor.name, detail })
+    return false
+  }
+}
+
+/** Why `node` cannot be overridden in this state; empty if it can. */
+function overrideObstacle(status: DynamicQuorumView | undefined, node: string): string {
+  if (status === undefined) return 'the cluster has no anchor node'
+  if (status.anchor !== node) return `the anchor node is ${status.anchor}, not ${node}`
+  return status.state === 'blocked' ? '' : `${node} is running, or the cluster has a leader`
+}

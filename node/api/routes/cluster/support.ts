@@ -1,0 +1,39 @@
+/** The support bundle of the node that answers (`../support`). */
+import type { FastifyInstance } from 'fastify'
+import { supportBundle } from '../../../support/bundle.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+
+export function supportRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  let busy = false
+
+  app.get(
+    '/support-bundle',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'What somebody who helps needs to see, as a tar.gz',
+        description:
+          'State of the cluster, configuration, logs, history, facts about the machine; without keys, passwords and tokens. Logs and machine are those of the node that answers.',
+        response: { 200: { type: 'string', format: 'binary', description: 'application/gzip' } },
+      },
+    },
+    (request, reply) => {
+      if (busy)
+        return problem(reply, 'overloaded', 'Another support bundle is being made on this node.', {
+          retryAfterMs: 5000,
+        })
+      busy = true
+      const { name, from } = actorOf(request, context)
+      log('info', 'support.bundle', { user: name, from })
+      const bundle = supportBundle(context, (reason) =>
+        log('warn', 'a part of the support bundle is missing', { reason }),
+      )
+      bundle.once('close', () => (busy = false))
+      const file = `haechi-support-${context.selfId}-${new Date().toISOString().slice(0, 16).replace(':', '')}Z.tar.gz`
+      return reply.type('application/gzip').header('content-disposition', `attachment; filename="${file}"`).send(bundle)
+    },
+  )
+}

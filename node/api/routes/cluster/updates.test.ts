@@ -1,0 +1,97 @@
+/** Updates over the API: on a machine that is no appliance, and on one whose agent is the real one over a played machine. */
+import { releaseOf, TestAgent } from '../../../../appliance-image/agent/testing/agent.ts'
+import { call, problemOf, test, type World } from '../../testing/api.ts'
+import type { UpdateBundle, UpdatesView } from '../../contract/types.ts'
+
+const machine = { version: '0.1.0', slot: 'A', otherVersion: '', failure: '' }
+
+async function upload(world: World, content: Buffer): Promise<{ status: number; body: unknown }> {
+  const response = await fetch(`${world.api.url}/api/v1/updates/bundle`, {
+    method: 'PUT',
+    body: new Uint8Array(content),
+    headers: {
+      'content-type': 'application/octet-stream',
+      authorization: `Bearer ${await world.token('administrator')}`,
+    },
+  })
+  return { status: response.status, body: await response.json() }
+}
+
+test('a machine that is no appliance says so, and what to do instead', async (t) => {
+  process.env['HAECHI_AGENT'] = `${t.context.directory}/nobody.sock`
+  const token = await t.context.token('administrator')
+  const view = (await call(t.context.api, 'GET', '/updates', { token })).body as UpdatesView
+  t.is(view.obstacle, 'this machine is no Haechi appliance: there is no agent')
+  t.true(view.machines.every(({ appliance }) => appliance === null))
+  const refused = problemOf(
+    t,
+    await call(t.context.api, 'POST', '/updates', { token, body: { sha256: 'a'.repeat(64) } }),
+    409,
+    'not-an-appliance',
+  )
+  t.regex(refused.detail, /install the new package/)
+  t.like(await upload(t.context, releaseOf('0.2.0')), { status: 409, body: { code: 'not-an-appliance' } })
+})
+
+test('a release is uploaded and an update begun, once, and cancelled; what stands in the way is said', async (t) => {
+  const { api, node } = t.context
+  const agent = new TestAgent()
+  await agent.start()
+  t.teardown(() => agent.remove())
+  process.env['HAECHI_AGENT'] = agent.socket
+  const token = await t.context.token('administrator')
+  t.like(await upload(t.context, Buffer.from('anything')), { status: 422, body: { code: 'invalid-release' } })
+  const { status, body } = await upload(t.context, releaseOf('0.2.0'))
+  t.is(status, 200)
+  const { sha256, version } = body as UpdateBundle
+  t.is(version, '0.2.0')
+
+  const begin = (more = {}) => call(api, 'POST', '/updates', { token, body: { sha256, ...more } })
+  t.regex(
+    problemOf(t, await begin(), 409, 'update-refused').detail,
+    /which release runs on n1 and n2 and w\. Try again in a minute/,
+  )
+  node.appliance = machine
+  // Of the other node of this test nobody has heard how it is.
+  const without = ['n2']
+  t.regex(
+    problemOf(t, await begin({ without }), 409, 'update-refused').detail,
+    /which release runs on w\..*port 8443.*Leave out by name what is no appliance/,
+  )
+  node.witnesses.heard('w', machine, performance.now())
+  t.regex(problemOf(t, await begin({ without }), 409, 'update-refused').detail, /n2 has not said how it is/)
+  t.like(problemOf(t, await begin({ without: ['n2', 'x'] }), 400, 'invalid-request'), {
+    problems: [{ field: '/without/1' }],
+  })
+  t.is(node.state().update, undefined)
+  await node.submit({
+    kind: 'raise-level',
+    actor: { name: 'a', from: '', node: 'n1' },
+    to: 2,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '' })),
+  })
+  const all = await Promise.all([
+    begin({ allowInterruption: true, without }),
+    begin({ allowInterruption: true, without }),
+  ])
+  t.deepEqual(all.map((answer) => answer.status).toSorted(), [200, 409], 'two operators at once')
+  t.regex(
+    (all.find((answer) => answer.status === 409)!.body as { detail: string }).detail,
+    /anna has started an update to 0\.2\.0/,
+  )
+  t.like(((await call(api, 'GET', '/updates', { token })).body as UpdatesView).job, {
+    state: 'running',
+    version: '0.2.0',
+    machines: [{ id: 'n1' }, { id: 'w' }],
+  })
+  problemOf(
+    t,
+    await call(api, 'POST', '/updates/cancel', { token: await t.context.token('operator') }),
+    403,
+    'forbidden',
+  )
+  t.like(((await call(api, 'POST', '/updates/cancel', { token })).body as UpdatesView).job, {
+    state: 'cancelled',
+    reason: 'cancelled by anna',
+  })
+})

@@ -1,0 +1,356 @@
+/**
+ * Releases of the appliances: upload to one, the rolling update over all of them, and what the machines ask each other. What happens then is
+ * `../updates`. On a machine that is no appliance these routes say so.
+ */
+import { randomBytes } from 'node:crypto'
+import type { Readable } from 'node:stream'
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { updateLevel } from '../../../state/update-job.ts'
+import { AgentRefusal, type AgentStatus, askAgent, askForStream, NoAgent } from '../../../updates/agent.ts'
+import { newChallenge } from '../../../updates/member.ts'
+import { interruptionBy, obstacleTo, troubles } from '../../../updates/order.ts'
+import type { Instructions, WitnessWord } from '../../../updates/witness.ts'
+import { refused } from '../../core/change.ts'
+import type { NodeContext, Submission } from '../../core/context.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { BundleParameter, UpdateBody, UpdateBundle, UpdatesView, WitnessBody } from '../../contract/schemas.ts'
+import type { UpdatesView as View } from '../../contract/types.ts'
+
+/** An agent that is asked by every open console would never end. */
+const statusValidMs = 5000
+
+export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteOptions): void {
+  // A release goes through as it comes.
+  app.addContentTypeParser('application/octet-stream', (_request, payload, done) => done(null, payload))
+  let known: { readonly answer: Promise<Pick<View, 'obstacle' | 'bundle'>>; readonly atMs: number } | undefined
+
+  /** Of this machine. */
+  function ownAgent(): Promise<Pick<View, 'obstacle' | 'bundle'>> {
+    if (known !== undefined && performance.now() - known.atMs < statusValidMs) return known.answer
+    const answer = askAgent<AgentStatus>('GET', '/status').then(
+      ({ bundle }) => ({ obstacle: '', bundle }),
+      (error: Error) => ({ obstacle: error.message, bundle: null }),
+    )
+    known = { answer, atMs: performance.now() }
+    return answer
+  }
+
+  async function view(): Promise<View> {
+    return { ...(await ownAgent()), job: context.state().update ?? null, machines: machinesOf(context) }
+  }
+
+  app.get(
+    '/updates',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['updates'],
+        summary: 'Releases of the machines, and the rolling update',
+        response: { 200: UpdatesView },
+      },
+    },
+    () => view(),
+  )
+
+  app.put(
+    '/updates/bundle',
+    {
+      config: { access: 'administrator', takesLong: true },
+      schema: {
+        tags: ['updates'],
+        summary: 'Upload a release to the machine that answers',
+        description:
+          'The signed file (.raucb) as it is, application/octet-stream with Content-Length, at most 2 GiB. Its signature is checked; nothing is installed yet. The other machines fetch it from this one.',
+        response: { 200: UpdateBundle },
+      },
+    },
+    async (request, reply) => {
+      const bytes = Number(request.headers['content-length'])
+      // Whatever is refused: a browser reads the answer only when it has sent everything.
+      reply.raw.once('finish', () => request.raw.resume())
+      if (
+        request.headers['content-type'] !== 'application/octet-stream' ||
+        !Number.isSafeInteger(bytes) ||
+        bytes <= 0
+      ) {
+        const field = request.headers['content-type'] === 'application/octet-stream' ? 'content-length' : 'content-type'
+        return problem(
+          reply,
+          'invalid-request',
+          'Send the release as it is, with Content-Type: application/octet-stream and its Content-Length.',
+          {
+            problems: [
+              {
+                field: `/headers/${field}`,
+                message:
+                  field === 'content-type' ? 'must be application/octet-stream' : 'must say how many bytes there are',
+              },
+            ],
+          },
+        )
+      }
+      if (context.state().update?.state === 'running')
+        return problem(
+          reply,
+          'update-refused',
+          'An update is under way, and needs the release that is there. Wait until it has ended, or cancel it.',
+        )
+      try {
+        const bundle = await askAgent<Static<typeof UpdateBundle>>('PUT', '/updates/bundle', {
+          stream: request.body as Readable,
+          bytes,
+          timeoutMs: 120_000,
+        })
+        known = undefined
+        const actor = actorOf(request, context)
+        log('info', 'update.upload', { user: actor.name, from: actor.from, version: bundle.version })
+        return bundle
+      } catch (error) {
+        return agentProblem(reply, error as Error)
+      }
+    },
+  )
+
+  app.post<{ Body: Static<typeof UpdateBody> }>(
+    '/updates',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['updates'],
+        summary: 'Update all appliances of the cluster, one after the other',
+        description:
+          'All fetch and check the release first. Then witnesses, nodes that hold nothing, and who leads last, after a hand-over; each only when all others are well. It begins when every member that is not left out by name has said which release it has. It stops at the first machine that goes back to its old release. There is one update at a time.',
+        body: UpdateBody,
+        response: { 200: UpdatesView },
+      },
+    },
+    async (request, reply) => {
+      const { sha256, allowDowngrade = false, allowInterruption = false, without = [] } = request.body
+      const stranger = without.findIndex((name) => !machinesOf(context).some(({ id }) => id === name))
+      if (stranger >= 0)
+        return problem(reply, 'invalid-request', `There is no member named ${without[stranger]}.`, {
+          problems: [{ field: `/without/${stranger}`, message: 'is no member of the cluster' }],
+        })
+      const { obstacle } = await ownAgent()
+      if (obstacle !== '')
+        return problem(
+          reply,
+          'not-an-appliance',
+          `Nothing can be updated from here: ${obstacle}. Ask a node that runs on an appliance; elsewhere install the new package.`,
+        )
+      let bundle
+      try {
+        bundle = await askAgent<Static<typeof UpdateBundle>>('POST', '/updates/check', {
+          body: { sha256, allowDowngrade },
+        })
+      } catch (error) {
+        return agentProblem(reply, error as Error)
+      }
+      const overview = context.overview(false)
+      const machines = machinesOf(context)
+      const away = machines.filter(({ reachable }) => !reachable)
+      if (away.length > 0)
+        return problem(
+          reply,
+          'update-refused',
+          `Nothing was begun: ${away.map(({ id }) => id).join(' and ')} cannot be reached. Bring all machines back first, or remove those that are gone for good.`,
+        )
+      const wanted = machines.filter(({ id }) => !without.includes(id))
+      const silent = wanted.filter(({ appliance }) => appliance === null).map(({ id }) => id)
+      if (silent.length > 0)
+        return problem(
+          reply,
+          'update-refused',
+          `Nothing was begun: it is not known which release runs on ${silent.join(' and ')}. Try again in a minute; a witness says it to port 8443 of the nodes. Leave out by name what is no appliance.`,
+        )
+      const appliances = wanted.flatMap(({ id, role, appliance }) =>
+        appliance === null ? [] : [{ id, role, version: appliance.version }],
+      )
+      if (appliances.length === 0) return problem(reply, 'update-refused', 'All members of the cluster are left out.')
+      if (appliances.every(({ version }) => version === bundle.version))
+        return problem(reply, 'update-refused', `All appliances run ${bundle.version} already.`)
+      const against = allowInterruption
+        ? []
+        : [
+            ...troubles(overview),
+            ...appliances
+              .filter(({ version }) => version !== bundle.version)
+              .map(({ id }) => interruptionBy(id, overview))
+              .filter((text) => text !== ''),
+          ]
+      if (against.length > 0)
+        return problem(
+          reply,
+          'update-refused',
+          `Nothing was begun: ${against.join('; ')}. Mend that first, or allow the interruption explicitly.`,
+        )
+      const updateId = randomBytes(6).toString('hex')
+      const { version, bytes } = bundle
+      const isMade = await change(
+        context,
+        {
+          kind: 'update-start',
+          level: updateLevel,
+          actor: actorOf(request, context),
+          updateId,
+          version,
+          sha256,
+          bytes,
+          allowDowngrade,
+          allowInterruption,
+          machines: appliances,
+        },
+        reply,
+      )
+      return isMade ? view() : reply
+    },
+  )
+
+  app.post(
+    '/updates/cancel',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['updates'],
+        summary: 'Cancel the rolling update',
+        description:
+          'No further machine begins. One that is being updated keeps its old release if it has not restarted yet; else it ends its restart.',
+        response: { 200: UpdatesView },
+      },
+    },
+    async (request, reply) => {
+      const job = context.state().update
+      if (job?.state !== 'running') return problem(reply, 'update-refused', 'No update is under way.')
+      return (await change(
+        context,
+        { kind: 'update-cancel', level: updateLevel, actor: actorOf(request, context), updateId: job.id },
+        reply,
+      ))
+        ? view()
+        : reply
+    },
+  )
+
+  // — between machines of the cluster, each in its own name —
+
+  app.get(
+    '/updates/challenge',
+    {
+      config: { access: 'public' },
+      schema: {
+        tags: ['updates'],
+        summary: 'For members of the cluster: what they sign to ask in their own name',
+        response: { 200: Type.Object({ challenge: Type.String() }) },
+      },
+    },
+    () => ({ challenge: newChallenge(now()) }),
+  )
+
+  app.get<{ Params: Static<typeof BundleParameter> }>(
+    '/updates/bundle/:sha256',
+    {
+      config: { access: 'member' },
+      schema: {
+        tags: ['updates'],
+        summary: 'For members of the cluster: the release itself',
+        params: BundleParameter,
+        response: { 200: { type: 'string', format: 'binary', description: 'application/octet-stream' } },
+      },
+    },
+    async (request, reply) => {
+      try {
+        const stream = await askForStream('GET', '/updates/bundle', { timeoutMs: 120_000 })
+        const { headers } = stream as Readable & { readonly headers: Readonly<Record<string, string>> }
+        if (headers['x-haechi-sha256'] !== request.params.sha256) {
+          stream.destroy()
+          return problem(reply, 'not-found', 'This machine has another release.')
+        }
+        return reply.type('application/octet-stream').header('content-length', headers['content-length']).send(stream)
+      } catch (error) {
+        return agentProblem(reply, error as Error)
+      }
+    },
+  )
+
+  app.post<{ Body: Static<typeof WitnessBody> }>(
+    '/updates/witness',
+    {
+      config: { access: 'member' },
+      schema: {
+        tags: ['updates'],
+        summary: 'For witnesses, which have no API: what there is to do',
+        body: WitnessBody,
+        response: { 200: { type: 'object', additionalProperties: true } },
+      },
+    },
+    async (request, reply): Promise<Instructions | FastifyReply> => {
+      const peer = request.member!
+      if (peer.role !== 'witness') return problem(reply, 'invalid-request', `${peer.id} is a node: it knows by itself.`)
+      const { machine, step } = request.body as WitnessWord
+      context.witnesses.heard(peer.id, machine, performance.now())
+      let isTaken = true
+      if (step !== undefined) {
+        const result = await context.submit({
+          kind: 'update-step',
+          level: updateLevel,
+          actor: { name: 'system', from: '', node: peer.id },
+          machine: peer.id,
+          ...step,
+        })
+        isTaken = result.ok && result.outcome.code === 'ok'
+      }
+      const job = context.state().update ?? null
+      const overview = context.overview(false)
+      return {
+        isTaken,
+        job,
+        obstacle: job === null ? '' : obstacleTo(peer.id, job, overview),
+        isHeard: overview.quorum && overview.nodes.some(({ id, reachable }) => id === peer.id && reachable),
+        appliedIndex: context.state().appliedIndex,
+      }
+    },
+  )
+}
+
+export function machinesOf(context: Pick<NodeContext, 'overview' | 'witnesses'>): View['machines'] {
+  return context
+    .overview(false)
+    .nodes.map(({ id, role, reachable, report }) => ({
+      id,
+      role,
+      reachable,
+      appliance: (role === 'witness' ? context.witnesses.machineOf(id, performance.now()) : report?.appliance) ?? null,
+    }))
+}
+
+/** False: the request has been answered with a problem. */
+async function change(context: NodeContext, submission: Submission, reply: FastifyReply): Promise<boolean> {
+  const result = await context.submit(submission)
+  if (!result.ok) refused(reply, result.refusal)
+  else if (result.outcome.code === 'not-supported')
+    problem(reply, 'not-supported', `Nothing was changed: ${result.outcome.detail}.`)
+  else if (result.outcome.code !== 'ok')
+    problem(reply, 'update-refused', `Nothing was changed: ${result.outcome.detail}.`)
+  else return true
+  return false
+}
+
+function agentProblem(reply: FastifyReply, error: Error): FastifyReply {
+  if (error instanceof NoAgent)
+    return problem(
+      reply,
+      'not-an-appliance',
+      `This cannot be done here: ${error.message}. Ask a node that runs on an appliance; elsewhere install the new package.`,
+    )
+  if (!(error instanceof AgentRefusal)) throw error
+  if (error.code === 'too-large') return problem(reply, 'too-large', error.message)
+  if (error.code === 'disk-full') return problem(reply, 'disk-full', error.message)
+  return problem(
+    reply,
+    error.code === 'wrong-signature' || error.code === 'wrong-bundle' ? 'invalid-release' : 'update-refused',
+    error.message,
+  )
+}

@@ -1,0 +1,137 @@
+/** Upgrades: which versions the members run, and the one command that ends an upgrade (`../../../state/level.ts`). */
+import type { FastifyInstance } from 'fastify'
+import type { PeerStatus } from '../../../../consensus/contract/consensus.ts'
+import type { NodeId, Peer } from '../../../../consensus/core/types.ts'
+import type { Versions } from '../../../../consensus/contract/versions.ts'
+import { fieldLevels, newerFields, type FieldLevel } from '../../../config/levels.ts'
+import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
+import { lacking, type Support } from '../../../state/level.ts'
+import { submit } from '../../core/change.ts'
+import type { NodeContext } from '../../core/context.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { UpgradeView } from '../../contract/schemas.ts'
+import type { UpgradeNode, UpgradeView as UpgradeViewType } from '../../contract/types.ts'
+
+export function upgradeRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  app.get(
+    '/upgrade',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Versions of the members, and whether an upgrade can be finished',
+        description: 'As seen by this node: what each member announced when it last connected here.',
+        response: { 200: UpgradeView },
+      },
+    },
+    () => upgradeView(context),
+  )
+
+  app.post(
+    '/upgrade/finish',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Finish an upgrade: the cluster may use what is new',
+        description:
+          'Raises the level of the replicated commands to the highest one that every member understands. Afterwards no member can go back to a version that does not understand it. Refused with `upgrade-refused` while a member runs an older version or is not connected. Does nothing when there is nothing to finish.',
+        response: { 200: UpgradeView },
+      },
+    },
+    async (request, reply) => {
+      const view = upgradeView(context)
+      if (view.state === 'current') return view
+      if (view.state === 'blocked') {
+        return problem(reply, 'upgrade-refused', `Nothing was changed: ${view.blockers.join('; ')}.`)
+      }
+      const actor = actorOf(request, context)
+      log('info', 'cluster.raise-level', { user: actor.name, from: actor.from, to: view.target })
+      const support = view.nodes.map(({ id, commandLevel, version }): Support => ({
+        id,
+        commandLevel: commandLevel ?? 0,
+        version,
+      }))
+      const outcome = await submit(context, { kind: 'raise-level', actor, to: view.target, support }, reply)
+      return outcome === undefined ? reply : upgradeView(context)
+    },
+  )
+}
+
+/** What this node knows of the members' versions, and what follows from it. */
+export function upgradeView(context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>): UpgradeViewType {
+  const { level } = context.state()
+  const consensus = context.heart()?.consensus
+  // The log's newest membership: the one that a raise would meet when it is applied.
+  const membership = consensus?.membership ?? context.state().membership
+  const peers = new Map(consensus?.peers.map((status) => [status.peer.id, status]))
+  const nodes = [...membership.voters, ...membership.learners]
+    .map((peer) =>
+      peer.id === context.selfId ? ownNode(peer, consensus?.versions) : otherNode(peer, peers.get(peer.id)),
+    )
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1))
+  const known = nodes.flatMap(({ commandLevel }) => commandLevel ?? [])
+  const lowest = known.length === nodes.length ? Math.min(...known) : level
+  if (nodes.length === 0 || Math.max(level, ...known) <= level) {
+    return { level, target: level, state: 'current', blockers: [], nodes }
+  }
+  const target = Math.max(lowest, level + 1)
+  const blockers = nodes.flatMap((node) => {
+    // It may have gone back to the old version since it was last heard of.
+    if (!node.connected)
+      return [`${node.id} is not connected to ${context.selfId}, so it is not certain which version it runs`]
+    return lacking({ voters: [node], learners: [] }, supportOf(node), target)
+  })
+  return { level, target, state: blockers.length === 0 ? 'ready' : 'blocked', blockers, nodes }
+}
+
+/** Fields of a valid document that the cluster cannot take before an upgrade is finished, each with what is to be done. */
+export function newerThanCluster(
+  document: ConfigurationDocument,
+  context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>,
+  levels: readonly FieldLevel[] = fieldLevels,
+): Problem[] {
+  const newer = newerFields(document, context.state().level, levels)
+  if (newer.length === 0) return []
+  const { nodes } = upgradeView(context)
+  return newer.map(({ field, level }) => {
+    const older = nodes.filter((node) => (node.commandLevel ?? 0) < level)
+    const names = older.map(({ id, version }) => (version === '' ? id : `${id} (version ${version})`)).join(', ')
+    return {
+      field,
+      message: `is newer than the cluster: ${names === '' ? '' : `upgrade ${names}, then `}give \`haechi upgrade finish\``,
+    }
+  })
+}
+
+function supportOf({ id, commandLevel, version }: UpgradeNode): Support[] {
+  return commandLevel === null ? [] : [{ id, commandLevel, version }]
+}
+
+function ownNode({ id, role }: Peer, versions: Versions | undefined): UpgradeNode {
+  return { ...announced(id, role, versions), connected: true, protocol: null }
+}
+
+function otherNode({ id, role }: Peer, status: PeerStatus | undefined): UpgradeNode {
+  return {
+    ...announced(id, role, status?.versions ?? undefined),
+    connected: status?.connected ?? false,
+    protocol: status?.protocol ?? null,
+  }
+}
+
+function announced(
+  id: NodeId,
+  role: Peer['role'],
+  versions: Versions | undefined,
+): Omit<UpgradeNode, 'connected' | 'protocol'> {
+  return {
+    id,
+    role,
+    version: versions?.product ?? '',
+    commandLevel: versions?.commandLevel ?? null,
+    protocols: versions === undefined ? null : { min: versions.protocol.min, max: versions.protocol.max },
+  }
+}

@@ -1,0 +1,249 @@
+/** A backup goes into another cluster with everything that it needs, and a refused one changes nothing. */
+import 'reflect-metadata'
+import { generateKeyPairSync } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { contentOf } from '../../../backup/content.ts'
+import { openPassword } from '../../../certificates/passwords.ts'
+import { Sealer } from '../../../certificates/seal.ts'
+import { makeCertificate } from '../../../certificates/testing/chain.ts'
+import { commandLevel } from '../../../state/level.ts'
+import { createApi } from '../../server.ts'
+import { passwords, TestNode } from '../../testing/node.ts'
+import { call, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
+import type { AuditView, RestoreView, SessionInfo } from '../../contract/types.ts'
+
+const passphrase = 'correct horse battery'
+
+/** As after `haechi init`. */
+async function ready(node: TestNode): Promise<Sealer> {
+  const caKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({
+    type: 'pkcs8',
+    format: 'pem',
+  }) as string
+  writeFileSync(join(node.directory, 'ca.key'), caKey)
+  await node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+  })
+  return new Sealer(caKey)
+}
+
+async function backupOf({ api, token }: World): Promise<{ readonly file: Buffer; readonly name: string }> {
+  const answer = await fetch(`${api.url}/api/v1/backup`, {
+    method: 'POST',
+    body: JSON.stringify({ passphrase }),
+    headers: { 'content-type': 'application/json', authorization: `Bearer ${await token('administrator')}` },
+  })
+  if (answer.status !== 200) throw new Error(await answer.text())
+  return { file: Buffer.from(await answer.arrayBuffer()), name: answer.headers.get('content-disposition') ?? '' }
+}
+
+test('another cluster gets configuration, passwords, keys and users of a backup as one change, and can go back', async (t) => {
+  const world = t.context
+  const own = await ready(world.node)
+  const web = await makeCertificate('web', { names: ['www.example.org'] })
+  const administrator = await world.token('administrator')
+  t.is(
+    (
+      await call(world.api, 'PUT', '/certificates/site', {
+        body: { certificate: web.pem, key: web.keyPem },
+        token: administrator,
+      })
+    ).status,
+    201,
+  )
+  const document = {
+    haechi: 1,
+    pools: [pool],
+    listeners: [
+      {
+        name: 'front',
+        address: '127.0.0.1',
+        port: 8443,
+        protocol: 'https',
+        pool: 'web',
+        tls: { certificates: ['site'] },
+      },
+    ],
+    alarms: { webhooks: [{ name: 'chat', url: 'https://chat.example.org/x', secret: 'signing secret' }] },
+  }
+  t.is((await putConfig(world, document, '"1"', 'administrator')).status, 200)
+  await call(world.api, 'PUT', '/users/otto', {
+    body: { role: 'operator', password: 'password of otto' },
+    token: administrator,
+  })
+  const factor = {
+    user: 'otto',
+    sealedSecret: own.seal({ secondFactor: 'otto' }, Buffer.from('shared secret of otto')),
+    recoveryHashes: ['ab'.repeat(32)],
+    usedStep: 7,
+    sinceEpochMs: 1,
+  }
+  await world.node.submit({
+    kind: 'second-factor-put',
+    level: commandLevel,
+    actor: { name: 'otto', from: '', node: 'n1' },
+    factor,
+  })
+  await world.node.submit({
+    kind: 'provider-put',
+    level: commandLevel,
+    actor: { name: 'anna', from: '', node: 'n1' },
+    provider: {
+      settings: '{"issuer":"https://id.example.org"}',
+      sealedSecret: own.seal('provider-secret', Buffer.from('secret of the client')),
+    },
+  })
+  const { file, name } = await backupOf(world)
+  t.regex(name, /^attachment; filename="haechi-6f2c1b34-[\dT-]+Z\.backup"$/)
+  for (const secret of ['signing secret', 'www.example.org', web.keyPem.split('\n')[1]!, 'otto'])
+    t.false(file.includes(secret))
+  t.like(((await call(world.api, 'GET', '/audit', { token: administrator })).body as AuditView[])[0], {
+    action: 'backup.make',
+    actor: { name: 'anna' },
+  })
+
+  const directory = mkdtempSync(join(tmpdir(), 'haechi-other-'))
+  const other = await TestNode.create(directory)
+  const sealer = await ready(other)
+  const api = await createApi(
+    other,
+    { host: '127.0.0.1', port: 0, socketPath: join(directory, 'api.sock'), consoleDirectory: directory },
+    () => undefined,
+  )
+  try {
+    const { token } = (
+      await call(api, 'POST', '/session', { body: { name: 'anna', password: passwords.administrator } })
+    ).body as Required<SessionInfo>
+    const body = { backup: file.toString('base64'), passphrase }
+    const revisions = other.state().revision
+    const plan = (await call(api, 'POST', '/restore?dryRun=true', { body, token })).body as RestoreView
+    t.like(plan, {
+      applied: false,
+      revision: revisions,
+      certificates: [{ name: 'site', action: 'added' }],
+      backup: { revision: 2 },
+    })
+    t.deepEqual(
+      plan.users.filter(({ action }) => action === 'added'),
+      [{ name: 'otto', role: 'operator', action: 'added' }],
+    )
+    t.true(plan.changes.some(({ text }) => text.startsWith('listener front')))
+    t.is(other.state().revision, revisions)
+    t.is(other.state().certificates.length, 0)
+
+    problemOf(t, await call(api, 'POST', '/restore', { body, token }), 428, 'precondition-required')
+    const done = await call(api, 'POST', '/restore', { body, token, headers: { 'if-match': `"${revisions}"` } })
+    t.like(done.body as RestoreView, { applied: true, revision: revisions + 1 }, done.text)
+    const stored = other.state().certificate('site')!
+    t.is(
+      stored.kind === 'key-pair' && Buffer.from(sealer.open({ keyPair: 'site' }, stored.sealedKey)!).toString(),
+      web.keyPem,
+    )
+    const { secret } = other.state().document.alarms!.webhooks[0]!
+    t.not(secret, 'signing secret')
+    t.is(openPassword(secret!, sealer, 'alarm-secret'), 'signing secret')
+    problemOf(
+      t,
+      await call(api, 'POST', '/session', { body: { name: 'otto', password: 'password of otto' } }),
+      401,
+      'second-factor-required',
+    )
+    const restored = other.state().secondFactor('otto')!
+    t.is(Buffer.from(sealer.open({ secondFactor: 'otto' }, restored.sealedSecret)!).toString(), 'shared secret of otto')
+    t.is(
+      Buffer.from(sealer.open('provider-secret', other.state().provider!.sealedSecret)!).toString(),
+      'secret of the client',
+    )
+
+    const again = await call(api, 'POST', '/restore', { body, token, headers: { 'if-match': `"${revisions + 1}"` } })
+    t.like(again.body as RestoreView, { applied: false, changes: [], revision: revisions + 1 })
+    t.is(
+      (
+        await call(api, 'POST', '/config/rollback', {
+          body: { toRevision: revisions },
+          token,
+          headers: { 'if-match': `"${revisions + 1}"` },
+        })
+      ).status,
+      200,
+    )
+    t.deepEqual(other.state().document.listeners, [])
+  } finally {
+    await api.close()
+    rmSync(directory, { recursive: true, force: true })
+  }
+})
+
+test('certificates that were renewed since stay, unless they are to be replaced', async (t) => {
+  const world = t.context
+  const sealer = await ready(world.node)
+  const token = await world.token('administrator')
+  const put = async (made: Awaited<ReturnType<typeof makeCertificate>>) =>
+    call(world.api, 'PUT', '/certificates/site', { body: { certificate: made.pem, key: made.keyPem }, token })
+  const [old, renewed] = [await makeCertificate('old'), await makeCertificate('renewed')]
+  await put(old)
+  const { file } = await backupOf(world)
+  await put(renewed)
+  const chain = (): string => {
+    const stored = world.node.state().certificate('site')!
+    return stored.kind === 'key-pair' ? stored.chain : ''
+  }
+  const restore = async (more: object) =>
+    call(world.api, 'POST', '/restore', {
+      body: { backup: file.toString('base64'), passphrase, ...more },
+      token,
+      headers: { 'if-match': '"1"' },
+    })
+  t.like((await restore({})).body as RestoreView, { applied: false, certificates: [{ name: 'site', action: 'kept' }] })
+  t.is(chain(), renewed.pem)
+  t.like((await restore({ replaceCertificates: true })).body as RestoreView, {
+    applied: true,
+    certificates: [{ name: 'site', action: 'replaced' }],
+  })
+  t.is(chain(), old.pem)
+  // The way back is there for this as for every replacement; it is no part of a backup.
+  t.like(world.node.state().replacedCertificate('site'), { chain: renewed.pem })
+  const content = gunzipSync((await contentOf(world.node.state(), sealer)).bytes).toString()
+  t.true(content.includes(JSON.stringify(old.keyPem)))
+  t.false(content.includes(JSON.stringify(renewed.keyPem)) || content.includes(JSON.stringify(renewed.pem)))
+})
+
+test('a wrong passphrase, a damaged file and other roles are refused, and nothing changes', async (t) => {
+  const world = t.context
+  await ready(world.node)
+  const token = await world.token('administrator')
+  const { file } = await backupOf(world)
+  const restore = async (backup: Buffer, more: object = {}, as = token) =>
+    call(world.api, 'POST', '/restore', {
+      body: { backup: backup.toString('base64'), passphrase, ...more },
+      token: as,
+      headers: { 'if-match': '"1"' },
+    })
+  t.is(
+    problemOf(t, await restore(file, { passphrase: 'another one' }), 422, 'wrong-passphrase').problems![0]!.field,
+    '/passphrase',
+  )
+  t.regex(problemOf(t, await restore(file.subarray(0, -10)), 422, 'invalid-backup').detail, /damaged/)
+  t.regex(problemOf(t, await restore(Buffer.from('haechi: 1')), 422, 'invalid-backup').detail, /no backup/)
+  problemOf(
+    t,
+    await call(world.api, 'POST', '/backup', { body: { passphrase: 'short' }, token }),
+    400,
+    'invalid-request',
+  )
+  problemOf(t, await restore(file, {}, await world.token('operator')), 403, 'forbidden')
+  problemOf(
+    t,
+    await call(world.api, 'POST', '/backup', { body: { passphrase }, token: await world.token('operator') }),
+    403,
+    'forbidden',
+  )
+  t.false(world.node.commands.some(({ kind }) => kind === 'restore'))
+  t.false(world.log.join().includes(passphrase))
+})

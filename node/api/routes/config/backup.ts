@@ -1,0 +1,236 @@
+/** Backup and restore: what the cluster has agreed on as one encrypted file, and back into this cluster or another one. What is in it: `../backup`. */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Static } from 'typebox'
+import { type BackupContent, contentOf, readContent } from '../../../backup/content.ts'
+import { type BackupHeader, openBackup, sealBackup } from '../../../backup/envelope.ts'
+import { planRestore, type RestorePlan } from '../../../backup/plan.ts'
+import { describe } from '../../../certificates/describe.ts'
+import { withSealedPasswords } from '../../../certificates/passwords.ts'
+import { type Sealer, sealerOf } from '../../../certificates/seal.ts'
+import { diffDocuments } from '../../../config/change/diff.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { validateDocument } from '../../../config/validate.ts'
+import { certificateLevel } from '../../../state/certificates.ts'
+import { FormatError } from '../../../state/msgpack.ts'
+import { precondition, submit } from '../../core/change.ts'
+import { changeHeaders, invalid, unfitHere } from './config.ts'
+import { actorOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas.ts'
+import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
+
+/** As base64: the largest entry of the log, and what base64 adds. */
+const maxRestoreBytes = 24 * 1024 * 1024
+const tags = ['backup']
+
+export function backupRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context, log } = options
+  /** Each takes 64 MiB for a moment. */
+  let busy = false
+
+  async function alone(reply: FastifyReply, work: () => Promise<FastifyReply>): Promise<FastifyReply> {
+    if (busy)
+      return problem(reply, 'overloaded', 'Another backup is being made or read on this node.', { retryAfterMs: 2000 })
+    busy = true
+    try {
+      return await work()
+    } finally {
+      busy = false
+    }
+  }
+
+  app.post<{ Body: Static<typeof BackupBody> }>(
+    '/backup',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags,
+        summary: 'Everything that another cluster can use, as one encrypted file',
+        description:
+          'The configuration with its passwords, certificates with their private keys, and users. Without the passphrase nobody can read it, and nobody can recover it. `X-Haechi-Left-Out` names what could not be read.',
+        body: BackupBody,
+        response: { 200: { type: 'string', format: 'binary', description: 'application/octet-stream' } },
+      },
+    },
+    (request, reply) =>
+      alone(reply, async () => {
+        // With what was acknowledged anywhere before; without a quorum with what is here.
+        await context.readBarrier()
+        const state = context.state()
+        const sealer = sealerOf(context.directory)
+        const { current } = state
+        if (sealer === undefined || current === undefined)
+          return problem(reply, 'not-ready', 'This node has not caught up with the cluster yet, or has no key of it.', {
+            retryAfterMs: 1000,
+          })
+        const atEpochMs = Date.now()
+        const { bytes, unreadable } = await contentOf(state, sealer)
+        const { revision } = current
+        const file = await sealBackup(bytes, request.body.passphrase, {
+          madeBy: context.version,
+          level: state.level,
+          clusterId: state.clusterId,
+          revision,
+          atEpochMs,
+        })
+        const detail = `revision ${revision}, ${state.certificates.length} certificates, ${state.users.length} users`
+        // Recorded before it is handed out. Without a quorum it is made all the same: that is when one wants it most.
+        const recorded = await context.submit({
+          kind: 'audit',
+          actor: actorOf(request, context),
+          action: 'backup.make',
+          detail,
+        })
+        const { name, from } = actorOf(request, context)
+        log('info', 'backup.make', { user: name, from, detail, recorded: recorded.ok })
+        if (unreadable.length > 0) void reply.header('x-haechi-left-out', unreadable.join(', ').slice(0, 1000))
+        return reply
+          .type('application/octet-stream')
+          .header('content-disposition', `attachment; filename="${fileName(state.clusterId, atEpochMs)}"`)
+          .send(file)
+      }),
+  )
+
+  app.post<{ Body: Static<typeof RestoreBody>; Querystring: Static<typeof RestoreQuery> }>(
+    '/restore',
+    {
+      // It can bring administrators and an identity provider: a token's topics would end there.
+      config: { access: 'administrator', byToken: false },
+      bodyLimit: maxRestoreBytes,
+      schema: {
+        tags,
+        summary: 'Bring back what a backup has, as one change',
+        description:
+          'With `dryRun` it only says what would change. The configuration becomes a new revision: rolling back to the one before undoes it. Certificates and users that the backup does not have stay; of those that are there already, users stay as they are, and certificates unless `replaceCertificates` is set. If-Match is required unless it is a dry run.',
+        querystring: RestoreQuery,
+        headers: { type: 'object', properties: { 'if-match': changeHeaders.properties['if-match'] } },
+        body: RestoreBody,
+        response: { 200: RestoreView },
+      },
+    },
+    (request, reply) => alone(reply, () => restore(request, reply, options)),
+  )
+}
+
+/** Sorts by time, and says of which cluster it is. */
+function fileName(clusterId: string, atEpochMs: number): string {
+  return `haechi-${clusterId.slice(0, 8)}-${new Date(atEpochMs).toISOString().slice(0, 19).replaceAll(':', '')}Z.backup`
+}
+
+type RestoreRequest = FastifyRequest<{ Body: Static<typeof RestoreBody>; Querystring: Static<typeof RestoreQuery> }>
+
+async function restore(request: RestoreRequest, reply: FastifyReply, { context }: RouteOptions): Promise<FastifyReply> {
+  const { passphrase, replaceCertificates = false, users = true, comment = '' } = request.body
+  const { dryRun = false } = request.query
+  const state = context.state()
+  const expected = dryRun ? state.revision : await precondition(request, reply, context)
+  if (expected === undefined) return reply
+  const sealer = sealerOf(context.directory)
+  if (sealer === undefined) return problem(reply, 'not-ready', 'This node has no key of the cluster to encrypt with.')
+  const read = await readBackup(request.body.backup, passphrase, sealer, state.level, reply)
+  if (read === undefined) return reply
+  const { header, content } = read
+  const result = validateDocument(content.document)
+  if (!result.ok) return invalid(reply, result.problems)
+  const document = withSealedPasswords(result.document, state.document, context.directory)
+  const plan = planRestore(content.certificates, users ? content.users : [], state, replaceCertificates)
+  const brought = plan.certificates.filter(({ action }) => action === 'added' || action === 'replaced')
+  const unfit = unfitHere(document, context, {
+    certificate: (name) => {
+      const found = brought.find(({ certificate }) => certificate.name === name)
+      return found === undefined ? state.certificate(name) : { ...found.certificate, index: 0, atEpochMs: 0 }
+    },
+  })
+  if (unfit.length > 0) return invalid(reply, unfit)
+  const provider =
+    !users || content.provider === null
+      ? null
+      : state.provider === undefined
+        ? 'added'
+        : state.provider.settings === content.provider.settings
+          ? 'same'
+          : 'kept'
+  const view = { ...viewOf(header, document, state.document, plan), provider } as const
+  const newUsers = plan.users.filter(({ action }) => action === 'added')
+  const newProvider = provider === 'added' ? content.provider : null
+  if (dryRun || (view.changes.length + brought.length + newUsers.length === 0 && newProvider === null))
+    return reply.send({ ...view, revision: expected, applied: false } satisfies RestoreViewType)
+  const outcome = await submit(
+    context,
+    {
+      kind: 'restore',
+      level: certificateLevel,
+      actor: actorOf(request, context),
+      expectRevision: expected,
+      document,
+      comment,
+      certificates: brought.map(({ certificate, expect }) => ({ ...certificate, expect })),
+      users: newUsers.map(({ user }) => user),
+      secondFactors: content.secondFactors.filter((factor) => newUsers.some(({ user }) => user.name === factor.user)),
+      provider: newProvider,
+      summary: `backup of cluster ${header.clusterId.slice(0, 8)}, revision ${header.revision}, made ${new Date(header.atEpochMs).toISOString()}`,
+    },
+    reply,
+  )
+  if (outcome === undefined) return reply
+  return reply
+    .header('etag', `"${outcome.revision}"`)
+    .send({ ...view, revision: outcome.revision, applied: true } satisfies RestoreViewType)
+}
+
+/** Undefined when the request has been answered: every reason to refuse a file has its own words. */
+async function readBackup(
+  text: string,
+  passphrase: string,
+  sealer: Sealer,
+  level: number,
+  reply: FastifyReply,
+): Promise<{ readonly header: BackupHeader; readonly content: BackupContent } | undefined> {
+  const refuse = (
+    field: string,
+    message: string,
+    code: 'invalid-backup' | 'wrong-passphrase' = 'invalid-backup',
+  ): undefined => {
+    problem(reply, code, `Nothing was changed: ${message}.`, { problems: [{ field, message }] })
+    return undefined
+  }
+  const opened = await openBackup(Buffer.from(text, 'base64'), passphrase)
+  if (!opened.ok)
+    return opened.code === 'wrong-passphrase'
+      ? refuse('/passphrase', opened.detail, 'wrong-passphrase')
+      : refuse('/backup', opened.detail)
+  const { header } = opened
+  if (header.level > level) {
+    return refuse(
+      '/backup',
+      `it was made by Haechi ${header.madeBy} and needs command level ${header.level}, this cluster is at ${level}: upgrade it first, up to haechi upgrade finish`,
+    )
+  }
+  try {
+    return { header, content: await readContent(opened.content, sealer) }
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error
+    return refuse('/backup', `${error.message}; it was made by Haechi ${header.madeBy}`)
+  }
+}
+
+function viewOf(
+  header: BackupHeader,
+  document: ConfigurationDocument,
+  before: ConfigurationDocument,
+  plan: RestorePlan,
+): Omit<RestoreViewType, 'provider' | 'revision' | 'applied'> {
+  const { madeBy, clusterId, revision, atEpochMs } = header
+  return {
+    backup: { madeBy, clusterId, revision, atEpochMs },
+    changes: diffDocuments(before, document),
+    certificates: plan.certificates.map(({ certificate, action }) => ({
+      name: certificate.name,
+      kind: certificate.kind,
+      action,
+      notAfterEpochMs: describe({ ...certificate, index: 0, atEpochMs: 0 }).notAfterEpochMs,
+    })),
+    users: plan.users.map(({ user, action }) => ({ name: user.name, role: user.role, action })),
+  }
+}

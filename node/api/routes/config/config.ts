@@ -1,0 +1,510 @@
+/**
+ * The configuration: the whole document, its parts, its revisions and their differences. Every change is one command
+ * with the revision that the client has seen; nothing here changes a part of it and then fails.
+ */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { diffDocuments, unifiedDiff } from '../../../config/change/diff.ts'
+import { pairProblems } from '../../../config/rules/pair.ts'
+import { planOf } from '../../../config/change/plan.ts'
+import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
+import { prependProblems } from '../../../config/rules/bgp-prepend.ts'
+import { pathProblems } from '../../../config/rules/route-paths.ts'
+import { toYaml } from '../../../config/yaml/yaml.ts'
+import { summaryOf, type ClusterState } from '../../../state/state.ts'
+import type { Revision } from '../../../state/types.ts'
+import { withSealedPasswords } from '../../../certificates/passwords.ts'
+import { unknownCertificates } from './certificates.ts'
+import { precondition, submit } from '../../core/change.ts'
+import type { NodeContext, ReadBarrier } from '../../core/context.ts'
+import { inTurn, readDocument, readPart, withLines, YamlText, yamlTypes } from '../../core/document.ts'
+import { effectsOf } from './effects.ts'
+import { actorOf, identityOfRequest } from '../../auth/guard.ts'
+import { type AnswerAgain, idempotencyKeyHeader } from '../../core/idempotency.ts'
+import { pageOf } from '../../core/paging.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { newerThanCluster } from '../cluster/upgrade.ts'
+import {
+  ApplyResult,
+  ChangeQuery,
+  ConsistencyQuery,
+  ConfigView,
+  DiffQuery,
+  DiffView,
+  documentInput,
+  DryRunQuery,
+  PageQuery,
+  PartQuery,
+  RevisionParameter,
+  RevisionSummary,
+  RollbackBody,
+  ValidateQuery,
+  ValidateResult,
+} from '../../contract/schemas.ts'
+import type {
+  ApplyResult as ApplyResultType,
+  Change,
+  ConfigView as ConfigViewType,
+  DiffView as DiffViewType,
+  RevisionSummary as RevisionSummaryType,
+  ValidateResult as ValidateResultType,
+} from '../../contract/types.ts'
+
+/** Largest document taken, bytes. */
+export const maxDocumentBytes = 4 * 1024 * 1024
+/** For the OpenAPI document. */
+const bodyTypes = ['application/json', 'application/yaml']
+const maxSummaries = 1000
+const maxDiffs = 10
+/** Characters. */
+const maxKeptDiff = 1_000_000
+
+export function configRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context } = options
+  const summaries = new Summaries()
+  const diffs = new Diffs()
+  const state = () => context.state()
+
+  app.addContentTypeParser([...yamlTypes], { parseAs: 'buffer' }, (_request, body: Buffer, done) =>
+    done(null, new YamlText(body)),
+  )
+
+  app.get<{ Querystring: Static<typeof ConsistencyQuery> }>(
+    '/config',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'The configuration in force, as JSON or (Accept: application/yaml) as YAML',
+        description:
+          'The ETag is the revision; send it back as If-Match with a change. The answer is what this node has applied: right after a change through another node it may be one revision behind, unless `consistency=linearizable` asks for the newest.',
+        querystring: ConsistencyQuery,
+        response: { 200: ConfigView },
+      },
+    },
+    async (request, reply) => {
+      if (request.query.consistency === 'linearizable') {
+        const barrier = await context.readBarrier()
+        if (!barrier.ok) return refusedRead(reply, barrier)
+      }
+      const revision = state().current
+      if (revision === undefined) return notReady(reply)
+      return sendRevision(request, reply, revision)
+    },
+  )
+
+  app.put(
+    '/config',
+    {
+      config: { access: 'operator', answerAgain: appliedBefore(context) },
+      bodyLimit: maxDocumentBytes,
+      schema: {
+        tags: ['configuration'],
+        summary: 'Replace the configuration (JSON or YAML)',
+        description:
+          'If-Match with the revision that you have read is required. An identical document makes no new revision.',
+        querystring: ChangeQuery,
+        headers: changeHeaders,
+        consumes: bodyTypes,
+        body: documentInput,
+        response: { 200: ApplyResult },
+      },
+    },
+    async (request, reply) => {
+      const expected = await precondition(request, reply, context)
+      if (expected === undefined) return reply
+      const read = await readDocument(request.body, (value) => state().check(value))
+      if (!read.ok) return invalid(reply, read.problems)
+      return applyDocument(request, reply, options, expected, read.document)
+    },
+  )
+
+  app.patch<{ Querystring: Static<typeof PartQuery> }>(
+    '/config',
+    {
+      config: { access: 'operator', answerAgain: appliedBefore(context) },
+      bodyLimit: maxDocumentBytes,
+      schema: {
+        tags: ['configuration'],
+        summary: 'Lay a part over the configuration (JSON or YAML)',
+        description:
+          'The body is a document that has only what it is about. Each VIP, pool, listener and access list in it replaces its namesake, whole, or is added; so does every other section. Everything else stays, unless `prune` says that the part owns it. Fields at fault are named from the root of the whole document.',
+        querystring: PartQuery,
+        headers: changeHeaders,
+        consumes: bodyTypes,
+        body: documentInput,
+        response: { 200: ApplyResult },
+      },
+    },
+    async (request, reply) => {
+      const expected = await precondition(request, reply, context)
+      if (expected === undefined) return reply
+      const prune = (request.query.prune ?? '').split(',').filter((pattern) => pattern !== '')
+      const read = await readPart(request.body, state().document, prune)
+      if (!read.ok) return invalid(reply, read.problems)
+      return applyDocument(request, reply, options, expected, read.document)
+    },
+  )
+
+  app.post<{ Querystring: Static<typeof ValidateQuery> }>(
+    '/config/validate',
+    {
+      config: { access: 'viewer', changes: false },
+      bodyLimit: maxDocumentBytes,
+      schema: {
+        tags: ['configuration'],
+        summary:
+          'Check a document (JSON or YAML); show what it would change, and what that does to the traffic of this moment',
+        querystring: ValidateQuery,
+        consumes: bodyTypes,
+        body: documentInput,
+        response: { 200: ValidateResult },
+      },
+    },
+    async (request): Promise<ValidateResultType> => {
+      const read = await readDocument(request.body)
+      if (!read.ok) return { valid: false, problems: read.problems, changes: [] }
+      const unfit = submissionProblems(read.document, context)
+      if (unfit.length > 0) return { valid: false, problems: withLines(request.body, unfit), changes: [] }
+      // To whoever is no administrator every secret counts as a new one: a guess that changes nothing would be a right one.
+      const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
+      return inTurn(() => {
+        const sealed = withSealedPasswords(read.document, known, context.directory)
+        const { document, revision } = state()
+        const effects = effectsOf(document, read.document, context.overview(false))
+        const plan =
+          request.query.plan === true ? { plan: planOf(document, sealed, `revision ${revision}`, 'new') } : {}
+        const canonical = request.query.document === true ? { document: read.document } : {}
+        return {
+          valid: true,
+          problems: [],
+          changes: diffDocuments(document, sealed),
+          ...(effects.length === 0 ? {} : { effects }),
+          ...plan,
+          ...canonical,
+        }
+      })
+    },
+  )
+
+  app.get<{ Querystring: Static<typeof PageQuery> }>(
+    '/config/revisions',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Revisions, newest first',
+        querystring: PageQuery,
+        response: { 200: Type.Array(RevisionSummary) },
+      },
+    },
+    async (request, reply): Promise<RevisionSummaryType[]> => {
+      const { before, limit = 50 } = request.query
+      const page = pageOf(
+        state().revisions(before, limit + 1),
+        limit,
+        ({ revision }) => ['before', revision],
+        request,
+        reply,
+      )
+      return Promise.all(page.map((revision) => summaries.of(revision, state())))
+    },
+  )
+
+  app.get<{ Params: Static<typeof RevisionParameter> }>(
+    '/config/revisions/:revision',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'One revision',
+        params: RevisionParameter,
+        response: { 200: ConfigView },
+      },
+    },
+    (request, reply) => {
+      const revision = state().revision_(request.params.revision)
+      return revision === undefined
+        ? noRevision(reply, request.params.revision)
+        : sendRevision(request, reply, revision)
+    },
+  )
+
+  app.get<{ Params: Static<typeof RevisionParameter>; Querystring: Static<typeof DiffQuery> }>(
+    '/config/revisions/:revision/diff',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'What a revision changed',
+        description: '`against` is the older side; default: the revision before. 0 is the empty configuration.',
+        params: RevisionParameter,
+        querystring: DiffQuery,
+        response: { 200: DiffView },
+      },
+    },
+    (request, reply): DiffViewType | FastifyReply => {
+      const to = request.params.revision
+      const from = request.query.against ?? to - 1
+      const newer = state().revision_(to)
+      if (newer === undefined) return noRevision(reply, to)
+      const known = from === 0 ? undefined : state().revision_(from)
+      if (from !== 0 && known === undefined) return noRevision(reply, from)
+      return diffs.of(`${from} ${to} ${newer.hash}`, () => {
+        const [before, after] = [known?.document ?? emptyDocument, newer.document]
+        return {
+          from,
+          to,
+          changes: diffDocuments(before, after),
+          unified: unifiedDiff(before, after, `revision ${from}`, `revision ${to}`),
+        }
+      })
+    },
+  )
+
+  app.post<{ Body: Static<typeof RollbackBody>; Querystring: Static<typeof DryRunQuery> }>(
+    '/config/rollback',
+    {
+      config: { access: 'operator', answerAgain: appliedBefore(context) },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Make an earlier revision the newest one',
+        querystring: DryRunQuery,
+        headers: changeHeaders,
+        body: RollbackBody,
+        response: { 200: ApplyResult },
+      },
+    },
+    async (request, reply) => {
+      const expected = await precondition(request, reply, context)
+      if (expected === undefined) return reply
+      const { toRevision, comment } = request.body
+      const target = state().revision_(toRevision)
+      if (target === undefined) return noRevision(reply, toRevision)
+      const before = state().document
+      if (target.hash !== state().current?.hash) {
+        const unfit = unfitHere(target.document, context)
+        if (unfit.length > 0) return invalid(reply, unfit)
+      }
+      if (request.query.dryRun === true) return planned(reply, context, target.document)
+      if (target.hash === state().current?.hash) return unchanged(reply, expected)
+      const outcome = await submit(
+        context,
+        {
+          kind: 'config-rollback',
+          actor: actorOf(request, context),
+          expectRevision: expected,
+          toRevision,
+          comment: comment ?? '',
+        },
+        reply,
+      )
+      if (outcome === undefined) return reply
+      return applied(reply, outcome.revision, diffDocuments(before, target.document))
+    },
+  )
+}
+
+/** Documents the headers of a change; the checks are `precondition` and `addIdempotency`, which say more than a schema can. */
+export const changeHeaders = {
+  type: 'object',
+  properties: {
+    'if-match': {
+      type: 'string',
+      description: 'The ETag of the configuration that you have read, such as "12". Required, except for a dry run.',
+    },
+    ...idempotencyKeyHeader,
+  },
+}
+
+export const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
+
+/** What is wrong with a valid document in this cluster: certificates that it does not have, fields that it cannot take (yet). */
+export function unfitHere(
+  document: ConfigurationDocument,
+  context: NodeContext,
+  store: Parameters<typeof unknownCertificates>[1] = context.state(),
+): Problem[] {
+  const membership = context.heart()?.consensus.membership ?? context.state().membership
+  return [
+    ...unknownCertificates(document, store),
+    ...unreadableUrls(document),
+    ...newerThanCluster(document, context),
+    ...pairProblems(document, membership),
+  ]
+}
+
+/** Why a newly written document is refused. A stored one (rollback, restore) needs `unfitHere` only. */
+export function submissionProblems(document: ConfigurationDocument, context: NodeContext): Problem[] {
+  const current = context.state().document
+  return [...unfitHere(document, context), ...prependProblems(document, current), ...pathProblems(document, current)]
+}
+
+/** Not a rule of the document: versions of Node may read URLs differently, and what one node takes all have to. */
+function unreadableUrls({ alarms }: ConfigurationDocument): Problem[] {
+  return (alarms?.webhooks ?? []).flatMap(({ url }, i) =>
+    URL.canParse(url) ? [] : [{ field: `/alarms/webhooks/${i}/url`, message: `${url} is no URL that can be called` }],
+  )
+}
+
+/** Whom nodes tell of alarms: for administrators alone. */
+export function changesAlarms(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
+  return JSON.stringify(before.alarms) !== JSON.stringify(after.alarms)
+}
+
+/** Submits a valid document as the successor of revision `expected` and answers; of a dry run (`ChangeQuery`) with the plan. */
+export async function applyDocument(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  options: RouteOptions,
+  expected: number,
+  document: ConfigurationDocument,
+): Promise<FastifyReply> {
+  const { context } = options
+  // Whom a node calls and with which secrets. As it was sent, sealed: if what is in clear were compared, a guess that changes nothing would be a right one.
+  // Rolling back stays open to operators: an administrator has wanted what was there once.
+  if (identityOfRequest(request).role !== 'administrator' && changesAlarms(context.state().document, document)) {
+    return problem(
+      reply,
+      'forbidden',
+      'Nothing was changed: the destinations of alarms (`alarms`) are for administrators. Send that part as GET /api/v1/config has it, with its secrets sealed.',
+    )
+  }
+  const { comment = '', dryRun = false } = request.query as Static<typeof ChangeQuery>
+  // As in POST /config/validate: a dry run leaves no trace, and must not tell who is no administrator whether a guess is right.
+  const known = dryRun && identityOfRequest(request).role !== 'administrator' ? emptyDocument : context.state().document
+  document = withSealedPasswords(document, known, context.directory)
+  const changes = diffDocuments(context.state().document, document)
+  if (changes.length === 0) return dryRun ? planned(reply, context, document) : unchanged(reply, expected)
+  const unfit = submissionProblems(document, context)
+  // The fields of a PATCH are those of the merged document, not of its body.
+  if (unfit.length > 0) return invalid(reply, request.method === 'PUT' ? withLines(request.body, unfit) : unfit)
+  if (dryRun) return planned(reply, context, document)
+  const outcome = await submit(
+    context,
+    { kind: 'config-apply', actor: actorOf(request, context), expectRevision: expected, document, comment },
+    reply,
+  )
+  return outcome === undefined ? reply : applied(reply, outcome.revision, changes)
+}
+
+function applied(reply: FastifyReply, revision: number, changes: readonly Change[]): FastifyReply {
+  const result: ApplyResultType = { revision, changed: true, changes }
+  return reply.header('etag', `"${revision}"`).send(result)
+}
+
+/** Answers a dry run. */
+function planned(reply: FastifyReply, context: NodeContext, next: ConfigurationDocument): FastifyReply {
+  const { document, revision } = context.state()
+  const plan = planOf(document, next, `revision ${revision}`, 'new')
+  const result: ApplyResultType = { revision, changed: false, changes: diffDocuments(document, next), plan }
+  return reply.header('etag', `"${revision}"`).send(result)
+}
+
+/** The answer to a change that was made before, with the same Idempotency-Key. */
+export function appliedBefore(context: NodeContext): AnswerAgain {
+  return (entry, request, reply) => {
+    const revision = entry?.revision ?? null
+    // The precondition held then.
+    if (revision === null) return unchanged(reply, Number(request.headers['if-match']?.replaceAll(/\D/g, '')))
+    const [before, after] = [revision - 1, revision].map((number) => context.state().revision_(number)?.document)
+    return applied(reply, revision, before === undefined || after === undefined ? [] : diffDocuments(before, after))
+  }
+}
+
+function unchanged(reply: FastifyReply, revision: number): FastifyReply {
+  const result: ApplyResultType = { revision, changed: false, changes: [] }
+  return reply.header('etag', `"${revision}"`).send(result)
+}
+
+export function invalid(reply: FastifyReply, problems: readonly Problem[]): FastifyReply {
+  const first = problems[0]
+  const where = first === undefined ? '' : `${first.field || 'the document'} ${first.message}`
+  const more = problems.length > 1 ? ` (and ${problems.length - 1} more)` : ''
+  return problem(reply, 'invalid-document', `Nothing was changed: ${where}${more}.`, {
+    problems: problems.slice(0, 100),
+  })
+}
+
+export function notReady(reply: FastifyReply): FastifyReply {
+  return problem(reply, 'not-ready', 'This node has not caught up with the cluster yet.', { retryAfterMs: 1000 })
+}
+
+function refusedRead(reply: FastifyReply, { code, detail }: Extract<ReadBarrier, { ok: false }>): FastifyReply {
+  const instead = 'Without consistency=linearizable this node answers with what it has applied.'
+  return problem(reply, code, `The newest configuration cannot be told: ${detail}. ${instead}`, { retryAfterMs: 1000 })
+}
+
+function noRevision(reply: FastifyReply, revision: number): FastifyReply {
+  return problem(reply, 'not-found', `There is no revision ${revision}.`)
+}
+
+function sendRevision(request: FastifyRequest, reply: FastifyReply, revision: Revision): FastifyReply {
+  const etag = `"${revision.revision}"`
+  void reply.header('vary', 'accept').header('etag', etag)
+  if (request.headers['if-none-match'] === etag) return reply.code(304).send()
+  if (wantsYaml(request.headers.accept)) {
+    return reply.type('application/yaml; charset=utf-8').serializer(String).send(toYaml(revision.document))
+  }
+  const { hash, document, author, atEpochMs, comment } = revision
+  const view: ConfigViewType = { revision: revision.revision, hash, document, author, atEpochMs, comment }
+  return reply.send(view)
+}
+
+/** YAML when it is named and JSON is not named before it. */
+function wantsYaml(accept: string | undefined): boolean {
+  for (const range of (accept ?? '').split(',')) {
+    const type = range.split(';')[0]!.trim().toLowerCase()
+    if (yamlTypes.includes(type)) return true
+    if (type === 'application/json') return false
+  }
+  return false
+}
+
+/** The last differences that were asked for: of large documents one takes 50 ms, and it never changes. */
+class Diffs {
+  readonly #made = new Map<string, DiffViewType>()
+
+  of(key: string, make: () => DiffViewType): DiffViewType {
+    const known = this.#made.get(key)
+    if (known !== undefined) return known
+    const view = make()
+    if (view.unified.length > maxKeptDiff) return view
+    this.#made.set(key, view)
+    if (this.#made.size > maxDiffs) this.#made.delete(this.#made.keys().next().value!)
+    return view
+  }
+}
+
+/** Summaries of revisions never change: each is made once. */
+class Summaries {
+  readonly #made = new Map<string, RevisionSummaryType>()
+
+  async of(revision: Revision, state: ClusterState): Promise<RevisionSummaryType> {
+    const key = `${revision.revision} ${revision.hash}`
+    const known = this.#made.get(key)
+    if (known !== undefined) return known
+    const { hash, author, from, atEpochMs, comment, rolledBackTo } = revision
+    const changes = state.summary(revision.revision) ?? (await inTurn(() => compared(revision, state)))
+    const summary = {
+      revision: revision.revision,
+      hash,
+      author,
+      from,
+      atEpochMs,
+      comment,
+      rolledBackTo,
+      summary: [...changes],
+    }
+    this.#made.set(key, summary)
+    if (this.#made.size > maxSummaries) this.#made.delete(this.#made.keys().next().value!)
+    return summary
+  }
+}
+
+function compared({ revision, document }: Revision, state: ClusterState): string[] {
+  // The revision before the oldest one kept is gone, and with it what the oldest one changed.
+  const older = revision === 1 ? emptyDocument : state.revision_(revision - 1)?.document
+  return older === undefined ? [] : summaryOf(older, document)
+}

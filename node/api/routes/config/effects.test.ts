@@ -1,0 +1,114 @@
+import test from 'ava'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { validateDocument } from '../../../config/validate.ts'
+import { effectsOf } from './effects.ts'
+import type { ClusterOverview } from '../../contract/types.ts'
+
+function document(change: (raw: Raw) => void = () => undefined): ConfigurationDocument {
+  const raw: Raw = {
+    haechi: 1,
+    vips: [{ name: 'main', address: '192.0.2.100' }],
+    pools: [
+      {
+        name: 'web',
+        drainTimeout: '30s',
+        members: [
+          { name: 'a', address: '192.0.2.10', port: 80 },
+          { name: 'b', address: '192.0.2.11', port: 80 },
+        ],
+      },
+    ],
+    listeners: [
+      { name: 'front', vip: 'main', port: 80, pool: 'web' },
+      { name: 'database', vip: 'main', port: 5432, protocol: 'tcp', pool: 'web', drainTimeout: '5m' },
+    ],
+  }
+  change(raw)
+  const result = validateDocument(raw)
+  if (!result.ok) throw new Error(JSON.stringify(result.problems))
+  return result.document
+}
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- documents as people write them
+type Raw = { [part: string]: any }
+
+const member = (name: string, active: number, health = 'up') => ({ name, active, health })
+const live = {
+  listeners: [
+    { name: 'front', connections: 14 },
+    { name: 'database', connections: 1 },
+  ],
+  pools: [{ name: 'web', requestsPerSecond: 120.4, members: [member('a', 2), member('b', 0)] }],
+} as unknown as ClusterOverview
+const texts = (change: (raw: Raw) => void, now = live) =>
+  effectsOf(document(), document(change), now).map(({ text }) => text)
+
+test('what changes nothing for the traffic of this moment has no effect', (t) => {
+  t.deepEqual(
+    texts(() => undefined),
+    [],
+  )
+  t.deepEqual(
+    texts((raw) => raw['pools'][0].members.push({ name: 'c', address: '192.0.2.12', port: 80 })),
+    [],
+  )
+  t.deepEqual(
+    texts((raw) => (raw['listeners'][0].port = 8080)),
+    [],
+    'connections stay when a port changes',
+  )
+})
+
+test('a listener that goes: its connections end, of http after the request under way, of others by themselves', (t) => {
+  t.deepEqual(
+    texts((raw) => raw['listeners'].shift()),
+    ['Listener front is closed: 14 connections will end after the request under way.'],
+  )
+  t.deepEqual(
+    texts((raw) => raw['listeners'].pop()),
+    ['Listener database is closed: 1 connection may go on for at most 5m.'],
+  )
+})
+
+test('members that are drained, removed, or moved get nothing new; a pool without any refuses its clients', (t) => {
+  const drained = 'Member web/a gets nothing new: 2 in progress may go on for at most 30s.'
+  t.deepEqual(
+    texts((raw) => (raw['pools'][0].members[0].state = 'drain')),
+    [drained],
+  )
+  t.deepEqual(
+    texts((raw) => raw['pools'][0].members.shift()),
+    [drained],
+  )
+  t.deepEqual(
+    texts((raw) => (raw['pools'][0].members[0].port = 81)),
+    [drained],
+  )
+  const all = texts((raw) => raw['pools'][0].members.forEach((one: Raw) => (one['state'] = 'disabled')))
+  t.is(
+    all[0],
+    'Pool web has no member left that could serve: its clients are refused (120 requests a second now).',
+    'the worst first',
+  )
+  t.is(all.length, 3)
+  const oneDown = {
+    ...live,
+    pools: [{ ...live.pools[0]!, members: [member('a', 2), member('b', 0, 'down')] }],
+  } as unknown as ClusterOverview
+  t.regex(texts((raw) => (raw['pools'][0].members[0].state = 'drain'), oneDown)[0]!, /^Pool web has no member left/)
+})
+
+test('an address that nobody answers for any more takes its connections with it', (t) => {
+  const [first] = effectsOf(
+    document(),
+    document((raw) => (raw['vips'][0].address = '192.0.2.101')),
+    live,
+  )
+  t.like(first, { kind: 'address-gone', object: 'main', isHard: true, connections: 15, withinMs: 0 })
+})
+
+test('a limit below what is there now', (t) => {
+  t.deepEqual(
+    texts((raw) => (raw['listeners'][0].maxConnections = 10)),
+    ['Listener front has 14 connections and takes new ones only below 10.'],
+  )
+})

@@ -1,0 +1,169 @@
+/**
+ * What a change of the configuration does to the traffic of this moment: whose connections end, what is left without a server. From
+ * two documents and the live counters. Pure.
+ */
+import { durationMs } from '../../../config/values/duration.ts'
+import { configuredNameOf } from '../../../config/values/host-name.ts'
+import { defaultListenerDrain } from '../../../config/schema/layer4.ts'
+import type { ConfigurationDocument, Listener, Pool } from '../../../config/schema/document.ts'
+import type { ClusterOverview, Effect } from '../../contract/types.ts'
+
+/** More would hide what matters; the worst come first. */
+const maxEffects = 100
+
+export function effectsOf(
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+  live: Pick<ClusterOverview, 'listeners' | 'pools'>,
+): Effect[] {
+  const found = [
+    ...vipEffects(before, after, live),
+    ...listenerEffects(before, after, live),
+    ...poolEffects(before, after, live),
+  ]
+  return found
+    .toSorted((a, b) => Number(b.isHard) - Number(a.isHard) || b.connections - a.connections)
+    .slice(0, maxEffects)
+}
+
+type Live = Parameters<typeof effectsOf>[2]
+
+const byName = <T extends { readonly name: string }>(list: readonly T[]): ReadonlyMap<string, T> =>
+  new Map(list.map((item) => [item.name, item]))
+const counted = (count: number, one: string, several = `${one}s`): string => `${count} ${count === 1 ? one : several}`
+/** Null: as long as it takes. */
+function limitMs(duration: string | undefined): number | null {
+  return duration === undefined || durationMs(duration) === 0 ? null : durationMs(duration)
+}
+const atMost = (duration: string | undefined): string =>
+  limitMs(duration) === null ? ' as long as it takes' : ` for at most ${duration}`
+
+/** An address that nobody answers for any more takes its connections with it. */
+function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Effect[] {
+  const kept = byName(after.vips)
+  return before.vips.flatMap(({ name, address }): Effect[] => {
+    if (kept.get(name)?.address === address || after.vips.some((vip) => vip.address === address)) return []
+    const own = before.listeners.filter((listener) => listener.vip === name)
+    const connections = sum(
+      live.listeners
+        .filter((listener) => own.some((one) => one.name === listener.name))
+        .map((listener) => listener.connections),
+    )
+    return [
+      {
+        kind: 'address-gone',
+        object: name,
+        isHard: connections > 0,
+        connections,
+        withinMs: 0,
+        text: `Nobody answers for ${address} (VIP ${name}) any more: ${connections === 0 ? 'it has no connections now' : `${counted(connections, 'connection')} through it will be lost`}.`,
+      },
+    ]
+  })
+}
+
+function addressOf(listener: Listener, { vips }: ConfigurationDocument): string {
+  return listener.address ?? vips.find(({ name }) => name === listener.vip)?.address ?? ''
+}
+
+function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Effect[] {
+  const kept = byName(after.listeners)
+  const counters = byName(live.listeners)
+  return before.listeners.flatMap((listener): Effect[] => {
+    const { name, protocol, drainTimeout = defaultListenerDrain } = listener
+    const next = kept.get(name)
+    const connections = counters.get(name)?.connections ?? 0
+    const isOther =
+      next === undefined || next.protocol !== protocol || addressOf(next, after) !== addressOf(listener, before)
+    if (isOther) {
+      const what =
+        next === undefined
+          ? `Listener ${name} is closed`
+          : `Listener ${name} listens elsewhere or with another protocol`
+      const how =
+        protocol === 'http' || protocol === 'https'
+          ? 'will end after the request under way'
+          : `may go on${atMost(drainTimeout)}`
+      return [
+        {
+          kind: next === undefined ? 'listener-closed' : 'listener-moved',
+          object: name,
+          isHard: connections > 0,
+          connections,
+          withinMs: limitMs(drainTimeout),
+          text: `${what}: ${connections === 0 ? 'it has no connections now' : `${counted(connections, 'connection')} ${how}`}.`,
+        },
+      ]
+    }
+    if (next.maxConnections >= connections) return []
+    return [
+      {
+        kind: 'listener-full',
+        object: name,
+        isHard: true,
+        connections,
+        withinMs: null,
+        text: `Listener ${name} has ${counted(connections, 'connection')} and takes new ones only below ${next.maxConnections}.`,
+      },
+    ]
+  })
+}
+
+const takesNew = (pool: Pool): Pool['members'] => pool.members.filter(({ state }) => state === 'enabled')
+
+function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Effect[] {
+  const kept = byName(after.pools)
+  const counters = byName(live.pools)
+  return before.pools.flatMap((pool): Effect[] => {
+    const next = kept.get(pool.name)
+    // A member with a DNS name stands for all that it expands to.
+    const bySource = Map.groupBy(counters.get(pool.name)?.members ?? [], ({ name }) => configuredNameOf(name))
+    const now = new Map(
+      [...bySource].map(([name, all]) => {
+        const { health } = all.find((one) => one.health === 'up') ?? all.find((one) => one.health !== 'down') ?? all[0]!
+        return [name, { health, active: sum(all.map(({ active }) => active)) }]
+      }),
+    )
+    const members = byName(next?.members ?? [])
+    const drained = takesNew(pool).flatMap((member): Effect[] => {
+      const other = members.get(member.name)
+      if (other?.state === 'enabled' && other.address === member.address && other.port === member.port) return []
+      const connections = now.get(member.name)?.active ?? 0
+      const limit = next?.drainTimeout ?? pool.drainTimeout
+      return [
+        {
+          kind: 'member-drains',
+          object: `${pool.name}/${member.name}`,
+          isHard: false,
+          connections,
+          withinMs: limitMs(limit),
+          text: `Member ${pool.name}/${member.name} gets nothing new: ${connections === 0 ? 'it has nothing to do now' : `${connections} in progress may go on${atMost(limit)}`}.`,
+        },
+      ]
+    })
+    if (next === undefined) return drained
+    // A member that is new has not been probed: it may serve.
+    const couldServe = takesNew(pool).some(({ name }) => now.get(name)?.health === 'up')
+    const canServe = takesNew(next).some((member) => {
+      const old = pool.members.find(
+        ({ name, address, port }) => name === member.name && address === member.address && port === member.port,
+      )
+      return old === undefined || now.get(member.name)?.health !== 'down'
+    })
+    if (!couldServe || canServe) return drained
+    const rate = Math.round(counters.get(pool.name)?.requestsPerSecond ?? 0)
+    return [
+      ...drained,
+      {
+        kind: 'pool-empty',
+        object: pool.name,
+        isHard: true,
+        connections: 0,
+        withinMs: null,
+        text: `Pool ${pool.name} has no member left that could serve: its clients are refused${rate === 0 ? '' : ` (${rate} requests a second now)`}.`,
+      },
+    ]
+  })
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0)

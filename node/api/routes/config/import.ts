@@ -1,0 +1,58 @@
+/**
+ * A haproxy.cfg, nginx.conf or keepalived.conf as a configuration document, as `haechi import` makes it. Nothing is
+ * applied.
+ */
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { Static } from 'typebox'
+import { blockedComment, formatOf, problemsOf, type Conversion } from '../../../import/import.ts'
+import { readApart } from '../../core/document.ts'
+import { problem } from '../../contract/problems.ts'
+import { ImportBody, ImportView } from '../../contract/schemas.ts'
+import type { ImportView as View } from '../../contract/types.ts'
+
+export function importRoutes(app: FastifyInstance): void {
+  app.post<{ Body: Static<typeof ImportBody> }>(
+    '/config/import',
+    {
+      config: { access: 'operator', changes: false },
+      bodyLimit: 4 * 1024 * 1024,
+      schema: {
+        tags: ['configuration'],
+        summary: 'Convert a haproxy.cfg, nginx.conf or keepalived.conf; says line by line what could not be taken over',
+        body: ImportBody,
+        response: { 200: ImportView },
+      },
+    },
+    async (request, reply): Promise<View | FastifyReply> => {
+      const { text, format = formatOf(text), keepalived, node } = request.body
+      const refuse = (message: string, field = '/text'): FastifyReply =>
+        problem(reply, 'invalid-request', `The text ${message}.`, { problems: [{ field, message }] })
+      if (format === undefined) {
+        return refuse('is neither a haproxy.cfg nor an nginx.conf nor a keepalived.conf, as far as can be seen')
+      }
+      if (keepalived !== undefined && (format === 'keepalived' || formatOf(keepalived) !== 'keepalived')) {
+        return refuse('must be a keepalived.conf that accompanies a haproxy.cfg or nginx.conf', '/keepalived')
+      }
+      const made = await readApart<Conversion | string>(
+        new URL('./import-worker.ts', import.meta.url),
+        { text, format, keepalived, node },
+        (message) => message,
+      )
+      if (typeof made === 'string') {
+        return refuse(`cannot be read: ${made}`, made.startsWith('keepalived.conf:') ? '/keepalived' : '/text')
+      }
+      const { notes } = made
+      const problems = problemsOf(made)
+      const certificates = made.certificates.map(({ keyFile, ...need }) =>
+        keyFile === undefined ? need : { ...need, keyFile },
+      )
+      return {
+        format,
+        notes,
+        certificates,
+        problems,
+        yaml: problems.length > 0 ? '' : blockedComment(notes, format) + made.yaml,
+      }
+    },
+  )
+}

@@ -1,0 +1,138 @@
+/**
+ * VIPs, pools, listeners and access lists one by one. A change of one is a change of the document: it needs the document's revision in
+ * If-Match, is checked as a whole document, and makes a revision.
+ */
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { validateInput } from '../../../config/typed.ts'
+import { precondition } from '../../core/change.ts'
+import { appliedBefore, applyDocument, changeHeaders, invalid, maxDocumentBytes } from './config.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { ApplyResult, ChangeQuery, NameParameter, partInput, partReference } from '../../contract/schemas.ts'
+
+/** A list of the document. */
+interface Kind {
+  readonly kind: 'vips' | 'pools' | 'listeners' | 'accessLists'
+  readonly path: string
+  /** One of them, and several, for people. */
+  readonly one: string
+  readonly several: string
+}
+const kinds: readonly Kind[] = [
+  { kind: 'vips', path: '/vips', one: 'VIP', several: 'vips' },
+  { kind: 'pools', path: '/pools', one: 'pool', several: 'pools' },
+  { kind: 'listeners', path: '/listeners', one: 'listener', several: 'listeners' },
+  { kind: 'accessLists', path: '/access-lists', one: 'access list', several: 'access lists' },
+]
+
+export function partRoutes(app: FastifyInstance, options: RouteOptions): void {
+  for (const kind of kinds) addPart(app, options, kind)
+}
+
+function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, one, several }: Kind): void {
+  const { context } = options
+  const tags = ['configuration']
+  const answerAgain = appliedBefore(context)
+  const state = () => context.state()
+  const partsNow = (): readonly { readonly name: string }[] => state().document[kind] ?? []
+  const tagged = (reply: FastifyReply) => reply.header('etag', `"${state().revision}"`)
+  const missing = (reply: FastifyReply, name: string) =>
+    problem(reply, 'not-found', `There is no ${one} named ${name}.`)
+
+  app.get(
+    path,
+    {
+      config: { access: 'viewer' },
+      schema: { tags, summary: `All ${several}`, response: { 200: Type.Array(Type.Unsafe(partReference[kind])) } },
+    },
+    (_request, reply) => tagged(reply).send(partsNow()),
+  )
+
+  app.get<{ Params: Static<typeof NameParameter> }>(
+    `${path}/:name`,
+    {
+      config: { access: 'viewer' },
+      schema: { tags, summary: `One ${one}`, params: NameParameter, response: { 200: partReference[kind] } },
+    },
+    (request, reply) => {
+      const found = partsNow().find((part) => part.name === request.params.name)
+      return found === undefined ? missing(reply, request.params.name) : tagged(reply).send(found)
+    },
+  )
+
+  app.put<{ Params: Static<typeof NameParameter>; Querystring: Static<typeof ChangeQuery> }>(
+    `${path}/:name`,
+    {
+      config: { access: 'operator', answerAgain },
+      bodyLimit: maxDocumentBytes,
+      schema: {
+        tags,
+        summary: `Add or replace a ${one}`,
+        description: 'Fields at fault are named from the root of the document. The name may be left out of the body.',
+        params: NameParameter,
+        querystring: ChangeQuery,
+        headers: changeHeaders,
+        body: partInput[kind],
+        response: { 200: ApplyResult },
+      },
+    },
+    async (request, reply) => {
+      const { name } = request.params
+      const expected = await precondition(request, reply, context)
+      if (expected === undefined) return reply
+      const value = request.body
+      const parts: readonly unknown[] = partsNow()
+      const at = partsNow().findIndex((part) => part.name === name)
+      const index = at < 0 ? parts.length : at
+      if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+        return invalid(reply, [{ field: `/${kind}/${index}`, message: 'must be an object' }])
+      }
+      const given = 'name' in value ? value.name : name
+      if (given !== name) {
+        return invalid(reply, [
+          {
+            field: `/${kind}/${index}/name`,
+            message: `must be ${name}, as in the path: to rename, change the whole document`,
+          },
+        ])
+      }
+      const typed = { ...state().document, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
+      const changed = validateInput(typed, { check: (document) => state().check(document) })
+      if (!changed.ok) return invalid(reply, changed.problems)
+      return applyDocument(request, reply, options, expected, changed.document)
+    },
+  )
+
+  app.delete<{ Params: Static<typeof NameParameter>; Querystring: Static<typeof ChangeQuery> }>(
+    `${path}/:name`,
+    {
+      config: { access: 'operator', answerAgain },
+      schema: {
+        tags,
+        summary: `Remove a ${one}`,
+        params: NameParameter,
+        querystring: ChangeQuery,
+        headers: changeHeaders,
+        response: { 200: ApplyResult },
+      },
+    },
+    async (request, reply) => {
+      const { name } = request.params
+      const expected = await precondition(request, reply, context)
+      if (expected === undefined) return reply
+      if (!partsNow().some((part) => part.name === name)) return missing(reply, name)
+      const changed = state().check({ ...state().document, [kind]: partsNow().filter((part) => part.name !== name) })
+      if (!changed.ok) {
+        // The document was valid before: what is wrong now is that something still refers to what is gone.
+        return problem(
+          reply,
+          'in-use',
+          `The ${one} ${name} is still in use: ${changed.problems[0]?.field ?? ''} refers to it. Nothing was changed.`,
+          { problems: changed.problems.slice(0, 100) },
+        )
+      }
+      return applyDocument(request, reply, options, expected, changed.document)
+    },
+  )
+}

@@ -1,0 +1,52 @@
+/** Which route a request would take, by the configuration in force or by one that is not applied yet: for operators who wonder, and for scripts that test routes. */
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { Static } from 'typebox'
+import { readAddress } from '../../../config/values/address.ts'
+import { explainRoute } from '../../../proxy/control/explain.ts'
+import { maxDocumentBytes } from './config.ts'
+import { readDocument } from '../../core/document.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { RouteTestBody, RouteTestView } from '../../contract/schemas.ts'
+import type { RouteTestView as View } from '../../contract/types.ts'
+
+export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions): void {
+  app.post<{ Body: Static<typeof RouteTestBody> }>(
+    '/route-test',
+    {
+      config: { access: 'viewer', changes: false },
+      bodyLimit: maxDocumentBytes,
+      schema: {
+        tags: ['configuration'],
+        summary:
+          'Which route a request (tls-passthrough: a connection for `host`) would take, and why not another one; nothing is sent',
+        body: RouteTestBody,
+        response: { 200: RouteTestView },
+      },
+    },
+    async (request, reply): Promise<View | FastifyReply> => {
+      const given = request.body.document === undefined ? undefined : await readDocument(request.body.document)
+      if (given?.ok === false)
+        return problem(reply, 'invalid-document', 'The document is not valid.', { problems: given.problems })
+      const { document } = given ?? context.state()
+      const { listener: name, method = 'GET', target = '/', host, headers = [], source = '192.0.2.1' } = request.body
+      const listener = document.listeners.find((one) => one.name === name)
+      if (listener === undefined)
+        return problem(reply, 'not-found', `There is no listener named ${JSON.stringify(name)}.`)
+      if (listener.protocol === 'tcp' || listener.protocol === 'udp') {
+        return problem(
+          reply,
+          'invalid-request',
+          `Listeners of protocol ${listener.protocol} have no routes: all goes to their pool.`,
+          { problems: [{ field: '/listener', message: `is of protocol ${listener.protocol}` }] },
+        )
+      }
+      const address = readAddress(source)
+      if (!address.ok)
+        return problem(reply, 'invalid-request', 'The address of the client is not one.', {
+          problems: [{ field: '/source', message: `expected ${address.expected}` }],
+        })
+      return explainRoute(document, listener, { method, target, host, headers, source: address.address })
+    },
+  )
+}

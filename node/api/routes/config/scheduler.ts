@@ -1,0 +1,100 @@
+/**
+ * Applies scheduled changes when their time has come, on the node that leads: its clock counts, and the log makes sure that each is applied
+ * once. What somebody has changed since is kept; where both have touched the same object the change is refused, and stays with the reason.
+ */
+import { carriedOver } from '../../../config/change/rebase.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { Log } from '../../../observe/log.ts'
+import { scheduleLevel } from '../../../state/schedules.ts'
+import type { Schedule } from '../../../state/types.ts'
+import { changesAlarms, unfitHere } from './config.ts'
+import type { NodeContext, Submission } from '../../core/context.ts'
+
+/** Who plans a change for two o'clock does not want it at nine. */
+const patienceMs = 15 * 60_000
+
+type End = { readonly document: ConfigurationDocument } | { readonly reason: string }
+
+export class Scheduler {
+  readonly #context: NodeContext
+  readonly #log: Log
+  #isBusy = false
+
+  constructor(context: NodeContext, log: Log) {
+    this.#context = context
+    this.#log = log
+  }
+
+  /** To be called every second. What cannot be decided now is tried again. */
+  async tick(nowEpochMs: number): Promise<void> {
+    const context = this.#context
+    if (this.#isBusy || context.heart()?.consensus.role !== 'leader') return
+    const due = context.state().schedules.find(({ refusal, dueEpochMs }) => refusal === '' && dueEpochMs <= nowEpochMs)
+    if (due === undefined) return
+    this.#isBusy = true
+    try {
+      await this.#end(due, nowEpochMs)
+    } finally {
+      this.#isBusy = false
+    }
+  }
+
+  async #end(schedule: Schedule, nowEpochMs: number): Promise<void> {
+    const context = this.#context
+    const base = {
+      level: scheduleLevel,
+      actor: { name: 'system', from: '', node: context.selfId },
+      scheduleId: schedule.id,
+    } as const
+    const refuse = (reason: string): Submission => ({ ...base, kind: 'schedule-refuse', reason })
+    const end = endOf(schedule, context, nowEpochMs)
+    const result = await context.submit(
+      'reason' in end
+        ? refuse(end.reason)
+        : { ...base, kind: 'schedule-apply', expectRevision: context.state().revision, document: end.document },
+    )
+    if (!result.ok)
+      return this.#log('warn', `the scheduled change ${schedule.id} is still due: ${result.refusal.detail}`)
+    const { code, detail, revision } = result.outcome
+    if (code === 'invalid') await context.submit(refuse(detail))
+    else if (code === 'ok')
+      this.#log(
+        'reason' in end ? 'warn' : 'info',
+        `the scheduled change ${schedule.id} ${'reason' in end ? `was refused: ${end.reason}` : `is in revision ${revision}`}`,
+      )
+  }
+}
+
+/** What becomes of it now. */
+export function endOf(schedule: Schedule, context: NodeContext, nowEpochMs: number): End {
+  const state = context.state()
+  if (nowEpochMs - schedule.dueEpochMs > patienceMs)
+    return { reason: 'the cluster could not change its configuration at that time' }
+  const { actor } = schedule
+  // Whoever owns a machine is no user of the cluster; with an API token it is `owner/token`.
+  const role = actor.name === 'local' ? 'administrator' : state.user(actor.name.split('/', 1)[0]!)?.role
+  if (role === undefined || role === 'viewer')
+    return { reason: `${actor.name} may not change the configuration any more` }
+  const carried = currentOf(schedule, context)
+  if ('reason' in carried) return carried
+  if (role !== 'administrator' && changesAlarms(state.document, carried.document))
+    return { reason: 'the destinations of alarms are for administrators' }
+  const [unfit] = unfitHere(carried.document, context)
+  return unfit === undefined ? carried : { reason: `${unfit.field} ${unfit.message}` }
+}
+
+/** Its document, with what has been changed since it was made. */
+export function currentOf(schedule: Schedule, context: NodeContext): End {
+  const state = context.state()
+  const document = JSON.parse(schedule.text) as ConfigurationDocument
+  if (state.revision === schedule.baseRevision) return { document }
+  const base = state.revision_(schedule.baseRevision)?.document
+  if (base === undefined)
+    return { reason: `revision ${schedule.baseRevision}, on which it is based, is not kept any more` }
+  const carried = carriedOver(base, document, state.document)
+  return carried.ok
+    ? carried
+    : {
+        reason: `changed by others, too, since revision ${schedule.baseRevision}: ${carried.touched.slice(0, 10).join(', ')}`,
+      }
+}

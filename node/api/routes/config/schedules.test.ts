@@ -1,0 +1,170 @@
+import { commandLevel } from '../../../state/level.ts'
+import { Scheduler } from './scheduler.ts'
+import { call, document, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
+import type { AuditView, ConfigView, ScheduleDetail, ScheduleView } from '../../contract/types.ts'
+
+const hourMs = 3_600_000
+
+test.beforeEach(async (t) => {
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await t.context.node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support,
+  })
+})
+
+async function schedule(
+  world: World,
+  body: unknown,
+  revision: number,
+  dueEpochMs = Date.now() + hourMs,
+  role: 'operator' | 'viewer' = 'operator',
+) {
+  return call(world.api, 'POST', `/config/schedules?dueEpochMs=${dueEpochMs}&comment=tonight`, {
+    body,
+    token: await world.token(role),
+    headers: { 'if-match': `"${revision}"` },
+  })
+}
+const list = async (world: World) =>
+  (await call(world.api, 'GET', '/config/schedules', { token: await world.token('viewer') })).body as ScheduleView[]
+const config = async (world: World) =>
+  (await call(world.api, 'GET', '/config', { token: await world.token('viewer') })).body as ConfigView
+const tick = (world: World, atEpochMs: number) => new Scheduler(world.node, () => undefined).tick(atEpochMs)
+const shop = { ...pool, name: 'shop' }
+
+test('a change is scheduled, seen by all, and applied when its time comes with what others have changed since', async (t) => {
+  await putConfig(t.context, document, '"1"')
+  const dueEpochMs = Date.now() + hourMs
+  const made = await schedule(t.context, { ...document, pools: [pool, shop] }, 2, dueEpochMs)
+  t.is(made.status, 201, made.text)
+  t.like(made.body, { author: 'olga', comment: 'tonight', dueEpochMs, baseRevision: 2, obstacle: '', refusal: '' })
+  // Somebody else goes on.
+  const members = [{ ...pool.members[0]!, port: 9090 }]
+  t.is((await putConfig(t.context, { ...document, pools: [{ ...pool, members }] }, '"2"')).status, 200)
+  t.deepEqual(
+    (await list(t.context))[0]!.changes.map(({ text }) => text),
+    ['pool shop added'],
+    'only its own',
+  )
+  await tick(t.context, dueEpochMs - 1)
+  t.is((await config(t.context)).revision, 3)
+  await tick(t.context, dueEpochMs)
+  const after = await config(t.context)
+  t.like(after, { revision: 4, author: 'olga', comment: 'tonight' })
+  t.deepEqual(
+    after.document.pools.map(({ name, members: [first] }) => [name, first!.port]),
+    [
+      ['web', 9090],
+      ['shop', 8080],
+    ],
+  )
+  t.deepEqual(await list(t.context), [])
+})
+
+test('where others have touched the same object it is refused, with the reason, and said beforehand', async (t) => {
+  await putConfig(t.context, document, '"1"')
+  const dueEpochMs = Date.now() + hourMs
+  const changed = (port: number) => ({ ...document, pools: [{ ...pool, members: [{ ...pool.members[0]!, port }] }] })
+  await schedule(t.context, changed(9090), 2, dueEpochMs)
+  await putConfig(t.context, changed(7070), '"2"')
+  t.is((await list(t.context))[0]!.obstacle, 'changed by others, too, since revision 2: pools/web')
+  await tick(t.context, dueEpochMs)
+  const [refused] = await list(t.context)
+  t.is(refused!.refusal, 'changed by others, too, since revision 2: pools/web')
+  t.is((await config(t.context)).revision, 3)
+  const audit = (await call(t.context.api, 'GET', '/audit?limit=1', { token: await t.context.token('viewer') }))
+    .body as AuditView[]
+  t.is(audit[0]!.action, 'schedule.refuse')
+  await tick(t.context, dueEpochMs)
+  t.is(
+    (
+      await call(t.context.api, 'DELETE', `/config/schedules/${refused!.id}`, {
+        token: await t.context.token('operator'),
+      })
+    ).status,
+    204,
+  )
+  t.deepEqual(await list(t.context), [])
+})
+
+test('it is refused when its time was missed, or its author may not do it any more', async (t) => {
+  const dueEpochMs = Date.now() + hourMs
+  await schedule(t.context, document, 1, dueEpochMs)
+  await tick(t.context, dueEpochMs + hourMs)
+  t.regex((await list(t.context))[0]!.refusal, /could not change its configuration at that time/)
+  await schedule(t.context, document, 1, dueEpochMs)
+  await call(t.context.api, 'DELETE', '/users/olga', { token: await t.context.token('administrator') })
+  await tick(t.context, dueEpochMs)
+  t.deepEqual(
+    (await list(t.context)).map(({ refusal }) => refusal).filter((text) => text.includes('olga')),
+    ['olga may not change the configuration any more'],
+  )
+  t.is((await config(t.context)).revision, 1)
+})
+
+test('what cannot be scheduled: a time that is over, an invalid document, without a revision, by a viewer', async (t) => {
+  problemOf(t, await schedule(t.context, document, 1, Date.now() - 1), 400, 'invalid-request')
+  problemOf(t, await schedule(t.context, document, 1, Date.now() + 1000 * 24 * hourMs), 400, 'invalid-request')
+  problemOf(t, await schedule(t.context, { ...document, pools: [] }, 1), 422, 'invalid-document')
+  problemOf(t, await schedule(t.context, document, 9), 412, 'revision-conflict')
+  problemOf(t, await schedule(t.context, document, 1, undefined, 'viewer'), 403, 'forbidden')
+  const { api } = t.context
+  problemOf(
+    t,
+    await call(api, 'POST', `/config/schedules?dueEpochMs=${Date.now() + hourMs}`, {
+      body: document,
+      token: await t.context.token('operator'),
+    }),
+    428,
+    'precondition-required',
+  )
+  problemOf(
+    t,
+    await call(api, 'DELETE', '/config/schedules/none', { token: await t.context.token('operator') }),
+    404,
+    'not-found',
+  )
+  t.deepEqual(await list(t.context), [])
+})
+
+test('bug: what was scheduled with an API token was refused when its time came; and sent twice with one key it was there twice', async (t) => {
+  const { api, node } = t.context
+  const made = await call(api, 'POST', '/tokens', { token: await t.context.token('operator'), body: { name: 'ci' } })
+  const { token } = made.body as { token: string }
+  const dueEpochMs = Date.now() + hourMs
+  const send = () =>
+    call(api, 'POST', `/config/schedules?dueEpochMs=${dueEpochMs}`, {
+      body: document,
+      token,
+      headers: { 'if-match': '"1"', 'idempotency-key': 'one-and-the-same-key' },
+    })
+  const [first, again] = [await send(), await send()]
+  t.is(first.status, 201, first.text)
+  t.is((again.body as ScheduleView).id, (first.body as ScheduleView).id, again.text)
+  t.is((await list(t.context)).length, 1)
+  await tick(t.context, dueEpochMs)
+  t.is((await config(t.context)).author, 'olga/ci', JSON.stringify(node.state().schedules))
+})
+
+test('bug: the work of a scheduled change was lost when it was refused', async (t) => {
+  const { api } = t.context
+  await putConfig(t.context, document, '"1"')
+  const dueEpochMs = Date.now() + hourMs
+  const changed = (port: number) => ({ ...document, pools: [{ ...pool, members: [{ ...pool.members[0]!, port }] }] })
+  const { id } = (await schedule(t.context, changed(9090), 2, dueEpochMs)).body as ScheduleView
+  const one = async () => call(api, 'GET', `/config/schedules/${id}`, { token: await t.context.token('viewer') })
+  const waiting = (await one()).body as ScheduleDetail
+  t.like(waiting, { id, author: 'olga', baseRevision: 2, refusal: '' })
+  await putConfig(t.context, changed(7070), '"2"')
+  await tick(t.context, dueEpochMs)
+  const refused = (await one()).body as ScheduleDetail
+  t.regex(refused.refusal, /changed by others/)
+  t.is(refused.baseRevision, 2)
+  t.deepEqual(refused.document, waiting.document)
+  t.is(refused.document.pools[0]!.members[0]!.port, 9090)
+  t.is((await call(api, 'DELETE', `/config/schedules/${id}`, { token: await t.context.token('operator') })).status, 204)
+  problemOf(t, await one(), 404, 'not-found')
+})

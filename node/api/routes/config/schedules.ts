@@ -1,0 +1,200 @@
+/** Changes of the configuration that wait for their time: everybody sees them, and operators make and cancel them. */
+import { randomBytes } from 'node:crypto'
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { withSealedPasswords } from '../../../certificates/passwords.ts'
+import { diffDocuments } from '../../../config/change/diff.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { scheduleLevel } from '../../../state/schedules.ts'
+import type { Schedule } from '../../../state/types.ts'
+import { precondition, submit } from '../../core/change.ts'
+import { changeHeaders, changesAlarms, emptyDocument, invalid, maxDocumentBytes, submissionProblems } from './config.ts'
+import { readDocument } from '../../core/document.ts'
+import { actorOf, identityOfRequest } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { currentOf } from './scheduler.ts'
+import {
+  documentInput,
+  ScheduleDetail,
+  ScheduleParameter,
+  ScheduleQuery,
+  ScheduleView,
+} from '../../contract/schemas.ts'
+import type { ScheduleDetail as Detail, ScheduleView as View } from '../../contract/types.ts'
+
+const longestMs = 366 * 24 * 3600_000
+const maxChanges = 200
+
+export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context } = options
+  const state = () => context.state()
+  /** Comparing documents takes a while, and the list is asked for again and again. */
+  const views = new WeakMap<Schedule, { readonly revision: number; readonly view: View }>()
+
+  function viewOf(schedule: Schedule): View {
+    const { revision } = state()
+    const known = views.get(schedule)
+    if (known?.revision === revision) return known.view
+    const { id, actor, atEpochMs, dueEpochMs, comment, baseRevision, refusal } = schedule
+    const current = refusal === '' ? currentOf(schedule, context) : { reason: '' }
+    const base = state().revision_(baseRevision)?.document
+    const after = 'document' in current ? current.document : (JSON.parse(schedule.text) as ConfigurationDocument)
+    const changes = diffDocuments(
+      'document' in current ? state().document : (base ?? state().document),
+      after,
+      maxChanges,
+    )
+    const view = {
+      id,
+      author: actor.name,
+      from: actor.from,
+      atEpochMs,
+      dueEpochMs,
+      comment,
+      baseRevision,
+      changes,
+      obstacle: 'reason' in current ? current.reason : '',
+      refusal,
+    }
+    views.set(schedule, { revision, view })
+    return view
+  }
+
+  app.get(
+    '/config/schedules',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Changes that wait for their time, and those that were refused when it came',
+        response: { 200: Type.Array(ScheduleView) },
+      },
+    },
+    () => state().schedules.map(viewOf),
+  )
+
+  app.get<{ Params: Static<typeof ScheduleParameter> }>(
+    '/config/schedules/:id',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'One scheduled change with its document',
+        description:
+          'The document is as it was scheduled, on top of `baseRevision`. A refused one is kept with it until somebody takes it away.',
+        params: ScheduleParameter,
+        response: { 200: ScheduleDetail },
+      },
+    },
+    (request, reply): Detail | FastifyReply => {
+      const { id } = request.params
+      const schedule = state().schedule(id)
+      if (schedule === undefined)
+        return problem(reply, 'not-found', `There is no change ${id} that waits or was refused.`)
+      return { ...viewOf(schedule), document: JSON.parse(schedule.text) as ConfigurationDocument }
+    },
+  )
+
+  app.post<{ Querystring: Static<typeof ScheduleQuery> }>(
+    '/config/schedules',
+    {
+      config: {
+        access: 'operator',
+        answerAgain: (entry, _request, reply) => {
+          const schedule = state().schedule(entry?.detail.split(' ', 1)[0] ?? '')
+          return schedule === undefined
+            ? problem(reply, 'not-found', 'It was scheduled, and is over or cancelled already.')
+            : reply.code(201).send(viewOf(schedule))
+        },
+      },
+      bodyLimit: maxDocumentBytes,
+      schema: {
+        tags: ['configuration'],
+        summary: 'Replace the configuration (JSON or YAML) at a time',
+        description:
+          'If-Match with the revision that the document is based on is required. What others change until then is kept. Where they change the same VIP, pool, listener, access list or other part, the change is refused when its time comes, and stays in the list with the reason. It is also refused when the cluster cannot apply it within 15 minutes.',
+        querystring: ScheduleQuery,
+        headers: changeHeaders,
+        body: documentInput,
+        response: { 201: ScheduleView },
+      },
+    },
+    async (request, reply) => {
+      const { dueEpochMs, comment = '' } = request.query
+      const aheadMs = dueEpochMs - Date.now()
+      if (aheadMs <= 0 || aheadMs > longestMs) {
+        const message =
+          aheadMs <= 0
+            ? 'is over already; to apply the document now, use PUT /api/v1/config'
+            : 'is more than a year away'
+        return problem(reply, 'invalid-request', `The time ${message}.`, {
+          problems: [{ field: '/querystring/dueEpochMs', message }],
+        })
+      }
+      const expectRevision = await precondition(request, reply, context)
+      if (expectRevision === undefined) return reply
+      const read = await readDocument(request.body)
+      if (!read.ok) return invalid(reply, read.problems)
+      // As it was sent, sealed: see `applyDocument`.
+      if (identityOfRequest(request).role !== 'administrator' && changesAlarms(state().document, read.document)) {
+        return problem(
+          reply,
+          'forbidden',
+          'Nothing was scheduled: the destinations of alarms (`alarms`) are for administrators. Send that part as GET /api/v1/config has it, with its secrets sealed.',
+        )
+      }
+      // `it would change nothing` must not tell who is no administrator that a guessed password is right.
+      const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
+      const document = withSealedPasswords(read.document, known, context.directory)
+      const unfit = submissionProblems(document, context)
+      if (unfit.length > 0) return invalid(reply, unfit)
+      const scheduleId = randomBytes(4).toString('hex')
+      const made = await submit(
+        context,
+        {
+          kind: 'schedule-put',
+          level: scheduleLevel,
+          actor: actorOf(request, context),
+          scheduleId,
+          dueEpochMs,
+          expectRevision,
+          document,
+          comment,
+        },
+        reply,
+      )
+      if (made === undefined) return reply
+      const schedule = state().schedule(scheduleId)
+      return schedule === undefined
+        ? problem(reply, 'not-found', 'It was scheduled, and is over or cancelled already.')
+        : reply.code(201).send(viewOf(schedule))
+    },
+  )
+
+  app.delete<{ Params: Static<typeof ScheduleParameter> }>(
+    '/config/schedules/:id',
+    {
+      config: { access: 'operator' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Cancel a scheduled change, or take a refused one away',
+        params: ScheduleParameter,
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const outcome = await submit(
+        context,
+        {
+          kind: 'schedule-cancel',
+          level: scheduleLevel,
+          actor: actorOf(request, context),
+          scheduleId: request.params.id,
+        },
+        reply,
+      )
+      return outcome === undefined ? reply : reply.code(204).send()
+    },
+  )
+}

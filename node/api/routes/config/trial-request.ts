@@ -1,0 +1,132 @@
+/**
+ * One request through a listener of the cluster, as a client would send it: who answered, how long it took, and where it failed. It goes to the
+ * listener's own address alone, so it reaches nothing that clients do not.
+ */
+import { request as httpRequest, type IncomingMessage } from 'node:http'
+import { request as httpsRequest } from 'node:https'
+import { connect, isIP, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import type { TestRequestView } from '../../contract/types.ts'
+
+export interface TestRequest {
+  readonly address: string
+  readonly listener: Listener
+  /** Value of Host, and the name that TLS asks for; empty: the address. */
+  readonly host: string
+  readonly path: string
+  /** With it the proxy tells which member has answered. */
+  readonly memberQuestion: string
+  readonly timeoutMs: number
+}
+
+type Result = Omit<TestRequestView, 'node' | 'address' | 'port'>
+
+/** How long a TCP connection must stay open to count as served: a proxy without a member closes it at once. Milliseconds. */
+const tcpLastsMs = 500
+
+/** Where a client would connect to; undefined: the document does not say. A listener on all addresses is asked on loopback. */
+export function addressOf({ vips }: ConfigurationDocument, { vip, address }: Listener): string | undefined {
+  if (vip !== undefined) return vips.find(({ name }) => name === vip)?.address
+  return address === '0.0.0.0' ? '127.0.0.1' : address === '::' ? '::1' : address
+}
+
+/** Always resolves: every failure is a result. */
+export function sendTestRequest(test: TestRequest): Promise<Result> {
+  const { protocol, tls } = test.listener
+  const isHttp = protocol === 'http' || protocol === 'https'
+  return new Promise((resolve) => {
+    const startedMs = performance.now()
+    let connected = false
+    let end: (() => void) | undefined
+    const done = (found: Partial<Result>): void => {
+      clearTimeout(timer)
+      resolve({
+        ok: false,
+        status: 0,
+        error: '',
+        answeredBy: '',
+        member: '',
+        ...found,
+        durationMs: Math.round((performance.now() - startedMs) * 10) / 10,
+      })
+      end?.()
+    }
+    const timer = setTimeout(() => done({ error: connected ? 'no-answer' : 'no-connection' }), test.timeoutMs)
+    const failed = (error: NodeJS.ErrnoException): void =>
+      done({ error: errorOf(error, connected, protocol !== 'http' && (protocol !== 'tcp' || tls !== undefined)) })
+    if (isHttp) {
+      const outgoing = (protocol === 'https' ? httpsRequest : httpRequest)({
+        host: test.address,
+        port: test.listener.port,
+        path: test.path,
+        agent: false,
+        ...nameFor(test),
+        headers: {
+          host: test.host === '' ? authority(test) : test.host,
+          'user-agent': 'haechi-test',
+          accept: '*/*',
+          connection: 'close',
+          'x-haechi-who-answers': test.memberQuestion,
+        },
+      })
+      end = () => outgoing.destroy()
+      outgoing.on('socket', (socket) => socket.on('connect', () => (connected = true)))
+      outgoing.on('response', (answer) => done(readAnswer(answer)))
+      outgoing.on('error', failed)
+      outgoing.end()
+      return
+    }
+    const secure = protocol === 'tls-passthrough' || tls !== undefined
+    const place = { host: test.address, port: test.listener.port }
+    const socket: Socket = secure ? connectTls({ ...place, ...nameFor(test) }) : connect(place)
+    let lasts: NodeJS.Timeout | undefined
+    end = () => {
+      clearTimeout(lasts)
+      socket.destroy()
+    }
+    socket.on('connect', () => (connected = true))
+    socket.on(secure ? 'secureConnect' : 'connect', () => {
+      const connectedMs = performance.now() - startedMs
+      lasts = setTimeout(() => done({ ok: true }), Math.max(0, Math.min(tcpLastsMs, test.timeoutMs - connectedMs - 1)))
+    })
+    socket.on('data', () => done({ ok: true }))
+    socket.on('end', () => done({ error: 'closed' }))
+    socket.on('error', failed)
+  })
+}
+
+/** The certificate is not what is tested: clients ask for a name that this node may not know. */
+function nameFor({ host }: TestRequest): { readonly rejectUnauthorized: false; readonly servername?: string } {
+  const name = host.replace(/:\d+$/, '')
+  return {
+    rejectUnauthorized: false,
+    ...(name === '' || isIP(name) !== 0 || name.startsWith('[') ? {} : { servername: name }),
+  }
+}
+
+function authority({ address, listener: { port, protocol } }: TestRequest): string {
+  const host = address.includes(':') ? `[${address}]` : address
+  return port === (protocol === 'https' ? 443 : 80) ? host : `${host}:${port}`
+}
+
+function readAnswer({ statusCode = 0, headers }: IncomingMessage): Partial<Result> {
+  const last = (name: string): string =>
+    String(headers[name] ?? '')
+      .split(',')
+      .at(-1)!
+      .trim()
+  const member = last('x-haechi-member')
+  // A member may be a Haechi of its own, with errors of its own.
+  const error = member === '' ? last('x-haechi-error') : ''
+  return { ok: error === '', status: statusCode, error, member, answeredBy: last('via').split(' ')[1] ?? '' }
+}
+
+function errorOf({ code = '' }: NodeJS.ErrnoException, connected: boolean, secure: boolean): string {
+  if (code === 'ECONNREFUSED') return 'refused'
+  if (code === 'EHOSTUNREACH' || code === 'ENETUNREACH') return 'unreachable'
+  if (code === 'ETIMEDOUT') return 'no-connection'
+  if (code.startsWith('HPE_')) return 'not-http'
+  if (code === 'ECONNRESET' || code === 'EPIPE') return 'closed'
+  return connected && secure ? 'tls' : 'failed'
+}

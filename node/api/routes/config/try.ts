@@ -1,0 +1,210 @@
+/**
+ * Trying things before and after they are applied: whether an address can become a VIP, whether a member answers, and whether a request comes
+ * through a listener. All of it is done by the node that is asked, from where the traffic will go.
+ *
+ * An operator could learn the same by applying a health check. So that this is no quicker way to look around in a network, it is for operators,
+ * takes one place at a time and few in a minute, says no more than a health check does, and is in the log.
+ */
+import { networkInterfaces } from 'node:os'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Static } from 'typebox'
+import { parseHostPort } from '../../../../consensus/transport/address.ts'
+import { kindOf, readAddress } from '../../../config/values/address.ts'
+import { validateInput } from '../../../config/typed.ts'
+import { claimant } from './address-probe.ts'
+import { clientAddress, identityOfRequest } from '../../auth/guard.ts'
+import { Pace } from '../../core/rate-limit.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import {
+  TestRequestBody,
+  TestRequestView,
+  TriedMemberView,
+  TryMemberBody,
+  VipAddressBody,
+  VipAddressView,
+} from '../../contract/schemas.ts'
+import { addressOf, sendTestRequest } from './trial-request.ts'
+import type {
+  TestRequestView as TestRequestViewType,
+  TriedMemberView as TriedMemberViewType,
+  VipAddressView as VipAddressViewType,
+} from '../../contract/types.ts'
+import { judgeVipAddress, networksFor, type Surroundings } from './vip-address.ts'
+
+/** Tries that a user may make at once, and then one in each interval. */
+const burst = 30
+const everyMs = 500
+/** On this node, by all users. */
+const maxAtOnce = 16
+/** Longest time for one, milliseconds. */
+const limitMs = 5000
+
+export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOptions): void {
+  const pace = new Pace(burst, everyMs)
+  let running = 0
+
+  /** Does it when it is the user's turn; undefined: the request has been answered. */
+  async function inTurn<T>(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    what: string,
+    run: () => Promise<T>,
+  ): Promise<T | undefined> {
+    const { name } = identityOfRequest(request)
+    const waitMs = running >= maxAtOnce ? 1000 : pace.take(name, now())
+    if (waitMs > 0) {
+      problem(reply, 'too-many-requests', 'Too much is being tried at once.', { retryAfterMs: waitMs })
+      return undefined
+    }
+    log('info', 'tried', { user: name, from: clientAddress(request), what })
+    running++
+    try {
+      return await run()
+    } finally {
+      running--
+    }
+  }
+
+  app.post<{ Body: Static<typeof TryMemberBody> }>(
+    '/try/member',
+    {
+      config: { access: 'operator' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Probe a server once from this node, as the health check of a pool would',
+        description:
+          'The pool need not be in the configuration. Of it `healthCheck`, `tls` and `sendProxyProtocol` count, and its one member.',
+        body: TryMemberBody,
+        response: { 200: TriedMemberView },
+      },
+    },
+    async (request, reply): Promise<TriedMemberViewType | FastifyReply> => {
+      const checked = validateInput({ haechi: 1, pools: [request.body.pool] })
+      if (!checked.ok) {
+        const problems = checked.problems.map((fault) => ({
+          ...fault,
+          field: fault.field.replace(/^\/pools\/0/, '/pool'),
+        }))
+        return problem(reply, 'invalid-request', 'The pool is not valid.', { problems })
+      }
+      const pool = checked.document.pools[0]!
+      const [member, other] = pool.members
+      if (member === undefined || other !== undefined) {
+        return problem(reply, 'invalid-request', 'One member is tried at a time.', {
+          problems: [{ field: '/pool/members', message: 'must have one member' }],
+        })
+      }
+      const { healthCheck } = pool
+      const what = `${healthCheck.type} ${healthCheck.address ?? member.address} port ${member.checkPort ?? healthCheck.port ?? member.port}`
+      const result = await inTurn(request, reply, what, () => context.tryMember(pool, member, limitMs))
+      if (result === undefined) return reply
+      return {
+        node: context.selfId,
+        ok: result.success,
+        detail: result.detail,
+        durationMs: Math.round(result.durationMs * 10) / 10,
+      }
+    },
+  )
+
+  app.post<{ Body: Static<typeof VipAddressBody> }>(
+    '/try/vip-address',
+    {
+      config: { access: 'operator' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Whether an address can become a VIP, as far as this node can tell',
+        description:
+          'Without an address: the networks of this node in which a VIP can be. Else the network is asked, too, whether another machine has it.',
+        body: VipAddressBody,
+        response: { 200: VipAddressView },
+      },
+    },
+    async (request, reply): Promise<VipAddressViewType | FastifyReply> => {
+      const around = surroundings()
+      const view = {
+        node: context.selfId,
+        networks: networksFor(around),
+        interface: '',
+        obstacle: '',
+        by: '',
+        asked: false,
+      } as const
+      const { address: text = '' } = request.body
+      if (text === '') return view
+      const read = readAddress(text)
+      if (!read.ok)
+        return problem(reply, 'invalid-request', `The address is not usable: expected ${read.expected}.`, {
+          problems: [{ field: '/address', message: `expected ${read.expected}` }],
+        })
+      const { address } = read
+      const judged = judgeVipAddress(address, around)
+      if (judged.obstacle !== '' || around.onLoopback) return { ...view, ...judged }
+      const claimed = await inTurn(request, reply, `who has ${address}`, () => claimant(address, judged.interface))
+      if (claimed === undefined) return reply
+      return {
+        ...view,
+        ...judged,
+        asked: claimed.asked,
+        ...(claimed.mac === '' ? {} : { obstacle: 'taken', by: claimed.mac }),
+      }
+    },
+  )
+
+  app.post<{ Body: Static<typeof TestRequestBody> }>(
+    '/try/request',
+    {
+      config: { access: 'operator' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'Send one request through a listener in force, as a client would',
+        description:
+          'It goes through the VIP to whichever node holds it. tcp: a connection, which has to stay open for half a second. udp: not possible.',
+        body: TestRequestBody,
+        response: { 200: TestRequestView },
+      },
+    },
+    async (request, reply): Promise<TestRequestViewType | FastifyReply> => {
+      const { listener: name, host = '', path = '/' } = request.body
+      const { document } = context.state()
+      const listener = document.listeners.find((one) => one.name === name)
+      const address = listener === undefined ? undefined : addressOf(document, listener)
+      if (listener === undefined || address === undefined)
+        return problem(reply, 'not-found', `There is no listener named ${JSON.stringify(name)}.`)
+      if (listener.protocol === 'udp') {
+        return problem(
+          reply,
+          'invalid-request',
+          'Nobody has to answer a datagram: listeners of protocol udp cannot be tried like this.',
+          { problems: [{ field: '/listener', message: 'is of protocol udp' }] },
+        )
+      }
+      const result = await inTurn(request, reply, `a request through listener ${name}`, () =>
+        sendTestRequest({ address, listener, host, path, memberQuestion: context.memberQuestion, timeoutMs: limitMs }),
+      )
+      return result === undefined ? reply : { node: context.selfId, address, port: listener.port, ...result }
+    },
+  )
+
+  function surroundings(): Surroundings {
+    const { vips } = context.state().document
+    const members = context
+      .overview(false)
+      .nodes.map(({ id, address }) => ({ id, address: parseHostPort(address)?.host ?? '' }))
+    const own = Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
+      addresses.flatMap(({ address, cidr }) => {
+        // With a label (`eth0:1`) the interface is what stands before the colon.
+        const found = {
+          interface: name.replace(/:.*/, ''),
+          address: address.replace(/%.*/, ''),
+          prefixLength: Number(cidr?.split('/')[1]),
+        }
+        return cidr === null || vips.some((vip) => vip.address === found.address) ? [] : [found]
+      }),
+    )
+    const self = members.find(({ id }) => id === context.selfId)?.address ?? ''
+    const read = readAddress(self)
+    return { own, members, vips, onLoopback: read.ok && kindOf(read.address) === 'loopback' }
+  }
+}

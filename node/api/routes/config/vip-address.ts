@@ -1,0 +1,76 @@
+/** Whether an address can become a VIP, as far as one node can tell from its own networks and from the cluster. Pure. */
+import ipaddr from 'ipaddr.js'
+import { kindOf } from '../../../config/values/address.ts'
+import type { VipAddressView } from '../../contract/types.ts'
+
+/** An address of this node: with its prefix length, as the operating system lists them. */
+export interface OwnAddress {
+  readonly interface: string
+  readonly address: string
+  readonly prefixLength: number
+}
+
+export interface Surroundings {
+  /** VIPs that this node holds are left out. */
+  readonly own: readonly OwnAddress[]
+  /** Where the members of the cluster are, by their names. */
+  readonly members: readonly { readonly id: string; readonly address: string }[]
+  readonly vips: readonly { readonly name: string; readonly address: string }[]
+  /** The cluster is on one machine, for trying: its VIPs are loopback addresses, and only then they are. */
+  readonly onLoopback: boolean
+}
+
+type Verdict = Pick<VipAddressView, 'interface' | 'obstacle' | 'by'>
+
+/** In which of its networks VIPs of this node can be. */
+export function networksFor({ own, onLoopback }: Pick<Surroundings, 'own' | 'onLoopback'>): VipAddressView['networks'] {
+  const networks = own.flatMap(({ interface: name, address, prefixLength }) => {
+    const kind = kindOf(address)
+    if (onLoopback ? kind !== 'loopback' || address.includes(':') : kind !== 'unicast') return []
+    return [{ interface: name, network: `${networkOf(address, prefixLength)}/${prefixLength}` }]
+  })
+  return networks.filter(({ network }, at) => networks.findIndex((other) => other.network === network) === at)
+}
+
+/** What speaks against the address, which is in its canonical spelling; whether another machine has it only the network can tell. */
+export function judgeVipAddress(address: string, surroundings: Surroundings): Verdict {
+  const { own, members, vips } = surroundings
+  const none = { interface: '', obstacle: '', by: '' } as const
+  const vip = vips.find((one) => one.address === address)
+  if (vip !== undefined) return { ...none, obstacle: 'vip-address', by: vip.name }
+  const member = members.find((one) => one.address === address)
+  if (member !== undefined) return { ...none, obstacle: 'member-address', by: member.id }
+  const mine = own.find((one) => one.address === address)
+  if (mine !== undefined) return { ...none, interface: mine.interface, obstacle: 'own-address' }
+  const wanted = ipaddr.parse(address)
+  const found = networksFor(surroundings)
+    .filter(({ network }) => {
+      const [base, prefixLength] = ipaddr.parseCIDR(network)
+      return base.kind() === wanted.kind() && wanted.match([base, prefixLength] as never)
+    })
+    .toSorted((a, b) => prefixOf(b.network) - prefixOf(a.network))[0]
+  if (found === undefined) return { ...none, obstacle: 'no-network' }
+  return { interface: found.interface, obstacle: isHost(address, prefixOf(found.network)) ? '' : 'no-host', by: '' }
+}
+
+const prefixOf = (network: string): number => Number(network.split('/')[1])
+
+function networkOf(address: string, prefixLength: number): string {
+  const bytes = ipaddr
+    .parse(address)
+    .toByteArray()
+    .map((byte, at) => byte & (0xff00 >> Math.min(8, Math.max(0, prefixLength - 8 * at))) & 0xff)
+  const base = ipaddr.fromByteArray(bytes)
+  return base.kind() === 'ipv6' ? (base as ipaddr.IPv6).toRFC5952String() : base.toString()
+}
+
+/** The first and the last address of an IPv4 network are its own and the broadcast (RFC 919 §7); not in those of one or two addresses (RFC 3021). */
+function isHost(address: string, prefixLength: number): boolean {
+  if (address.includes(':') || prefixLength > 30) return true
+  const value = ipaddr
+    .parse(address)
+    .toByteArray()
+    .reduce((sum, byte) => sum * 256 + byte, 0)
+  const size = 2 ** (32 - prefixLength)
+  return value % size !== 0 && value % size !== size - 1
+}

@@ -1,0 +1,164 @@
+/** API tokens: what there are, a new one, and the end of one. What a token may do is decided in guard.ts. */
+import type { FastifyInstance } from 'fastify'
+import type { Static } from 'typebox'
+import { apiTokenLevel, roleRanks } from '../../../state/api-tokens.ts'
+import type { StoredApiToken } from '../../../state/types.ts'
+import { makeApiToken } from '../../auth/api-token.ts'
+import { submit } from '../../core/change.ts'
+import { actorOf, identityOfRequest, topicsOf } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { ApiTokenBody, ApiTokenMade, ApiTokenParameter, ApiTokensView } from '../../contract/schemas.ts'
+import type { ApiTokensView as ApiTokensViewType, ApiTokenView } from '../../contract/types.ts'
+
+const dayMs = 24 * 3600_000
+const defaultDays = 90
+
+export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: RouteOptions): void {
+  const view = (token: StoredApiToken): ApiTokenView => {
+    const { id, owner, name, role, readOnly, topics, createdBy, createdEpochMs, expiresEpochMs } = token
+    const used = apiTokens.lastUsedEpochMs(token)
+    return {
+      id,
+      owner,
+      name,
+      role,
+      readOnly,
+      topics,
+      createdBy,
+      createdEpochMs,
+      expiresEpochMs: expiresEpochMs === 0 ? null : expiresEpochMs,
+      lastUsedEpochMs: used === 0 ? null : used,
+    }
+  }
+
+  app.get(
+    '/tokens',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['users'],
+        summary: 'Your API tokens; for administrators those of everybody',
+        response: { 200: ApiTokensView },
+      },
+    },
+    (request): ApiTokensViewType => {
+      const { name, role } = identityOfRequest(request)
+      const visible = context.state().apiTokens.filter(({ owner }) => role === 'administrator' || owner === name)
+      return { tokens: visible.map(view), topics: topicsOf(app) }
+    },
+  )
+
+  app.post<{ Body: Static<typeof ApiTokenBody> }>(
+    '/tokens',
+    {
+      // Else one that leaked could prolong itself for ever.
+      config: { access: 'viewer', byToken: false },
+      schema: {
+        tags: ['users'],
+        summary: 'Make an API token',
+        description:
+          'The answer is the only place where it is shown. Send it as `Authorization: Bearer`. Administrators make them for others, too.',
+        body: ApiTokenBody,
+        response: { 201: ApiTokenMade },
+      },
+    },
+    async (request, reply) => {
+      const identity = identityOfRequest(request)
+      const { name, user = identity.name, readOnly = false, topics = [], days = defaultDays } = request.body
+      const wrong = (field: string, message: string, detail: string) =>
+        problem(reply, 'invalid-request', detail, { problems: [{ field, message }] })
+      const isAdministrator = identity.role === 'administrator'
+      if (user !== identity.name && !isAdministrator)
+        return problem(reply, 'forbidden', 'Only administrators make tokens for others.')
+      const owner = context.state().user(user)
+      if (owner === undefined)
+        return wrong(
+          '/user',
+          'is not a user',
+          user === 'local' ? 'Whose token is it to be? Name a user.' : `There is no user ${user}.`,
+        )
+      // The two make the name in the audit log.
+      if (user.length + name.length > 127)
+        return wrong(
+          '/name',
+          'is too long for this user',
+          `With the name of ${user} it may have ${127 - user.length} characters.`,
+        )
+      const role = request.body.role ?? owner.role
+      if (roleRanks[role] > roleRanks[owner.role])
+        return wrong(
+          '/role',
+          `is above that of ${user}`,
+          `${user} has the role ${owner.role}: a token cannot have more.`,
+        )
+      if (days === null && !isAdministrator)
+        return wrong('/days', 'must be a number', 'Only administrators make tokens that do not expire.')
+      const known = topicsOf(app)
+      const unknown = topics.findIndex((topic) => !known.includes(topic))
+      if (unknown >= 0)
+        return wrong(
+          `/topics/${unknown}`,
+          'is not a topic',
+          `There is no topic ${topics[unknown]}. There are: ${known.join(', ')}.`,
+        )
+      if (context.state().apiTokens.some((token) => token.owner === user && token.name === name))
+        return wrong(
+          '/name',
+          'is taken',
+          `${user} has a token ${name} already. Choose another name, or revoke that one first.`,
+        )
+      const { id, token, secretHash } = makeApiToken()
+      const expiresEpochMs = days === null ? 0 : Date.now() + days * dayMs
+      const content = {
+        id,
+        secretHash,
+        owner: user,
+        name,
+        role,
+        readOnly,
+        topics: [...new Set(topics)],
+        expiresEpochMs,
+      }
+      const actor = actorOf(request, context)
+      if (
+        (await submit(context, { kind: 'api-token-create', level: apiTokenLevel, actor, token: content }, reply)) ===
+        undefined
+      )
+        return reply
+      const made = context.state().apiToken(id) ?? {
+        ...content,
+        createdBy: actor.name,
+        createdEpochMs: Date.now(),
+        usedEpochMs: 0,
+      }
+      return reply.code(201).send({ ...view(made), token })
+    },
+  )
+
+  app.delete<{ Params: Static<typeof ApiTokenParameter> }>(
+    '/tokens/:id',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['users'],
+        summary: 'Revoke an API token, on all nodes at once',
+        params: ApiTokenParameter,
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const { name, role } = identityOfRequest(request)
+      const token = context.state().apiToken(request.params.id)
+      // Whose it is, is nobody else's business.
+      if (token === undefined || (role !== 'administrator' && token.owner !== name))
+        return problem(reply, 'not-found', `You have no token ${request.params.id}.`)
+      const outcome = await submit(
+        context,
+        { kind: 'api-token-revoke', level: apiTokenLevel, actor: actorOf(request, context), token: token.id },
+        reply,
+      )
+      return outcome === undefined ? reply : reply.code(204).send()
+    },
+  )
+}

@@ -1,0 +1,436 @@
+/**
+ * Signing in through an OpenID provider. What has to be remembered between leaving for it and coming back travels in an encrypted cookie, so that
+ * any node can finish what another one has begun. The settings are for administrators and stand beside the configuration document: whoever may
+ * write that could make an administrator of himself here.
+ */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Static } from 'typebox'
+import { sealerOf } from '../../../certificates/seal.ts'
+import { providerLevel } from '../../../state/command.ts'
+import { providerVersion } from '../../../state/provider.ts'
+import type { StoredUser } from '../../../state/types.ts'
+import { submit } from '../../core/change.ts'
+import { actorOf, clientAddress } from '../../auth/guard.ts'
+import { problem } from '../../contract/problems.ts'
+import { isRoleClaimOmitted, levelOfName, roleOf, settingsOf, userNameOf } from '../../auth/provider-claims.ts'
+import { type Access, isIssuer, type Journey, ProviderClient } from '../../auth/provider-client.ts'
+import { apiPrefix, type RouteOptions } from '../../core/route-kit.ts'
+import { ProviderBeginQuery, ProviderBody, ProviderOffer, ProviderView } from '../../contract/schemas.ts'
+import { SessionStart } from './session.ts'
+import type {
+  ProviderOffer as ProviderOfferType,
+  ProviderSettings,
+  ProviderView as ProviderViewType,
+} from '../../contract/types.ts'
+
+const cookie = 'haechi_provider'
+const path = `${apiPrefix}/session/provider`
+/** To sign in at the provider. */
+const journeyMs = 10 * 60_000
+/** Conversations with the provider at once. */
+const maxConversations = 16
+
+/** For the log, when Entra ID omits the groups of a user. */
+const overageAdvice =
+  'the user is in too many groups (group overage): emit only the groups assigned to the application, or use app roles'
+
+/** Why somebody who comes back is not let in; the sign-in page says it in words. */
+type Refusal = 'cancelled' | 'expired' | 'name' | 'role' | 'groups' | 'upgrade' | 'quorum' | 'failed'
+
+export function providerRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context, log } = options
+  const client = new ProviderClient()
+  const start = new SessionStart(options)
+  let conversations = 0
+
+  /** Undefined: there is none. */
+  const settings = (): ProviderSettings | undefined => settingsOf(context.state().provider)
+  const version = (): string => providerVersion(context.state().provider)
+  const sendView = (reply: FastifyReply): FastifyReply => {
+    const view: ProviderViewType = {
+      provider: settings() ?? null,
+      version: version(),
+      hasSecret: (context.state().provider?.sealedSecret.length ?? 0) > 0,
+      redirectPath: `${path}/callback`,
+    }
+    return reply.header('etag', `"${view.version}"`).send(view)
+  }
+
+  const authoritiesOf = ({ authority }: ProviderSettings): string | undefined => {
+    if (authority === '') return undefined
+    const stored = context.state().certificate(authority)
+    if (stored?.kind !== 'authority') throw new Error(`there is no authority ${authority} in the certificate store`)
+    return stored.certificates
+  }
+  const accessOf = (of: ProviderSettings): Access => {
+    const sealed = context.state().provider?.sealedSecret ?? new Uint8Array()
+    const secret = sealed.length === 0 ? new Uint8Array() : sealerOf(context.directory)?.open('provider-secret', sealed)
+    if (secret === undefined) throw new Error('this node cannot open the client secret: set it again')
+    return { settings: of, secret: Buffer.from(secret).toString(), authorities: authoritiesOf(of) }
+  }
+  async function converse<T>(talk: () => Promise<T>): Promise<T> {
+    if (conversations >= maxConversations) throw new Error('too many sign-ins at once')
+    conversations++
+    try {
+      return await talk()
+    } finally {
+      conversations--
+    }
+  }
+  const originOf = (request: FastifyRequest): string =>
+    `${options.tls ? 'https' : 'http'}://${request.headers.host ?? ''}`
+
+  const refuse = (reply: FastifyReply, why: Refusal, detail: unknown): FastifyReply => {
+    log(why === 'cancelled' ? 'info' : 'warn', 'a sign-in through the identity provider failed', {
+      why,
+      reason: reasonOf(detail),
+    })
+    return reply.redirect(`/?refused=${why}`)
+  }
+
+  app.get(
+    '/session/provider',
+    {
+      config: { access: 'public' },
+      schema: {
+        tags: ['session'],
+        summary: 'Whether one can sign in through an identity provider',
+        response: { 200: ProviderOffer },
+      },
+    },
+    (): ProviderOfferType => ({ label: settings()?.label ?? null }),
+  )
+
+  app.get<{ Querystring: Static<typeof ProviderBeginQuery> }>(
+    '/session/provider/begin',
+    {
+      config: { access: 'public' },
+      schema: {
+        tags: ['session'],
+        summary: 'For browsers: to the sign-in of the identity provider',
+        querystring: ProviderBeginQuery,
+        response: { 302: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const known = settings()
+      if (known === undefined) return problem(reply, 'not-found', 'This cluster has no identity provider.')
+      const to = /^\/(?![/\\])[!-~]{0,500}$/.test(request.query.to ?? '') ? request.query.to! : '/'
+      // The provider knows one address only: everything goes on there.
+      if (known.url !== '' && known.url !== originOf(request))
+        return reply.redirect(`${known.url}${path}/begin?to=${encodeURIComponent(to)}`)
+      let url
+      try {
+        const begun = await converse(() => client.begin(accessOf(known), `${originOf(request)}${path}/callback`))
+        const sealed = sealerOf(context.directory)?.seal(
+          'provider-journey',
+          Buffer.from(JSON.stringify({ ...begun.journey, to, untilEpochMs: Date.now() + journeyMs })),
+        )
+        if (sealed === undefined) throw new Error('this node has no key of the cluster to encrypt with')
+        // Lax: the way back begins at another site.
+        void reply.setCookie(cookie, Buffer.from(sealed).toString('base64url'), {
+          httpOnly: true,
+          sameSite: 'lax',
+          secure: options.tls,
+          path,
+          maxAge: journeyMs / 1000,
+        })
+        url = begun.url
+      } catch (error) {
+        return refuse(reply, 'failed', error)
+      }
+      return reply.redirect(url)
+    },
+  )
+
+  app.get(
+    '/session/provider/callback',
+    {
+      config: { access: 'public' },
+      schema: {
+        tags: ['session'],
+        summary: 'For browsers: back from the identity provider',
+        response: { 302: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const known = settings()
+      const journey = journeyOf(request)
+      void reply.clearCookie(cookie, { httpOnly: true, sameSite: 'lax', secure: options.tls, path })
+      if (known === undefined || journey === undefined) return refuse(reply, 'expired', 'no journey was under way')
+      const query = request.url.slice(request.url.indexOf('?') + 1)
+      if (new URLSearchParams(query).get('error') === 'access_denied')
+        return refuse(reply, 'cancelled', 'access_denied')
+      let claims
+      try {
+        claims = await converse(() => client.finish(accessOf(known), journey, query))
+      } catch (error) {
+        return refuse(reply, 'failed', error)
+      }
+      const external = `${claims.iss} ${claims.sub}`
+      const name = userNameOf(claims, known)
+      if (name === undefined) return refuse(reply, 'name', `no name can be made of the claim ${known.nameClaim}`)
+      const role = roleOf(claims, known)
+      const address = clientAddress(request)
+      if (isRoleClaimOmitted(claims, known)) {
+        if (role === undefined) {
+          options.signInAudit.failed('unknown', address, `the identity provider omitted the groups of ${name}`)
+          return refuse(reply, 'groups', `${name}: the claim ${known.roleClaim} is omitted; ${overageAdvice}`)
+        }
+        log('warn', `${name} gets the default role ${role}: the claim ${known.roleClaim} is omitted; ${overageAdvice}`)
+      }
+      if (role === undefined) {
+        options.signInAudit.failed('unknown', address, `the identity provider knows ${name}, who has no role here`)
+        return refuse(reply, 'role', name)
+      }
+      const user = context.state().user(name)
+      // The name has gone to somebody else at the provider: what the first one had must not go along.
+      if (user !== undefined && user.external !== external)
+        return refuse(reply, 'name', `${name} is another person of the identity provider`)
+      if (user?.role !== role) {
+        const level = levelOfName(name)
+        if (context.state().level < level) return refuse(reply, 'upgrade', `${name} needs haechi upgrade finish first`)
+        const changed: StoredUser = {
+          name,
+          role,
+          passwordHash: '',
+          mustChangePassword: false,
+          generation: user === undefined ? Date.now() : user.generation + 1,
+          external,
+        }
+        const result = await context.submit({
+          kind: 'user-put',
+          level,
+          actor: { name, from: address, node: context.selfId },
+          user: changed,
+        })
+        if (!result.ok) return refuse(reply, 'quorum', result.refusal.detail)
+        if (result.outcome.code !== 'ok') return refuse(reply, 'failed', result.outcome.detail)
+      }
+      const session = await start.begin(context.state().user(name)!, request, reply)
+      return session === undefined
+        ? refuse(reply, 'failed', 'this node has not caught up with the cluster yet')
+        : reply.redirect(journey.to)
+    },
+  )
+
+  function journeyOf(request: FastifyRequest): (Journey & { readonly to: string }) | undefined {
+    const sealed = request.cookies[cookie]
+    const bytes =
+      sealed === undefined
+        ? undefined
+        : sealerOf(context.directory)?.open('provider-journey', Buffer.from(sealed, 'base64url'))
+    if (bytes === undefined) return undefined
+    const journey = JSON.parse(Buffer.from(bytes).toString()) as Journey & {
+      readonly to: string
+      readonly untilEpochMs: number
+    }
+    return journey.untilEpochMs < Date.now() ? undefined : journey
+  }
+
+  /** The version of If-Match, which is the one in force; undefined when the request has been answered. As `precondition` has it for the configuration. */
+  async function expected(request: FastifyRequest, reply: FastifyReply): Promise<string | undefined> {
+    const header = request.headers['if-match']?.trim()
+    if (header === undefined || header === '*') {
+      const why =
+        header === undefined ? 'Send If-Match' : 'If-Match: * would overwrite settings that you have not seen. Send it'
+      problem(reply, 'precondition-required', `${why} with the ETag of GET /api/v1/provider.`)
+      return undefined
+    }
+    const read = /^"([\w-]{1,64})"$/.exec(header)?.[1]
+    if (read === undefined) {
+      problem(
+        reply,
+        'invalid-if-match',
+        'If-Match must be the one entity tag of GET /api/v1/provider; weak tags and lists are not taken.',
+      )
+      return undefined
+    }
+    // What was read on another node may be newer than what this one has applied.
+    if (read !== version()) await context.readBarrier()
+    if (read === version()) return read
+    problem(
+      reply,
+      'provider-changed',
+      'Nothing was changed: somebody else has changed the identity provider since you have read it. Read it again, see GET /api/v1/audit?action=provider, and repeat the change.',
+    )
+    return undefined
+  }
+
+  app.get(
+    '/provider',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['users'],
+        summary: 'The identity provider, without its secret',
+        description: 'Send its ETag back as If-Match with a change.',
+        response: { 200: ProviderView },
+      },
+    },
+    (_request, reply) => sendView(reply),
+  )
+
+  app.put<{ Body: Static<typeof ProviderBody> }>(
+    '/provider',
+    {
+      config: { access: 'administrator', byToken: false },
+      schema: {
+        tags: ['users'],
+        summary: 'Let users sign in through an identity provider (OpenID Connect)',
+        description:
+          'If-Match with the ETag that you have read is required. The provider is asked for its metadata first; when it does not answer, nothing is changed.',
+        headers: versionHeaders,
+        body: ProviderBody,
+        response: { 200: ProviderView },
+      },
+    },
+    async (request, reply) => {
+      const expect = await expected(request, reply)
+      if (expect === undefined) return reply
+      const { secret, ...rest } = request.body
+      const next: ProviderSettings = {
+        label: rest.label,
+        issuer: rest.issuer,
+        clientId: rest.clientId,
+        scopes: rest.scopes ?? 'openid profile email',
+        nameClaim: rest.nameClaim ?? 'preferred_username',
+        roleClaim: rest.roleClaim ?? 'groups',
+        roles: { viewer: [], operator: [], administrator: [], ...rest.roles },
+        others: rest.others ?? null,
+        authority: rest.authority ?? '',
+        url: rest.url ?? '',
+      }
+      const fault = (field: string, message: string) =>
+        problem(reply, 'invalid-request', `${field} ${message}.`, { problems: [{ field, message }] })
+      if (!isIssuer(next.issuer)) return fault('/issuer', 'must be an https address')
+      if (!next.scopes.split(' ').includes('openid')) return fault('/scopes', 'must have openid among them')
+      if (next.url !== '' && (!URL.canParse(next.url) || new URL(next.url).origin !== next.url))
+        return fault('/url', 'must be an address without a path, such as https://haechi.example.com:8443')
+      if (next.others === null && Object.values(next.roles).every((values) => values.length === 0))
+        return fault('/roles', 'must give a role to somebody')
+      const sealer = sealerOf(context.directory)
+      if (sealer === undefined)
+        return problem(reply, 'not-ready', 'This node has no key of the cluster to encrypt with.')
+      const before = context.state().provider
+      const known = settings()
+      // Another issuer must never be sent the secret of the one before.
+      if (
+        secret === undefined &&
+        before !== undefined &&
+        before.sealedSecret.length > 0 &&
+        known?.issuer !== next.issuer
+      )
+        return fault('/secret', 'must be given anew for another issuer')
+      try {
+        const clientSecret = secret ?? (before === undefined ? '' : accessOf(next).secret)
+        await converse(() =>
+          new ProviderClient().begin(
+            { settings: next, secret: clientSecret, authorities: authoritiesOf(next) },
+            `${originOf(request)}${path}/callback`,
+          ),
+        )
+      } catch (error) {
+        return fault('/issuer', `does not answer as an OpenID provider: ${reasonOf(error)}`)
+      }
+      const sealedSecret =
+        secret === undefined
+          ? (before?.sealedSecret ?? new Uint8Array())
+          : secret === ''
+            ? new Uint8Array()
+            : sealer.seal('provider-secret', Buffer.from(secret))
+      const provider = { settings: JSON.stringify(next), sealedSecret }
+      const changes = changesOf(known, next)
+      if (secret !== undefined && (secret !== '' || (before?.sealedSecret.length ?? 0) > 0))
+        changes.push(`client secret ${secret === '' ? 'removed' : 'set'}`)
+      if (changes.length === 0 && version() === expect) return sendView(reply)
+      const summary = [`identity provider ${known === undefined ? 'set' : 'changed'}`, ...changes].join('\n')
+      const outcome = await submit(
+        context,
+        { kind: 'provider-put', level: providerLevel, actor: actorOf(request, context), provider, expect, summary },
+        reply,
+      )
+      return outcome === undefined ? reply : sendView(reply)
+    },
+  )
+
+  app.delete(
+    '/provider',
+    {
+      config: { access: 'administrator', byToken: false },
+      schema: {
+        tags: ['users'],
+        summary: 'Let nobody sign in through the identity provider any more',
+        description:
+          'If-Match with the ETag that you have read is required. Its users stay, and their sessions until they end: remove the users to end them at once.',
+        headers: versionHeaders,
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const expect = await expected(request, reply)
+      if (expect === undefined) return reply
+      const known = settings()
+      if (known === undefined) return problem(reply, 'not-found', 'This cluster has no identity provider.')
+      const summary = ['identity provider removed', ...changesOf(known, undefined)].join('\n')
+      const outcome = await submit(
+        context,
+        {
+          kind: 'provider-put',
+          level: providerLevel,
+          actor: actorOf(request, context),
+          provider: null,
+          expect,
+          summary,
+        },
+        reply,
+      )
+      return outcome === undefined ? reply : reply.code(204).send()
+    },
+  )
+}
+
+const versionHeaders = {
+  type: 'object',
+  properties: { 'if-match': { type: 'string', description: 'The ETag of the settings that you have read. Required.' } },
+}
+
+/** In the order of the audit log: what is too long there is cut at its end. */
+const nothing: ProviderSettings = {
+  roles: { administrator: [], operator: [], viewer: [] },
+  others: null,
+  issuer: '',
+  roleClaim: '',
+  nameClaim: '',
+  clientId: '',
+  authority: '',
+  url: '',
+  scopes: '',
+  label: '',
+}
+
+/** What differs, a line each. */
+function changesOf(before: ProviderSettings = nothing, after: ProviderSettings = nothing): string[] {
+  const values = (['administrator', 'operator', 'viewer'] as const).flatMap((role) => {
+    const [old, now] = [before.roles[role], after.roles[role]]
+    const line = (value: string, what: string): string => `roles.${role}: ${JSON.stringify(value)} ${what}`
+    return [
+      ...now.filter((value) => !old.includes(value)).map((value) => line(value, 'added')),
+      ...old.filter((value) => !now.includes(value)).map((value) => line(value, 'removed')),
+    ]
+  })
+  const changed = (Object.keys(nothing) as (keyof ProviderSettings)[]).filter(
+    (field) => field !== 'roles' && before[field] !== after[field],
+  )
+  return [
+    ...values,
+    ...changed.map((field) => `${field}: ${JSON.stringify(before[field])} → ${JSON.stringify(after[field])}`),
+  ]
+}
+
+/** With what caused it, and without anything of the request: there may be a code or a secret in that. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error)
+  const inner = error.cause instanceof Error ? `: ${error.cause.message}` : ''
+  return `${error.message}${inner}`.replaceAll(/\p{Cc}/gu, ' ').slice(0, 300)
+}

@@ -1,0 +1,329 @@
+/**
+ * Signing in and out, and changing one's own password. Signing in needs no quorum: an operator must be able to look at
+ * a cluster that has lost it.
+ */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Static } from 'typebox'
+import { providerLevel } from '../../../state/command.ts'
+import type { StoredUser } from '../../../state/types.ts'
+import { submit } from '../../core/change.ts'
+import { actorOf, clientAddress, identityOfRequest, sessionCookie } from '../../auth/guard.ts'
+import { hashPassword, passwordProblem, PasswordsBusy, verifyPassword } from '../../auth/password.ts'
+import { paceForOneself } from '../../core/rate-limit.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { PassBody, PasswordBody, SessionInfo, SignInBody } from '../../contract/schemas.ts'
+import { clientName, endSession } from './sign-ins.ts'
+import type { Session, SignedSessions } from '../../auth/signed-session.ts'
+import type { SessionInfo as SessionInfoType } from '../../contract/types.ts'
+
+/** The last instant that a Date can hold: a session without an end. */
+const never = 8_640_000_000_000_000
+
+/** Begins sessions for who has proved who it is. */
+export class SessionStart {
+  readonly #options: RouteOptions
+
+  constructor(options: RouteOptions) {
+    this.#options = options
+  }
+
+  /** A new session as a cookie for browsers, and as a token for everything else: a page's script never sees a token. Undefined when this node
+   *  has not caught up with the cluster yet. */
+  async begin(user: StoredUser, request: FastifyRequest, reply: FastifyReply): Promise<SessionInfoType | undefined> {
+    const { context, record, sessions, signInAudit, tls } = this.#options
+    const issued = await sessions.issue(user)
+    if (issued === undefined) return undefined
+    const { session, token } = issued
+    const signIn = {
+      ...session,
+      from: clientAddress(request),
+      node: context.selfId,
+      client: clientName(request.headers['user-agent']),
+      atEpochMs: Date.now(),
+    }
+    record.begin(signIn)
+    signInAudit.succeeded(signIn)
+    setSessionCookie(reply, issued, tls)
+    return { ...infoOf(user, issued.session, sessions), ...(fromBrowser(request) ? {} : { token }) }
+  }
+}
+
+export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context, log, record, sessions, secondFactors, signInAudit, signInLimit, now } = options
+  const start = new SessionStart(options)
+  const pace = paceForOneself()
+
+  const isConsole = (page: string): boolean => {
+    const { voters, learners } = context.state().membership
+    if (!URL.canParse(page)) return false
+    const { protocol, origin } = new URL(page)
+    return [...voters, ...learners].some(
+      ({ id, apiAddress }) => id !== context.selfId && apiAddress !== '' && originOf(apiAddress, protocol) === origin,
+    )
+  }
+
+  const begin = async (
+    user: StoredUser,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<SessionInfoType | FastifyReply> =>
+    (await start.begin(user, request, reply)) ??
+    problem(reply, 'not-ready', 'This node has not caught up with the cluster yet.', { retryAfterMs: 1000 })
+
+  app.post<{ Body: Static<typeof SignInBody> }>(
+    '/session',
+    {
+      config: { access: 'public' },
+      schema: {
+        tags: ['session'],
+        summary: 'Sign in',
+        description:
+          'Who has a second factor is answered with 401 `second-factor-required` first, and sends all of it again with `code`.',
+        body: SignInBody,
+        response: { 200: SessionInfo },
+      },
+    },
+    async (request, reply) => {
+      const { name, password, code } = request.body
+      const address = clientAddress(request)
+      const permit = signInLimit.begin(address, name, now())
+      if (!permit.ok) {
+        return problem(reply, 'too-many-requests', 'Too many failed sign-ins from this address or for this user.', {
+          retryAfterMs: permit.retryAfterMs,
+        })
+      }
+      const user = context.state().user(name)
+      const right = await checked(verifyPassword(password, user?.passwordHash), reply)
+      if (right === undefined) {
+        signInLimit.withdrawn(address, name)
+        return reply
+      }
+      if (!right || user === undefined) {
+        signInAudit.failed(user?.name, address)
+        return problem(reply, 'wrong-credentials', 'The user name or the password is wrong.')
+      }
+      const factor = context.state().secondFactor(user.name)
+      if (factor !== undefined) {
+        // Neither a success, which would make room for more guesses, nor a failure.
+        signInLimit.withdrawn(address, name)
+        if (code === undefined)
+          return problem(
+            reply,
+            'second-factor-required',
+            'Send the code of your authenticator app as well, or a recovery code.',
+          )
+        if (!(await secondFactors.takes(user, factor, code, request, reply))) {
+          if (reply.statusCode === 401) signInAudit.failed(user.name, address, 'right password, wrong code')
+          return reply
+        }
+      }
+      signInLimit.succeeded(address, name)
+      const retryAfterMs = pace.take(name, now())
+      if (retryAfterMs > 0)
+        return problem(
+          reply,
+          'too-many-requests',
+          'So many sign-ins of one user fill the audit log. Programs use an API token.',
+          { retryAfterMs },
+        )
+      return begin(user, request, reply)
+    },
+  )
+
+  app.post<{ Body: Static<typeof PassBody> }>(
+    '/session/continue',
+    {
+      config: { access: 'public' },
+      schema: {
+        tags: ['session'],
+        summary: 'Go on with a session that began on another node',
+        description:
+          'For browsers whose node has gone: the live connection has given them the pass. It holds for 90 s, from the same address.',
+        body: PassBody,
+        response: { 200: SessionInfo },
+      },
+    },
+    async (request, reply) => {
+      // Anybody who has signed in could send a link with a pass of his own, and have others work under his name.
+      if (!isConsole(request.body.from))
+        return problem(reply, 'not-signed-in', 'The browser does not come from the console of another node. Sign in.')
+      const found = await sessions.proceed(request.body.pass, clientAddress(request))
+      if (found === undefined)
+        return problem(
+          reply,
+          'not-signed-in',
+          'The pass is not valid any more, or was given to another address. Sign in.',
+        )
+      setSessionCookie(reply, found, options.tls)
+      return infoOf(found.user, found.session, sessions)
+    },
+  )
+
+  app.get(
+    '/session',
+    {
+      config: { access: 'session' },
+      schema: { tags: ['session'], summary: 'Who is signed in', response: { 200: SessionInfo } },
+    },
+    (request): SessionInfoType => {
+      const identity = identityOfRequest(request)
+      const user = { name: identity.name, role: identity.role, mustChangePassword: identity.mustChangePassword }
+      if (identity.session === undefined) return { user, csrfToken: '', expiresEpochMs: never }
+      return { user, csrfToken: sessions.csrfToken(identity.session), expiresEpochMs: identity.session.expiresEpochMs }
+    },
+  )
+
+  app.delete(
+    '/session',
+    {
+      config: { access: 'session' },
+      schema: {
+        tags: ['session'],
+        summary: 'Sign out: ends this session on every node',
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const { session } = identityOfRequest(request)
+      if (session !== undefined) {
+        record.end(session.id)
+        const result = await endSession(context, request, session, clientAddress(request))
+        if (!result.ok)
+          log('warn', 'a session was ended on this node only; elsewhere it ends by itself', {
+            user: session.user,
+            reason: result.refusal.detail,
+          })
+      }
+      return reply
+        .clearCookie(sessionCookie, { path: '/', httpOnly: true, sameSite: 'strict', secure: options.tls })
+        .code(204)
+        .send()
+    },
+  )
+
+  app.post<{ Body: Static<typeof PasswordBody> }>(
+    '/session/password',
+    {
+      config: { access: 'session' },
+      schema: {
+        tags: ['session'],
+        summary: 'Change your own password',
+        description: 'Ends all other sessions of the user, on every node, and begins a new one.',
+        body: PasswordBody,
+        response: { 200: SessionInfo },
+      },
+    },
+    async (request, reply) => {
+      const { current, next } = request.body
+      const user = await confirmedUser(options, request, reply, current, '/current')
+      if (user === undefined) return reply
+      const fault = next === current ? 'must not be the current one' : passwordProblem(next, user.name)
+      if (fault !== undefined) {
+        return problem(reply, 'invalid-request', `The new password ${fault}.`, {
+          problems: [{ field: '/next', message: fault }],
+        })
+      }
+      const passwordHash = await checked(hashPassword(next), reply)
+      if (passwordHash === undefined) return reply
+      const changed: StoredUser = { ...user, passwordHash, mustChangePassword: false, generation: user.generation + 1 }
+      const outcome = await submit(
+        context,
+        {
+          kind: 'user-put',
+          ...(context.state().level < providerLevel ? {} : { level: providerLevel, expectGeneration: user.generation }),
+          actor: actorOf(request, context),
+          user: changed,
+        },
+        reply,
+      )
+      if (outcome === undefined) return reply
+      return begin(context.state().user(user.name) ?? changed, request, reply)
+    },
+  )
+}
+
+/**
+ * The user who asks, when `password` is the user's: for what a session that was left open must not be enough. Undefined when the request has
+ * been answered. `field`: where the password is in the body.
+ */
+export async function confirmedUser(
+  { context, signInAudit, signInLimit, now }: RouteOptions,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  password: string,
+  field = '/password',
+): Promise<StoredUser | undefined> {
+  const { name } = identityOfRequest(request)
+  const address = clientAddress(request)
+  const user = context.state().user(name)
+  if (user === undefined || user.external !== undefined) {
+    problem(reply, 'not-found', `${name} is not a user with a password.`)
+    return undefined
+  }
+  const permit = signInLimit.begin(address, name, now())
+  if (!permit.ok) {
+    problem(reply, 'too-many-requests', 'Too many wrong passwords.', { retryAfterMs: permit.retryAfterMs })
+    return undefined
+  }
+  const right = await checked(verifyPassword(password, user.passwordHash), reply)
+  if (right === true) {
+    signInLimit.succeeded(address, name)
+    return user
+  }
+  if (right === undefined) {
+    signInLimit.withdrawn(address, name)
+    return undefined
+  }
+  signInAudit.failed(name, address, 'wrong password, in a session')
+  problem(reply, 'wrong-credentials', 'The current password is wrong.', { problems: [{ field, message: 'is wrong' }] })
+  return undefined
+}
+
+/** Without a port that the protocol has anyway. */
+function originOf(apiAddress: string, protocol: string): string {
+  const url = apiAddress.includes('://') ? apiAddress : `${protocol}//${apiAddress}`
+  return URL.canParse(url) ? new URL(url).origin : ''
+}
+
+function infoOf(
+  { name, role, mustChangePassword }: StoredUser,
+  session: Session,
+  sessions: SignedSessions,
+): SessionInfoType {
+  return {
+    user: { name, role, mustChangePassword },
+    csrfToken: sessions.csrfToken(session),
+    expiresEpochMs: session.expiresEpochMs,
+  }
+}
+
+function setSessionCookie(
+  reply: FastifyReply,
+  { token, session }: { readonly token: string; readonly session: Session },
+  secure: boolean,
+): void {
+  void reply.setCookie(sessionCookie, token, {
+    httpOnly: true,
+    sameSite: 'strict',
+    secure,
+    path: '/',
+    expires: new Date(session.expiresEpochMs),
+  })
+}
+
+/** Browsers say so in headers that a page's script cannot take away (Fetch Metadata, Origin). */
+function fromBrowser(request: FastifyRequest): boolean {
+  return request.headers.origin !== undefined || request.headers['sec-fetch-site'] !== undefined
+}
+
+/** The result of a password computation; undefined when too many are running and the request has been answered. */
+export async function checked<T>(computation: Promise<T>, reply: FastifyReply): Promise<T | undefined> {
+  try {
+    return await computation
+  } catch (error) {
+    if (!(error instanceof PasswordsBusy)) throw error
+    problem(reply, 'overloaded', 'Too many sign-ins at once.', { retryAfterMs: 1000 })
+    return undefined
+  }
+}

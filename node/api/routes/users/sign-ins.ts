@@ -1,0 +1,128 @@
+/** Who is signed in where, and ending that: on all nodes at once. */
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { refused } from '../../core/change.ts'
+import type { NodeContext, SubmitResult } from '../../core/context.ts'
+import { actorOf, clientAddress, identityOfRequest } from '../../auth/guard.ts'
+import { once } from '../../core/idempotency.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { SignInParameter, SignInView } from '../../contract/schemas.ts'
+import { type SignIn, signedOut, signOutDetail } from '../../auth/session-record.ts'
+import { sessionMs } from '../../auth/signed-session.ts'
+import type { SignInView as SignInViewType } from '../../contract/types.ts'
+
+export function signInRoutes(app: FastifyInstance, { context, record, sessions }: RouteOptions): void {
+  const tags = ['session']
+
+  /** Those that the one who asks may see. */
+  const visible = (request: FastifyRequest): readonly SignIn[] => {
+    const { name, role, session, token } = identityOfRequest(request)
+    // The topic of this route is open to every token.
+    const seesAll =
+      role === 'administrator' && (token === undefined || token.topics.length === 0 || token.topics.includes('users'))
+    const good = record
+      .signIns()
+      .filter((signIn) => (seesAll || signIn.user === name) && sessions.current(signIn) !== undefined)
+    if (session === undefined || good.some(({ id }) => id === session.id)) return good
+    // Begun on another node while the audit log took no entry.
+    return [
+      {
+        ...session,
+        from: clientAddress(request),
+        node: '',
+        client: clientName(request.headers['user-agent']),
+        atEpochMs: session.expiresEpochMs - sessionMs,
+      },
+      ...good,
+    ]
+  }
+
+  app.get(
+    '/sign-ins',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags,
+        summary: 'Where you are signed in; for administrators everybody',
+        response: { 200: Type.Array(SignInView) },
+      },
+    },
+    (request): readonly SignInViewType[] => {
+      const own = identityOfRequest(request).session?.id
+      return visible(request).map(({ id, user, from, node, client, atEpochMs, expiresEpochMs }) => ({
+        id,
+        user,
+        from,
+        node,
+        client,
+        atEpochMs,
+        expiresEpochMs,
+        current: id === own,
+      }))
+    },
+  )
+
+  app.delete<{ Params: Static<typeof SignInParameter> }>(
+    '/sign-ins/:id',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags,
+        summary: 'End a session, on all nodes',
+        description: 'All of a user end with PUT /users/{name}, also with an empty body.',
+        params: SignInParameter,
+        response: { 204: { type: 'null' } },
+      },
+    },
+    async (request, reply) => {
+      const found = visible(request).find(({ id }) => id === request.params.id)
+      if (found === undefined) return problem(reply, 'not-found', 'There is no such session (any more).')
+      const result = await endSession(context, request, found, found.from)
+      if (!result.ok) return refused(reply, result.refusal)
+      record.end(found.id)
+      return reply.code(204).send()
+    },
+  )
+}
+
+/** Ends a session on all nodes. One command and one entry of the audit log, however often and wherever it is asked for. */
+export function endSession(
+  context: NodeContext,
+  request: FastifyRequest,
+  session: Pick<SignIn, 'id' | 'user'>,
+  from: string,
+): Promise<SubmitResult> {
+  const id = `session-end-${session.id}`
+  return once(context, id, () =>
+    context.submit(
+      { kind: 'audit', actor: actorOf(request, context), action: signedOut, detail: signOutDetail(session, from) },
+      id,
+    ),
+  )
+}
+
+const programs = [
+  ['Edg', 'Edge'],
+  ['OPR', 'Opera'],
+  ['Firefox', 'Firefox'],
+  ['Chrome', 'Chrome'],
+  ['Safari', 'Safari'],
+  ['curl', 'curl'],
+] as const
+const systems = [
+  ['Android', 'Android'],
+  ['iPhone', 'iOS'],
+  ['iPad', 'iOS'],
+  ['Windows', 'Windows'],
+  ['Mac OS X', 'macOS'],
+  ['Linux', 'Linux'],
+] as const
+
+/** Program and system by a User-Agent field (RFC 9110 §10.1.5), as people know them: `Firefox, Linux`. */
+export function clientName(userAgent: string | undefined): string {
+  const text = userAgent ?? ''
+  const program = programs.find(([word]) => text.includes(`${word}/`))?.[1] ?? /^[\w.-]{1,40}/.exec(text)?.[0] ?? ''
+  const system = systems.find(([word]) => text.includes(word))?.[1]
+  return [program, system].filter((word) => word !== undefined && word !== '').join(', ')
+}

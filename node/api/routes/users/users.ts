@@ -1,0 +1,146 @@
+/** Users: who may sign in, and as what. */
+import type { FastifyInstance } from 'fastify'
+import { type Static, Type } from 'typebox'
+import { newUserLevel, providerLevel } from '../../../state/command.ts'
+import type { StoredUser } from '../../../state/types.ts'
+import { submit } from '../../core/change.ts'
+import { actorOf, beyondTopics, untouchable } from '../../auth/guard.ts'
+import { hashPassword, passwordProblem } from '../../auth/password.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { UserBody, userNamePattern, UserParameter, UserView } from '../../contract/schemas.ts'
+import { checked } from './session.ts'
+import type { UserView as UserViewType } from '../../contract/types.ts'
+
+/** Names that the audit log gives to something other than a user. */
+const reservedNames: ReadonlySet<string> = new Set(['local', 'system', 'unknown', 'join-token'])
+
+const newUserName = new RegExp(userNamePattern)
+
+export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context } = options
+
+  const view = ({ name, role, mustChangePassword }: StoredUser): UserViewType => ({
+    name,
+    role,
+    mustChangePassword,
+    secondFactor: context.state().secondFactor(name) !== undefined,
+  })
+
+  app.get(
+    '/users',
+    {
+      config: { access: 'administrator' },
+      schema: { tags: ['users'], summary: 'All users', response: { 200: Type.Array(UserView) } },
+    },
+    () => context.state().users.map(view),
+  )
+
+  app.put<{ Params: Static<typeof UserParameter>; Body: Static<typeof UserBody> }>(
+    '/users/:name',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['users'],
+        summary: 'Add a user, or change role or password of one',
+        description:
+          'Ends all sessions of the user. API tokens for some topics only set no passwords and give no role above viewer.',
+        params: UserParameter,
+        body: UserBody,
+        response: { 200: UserView, 201: UserView },
+      },
+    },
+    async (request, reply) => {
+      const { name } = request.params
+      const { role, password, mustChangePassword } = request.body
+      const known = context.state().user(name)
+      const why =
+        (known && untouchable(request, known)) ??
+        untouchable(request, { name, role: role ?? 'viewer' }) ??
+        beyondTopics(request, known, request.body)
+      if (why !== undefined) return problem(reply, 'forbidden', why)
+      if (known?.external !== undefined && Object.keys(request.body).length > 0) {
+        return problem(
+          reply,
+          'invalid-request',
+          `${name} comes from the identity provider: role and password are given there.`,
+        )
+      }
+      if (known === undefined && !newUserName.test(name)) {
+        return problem(reply, 'invalid-request', `${name} cannot be a user name.`, {
+          problems: [
+            {
+              field: '/params/name',
+              message: 'must have lower-case letters, digits, dots, underscores and hyphens only, at most 63',
+            },
+          ],
+        })
+      }
+      if (known === undefined && reservedNames.has(name)) {
+        return problem(reply, 'invalid-request', `The name ${name} is reserved.`, {
+          problems: [{ field: '/params/name', message: 'is reserved' }],
+        })
+      }
+      const missing =
+        known === undefined
+          ? Object.entries({ role, password }).find(([, value]) => value === undefined)?.[0]
+          : undefined
+      if (missing !== undefined) {
+        return problem(reply, 'invalid-request', `A new user needs a ${missing}.`, {
+          problems: [{ field: `/${missing}`, message: 'is required' }],
+        })
+      }
+      const fault = password === undefined ? undefined : passwordProblem(password, name)
+      if (fault !== undefined) {
+        return problem(reply, 'invalid-request', `The password ${fault}.`, {
+          problems: [{ field: '/password', message: fault }],
+        })
+      }
+      const passwordHash = password === undefined ? known?.passwordHash : await checked(hashPassword(password), reply)
+      if (passwordHash === undefined) return reply
+      const user: StoredUser = {
+        name,
+        role: role ?? known?.role ?? 'viewer',
+        passwordHash,
+        mustChangePassword:
+          mustChangePassword ?? (password === undefined ? (known?.mustChangePassword ?? false) : true),
+        // A user who is made anew must not inherit the sessions of a namesake: its count starts beyond any reached before.
+        generation: known === undefined ? Date.now() : known.generation + 1,
+        ...(known?.external === undefined ? {} : { external: known.external }),
+      }
+      const outcome = await submit(
+        context,
+        { kind: 'user-put', ...expectation(known, context.state().level), actor: actorOf(request, context), user },
+        reply,
+      )
+      if (outcome === undefined) return reply
+      return reply.code(known === undefined ? 201 : 200).send(view(context.state().user(name) ?? user))
+    },
+  )
+
+  app.delete<{ Params: Static<typeof UserParameter> }>(
+    '/users/:name',
+    {
+      config: { access: 'administrator' },
+      schema: { tags: ['users'], summary: 'Remove a user', params: UserParameter, response: { 204: { type: 'null' } } },
+    },
+    async (request, reply) => {
+      const { name } = request.params
+      const known = context.state().user(name)
+      const why = known && untouchable(request, known)
+      if (why !== undefined) return problem(reply, 'forbidden', why)
+      const outcome = await submit(context, { kind: 'user-delete', actor: actorOf(request, context), name }, reply)
+      return outcome === undefined ? reply : reply.code(204).send()
+    },
+  )
+}
+
+/** What must still be so when the change is applied, as far as the cluster's level can say it. */
+function expectation(
+  known: StoredUser | undefined,
+  level: number,
+): { readonly level?: number; readonly expectGeneration?: number; readonly expectNone?: true } {
+  if (known !== undefined)
+    return level < providerLevel ? {} : { level: providerLevel, expectGeneration: known.generation }
+  return level < newUserLevel ? {} : { level: newUserLevel, expectNone: true }
+}

@@ -1,0 +1,193 @@
+/** `haechi alarms …`: what is wrong, who looks after it, and whether the destinations can be told. */
+import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { conditions } from '../../../alarms/catalogue.ts'
+import type { AlarmSilence, AlarmsView, AlarmTestResult, AlarmView } from '../../../api/contract/types.ts'
+import type { CommandContext } from '../../program.ts'
+import {
+  type Colour,
+  duration,
+  exit,
+  Failure,
+  localTime,
+  paint,
+  printable,
+  table,
+  type Terminal,
+} from '../../core/terminal.ts'
+
+export function addAlarmCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const alarms = program
+    .command('alarms')
+    .description('what is wrong in the cluster, who looks after it, and who is told')
+  const condition = () => new Argument('<condition>', 'as it is listed').choices(conditions)
+
+  alarms
+    .command('list', { isDefault: true })
+    .description('present alarms, silences and destinations')
+    .option('--recent', 'those that are over as well')
+    .action(async ({ recent }: { recent?: boolean }, command: Command) => {
+      const view = await (await context.connect(command)).call<AlarmsView>('GET', '/alarms')
+      context.print(command, view, () => listText(terminal, view, recent === true))
+    })
+
+  alarms
+    .command('acknowledge')
+    .alias('ack')
+    .description('say that you look after an alarm')
+    .addArgument(condition())
+    .argument('<object>', 'such as a node, or pool/member')
+    .option('--comment <text>', 'for the others', '')
+    .action(async (condition: string, object: string, { comment }: { comment: string }, command: Command) => {
+      const body = { condition, object, comment }
+      await (await context.connect(command)).call('POST', '/alarms/acknowledge', { body })
+      context.print(command, body, () => `You look after ${condition} ${printable(object)}.\n`)
+    })
+
+  alarms
+    .command('silence')
+    .description('tell nobody of an alarm for some time')
+    .addArgument(condition())
+    .argument('[object]', 'such as a node, or pool/member; left out: all of them')
+    .requiredOption('--for <duration>', 'such as 30m, 8h or 2d', parseMinutes)
+    .option('--comment <text>', 'for the others', '')
+    .action(
+      async (
+        condition: string,
+        object: string | undefined,
+        options: { for: number; comment: string },
+        command: Command,
+      ) => {
+        const body = { condition, object: object ?? '', minutes: options.for, comment: options.comment }
+        const silence = await (await context.connect(command)).call<AlarmSilence>('POST', '/alarms/silences', { body })
+        context.print(
+          command,
+          silence,
+          () =>
+            `Nobody is told until ${localTime(silence.untilEpochMs)}. To end it before: haechi alarms unsilence ${silence.id.slice(0, 8)}\n`,
+        )
+      },
+    )
+
+  alarms
+    .command('unsilence')
+    .description('end a silence')
+    .argument('<id>', 'of haechi alarms list, or its beginning')
+    .action(async (id: string, _options: unknown, command: Command) => {
+      const api = await context.connect(command)
+      const found = (await api.call<AlarmsView>('GET', '/alarms')).silences.filter((silence) =>
+        silence.id.startsWith(id),
+      )
+      if (found.length !== 1)
+        throw new Failure(
+          found.length === 0 ? `there is no silence ${id}` : `${id} is the beginning of several silences`,
+          exit.error,
+          'See haechi alarms.',
+        )
+      await api.call('DELETE', `/alarms/silences/${found[0]!.id}`)
+      context.print(command, found[0]!, (silence) => `Alarms ${silence.condition} are told again.\n`)
+    })
+
+  alarms
+    .command('test')
+    .description('send a test message to a destination, and say what it answers')
+    .argument('<destination>', 'its name in the configuration in force')
+    .action(async (destination: string, _options: unknown, command: Command) => {
+      const result = await (
+        await context.connect(command)
+      ).call<AlarmTestResult>('POST', '/alarms/test', { body: { destination } })
+      context.print(
+        command,
+        result,
+        ({ ok, answer }) =>
+          `${ok ? paint(terminal, 'green', 'Taken') : paint(terminal, 'red', 'Not taken')}: ${printable(answer)}\n`,
+      )
+      if (!result.ok) throw new Failure('', exit.error)
+    })
+}
+
+function parseMinutes(text: string): number {
+  const [, count, unit] = /^(\d{1,5})(m|h|d)$/.exec(text) ?? []
+  const minutes = Number(count) * ({ m: 1, h: 60, d: 1440 }[unit ?? ''] ?? 0)
+  if (!(minutes >= 1 && minutes <= 43_200))
+    throw new InvalidArgumentError('It is a time such as 30m, 8h or 2d, at most 30d.')
+  return minutes
+}
+
+const colours: Readonly<Record<AlarmView['severity'], Colour>> = { critical: 'red', warning: 'yellow', info: 'cyan' }
+
+function listText(
+  terminal: Terminal,
+  { present, recent, silences, destinations, teller }: AlarmsView,
+  withRecent: boolean,
+): string {
+  const state = ({ acknowledged, silenced }: AlarmView): string =>
+    (acknowledged === null ? '' : `${acknowledged.by} looks after it`) +
+    (silenced ? `${acknowledged === null ? '' : ', '}silenced` : '')
+  const parts = [
+    present.length === 0
+      ? `${paint(terminal, 'green', 'No alarms.')}\n`
+      : table(
+          terminal,
+          ['SEVERITY', 'SINCE', 'CONDITION', 'OBJECT', 'WHAT', 'STATE'],
+          present.map((alarm) => [
+            paint(terminal, colours[alarm.severity], alarm.severity),
+            duration(Date.now() - alarm.sinceEpochMs),
+            alarm.condition,
+            printable(alarm.object),
+            printable(alarm.title),
+            state(alarm),
+          ]),
+        ),
+    ...[...new Set(present.map(({ next }) => next))].slice(0, 5).map((next) => `${next}\n`),
+  ]
+  const sections = [parts.join('')]
+  if (withRecent && recent.length > 0) {
+    sections.push(
+      table(
+        terminal,
+        ['OVER SINCE', 'LASTED', 'WHAT'],
+        recent.map((alarm) => [
+          localTime(alarm.clearedEpochMs ?? 0),
+          duration((alarm.clearedEpochMs ?? 0) - alarm.sinceEpochMs),
+          printable(alarm.title),
+        ]),
+      ),
+    )
+  }
+  if (silences.length > 0) {
+    sections.push(
+      table(
+        terminal,
+        ['SILENCE', 'CONDITION', 'OBJECT', 'UNTIL', 'BY', 'COMMENT'],
+        silences.map((silence) => [
+          silence.id.slice(0, 8),
+          silence.condition,
+          silence.object === '' ? 'all' : printable(silence.object),
+          localTime(silence.untilEpochMs),
+          silence.by,
+          printable(silence.comment),
+        ]),
+      ),
+    )
+  }
+  if (destinations.length > 0) {
+    sections.push(
+      table(
+        terminal,
+        ['DESTINATION', 'KIND', 'FROM', 'TO', 'LAST ANSWER'],
+        destinations.map(({ name, kind, minimumSeverity, to, last }) => [
+          name,
+          kind,
+          minimumSeverity,
+          printable(to),
+          last === null ? '-' : paint(terminal, last.ok ? 'green' : 'red', printable(last.text)),
+        ]),
+      ),
+    )
+    sections.push(
+      teller === '' ? 'No node leads: each one tells only that it has no quorum.\n' : `Told by ${teller}.\n`,
+    )
+  } else sections.push('Nobody is told: the configuration has no destinations (alarms).\n')
+  return sections.join('\n')
+}

@@ -1,0 +1,221 @@
+/** `haechi drill …`: faults on purpose in the cluster in service, and what came of them. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { Argument, type Command } from 'commander'
+import { certificateFingerprint } from '../../../../consensus/identity/identity.ts'
+import type { DrillKind, DrillReport, DrillStarted, DrillsView } from '../../../api/contract/types.ts'
+import { drillKinds } from '../../../drills/plan.ts'
+import { verifyReport } from '../../../drills/signature.ts'
+import { readCa, type Connection } from '../../core/connection.ts'
+import { readCredentials } from '../../core/credentials.ts'
+import type { CommandContext, GlobalOptions } from '../../program.ts'
+import { exit, Failure, localTime, paint, printable, progress, table, type Terminal } from '../../core/terminal.ts'
+
+/** The longest that a cluster takes for one, and some. */
+const patienceMs = 180_000
+const askEveryMs = 250
+
+export function addDrillCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const drill = program
+    .command('drill')
+    .description('faults on purpose: how long clients notice them, and that nobody else answers')
+
+  drill
+    .command('list', { isDefault: true })
+    .description('the drills, whether they can be run now, and what came of earlier ones')
+    .action(async (_options: unknown, command: Command) => {
+      const view = await (await context.connect(command)).call<DrillsView>('GET', '/drills')
+      context.print(command, view, () => listText(terminal, view))
+    })
+
+  drill
+    .command('run')
+    .description('run one on the cluster in service, and wait for its report')
+    .addArgument(new Argument('<drill>').choices(drillKinds))
+    .option('-y, --yes', 'do not ask')
+    .option('--html <file>', 'write the report as a page')
+    .action(async (kind: DrillKind, { yes, html }: { yes?: boolean; html?: string }, command: Command) => {
+      const api = await context.connect(command)
+      const offered = (await api.call<DrillsView>('GET', '/drills')).drills.find((one) => one.drill === kind)!
+      if (offered.obstacles.length > 0)
+        throw new Failure(`the drill cannot begin: ${printable(offered.obstacles.join(' '))}`)
+      if (yes !== true) {
+        if (!terminal.interactive)
+          throw new Failure('nobody can be asked here; nothing was done', exit.usage, 'Add --yes.')
+        if (!(await terminal.askConfirm(`${offered.what} ${offered.traffic} Begin?`)))
+          throw new Failure('nothing was done')
+      }
+      const { id } = await api.call<DrillStarted>('POST', '/drills', { body: { drill: kind } })
+      const report = await reportOf(api, id, terminal)
+      if (html !== undefined) await writePage(api, id, html, terminal)
+      context.print(command, report, () => reportText(terminal, report))
+      if (report.problem !== '' || (report.dualHolderMs ?? 0) > 0) throw new Failure('', exit.error)
+    })
+
+  drill
+    .command('report')
+    .description('what came of a drill; --json gives the whole report, signed by the cluster')
+    .argument('[id]', 'of haechi drill list; the newest one when left out')
+    .option('--html <file>', 'write it as a page')
+    .action(async (id: string | undefined, { html }: { html?: string }, command: Command) => {
+      const api = await context.connect(command)
+      const { reports } = await api.call<DrillsView>('GET', '/drills')
+      const found = id === undefined ? reports[0] : reports.find((report) => report.id.startsWith(id))
+      if (found === undefined)
+        throw new Failure(
+          id === undefined ? 'there has been no drill yet' : `there is no report ${id}`,
+          exit.error,
+          'See haechi drill list.',
+        )
+      if (html !== undefined) await writePage(api, found.id, html, terminal)
+      const report = await api.call<DrillReport>('GET', `/drills/${found.id}`)
+      context.print(command, report, () => reportText(terminal, report))
+    })
+
+  drill
+    .command('verify')
+    .description('whether a report is as a cluster signed it; works without a node')
+    .argument('<file>', 'JSON of haechi drill report --json, or of a drill in the lab')
+    .action((file: string, _options: unknown, command: Command) => {
+      let text: string
+      try {
+        text = readFileSync(resolve(terminal.cwd, file), 'utf8')
+      } catch (error) {
+        throw new Failure(`${file} cannot be read: ${(error as Error).message}`, exit.usage)
+      }
+      const found = verifyReport(text)
+      if (!found.ok) throw new Failure(`${file} cannot be trusted: ${found.detail}`)
+      const { fingerprint } = found
+      const known = knownAuthorities(command.optsWithGlobals<GlobalOptions>(), terminal)
+      if (known.length > 0 && !known.includes(fingerprint)) {
+        throw new Failure(`${file} was signed by another cluster, whose CA has the fingerprint ${fingerprint}`)
+      }
+      const whose =
+        known.length > 0
+          ? 'by the cluster that you know'
+          : 'by a cluster that is not known here: compare the fingerprint of its CA'
+      context.print(
+        command,
+        { valid: true, known: known.length > 0, fingerprint },
+        () => `As it was signed, ${whose}.\nSHA-256 ${fingerprint}\n`,
+      )
+    })
+}
+
+/** Fingerprints of the CA that is named, or of the clusters that somebody has signed in to here. */
+function knownAuthorities({ ca, dir }: GlobalOptions, terminal: Terminal): string[] {
+  const file = ca ?? (dir === undefined ? undefined : join(dir, 'ca.pem'))
+  if (file !== undefined) {
+    const text = readCa(file, terminal)
+    try {
+      return [certificateFingerprint(text)]
+    } catch {
+      throw new Failure(`${file} is no certificate (PEM)`, exit.usage)
+    }
+  }
+  return Object.values(readCredentials(terminal.env).servers).flatMap((server) =>
+    server.ca === undefined ? [] : [certificateFingerprint(server.ca)],
+  )
+}
+
+/** The node that is asked may be the one that is struck: it may be silent for a while. */
+async function reportOf(api: Connection, id: string, terminal: Terminal): Promise<DrillReport> {
+  const startedMs = performance.now()
+  const endMs = startedMs + patienceMs
+  let silence = ''
+  while (performance.now() < endMs) {
+    await new Promise((resolve) => setTimeout(resolve, askEveryMs))
+    try {
+      const { reports, running } = await api.call<DrillsView>('GET', '/drills', { timeoutMs: 5000 })
+      const report = reports.find((report) => report.id === id)
+      if (report !== undefined) {
+        progress(terminal, '')
+        return report
+      }
+      progress(terminal, `${Math.round((performance.now() - startedMs) / 1000)} s: ${stageOf(running)}`)
+      silence = running === null ? 'the node that measured it has ended' : ''
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error
+      silence = error.message
+    }
+  }
+  progress(terminal, '')
+  throw new Failure(
+    `there is no report: ${silence === '' ? 'the drill did not end' : silence}`,
+    exit.error,
+    'See haechi status, and haechi audit.',
+  )
+}
+
+function stageOf(running: DrillsView['running']): string {
+  if (running === null) return 'waiting for the report'
+  return running.struckEpochMs === null
+    ? `${running.observer} asks the VIP and waits for a steady second`
+    : `${running.holder} was struck; waiting until all is well again`
+}
+
+async function writePage(api: Connection, id: string, file: string, terminal: Terminal): Promise<void> {
+  writeFileSync(resolve(terminal.cwd, file), await api.call<string>('GET', `/drills/${id}/page`))
+}
+
+const milliseconds = (value: number | null): string => (value === null ? '-' : `${value} ms`)
+
+function listText(terminal: Terminal, { drills, running, reports }: DrillsView): string {
+  const parts = [
+    table(
+      terminal,
+      ['DRILL', 'NOW', 'WHAT IT DOES'],
+      drills.map(({ drill, what, obstacles }) => [
+        drill,
+        obstacles.length === 0 ? paint(terminal, 'green', 'can be run') : paint(terminal, 'yellow', 'cannot be run'),
+        what,
+      ]),
+    ),
+  ]
+  const obstacles = [...new Set(drills.flatMap((one) => one.obstacles))]
+  if (obstacles.length > 0) parts.push(`${obstacles.map((obstacle) => printable(obstacle)).join('\n')}\n`)
+  if (running !== null)
+    parts.push(
+      `${running.drill} on ${running.holder} is running since ${localTime(running.startedEpochMs)}, asked for by ${running.by}.\n`,
+    )
+  if (reports.length > 0) {
+    parts.push(
+      table(
+        terminal,
+        ['REPORT', 'WHEN', 'DRILL', 'STRUCK', '>BLACKOUT', '>TWO HOLDERS', 'BY'],
+        reports.map((report) => [
+          report.id.slice(0, 8),
+          localTime(report.atEpochMs),
+          report.drill,
+          report.holder,
+          report.problem === '' ? milliseconds(report.blackoutMs) : 'not measured',
+          milliseconds(report.dualHolderMs),
+          report.by,
+        ]),
+      ),
+    )
+  }
+  return parts.join('\n')
+}
+
+function reportText(terminal: Terminal, report: DrillReport): string {
+  const head = `${paint(terminal, 'bold', report.drill)} on ${report.holder}, ${localTime(report.atEpochMs)}, measured by ${report.observer}\n`
+  if (report.problem !== '') return `${head}${paint(terminal, 'red', 'Not measured')}: ${printable(report.problem)}\n`
+  const { sessions } = report
+  return (
+    head +
+    table(
+      terminal,
+      ['FIGURE', ''],
+      [
+        ['blackout', milliseconds(report.blackoutMs)],
+        ['two holders', report.dualHolderMs === null ? 'cannot be seen here' : milliseconds(report.dualHolderMs)],
+        ['requests without an answer', `${report.unanswered} of ${report.asked} of the drill's own`],
+        ['requests failed by the nodes', String(report.failed)],
+        ...(report.underWay === null ? [] : [['requests lost at most', String(report.underWay)]]),
+        ['sessions kept', `${sessions.kept} of ${sessions.before}`],
+      ],
+    )
+  )
+}

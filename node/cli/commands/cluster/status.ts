@@ -1,0 +1,307 @@
+/** `haechi status`, `haechi vip`: what the cluster does. */
+import type { Command } from 'commander'
+import type { ClusterOverview, NodeView, VipView } from '../../../api/contract/types.ts'
+import { drainText } from '../../../failover/draining.ts'
+import type { CommandContext } from '../../program.ts'
+import { anchorLines } from './quorum.ts'
+import {
+  bytes,
+  type Colour,
+  duration,
+  exit,
+  Failure,
+  paint,
+  printable,
+  rate,
+  table,
+  type Terminal,
+} from '../../core/terminal.ts'
+
+export function addStatusCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+
+  program
+    .command('status')
+    .description('nodes, VIPs, listeners and pools of the cluster')
+    .action(async (_options: unknown, command: Command) => {
+      const overview = await (await context.connect(command)).call<ClusterOverview>('GET', '/status')
+      context.print(command, overview, () => statusText(terminal, overview))
+    })
+
+  const vip = program.command('vip').description('virtual IP addresses')
+  vip
+    .command('list', { isDefault: true })
+    .description('VIPs and who holds them')
+    .action((_options: unknown, command: Command) => listVips(command, context))
+  vip
+    .command('hand-over')
+    .description('planned switchover: another node takes the VIPs')
+    .option('--to <node>', 'the node that takes them (default: the best other one)', '')
+    .option('--group <name>', 'only the VIPs of this group', '')
+    .action(async ({ to, group }: { to: string; group: string }, command: Command) => {
+      const api = await context.connect(command)
+      const before = await api.call<ClusterOverview>('GET', '/status')
+      const started = performance.now()
+      await api.change('POST', '/hand-over', {
+        body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }) },
+      })
+      const isDone = before.vips.some((item) => item.group !== undefined)
+        ? groupsMoved(before, group)
+        : allMoved(before)
+      const after = await settled(isDone, () => api.call<ClusterOverview>('GET', '/status'))
+      const elapsedMs = Math.round(performance.now() - started)
+      context.print(command, { leader: after.leader, vips: after.vips, elapsedMs }, () => {
+        const holders = after.vips
+          .map((item) => `${item.name}: ${item.holders?.join(' and ') ?? (item.holder || 'nobody')}`)
+          .join(', ')
+        return `Handed over in ${elapsedMs} ms. ${after.leader} leads; ${holders || 'there are no VIPs'}.\n${drainLines(after.vips)}`
+      })
+    })
+}
+
+/** A whole number from 1 to 200, as the API takes it. */
+export function parseCount(text: string): number {
+  const count = Number(text)
+  if (!Number.isInteger(count) || count < 1 || count > 200)
+    throw new Failure(`${text} is not a number from 1 to 200`, exit.usage)
+  return count
+}
+
+async function listVips(command: Command, context: CommandContext): Promise<void> {
+  const { vips } = await (await context.connect(command)).call<ClusterOverview>('GET', '/status')
+  context.print(command, vips, () =>
+    vips.length === 0 ? 'There are no VIPs.\n' : vipTable(context.terminal, vips, Date.now()) + drainLines(vips),
+  )
+}
+
+/** One line for each node that still serves connections of a VIP that it has handed over. */
+function drainLines(vips: readonly VipView[]): string {
+  const lines = vips.flatMap(({ name, draining = [] }) =>
+    draining.map((drain) => `${printable(name)}: ${printable(drain.node)} is ${drainText(drain)}.\n`),
+  )
+  return lines.join('')
+}
+
+/** Another node leads and every VIP that had a holder has another one. */
+function allMoved(before: ClusterOverview): (now: ClusterOverview) => boolean {
+  return (now) =>
+    now.leader !== '' &&
+    now.leader !== before.leader &&
+    before.vips.every((old) => {
+      const vip = now.vips.find((candidate) => candidate.name === old.name)
+      return (
+        vip === undefined ||
+        old.holders !== undefined ||
+        old.holder === '' ||
+        (vip.holder !== '' && vip.holder !== old.holder)
+      )
+    })
+}
+
+/** One node holds all VIPs of the group, or all there are; of a group another one than before. */
+function groupsMoved(before: ClusterOverview, group: string): (now: ClusterOverview) => boolean {
+  const holders = ({ vips }: ClusterOverview) =>
+    new Set(
+      vips
+        .filter((vip) => vip.holders === undefined && (group === '' || vip.group === group))
+        .map(({ holder }) => holder),
+    )
+  return (now) => {
+    const [holder = '', ...others] = holders(now)
+    return holder !== '' && others.length === 0 && (group === '' || !holders(before).has(holder))
+  }
+}
+
+/** Waits up to 3 s. */
+async function settled(
+  isDone: (now: ClusterOverview) => boolean,
+  read: () => Promise<ClusterOverview>,
+): Promise<ClusterOverview> {
+  const deadline = performance.now() + 3000
+  for (;;) {
+    const now = await read()
+    if (isDone(now) || performance.now() > deadline) return now
+    await new Promise((resolve) => setTimeout(resolve, 20))
+  }
+}
+
+function statusText(terminal: Terminal, overview: ClusterOverview): string {
+  const { traffic } = overview
+  const newest = traffic.at(-1)
+  const quorum = overview.quorum
+    ? paint(terminal, 'green', 'quorum')
+    : overview.dynamicQuorum?.state === 'alone'
+      ? paint(terminal, 'red', 'NO MAJORITY: changes are refused')
+      : paint(terminal, 'red', 'NO QUORUM: changes are refused, and what is shown may be old')
+  const lines = [
+    `${paint(terminal, 'bold', 'Cluster')} ${overview.clusterId.slice(0, 8)}  revision ${overview.revision}  leader ${overview.leader || 'none'}  term ${overview.term}  ${quorum}`,
+  ]
+  if (overview.timing !== undefined) {
+    const { profile, heartbeatMs, leaseMs, minElectionMs, maxElectionMs } = overview.timing
+    lines.push(
+      `Timing ${profile}: heartbeat ${heartbeatMs} ms, lease ${leaseMs} ms, election after ${minElectionMs} to ${maxElectionMs} ms of silence`,
+    )
+  }
+  if (overview.dynamicQuorum !== undefined) lines.push(...anchorLines(terminal, overview.dynamicQuorum))
+  const { state, obstacle } = overview.pair ?? { state: 'together', obstacle: '' }
+  if (state === 'alone') {
+    lines.push(
+      paint(
+        terminal,
+        'red',
+        `${overview.self} STANDS ALONE: it answers for the VIPs without a majority. If the other node still runs, cut off, both may answer. The configuration is frozen until it is back, or removed for good (haechi node remove)`,
+      ),
+    )
+  } else if (obstacle !== '')
+    lines.push(
+      paint(terminal, 'red', `The other node is silent, and ${overview.self} does not take the VIPs: ${obstacle}`),
+    )
+  if (newest !== undefined) {
+    lines.push(
+      `${rate(newest.requestsPerSecond)} requests/s, ${rate(newest.errorsPerSecond)} errors/s, ${bytes(newest.bytesInPerSecond)}/s in, ` +
+        `${bytes(newest.bytesOutPerSecond)}/s out, ${newest.connections} connections`,
+    )
+  }
+  let text = `${lines.join('\n')}\n\n${nodeTable(terminal, overview)}`
+  if (overview.vips.length > 0)
+    text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}${drainLines(overview.vips)}`
+  if (overview.listeners.length > 0) {
+    text += `\n${table(
+      terminal,
+      ['LISTENER', 'ADDRESS', 'PROTOCOL', '>CONNECTIONS', '>REQUESTS/S', '>ERRORS/S', 'STATE'],
+      overview.listeners.map((listener) => [
+        listener.name,
+        hostPort(listener.address, listener.port) + (listener.portEnd === undefined ? '' : `-${listener.portEnd}`),
+        listener.protocol,
+        String(listener.connections),
+        rate(listener.requestsPerSecond),
+        rate(listener.errorsPerSecond),
+        listener.problems.length === 0
+          ? paint(terminal, 'green', 'ok')
+          : paint(terminal, 'red', printable(listener.problems.join('; '))),
+      ]),
+    )}`
+  }
+  const members = overview.pools.flatMap((pool) =>
+    pool.members.map((member) => [
+      pool.name,
+      member.name,
+      hostPort(member.address, member.port),
+      paint(
+        terminal,
+        healthColours[member.health] ?? 'dim',
+        member.health + (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
+      ),
+      String(member.active),
+      rate(member.requestsPerSecond),
+      rate(member.errorsPerSecond),
+      printable(member.lastProbe),
+    ]),
+  )
+  if (members.length > 0) {
+    text += `\n${table(terminal, ['POOL', 'MEMBER', 'ADDRESS', 'HEALTH', '>ACTIVE', '>REQUESTS/S', '>ERRORS/S', 'LAST PROBE'], members)}`
+  }
+  const names = overview.pools.flatMap((pool) =>
+    (pool.discovery ?? []).map(({ member, name, members: count, state: lookup, error }) => [
+      pool.name,
+      member,
+      name,
+      String(count),
+      lookup === 'failing' ? paint(terminal, 'red', `failing: ${printable(error)}`) : lookup,
+    ]),
+  )
+  if (names.length > 0) text += `\n${table(terminal, ['POOL', 'MEMBER', 'DNS NAME', '>MEMBERS', 'STATE'], names)}`
+  for (const { name, circuit } of overview.pools) {
+    if (circuit === 'open')
+      text += `\n${paint(terminal, 'red', `The circuit of pool ${name} is open: its requests get 503.`)}\n`
+    else if (circuit === 'half-open')
+      text += `\n${paint(terminal, 'yellow', `The circuit of pool ${name} is half-open: a few requests try whether it works again.`)}\n`
+  }
+  return text
+}
+
+const healthColours: Readonly<Record<string, Colour>> = {
+  up: 'green',
+  down: 'red',
+  ejected: 'red',
+  draining: 'yellow',
+  checking: 'yellow',
+}
+
+function hostPort(address: string, port: number): string {
+  if (port === 0) return address
+  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
+}
+
+/** Also used by `haechi node list`. */
+export function nodeTable(
+  terminal: Terminal,
+  overview: { readonly nodes: readonly NodeView[]; readonly atEpochMs: number; readonly revision: number },
+): string {
+  return table(
+    terminal,
+    ['NODE', 'ROLE', 'ADDRESS', 'API', 'STATE', 'REVISION', 'UP', 'PID'],
+    overview.nodes.map((node) => {
+      const { report } = node
+      return [
+        node.self ? `${node.id} *` : node.id,
+        `${node.voter ? node.role : `${node.role}, joining`}${node.leader ? ', leader' : ''}`,
+        node.address,
+        node.apiAddress || '-',
+        nodeState(terminal, node),
+        report === null ? '-' : String(report.revisionInForce),
+        report === null ? '-' : duration(overview.atEpochMs - report.startedEpochMs),
+        report?.heartPid === undefined ? '-' : String(report.heartPid),
+      ]
+    }),
+  )
+}
+
+function nodeState(terminal: Terminal, node: NodeView): string {
+  if (!node.reachable) {
+    const ago = node.lastHeardAgoMs === null ? '' : ` for ${duration(node.lastHeardAgoMs)}`
+    return paint(terminal, 'red', `unreachable${ago}`)
+  }
+  if (node.storage !== undefined) {
+    const state = node.storage.state === 'stalled' ? 'stalled' : 'full or failing'
+    return paint(terminal, 'red', `storage ${state} for ${duration(node.storage.forMs)}`)
+  }
+  if (node.report !== null && node.report.degraded !== '')
+    return paint(terminal, 'yellow', printable(`degraded: ${node.report.degraded}`))
+  const troubles = node.report?.troubles ?? []
+  const worst =
+    troubles.find(({ severity }) => severity === 'critical') ?? troubles.find(({ severity }) => severity === 'warning')
+  if (worst !== undefined)
+    return paint(
+      terminal,
+      worst.severity === 'critical' ? 'red' : 'yellow',
+      printable(`${worst.condition}: ${worst.detail}`),
+    )
+  const dead = (node.paths ?? []).filter(({ up }) => !up)
+  if (dead.length > 0)
+    return paint(
+      terminal,
+      'yellow',
+      `no heartbeats over ${dead.map(({ name, lastHeardAgoMs }) => `${name} for ${duration(lastHeardAgoMs)}`).join(', ')}`,
+    )
+  return paint(terminal, 'green', 'ok')
+}
+
+function vipTable(terminal: Terminal, vips: readonly VipView[], nowEpochMs: number): string {
+  const grouped = vips.some(({ group }) => group !== undefined)
+  return table(
+    terminal,
+    ['VIP', 'ADDRESS', 'MODE', ...(grouped ? ['GROUP'] : []), 'HOLDER', 'SINCE', 'ERROR'],
+    vips.map((vip) => [
+      vip.name,
+      vip.address,
+      vip.mode,
+      ...(grouped ? [vip.group ?? '-'] : []),
+      vip.holder === ''
+        ? paint(terminal, 'red', 'nobody')
+        : paint(terminal, 'green', (vip.holders ?? [vip.holder]).join(', ')),
+      vip.holder === '' ? '-' : duration(nowEpochMs - vip.sinceEpochMs),
+      paint(terminal, 'red', printable(vip.error)),
+    ]),
+  )
+}

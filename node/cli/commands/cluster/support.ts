@@ -1,0 +1,51 @@
+/** `haechi support-bundle`: what somebody who helps needs to see, without secrets. */
+import { closeSync, openSync, renameSync, rmSync, writeSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import type { Command } from 'commander'
+import type { CommandContext } from '../../program.ts'
+import { bytes, exit, Failure } from '../../core/terminal.ts'
+
+export function addSupportCommand(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  program
+    .command('support-bundle')
+    .description('state, configuration, logs and machine of one node as a tar.gz, without keys, passwords and tokens')
+    .argument('[directory]', 'where it is put', '.')
+    .action(async (directory: string, _options: unknown, command: Command) => {
+      const api = await context.connect(command)
+      const part = join(resolve(terminal.cwd, directory), `haechi-support-${process.pid}.part`)
+      let file: number
+      try {
+        file = openSync(part, 'wx', 0o600)
+      } catch (error) {
+        throw new Failure(`${directory} cannot be written to: ${(error as Error).message}`, exit.usage)
+      }
+      let length = 0
+      let shownMs = performance.now()
+      try {
+        const { headers } = await api.answer('GET', '/support-bundle', {
+          receive: (piece) => {
+            writeSync(file, piece)
+            length += piece.length
+            if (!terminal.interactive || performance.now() - shownMs < 200) return
+            shownMs = performance.now()
+            terminal.err(`\r${bytes(length)} `)
+          },
+        })
+        const name = /filename="([\w.-]+)"/.exec(headers['content-disposition'] ?? '')?.[1]
+        if (name === undefined) throw new Failure('the node did not answer with a support bundle')
+        const path = join(resolve(terminal.cwd, directory), name)
+        renameSync(part, path)
+        if (terminal.interactive) terminal.err('\r')
+        context.print(
+          command,
+          { file: path, bytes: length },
+          () =>
+            `${path} (${bytes(length)}). Look into it before you send it: addresses, host names and paths of requests are in it.\n`,
+        )
+      } finally {
+        closeSync(file)
+        rmSync(part, { force: true })
+      }
+    })
+}

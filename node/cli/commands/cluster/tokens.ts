@@ -1,0 +1,128 @@
+/** `haechi token …`: what programs sign in with. */
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import type { ApiTokenMade, ApiTokensView, ApiTokenView, UserRole } from '../../../api/contract/types.ts'
+import type { CommandContext } from '../../program.ts'
+import { duration, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
+
+interface CreateOptions {
+  readonly user?: string
+  readonly role?: UserRole
+  readonly readOnly?: boolean
+  readonly topic?: readonly string[]
+  readonly days?: number
+  /** false: it does not expire. */
+  readonly expiry: boolean
+}
+
+export function addTokenCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const token = program.command('token').description('API tokens: what programs sign in with')
+
+  token
+    .command('list')
+    .description('your tokens; for administrators those of everybody')
+    .action(async (_options: unknown, command: Command) => {
+      const view = await (await context.connect(command)).call<ApiTokensView>('GET', '/tokens')
+      context.print(command, view, ({ tokens }) =>
+        tokens.length === 0 ? 'There are no tokens. Make one: haechi token create NAME\n' : listText(terminal, tokens),
+      )
+    })
+
+  token
+    .command('create')
+    .description('make a token; it is shown once')
+    .argument('<name>', 'what it is for, such as ci or prometheus')
+    .option('--user <name>', 'whose it is (administrators; default: yours)')
+    .addOption(
+      new Option('--role <role>', "what it may do, at most what its user may (default: the user's role)").choices([
+        'viewer',
+        'operator',
+        'administrator',
+      ]),
+    )
+    .option('--read-only', 'it changes nothing, whatever its role')
+    .option('--topic <topic...>', 'only for these parts of the API, such as metrics or configuration')
+    .addOption(new Option('--days <count>', 'until it expires, at most 365 (default: 90)').argParser(parseDays))
+    .option('--no-expiry', 'it does not expire (administrators)')
+    .action(async (name: string, options: CreateOptions, command: Command) => {
+      if (!options.expiry && options.days !== undefined)
+        throw new Failure('--days and --no-expiry exclude each other', exit.usage)
+      const { user, role, readOnly, topic, days } = options
+      const body = {
+        name,
+        ...(user === undefined ? {} : { user }),
+        ...(role === undefined ? {} : { role }),
+        ...(readOnly === true ? { readOnly } : {}),
+        ...(topic === undefined ? {} : { topics: topic }),
+        ...(options.expiry ? (days === undefined ? {} : { days }) : { days: null }),
+      }
+      const made = await (await context.connect(command)).call<ApiTokenMade>('POST', '/tokens', { body })
+      context.print(command, made, () =>
+        [
+          made.token,
+          '',
+          `This is the token ${made.owner}/${made.name} (${scopeText(made)}), good ${made.expiresEpochMs === null ? 'until it is revoked' : `until ${localTime(made.expiresEpochMs)}`}.`,
+          'It is not shown again. Use it as HAECHI_TOKEN with haechi --server, or as "Authorization: Bearer" with the API.',
+          '',
+        ].join('\n'),
+      )
+    })
+
+  token
+    .command('revoke')
+    .description('end a token, on all nodes at once')
+    .argument('<token>', 'its name, user/name, or id (the second part of the token itself)')
+    .action(async (given: string, _options: unknown, command: Command) => {
+      const api = await context.connect(command)
+      const { tokens } = await api.call<ApiTokensView>('GET', '/tokens')
+      // The whole token may have been pasted from where it was found.
+      const id = /^haechi_([0-9a-f]{12})_/.exec(given)?.[1] ?? given
+      const found = tokens.filter(
+        (known) => known.id === id || known.name === given || `${known.owner}/${known.name}` === given,
+      )
+      if (found.length === 0) throw new Failure(`there is no token ${id}`, exit.error, 'See haechi token list.')
+      if (found.length > 1)
+        throw new Failure(
+          `several users have a token ${given}: ${found.map(({ owner }) => owner).join(', ')}`,
+          exit.error,
+          `Say whose: haechi token revoke ${found[0]!.owner}/${given}`,
+        )
+      const [one] = found as [ApiTokenView]
+      await api.call('DELETE', `/tokens/${one.id}`)
+      context.print(
+        command,
+        { revoked: `${one.owner}/${one.name}` },
+        () => `The token ${one.owner}/${one.name} is revoked.\n`,
+      )
+    })
+}
+
+function parseDays(text: string): number {
+  const days = /^\d{1,3}$/.test(text) ? Number(text) : 0
+  if (days < 1 || days > 365) throw new InvalidArgumentError('It is a number from 1 to 365.')
+  return days
+}
+
+function scopeText({ role, readOnly, topics }: ApiTokenView): string {
+  return [role, ...(readOnly ? ['reads only'] : []), ...(topics.length === 0 ? [] : [topics.join(', ')])].join('; ')
+}
+
+function listText(terminal: Terminal, tokens: readonly ApiTokenView[]): string {
+  const now = Date.now()
+  const expiry = ({ expiresEpochMs }: ApiTokenView): string => {
+    if (expiresEpochMs === null) return 'never'
+    return expiresEpochMs <= now ? paint(terminal, 'red', 'expired') : `in ${duration(expiresEpochMs - now)}`
+  }
+  return table(
+    terminal,
+    ['USER', 'TOKEN', 'MAY', 'EXPIRES', 'LAST USED', 'ID'],
+    tokens.map((one) => [
+      one.owner,
+      printable(one.name),
+      scopeText(one),
+      expiry(one),
+      one.lastUsedEpochMs === null ? 'not yet' : `${duration(now - one.lastUsedEpochMs)} ago`,
+      one.id,
+    ]),
+  )
+}

@@ -1,0 +1,201 @@
+/** `haechi update`: a new release for all appliances of the cluster. */
+import { createReadStream, statSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { Transform } from 'node:stream'
+import type { Command } from 'commander'
+import type { UpdateBundle, UpdateMachine, UpdatesView } from '../../../api/contract/types.ts'
+import type { Connection } from '../../core/connection.ts'
+import type { CommandContext } from '../../program.ts'
+import { bytes, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
+
+const lookEveryMs = 2000
+/** The node that is asked restarts, too: for so long it may be silent. */
+const silenceMs = 20 * 60_000
+
+export function addUpdateCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const update = program.command('update').description('new releases for the appliances of the cluster')
+
+  update
+    .command('status', { isDefault: true })
+    .description('release of each machine, and how far the update is')
+    .action(async (_options: unknown, command: Command) => {
+      const view = await (await context.connect(command)).call<UpdatesView>('GET', '/updates')
+      context.print(command, view, () => statusText(terminal, view))
+    })
+
+  update
+    .command('upload')
+    .description('send a signed release to one appliance, from which the others fetch it; installs nothing')
+    .argument('<file>', 'the release, a .raucb file')
+    .action(async (file: string, _options: unknown, command: Command) => {
+      const bundle = await upload(await context.connect(command), file, terminal)
+      context.print(
+        command,
+        bundle,
+        () => `Release ${bundle.version} is there, and its signature is right. Begin with: haechi update start\n`,
+      )
+    })
+
+  update
+    .command('start')
+    .description('install the release that was uploaded on all appliances, one after the other')
+    .option('--allow-downgrade', 'also a release that is older than what runs')
+    .option('--allow-interruption', 'also where clients are without the VIPs while a machine restarts')
+    .option('--without <node...>', 'leave these out, such as members that are no appliances')
+    .option('--wait', 'until it has ended; ends with 1 when a machine went back to its old release')
+    .option('-y, --yes', 'do not ask')
+    .action(
+      async (
+        options: {
+          allowDowngrade?: boolean
+          allowInterruption?: boolean
+          without?: string[]
+          wait?: boolean
+          yes?: boolean
+        },
+        command: Command,
+      ) => {
+        const api = await context.connect(command)
+        const { bundle, obstacle } = await api.call<UpdatesView>('GET', '/updates')
+        if (bundle === null)
+          throw new Failure(
+            obstacle === ''
+              ? 'no release was uploaded to this node'
+              : `nothing can be updated from here: ${printable(obstacle)}`,
+            exit.error,
+            obstacle === ''
+              ? 'Send one: haechi update upload FILE'
+              : 'Ask a node that runs on an appliance, with --server.',
+          )
+        if (options.yes !== true) {
+          if (!terminal.interactive)
+            throw new Failure('nobody can be asked here; nothing was begun', exit.usage, 'Add --yes.')
+          if (
+            !(await terminal.askConfirm(
+              `Install release ${bundle.version} on all appliances${options.without === undefined ? '' : ` but ${options.without.join(' and ')}`}, one after the other?`,
+            ))
+          )
+            throw new Failure('nothing was begun')
+        }
+        const body = {
+          sha256: bundle.sha256,
+          allowDowngrade: options.allowDowngrade === true,
+          allowInterruption: options.allowInterruption === true,
+          ...(options.without === undefined ? {} : { without: options.without }),
+        }
+        let view = await api.call<UpdatesView>('POST', '/updates', { body })
+        if (options.wait === true) view = await ended(api, view, terminal)
+        context.print(command, view, () => statusText(terminal, view))
+        if (options.wait === true && view.job?.state !== 'done')
+          throw new Failure(`the update has not reached all machines: ${printable(view.job?.reason ?? '')}`)
+      },
+    )
+
+  update
+    .command('cancel')
+    .description('let no further machine begin')
+    .action(async (_options: unknown, command: Command) => {
+      const view = await (await context.connect(command)).call<UpdatesView>('POST', '/updates/cancel')
+      context.print(command, view, () => statusText(terminal, view))
+    })
+}
+
+async function upload(api: Connection, file: string, terminal: Terminal): Promise<UpdateBundle> {
+  const path = resolve(terminal.cwd, file)
+  const found = statSync(path, { throwIfNoEntry: false })
+  if (found?.isFile() !== true) throw new Failure(`there is no file ${file}`, exit.usage)
+  let sent = 0
+  let shownMs = 0
+  const counted = new Transform({
+    transform(piece: Buffer, _encoding, done) {
+      sent += piece.length
+      if (terminal.interactive && performance.now() - shownMs > 200) {
+        shownMs = performance.now()
+        terminal.err(`\r${Math.floor((sent / found.size) * 100)} % of ${bytes(found.size)} `)
+      }
+      done(null, piece)
+    },
+  })
+  const source = createReadStream(path)
+  source.once('error', (error) => counted.destroy(error))
+  try {
+    return await api.call<UpdateBundle>('PUT', '/updates/bundle', {
+      stream: { from: source.pipe(counted), bytes: found.size },
+      timeoutMs: 120_000,
+    })
+  } finally {
+    source.destroy()
+    if (terminal.interactive) terminal.err('\r')
+  }
+}
+
+async function ended(api: Connection, first: UpdatesView, terminal: Terminal): Promise<UpdatesView> {
+  let view = first
+  let told = ''
+  let heardMs = performance.now()
+  while (view.job?.state === 'running') {
+    for (const line of view.job.machines
+      .filter(({ step }) => step !== 'waiting' && step !== 'ready')
+      .map((machine) => `${machine.id}: ${stepText(machine)}`)) {
+      if (!told.includes(`${line}\n`)) terminal.err(`${line}\n`)
+      told += `${line}\n`
+    }
+    await new Promise((resolvePromise) => setTimeout(resolvePromise, lookEveryMs))
+    try {
+      view = await api.call<UpdatesView>('GET', '/updates', { timeoutMs: 10_000 })
+      heardMs = performance.now()
+    } catch (error) {
+      if (!(error instanceof Failure) || performance.now() - heardMs > silenceMs) throw error
+    }
+  }
+  return view
+}
+
+const stepText = ({ step, percent, text }: UpdateMachine): string =>
+  `${step}${step === 'installing' ? ` ${percent} %` : ''}${text === '' ? '' : `, ${printable(text)}`}`
+
+function statusText(terminal: Terminal, { job, machines, bundle, obstacle }: UpdatesView): string {
+  const rows = machines.map(({ id, role, appliance, reachable }) => {
+    const own = job?.machines.find((machine) => machine.id === id)
+    const state = own === undefined ? (appliance === null ? 'no appliance, or silent so far' : '-') : stepText(own)
+    const colour =
+      own?.step === 'done' ? 'green' : own?.step === 'failed' || own?.step === 'rolled-back' ? 'red' : undefined
+    const shown = `${reachable ? '' : 'not reachable; '}${state}`
+    return [
+      id,
+      role,
+      printable(appliance?.version ?? '') || '-',
+      appliance?.slot || '-',
+      printable(appliance?.otherVersion ?? '') || '-',
+      colour === undefined ? shown : paint(terminal, colour, shown),
+    ]
+  })
+  const lines = [summary(terminal, job)]
+  if (job?.state !== 'running')
+    lines.push(
+      obstacle !== ''
+        ? `Nothing can be uploaded to this node: ${printable(obstacle)}.`
+        : bundle === null
+          ? 'No release was uploaded.'
+          : `Release ${printable(bundle.version)} was uploaded (${bytes(bundle.bytes)}, SHA-256 ${bundle.sha256}).`,
+    )
+  const failures = machines.flatMap(({ id, appliance }) =>
+    appliance === null || appliance.failure === '' ? [] : [`${id} went back: ${printable(appliance.failure)}`],
+  )
+  return `${[...lines, ...failures].join('\n')}\n\n${table(terminal, ['MACHINE', 'ROLE', 'RELEASE', 'SLOT', 'OTHER SLOT', 'UPDATE'], rows)}`
+}
+
+function summary(terminal: Terminal, job: UpdatesView['job']): string {
+  if (job === null) return 'There was no update yet.'
+  const what = `Update to ${printable(job.version)}, begun by ${printable(job.actor.name)} at ${localTime(job.atEpochMs)}`
+  switch (job.state) {
+    case 'running':
+      return `${what}: ${paint(terminal, 'yellow', 'under way')}`
+    case 'done':
+      return `${what}: ${paint(terminal, 'green', 'done')}`
+    case 'stopped':
+    case 'cancelled':
+      return `${what}: ${paint(terminal, 'red', job.state)}, ${printable(job.reason)}`
+  }
+}

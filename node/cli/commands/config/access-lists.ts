@@ -1,0 +1,91 @@
+/** `haechi access-list …`: lists of client addresses from files with a prefix a line, as block lists come. */
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import type { Command } from 'commander'
+import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
+import { readAccessList } from './access-list-file.ts'
+import { inputBytes, problemLines, textOf } from '../../core/config-files.ts'
+import type { CommandContext } from '../../program.ts'
+import { exit, Failure, table } from '../../core/terminal.ts'
+
+export function addAccessListCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const list = program.command('access-list').description('lists of client addresses that listeners allow or deny')
+
+  list
+    .command('list')
+    .description('all lists, and who uses them')
+    .action(async (_options: unknown, command: Command) => {
+      const { document } = await (await context.connect(command)).call<ConfigView>('GET', '/config')
+      const lists = (document.accessLists ?? []).map(({ name, prefixes }) => ({
+        name,
+        prefixes: prefixes.length,
+        allowedOn: document.listeners.filter(({ allow }) => allow?.includes(name)).map((listener) => listener.name),
+        deniedOn: document.listeners.filter(({ deny }) => deny?.includes(name)).map((listener) => listener.name),
+      }))
+      context.print(command, lists, () =>
+        lists.length === 0
+          ? 'There are no access lists. Add one with haechi access-list put NAME FILE.\n'
+          : table(
+              terminal,
+              ['NAME', '>PREFIXES', 'ALLOWED ON', 'DENIED ON'],
+              lists.map((one) => [
+                one.name,
+                String(one.prefixes),
+                one.allowedOn.join(', ') || '-',
+                one.deniedOn.join(', ') || '-',
+              ]),
+            ),
+      )
+    })
+
+  list
+    .command('put')
+    .description('add a list, or replace all of its addresses')
+    .argument('<name>')
+    .argument('<file>', 'addresses, prefixes, ranges or netmasks; # starts a comment; - for standard input')
+    .option('-m, --comment <text>', 'why; kept with the revision', '')
+    .action(async (name: string, file: string, { comment }: { comment: string }, command: Command) => {
+      let bytes: Uint8Array
+      try {
+        bytes = file === '-' ? await inputBytes(terminal) : readFileSync(resolve(terminal.cwd, file))
+      } catch (error) {
+        throw new Failure(`${file} cannot be read: ${(error as Error).message}`)
+      }
+      const { prefixes, problems } = readAccessList(textOf(file, bytes))
+      if (problems.length > 0) {
+        throw new Failure(`${problemLines(problems.map((problem) => ({ ...problem, file })))}\nNothing was changed.`)
+      }
+      if (prefixes.length === 0)
+        throw new Failure(
+          `${file} has no address; nothing was changed`,
+          exit.error,
+          'An empty list in `allow` would shut everybody out. To take a list away: haechi access-list remove.',
+        )
+      const api = await context.connect(command)
+      const { revision } = await api.call<ConfigView>('GET', '/config')
+      const result = await api.change<ApplyResult>(
+        'PUT',
+        `/access-lists/${encodeURIComponent(name)}?comment=${encodeURIComponent(comment)}`,
+        { body: { prefixes }, headers: { 'if-match': `"${revision}"` } },
+      )
+      context.print(command, result, () =>
+        result.changed
+          ? `${name} has ${prefixes.length} prefixes (revision ${result.revision}).\n`
+          : `Nothing to change: ${name} is the same.\n`,
+      )
+    })
+
+  list
+    .command('remove')
+    .description('remove a list; refused while a listener names it')
+    .argument('<name>')
+    .action(async (name: string, _options: unknown, command: Command) => {
+      const api = await context.connect(command)
+      const { revision } = await api.call<ConfigView>('GET', '/config')
+      const result = await api.change<ApplyResult>('DELETE', `/access-lists/${encodeURIComponent(name)}`, {
+        headers: { 'if-match': `"${revision}"` },
+      })
+      context.print(command, result, () => `${name} is removed (revision ${result.revision}).\n`)
+    })
+}

@@ -1,0 +1,231 @@
+/** `haechi backup` and `haechi restore`: the whole cluster as one encrypted file, and back. */
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { type Command, InvalidArgumentError } from 'commander'
+import type { Change, RestoreView } from '../../../api/contract/types.ts'
+import { changeLines } from './config.ts'
+import type { CommandContext, GlobalOptions } from '../../program.ts'
+import { bytes, exit, Failure, localTime, printable, type Terminal } from '../../core/terminal.ts'
+
+interface PassphraseOptions {
+  readonly passphraseFile?: string
+  readonly passphraseStdin?: boolean
+}
+interface BackupOptions extends PassphraseOptions {
+  readonly keep?: number
+}
+interface RestoreOptions extends PassphraseOptions {
+  readonly dryRun?: boolean
+  readonly yes?: boolean
+  readonly replaceCertificates?: boolean
+  readonly users: boolean
+  readonly comment: string
+}
+
+const leastPassphrase = 12
+
+export function addBackupCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+
+  program
+    .command('backup')
+    .description('save configuration, certificates with their keys, and users as one encrypted file')
+    .argument('[path]', 'file, or directory for a file named after cluster and time', '.')
+    .option('--passphrase-file <file>', 'read the passphrase from the first line of a file')
+    .option('--passphrase-stdin', 'read the passphrase from standard input')
+    .option(
+      '--keep <count>',
+      'afterwards remove the oldest backups of this cluster in the directory, but for so many',
+      parseKeep,
+    )
+    .addHelpText(
+      'after',
+      '\nEvery night, by cron:  15 2 * * *  haechi --dir /var/lib/haechi backup /srv/backup --keep 14 --passphrase-file /root/backup.passphrase',
+    )
+    .action(async (path: string, options: BackupOptions, command: Command) => {
+      const target = resolve(terminal.cwd, path)
+      const isDirectory = statSync(target, { throwIfNoEntry: false })?.isDirectory() === true
+      if (!isDirectory && existsSync(target))
+        throw new Failure(`${path} is there already`, exit.usage, 'Name another file, or a directory.')
+      if (!isDirectory && !existsSync(dirname(target)))
+        throw new Failure(`there is no directory ${dirname(target)}`, exit.usage)
+      if (options.keep !== undefined && !isDirectory) throw new Failure('--keep needs a directory', exit.usage)
+      const api = await context.connect(command)
+      const passphrase = await newPassphrase(options, terminal)
+      const pieces: Buffer[] = []
+      const { headers } = await api.answer('POST', '/backup', {
+        body: { passphrase },
+        receive: (piece) => pieces.push(piece),
+      })
+      const data = Buffer.concat(pieces)
+      const given = /filename="([\w.-]+)"/.exec(headers['content-disposition'] ?? '')?.[1]
+      if (given === undefined) throw new Failure('the node did not answer with a backup')
+      const file = isDirectory ? join(target, given) : target
+      store(file, data)
+      const removed = options.keep === undefined ? [] : removeOldest(target, given, options.keep)
+      const leftOut = String(headers['x-haechi-left-out'] ?? '')
+      context.print(
+        command,
+        { file, bytes: data.length, removed, leftOut },
+        () => `${file} (${bytes(data.length)}). Only who knows the passphrase can read it.\n`,
+      )
+      if (leftOut !== '')
+        terminal.err(`note: this could not be read by the node and is not in it: ${printable(leftOut)}\n`)
+    })
+
+  program
+    .command('restore')
+    .description('bring back what a backup has, after showing what changes; into this cluster or a new one')
+    .argument('<file>', 'made by haechi backup')
+    .option('--passphrase-file <file>', 'read the passphrase from the first line of a file')
+    .option('--passphrase-stdin', 'read the passphrase from standard input')
+    .option(
+      '--replace-certificates',
+      'also replace certificates that are there already (default: they stay, since they may have been renewed)',
+    )
+    .option('--no-users', 'add no users')
+    .option('-m, --comment <text>', 'why; kept with the revision', '')
+    .option('--dry-run', 'show what would change, and change nothing')
+    .option('-y, --yes', 'do not ask')
+    .action((file: string, options: RestoreOptions, command: Command) => restore(file, options, command, context))
+}
+
+async function restore(
+  file: string,
+  options: RestoreOptions,
+  command: Command,
+  { terminal, connect, print }: CommandContext,
+): Promise<void> {
+  let data: Buffer
+  try {
+    data = readFileSync(resolve(terminal.cwd, file))
+  } catch (error) {
+    throw new Failure(`${file} cannot be read: ${(error as Error).message}`)
+  }
+  const api = await connect(command)
+  const passphrase = (await givenPassphrase(options, terminal)) ?? (await asked(terminal, 'Passphrase'))
+  const body = {
+    backup: data.toString('base64'),
+    passphrase,
+    users: options.users,
+    replaceCertificates: options.replaceCertificates === true,
+    comment: options.comment,
+  }
+  const plan = await api.call<RestoreView>('POST', '/restore?dryRun=true', { body })
+  const isJson = command.optsWithGlobals<GlobalOptions>().json === true
+  const isNothing =
+    plan.changes.length === 0 &&
+    plan.provider !== 'added' &&
+    [...plan.certificates, ...plan.users].every(({ action }) => action === 'same' || action === 'kept')
+  if (!isJson) terminal.out(planText(terminal, plan))
+  if (options.dryRun === true || isNothing) {
+    if (isJson) print(command, plan, () => '')
+    else if (isNothing) terminal.out(`Nothing to change: revision ${plan.revision} has all of it.\n`)
+    return
+  }
+  if (options.yes !== true) {
+    if (!terminal.interactive || isJson)
+      throw new Failure(
+        'nobody can be asked here; nothing was changed',
+        exit.usage,
+        'Add --yes to restore without a question, or --dry-run to only look.',
+      )
+    if (!(await terminal.askConfirm('Restore this?'))) throw new Failure('nothing was changed')
+  }
+  const done = await api.call<RestoreView>('POST', '/restore', { body, headers: { 'if-match': `"${plan.revision}"` } })
+  print(command, done, () =>
+    done.revision === plan.revision
+      ? 'Restored.\n'
+      : `Restored as revision ${done.revision}. To go back: haechi config rollback ${plan.revision}\n`,
+  )
+}
+
+function planText(terminal: Terminal, { backup, changes, certificates, users, provider }: RestoreView): string {
+  const others = [
+    ...certificates.map(({ name, action, notAfterEpochMs }) => ({
+      action,
+      what: `certificate ${name}`,
+      more: `, until ${localTime(notAfterEpochMs).slice(0, 10)}`,
+    })),
+    ...users.map(({ name, role, action }) => ({ action, what: `user ${name}`, more: ` (${role})` })),
+    ...(provider === null ? [] : [{ action: provider, what: 'identity provider', more: '' }]),
+  ]
+  const lines: Pick<Change, 'kind' | 'text'>[] = [...changes]
+  for (const { action, what, more } of others) {
+    if (action === 'added' || action === 'replaced')
+      lines.push({ kind: action === 'added' ? 'added' : 'changed', text: `${what} ${action}${more}` })
+  }
+  const kept = others.filter(({ action }) => action === 'kept')
+  const from = `Backup of cluster ${printable(backup.clusterId.slice(0, 8))}, revision ${backup.revision}, made ${localTime(backup.atEpochMs)} by Haechi ${printable(backup.madeBy)}.\n`
+  const stays =
+    kept.length === 0
+      ? ''
+      : `Different in the backup, and stays as it is here: ${kept.map(({ what }) => what).join(', ')}.\n`
+  return `${from}${changeLines(terminal, lines)}${stays}`
+}
+
+/** Whole or not at all: a half-written file must not pass for a backup. */
+function store(file: string, data: Buffer): void {
+  const part = `${file}.part`
+  try {
+    writeFileSync(part, data, { mode: 0o600, flush: true })
+    renameSync(part, file)
+  } catch (error) {
+    rmSync(part, { force: true })
+    throw new Failure(`${file} cannot be written: ${(error as Error).message}`)
+  }
+}
+
+/** Names begin with the cluster and sort by time. */
+function removeOldest(directory: string, newest: string, keep: number): string[] {
+  const cluster = newest.split('-').slice(0, 2).join('-')
+  const all = readdirSync(directory)
+    .filter((name) => name.startsWith(`${cluster}-`) && /^haechi-[\da-f]+-[\dT-]+Z\.backup$/.test(name))
+    .toSorted()
+  const old = all.slice(0, Math.max(0, all.length - keep))
+  for (const name of old) rmSync(join(directory, name), { force: true })
+  return old.map((name) => basename(name))
+}
+
+async function newPassphrase(options: PassphraseOptions, terminal: Terminal): Promise<string> {
+  const given = await givenPassphrase(options, terminal)
+  const passphrase = given ?? (await asked(terminal, 'New passphrase for this backup'))
+  if (passphrase.length < leastPassphrase)
+    throw new Failure(`the passphrase needs at least ${leastPassphrase} characters; no backup was made`, exit.usage)
+  if (given === undefined && (await asked(terminal, 'Once more')) !== passphrase)
+    throw new Failure('the two are not the same; no backup was made')
+  return passphrase
+}
+
+async function givenPassphrase(
+  { passphraseFile, passphraseStdin }: PassphraseOptions,
+  terminal: Terminal,
+): Promise<string | undefined> {
+  if (passphraseStdin === true) return firstLine(await terminal.readInput())
+  if (passphraseFile === undefined) return undefined
+  try {
+    return firstLine(readFileSync(resolve(terminal.cwd, passphraseFile), 'utf8'))
+  } catch (error) {
+    throw new Failure(`--passphrase-file: ${passphraseFile} cannot be read: ${(error as Error).message}`, exit.usage)
+  }
+}
+
+const firstLine = (text: string): string => text.split(/\r?\n/, 1)[0]!
+
+async function asked(terminal: Terminal, question: string): Promise<string> {
+  if (!terminal.interactive)
+    throw new Failure(
+      'nobody can be asked for the passphrase here',
+      exit.usage,
+      'Add --passphrase-file FILE or --passphrase-stdin.',
+    )
+  const answer = await terminal.askPassword(question)
+  if (answer === undefined || answer === '') throw new Failure('no passphrase: nothing was done')
+  return answer
+}
+
+function parseKeep(text: string): number {
+  const count = Number(text)
+  if (!Number.isInteger(count) || count < 1) throw new InvalidArgumentError('It is a number of files, 1 or more.')
+  return count
+}

@@ -1,0 +1,136 @@
+/** Directories of certificates: what is read by which name, and what is refused without a word of a key. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import test from 'ava'
+import { TestAuthority } from '../../../proxy/testing/certificates.ts'
+import { certificatesOf } from '../../../certificates/facts.ts'
+import { ocspRequest } from '../../../certificates/ocsp.ts'
+import { dayMs, makeCertificate } from '../../../certificates/testing/chain.ts'
+import { respond } from '../../../certificates/testing/responder.ts'
+import { readCertificates, withoutStale } from './certificate-directory.ts'
+import { skipIf, whyNoPrograms } from '../../../../vip/testing/prerequisites.ts'
+
+const authority = await TestAuthority.create('one')
+const pair = await authority.issue('www', ['www.test'])
+const other = await authority.issue('other', ['other.test'])
+authority.revoke(other.serial)
+const { certificates, revocations } = await authority.material()
+
+function directory(files: Readonly<Record<string, string | Buffer>>): { path: string; end: () => void } {
+  const path = mkdtempSync(join(tmpdir(), 'haechi-certificates-test-'))
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(path, name), content)
+  return { path, end: () => rmSync(path, { recursive: true, force: true }) }
+}
+
+test('pairs, authorities, responses and ticket keys, by file name', (t) => {
+  const ticketKeys = Buffer.alloc(48, 3)
+  const { path, end } = directory({
+    'www.pem': pair.key + pair.chain,
+    'staff.ca.pem': certificates + revocations,
+    'ticket.key': ticketKeys,
+    'README.txt': 'not looked at',
+  })
+  const read = readCertificates(path)
+  end()
+  if ('error' in read) return t.fail(read.error)
+  const { material } = read
+  t.deepEqual(
+    material.keyPairs.map(({ name }) => name),
+    ['www'],
+  )
+  t.is(material.keyPairs[0]!.chain.trim(), pair.chain.trim())
+  t.is(material.keyPairs[0]!.key, pair.key)
+  t.deepEqual(
+    material.authorities.map(({ name }) => name),
+    ['staff'],
+  )
+  t.regex(material.authorities[0]!.revocations, /^-----BEGIN X509 CRL-----/)
+  t.deepEqual(Buffer.from(material.ticketKeys!), ticketKeys)
+})
+
+for (const [what, files, message] of [
+  [
+    'a certificate without its key',
+    { 'www.pem': pair.chain },
+    /www\.pem: the private key is required: there is no private key/,
+  ],
+  [
+    'a key of another certificate',
+    { 'www.pem': pair.chain + other.key },
+    /www\.pem: the private key does not belong to/,
+  ],
+  ['two keys', { 'www.pem': pair.chain + pair.key + other.key }, /www\.pem: holds 2 private keys; expected one/],
+  ['a key alone', { 'www.pem': pair.key }, /www\.pem: holds no PEM block of a certificate/],
+  [
+    'a name that no document can refer to',
+    { 'WWW example.pem': pair.chain + pair.key },
+    /is not named after a certificate/,
+  ],
+  [
+    'an authority without certificates',
+    { 'staff.ca.pem': revocations },
+    /staff\.ca\.pem: holds no PEM block of a certificate/,
+  ],
+  ['ticket keys of another length', { 'ticket.key': Buffer.alloc(80) }, /ticket\.key: has 80 bytes, expected 48/],
+] as [string, Record<string, string | Buffer>, RegExp][]) {
+  test(`refused: ${what}`, (t) => {
+    const { path, end } = directory(files)
+    const read = readCertificates(path)
+    end()
+    if (!('error' in read)) return t.fail('taken')
+    t.regex(read.error, message)
+    t.notRegex(read.error, /PRIVATE/)
+  })
+}
+
+test('refused: a directory that is not there', (t) => {
+  const read = readCertificates('/nowhere/at/all')
+  t.true('error' in read && read.error.startsWith('/nowhere/at/all: '))
+})
+
+const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
+
+withOpenssl(
+  'bug: a response was stapled whatever it said: it has to be about the certificate, signed, good and in date',
+  async (t) => {
+    const issuer = await makeCertificate('Issuer', { ca: true })
+    const leaf = await makeCertificate('web', { issuer, names: ['web'] })
+    const sibling = await makeCertificate('sibling', { issuer, names: ['web'] })
+    const chain = leaf.pem + issuer.pem
+    const serial = leaf.certificate.serialNumber
+    const [own, its] = certificatesOf(chain)
+    const request = ocspRequest(own!, its!)
+    const good = Buffer.from(respond(request, { issuer, serial }))
+    const read = (ocsp: Buffer, atEpochMs = Date.now(), pem = chain + leaf.keyPem) => {
+      const { path, end } = directory({ 'www.pem': pem, 'www.ocsp': ocsp })
+      const result = readCertificates(path, atEpochMs)
+      end()
+      if ('error' in result) throw new Error(result.error)
+      return {
+        stapled: result.material.keyPairs[0]!.ocspResponse,
+        warnings: result.warnings.join(),
+        material: result.material,
+      }
+    }
+    const { stapled, warnings, material } = read(good)
+    t.deepEqual([Buffer.from(stapled!), warnings], [good, ''])
+    for (const [refused, why] of [
+      [read(Buffer.from('response')), /www\.ocsp is not an OCSP response; it is not stapled$/],
+      [read(Buffer.from(respond(request, { issuer, serial, status: 'R' }))), /is revoked/],
+      [read(Buffer.from(respond(request, { issuer, signer: sibling, serial }))), /is not signed by/],
+      [read(good, Date.now(), sibling.pem + issuer.pem + sibling.keyPem), /is not about this certificate/],
+      [read(good, Date.now() + 3 * dayMs), /was to be replaced by/],
+      [read(good, Date.now(), leaf.pem + leaf.keyPem), /the chain has no certificate of the issuer/],
+    ] as const) {
+      t.is(refused.stapled, undefined)
+      t.regex(refused.warnings, why)
+    }
+    // One that gets too old while it is in use.
+    t.is(withoutStale(material, Date.now() + dayMs), material)
+    t.deepEqual(
+      withoutStale(material, Date.now() + 3 * dayMs).keyPairs.map((pair) => Object.keys(pair)),
+      [['name', 'chain', 'key']],
+    )
+  },
+)

@@ -1,0 +1,144 @@
+/**
+ * Certificates for `haechi run --certificates DIR`, by file name: `NAME.pem` is a certificate with its intermediates and its private
+ * key, `NAME.ca.pem` an authority (with its revocation lists, if any), `NAME.ocsp` the OCSP response to staple to NAME (DER; checked as in a
+ * cluster), and `ticket.key` the 48 bytes that several proxies share so that clients resume on any of them. The key may
+ * be in `NAME.key`, and its passphrase in `NAME.passphrase`; with `NAME.key` the certificate may also be `NAME.p7b`,
+ * `.crt`, `.cer` or `.der`. Other files are not looked at.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { extname, join } from 'node:path'
+import { authorityWarnings } from '../../../certificates/authority-warnings.ts'
+import { certificatesOf, factsOf } from '../../../certificates/facts.ts'
+import { textOfFile } from '../../../certificates/file-text.ts'
+import { blocksOf } from '../../../certificates/forms.ts'
+import { checkOcspResponse, ocspFactsOf } from '../../../certificates/ocsp.ts'
+import { fromPem, leafOf, orderChain, pemOf, Refused, x509Of } from '../../../certificates/parts.ts'
+import { revocationBlocks, revocationFaults } from '../../../certificates/revocation-list.ts'
+import { namePattern } from '../../../config/schema/document.ts'
+import type { AuthorityMaterial, KeyPairMaterial, TlsMaterial } from '../../../proxy/tls/material.ts'
+
+const isName = new RegExp(namePattern)
+const ticketKeyBytes = 48
+/** More in one file is no certificate. */
+const maxFileBytes = 16 * 1024 * 1024
+const maxChain = 100
+/** Of the files of one name, the first in this order is the certificate. */
+const endings = ['.pem', '.p7b', '.crt', '.cer', '.der']
+
+/** `warnings`: what is left out or cannot work, a sentence each. */
+export type CertificatesRead =
+  | { readonly material: TlsMaterial; readonly warnings: readonly string[] }
+  | { readonly error: string }
+
+/** Names the file at fault; says nothing of a key. */
+export function readCertificates(directory: string, nowEpochMs: number = Date.now()): CertificatesRead {
+  const warnings: string[] = []
+  const keyPairs: KeyPairMaterial[] = []
+  const authorities: AuthorityMaterial[] = []
+  let ticketKeys: Uint8Array | undefined
+  let file = directory
+  try {
+    const files = readdirSync(directory)
+    const read = (name: string): Buffer => {
+      file = join(directory, name)
+      const bytes = readFileSync(file)
+      if (bytes.length > maxFileBytes) throw new Error('is too large')
+      return bytes
+    }
+    for (const entry of files.sort()) {
+      if (entry === 'ticket.key') {
+        ticketKeys = read(entry)
+        if (ticketKeys.length !== ticketKeyBytes)
+          throw new Error(`has ${ticketKeys.length} bytes, expected ${ticketKeyBytes}`)
+      } else if (entry.endsWith('.ca.pem')) {
+        const authority = authorityOf(nameOf(entry, '.ca.pem'), textOfFile(read(entry)))
+        const faults = revocationFaults(revocationBlocks(authority.revocations), certificatesOf(authority.certificates))
+        const problems = [...faults, ...authorityWarnings(authority, nowEpochMs)]
+        warnings.push(...problems.map((problem) => `${file}: ${problem}`))
+        authorities.push(authority)
+      } else if (isCertificateFile(entry, files)) {
+        const name = nameOf(entry, extname(entry))
+        let pair: KeyPairMaterial
+        try {
+          pair = keyPairOf(name, entry, (wanted) => (files.includes(wanted) ? read(wanted) : undefined), warnings)
+        } catch (error) {
+          if (error instanceof Refused) file = join(directory, entry)
+          if (entry.endsWith('.pem')) throw error
+          // The directory may hold such files for other programs.
+          warnings.push(`${file}: ${(error as Error).message}; it is left out`)
+          continue
+        }
+        const ocspResponse = files.includes(`${name}.ocsp`) ? read(`${name}.ocsp`) : undefined
+        const check =
+          ocspResponse === undefined
+            ? undefined
+            : checkOcspResponse(ocspResponse, certificatesOf(pair.chain), nowEpochMs)
+        // Clients refuse a certificate with a wrong response; without one they take it.
+        if (check?.ok === false) warnings.push(`${file} ${check.message}; it is not stapled`)
+        keyPairs.push(ocspResponse !== undefined && check?.ok === true ? { ...pair, ocspResponse } : pair)
+      }
+    }
+    return { material: { keyPairs, authorities, ticketKeys }, warnings }
+  } catch (error) {
+    return { error: `${file}: ${(error as Error).message}` }
+  }
+}
+
+/** Without the OCSP responses whose time is over; `material` itself when all are current. */
+export function withoutStale(material: TlsMaterial, nowEpochMs: number): TlsMaterial {
+  const stale = ({ ocspResponse }: KeyPairMaterial): boolean =>
+    ocspResponse !== undefined && (ocspFactsOf(ocspResponse)?.nextUpdateEpochMs ?? Infinity) <= nowEpochMs
+  if (!material.keyPairs.some(stale)) return material
+  return {
+    ...material,
+    keyPairs: material.keyPairs.map((pair) =>
+      stale(pair) ? { name: pair.name, chain: pair.chain, key: pair.key } : pair,
+    ),
+  }
+}
+
+function nameOf(entry: string, ending: string): string {
+  const name = entry.slice(0, -ending.length)
+  if (!isName.test(name))
+    throw new Error(
+      `${JSON.stringify(entry)} is not named after a certificate: lower-case letters, digits and hyphens, then ${ending}`,
+    )
+  return name
+}
+
+function isCertificateFile(entry: string, files: readonly string[]): boolean {
+  if (entry.endsWith('.pem')) return true
+  const name = entry.slice(0, -extname(entry).length)
+  if (!isName.test(name) || name === 'ticket' || !files.includes(`${name}.key`)) return false
+  return endings.map((ending) => name + ending).find((one) => files.includes(one)) === entry
+}
+
+function keyPairOf(
+  name: string,
+  entry: string,
+  read: (file: string) => Buffer | undefined,
+  warnings: string[],
+): KeyPairMaterial {
+  const certificate = textOfFile(read(entry)!)
+  const keyFile = certificate.includes('PRIVATE KEY-----') ? undefined : read(`${name}.key`)
+  const passphrase = read(`${name}.passphrase`)
+    ?.toString()
+    .replaceAll(/^\ufeff|\r?\n$/g, '')
+  try {
+    const { certificates, key } = fromPem({ certificate, key: keyFile && textOfFile(keyFile), passphrase }, maxChain)
+    const { chain, rest } = orderChain(leafOf(certificates, key, '/key'), certificates)
+    for (const one of rest) warnings.push(`${entry}: ${factsOf(one).subject} was left out: it is no part of the chain`)
+    return { name, chain: pemOf(chain), key: key.export({ type: 'pkcs8', format: 'pem' }) as string }
+  } catch (error) {
+    if (!(error instanceof Refused) || error.field === '/certificate') throw error
+    // The reader speaks of the fields of the API; here they are files.
+    const subject =
+      error.field === '/passphrase' ? `${name}.passphrase` : keyFile === undefined ? 'the private key' : `${name}.key`
+    throw new Refused(error.field, `${subject} ${error.message}`)
+  }
+}
+
+function authorityOf(name: string, text: string): AuthorityMaterial {
+  const certificates = pemOf(x509Of(blocksOf(text), '/certificates', Infinity))
+  return { name, certificates, revocations: revocationBlocks(text).join('') }
+}

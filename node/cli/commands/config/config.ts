@@ -1,0 +1,418 @@
+/** `haechi config …`: the configuration document from the command line, as one keeps it in git. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { type Command, InvalidArgumentError } from 'commander'
+import type {
+  ApplyResult,
+  Change,
+  ConfigView,
+  DiffView,
+  Effect,
+  Plan,
+  RevisionSummary,
+  ValidateResult,
+} from '../../../api/contract/types.ts'
+import { planOf, planWords } from '../../../config/change/plan.ts'
+import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
+import { prependProblems } from '../../../config/rules/bgp-prepend.ts'
+import { pathProblems } from '../../../config/rules/route-paths.ts'
+import { updateYaml } from '../../../config/yaml/yaml-update.ts'
+import { toYaml } from '../../../config/yaml/yaml.ts'
+import { type FileProblem, problemLines, readFiles, textOf } from '../../core/config-files.ts'
+import type { Connection } from '../../core/connection.ts'
+import type { CommandContext } from '../../program.ts'
+import { parseCount } from '../cluster/status.ts'
+import { exit, Failure, localTime, paint, paintDiff, printable, table, type Terminal } from '../../core/terminal.ts'
+
+interface GetOptions {
+  readonly revision?: number
+  readonly output: 'yaml' | 'json'
+  readonly full?: boolean
+  readonly linearizable?: boolean
+}
+
+/** Which files, and whether they are all of the document. */
+interface FileOptions {
+  readonly file: string
+  readonly part?: boolean
+  readonly prune?: readonly string[]
+}
+
+interface PlanOptions {
+  readonly dryRun?: boolean
+  readonly exitCode?: boolean
+  readonly yes?: boolean
+}
+
+interface ApplyOptions extends FileOptions, PlanOptions {
+  readonly comment: string
+  readonly expectRevision?: number
+}
+
+interface ExportOptions {
+  readonly part?: boolean
+  readonly revision?: number
+}
+
+const fileHelp = 'YAML or JSON; a directory: all such files in it; - for standard input'
+const partHelp = 'the file has only what it is about: everything else stays'
+const pruneHelp = 'names that the part owns, such as shop-* or shop-a,shop-b: remove those that it does not have'
+
+export function addConfigCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const config = program.command('config').description('the configuration document and its revisions')
+
+  config
+    .command('get')
+    .description('print the configuration')
+    .option('-r, --revision <number>', 'an earlier revision', parseRevision)
+    .option('-o, --output <format>', 'yaml or json', parseFormat, 'yaml')
+    .option('--full', 'with every default written out')
+    .option('--linearizable', 'the newest one in the whole cluster, or an error when no majority can be reached')
+    .action(async (options: GetOptions, command: Command) => {
+      if (options.linearizable === true && options.revision !== undefined)
+        throw new Failure('an earlier revision never changes: leave --linearizable out', exit.usage)
+      const api = await context.connect(command)
+      const view = await api.call<ConfigView>(
+        'GET',
+        options.revision === undefined
+          ? `/config${options.linearizable === true ? '?consistency=linearizable' : ''}`
+          : `/config/revisions/${options.revision}`,
+      )
+      context.print(command, view, () =>
+        options.output === 'json'
+          ? `${JSON.stringify(view.document, null, 2)}\n`
+          : `# revision ${view.revision}\n${toYaml(view.document, { omitDefaults: options.full !== true })}`,
+      )
+    })
+
+  config
+    .command('check')
+    .description('check a file or directory without a cluster; names line and field')
+    .argument('<file>', fileHelp)
+    .action(async (file: string, _options: unknown, command: Command) => {
+      const result = await readFiles(file, terminal)
+      const problems = result.ok
+        ? result.locate([...prependProblems(result.document), ...pathProblems(result.document)])
+        : result.problems
+      const valid = problems.length === 0
+      context.print(command, { valid, problems }, () => (valid ? `${file}: valid\n` : ''))
+      if (!valid) throw new Failure(command.optsWithGlobals().json === true ? '' : problemLines(problems))
+    })
+
+  config
+    .command('apply')
+    .description('make the configuration what files say, after showing what changes')
+    .requiredOption('-f, --file <file>', fileHelp)
+    .option('--part', partHelp)
+    .option('--prune <names>', pruneHelp, parseNames)
+    .option('-m, --comment <text>', 'why; kept with the revision', '')
+    .option('--expect-revision <number>', 'refuse unless this is the current revision', parseRevision)
+    .option('--dry-run', 'show what would change, and change nothing')
+    .option('--exit-code', `with --dry-run: end with ${exit.different} when something would change`)
+    .option('-y, --yes', 'do not ask')
+    .action((options: ApplyOptions, command: Command) => apply(options, command, context))
+
+  config
+    .command('export')
+    .description(
+      'write the configuration to a file as one keeps it in git; comments and order of a file that is there stay',
+    )
+    .argument('[file]', 'YAML; left out: standard output')
+    .option('--part', 'bring only what the file has up to date')
+    .option('-r, --revision <number>', 'an earlier revision', parseRevision)
+    .action((file: string | undefined, options: ExportOptions, command: Command) =>
+      exportTo(file, options, command, context),
+    )
+
+  config
+    .command('diff')
+    .description('what a revision changed, the difference of two, or of the current one and a file')
+    .argument('[from]', 'older revision', parseRevision)
+    .argument('[to]', 'newer revision', parseRevision)
+    .option('-f, --file <file>', `compare the current revision with what apply would make of this (${fileHelp})`)
+    .option('--part', partHelp)
+    .option('--prune <names>', pruneHelp, parseNames)
+    .option('--exit-code', `end with ${exit.different} when there is a difference`)
+    .action(
+      async (
+        from: number | undefined,
+        to: number | undefined,
+        options: Partial<FileOptions> & { exitCode?: boolean },
+        command: Command,
+      ) => {
+        const { file } = options
+        if (file !== undefined && from !== undefined)
+          throw new Failure('--file compares with the current revision: leave the numbers out', exit.usage)
+        const api = await context.connect(command)
+        const view =
+          file === undefined ? await revisionDiff(api, from, to) : await fileDiff(api, { ...options, file }, terminal)
+        context.print(command, view, () => diffText(terminal, view))
+        if (options.exitCode === true && view.changes.length > 0) throw new Failure('', exit.different)
+      },
+    )
+
+  config
+    .command('history')
+    .description('revisions, newest first')
+    .option('-n, --limit <count>', 'revisions to show', parseCount, 20)
+    .action(async ({ limit }: { limit: number }, command: Command) => {
+      const revisions = await (
+        await context.connect(command)
+      ).call<RevisionSummary[]>('GET', `/config/revisions?limit=${limit}`)
+      context.print(command, revisions, () =>
+        table(
+          terminal,
+          ['>REVISION', 'WHEN', 'AUTHOR', 'FROM', 'CHANGES', 'COMMENT'],
+          revisions.map((item) => [
+            String(item.revision),
+            localTime(item.atEpochMs),
+            item.author,
+            item.from,
+            summaryText(item),
+            printable(item.comment.replaceAll('\n', ' ')),
+          ]),
+        ),
+      )
+    })
+
+  config
+    .command('rollback')
+    .description('make an earlier revision the newest one')
+    .argument('<revision>', 'the revision to go back to', parseRevision)
+    .option('-m, --comment <text>', 'why; kept with the revision', '')
+    .option('--dry-run', 'show what would change, and change nothing')
+    .option('--exit-code', `with --dry-run: end with ${exit.different} when something would change`)
+    .option('-y, --yes', 'do not ask')
+    .action(async (revision: number, options: PlanOptions & { readonly comment: string }, command: Command) => {
+      const api = await context.connect(command)
+      const current = await api.call<ConfigView>('GET', '/config')
+      const target = await api.call<ConfigView>('GET', `/config/revisions/${revision}`)
+      const next = await compare(api, current, target.document, (problems) => problems)
+      if (!(await agreed(current, next, `Roll back to revision ${revision}?`, options, command, context))) return
+      const result = await api.change<ApplyResult>('POST', '/config/rollback', {
+        body: { toRevision: revision, comment: options.comment },
+        headers: { 'if-match': `"${current.revision}"` },
+      })
+      context.print(command, result, () => resultText(result))
+    })
+}
+
+async function apply(options: ApplyOptions, command: Command, context: CommandContext): Promise<void> {
+  const { terminal } = context
+  const api = await context.connect(command)
+  const { current, document, next } = await readNext(api, options, terminal)
+  if (options.expectRevision !== undefined && options.expectRevision !== current.revision) {
+    throw new Failure(
+      `the current revision is ${current.revision}, not ${options.expectRevision}; nothing was changed`,
+      exit.conflict,
+      'See what has changed: haechi config history',
+    )
+  }
+  if (!(await agreed(current, next, 'Apply this?', options, command, context))) return
+  // What was shown is what is applied: if anybody changes it in between, the revision does not match.
+  const applied = await api.change<ApplyResult>('PUT', `/config?comment=${encodeURIComponent(options.comment)}`, {
+    body: document,
+    headers: { 'if-match': `"${current.revision}"` },
+  })
+  context.print(command, applied, () => resultText(applied))
+}
+
+interface Next {
+  readonly changes: readonly Change[]
+  readonly plan: Plan
+  /** On the traffic of this moment. */
+  readonly effects: readonly Effect[]
+}
+
+/** The document that files say, and what it changes in the cluster. */
+async function readNext(
+  api: Connection,
+  { file, part, prune }: FileOptions,
+  terminal: Terminal,
+): Promise<{ readonly current: ConfigView; readonly document: ConfigurationDocument; readonly next: Next }> {
+  if (prune !== undefined && part !== true)
+    throw new Failure(
+      '--prune is for --part: without it, everything that the file does not have is removed',
+      exit.usage,
+    )
+  const current = await api.call<ConfigView>('GET', '/config')
+  const read = await readFiles(
+    file,
+    terminal,
+    part === true ? { document: current.document, prune: prune ?? [] } : undefined,
+  )
+  if (!read.ok) throw invalid(read.problems)
+  return {
+    current,
+    document: read.document,
+    next: await compare(api, current, read.document, (problems) => read.locate(problems)),
+  }
+}
+
+/** Asks the cluster, which knows its certificates, its versions and which secrets are the same. */
+async function compare(
+  api: Connection,
+  current: ConfigView,
+  document: ConfigurationDocument,
+  locate: (problems: readonly Problem[]) => readonly FileProblem[],
+): Promise<Next> {
+  const {
+    valid,
+    problems,
+    changes,
+    plan,
+    effects = [],
+  } = await api.call<ValidateResult>('POST', '/config/validate?plan=true', { body: document })
+  if (!valid) throw invalid(locate(problems))
+  // A node of the version before gives no plan.
+  return { changes, effects, plan: plan ?? planOf(current.document, document, `revision ${current.revision}`, 'new') }
+}
+
+function invalid(problems: readonly FileProblem[]): Failure {
+  return new Failure(`${problemLines(problems)}\nNothing was changed.`)
+}
+
+/** Shows what would change and asks; false when there is nothing (more) to do. */
+async function agreed(
+  { revision }: ConfigView,
+  { changes, plan, effects }: Next,
+  question: string,
+  options: PlanOptions,
+  command: Command,
+  { terminal, print }: CommandContext,
+): Promise<boolean> {
+  const json = command.optsWithGlobals().json === true
+  if (changes.length === 0) {
+    print(
+      command,
+      { revision, changed: false, changes: [] },
+      () => `Nothing to change: revision ${revision} is the same.\n`,
+    )
+    return false
+  }
+  if (!json)
+    terminal.out(
+      changeText(terminal, changes, plan.unified, plan) +
+        effects.map(({ isHard, text }) => `${paint(terminal, isHard ? 'yellow' : 'dim', printable(text))}\n`).join(''),
+    )
+  if (options.dryRun === true) {
+    if (json) terminal.out(`${JSON.stringify({ revision, changed: false, changes, plan, effects }, null, 2)}\n`)
+    if (options.exitCode === true) throw new Failure('', exit.different)
+    return false
+  }
+  if (options.yes === true) return true
+  if (!terminal.interactive || json)
+    throw new Failure(
+      'nobody can be asked here; nothing was changed',
+      exit.usage,
+      'Add --yes to apply without a question, or --dry-run to only look.',
+    )
+  if (await terminal.askConfirm(question)) return true
+  throw new Failure('nothing was changed')
+}
+
+/** `config export`: what it writes can be applied again and changes nothing. */
+async function exportTo(
+  file: string | undefined,
+  { part, revision }: ExportOptions,
+  command: Command,
+  context: CommandContext,
+): Promise<void> {
+  const { terminal } = context
+  const path = file === undefined ? undefined : resolve(terminal.cwd, file)
+  if (part === true && (path === undefined || !existsSync(path)))
+    throw new Failure('--part brings a file up to date that is there: name it', exit.usage)
+  const api = await context.connect(command)
+  const view = await api.call<ConfigView>('GET', revision === undefined ? '/config' : `/config/revisions/${revision}`)
+  if (path === undefined) return terminal.out(toYaml(view.document, { omitDefaults: true }))
+  const before = existsSync(path) ? textOf(file!, readFileSync(path)) : ''
+  const update =
+    before.trim() === ''
+      ? { ok: true as const, text: toYaml(view.document, { omitDefaults: true }) }
+      : updateYaml(before, view.document, part === true)
+  if (!update.ok) {
+    const problems = update.problems.map((problem) => ({ ...problem, file: file! }))
+    throw new Failure(
+      `${problemLines(problems)}\nNothing was written.`,
+      exit.error,
+      'Mend the file, or export to a new one.',
+    )
+  }
+  const changed = update.text !== before
+  if (changed) writeFileSync(path, update.text)
+  context.print(
+    command,
+    { file, revision: view.revision, changed },
+    () => `${file} ${changed ? 'is now' : 'was already'} as revision ${view.revision}.\n`,
+  )
+}
+
+async function revisionDiff(api: Connection, from: number | undefined, to: number | undefined): Promise<DiffView> {
+  const { revision } = await api.call<ConfigView>('GET', '/config')
+  if (from === undefined) return api.call('GET', `/config/revisions/${revision}/diff`)
+  return api.call('GET', `/config/revisions/${to ?? revision}/diff?against=${from}`)
+}
+
+async function fileDiff(api: Connection, options: FileOptions, terminal: Terminal): Promise<DiffView & Partial<Next>> {
+  const { current, next } = await readNext(api, options, terminal)
+  return {
+    from: current.revision,
+    to: current.revision + 1,
+    changes: next.changes,
+    unified: next.plan.unified,
+    plan: next.plan,
+  }
+}
+
+function changeText(terminal: Terminal, changes: readonly Change[], unified: string, plan?: Plan): string {
+  const counts = plan === undefined ? '' : `Plan: ${planWords(plan)}.\n`
+  return `${paintDiff(terminal, unified)}\n${changeLines(terminal, changes)}\n${counts}`
+}
+
+/** One line for each change. */
+export function changeLines(terminal: Terminal, changes: readonly Pick<Change, 'kind' | 'text'>[]): string {
+  return changes
+    .map((change) => {
+      const sign = change.kind === 'added' ? '+' : change.kind === 'removed' ? '-' : '~'
+      const colour = change.kind === 'added' ? 'green' : change.kind === 'removed' ? 'red' : 'yellow'
+      return `  ${paint(terminal, colour, sign)} ${printable(change.text)}\n`
+    })
+    .join('')
+}
+
+function diffText(terminal: Terminal, view: DiffView & Partial<Next>): string {
+  return view.changes.length === 0 ? 'No difference.\n' : changeText(terminal, view.changes, view.unified, view.plan)
+}
+
+function resultText(result: ApplyResult): string {
+  if (!result.changed) return `Nothing to change: revision ${result.revision} is the same.\n`
+  return `Revision ${result.revision} is committed (${result.changes.length} ${result.changes.length === 1 ? 'change' : 'changes'}).\n`
+}
+
+function summaryText(item: RevisionSummary): string {
+  if (item.rolledBackTo !== null) return `back to ${item.rolledBackTo}`
+  const [first = '-', ...rest] = item.summary
+  return printable(rest.length === 0 ? first : `${first} (+${rest.length})`)
+}
+
+function parseRevision(text: string): number {
+  const revision = Number(text)
+  if (!Number.isInteger(revision) || revision < 1) throw new InvalidArgumentError('It is not the number of a revision.')
+  return revision
+}
+
+function parseNames(text: string): readonly string[] {
+  const names = text.split(',').filter((name) => name !== '')
+  const odd = names.find((name) => !/^[a-z0-9-]*\*?$/.test(name))
+  if (odd !== undefined || names.length === 0)
+    throw new InvalidArgumentError(
+      'Expected names separated by commas, such as shop-a,shop-b; shop-* stands for all that begin so (in quotation marks).',
+    )
+  return names
+}
+
+function parseFormat(text: string): 'yaml' | 'json' {
+  if (text !== 'yaml' && text !== 'json') throw new InvalidArgumentError('It is yaml or json.')
+  return text
+}

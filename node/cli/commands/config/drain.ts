@@ -1,0 +1,72 @@
+/** `haechi node drain` and `return`: takes a node out of the way to active-active VIPs and brings it back, without an editor. */
+import type { Command } from 'commander'
+import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
+import type { BgpNode } from '../../../config/schema/bgp.ts'
+import type { CommandContext } from '../../program.ts'
+import { exit, Failure } from '../../core/terminal.ts'
+
+const commands = [
+  {
+    name: 'drain',
+    drain: true,
+    description: 'active-active: routers send it no clients any more, and it finishes what it has',
+    done: 'is drained',
+  },
+  {
+    name: 'return',
+    drain: false,
+    description: 'active-active: a drained node gets clients again',
+    done: 'gets clients',
+  },
+] as const
+
+/** Adds them to `haechi node`. */
+export function addDrainCommands(node: Command, context: CommandContext): void {
+  for (const { name: command, drain, description, done } of commands) {
+    node
+      .command(command)
+      .description(description)
+      .argument('<name>')
+      .option('-m, --comment <text>', 'why; kept with the revision')
+      .action(async (name: string, options: { comment?: string }, self: Command) => {
+        const api = await context.connect(self)
+        const { document, revision } = await api.call<ConfigView>('GET', '/config')
+        const { bgp } = document
+        if (bgp === undefined) {
+          throw new Failure(
+            'there are no active-active VIPs to drain it from',
+            exit.error,
+            'An active-passive VIP moves with haechi vip hand-over.',
+          )
+        }
+        const nodes = await api.call<{ readonly id: string; readonly role: string }[]>('GET', '/nodes')
+        if (!nodes.some(({ id, role }) => id === name && role === 'node'))
+          throw new Failure(`there is no node ${name}`, exit.error, 'See haechi node list.')
+        const comment = encodeURIComponent(options.comment ?? `${command} ${name}`)
+        const body = { ...document, bgp: { ...bgp, nodes: changed(bgp.nodes ?? [], name, drain) } }
+        const result = await api.change<ApplyResult>('PUT', `/config?comment=${comment}`, {
+          body,
+          headers: { 'if-match': `"${revision}"` },
+        })
+        context.print(self, result, () =>
+          result.changed
+            ? `${name} ${done} (revision ${result.revision}).\n`
+            : `Nothing to change: ${name} ${done} already.\n`,
+        )
+      })
+  }
+}
+
+/** Undefined, so that it is left out, when there is nothing left to say of any node. */
+function changed(nodes: readonly BgpNode[], name: string, drain: boolean): BgpNode[] | undefined {
+  const { drain: _, ...own } = nodes.find((one) => one.name === name) ?? { name }
+  const next = drain ? { ...own, drain } : own
+  const others = nodes.filter((one) => one.name !== name)
+  const all =
+    Object.keys(next).length === 1
+      ? others
+      : nodes.some((one) => one.name === name)
+        ? nodes.map((one) => (one.name === name ? next : one))
+        : [...nodes, next]
+  return all.length === 0 ? undefined : all
+}

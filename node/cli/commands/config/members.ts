@@ -1,0 +1,89 @@
+/** `haechi member …`: takes one server of a pool out of service and brings it back, without an editor. */
+import type { Command } from 'commander'
+import type { ApplyResult, ClusterOverview, ConfigView } from '../../../api/contract/types.ts'
+import { configuredNameOf } from '../../../config/values/host-name.ts'
+import type { Member } from '../../../config/schema/document.ts'
+import type { CommandContext } from '../../program.ts'
+import { exit, Failure } from '../../core/terminal.ts'
+
+const commands: readonly {
+  readonly name: string
+  readonly state: Member['state']
+  readonly description: string
+  readonly done: string
+}[] = [
+  {
+    name: 'drain',
+    state: 'drain',
+    description: 'nothing new goes to the member; what it has goes on, at most for the drainTimeout of its pool',
+    done: 'gets nothing new',
+  },
+  {
+    name: 'disable',
+    state: 'disabled',
+    description: 'the same, and it is not checked: it can be switched off',
+    done: 'is disabled',
+  },
+  {
+    name: 'enable',
+    state: 'enabled',
+    description: 'back into service, once its check says that it is well',
+    done: 'is enabled',
+  },
+]
+
+/** Sets the state of one discovered member of `member`. */
+function withOverride({ overrides: before = [], ...member }: Member, name: string, state: Member['state']): Member {
+  const others = before.filter((override) => override.name !== name)
+  const overrides =
+    state === 'enabled' ? others : [...others, { name, state }].toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  return overrides.length === 0 ? member : { ...member, overrides }
+}
+
+export function addMemberCommands(program: Command, context: CommandContext): void {
+  const member = program.command('member').description('take servers out of service, and back')
+  for (const { name: command, state, description, done } of commands) {
+    member
+      .command(command)
+      .description(description)
+      .argument('<pool/member>', 'such as web/web1, or web/app@192.0.2.7 for one address of a DNS name')
+      .option('-m, --comment <text>', 'why; kept with the revision')
+      .action(async (which: string, options: { comment?: string }, self: Command) => {
+        const [poolName = '', memberName = '', more] = which.split('/')
+        if (memberName === '' || more !== undefined)
+          throw new Failure(`${which} does not name a member`, exit.usage, 'Name pool and member, such as web/web1.')
+        const api = await context.connect(self)
+        const { document, revision } = await api.call<ConfigView>('GET', '/config')
+        const pool = document.pools.find(({ name }) => name === poolName)
+        const configured = pool?.members.find(({ name }) => name === configuredNameOf(memberName))
+        const unknown = new Failure(`there is no member ${which}`, exit.error, 'See haechi status.')
+        if (pool === undefined || configured === undefined) throw unknown
+        const isDiscovered = configured.name !== memberName
+        if (isDiscovered && configured.overrides?.some(({ name }) => name === memberName) !== true) {
+          const live = (await api.call<ClusterOverview>('GET', '/status')).pools.find(({ name }) => name === poolName)
+          if (live?.members.some(({ name }) => name === memberName) !== true) throw unknown
+        }
+        if (isDiscovered && configured.state !== 'enabled' && state !== 'disabled' && state !== configured.state) {
+          const parent = `${poolName}/${configured.name}`
+          throw new Failure(
+            `all members of ${parent} have the state ${configured.state}`,
+            exit.error,
+            `Enable ${parent} first.`,
+          )
+        }
+        const next = isDiscovered ? withOverride(configured, memberName, state) : { ...configured, state }
+        const body = { ...pool, members: pool.members.map((one) => (one === configured ? next : one)) }
+        const comment = encodeURIComponent(options.comment ?? `${command} ${which}`)
+        const result = await api.change<ApplyResult>(
+          'PUT',
+          `/pools/${encodeURIComponent(poolName)}?comment=${comment}`,
+          { body, headers: { 'if-match': `"${revision}"` } },
+        )
+        context.print(self, result, () =>
+          result.changed
+            ? `${which} ${done} (revision ${result.revision}).\n`
+            : `Nothing to change: ${which} ${done} already.\n`,
+        )
+      })
+  }
+}

@@ -1,0 +1,125 @@
+/** `haechi schedule …`: changes of the configuration that the cluster applies by itself at a time. */
+import { type Command, InvalidArgumentError } from 'commander'
+import type { ConfigView, ScheduleView, ValidateResult } from '../../../api/contract/types.ts'
+import { problemLines, readFiles } from '../../core/config-files.ts'
+import type { CommandContext } from '../../program.ts'
+import { duration, exit, Failure, localTime, paint, printable, table } from '../../core/terminal.ts'
+
+export function addScheduleCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const schedule = program.command('schedule').description('changes of the configuration that are applied at a time')
+
+  schedule
+    .command('list', { isDefault: true })
+    .description('what waits for its time, and what was refused when it came')
+    .action(async (_options: unknown, command: Command) => {
+      const schedules = await (await context.connect(command)).call<ScheduleView[]>('GET', '/config/schedules')
+      context.print(command, schedules, () =>
+        schedules.length === 0
+          ? 'Nothing is scheduled.\n'
+          : table(
+              terminal,
+              ['ID', 'DUE', 'BY', 'STATE', 'CHANGES', 'COMMENT'],
+              schedules.map((one) => {
+                const [first = '-', ...more] = one.changes.map(({ text }) => text)
+                const state =
+                  one.refusal !== ''
+                    ? paint(terminal, 'red', printable(`not applied: ${one.refusal}`))
+                    : one.obstacle !== ''
+                      ? paint(terminal, 'yellow', printable(`would be refused: ${one.obstacle}`))
+                      : 'waits'
+                return [
+                  one.id,
+                  localTime(one.dueEpochMs),
+                  one.author,
+                  state,
+                  printable(more.length === 0 ? first : `${first} (+${more.length})`),
+                  printable(one.comment),
+                ]
+              }),
+            ),
+      )
+    })
+
+  schedule
+    .command('add')
+    .description('replace the configuration by a file at a time; what others change until then is kept')
+    .requiredOption('-f, --file <file>', 'YAML or JSON, based on the configuration in force; - for standard input')
+    .requiredOption(
+      '--at <time>',
+      '02:00 (the next), "2026-12-20 02:00" (both local), or 2026-12-20T02:00:00Z',
+      (text: string) => parseTime(text, new Date()),
+    )
+    .option('-m, --comment <text>', 'why; kept with the revision', '')
+    .option('-y, --yes', 'do not ask')
+    .action(
+      async (
+        { file, at, comment, yes }: { file: string; at: number; comment: string; yes?: boolean },
+        command: Command,
+      ) => {
+        const isJson = command.optsWithGlobals().json === true
+        const result = await readFiles(file, terminal)
+        if (!result.ok)
+          throw new Failure(
+            problemLines(result.problems),
+            exit.error,
+            'Nothing was scheduled. See haechi config check.',
+          )
+        const api = await context.connect(command)
+        const { revision } = await api.call<ConfigView>('GET', '/config')
+        const {
+          changes,
+          effects = [],
+          problems,
+        } = await api.call<ValidateResult>('POST', '/config/validate', { body: result.document })
+        if (problems.length > 0)
+          throw new Failure(problemLines(result.locate(problems)), exit.error, 'Nothing was scheduled.')
+        if (!isJson) {
+          terminal.out(changes.map(({ text }) => `  ${printable(text)}\n`).join(''))
+          for (const { isHard, text } of effects)
+            terminal.out(`  ${paint(terminal, isHard ? 'yellow' : 'dim', printable(text))}\n`)
+        }
+        if (yes !== true) {
+          if (!terminal.interactive || isJson)
+            throw new Failure('nobody can be asked here; nothing was scheduled', exit.usage, 'Add --yes.')
+          if (!(await terminal.askConfirm(`Apply this at ${localTime(at)} (in ${duration(at - Date.now())})?`)))
+            throw new Failure('nothing was scheduled')
+        }
+        const made = await api.call<ScheduleView>(
+          'POST',
+          `/config/schedules?dueEpochMs=${at}&comment=${encodeURIComponent(comment)}`,
+          { body: result.document, headers: { 'if-match': `"${revision}"` } },
+        )
+        context.print(
+          command,
+          made,
+          () =>
+            `Scheduled for ${localTime(made.dueEpochMs)}, in ${duration(made.dueEpochMs - Date.now())}. To cancel it: haechi schedule cancel ${made.id}\n`,
+        )
+      },
+    )
+
+  schedule
+    .command('cancel')
+    .description('cancel one that waits, or take a refused one away')
+    .argument('<id>', 'of haechi schedule list')
+    .action(async (id: string, _options: unknown, command: Command) => {
+      await (await context.connect(command)).call('DELETE', `/config/schedules/${encodeURIComponent(id)}`)
+      context.print(command, { cancelled: id }, () => `${id} will not be applied.\n`)
+    })
+}
+
+/** Milliseconds since the epoch. A time without a date is the next one; without a zone it is local. */
+export function parseTime(text: string, now: Date): number {
+  const clock = /^([01]?\d|2[0-3]):([0-5]\d)$/.exec(text)
+  if (clock !== null) {
+    const next = new Date(now.getFullYear(), now.getMonth(), now.getDate(), Number(clock[1]), Number(clock[2]))
+    if (next <= now) next.setDate(next.getDate() + 1)
+    return next.getTime()
+  }
+  const isWhole = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)?$/.test(text)
+  const epochMs = isWhole ? Date.parse(text.replace(' ', 'T')) : Number.NaN
+  if (Number.isNaN(epochMs))
+    throw new InvalidArgumentError('It is a time such as 02:00, "2026-12-20 02:00" or 2026-12-20T02:00:00Z.')
+  return epochMs
+}

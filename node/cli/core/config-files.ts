@@ -1,0 +1,157 @@
+/** The configuration as files: one, all of a directory, or standard input; the whole document, or a part that is laid over the one in force. */
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { mergeParts, type Place } from '../../config/change/merge.ts'
+import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import { decodeText } from '../../config/values/text.ts'
+import { validateInput } from '../../config/typed.ts'
+import { readYaml, type YamlReading } from '../../config/yaml/yaml.ts'
+import { exit, Failure, printable, type Terminal } from './terminal.ts'
+
+export interface FileProblem extends Problem {
+  /** Undefined: it is about what was there before. */
+  readonly file?: string
+}
+
+export type FileReading =
+  | {
+      readonly ok: true
+      readonly document: ConfigurationDocument
+      /** Problems that the cluster has with the document, with their places in the files. */
+      locate(problems: readonly Problem[]): readonly FileProblem[]
+    }
+  | { readonly ok: false; readonly problems: readonly FileProblem[] }
+
+/** What a part is laid over, and which objects it owns (`mergeParts`). */
+export interface PartBase {
+  readonly document: ConfigurationDocument
+  readonly prune: readonly string[]
+}
+
+interface Source {
+  readonly file: string
+  readonly bytes: Uint8Array
+}
+
+/** Reads and checks. `base`: the files are a part of the document. Throws `Failure` when there is nothing to read. */
+export async function readFiles(path: string, terminal: Terminal, base?: PartBase): Promise<FileReading> {
+  const sources = await sourcesOf(path, terminal)
+  const readings = sources.map(({ bytes }) => readBytes(bytes))
+  const unread = readings.flatMap((reading, index) =>
+    reading.ok ? [] : reading.problems.map((problem) => ({ ...problem, file: sources[index]!.file })),
+  )
+  if (unread.length > 0) return { ok: false, problems: unread }
+  const merged = mergeParts(
+    base?.document ?? {},
+    readings.map((reading) => (reading.ok ? reading.value : undefined)),
+    base?.prune,
+  )
+  const inFile = (problem: Problem, place: Place | undefined): FileProblem => {
+    const reading = place === undefined ? undefined : readings[place.part]
+    if (place === undefined || reading?.ok !== true) return problem
+    const there = { ...problem, field: place.field }
+    return { ...there, ...reading.locate(there), file: sources[place.part]!.file }
+  }
+  if (merged.problems.length > 0) {
+    const problems = merged.problems.map(({ message, other, ...place }) => {
+      const also =
+        other === undefined ? message : `${message.replace(/ in two parts$/, '')} in ${sources[other]!.file}, too`
+      return inFile({ field: place.field, message: also }, place)
+    })
+    return { ok: false, problems }
+  }
+  const locate = (problems: readonly Problem[]): readonly FileProblem[] =>
+    problems.map((problem) =>
+      inFile(
+        problem,
+        problem.field === '' && readings.length === 1 && base === undefined
+          ? { part: 0, field: '' }
+          : merged.origin(problem.field),
+      ),
+    )
+  const spelling = (field: string): string | undefined => {
+    const place = merged.origin(field)
+    const reading = place === undefined ? undefined : readings[place.part]
+    return place !== undefined && reading?.ok === true ? reading.spelling(place.field) : undefined
+  }
+  const result = validateInput(merged.value, { spelling })
+  return result.ok ? { ok: true, document: result.document, locate } : { ok: false, problems: locate(result.problems) }
+}
+
+/** One line each: `FILE:LINE:COLUMN: FIELD: MESSAGE`. */
+export function problemLines(problems: readonly FileProblem[]): string {
+  return problems
+    .map(({ file, field, message, line, column }) => {
+      const place =
+        file === undefined ? 'the configuration' : line === undefined ? file : `${file}:${line}:${column ?? 1}`
+      return printable(`${place}: ${field === '' ? '' : `${field}: `}${message}`)
+    })
+    .join('\n')
+}
+
+/** All of standard input. */
+export async function inputBytes(terminal: Terminal): Promise<Uint8Array> {
+  return (await terminal.readInputBytes?.()) ?? Buffer.from(await terminal.readInput())
+}
+
+/** The text of a file. Throws `Failure`, with the line, when its encoding cannot be read. */
+export function textOf(file: string, bytes: Uint8Array): string {
+  const decoded = decodeText(bytes)
+  if (!decoded.ok) throw new Failure(problemLines([{ ...decoded, file, field: '' }]))
+  return decoded.text
+}
+
+async function sourcesOf(path: string, terminal: Terminal): Promise<readonly Source[]> {
+  try {
+    if (path === '-') return [{ file: '-', bytes: await inputBytes(terminal) }]
+    const full = resolve(terminal.cwd, path)
+    if (!statSync(full).isDirectory()) return [{ file: path, bytes: readFileSync(full) }]
+    const names = readdirSync(full)
+      .filter((name) => /^[^.].*\.(ya?ml|json)$/.test(name))
+      .toSorted()
+    if (names.length === 0)
+      throw new Failure(
+        `${path} has no files`,
+        exit.error,
+        'The names of configuration files end in .yaml, .yml or .json.',
+      )
+    return names.map((name) => ({ file: join(path, name), bytes: readFileSync(join(full, name)) }))
+  } catch (error) {
+    if (error instanceof Failure) throw error
+    throw new Failure(`${path} cannot be read: ${(error as Error).message}`)
+  }
+}
+
+function readBytes(bytes: Uint8Array): ReturnType<typeof readText> {
+  const decoded = decodeText(bytes)
+  if (decoded.ok) return readText(decoded.text)
+  const { message, line, column } = decoded
+  return { ok: false, problems: [{ field: '', message, line, column }] }
+}
+
+/** JSON is YAML too, so that one reader names lines for both. But larger documents are taken as JSON than as YAML. */
+function readText(
+  text: string,
+):
+  | Pick<Extract<YamlReading, { ok: true }>, 'ok' | 'value' | 'locate' | 'spelling'>
+  | Extract<YamlReading, { ok: false }> {
+  if (!/^\s*\{/.test(text)) return readYaml(text)
+  try {
+    const value: unknown = JSON.parse(text)
+    let lines: YamlReading | undefined
+    return {
+      ok: true,
+      value,
+      spelling: (field) => {
+        lines ??= readYaml(text)
+        return lines.ok ? lines.spelling(field) : undefined
+      },
+      locate: (problem) => {
+        lines ??= readYaml(text)
+        return lines.ok ? lines.locate(problem) : { line: 1, column: 1 }
+      },
+    }
+  } catch {
+    return readYaml(text)
+  }
+}

@@ -1,0 +1,144 @@
+/** Documents from parts, and files that are brought up to a document without losing what people wrote into them. */
+import test from 'ava'
+import * as fc from 'fast-check'
+import { canonicalText } from '../schema/canonical.ts'
+import { arbitraryDocument, randomness } from '../fixture/documents.ts'
+import { mergeParts, parsePart, validatePart } from './merge.ts'
+import { planOf } from './plan.ts'
+import type { ConfigurationDocument } from '../schema/document.ts'
+import { validateDocument, type ValidationResult, withoutDefaults } from '../validate.ts'
+import { updateYaml } from '../yaml/yaml-update.ts'
+import { parseYaml, toYaml } from '../yaml/yaml.ts'
+
+const documentOf = (text: string): ConfigurationDocument => {
+  const result = parseYaml(text)
+  if (!result.ok) throw new Error(JSON.stringify(result.problems))
+  return result.document
+}
+
+test('a document cut into parts is put together again, in whatever order they come', (t) => {
+  fc.assert(
+    fc.property(arbitraryDocument, (document) => {
+      const { pools, listeners, ...rest } = withoutDefaults(document)
+      const parts = [{ pools: pools ?? [] }, { listeners: listeners ?? [] }, rest]
+      const same = (result: ValidationResult) =>
+        t.is(result.ok ? canonicalText(result.document) : JSON.stringify(result), canonicalText(document))
+      same(validateDocument(mergeParts({}, parts).value))
+      same(validateDocument(mergeParts({}, parts.toReversed()).value))
+      // Laid over itself it changes nothing, and whoever owns everything leaves only that.
+      for (const part of parts) same(validatePart(document, part, []))
+      same(validatePart(document, document, ['*']))
+    }),
+    randomness(t, 40),
+  )
+})
+
+test('two parts that say the same thing are told apart, and places in the whole lead back to the part', (t) => {
+  const parts = [
+    { pools: [{ name: 'a' }], failover: {} },
+    { pools: [{ name: 'b' }, { name: 'a' }], failover: {} },
+  ]
+  const merged = mergeParts({ pools: [{ name: 'x' }] }, parts)
+  t.deepEqual(merged.problems, [
+    { part: 1, field: '/pools/1/name', message: 'a is in two parts', other: 0 },
+    { part: 1, field: '/failover', message: 'is in two parts', other: 0 },
+  ])
+  t.deepEqual(merged.origin('/pools/2/members/0'), { part: 1, field: '/pools/0/members/0' })
+  t.is(merged.origin('/pools/0/name'), undefined, 'it was there before')
+  t.deepEqual(merged.origin('/failover/preempt'), { part: 0, field: '/failover/preempt' })
+})
+
+test('problems of a part have the line of the part, and those of what was there before have none', (t) => {
+  const base = documentOf(
+    'haechi: 1\npools: [{ name: web }]\nlisteners: [{ name: front, address: 127.0.0.1, port: 80, pool: web }]\n',
+  )
+  const wrong = parsePart('pools:\n  - name: new\n    retries: x\n', base, [])
+  t.like(wrong, { ok: false, problems: [{ field: '/pools/1/retries', line: 3 }] })
+  const pruned = parsePart('pools:\n  - name: new\n', base, ['we*'])
+  if (pruned.ok) return t.fail()
+  t.is(pruned.problems[0]!.line, undefined)
+  t.regex(pruned.problems[0]!.field, /^\/listeners\/0/)
+  t.deepEqual(mergeParts({}, [JSON.parse('{"__proto__": {"a": 1}}')]).value['a'], undefined)
+})
+
+test('a plan counts objects, and a change of order alone is one, too', (t) => {
+  const before = documentOf('haechi: 1\npools: [{ name: a }, { name: b }, { name: c }]\n')
+  const counts = (text: string) => {
+    const { add, change, remove } = planOf(before, documentOf(text), 'a', 'b')
+    return [add, change, remove]
+  }
+  t.deepEqual(counts('pools: [{ name: a, retries: 9 }, { name: c }, { name: d }]\nfailover: {}'), [2, 1, 1])
+  t.deepEqual(counts('pools: [{ name: c }, { name: b }, { name: a }]'), [0, 1, 0])
+  t.deepEqual(counts('pools: [{ name: a }, { name: b }, { name: c }]'), [0, 0, 0])
+})
+
+const written = `# The shop. Ask Kim before you change anything.
+
+pools:
+  # Two servers in the cellar.
+  - name: web
+    retries: 2 # as agreed
+    members:
+      - { name: a, address: 192.0.2.1, port: 80 } # the old one
+      - { name: b, address: 192.0.2.2, port: 80, weight: 100 }
+  - name: 'db'   # not ours
+listeners:
+  - name: front
+    address: 127.0.0.1
+    port: 80
+    pool: web
+`
+
+test('a file is brought up to a document and keeps its comments, its order and its style', (t) => {
+  const unchanged = updateYaml(written, documentOf(written))
+  t.deepEqual(unchanged, { ok: true, text: written }, 'what says the same stays to the letter')
+  const next = documentOf(`
+pools:
+  - name: new
+  - name: web
+    retries: 3
+    balance: least-connections
+    members:
+      - { name: c, address: 192.0.2.3, port: 80 }
+      - { name: a, address: 192.0.2.1, port: 8080 }
+listeners:
+  - { name: front, address: 127.0.0.1, port: 80, pool: web }
+`)
+  const updated = updateYaml(written, next)
+  if (!updated.ok) return t.fail(JSON.stringify(updated.problems))
+  t.deepEqual(documentOf(updated.text), next)
+  for (const comment of ['# The shop. Ask Kim', '# Two servers in the cellar.', 'retries: 3 # as agreed'])
+    t.true(updated.text.includes(comment), updated.text)
+  t.regex(updated.text, /\{ name: a, address: 192\.0\.2\.1, port: 8080 \} # the old one/)
+  t.regex(updated.text, /\{ name: c, address: 192\.0\.2\.3, port: 80 \}/)
+  t.false(updated.text.includes('not ours'), 'the comment of what is gone goes with it')
+})
+
+test('a part is brought up to date in what it has', (t) => {
+  const part = 'pools:\n  - name: gone\n  - name: db # ours\n'
+  const next = documentOf('haechi: 1\npools: [{ name: web }, { name: db, retries: 7 }]\nfailover: {}\n')
+  t.deepEqual(updateYaml(part, next, true), { ok: true, text: 'pools:\n  - name: db # ours\n    retries: 7\n' })
+})
+
+test('aliases of a file stay where they still hold, and are written out where not', (t) => {
+  const text =
+    'pools:\n  - name: a\n    members: &m\n      - { name: x, address: 192.0.2.1, port: 80 }\n  - name: b\n    members: *m\n  - name: c\n    members: *m\n'
+  const next = documentOf(text.replace('name: c\n    members: *m', 'name: c\n    members: []'))
+  const updated = updateYaml(text, next)
+  if (!updated.ok) return t.fail()
+  t.deepEqual(documentOf(updated.text), next)
+  t.regex(updated.text, /name: b\n {4}members: \*m/)
+})
+
+test('whatever a file said before, it says the document afterwards', (t) => {
+  fc.assert(
+    fc.property(arbitraryDocument, arbitraryDocument, fc.boolean(), (before, after, omitDefaults) => {
+      const updated = updateYaml(toYaml(before, { omitDefaults }), after)
+      if (!updated.ok) throw new Error(JSON.stringify(updated.problems))
+      t.is(canonicalText(documentOf(updated.text)), canonicalText(after), updated.text)
+      const again = updateYaml(updated.text, after)
+      t.is(again.ok && again.text, updated.text, 'and again it changes nothing')
+    }),
+    randomness(t, 60),
+  )
+})

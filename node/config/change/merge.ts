@@ -1,0 +1,165 @@
+/**
+ * Documents put together from parts: several files that make one document, or a part that is laid over the document in force. Pure.
+ *
+ * An object that a part has (a VIP, pool, listener or access list, by its name) is as the part says, whole: what the part leaves out has its
+ * default. Every other section of the document likewise. What no part names stays as it is, unless it is to be pruned.
+ */
+import { pointerToken, ProblemList } from '../schema/complete.ts'
+import { objectLists } from './plan.ts'
+import type { Problem } from '../schema/document.ts'
+import { isExtensionKey, validateInput, type InputOptions } from '../typed.ts'
+import type { ValidationResult } from '../validate.ts'
+import { readYaml } from '../yaml/yaml.ts'
+
+/** A field of a part. */
+export interface Place {
+  /** Index of the part. */
+  readonly part: number
+  /** JSON pointer from the root of the part. */
+  readonly field: string
+}
+
+export interface Merged {
+  /** Not validated. */
+  readonly value: Record<string, unknown>
+  /** What the parts say against each other. */
+  readonly problems: readonly (Place & {
+    readonly message: string
+    /** Another part that has it, too. */ readonly other?: number
+  })[]
+  /** Where a field of `value` comes from; undefined: it was there before. */
+  origin(field: string): Place | undefined
+}
+
+interface Item {
+  readonly value: unknown
+  readonly from: Place | undefined
+}
+
+/**
+ * @param base a complete document, or `{}` when the parts are to be all of it
+ * @param parts as they were read
+ * @param prune names of objects that the parts own: those that no part has are removed. `shop-*` stands for all that begin so.
+ */
+export function mergeParts(base: object, parts: readonly unknown[], prune: readonly string[] = []): Merged {
+  const problems: (Place & { message: string; other?: number })[] = []
+  const sections = new Map<string, Item>()
+  const lists = new Map<string, ObjectList>()
+  for (const [key, value] of Object.entries(base)) {
+    if (isObjectList(key, value)) lists.set(key, new ObjectList(value))
+    else sections.set(key, { value, from: undefined })
+  }
+  for (const [part, content] of parts.entries()) {
+    if (typeof content !== 'object' || content === null || Array.isArray(content)) {
+      problems.push({ part, field: '', message: 'expected an object, such as a document with `pools`' })
+      continue
+    }
+    for (const [key, value] of Object.entries(content)) {
+      if (isExtensionKey(key)) continue
+      const field = `/${pointerToken(key)}`
+      if (isObjectList(key, value)) {
+        const list = lists.get(key) ?? new ObjectList([])
+        lists.set(key, list)
+        for (const [index, item] of value.entries()) {
+          const other = list.put(item, { part, field: `${field}/${index}` })
+          if (other !== undefined)
+            problems.push({ part, field: `${field}/${index}/name`, message: `${nameOf(item)} is in two parts`, other })
+        }
+        continue
+      }
+      const other = sections.get(key)?.from?.part
+      if (other !== undefined && key !== 'haechi') problems.push({ part, field, message: 'is in two parts', other })
+      else sections.set(key, { value, from: { part, field } })
+    }
+  }
+  for (const list of lists.values()) list.prune(prune)
+  return {
+    // Whatever a key is called, it becomes a property of its own.
+    value: Object.fromEntries([
+      ...[...lists].map(([key, { items }]) => [key, items.map(({ value }) => value)]),
+      ...[...sections].map(([key, { value }]) => [key, value]),
+    ]),
+    problems,
+    origin(field) {
+      const [, key = '', index = '', ...rest] = field.split('/')
+      const item = lists.get(key)?.items[Number(index)]
+      if (item?.from !== undefined) return { part: item.from.part, field: [item.from.field, ...rest].join('/') }
+      const section = sections.get(key.replaceAll('~1', '/').replaceAll('~0', '~'))
+      return section?.from === undefined ? undefined : { part: section.from.part, field }
+    },
+  }
+}
+
+/** Lays one part over the document in force. Problems name fields of the whole document. */
+export function validatePart(base: object, part: unknown, prune: readonly string[]): ValidationResult {
+  return validateMerged(mergeParts(base, [part], prune))
+}
+
+/** The same for a part as YAML: problems of it have line and column. */
+export function parsePart(text: string, base: object, prune: readonly string[]): ValidationResult {
+  const read = readYaml(text)
+  if (!read.ok) return read
+  const merged = mergeParts(base, [read.value], prune)
+  const spelling = (field: string): string | undefined => read.spelling(merged.origin(field)?.field ?? '')
+  const result = validateMerged(merged, { spelling })
+  if (result.ok) return result
+  const located = result.problems.map((problem) => {
+    const place = merged.problems.length > 0 ? problem : merged.origin(problem.field)
+    return place === undefined ? problem : { ...problem, ...read.locate({ ...problem, field: place.field }) }
+  })
+  return { ok: false, problems: located }
+}
+
+function validateMerged({ value, problems }: Merged, options?: InputOptions): ValidationResult {
+  if (problems.length === 0) return validateInput(value, options)
+  return {
+    ok: false,
+    problems: problems.slice(0, ProblemList.limit).map(({ field, message }): Problem => ({ field, message })),
+  }
+}
+
+class ObjectList {
+  items: Item[] = []
+  readonly #places = new Map<string, number>()
+
+  constructor(items: readonly unknown[]) {
+    for (const value of items) this.#add({ value, from: undefined })
+  }
+
+  /** In the place of its namesake, else at the end. Returns the other part that has brought one of this name. */
+  put(value: unknown, from: Place): number | undefined {
+    const at = this.#places.get(nameOf(value) ?? '')
+    const known = at === undefined ? undefined : this.items[at]!
+    // Two of a name in one part are for the validation, which says it better.
+    if (known === undefined || known.from?.part === from.part) this.#add({ value, from })
+    else if (known.from !== undefined) return known.from.part
+    else this.items[at!] = { value, from }
+    return undefined
+  }
+
+  prune(patterns: readonly string[]): void {
+    if (patterns.length === 0) return
+    this.items = this.items.filter(
+      ({ value, from }) => from !== undefined || !patterns.some((pattern) => matches(pattern, nameOf(value) ?? '')),
+    )
+  }
+
+  #add(item: Item): void {
+    const name = nameOf(item.value)
+    if (name !== undefined && !this.#places.has(name)) this.#places.set(name, this.items.length)
+    this.items.push(item)
+  }
+}
+
+function isObjectList(key: string, value: unknown): value is readonly unknown[] {
+  return Array.isArray(value) && objectLists.some((list) => list === key)
+}
+
+function nameOf(value: unknown): string | undefined {
+  const name = typeof value === 'object' && value !== null ? (value as { readonly name?: unknown }).name : undefined
+  return typeof name === 'string' || typeof name === 'number' ? String(name) : undefined
+}
+
+function matches(pattern: string, name: string): boolean {
+  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern
+}

@@ -1,0 +1,89 @@
+/** Destinations of alarms: what is taken, and what is refused in which words. */
+import test from 'ava'
+import { certificateNamesOf } from '../schema/certificate-names.ts'
+import { validateDocument } from '../validate.ts'
+
+const webhook = { name: 'chat', url: 'https://hooks.example.com:8443/T0/B1?x=1' }
+const mail = {
+  name: 'people',
+  host: 'mail.example.com',
+  port: 587,
+  from: 'haechi@example.com',
+  to: ['ops@example.com'],
+}
+const syslog = { name: 'logs', host: '2001:db8::1', port: 514 }
+
+test('a whole one is taken, and its defaults are filled in', (t) => {
+  const alarms = {
+    webhooks: [webhook, { name: 'six', url: 'http://[2001:db8::2]:80/' }],
+    mail: [{ ...mail, user: 'a', password: 'b c', authority: 'own' }],
+    syslog: [syslog],
+  }
+  const result = validateDocument({ haechi: 1, alarms })
+  if (!result.ok) return t.fail(JSON.stringify(result.problems))
+  t.like(result.document.alarms?.mail[0], { security: 'starttls', minimumSeverity: 'warning' })
+  t.like(result.document.alarms?.syslog[0], { transport: 'udp', facility: 16 })
+  t.deepEqual(certificateNamesOf(result.document), [
+    { field: '/alarms/mail/0/authority', name: 'own', kind: 'authority' },
+  ])
+})
+
+const faults: readonly (readonly [what: string, alarms: object, field: string, message: RegExp])[] = [
+  [
+    'a password in an address',
+    { webhooks: [{ ...webhook, url: 'https://a:b@example.com/' }] },
+    '/alarms/webhooks/0/url',
+    /without user name and password/,
+  ],
+  [
+    'another scheme',
+    { webhooks: [{ ...webhook, url: 'file:///etc/passwd' }] },
+    '/alarms/webhooks/0/url',
+    /expected an address/,
+  ],
+  [
+    'a port that there is not',
+    { webhooks: [{ ...webhook, url: 'https://example.com:99999/' }] },
+    '/alarms/webhooks/0/url',
+    /port from 1 to 65535/,
+  ],
+  [
+    'an authority for http',
+    { webhooks: [{ ...webhook, url: 'http://example.com/', authority: 'own' }] },
+    '/alarms/webhooks/0/authority',
+    /http has no certificate/,
+  ],
+  [
+    'one name twice',
+    { mail: [mail], syslog: [{ ...syslog, name: 'people' }] },
+    '/alarms/syslog/0/name',
+    /taken already, by \/alarms\/mail\/0/,
+  ],
+  ['nobody to write to', { mail: [{ ...mail, to: [] }] }, '/alarms/mail/0/to', /at least one/],
+  [
+    'a command for the mail server',
+    { mail: [{ ...mail, to: ['a@b.c>\r\nDATA'] }] },
+    '/alarms/mail/0/to/0',
+    /e-mail address/,
+  ],
+  ['a user without a password', { mail: [{ ...mail, user: 'a' }] }, '/alarms/mail/0/password', /together/],
+  [
+    'a password in clear',
+    { mail: [{ ...mail, user: 'a', password: 'b', security: 'none' }] },
+    '/alarms/mail/0/security',
+    /not sent in clear/,
+  ],
+]
+for (const [what, alarms, field, message] of faults) {
+  test(`refused: ${what}`, (t) => {
+    const result = validateDocument({ haechi: 1, alarms })
+    const found = result.ok ? undefined : result.problems.find((problem) => problem.field === field)
+    t.regex(found?.message ?? JSON.stringify(result), message)
+  })
+}
+
+test('a secret that is refused does not stand in the message', (t) => {
+  const result = validateDocument({ haechi: 1, alarms: { webhooks: [{ ...webhook, secret: 'höchst geheim' }] } })
+  t.regex(JSON.stringify(result), /webhooks\/0\/secret/)
+  t.notRegex(JSON.stringify(result), /geheim/)
+})

@@ -1,0 +1,35 @@
+/** What the destinations of alarms must fulfil beyond their shape. */
+import type { ProblemList } from '../schema/complete.ts'
+import type { ConfigurationDocument } from '../schema/document.ts'
+
+/** Adds a problem for every rule that the document breaks. */
+export function checkAlarms({ alarms }: ConfigurationDocument, out: ProblemList): void {
+  if (alarms === undefined) return
+  const seen = new Map<string, string>()
+  for (const kind of ['webhooks', 'mail', 'syslog'] as const) {
+    for (const [index, { name }] of alarms[kind].entries()) {
+      const field = `/alarms/${kind}/${index}`
+      const first = seen.get(name)
+      if (first === undefined) seen.set(name, field)
+      else out.add(`${field}/name`, `the name ${JSON.stringify(name)} is taken already, by ${first}`)
+    }
+  }
+  for (const [index, { url, authority }] of alarms.webhooks.entries()) {
+    const port = Number(/^https?:\/\/(?:[^/[\]]*|\[[^\]]*\]):([0-9]+)(?:\/|$)/.exec(url)?.[1] ?? 1)
+    if (port < 1 || port > 65535)
+      out.add(`/alarms/webhooks/${index}/url`, `expected a port from 1 to 65535, found ${port}`)
+    if (authority !== undefined && url.startsWith('http:'))
+      out.add(`/alarms/webhooks/${index}/authority`, 'expected none: http has no certificate')
+  }
+  for (const [index, { to, user, password, security }] of alarms.mail.entries()) {
+    const field = `/alarms/mail/${index}`
+    if (to.length === 0) out.add(`${field}/to`, 'expected at least one address')
+    if ((user === undefined) !== (password === undefined))
+      out.add(
+        `${field}/${user === undefined ? 'user' : 'password'}`,
+        'is missing; expected `user` and `password` together',
+      )
+    if (user !== undefined && security === 'none')
+      out.add(`${field}/security`, 'expected "starttls" or "tls": a password is not sent in clear')
+  }
+}

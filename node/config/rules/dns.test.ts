@@ -1,0 +1,55 @@
+/** Which members with DNS names a document may have. */
+import test from 'ava'
+import { newerFields } from '../levels.ts'
+import { validateDocument } from '../validate.ts'
+
+const documentOf = (member: object, more: object = {}): object => ({
+  pools: [{ name: 'web', members: [{ name: 'app', address: 'app.internal', port: 80, ...member }] }],
+  ...more,
+})
+
+test('names are stored in lower case and need level 5', (t) => {
+  const listeners = [{ name: 'front', address: '0.0.0.0', port: 80, pool: 'web' }]
+  for (const member of [{ address: 'App.Internal.' }, { address: 'db' }, { address: '_http._tcp.App', port: 0 }]) {
+    const result = validateDocument(documentOf(member, { listeners }))
+    if (!result.ok) return t.fail(JSON.stringify(result.problems))
+    t.is(result.document.pools[0]!.members[0]!.address, member.address.toLowerCase())
+    t.deepEqual(newerFields(result.document, 4)[0], { field: '/pools/0/members/0/address', level: 5 })
+  }
+})
+
+const member = '/pools/0/members/0'
+const override = { name: 'app@10.0.0.1', state: 'drain' }
+const nat = {
+  vips: [{ name: 'main', address: '192.0.2.1' }],
+  listeners: [{ name: 'front', vip: 'main', port: 80, protocol: 'tcp', forward: 'nat', pool: 'web' }],
+}
+const multicast = { resolvers: [{ address: '224.0.0.251' }] }
+const manyNames = Array.from({ length: 1025 }, (_, at) => ({ name: `m${at}`, address: `m${at}.internal`, port: 80 }))
+const refused: readonly (readonly [string, object, string, RegExp])[] = [
+  ['an empty label', documentOf({ address: 'a..b' }), `${member}/address`, /or a DNS name/],
+  ['a long label', documentOf({ address: 'a'.repeat(64) }), `${member}/address`, /or a DNS name/],
+  ['a hexadecimal address', documentOf({ address: '0x7f.1' }), `${member}/address`, /or a DNS name/],
+  ['a name with a port', documentOf({ address: 'app:80' }), `${member}/address`, /or a DNS name/],
+  ['SRV with a port', documentOf({ address: '_http._tcp.app' }), `${member}/port`, /SRV records give the ports/],
+  ['a long member name', documentOf({ name: 'a'.repeat(47) }), `${member}/name`, /at most 46/],
+  ['overrides of an IP address', documentOf({ address: '10.0.0.1', overrides: [] }), `${member}/overrides`, /only/],
+  ['a foreign override', documentOf({ name: 'b', overrides: [override] }), `${member}/overrides/0/name`, /"b@"/],
+  ['an override twice', documentOf({ overrides: [override, override] }), `${member}/overrides/1/name`, /already/],
+  ['crossed TTL bounds', documentOf({}, { dns: { minTtl: '1h' } }), '/dns/minTtl', /maxTtl/],
+  ['a multicast resolver', documentOf({}, { dns: multicast }), '/dns/resolvers/0/address', /multicast/],
+  ['a bad search domain', documentOf({}, { dns: { search: ['a..b'] } }), '/dns/search/0', /labels/],
+  ['forward: nat', documentOf({}, nat), '/listeners/0/pool', /`forward: nat` needs IP addresses/],
+  ['too many names', { pools: [{ name: 'web', members: manyNames }] }, '/pools', /at most 1024 DNS names/],
+]
+for (const [title, document, field, message] of refused) {
+  test(`refused: ${title}`, (t) => {
+    const result = validateDocument(document)
+    const problems = result.ok ? [] : result.problems
+    t.deepEqual(
+      problems.map((problem) => problem.field),
+      [field],
+    )
+    t.regex(problems[0]!.message, message)
+  })
+}

@@ -1,0 +1,65 @@
+/** Rules for the fields of `../schema/http.ts` and for variables in header values. Pure. */
+import type { ProblemList } from '../schema/complete.ts'
+import { errorStatuses, maxErrorPageBytes, type ErrorPage } from '../schema/http.ts'
+import type { Listener, Route } from '../schema/document.ts'
+import { parseTemplate } from '../values/variables.ts'
+
+/** Adds a problem for every rule that the listener or one of its routes breaks. */
+export function checkHttp(listener: Listener, field: string, out: ProblemList): void {
+  const hasRequestIds = listener.requestId !== undefined
+  checkRewrites(listener, field, hasRequestIds, out)
+  for (const [index, route] of listener.routes.entries())
+    checkRewrites(route, `${field}/routes/${index}`, hasRequestIds, out)
+  checkErrorPages(listener.errorPages ?? [], `${field}/errorPages`, out)
+}
+
+function checkRewrites(
+  { headers, rewriteResponse }: Listener | Route,
+  field: string,
+  hasRequestIds: boolean,
+  out: ProblemList,
+): void {
+  const checkTemplate = (value: string, at: string): void => {
+    const template = parseTemplate(value)
+    if (!template.ok) out.add(at, template.error)
+    else if (!hasRequestIds && template.parts.some((part) => 'variable' in part && part.variable === 'request_id')) {
+      out.add(at, 'uses "$request_id", which needs `requestId` on the listener')
+    }
+  }
+  for (const list of ['setRequest', 'setResponse'] as const) {
+    for (const [index, { value, variables }] of (headers?.[list] ?? []).entries()) {
+      if (variables === true) checkTemplate(value, `${field}/headers/${list}/${index}/value`)
+    }
+  }
+  if (rewriteResponse === undefined) return
+  for (const side of ['from', 'to'] as const) {
+    for (const [index, rule] of rewriteResponse.location.entries())
+      checkTemplate(rule[side], `${field}/rewriteResponse/location/${index}/${side}`)
+    for (const list of ['cookieDomain', 'cookiePath'] as const) {
+      for (const [index, rule] of rewriteResponse[list].entries()) {
+        if (rule[side].includes(';'))
+          out.add(
+            `${field}/rewriteResponse/${list}/${index}/${side}`,
+            'has a ";", which would end the attribute of the cookie',
+          )
+      }
+    }
+  }
+}
+
+function checkErrorPages(pages: readonly ErrorPage[], field: string, out: ProblemList): void {
+  const seen = new Set<number>()
+  for (const [index, { statuses, body }] of pages.entries()) {
+    if (statuses.length === 0) out.add(`${field}/${index}/statuses`, 'is empty; name the statuses that get this page')
+    for (const [position, status] of statuses.entries()) {
+      const at = `${field}/${index}/statuses/${position}`
+      if (!errorStatuses.some((known) => known === status))
+        out.add(at, `Haechi has no error with status ${status}; it has ${errorStatuses.join(', ')}`)
+      else if (seen.has(status)) out.add(at, `status ${status} has a page already`)
+      seen.add(status)
+    }
+    const bytes = new TextEncoder().encode(body).length
+    if (bytes > maxErrorPageBytes)
+      out.add(`${field}/${index}/body`, `has ${bytes} bytes in UTF-8; the limit is ${maxErrorPageBytes}`)
+  }
+}

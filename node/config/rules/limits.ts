@@ -1,0 +1,187 @@
+/** What limits and observation of a document must fulfil beyond their shape. */
+import { checkNetwork } from '../values/cidr.ts'
+import type { ProblemList } from '../schema/complete.ts'
+import { limitsOfLimits, type RateLimit } from '../schema/limits.ts'
+import type { HeaderEdits } from '../schema/route.ts'
+import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import { nearest } from '../values/suggest.ts'
+
+/** Names of fields that mean something to HTTP itself: nothing else may be written into them. */
+const reserved: ReadonlySet<string> = new Set([
+  'host',
+  'connection',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'transfer-encoding',
+  'upgrade',
+  'content-length',
+  'expect',
+  'via',
+  'x-forwarded-for',
+  'x-forwarded-proto',
+  'x-haechi-error',
+  'cookie',
+  'set-cookie',
+  'authorization',
+  'traceparent',
+  'tracestate',
+  'content-type',
+  'date',
+  'location',
+])
+
+/** Listeners of these protocols see no requests. */
+const layer4: ReadonlySet<string> = new Set(['tcp', 'udp', 'tls-passthrough'])
+
+/** Adds a problem for every rule that the document breaks. */
+export function checkLimits(document: ConfigurationDocument, out: ProblemList): void {
+  checkAccessLists(document, out)
+  checkQueues(document, out)
+  let rateLimits = 0
+  for (const [index, listener] of document.listeners.entries()) {
+    const field = `/listeners/${index}`
+    checkListener(document, listener, field, out)
+    if (listener.rateLimit !== undefined) {
+      rateLimits++
+      checkRateLimit(listener.rateLimit, `${field}/rateLimit`, !layer4.has(listener.protocol), out)
+    }
+    for (const [position, route] of listener.routes.entries()) {
+      if (route.rateLimit === undefined) continue
+      rateLimits++
+      checkRateLimit(route.rateLimit, `${field}/routes/${position}/rateLimit`, !layer4.has(listener.protocol), out)
+    }
+  }
+  if (rateLimits > limitsOfLimits.rateLimits) {
+    out.add(
+      '/listeners',
+      `expected at most ${limitsOfLimits.rateLimits} rate limits in the document, found ${rateLimits}`,
+    )
+  }
+}
+
+function checkAccessLists(document: ConfigurationDocument, out: ProblemList): void {
+  const seen = new Map<string, number>()
+  let prefixes = 0
+  for (const [index, list] of (document.accessLists ?? []).entries()) {
+    const field = `/accessLists/${index}`
+    const first = seen.get(list.name)
+    if (first === undefined) seen.set(list.name, index)
+    else
+      out.add(
+        `${field}/name`,
+        `the access list name ${JSON.stringify(list.name)} is taken already, by /accessLists/${first}`,
+      )
+    prefixes += list.prefixes.length
+    for (let i = 0; i < list.prefixes.length && !out.full; i++) {
+      checkNetwork(list.prefixes[i]!, `${field}/prefixes/${i}`, out)
+    }
+  }
+  if (prefixes > limitsOfLimits.prefixes) {
+    out.add(
+      '/accessLists',
+      `expected at most ${limitsOfLimits.prefixes} prefixes in all access lists together, found ${prefixes}`,
+    )
+  }
+}
+
+/** A place is waited for only where places are limited. */
+function checkQueues({ pools }: ConfigurationDocument, out: ProblemList): void {
+  for (const [index, { queue, maxConnections, members }] of pools.entries()) {
+    if (
+      queue === undefined ||
+      maxConnections !== undefined ||
+      members.length === 0 ||
+      members.some((member) => (member.maxConnections ?? 0) > 0)
+    )
+      continue
+    out.add(
+      `/pools/${index}/queue`,
+      'nothing would ever wait: give the pool or its members `maxConnections`, or leave the queue out',
+    )
+  }
+}
+
+function checkListener(document: ConfigurationDocument, listener: Listener, field: string, out: ProblemList): void {
+  const lists = (document.accessLists ?? []).map((list) => list.name)
+  for (const which of ['allow', 'deny'] as const) {
+    for (const [position, name] of (listener[which] ?? []).entries()) {
+      if (lists.includes(name)) continue
+      const suggestion = nearest(name, lists)
+      out.add(
+        `${field}/${which}/${position}`,
+        `there is no access list named ${JSON.stringify(name)}${suggestion === undefined ? '' : `; did you mean ${JSON.stringify(suggestion)}?`}`,
+      )
+    }
+  }
+  const http = !layer4.has(listener.protocol)
+  for (const which of ['requestId', 'trace'] as const) {
+    if (listener[which] !== undefined && !http)
+      out.add(
+        `${field}/${which}`,
+        `expected none on a ${listener.protocol} listener: only requests of http have header fields`,
+      )
+  }
+  if (listener.requestId !== undefined && reserved.has(listener.requestId.header.toLowerCase())) {
+    out.add(
+      `${field}/requestId/header`,
+      `${listener.requestId.header} has a meaning of its own; expected another name, such as X-Request-Id`,
+    )
+  }
+  if (!http) return
+  if (listener.headers !== undefined) checkMarks(listener, listener.headers, `${field}/headers`, out)
+  for (const [index, { headers }] of listener.routes.entries())
+    if (headers !== undefined) checkMarks(listener, headers, `${field}/routes/${index}/headers`, out)
+}
+
+/** Fields of request ids and traces are written by the listener: there would be two of them, or one that the log does not know. */
+function checkMarks({ requestId, trace }: Listener, edits: HeaderEdits, field: string, out: ProblemList): void {
+  const check = (
+    names: readonly string[],
+    part: string,
+    inner: string,
+    written: string | undefined,
+    by: string,
+  ): void => {
+    if (written === undefined) return
+    for (const [index, name] of names.entries()) {
+      if (plainName(name) === plainName(written))
+        out.add(
+          `${field}/${part}/${index}${inner}`,
+          `${name} is written by \`${by}\` of the listener; take it out of one of them`,
+        )
+    }
+  }
+  const requestNames = edits.setRequest.map(({ name }) => name)
+  for (const [written, by] of [
+    [requestId?.header, 'requestId'],
+    [trace === undefined ? undefined : 'traceparent', 'trace'],
+  ] as const) {
+    check(requestNames, 'setRequest', '/name', written, by)
+    check(edits.removeRequest, 'removeRequest', '', written, by)
+  }
+  const answered = requestId?.respond === true ? requestId.header : undefined
+  check(
+    edits.setResponse.map(({ name }) => name),
+    'setResponse',
+    '/name',
+    answered,
+    'requestId',
+  )
+  check(edits.removeResponse, 'removeResponse', '', answered, 'requestId')
+}
+
+/** `_` counts as `-`, as where fields are replaced. */
+function plainName(name: string): string {
+  return name.toLowerCase().replaceAll('_', '-')
+}
+
+function checkRateLimit(limit: RateLimit, field: string, http: boolean, out: ProblemList): void {
+  if (limit.key === 'header' && !http)
+    out.add(`${field}/key`, 'expected source: only requests of http have header fields')
+  if (limit.key === 'header' && limit.header === undefined)
+    out.add(`${field}/header`, 'is missing; `key: header` needs the name of a header field')
+  if (limit.key === 'source' && limit.header !== undefined)
+    out.add(`${field}/header`, 'expected none with `key: source`')
+}

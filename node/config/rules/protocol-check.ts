@@ -1,0 +1,64 @@
+/** Validation of send/expect steps, of the ready-made protocol checks, and of `closeOnDown`. Pure. */
+import type { ProblemList } from '../schema/complete.ts'
+import { compilePattern } from '../values/pattern.ts'
+import { isProtocolCheck } from '../schema/protocol-check.ts'
+import type { HealthCheck, Member, Pool } from '../schema/document.ts'
+
+/** The regular expressions of a check. */
+export function patternsOfCheck({ expectBodyPattern, steps = [] }: HealthCheck): string[] {
+  return [expectBodyPattern, ...steps.map(({ pattern }) => pattern)].filter((pattern) => pattern !== undefined)
+}
+
+/** Whether only members with a certain replication role pass the check. */
+export function checksRole({ type, role }: HealthCheck): boolean {
+  return type !== 'none' && role !== undefined
+}
+
+/** Whether the check connects to the address and port that the member's traffic goes to. Never for port 0. */
+export function probesTrafficPort(check: HealthCheck, member: Member): boolean {
+  return check.address === undefined && (member.checkPort ?? check.port ?? member.port) === member.port
+}
+
+/** Adds a problem for every rule that is broken. `field`: pointer of the pool. */
+export function checkProtocolCheck(pool: Pool, field: string, out: ProblemList): void {
+  if (pool.closeOnDown === true && (pool.panicThreshold ?? 0) > 0) {
+    out.add(
+      `${field}/closeOnDown`,
+      'cannot be combined with `panicThreshold`, which sends traffic to members that are down',
+    )
+  }
+  const at = `${field}/healthCheck`
+  checkSteps(pool.healthCheck, at, out)
+  if (!isProtocolCheck(pool.healthCheck.type)) return
+  checkLogin(pool.healthCheck, at, out)
+  checkTls(pool, at, out)
+}
+
+function checkSteps({ steps = [], send = '', expect = '' }: HealthCheck, at: string, out: ProblemList): void {
+  if (steps.length > 0 && send + expect !== '') out.add(`${at}/steps`, 'cannot be combined with `send` or `expect`')
+  for (const [index, step] of steps.entries()) {
+    if ((step.send ?? step.expect ?? step.contains ?? step.pattern) === undefined) {
+      out.add(`${at}/steps/${index}`, 'a step needs `send`, `expect`, `contains` or `pattern`')
+    }
+    const compiled = step.pattern === undefined ? undefined : compilePattern(step.pattern)
+    if (compiled?.ok === false) out.add(`${at}/steps/${index}/pattern`, `the regular expression ${compiled.error}`)
+  }
+}
+
+function checkLogin({ type, user, password }: HealthCheck, at: string, out: ProblemList): void {
+  const needsUser = type === 'postgresql' || type === 'mysql' || (type === 'ldap' && password !== undefined)
+  if (needsUser && user === undefined) out.add(`${at}/user`, `a check of type ${type} needs a user to log in`)
+  // RFC 4513 §5.1.2: an LDAP bind with a name and no password may succeed without authenticating anybody.
+  if ((type === 'redis' || type === 'ldap') && user !== undefined && password === undefined) {
+    out.add(`${at}/password`, `a check of type ${type} needs a password with \`user\``)
+  }
+}
+
+function checkTls({ healthCheck: check, members, tls }: Pool, at: string, out: ProblemList): void {
+  if (check.tls === true) return
+  if (check.verify === true) out.add(`${at}/verify`, 'has no effect without `tls: true`')
+  if (check.sni !== undefined) out.add(`${at}/sni`, 'has no effect without `tls: true`')
+  if (tls?.enabled === true && members.some((member) => probesTrafficPort(check, member))) {
+    out.add(`${at}/tls`, 'must be true, because the members of this pool use TLS')
+  }
+}

@@ -1,0 +1,46 @@
+/**
+ * Route paths that are valid but do not match what their author means, such as `/api/*`.
+ * Checked when a change is submitted, not in `validateDocument`: stored documents may have them and must replay.
+ */
+import { ProblemList } from '../schema/complete.ts'
+import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+
+/**
+ * A problem for each path with a wildcard, a query or a fragment.
+ * @param current the applied document; what it has already does not block other changes
+ */
+export function pathProblems(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+  const known = new Set(current === undefined ? [] : misleadingPaths(current).map(({ key }) => key))
+  return misleadingPaths(document)
+    .filter(({ key }) => !known.has(key))
+    .slice(0, ProblemList.limit)
+    .map(({ field, path }) => ({ field, message: path.includes('*') ? wildcardText : queryText }))
+}
+
+const wildcardText =
+  'paths are prefixes and "*" is not a wildcard: "/api" in `paths` matches "/api/users"; ' +
+  'use `match.pathRegex` for patterns'
+const queryText = 'a path never contains "?" or "#"; use `match.query` for query parameters'
+
+interface MisleadingPath {
+  readonly key: string
+  readonly field: string
+  readonly path: string
+}
+
+function misleadingPaths({ listeners }: ConfigurationDocument): MisleadingPath[] {
+  const found: MisleadingPath[] = []
+  for (const [listenerIndex, listener] of listeners.entries()) {
+    for (const [routeIndex, route] of listener.routes.entries()) {
+      const lists = { paths: route.paths, 'match/pathsExact': route.match?.pathsExact ?? [] }
+      for (const [list, paths] of Object.entries(lists)) {
+        for (const [index, path] of paths.entries()) {
+          if (!/[*?#]/.test(path)) continue
+          const field = `/listeners/${listenerIndex}/routes/${routeIndex}/${list}/${index}`
+          found.push({ key: `${listener.name} ${route.name} ${path}`, field, path })
+        }
+      }
+    }
+  }
+  return found
+}

@@ -1,0 +1,120 @@
+/**
+ * The part of the configuration document about alarms: who is told of them outside the console. What raises one is built in
+ * (`../../alarms/findings.ts`). Left out where there is none: documents that were stored before stay the same.
+ */
+import Type, { type Static } from 'typebox'
+import { closed, Name, Port } from '../parts.ts'
+
+/** Without a user name or password: the host is shown to everyone who may read the configuration. */
+const urlPattern =
+  '^(?=[^/]+//[^/]+/sealed:|.{1,2000}$)https?://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:[0-9]{1,5})?(/[!-~]*)?$'
+const hostPattern = '^[A-Za-z0-9]([A-Za-z0-9.:-]{0,251}[A-Za-z0-9])?$'
+const mailboxPattern = "^[A-Za-z0-9!#$%&'*+/=?^_`{|}~.-]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$"
+/** As typed, or sealed by the API. */
+const secretPattern = '^([ -~]{1,200}|sealed:[A-Za-z0-9_-]{40,310})$'
+const userPattern = '^[ -~]{1,200}$'
+
+export const alarmPatternText: Readonly<Record<string, string>> = {
+  [urlPattern]: 'an address such as "https://hooks.example.com/haechi", without user name and password',
+  [hostPattern]: 'a host name or an IP address',
+  [mailboxPattern]: 'an e-mail address',
+  [secretPattern]: 'a secret of 1 to 200 printable ASCII characters',
+  [userPattern]: 'a name of 1 to 200 printable ASCII characters',
+}
+
+const Host = (description: string) => Type.String({ pattern: hostPattern, minLength: 1, maxLength: 253, description })
+const Mailbox = (description: string) => Type.String({ pattern: mailboxPattern, maxLength: 320, description })
+export const Secret = (description: string) =>
+  Type.String({
+    pattern: secretPattern,
+    maxLength: 317,
+    description: `${description} Write-only: the API stores and shows it sealed, and takes the sealed text back.`,
+  })
+
+const commonFields = {
+  minimumSeverity: Type.Union([Type.Literal('info'), Type.Literal('warning'), Type.Literal('critical')], {
+    default: 'warning',
+    description: 'Only alarms of this severity and above are told.',
+  }),
+  authority: Type.Optional(
+    Type.String({
+      maxLength: 63,
+      description:
+        'Name of an authority in the certificate store that the certificate of the other side must come from. Left out: the public ones.',
+    }),
+  ),
+}
+
+export const AlarmWebhook = Type.Object(
+  {
+    name: Name,
+    url: Type.String({
+      pattern: urlPattern,
+      maxLength: 2800,
+      description:
+        'Gets a POST with JSON. Redirects are not followed. Never an address of the cluster itself. What comes after the host is write-only: the API stores and shows it sealed, and takes the sealed text back.',
+    }),
+    secret: Type.Optional(
+      Secret(
+        'Signs each request: `X-Haechi-Signature: t=<seconds>,v1=<HMAC-SHA256 of "<seconds>.<body>", hexadecimal>`.',
+      ),
+    ),
+    ...commonFields,
+  },
+  { ...closed, description: 'An HTTP endpoint that is told of alarms.' },
+)
+export type AlarmWebhook = Static<typeof AlarmWebhook>
+
+export const AlarmMail = Type.Object(
+  {
+    name: Name,
+    host: Host('Mail server that takes the messages.'),
+    port: Port('Port of the mail server, such as 587 (starttls), 465 (tls) or 25.'),
+    security: Type.Union([Type.Literal('starttls'), Type.Literal('tls'), Type.Literal('none')], {
+      default: 'starttls',
+      description:
+        'starttls: the connection must become TLS before anything is said. tls: it is from the start. none: in clear, only without `user`.',
+    }),
+    user: Type.Optional(
+      Type.String({
+        pattern: userPattern,
+        maxLength: 200,
+        description: 'To sign in with. Left out: without signing in.',
+      }),
+    ),
+    password: Type.Optional(Secret('To sign in with.')),
+    from: Mailbox('Address of the sender.'),
+    to: Type.Array(Mailbox('An address.'), { maxItems: 20, description: 'Addresses that get the messages.' }),
+    ...commonFields,
+  },
+  { ...closed, description: 'People who are told of alarms by e-mail (SMTP).' },
+)
+export type AlarmMail = Static<typeof AlarmMail>
+
+export const AlarmSyslog = Type.Object(
+  {
+    name: Name,
+    host: Host('Syslog server.'),
+    port: Port('Port of the syslog server, such as 514 (udp, tcp) or 6514 (tls).'),
+    transport: Type.Union([Type.Literal('udp'), Type.Literal('tcp'), Type.Literal('tls')], {
+      default: 'udp',
+      description: 'tcp and tls count octets (RFC 6587, RFC 5425). udp: nobody can tell whether a message has arrived.',
+    }),
+    facility: Type.Integer({ minimum: 0, maximum: 23, default: 16, description: 'Facility of RFC 5424; 16: local0.' }),
+    ...commonFields,
+  },
+  { ...closed, description: 'A syslog server (RFC 5424) that is told of alarms.' },
+)
+export type AlarmSyslog = Static<typeof AlarmSyslog>
+
+export const AlarmSettings = Type.Object(
+  {
+    webhooks: Type.Array(AlarmWebhook, { maxItems: 8, default: [], description: 'HTTP endpoints.' }),
+    mail: Type.Array(AlarmMail, { maxItems: 8, default: [], description: 'E-mail.' }),
+    syslog: Type.Array(AlarmSyslog, { maxItems: 8, default: [], description: 'Syslog servers.' }),
+  },
+  { ...closed, description: 'Who is told of alarms. Only administrators change it.' },
+)
+export type AlarmSettings = Static<typeof AlarmSettings>
+
+export const documentAlarmFields = { alarms: Type.Optional(AlarmSettings) }

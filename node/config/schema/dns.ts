@@ -1,0 +1,108 @@
+/** The part of the configuration document for members by DNS name. */
+import Type, { type Static } from 'typebox'
+import { closed, Duration } from '../parts.ts'
+
+const domainPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$'
+const discoveredNamePattern = '^[a-z0-9-]+@[\\]\\[0-9a-f.:]+$'
+
+export const dnsPatternText: Readonly<Record<string, string>> = {
+  [domainPattern]: 'a domain such as "example.com"',
+  [discoveredNamePattern]: 'the name of a discovered member, such as "app@192.0.2.7"',
+}
+
+export const dnsDurationLimits = {
+  minTtl: { minimumMs: 1000, maximumMs: 24 * 3600_000 },
+  maxTtl: { minimumMs: 1000, maximumMs: 24 * 3600_000 },
+  queryTimeout: { minimumMs: 50, maximumMs: 30_000 },
+} as const
+
+export const discoveryLimits = {
+  /** Different DNS names in one document. */
+  names: 1024,
+  /** Members that one name expands to. */
+  membersPerName: 256,
+  /** Characters in the name of a member with a DNS name: `@` and 16 more must fit into 63. */
+  memberName: 46,
+} as const
+
+export const defaultDns: Dns = {
+  resolvers: [],
+  search: [],
+  family: 'prefer-ipv4',
+  minTtl: '5s',
+  maxTtl: '5m',
+  queryTimeout: '2s',
+}
+
+const Resolver = Type.Object(
+  {
+    address: Type.String({ maxLength: 45, format: 'ip-address', description: 'IP address of the DNS server.' }),
+    port: Type.Integer({ minimum: 1, maximum: 65535, default: 53, description: 'Its UDP and TCP port.' }),
+  },
+  { ...closed, description: 'A recursive DNS server.' },
+)
+
+const Dns = Type.Object(
+  {
+    resolvers: Type.Array(Resolver, {
+      maxItems: 8,
+      default: [],
+      description: 'DNS servers, tried in order. Empty: the servers and search domains of /etc/resolv.conf.',
+    }),
+    search: Type.Array(Type.String({ pattern: domainPattern, maxLength: 253 }), {
+      maxItems: 8,
+      default: [],
+      description: 'Search domains for names that do not end in a dot. They replace those of /etc/resolv.conf.',
+    }),
+    family: Type.Union(
+      [
+        Type.Literal('prefer-ipv4'),
+        Type.Literal('prefer-ipv6'),
+        Type.Literal('ipv4'),
+        Type.Literal('ipv6'),
+        Type.Literal('both'),
+      ],
+      {
+        default: 'prefer-ipv4',
+        description: 'Which addresses become members. prefer-ipv4: A records, or AAAA records if there are none.',
+      },
+    ),
+    minTtl: Duration('5s', 'Shortest time between two lookups of a name, and the retry interval after a failure.'),
+    maxTtl: Duration('5m', 'Longest time between two lookups of a name, whatever its TTL.'),
+    queryTimeout: Duration('2s', 'Longest wait for one response. Each server is tried twice.'),
+  },
+  { ...closed, description: 'How the DNS names of members are resolved. Left out: the defaults.' },
+)
+export type Dns = Static<typeof Dns>
+
+export const documentDnsFields = { dns: Type.Optional(Dns) }
+
+export const MemberAddress = Type.String({
+  minLength: 1,
+  maxLength: 253,
+  format: 'ip-address-or-name',
+  description:
+    'IPv4 or IPv6 address, or a DNS name, which expands to one member for each address. ' +
+    'A name such as `_http._tcp.example.com` is looked up as SRV and takes no `port`.',
+})
+
+const Override = Type.Object(
+  {
+    name: Type.String({
+      pattern: discoveredNamePattern,
+      maxLength: 63,
+      description: 'Name of the discovered member, as `haechi status` shows it.',
+    }),
+    state: Type.Union([Type.Literal('drain'), Type.Literal('disabled')], { description: 'Its state.' }),
+  },
+  { ...closed, description: 'The state of one discovered member.' },
+)
+
+export const memberDnsFields = {
+  overrides: Type.Optional(
+    Type.Array(Override, {
+      maxItems: discoveryLimits.membersPerName,
+      description: 'With a DNS name: discovered members that are drained or disabled. Left out: none.',
+    }),
+  ),
+}

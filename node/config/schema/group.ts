@@ -1,0 +1,53 @@
+/** Groups of VIPs: which move together, and where each should be. */
+import Type, { type Static } from 'typebox'
+import { closed, Duration, Name, namePattern } from '../parts.ts'
+
+/** Of a VIP. */
+export const vipGroupFields = {
+  group: Type.Optional(
+    Type.String({
+      pattern: namePattern,
+      minLength: 1,
+      maxLength: 63,
+      description:
+        'VIPs of one group are always on the same node, and groups can be on different ones. Left out: with the leader of the cluster.',
+    }),
+  ),
+}
+
+export const VipGroup = Type.Object(
+  {
+    name: Name,
+    preferredNode: Type.String({
+      pattern: namePattern,
+      minLength: 1,
+      maxLength: 63,
+      description: 'Name of the node that should hold the group when it can.',
+    }),
+    preempt: Type.Boolean({
+      default: true,
+      description:
+        'Whether the group goes back to the preferred node when that is back. Without it the group stays where it is.',
+    }),
+    preemptDelay: Duration(
+      '30s',
+      'How long the preferred node must have been fit to serve before the group goes back to it.',
+    ),
+  },
+  { ...closed, description: 'Where a group of VIPs should be.' },
+)
+export type VipGroup = Static<typeof VipGroup>
+
+/** Of `failover`. */
+export const failoverGroupFields = {
+  groups: Type.Optional(
+    Type.Array(VipGroup, {
+      maxItems: 256,
+      description:
+        'Preferred nodes of groups. A group that is not listed has none: it is with the leader of the cluster, unless `spread` is set.',
+    }),
+  ),
+  spread: Type.Optional(
+    Type.Boolean({ description: 'Groups without a preferred node are spread evenly over the nodes.' }),
+  ),
+}

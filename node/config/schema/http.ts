@@ -1,0 +1,114 @@
+/** The part of the configuration document about HTTP messages: Via, body limits, error pages, response rewrites, connection reuse. */
+import Type, { type Static } from 'typebox'
+import { bodyPattern, headerValuePattern } from './health.ts'
+import { closed, printablePattern } from '../parts.ts'
+
+/** Statuses of the errors that Haechi itself responds with. */
+export const errorStatuses = [400, 404, 408, 413, 414, 417, 429, 431, 501, 502, 503, 504, 505] as const
+
+export const maxErrorPageBytes = 65_536
+
+const replacements = (description: string) =>
+  Type.Array(
+    Type.Object(
+      {
+        from: Type.String({
+          pattern: printablePattern,
+          minLength: 1,
+          maxLength: 1024,
+          description: 'What the member sends.',
+        }),
+        to: Type.String({ pattern: printablePattern, maxLength: 1024, description: 'What the client gets instead.' }),
+      },
+      { ...closed, description: 'One replacement.' },
+    ),
+    { maxItems: 16, default: [], description: `${description} The first entry that matches is used.` },
+  )
+
+const RewriteResponse = Type.Object(
+  {
+    location: replacements(
+      'Replaces a prefix of the URL in Location, Content-Location and Refresh. `from` and `to` can have variables, such as `$scheme://$http_host/`.',
+    ),
+    cookieDomain: replacements('Replaces the Domain attribute of Set-Cookie; an empty `to` removes it.'),
+    cookiePath: replacements('Replaces a prefix of the Path attribute of Set-Cookie.'),
+    cookieSecure: Type.Optional(
+      Type.Boolean({
+        description: 'Adds (true) or removes (false) the Secure flag of every Set-Cookie. Left out: unchanged.',
+      }),
+    ),
+    cookieHttpOnly: Type.Optional(
+      Type.Boolean({
+        description: 'Adds (true) or removes (false) the HttpOnly flag of every Set-Cookie. Left out: unchanged.',
+      }),
+    ),
+    cookieSameSite: Type.Optional(
+      Type.Union([Type.Literal('strict'), Type.Literal('lax'), Type.Literal('none')], {
+        description: 'Sets the SameSite attribute of every Set-Cookie. Left out: unchanged.',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Rewrites redirects and cookies in the responses of members. On a route it replaces that of the listener.',
+  },
+)
+export type RewriteResponse = Static<typeof RewriteResponse>
+
+const ErrorPage = Type.Object(
+  {
+    statuses: Type.Array(Type.Integer({ minimum: 400, maximum: 599 }), {
+      maxItems: 16,
+      description: `Statuses that get this page: ${errorStatuses.join(', ')}.`,
+    }),
+    contentType: Type.String({
+      default: 'text/html; charset=utf-8',
+      pattern: headerValuePattern,
+      minLength: 1,
+      maxLength: 128,
+      description: 'Content-Type of the page.',
+    }),
+    body: Type.String({
+      pattern: bodyPattern,
+      maxLength: maxErrorPageBytes,
+      description: 'The page, at most 64 KiB in UTF-8.',
+    }),
+  },
+  { ...closed, description: 'A page for errors that Haechi itself responds with.' },
+)
+export type ErrorPage = Static<typeof ErrorPage>
+
+const bodyLimit = (description: string) =>
+  Type.Optional(Type.Integer({ minimum: 0, maximum: 999_999_999_999_999, description }))
+
+export const listenerHttpFields = {
+  via: Type.Optional(
+    Type.Boolean({
+      description:
+        'http: adds a Via header with the name of the node to requests and responses. nginx members do not compress responses to such requests by default. Left out: false.',
+    }),
+  ),
+  maxRequestBodyBytes: bodyLimit('http: largest request body; a larger one gets 413. 0 or left out: no limit.'),
+  rewriteResponse: Type.Optional(RewriteResponse),
+  errorPages: Type.Optional(
+    Type.Array(ErrorPage, {
+      maxItems: 16,
+      description: 'http: custom pages for the errors of Haechi itself. The responses of members are not replaced.',
+    }),
+  ),
+}
+
+export const routeHttpFields = {
+  maxRequestBodyBytes: bodyLimit('In place of the `maxRequestBodyBytes` of the listener. 0: no limit.'),
+  rewriteResponse: Type.Optional(RewriteResponse),
+}
+
+export const poolHttpFields = {
+  connectionReuse: Type.Optional(
+    Type.Union([Type.Literal('safe'), Type.Literal('retryable'), Type.Literal('always'), Type.Literal('never')], {
+      description:
+        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. never: none. Left out: safe.',
+    }),
+  ),
+}

@@ -1,0 +1,55 @@
+/** The fields of health checks that exchange several messages: send/expect steps and the ready-made protocol checks. */
+import Type from 'typebox'
+import { Secret } from './alarm.ts'
+import { closed } from '../parts.ts'
+
+export const linePattern = '^[ -~]*$'
+export const bytesPattern = '^([ -\\[\\]-~]|\\\\([rnt0\\\\]|x[0-9A-Fa-f]{2}))*$'
+
+export const protocolCheckTypes = ['postgresql', 'mysql', 'redis', 'smtp', 'ldap'] as const
+export type ProtocolCheckType = (typeof protocolCheckTypes)[number]
+
+/** Whether a check type is one of the ready-made protocol checks. */
+export function isProtocolCheck(type: unknown): type is ProtocolCheckType {
+  return (protocolCheckTypes as readonly unknown[]).includes(type)
+}
+
+const bytes = (description: string) =>
+  Type.Optional(Type.String({ pattern: bytesPattern, minLength: 1, maxLength: 1024, description }))
+const line = (maxLength: number, description: string) =>
+  Type.Optional(Type.String({ pattern: linePattern, minLength: 1, maxLength, description }))
+
+const secret = (description: string) => Type.Optional(Secret(description))
+
+const CheckStep = Type.Object(
+  {
+    send: bytes('Bytes to send, with \\r, \\n, \\t, \\0, \\\\ and \\xHH. Discards what was received before.'),
+    expect: bytes('Bytes that the response must begin with, written as `send`.'),
+    contains: bytes('Bytes that the first 16 KiB of the response must contain, written as `send`.'),
+    pattern: line(
+      512,
+      'Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md.',
+    ),
+  },
+  { ...closed, description: 'One step of a check: sends, then waits until the response meets all its conditions.' },
+)
+
+export const protocolCheckFields = {
+  steps: Type.Optional(
+    Type.Array(CheckStep, {
+      maxItems: 16,
+      description: 'tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`.',
+    }),
+  ),
+  user: line(256, 'postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN.'),
+  password: secret('postgresql, mysql, redis, ldap: password to log in with.'),
+  database: line(63, 'postgresql: database to connect to. Left out: postgres.'),
+  role: Type.Optional(
+    Type.Union([Type.Literal('primary'), Type.Literal('replica')], {
+      description: 'postgresql, mysql, redis: only a member with this replication role is healthy. Left out: any role.',
+    }),
+  ),
+  tls: Type.Optional(
+    Type.Boolean({ description: 'postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. Left out: false.' }),
+  ),
+}

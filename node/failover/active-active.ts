@@ -1,0 +1,405 @@
+/**
+ * VIPs of mode `active-active` on this node: the address stands on the loopback interface, and routers are told the way to it by a BIRD
+ * of the child's own, for as long as this node can serve. Many holders are the point, so no lease is asked. What has to be withdrawn
+ * is withdrawn before anything ends; what dies takes BIRD with it.
+ */
+import { networkInterfaces } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import ipaddr from 'ipaddr.js'
+import { interfaceFor } from '../../vip/kernel/addresses.ts'
+import { AnycastAddresses } from '../../vip/bgp/anycast.ts'
+import type { BirdPlan } from '../../vip/bgp/bird-config.ts'
+import { Bird } from '../../vip/bgp/bird.ts'
+import { StrayPackets } from '../../vip/bgp/stray.ts'
+import { nextInRing, type NextNode } from '../../vip/bgp/stray-packets.ts'
+import { fileResponds, isStorageStalled } from '../storage/disk-access.ts'
+import type { VipState } from '../../vip/kernel/types.ts'
+import type { BgpReport, NodeReport } from '../api/contract/types.ts'
+import { openPassword } from '../certificates/passwords.ts'
+import type { Sealer } from '../certificates/seal.ts'
+import { durationMs } from '../config/values/duration.ts'
+import type { ConfigurationDocument, Vip } from '../config/schema/document.ts'
+import { reachesSome } from '../health/reach.ts'
+import type { ListenerCounters } from '../observe/counters.ts'
+import type { Log } from '../observe/log.ts'
+
+/** With the community GRACEFUL_SHUTDOWN routers get so long to move to the other nodes before the routes go. */
+const leavingMs = 1000
+
+export interface ActiveActiveOptions {
+  readonly nodeId: string
+  /** Of this node in the cluster, without the port. */
+  readonly address: string
+  readonly directory: string
+  readonly sealer: Sealer | undefined
+  readonly log: Log
+  readonly changed: () => void
+}
+
+/** What decides whether this node may be sent clients. */
+export interface Fitness {
+  /** Why it cannot serve at all, or empty. */
+  readonly unfit: string
+  readonly listeners: readonly ListenerCounters[]
+  /** The newest words of the other nodes. */
+  readonly others: readonly NodeReport[]
+  /** VIPs whose members this node alone does not reach, each with the words for it. */
+  readonly outOfReach: ReadonlyMap<string, string>
+}
+
+type VipReport = NodeReport['vips'][number] & { readonly state: VipState }
+
+export class ActiveActive {
+  readonly #options: ActiveActiveOptions
+  readonly #addresses = new AnycastAddresses()
+  readonly #bird: Bird
+  #document: ConfigurationDocument | undefined
+  /** Names of the VIPs that routers are told of. */
+  #announced: readonly string[] = []
+  /** Since when each is in its state, wall clock. */
+  readonly #states = new Map<string, { readonly state: string; readonly sinceEpochMs: number }>()
+  #addressErrors: ReadonlyMap<string, string> = new Map()
+  /** Why a VIP is not announced although it could be, by name. */
+  #withheld = new Map<string, string>()
+  #problems: readonly string[] = []
+  readonly #stray = new StrayPackets(async () => !isStorageStalled() && (await fileResponds('/usr/sbin/nft', 200)))
+  #strayError = ''
+  /** Other nodes on this one's network, by address. */
+  #peers: readonly Peer[] = []
+  /** Peers that BFD has lost, by address: their last words may be seconds old. */
+  readonly #lost = new Set<string>()
+  /** When the drain of this node began, by performance.now(). */
+  #drainingSinceMs: number | undefined
+  #stopping = false
+
+  constructor(options: ActiveActiveOptions) {
+    this.#options = options
+    this.#bird = new Bird({
+      directory: join(options.directory, 'bird'),
+      log: options.log,
+      onChange: options.changed,
+      onPeer: (address, up) => {
+        if (up) this.#lost.delete(address)
+        else this.#lost.add(address)
+        void this.#passOn()
+      },
+    })
+  }
+
+  /** There are such VIPs in the document in force. */
+  get wanted(): boolean {
+    return vipsOf(this.#document).length > 0
+  }
+
+  /** Lets go of what `next` does not have any more, before somebody else on this node may take it. */
+  async release(next: ConfigurationDocument): Promise<void> {
+    if (this.#document === undefined) return
+    const kept = new Set(vipsOf(next).map(({ name, address }) => `${name} ${address}`))
+    const document = {
+      ...this.#document,
+      vips: this.#document.vips.filter(({ name, address }) => kept.has(`${name} ${address}`)),
+    }
+    if (vipsOf(document).length === vipsOf(this.#document).length) return
+    this.#document = document
+    this.#announced = this.#announced.filter((name) => document.vips.some((vip) => vip.name === name))
+    await this.#tell()
+    this.#keepAddresses()
+  }
+
+  /** A document is in force. Called after the heart has let go of its addresses. */
+  async configure(document: ConfigurationDocument, fitness: Fitness): Promise<void> {
+    this.#document = document
+    this.#keepAddresses()
+    await this.judge(fitness, true)
+  }
+
+  /** Announces what this node can serve, and nothing else. Call it whenever that may have changed, and every second. */
+  async judge(fitness: Fitness, always = false): Promise<void> {
+    if (this.#document === undefined || this.#stopping) return
+    this.#keepAddresses()
+    const peersBefore = JSON.stringify(this.#peers)
+    this.#peers = peersOf(fitness.others)
+    await this.#passOn()
+    const leaving = this.#settings()?.drain === true
+    const before = this.#drainingSinceMs
+    this.#drainingSinceMs = leaving ? (before ?? performance.now()) : undefined
+    const drained = leaving && performance.now() - this.#drainingSinceMs! >= leavingMs
+    this.#withheld = new Map(
+      vipsOf(this.#document).flatMap((vip) => {
+        const why = drained
+          ? 'drained'
+          : fitness.unfit ||
+            this.#addressErrors.get(vip.address) ||
+            closedHere(this.#document!, vip.name, fitness) ||
+            cutOffHere(this.#document!, vip.name, fitness)
+        return why === '' ? [] : [[vip.name, why]]
+      }),
+    )
+    const announced = vipsOf(this.#document)
+      .map(({ name }) => name)
+      .filter((name) => !this.#withheld.has(name))
+    if (
+      !always &&
+      peersBefore === JSON.stringify(this.#peers) &&
+      announced.join() === this.#announced.join() &&
+      (before === undefined) === !leaving
+    )
+      return
+    for (const [name, why] of this.#withheld)
+      if (this.#announced.includes(name)) this.#options.log('warn', `VIP ${name} is withdrawn from the routers: ${why}`)
+    this.#announced = announced
+    await this.#tell()
+  }
+
+  /** Routers move to the other nodes; resolves when they have been told and had a moment. Connections go on. */
+  async withdraw(): Promise<void> {
+    this.#stopping = true
+    if (this.#announced.length === 0) return
+    await this.#tell(true)
+    await sleep(leavingMs / 2)
+    this.#announced = []
+    await this.#tell()
+  }
+
+  /** This process is about to end: routers shall not have to wait for that. */
+  abandon(): void {
+    this.#stopping = true
+    this.#bird.abandon()
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping = true
+    await this.#bird.stop()
+    await this.#stray.stop()
+    this.#addresses.stop()
+  }
+
+  /** For this node's report: undefined without BGP in the configuration. */
+  report(): {
+    readonly vips: readonly VipReport[]
+    readonly bgp: BgpReport | undefined
+    readonly problems: readonly string[]
+  } {
+    const { state, error, routers } = this.#bird.status()
+    const established = routers.some((router) => router.state === 'established' && router.routes > 0)
+    const vips = vipsOf(this.#document).map((vip): VipReport => {
+      const wrong = this.#addressErrors.get(vip.address) ?? ''
+      const now =
+        wrong !== ''
+          ? 'failed'
+          : !this.#announced.includes(vip.name)
+            ? 'released'
+            : established
+              ? 'held'
+              : error !== '' || state === 'off'
+                ? 'failed'
+                : 'acquiring'
+      const known = this.#states.get(vip.name)
+      const since = known?.state === now ? known : { state: now, sinceEpochMs: Date.now() }
+      this.#states.set(vip.name, since)
+      const why = this.#withheld.get(vip.name) ?? ''
+      return {
+        name: vip.name,
+        address: vip.address,
+        state: now,
+        sinceEpochMs: since.sinceEpochMs,
+        leaseRemainingMs: 0,
+        error: wrong || (why === 'drained' ? '' : why),
+      }
+    })
+    const down = routers.filter((router) => router.state !== 'established')
+    const problems = [
+      error,
+      this.#strayError,
+      ...this.#problems,
+      ...down.map((router) => `BGP with ${router.name} is not up (${router.error || router.state})`),
+    ]
+    const bgp =
+      this.#document?.bgp === undefined
+        ? undefined
+        : {
+            state,
+            error,
+            draining: this.#drainingSinceMs !== undefined,
+            takesStrayAt:
+              vips.length > 0 && this.#addressErrors.size === 0
+                ? ownAddresses(this.#options.address, this.#document)
+                : [],
+            announced: this.#announced,
+            routers,
+          }
+    return { vips, bgp, problems: problems.filter((text) => text !== '') }
+  }
+
+  #settings(): NonNullable<NonNullable<ConfigurationDocument['bgp']>['nodes']>[number] | undefined {
+    return this.#document?.bgp?.nodes?.find(({ name }) => name === this.#options.nodeId)
+  }
+
+  #keepAddresses(): void {
+    const wanted = vipsOf(this.#document).map(({ address }) => address)
+    this.#addressErrors = this.#addresses.keep(wanted, performance.now())
+  }
+
+  /** Connections that routers move to this node, and that another one has: their packets go round until they are there. */
+  async #passOn(): Promise<void> {
+    const ring = (family: 4 | 6): { readonly nodes: number; readonly next: NextNode | undefined } => {
+      const peers = this.#peers.filter(
+        (peer) => peer.address.includes(':') === (family === 6) && !this.#lost.has(peer.address),
+      )
+      return { nodes: peers.length + 1, next: nextInRing(this.#options.nodeId, peers) }
+    }
+    const [four, six] = [ring(4), ring(6)]
+    const error = await this.#stray.apply({
+      addresses: vipsOf(this.#document).map(({ address }) => address),
+      nodes: Math.max(four.nodes, six.nodes),
+      next: { 4: four.next, 6: six.next },
+    })
+    if (error !== '' && error !== this.#strayError) this.#options.log('error', error)
+    this.#strayError = error
+  }
+
+  async #tell(leaving = this.#drainingSinceMs !== undefined): Promise<void> {
+    const { plan, problems } = birdPlan(this.#document, this.#options, this.#announced, leaving, this.#peers)
+    this.#problems = problems
+    await this.#bird.configure(plan)
+    await this.#bird.look()
+    this.#options.changed()
+  }
+}
+
+function vipsOf(document: ConfigurationDocument | undefined): readonly Vip[] {
+  return document?.vips.filter(({ mode }) => mode === 'active-active') ?? []
+}
+
+interface Peer extends NextNode {
+  readonly id: string
+}
+
+/** The nodes that can be reached without a router: a packet for the VIP would come back from one. */
+function peersOf(others: readonly NodeReport[]): Peer[] {
+  return others.flatMap(({ id, bgp }) =>
+    (bgp?.takesStrayAt ?? []).flatMap((address) => {
+      const found = interfaceFor(address)
+      return found === undefined ? [] : [{ id, address, interface: found.interface }]
+    }),
+  )
+}
+
+/** One address of each family, on the interface by which the other nodes know this one. */
+function ownAddresses(address: string, document: ConfigurationDocument | undefined): string[] {
+  const vips = new Set(document?.vips.map((vip) => vip.address))
+  const all = Object.values(networkInterfaces()).find((list) => list?.some((one) => one.address === address)) ?? []
+  const of = (family: string): string | undefined =>
+    all.find(
+      (one) => one.family === family && !one.internal && !one.address.startsWith('fe80') && !vips.has(one.address),
+    )?.address
+  const four = ipaddr.IPv4.isValid(address) ? address : of('IPv4')
+  const six = ipaddr.IPv6.isValid(address) ? address : of('IPv6')
+  return [four, six].filter((one) => one !== undefined)
+}
+
+/** Clients of a port that is closed here are better off elsewhere, but only if there is an elsewhere. */
+export function closedHere(
+  { listeners: configured }: ConfigurationDocument,
+  vip: string,
+  { listeners, others }: Pick<Fitness, 'listeners' | 'others'>,
+): string {
+  const names = new Set(configured.filter((listener) => listener.vip === vip).map(({ name }) => name))
+  const closed = (all: readonly ListenerCounters[]): ListenerCounters | undefined =>
+    all.find(({ name, error }) => names.has(name) && error !== '')
+  const own = closed(listeners)
+  if (own === undefined) return ''
+  const better = others.find(
+    (report) =>
+      report.vips.some(({ name, state }) => name === vip && state === 'held') && closed(report.listeners) === undefined,
+  )
+  return better === undefined ? '' : `listener ${own.name} does not listen here, and ${better.id} serves it`
+}
+
+/** The same of a VIP whose members this node does not reach: only while another one has it that does. */
+export function cutOffHere(
+  document: ConfigurationDocument,
+  vip: string,
+  { outOfReach, others }: Pick<Fitness, 'outOfReach' | 'others'>,
+): string {
+  const why = outOfReach.get(vip) ?? ''
+  const better =
+    why !== '' &&
+    others.some(
+      ({ vips, members }) =>
+        vips.some(({ name, state }) => name === vip && state === 'held') && reachesSome(document, vip, members),
+    )
+  return better ? why : ''
+}
+
+/** Names in `bgp` that no node has: what is said of them has no effect. The document is valid all the same, since members come and go. */
+export function strangersIn(
+  { bgp }: ConfigurationDocument,
+  members: readonly { readonly id: string; readonly role: string }[],
+): string[] {
+  const named = [
+    ...(bgp?.nodes ?? []).map(({ name }) => name),
+    ...(bgp?.neighbors ?? []).flatMap(({ nodes = [] }) => nodes),
+  ]
+  return [...new Set(named)].filter((name) => !members.some(({ id, role }) => id === name && role === 'node'))
+}
+
+/** What BIRD shall do on one node; undefined: nothing. */
+export function birdPlan(
+  document: ConfigurationDocument | undefined,
+  node: Pick<ActiveActiveOptions, 'nodeId' | 'address' | 'sealer'>,
+  announced: readonly string[],
+  leaving: boolean,
+  peers: BirdPlan['peers'] = [],
+): { readonly plan: BirdPlan | undefined; readonly problems: readonly string[] } {
+  const bgp = document?.bgp
+  if (bgp === undefined) return { plan: undefined, problems: [] }
+  const problems: string[] = []
+  const own = bgp.nodes?.find(({ name }) => name === node.nodeId)
+  const neighbors = bgp.neighbors
+    .filter(({ nodes }) => nodes === undefined || nodes.includes(node.nodeId))
+    .flatMap((neighbor) => {
+      const password = neighbor.password === undefined ? undefined : openPassword(neighbor.password, node.sealer)
+      if (neighbor.password !== undefined && password === undefined) {
+        // Without it the session could not come up, and to try would only fill logs.
+        problems.push(`the password of BGP router ${neighbor.name} cannot be opened by this cluster: set it again`)
+        return []
+      }
+      return [
+        {
+          name: neighbor.name,
+          address: neighbor.address,
+          interface: neighbor.interface,
+          remoteAs: neighbor.remoteAs,
+          password,
+        },
+      ]
+    })
+  if (neighbors.length === 0) {
+    if (problems.length === 0 && vipsOf(document).length > 0) problems.push('no router of `bgp` is for this node')
+    return { plan: undefined, problems }
+  }
+  const plan: BirdPlan = {
+    routerId: own?.routerId ?? routerIdOf(node.nodeId, node.address),
+    localAs: own?.localAs ?? bgp.localAs,
+    holdTimeS: durationMs(bgp.holdTime) / 1000,
+    bfd: bgp.bfd && { intervalMs: durationMs(bgp.bfd.interval), multiplier: bgp.bfd.multiplier },
+    med: own?.med,
+    prepend: own?.prepend ?? 0,
+    leaving,
+    neighbors,
+    addresses: document!.vips.filter(({ name }) => announced.includes(name)).map(({ address }) => address),
+    peers: peers.map(({ address, interface: device }) => ({ address, interface: device })),
+  }
+  return { plan, problems }
+}
+
+/** The node's own IPv4 address; without one a number made of its name (FNV-1a), in 240.0.0.0/4, where no address is. */
+function routerIdOf(nodeId: string, address: string): string {
+  if (ipaddr.IPv4.isValidFourPartDecimal(address)) return address
+  let hash = 0x811c9dc5
+  for (const byte of Buffer.from(nodeId)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0
+  const number = (0xf0000000 | (hash & 0x0ffffffe) | 1) >>> 0
+  return [24, 16, 8, 0].map((shift) => (number >>> shift) & 255).join('.')
+}

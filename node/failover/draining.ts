@@ -1,0 +1,38 @@
+/** Drains as the heart and the updater see them: what is left, and waiting for the end. */
+import { setTimeout as delay } from 'node:timers/promises'
+import type { DrainStatus, VipStatus } from '../../vip/kernel/types.ts'
+
+/** `failover.drainTimeout` when it is left out. */
+export const defaultDrainTimeout = '30s'
+
+const lookEveryMs = 20
+const progressEveryMs = 2000
+
+/** All drains of a node as one; undefined when there is none. */
+export function drainOf(vips: readonly VipStatus[]): DrainStatus | undefined {
+  const drains = vips.flatMap(({ drain }) => drain ?? [])
+  if (drains.length === 0) return undefined
+  return {
+    connections: drains.reduce((sum, { connections }) => sum + connections, 0),
+    remainingMs: Math.max(...drains.map(({ remainingMs }) => remainingMs)),
+  }
+}
+
+export function drainText({ connections, remainingMs }: DrainStatus): string {
+  return `draining connections: ${connections} left, for at most ${Math.ceil(remainingMs / 1000)} s`
+}
+
+/** Resolves when no VIP drains any more, which the drains' deadlines bound. Reports progress every two seconds. */
+export async function waitForDrains(
+  vips: () => readonly VipStatus[],
+  progress: (drain: DrainStatus) => void,
+): Promise<void> {
+  let reportedMs = -Infinity
+  for (let drain = drainOf(vips()); drain !== undefined; drain = drainOf(vips())) {
+    if (performance.now() - reportedMs >= progressEveryMs) {
+      reportedMs = performance.now()
+      progress(drain)
+    }
+    await delay(lookEveryMs)
+  }
+}

@@ -1,3 +1,0 @@
-/** Parts of the heart that a configuration may call for. A node loads them when it starts: later its disk may stall. */
-export { Groups } from './groups.ts'
-export { Survivor } from './survivor.ts'

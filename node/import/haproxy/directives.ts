@@ -1,0 +1,255 @@
+/**
+ * The directives of a frontend, backend or listen section. Each is translated, on one of the lists here, or unknown.
+ * An unknown one may be an access rule, so its section refuses traffic. Pure.
+ */
+import { errorStatuses } from '../../config/schema/http.ts'
+import { readBind } from './bind.ts'
+import { modernAction } from './edits.ts'
+import { conditional, timeMs, wordSet, type Line, type Section } from './lines.ts'
+import {
+  block,
+  bounded,
+  noteHarmless,
+  noteUnsupported,
+  unsupported,
+  type Context,
+  type Phase,
+  type Proxy,
+} from './model.ts'
+import { readErrorFile } from './replies.ts'
+
+/** They concern logs, tuning or administration. */
+const harmless = wordSet(`id guid description enabled bind-process backlog grace capture declare fullconn
+  load-server-state-from-file server-state-file-name dynamic-cookie-key max-keep-alive-queue redispatch redisp
+  clitcpka-cnt clitcpka-idle clitcpka-intvl srvtcpka-cnt srvtcpka-idle srvtcpka-intvl external-check`)
+const harmlessOptions = wordSet(`dontlognull dontlog-normal logasap log-separate-errors log-health-checks contstats
+  splice-auto splice-request splice-response tcp-smart-accept tcp-smart-connect clitcpka srvtcpka tcpka abortonclose
+  socket-stats http-buffer-request http-use-htx http-ignore-probes nolinger idle-close-on-response independent-streams
+  http-no-delay redispatch http-keep-alive http-pretend-keepalive disable-h2-upgrade`)
+/** They change how long connections live, not where requests go. */
+const connectionOptions = wordSet('http-server-close httpclose forceclose prefer-last-server http-tunnel')
+
+/** They have an effect that is lost, but cannot keep anybody out. */
+const lost =
+  wordSet(`compression email-alert errorloc errorloc302 errorloc303 http-error monitor monitor-net force-persist
+  ignore-persist persist retry-on source rate-limit http-send-name-header rsprep rspirep rspadd rspdel rspidel reqadd`)
+const lostOptions = wordSet(`originalto forwarded persist accept-invalid-http-request accept-invalid-http-response
+  accept-unsafe-violations-in-http-request accept-unsafe-violations-in-http-response h1-case-adjust-bogus-client
+  h1-case-adjust-bogus-server http-use-proxy-header`)
+const lostFilters = wordSet('compression cache trace bwlim-in bwlim-out')
+
+const timeouts = wordSet('connect client server http-request http-keep-alive tunnel queue check')
+const oldTimeouts: ReadonlyMap<string, string> = new Map([
+  ['contimeout', 'connect'],
+  ['clitimeout', 'client'],
+  ['srvtimeout', 'server'],
+])
+const maxTimeoutMs = 24 * 24 * 3600_000
+const monitorPage = '<html><body><h1>200 OK</h1>\nService ready.\n</body></html>\n'
+
+/** @param errorSections `http-errors` sections by name */
+export function readDirective(
+  proxy: Proxy,
+  line: Line,
+  errorSections: ReadonlyMap<string, Section>,
+  context: Context,
+): void {
+  const { draft } = context
+  const [keyword = '', first = '', ...rest] = line.words
+  const isKnown = takeRule(proxy, line, context) || proxy.pool.take(line, context) || takeSetting(proxy, line, context)
+  if (isKnown) return
+  if (keyword === 'errorfiles' && errorSections.has(first)) {
+    const wanted = errorSections
+      .get(first)!
+      .lines.filter(({ words }) => rest.length === 0 || rest.includes(words[1] ?? ''))
+    for (const one of wanted) takeErrorFile(proxy, one, context)
+  } else if (harmless.has(keyword)) noteHarmless(draft, line, keyword)
+  else if (lost.has(keyword) || (keyword === 'filter' && lostFilters.has(first))) noteUnsupported(draft, line, keyword)
+  else if (keyword === 'option' && harmlessOptions.has(first)) noteHarmless(draft, line, first)
+  else if (keyword === 'option' && lostOptions.has(first)) noteUnsupported(draft, line, first)
+  else if (keyword === 'option' && connectionOptions.has(first)) {
+    draft.note('differs', line, 'connections are kept alive and reused; see `connectionReuse`')
+  } else {
+    block(draft, line, unsupported(['option', 'filter', 'mode'].includes(keyword) ? `${keyword} ${first}` : keyword))
+    proxy.blockedBy ??= line
+  }
+}
+
+function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
+  const { rules, isHttp, section } = proxy
+  const [keyword = '', first = ''] = line.words
+  const add = (phase: Phase, words: readonly string[]): true => {
+    const isForHttp =
+      ['monitor', 'request', 'legacy', 'redirect', 'response'].includes(phase) && keyword !== 'tcp-response'
+    if (isForHttp && !proxy.hasMode && /^(deny|tarpit|reject|silent-drop|auth)$/.test(words[0] ?? '')) {
+      block(draft, line, 'the section has no `mode`, which may be set in another file')
+      proxy.blockedBy ??= line
+    } else if (isForHttp && !isHttp) draft.note('needless', line, 'HAProxy ignores this rule without `mode http`')
+    else rules[phase].push({ line, ...conditional(words) })
+    return true
+  }
+  switch (keyword) {
+    case 'http-request':
+      return add('request', line.words.slice(1))
+    case 'http-response':
+    case 'http-after-response':
+      return add('response', line.words.slice(1))
+    case 'redirect':
+      return add('redirect', line.words)
+    case 'use-server':
+      return add('server', line.words)
+    case 'use_backend':
+      return add('backend', line.words.slice(1))
+    case 'block':
+      // HAProxy evaluates it before all `http-request` rules.
+      return add('monitor', ['deny', ...line.words.slice(1)])
+    case 'monitor-uri':
+      if (section.kind === 'backend') return true
+      return add('monitor', [
+        'return',
+        'content-type',
+        'text/html',
+        'string',
+        monitorPage,
+        'if',
+        '{',
+        'path',
+        first,
+        '}',
+      ])
+    case 'tcp-request':
+    case 'tcp-response':
+      if (first === 'inspect-delay') draft.note('needless', line, 'a ClientHello or a request is waited for without it')
+      else if (keyword === 'tcp-response') add('response', line.words.slice(2))
+      else if (first === 'connection' || first === 'session' || first === 'content') add(first, line.words.slice(2))
+      else return false
+      return true
+    default: {
+      if (!/^(req|rsp)(add|i?(del|rep|deny|allow|pass|tarpit))$/.test(keyword)) return false
+      const { action, condition } = conditional(line.words)
+      const modern = modernAction(action)
+      if (modern === undefined && lost.has(keyword)) return false
+      return add(keyword.startsWith('req') ? 'legacy' : 'response', [...(modern ?? [keyword]), ...condition])
+    }
+  }
+}
+
+function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
+  const { draft } = context
+  const [keyword = '', first = '', ...rest] = line.words
+  const isFrontend = proxy.section.kind !== 'backend'
+  switch (keyword) {
+    case 'acl':
+    case 'disabled':
+    case 'stick-table':
+      return true
+    case 'mode':
+      return first === 'http' || first === 'tcp'
+    case 'bind':
+      for (const bind of readBind(line, 1, proxy.isHttp, context)) proxy.binds.push(bind)
+      return true
+    case 'maxconn':
+      if (!/^\d+$/.test(first)) noteUnsupported(draft, line, `${keyword} ${first}`)
+      else if (isFrontend) {
+        proxy.maxConnections = Number(first) === 0 ? undefined : bounded(Number(first), 1, 1_000_000, draft, line)
+        draft.note('differs', line, 'further connections are refused; they do not wait')
+      } else if (line.line > proxy.section.head.line) noteHarmless(draft, line, keyword)
+      return true
+    case 'timeout':
+      takeTimeout(proxy, oldTimeouts.get(first) ?? first, rest[0], line, context)
+      return true
+    case 'contimeout':
+    case 'clitimeout':
+    case 'srvtimeout':
+      takeTimeout(proxy, oldTimeouts.get(keyword)!, first, line, context)
+      return true
+    case 'default_backend':
+      if (isFrontend) proxy.defaultBackend = { name: first, line }
+      return true
+    case 'errorfile':
+      takeErrorFile(proxy, line, context)
+      return true
+    case 'stats':
+      proxy.stats.push(line)
+      return true
+    case 'unique-id-header':
+      proxy.requestId = first
+      return true
+    case 'unique-id-format':
+      draft.note('differs', line, 'an id is 32 hexadecimal digits')
+      return true
+    case 'log':
+    case 'log-format':
+    case 'log-tag':
+    case 'log-format-sd':
+    case 'error-log-format':
+      draft.note('needless', line, 'see `accessLog` of listeners')
+      return true
+    case 'no':
+      if (first === 'option' && rest[0] === 'redispatch') {
+        draft.note('differs', line, 'each further attempt goes to another member at once')
+      } else draft.note('needless', line, `${first} ${rest[0] ?? ''} is not set`)
+      return true
+    case 'option':
+      return takeOption(proxy, line, context)
+    default:
+      return false
+  }
+}
+
+function takeOption(proxy: Proxy, line: Line, { draft }: Context): boolean {
+  const [, name = '', ...options] = line.words
+  if (['httplog', 'tcplog', 'httpslog'].includes(name)) {
+    proxy.accessLog = true
+    draft.note('differs', line, 'the access log has JSON lines (see `accessLog`)')
+    return true
+  }
+  if (name !== 'forwardfor') return false
+  proxy.forwardsFor = true
+  draft.note(
+    'differs',
+    line,
+    'what clients say in X-Forwarded-For is replaced; where another proxy of yours stands in front: `forwardedHeaders: append`',
+  )
+  for (let i = 0; i < options.length; i++) {
+    const option = options[i]!
+    if (option === 'header') {
+      // In HAProxy, `option forwardfor` of a backend replaces the name that the frontend gives.
+      draft.note('differs', line, 'the header is set for every client')
+      if (proxy.isHttp) {
+        proxy.rules.server.push({ line, action: ['set-header', options[i + 1] ?? '', '%[src]'], condition: [] })
+      }
+      i++
+    } else if (option === 'except' || option === 'if-none') {
+      draft.note('differs', line, 'the header is set for every client')
+      if (option === 'except') i++
+    } else noteUnsupported(draft, line, option)
+  }
+  return true
+}
+
+function takeTimeout({ pool }: Proxy, name: string, text: string | undefined, line: Line, { draft }: Context): void {
+  const ms = timeMs(text)
+  if (ms === undefined) return draft.note('skipped', line, 'not a time')
+  if (name === 'tarpit') return noteHarmless(draft, line, name)
+  if (name === 'client-fin' || name === 'server-fin') {
+    return draft.note('differs', line, 'a half-closed connection has the timeout of an open one')
+  }
+  if (!timeouts.has(name)) return noteUnsupported(draft, line, line.words.slice(0, 2).join(' '))
+  // 0 is no limit.
+  if (ms === 0 || ms > maxTimeoutMs) draft.note('differs', line, 'the longest timeout that Haechi allows is used')
+  pool.timeouts.set(name, { ms: ms === 0 ? maxTimeoutMs : Math.min(ms, maxTimeoutMs), line })
+}
+
+function takeErrorFile({ errorPages, isHttp }: Proxy, line: Line, { draft, files }: Context): void {
+  const [, code, path = ''] = line.words
+  const status = Number(code)
+  if (!isHttp) return
+  if (![...errorStatuses, 403].includes(status)) {
+    return draft.note('needless', line, `Haechi has no error response with status ${code}`)
+  }
+  // An empty file makes HAProxy close the connection without a response.
+  const page = path === '/dev/null' ? unsupported(path) : readErrorFile(path, status, line, files)
+  if (typeof page === 'string') draft.note('skipped', line, page)
+  else errorPages.set(status, page)
+}

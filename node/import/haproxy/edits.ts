@@ -1,0 +1,224 @@
+/** HAProxy actions that change headers and paths. Pure. */
+import { given, groupsOf, headerFault, patternFault, type Part } from '../draft/draft.ts'
+import type { Line } from './lines.ts'
+import {
+  noteUnsupported,
+  unsupported,
+  type Change,
+  type Effect,
+  type HeaderEdit,
+  type Outcome,
+  type Scope,
+} from './model.ts'
+
+const variables: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    '%ci': 'client_ip',
+    '%[src]': 'client_ip',
+    '%cp': 'client_port',
+    '%[src_port]': 'client_port',
+    '%fi': 'server_ip',
+    '%[dst]': 'server_ip',
+    '%fp': 'port',
+    '%[dst_port]': 'port',
+    '%[hdr(host)]': 'http_host',
+    '%[hdr(host),field(1,:)]': 'host',
+    '%[hdr(host),host_only]': 'host',
+  }),
+)
+const uniqueId = /^%(ID|\[unique-id\]|\[uuid(\(4?\))?\])$/
+
+/** A log-format string as a header value. undefined: it has an expression that Haechi has no variable for. */
+function valueOf(format: string, { bind, listener }: Scope): Pick<HeaderEdit, 'value' | 'variables'> | undefined {
+  const parts: { readonly text: string; readonly isVariable?: true }[] = []
+  for (const [part] of format.matchAll(/%%|%\[[^\]]*\]?|%[{(A-Za-z][A-Za-z]*|%|[^%]+/g)) {
+    const choice = /^%\[ssl_fc(?:,iif\((\w*),(\w*)\))?\]$/.exec(part)
+    const isId = listener.requestId !== undefined && /^%(ID|\[unique-id\])$/.test(part)
+    const variable = isId ? 'request_id' : variables.get(part.replace(/(req\.f?)?hdr\(host\)/i, 'hdr(host)'))
+    if (variable !== undefined) parts.push({ text: `\${${variable}}`, isVariable: true })
+    else if (choice !== null) parts.push({ text: bind.tls === undefined ? (choice[2] ?? '0') : (choice[1] ?? '1') })
+    else if (part === '%%' || part === '%') parts.push({ text: '%' })
+    else if (part.startsWith('%')) return undefined
+    else parts.push({ text: part })
+  }
+  const count = parts.filter(({ isVariable }) => isVariable).length
+  if (count === 0)
+    return {
+      value: parts
+        .map(({ text }) => text)
+        .join('')
+        .trim(),
+    }
+  const value = parts
+    .map(({ text, isVariable }) => (isVariable ? text : text.replaceAll('$', '$$$$')))
+    .join('')
+    .trim()
+  return count > 8 ? undefined : { value, variables: true }
+}
+
+/** Request rules are applied last to first and response rules first to last; in both the last one wins. */
+function withEdit(outcome: Outcome, edit: HeaderEdit): Outcome {
+  const edits = outcome.edits ?? []
+  const others = edits.filter(({ side, name }) => side !== edit.side || name.toLowerCase() !== edit.name.toLowerCase())
+  if (edit.side === 'Response') return { ...outcome, edits: [...others, edit] }
+  return others.length < edits.length ? outcome : { ...outcome, edits: [edit, ...edits] }
+}
+
+export const setByHaechi = (name: string): string => `Haechi sets ${name} itself, from the client's connection`
+
+const unchanged = (outcome: Outcome): Outcome => outcome
+
+/** An action that is not carried out, although later conditions would see its result. */
+export function omitted(subject: string): Change {
+  return { kind: 'change', subject, apply: unchanged, fallback: unchanged }
+}
+
+/** `set-header`, `add-header` and `del-header`. */
+export function headerEffect([kind = '', name = '', ...rest]: readonly string[], line: Line, scope: Scope): Effect {
+  const { draft, isResponse, bind, listener } = scope
+  const side = isResponse ? 'Response' : 'Request'
+  const lower = name.toLowerCase()
+  const subject = isResponse ? '' : `header:${lower}`
+  const format = rest.join(' ')
+  const isRemoval = kind === 'del-header'
+  if (isRemoval && rest.length > 0 && format !== '-m str') {
+    if (!isResponse) return { kind: 'block', why: unsupported(`${kind} ${format}`) }
+    noteUnsupported(draft, line, `${kind} ${format}`)
+    return { kind: 'none' }
+  }
+  if (!isResponse && !isRemoval && uniqueId.test(format)) listener.requestId ??= name
+  if (!isResponse && lower === listener.requestId?.toLowerCase()) {
+    draft.note('differs', line, 'an id is 32 hexadecimal digits')
+    return omitted(subject)
+  }
+  const value = isRemoval ? {} : line.hasVariables === true ? undefined : valueOf(format, scope)
+  if (!isResponse && (lower === 'x-forwarded-for' || lower === 'x-forwarded-proto')) {
+    const written = lower === 'x-forwarded-for' ? '${client_ip}' : bind.tls === undefined ? 'http' : 'https'
+    const isSame = isRemoval || value?.value === written
+    if (isSame || lower === 'x-forwarded-for') draft.note(isSame ? 'needless' : 'skipped', line, setByHaechi(name))
+    if (lower === 'x-forwarded-for') return omitted(subject)
+    // Another value is reported only if a request with it reaches a member; many are redirected.
+    return {
+      kind: 'change',
+      subject,
+      apply: (outcome) => ({ forwardedProto: { line, isSame }, ...outcome }),
+      fallback: unchanged,
+    }
+  }
+  if (!isResponse && lower === 'host' && !isRemoval) return hostEffect(value?.value, line)
+  const fault = headerFault(name, value?.value, isResponse ? 'response' : 'request')
+  if (fault !== undefined || (isResponse && lower === 'set-cookie' && kind === 'add-header')) {
+    draft.note('skipped', line, fault ?? 'it would take the place of the cookies of members')
+    return omitted(subject)
+  }
+  // Members trust a header that the proxy overwrites, so the client's own must never reach them.
+  const isGuard = !isResponse && kind !== 'add-header'
+  const fallback = isGuard ? (outcome: Outcome): Outcome => withEdit(outcome, { side, name }) : unchanged
+  if (value === undefined) {
+    noteUnsupported(draft, line, format)
+    return { kind: 'change', subject, apply: fallback, fallback }
+  }
+  if (kind === 'add-header') draft.note('differs', line, 'it takes the place of fields of this name')
+  return { kind: 'change', subject, apply: (outcome) => withEdit(outcome, { side, name, ...value }), fallback }
+}
+
+function hostEffect(host: string | undefined, line: Line): Effect {
+  if (host === '${http_host}') return { kind: 'none' }
+  // The Host header selects a site of the member, so a client must not choose it where HAProxy fixed it.
+  if (host === undefined || !/^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(:[1-9][0-9]{0,4})?$/.test(host)) {
+    return { kind: 'block', why: unsupported(line.words.slice(1, 4).join(' ')) }
+  }
+  return {
+    kind: 'change',
+    subject: 'header:host',
+    apply: (outcome) => ({ ...outcome, rewrite: { host, ...outcome.rewrite } }),
+  }
+}
+
+/** The usual forms of `http-response replace-header`: a new prefix of Location, and flags for cookies. */
+export function responseRewrite([, name = '', from = '', to = '']: readonly string[]): Change | undefined {
+  const change = (make: (old: Outcome['rewriteResponse']) => Part): Change => ({
+    kind: 'change',
+    apply: (outcome) => ({
+      ...outcome,
+      rewriteResponse: { ...outcome.rewriteResponse, ...make(outcome.rewriteResponse) },
+    }),
+    fallback: unchanged,
+  })
+  const [, oldPrefix] = /^\^?((?:[\w:/.-]|\\[./])+)\(\.\*\)\$?$/.exec(from) ?? []
+  const [, newPrefix] = /^([\w:/.-]*)\\1$/.exec(to) ?? []
+  if (name.toLowerCase() === 'location' && oldPrefix !== undefined && newPrefix !== undefined) {
+    return change((old) => ({
+      location: [...(old?.location ?? []), { from: oldPrefix.replaceAll('\\', ''), to: newPrefix }],
+    }))
+  }
+  const addsFlags =
+    /^\^?\(\.[*+]\)\$?$/.test(from) && /^\\1(; ?(secure|httponly|samesite=(lax|strict|none)))+$/i.test(to)
+  if (name.toLowerCase() !== 'set-cookie' || !addsFlags) return undefined
+  return change(() =>
+    given({
+      cookieSecure: /secure/i.test(to) || undefined,
+      cookieHttpOnly: /httponly/i.test(to) || undefined,
+      cookieSameSite: /samesite=(\w+)/i.exec(to)?.[1]!.toLowerCase(),
+    }),
+  )
+}
+
+const asReplacement = (text: string): string => text.replaceAll('$', '$$$$').replace(/\\(\d)/g, '$$$1')
+
+function pathRewrite(kind: string, from: string, to: string): { regex: string; replacement: string } | undefined {
+  // The whole path is replaced, wherever the expression matched.
+  if (kind !== 'set-path') {
+    return to.includes('%[') ? undefined : { regex: `^.*?(?:${from}).*$`, replacement: asReplacement(to) }
+  }
+  const prefixed = /^(\/[^%]*)(%\[path\])?$/.exec(from)
+  if (prefixed !== null) {
+    return { regex: '^(/.*)$', replacement: asReplacement(prefixed[1]!) + (prefixed[2] ? '$1' : '') }
+  }
+  const call = /^%\[path,regsub\((?:"([^"]*)"|'([^']*)'|([^,()]*)),["']?([^,()"']*)["']?(?:,(g?i?))?\)\]$/.exec(from)
+  const pattern = call?.[1] ?? call?.[2] ?? call?.[3]
+  if (call === null || pattern === undefined || (call[5]?.includes('g') === true && !pattern.startsWith('^'))) {
+    return undefined
+  }
+  const flags = call[5]?.includes('i') === true ? '(?i)' : ''
+  if (call[4] !== '') return { regex: flags + pattern, replacement: asReplacement(call[4]!) }
+  // A replacement cannot be empty, so the rest of the path is matched and put back.
+  return { regex: `${flags}(?:${pattern})(.*)$`, replacement: `$${groupsOf(pattern) + 1}` }
+}
+
+/**
+ * `set-path`, `replace-path` and `replace-uri`. A rewrite can confine clients to a part of a site, so a lost one
+ * blocks.
+ */
+export function pathEffect([kind = '', from = '', to = '', ...more]: readonly string[]): Effect {
+  const rewrite = more.length > 0 ? undefined : pathRewrite(kind, from, to)
+  const lost = { kind: 'block', why: unsupported(`${kind} ${from}`) } as const
+  if (rewrite === undefined) return lost
+  const fault = patternFault(rewrite.regex)
+  if (fault !== undefined) return { kind: 'block', why: `the regular expression ${fault}` }
+  const groups = groupsOf(rewrite.regex)
+  const hasBadGroup = [...rewrite.replacement.matchAll(/\$(\d)/g)].some(([, group]) => Number(group) > groups)
+  if (hasBadGroup || !/^[/$][!-"$->@-~]*$/.test(rewrite.replacement)) return lost
+  // `replace-uri` sees the query too; the result is the same only if the last group carries it to the end.
+  if (kind === 'replace-uri' && !(/\(\/?\.\*\)\??\$?$/.test(from) && to.endsWith(`\\${groups}`))) return lost
+  const apply = (outcome: Outcome): Outcome | undefined =>
+    outcome.rewrite?.['regex'] === undefined ? { ...outcome, rewrite: { ...outcome.rewrite, ...rewrite } } : undefined
+  return { kind: 'change', subject: 'path', apply }
+}
+
+/** The `req…` and `rsp…` directives of HAProxy 1 as actions of today. undefined: there is none. */
+export function modernAction([keyword = '', first = '', second = '']: readonly string[]): string[] | undefined {
+  if (/^(req|rsp)add$/.test(keyword)) {
+    const [, name, value = ''] = /^([^:\s]+):\s*(.*)$/.exec(first) ?? []
+    return name === undefined ? undefined : ['add-header', name, value.replaceAll('%', '%%')]
+  }
+  if (/^(req|rsp)i?del$/.test(keyword)) {
+    const [, name] = /^\^([\w-]+)(?::\s?(?:\.\*)?)?$/.exec(first) ?? []
+    return name === undefined ? undefined : ['del-header', name]
+  }
+  // `^([^ ]*) /old/(.*)` to `\1 /new/\2`: the method, then the path.
+  const [, from] = /^\^\(\[\^\\? :?\]\*\)\\? (\/.*\(\.\*\))$/.exec(first) ?? []
+  const [, to] = /^\\1\\? (\/[^ ]*)$/.exec(second) ?? []
+  if (keyword !== 'reqrep' || from === undefined || to === undefined) return undefined
+  return ['replace-uri', `^${from}`, to.replace(/\\([2-9])/g, (_, group: string) => `\\${Number(group) - 1}`)]
+}

@@ -1,0 +1,126 @@
+/** The `global`, `resolvers` and `crt-store` sections of HAProxy. Pure. */
+import { addressOf, hostAndPort, whole, type Draft } from '../draft/draft.ts'
+import { timeMs, valueAfter, wordSet, type Line, type Section } from './lines.ts'
+import { bounded, boundedTime, noteUnsupported } from './model.ts'
+
+/** A word of a `bind` or `server` line, with the line that has it: defaults come from other lines. */
+export interface Word {
+  readonly text: string
+  readonly line: Line
+}
+
+export interface Globals {
+  maxConnections: number | undefined
+  /** `crt-base`, `key-base` and `ca-base`. */
+  readonly bases: Map<string, string>
+  readonly bindOptions: Word[]
+  readonly serverOptions: Word[]
+  /** The files of `crt-store` sections, by `@store/name`. */
+  readonly stored: Map<string, { readonly file: string; readonly keyFile: string | undefined }>
+}
+
+/** Settings of the process, its logs and its administration. */
+const processSettings = wordSet(`log log-tag log-send-hostname chroot user group uid gid daemon pidfile nbproc nbthread
+  thread-groups cpu-map cpu-policy master-worker mworker-max-reloads stats ulimit-n debug quiet description node localpeer
+  spread-checks max-spread-checks hard-stop-after grace close-spread-time noepoll nokqueue nopoll nosplice nogetaddrinfo
+  noreuseport maxpipes busy-polling set-dumpable strict-limits zero-warning insecure-fork-wanted insecure-setuid-wanted
+  external-check expose-experimental-directives expose-deprecated-directives server-state-file server-state-base
+  ssl-dh-param-file ssl-engine ssl-mode-async unix-bind fd-hard-limit maxzlibmem maxcomprate maxcompcpuusage
+  default-path setcap`)
+
+/** Tuning that changes which requests are accepted. */
+const requestLimits = wordSet('tune.bufsize tune.http.maxhdr')
+
+export function wordsFrom(line: Line, start: number): Word[] {
+  return line.words.slice(start).map((text) => ({ text, line }))
+}
+
+export function resolvePath(path: string, base: string | undefined): string {
+  return base === undefined || path.startsWith('/') ? path : `${base.replace(/\/$/, '')}/${path}`
+}
+
+export function noteCiphers(draft: Draft, line: Line): void {
+  draft.note('differs', line, 'the ciphers and curves are those of `tls.profile`')
+}
+
+export function readGlobals(sections: readonly Section[], draft: Draft): Globals {
+  const globals: Globals = {
+    maxConnections: undefined,
+    bases: new Map(),
+    bindOptions: [],
+    serverOptions: [],
+    stored: new Map(),
+  }
+  for (const line of sections.filter(({ kind }) => kind === 'global').flatMap(({ lines }) => lines)) {
+    const [keyword = '', value = ''] = line.words
+    if (keyword === 'maxconn' && /^\d+$/.test(value)) {
+      if (Number(value) > 0) globals.maxConnections = bounded(Number(value), 1, 1_000_000, draft, line)
+      draft.note('differs', line, 'the limit applies to each listener, and further connections are refused')
+    } else if (/^(crt|key|ca)-base$/.test(keyword)) globals.bases.set(keyword, value)
+    else if (keyword === 'ssl-default-bind-options') globals.bindOptions.push(...wordsFrom(line, 1))
+    else if (keyword === 'ssl-default-server-options') globals.serverOptions.push(...wordsFrom(line, 1))
+    else if (keyword === 'ssl-server-verify') {
+      globals.serverOptions.push({ text: 'verify', line }, { text: value, line })
+    } else if (/^ssl-default-(bind|server)-(ciphers|ciphersuites|curves|sigalgs)$/.test(keyword))
+      noteCiphers(draft, line)
+    else if (requestLimits.has(keyword)) {
+      draft.note('differs', line, '`maxHeadBytes` and `maxHeaders` of a listener limit the request head')
+    } else if (processSettings.has(keyword) || keyword.startsWith('tune.')) {
+      draft.note('needless', line, 'the process, its limits and its logs are set up by Haechi itself')
+    } else noteUnsupported(draft, line, keyword)
+  }
+  for (const section of sections) if (section.kind === 'crt-store') readStore(section, globals, draft)
+  return globals
+}
+
+function readStore({ name, lines }: Section, globals: Globals, draft: Draft): void {
+  const bases = new Map(globals.bases)
+  for (const line of lines) {
+    const { words } = line
+    const [file, key] = [valueAfter(words, 'crt'), valueAfter(words, 'key')]
+    if (words[0] === 'crt-base' || words[0] === 'key-base') bases.set(words[0], words[1] ?? '')
+    else if (words[0] !== 'load' || file === undefined) noteUnsupported(draft, line, words[0]!)
+    else {
+      const files = {
+        file: resolvePath(file, bases.get('crt-base')),
+        keyFile: key && resolvePath(key, bases.get('key-base')),
+      }
+      const alias = valueAfter(words, 'alias') ?? file
+      globals.stored.set(name === '' ? alias : `@${name}/${alias}`, files)
+      for (const word of words.filter((one, i) => i % 2 === 1 && !['crt', 'key', 'alias'].includes(one)))
+        noteUnsupported(draft, line, word)
+    }
+  }
+}
+
+/** Haechi has one set of resolvers, so the first section that a server names is used for all. */
+export function readResolvers(sections: readonly Section[], draft: Draft): void {
+  const used = new Set(sections.flatMap(({ lines }) => lines.map(({ words }) => valueAfter(words, 'resolvers'))))
+  for (const { kind, name, head, lines } of sections) {
+    if (kind !== 'resolvers') continue
+    if (!used.has(name)) draft.note('needless', head, 'no server uses this section')
+    else if (draft.dns !== undefined) {
+      draft.note('skipped', head, 'all DNS names are resolved with the first resolvers section')
+    } else draft.dns = dnsOf(lines, draft)
+  }
+}
+
+function dnsOf(lines: readonly Line[], draft: Draft): Record<string, unknown> {
+  const resolvers: { address: string; port: number }[] = []
+  let queryTimeout: string | undefined
+  for (const line of lines) {
+    const [keyword = '', first, second = ''] = line.words
+    const { host, port } = hostAndPort(second.replace(/^(udp|tcp|ipv)[46]?@/, ''))
+    const address = addressOf(host)
+    const ms = timeMs(second)
+    if (keyword === 'nameserver' && address !== undefined && resolvers.length < 8) {
+      resolvers.push({ address, port: whole(port, 1, 65535) ?? 53 })
+    } else if (keyword === 'timeout' && first === 'retry' && ms !== undefined) {
+      queryTimeout = boundedTime(ms, 50, 30_000, draft, line)
+    } else if (keyword === 'parse-resolv-conf' && !lines.some(({ words }) => words[0] === 'nameserver')) continue
+    else if (['hold', 'timeout', 'resolve_retries', 'accepted_payload_size'].includes(keyword)) {
+      draft.note('differs', line, 'a name is looked up again after its TTL, and keeps its addresses while lookups fail')
+    } else noteUnsupported(draft, line, line.words.join(' '))
+  }
+  return { resolvers, ...(queryTimeout === undefined ? {} : { queryTimeout }) }
+}

@@ -1,0 +1,285 @@
+/** Frontends of HAProxy as listeners, one for each bind. Pure. */
+import { errorStatuses } from '../../config/schema/http.ts'
+import { Draft, duration, given, Names, type Part } from '../draft/draft.ts'
+import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
+import { withoutTwins, type Bind } from './bind.ts'
+import { cannotCombine } from './conditions.ts'
+import { setByHaechi } from './edits.ts'
+import { isEverything } from './join.ts'
+import {
+  block,
+  boundedTime,
+  noteUnsupported,
+  type Context,
+  type Entry,
+  type HeaderEdit,
+  type Outcome,
+  type Phase,
+  type Proxy,
+  type Rate,
+  type Scope,
+} from './model.ts'
+import { entriesOf, only, withPhases } from './routes.ts'
+import { fieldsOf, type RouteMatch } from '../draft/route-match.ts'
+
+/** The backends that a frontend names. */
+export function backendsOf(proxy: Proxy, { backends }: Context): Proxy[] {
+  const own = proxy.section.kind === 'listen' ? proxy.section.name : undefined
+  const names = [proxy.defaultBackend?.name ?? own, ...proxy.rules.backend.map(({ action }) => action[0])]
+  return names.flatMap((name) => backends.get(name ?? '') ?? [])
+}
+
+/** A frontend in TCP mode parses HTTP when its backend does. */
+export function speaksHttp(proxy: Proxy, context: Context): boolean {
+  const backends = backendsOf(proxy, context)
+  return proxy.isHttp || (backends.length > 0 && backends.every(({ isHttp }) => isHttp))
+}
+
+function isStatsPage(proxy: Proxy, context: Context): boolean {
+  const all = [proxy, ...backendsOf(proxy, context)]
+  const actions = all
+    .flatMap(({ rules }) => [...rules.monitor, ...rules.request, ...rules.redirect])
+    .map(({ action }) => action)
+  return (
+    all.every(({ pool }) => !pool.hasServerLines) &&
+    (all.some(({ stats }) => stats.length > 0) || actions.some(([, name]) => name === 'prometheus-exporter')) &&
+    !actions.some(([kind]) => kind === 'return' || kind === 'redirect') &&
+    proxy.rules.backend.every(({ action }) => context.backends.has(action[0] ?? ''))
+  )
+}
+
+export function emitListeners(proxy: Proxy, context: Context): void {
+  const { draft } = context
+  const { section, binds } = proxy
+  const replaced = 'the console and /api/v1/metrics take the place of a page of statistics'
+  if (isStatsPage(proxy, context)) {
+    for (const line of [section.head, ...section.lines]) draft.note('needless', line, replaced)
+    return
+  }
+  for (const line of [proxy, ...backendsOf(proxy, context)].flatMap(({ stats }) => stats))
+    draft.note('skipped', line, replaced)
+  if (binds.length === 0) draft.note('skipped', section.head, 'it has no bind that could be taken over')
+  const isHttp = speaksHttp(proxy, context)
+  if (isHttp && !proxy.forwardsFor) {
+    draft.note('differs', section.head, 'members get X-Forwarded-For and X-Forwarded-Proto without being asked')
+  }
+  const readsSni = section.lines.some(({ words }) => words.some((word) => /req[._]ssl_sni/.test(word)))
+  for (const bind of withoutTwins(binds)) {
+    context.budget.steps -= section.lines.length
+    if (context.budget.steps < 0) return void block(draft, section.head, 'the file has too many rules to combine')
+    const isPassthrough = readsSni && !isHttp && bind.tls === undefined
+    const listener = proxy.requestId === undefined || !isHttp ? {} : { requestId: proxy.requestId }
+    draft.listeners.push(
+      listenerOf({ ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }),
+    )
+  }
+}
+
+/** The leading `tcp-request` rule sets that test nothing but the source. They become access lists. */
+function sourcePhases(scope: Scope, draft: Draft): Phase[] {
+  const trial = { ...scope, draft, listener: {} }
+  const all: Phase[] = ['connection', 'session', 'content']
+  const end = all.findIndex(
+    (phase) =>
+      !withPhases([phase], only({ base: '', backend: scope.proxy }), trial).every(
+        (entry) => testsOnlySources(entry) && entry.outcome.rate === undefined,
+      ),
+  )
+  return end < 0 ? all : all.slice(0, end)
+}
+
+function listenerOf(scope: Scope): Part {
+  const { draft, frontend, bind, isHttp, globals } = scope
+  const { section } = frontend
+  // The trial must leave no notes: its rules are translated again below.
+  const guards = sourcePhases(scope, new Draft())
+  const entries = entriesOf(scope, guards)
+  const pools = new Set(entries.flatMap(({ outcome }) => outcome.backend ?? []))
+  const isBySource = !isHttp && pools.size <= 1 && entries.every(testsOnlySources)
+  const admitted = isBySource ? entries : only({ base: '', backend: frontend })
+  const access = accessOf(withPhases(guards, admitted, { ...scope, isAccessList: true }), scope.budget)
+  if (access === undefined) block(draft, section.head, 'the file has too many rules to combine')
+  const served = entries.findLast(({ outcome }) => outcome.backend !== undefined)?.outcome
+  const tunnelTimeout = tunnelOf(served?.backend, scope)
+  const traffic = isHttp
+    ? httpFields(entries, tunnelTimeout, scope)
+    : tcpFields(isBySource && served !== undefined ? only(served) : entries, tunnelTimeout, scope)
+  const refusesAll =
+    bind.isBlocked || access === undefined || (traffic['protocol'] === 'tcp' && traffic['pool'] === undefined)
+  const limits = [frontend.maxConnections, bind.maxConnections, globals.maxConnections].filter(
+    (limit) => limit !== undefined,
+  )
+  return given({
+    name: draft.fresh('listener', section.name),
+    address: bind.address,
+    port: bind.port,
+    portEnd: bind.portEnd,
+    ...traffic,
+    ...(traffic['protocol'] === 'tcp' ? { pool: traffic['pool'] ?? emptyPool(draft) } : {}),
+    tunnelTimeout,
+    maxConnections: limits.length === 0 ? undefined : Math.min(...limits),
+    proxyProtocol: bind.acceptProxy ? 'accept' : undefined,
+    accessLog: frontend.accessLog ? {} : undefined,
+    ...accessFields(refusesAll ? denyAll : access, bind, section.name, draft),
+    maxConnectionsPerSource: scope.listener.maxConnectionsPerSource,
+    tls: bind.tls && given({ ...bind.tls, alpn: isHttp ? undefined : bind.tls['alpn'] }),
+  })
+}
+
+function accessFields(access: Access, bind: Bind, name: string, draft: Draft): Part {
+  if (access === denyAll) return { deny: [draft.accessList(`${name}-deny-all`, access.deny)] }
+  // A listener on :: takes IPv4 too.
+  const deny = [...new Set(bind.isV6Only ? [...access.deny, '0.0.0.0/0'] : access.deny)]
+  return {
+    allow: access.allow && [draft.accessList(`${name}-allow`, access.allow)],
+    deny: deny.length === 0 ? undefined : [draft.accessList(`${name}-deny`, deny)],
+  }
+}
+
+/** A pool without members, for the connections that a TCP listener refuses. */
+function emptyPool(draft: Draft): string {
+  const name = draft.name('pool', ' refused')
+  if (!draft.pools.some((pool) => pool['name'] === name)) draft.pools.push({ name, healthCheck: { type: 'none' } })
+  return name
+}
+
+/** Without `timeout tunnel`, the shorter of the client's and the server's timeout ends an idle connection. */
+function tunnelOf(backend: Proxy | undefined, { frontend }: Scope): string | undefined {
+  const sides = [frontend.pool.timeouts.get('client'), backend?.pool.timeouts.get('server')].flatMap(
+    (one) => one?.ms ?? [],
+  )
+  const ms = backend?.pool.timeouts.get('tunnel')?.ms ?? (sides.length === 0 ? undefined : Math.min(...sides))
+  return ms === undefined ? undefined : duration(ms)
+}
+
+function poolFields(backend: Proxy, tunnelTimeout: string | undefined, scope: Scope): Part {
+  const tunnel = tunnelOf(backend, scope)
+  const pool = scope.draft.name('pool', backend.section.name)
+  return tunnel === undefined || tunnel === tunnelTimeout ? { pool } : { pool, timeouts: { tunnel } }
+}
+
+function rateLimitOf(rate: Rate | undefined): Part | undefined {
+  return rate && { requests: rate.requests, per: duration(rate.perMs, 24 * 3600_000, 100) }
+}
+
+/** A route has at most 256 values in a list; a longer one becomes several routes. */
+function inParts(match: RouteMatch): RouteMatch[] {
+  const key = (['hosts', 'sources', 'pathsExact'] as const).find((name) => (match[name]?.length ?? 0) > 256)
+  if (key === undefined) return [match]
+  const list = match[key]!
+  return Array.from({ length: Math.ceil(list.length / 256) }, (_, i) => list.slice(256 * i, 256 * (i + 1))).flatMap(
+    (part) => inParts({ ...match, [key]: part }),
+  )
+}
+
+function tcpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
+  const { draft, frontend } = scope
+  const names = new Names()
+  const routes: Part[] = []
+  const rateLimit = rateLimitOf(entries.find(({ outcome }) => outcome.rate !== undefined)?.outcome.rate)
+  let pool: unknown
+  for (const { match, outcome } of entries) {
+    // Only the SNI name selects a pool. Where another test would, the whole name is refused.
+    const isExact = Object.keys(match).every((key) => key === 'hosts')
+    const { base, backend } = isExact ? outcome : block(draft, frontend.section.head, cannotCombine)
+    if (match.hosts === undefined) {
+      pool = backend && poolFields(backend, tunnelTimeout, scope)['pool']
+      break
+    }
+    const target = backend === undefined ? { pool: emptyPool(draft) } : poolFields(backend, tunnelTimeout, scope)
+    for (const { hosts } of inParts({ hosts: match.hosts }))
+      routes.push({ name: names.fresh(base, 'route'), hosts, ...target })
+  }
+  if (!scope.isPassthrough || (routes.length === 0 && pool === undefined)) return { protocol: 'tcp', pool, rateLimit }
+  draft.note(
+    'differs',
+    frontend.section.head,
+    'a tls-passthrough listener serves only clients that begin with a TLS handshake',
+  )
+  return { protocol: 'tls-passthrough', routes, pool, rateLimit }
+}
+
+function headersOf(edits: readonly HeaderEdit[]): Part | undefined {
+  const lists = (['Request', 'Response'] as const).flatMap((side) => {
+    const own = edits.filter((edit) => edit.side === side)
+    const set = own
+      .filter(({ value }) => value !== undefined)
+      .map(({ name, value, variables }) => given({ name, value, variables }))
+    return [
+      [`set${side}`, set],
+      [`remove${side}`, own.filter(({ value }) => value === undefined).map(({ name }) => name)],
+    ] as const
+  })
+  return edits.length === 0 ? undefined : Object.fromEntries(lists.filter(([, list]) => list.length > 0))
+}
+
+function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
+  const { draft, frontend, bind, listener } = scope
+  // What all requests to members have in common is set once, on the listener.
+  const served = entries.map(({ outcome }) => outcome).filter(({ backend }) => backend !== undefined)
+  const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+  const model = served[0] ?? entries.at(-1)!.outcome
+  const shared = <Key extends keyof Outcome>(key: Key): Outcome[Key] | undefined =>
+    served.every((outcome) => same(outcome[key], model[key])) ? model[key] : undefined
+  const edits = (served[0]?.edits ?? []).filter((edit) =>
+    served.every((other) => other.edits?.some((one) => same(one, edit))),
+  )
+  const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
+  const names = new Names()
+  const routes: Part[] = []
+  let pool: unknown
+  for (const { match, outcome } of entries) {
+    const { backend, respond, redirect, rewrite, rewriteResponse, forwardedProto } = outcome
+    if (forwardedProto?.isSame === false) draft.note('skipped', forwardedProto.line, setByHaechi('X-Forwarded-Proto'))
+    const action = given({
+      ...(backend && poolFields(backend, tunnelTimeout, scope)),
+      respond,
+      redirect,
+      rewrite,
+      rewriteResponse,
+      headers: headersOf((outcome.edits ?? []).filter((edit) => !edits.some((one) => same(one, edit)))),
+      rateLimit: rate === undefined ? rateLimitOf(outcome.rate) : undefined,
+      maxRequestBodyBytes: maxRequestBodyBytes === undefined ? outcome.maxRequestBodyBytes : undefined,
+    })
+    if (isEverything(match) && Object.keys(action).join() === 'pool') pool = action['pool']
+    else
+      for (const part of inParts(match))
+        routes.push({ name: names.fresh(outcome.base, 'route'), ...fieldsOf(part), ...action })
+  }
+  const { timeouts } = frontend.pool
+  const client = timeouts.get('client')
+  const head = timeouts.get('http-request')
+  const keepAlive = timeouts.get('http-keep-alive') ?? head ?? client
+  return {
+    protocol: bind.tls === undefined ? 'http' : 'https',
+    routes: routes.length === 0 ? undefined : routes,
+    pool,
+    requestHeadTimeout: head
+      ? boundedTime(head.ms, 1, 600_000, draft, head.line)
+      : client && duration(client.ms, 600_000),
+    clientKeepAlive: keepAlive && duration(keepAlive.ms),
+    clientIdleTimeout: client && duration(client.ms),
+    requestId: listener.requestId && { header: listener.requestId },
+    rateLimit: rateLimitOf(rate),
+    maxRequestBodyBytes,
+    headers: headersOf(edits),
+    errorPages: errorPagesOf(served, scope),
+  }
+}
+
+/** A listener has one page for each status: that of its backends if they agree, otherwise that of the frontend. */
+function errorPagesOf(served: readonly Outcome[], { frontend, draft }: Scope): Part[] | undefined {
+  const backends = [...new Set(served.map((outcome) => outcome.backend!))]
+  const pages = errorStatuses.flatMap((status) => {
+    const own = frontend.errorPages.get(status)
+    // The page for 503 of a backend is the maintenance page of its pool.
+    const wanted = status === 503 ? [] : backends.map(({ errorPages }) => errorPages.get(status) ?? own)
+    const page = wanted.every((one) => one?.body === wanted[0]?.body) ? (wanted[0] ?? own) : own
+    for (const one of wanted) {
+      if (one === undefined || one.body === page?.body) continue
+      noteUnsupported(draft, one.line, one.line.words.slice(0, 2).join(' '))
+    }
+    return page === undefined ? [] : [{ statuses: [status], contentType: page.contentType, body: page.body }]
+  })
+  return pages.length === 0 ? undefined : pages
+}

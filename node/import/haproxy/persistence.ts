@@ -1,0 +1,101 @@
+/** The `cookie`, `appsession` and `stick` lines of an HAProxy backend as the persistence of a pool. Pure. */
+import { maxSessionEntries } from '../../config/schema/persistence.ts'
+import { given, type Draft, type Part } from '../draft/draft.ts'
+import { sizeOf, timeMs, valueAfter, type Line } from './lines.ts'
+import { bounded, boundedTime, noteUnsupported, type Context } from './model.ts'
+
+const maxTtlMs = 24 * 24 * 3600_000
+
+/** A pool has one kind of persistence. A cookie wins over a table, as it does in HAProxy. */
+export function persistenceOf(
+  lines: readonly Line[],
+  backend: string,
+  isHttp: boolean,
+  context: Context,
+): Part | undefined {
+  const { draft } = context
+  const cookie = lines.findLast(({ words }) => words[0] === 'cookie')
+  let result: Part | undefined
+  for (const line of [cookie ?? [], lines.filter(({ words }) => words[0] !== 'cookie')].flat()) {
+    const part = line === cookie ? cookieOf(line, draft) : tableOf(line, backend, context)
+    if (part === undefined) continue
+    if (!isHttp && part['type'] !== 'source') {
+      draft.note('skipped', line, 'only requests of HTTP have cookies and header fields')
+    } else if (result === undefined) result = part
+    else if (JSON.stringify(result) !== JSON.stringify(part)) {
+      draft.note('skipped', line, 'a pool has one kind of persistence')
+    }
+  }
+  return result
+}
+
+/**
+ * Scales the tables of all pools down to the entries that a document may have. The keys are the heads of their
+ * sections.
+ */
+export function fitTables(tables: ReadonlyMap<Line, Part>, draft: Draft): void {
+  const entriesOf = (table: Part): number => Number(table['maxEntries'] ?? 100_000)
+  const total = [...tables.values()].reduce((sum, table) => sum + entriesOf(table), 0)
+  if (total <= maxSessionEntries) return
+  for (const [head, table] of tables) {
+    table['maxEntries'] = Math.max(1, Math.floor((entriesOf(table) * maxSessionEntries) / total))
+    draft.note(
+      'differs',
+      head,
+      `the persistence table has ${table['maxEntries']} entries, because all pools share a limit`,
+    )
+  }
+}
+
+function cookieOf(line: Line, draft: Draft): Part | undefined {
+  const [, cookieName = '', ...options] = line.words
+  if (options.includes('prefix') || options.includes('rewrite')) {
+    draft.note('differs', line, 'the cookie of the application is learned and not changed')
+    return { type: 'app-cookie', cookieName }
+  }
+  if (!options.includes('insert')) return void draft.note('skipped', line, 'only cookies that are inserted are known')
+  const cookie: Part = { httpOnly: false, secure: 'never', sameSite: 'unset', toMember: true }
+  for (let i = 0; i < options.length; i++) {
+    const option = options[i]!
+    const sameSite = option === 'attr' ? /^SameSite=(lax|strict|none)$/i.exec(options[i + 1] ?? '')?.[1] : undefined
+    if (option === 'httponly') cookie['httpOnly'] = true
+    else if (option === 'secure') cookie['secure'] = 'always'
+    else if (option === 'indirect') delete cookie['toMember']
+    else if (option === 'domain') cookie['domain'] = options[++i]?.replace(/^\./, '')
+    else if (option === 'nocache') draft.note('differs', line, 'responses with the cookie get no Cache-Control header')
+    else if (sameSite !== undefined) {
+      cookie['sameSite'] = sameSite.toLowerCase()
+      i++
+    } else if (['attr', 'maxidle', 'maxlife'].includes(option))
+      noteUnsupported(draft, line, `${option} ${options[++i]}`)
+    else if (option !== 'insert' && option !== 'dynamic') noteUnsupported(draft, line, option)
+  }
+  if (cookie['sameSite'] === 'none') cookie['secure'] = 'always'
+  draft.note(
+    'differs',
+    line,
+    'the value of the cookie is authenticated and names the member by itself: clients get a new one',
+  )
+  return { type: 'cookie', cookieName, cookie }
+}
+
+function tableOf(line: Line, backend: string, { draft, tables }: Context): Part | undefined {
+  const [keyword, first = '', key = '', ...more] = line.words
+  const table = keyword === 'appsession' ? line : tables.get(valueAfter(more, 'table') ?? backend)
+  const ms = timeMs(valueAfter(table?.words ?? [], keyword === 'appsession' ? 'timeout' : 'expire'))
+  const size = sizeOf(valueAfter(table?.words ?? [], 'size'))
+  const limits = given({
+    // Without `expire`, entries stay until the table is full.
+    ttl: boundedTime(ms ?? maxTtlMs, 1000, maxTtlMs, draft, table ?? line),
+    maxEntries: size && bounded(size, 1, 1_000_000, draft, table!),
+  })
+  if (keyword === 'appsession') return { type: 'app-cookie', cookieName: first, ...limits }
+  if (more.includes('if') || more.includes('unless')) {
+    return void draft.note('skipped', line, 'clients are kept without a condition')
+  }
+  const [, fetch, name] = /^(?:re[qs]\.)?(cook|cookie|hdr)\(([^),]+)\)$/.exec(key) ?? []
+  if (key === 'src') return { type: 'source', ...limits }
+  if (fetch === 'hdr' && first !== 'store-response') return { type: 'header', header: name, ...limits }
+  if (fetch !== undefined && fetch !== 'hdr') return { type: 'app-cookie', cookieName: name, ...limits }
+  return void draft.note('skipped', line, 'clients can be kept by source, header field or cookie')
+}

@@ -1,0 +1,212 @@
+/**
+ * The rules of a frontend and its backends as one ordered list of entries. The list is built from the last rule to the
+ * first, and ends in an entry that matches everything. Pure.
+ */
+import { cannotCombine, readAlternatives, readCondition, type Condition } from './conditions.ts'
+import { inFront, withoutHost, withoutPath } from './join.ts'
+import { limitsOf } from './limits.ts'
+import type { Line } from './lines.ts'
+import {
+  block,
+  blocked,
+  noteUnsupported,
+  phases,
+  readList,
+  unsupported,
+  type Change,
+  type Entry,
+  type Outcome,
+  type Phase,
+  type Proxy,
+  type Rule,
+  type Scope,
+} from './model.ts'
+import { errorResponse } from './replies.ts'
+import { denials, effectOf } from './rules.ts'
+import { everything, type Branch, type RouteMatch } from '../draft/route-match.ts'
+
+type Entries = readonly Entry[]
+
+export const only = (outcome: Outcome): Entries => [{ match: everything, outcome }]
+
+/** Refuses at least the requests in `branches`. */
+function refuse(
+  branches: readonly Branch[],
+  rest: Entries,
+  line: Line,
+  why: string,
+  { draft, budget }: Scope,
+): Entries {
+  const refusal = only(block(draft, line, why))
+  const wider = branches.map(({ match }) => ({ match, except: [] }))
+  return inFront(branches, refusal, rest, budget) ?? inFront(wider, refusal, rest, budget) ?? refusal
+}
+
+/** Sends the requests of a condition to `then`. Those for which it is not known whether it holds are refused. */
+function place({ may, must, why }: Condition, then: Entries, rest: Entries, line: Line, scope: Scope): Entries {
+  const behind = why === undefined ? rest : refuse(may, rest, line, why, scope)
+  return inFront(must, then, behind, scope.budget) ?? refuse(may, rest, line, cannotCombine, scope)
+}
+
+/** The match without its tests of a subject. */
+function without(match: RouteMatch, subject: string | undefined): RouteMatch {
+  if (subject === 'path') return withoutPath(match)
+  const { sources: _sources, cookies: _cookies, ...rest } = subject === 'header:host' ? withoutHost(match) : match
+  const headers = match.headers?.filter(({ name }) => `header:${String(name).toLowerCase()}` !== subject)
+  const kept = {
+    ...rest,
+    sources: subject === 'source' ? undefined : match.sources,
+    cookies: subject === 'header:cookie' ? undefined : match.cookies,
+    headers: headers?.length === 0 ? undefined : headers,
+  }
+  return Object.fromEntries(Object.entries(kept).filter(([, value]) => value !== undefined))
+}
+
+const testCount = (match: RouteMatch): number => Object.keys(match).length + (match.headers?.length ?? 0)
+
+function withChange(change: Change, condition: Condition, rest: Entries, line: Line, scope: Scope): Entries {
+  const { draft, budget } = scope
+  const refusal = blocked(line)
+  // Routes see the request as it came, so a later test of what this rule changes cannot be made.
+  const changed = (apply: Change['apply']): Entries =>
+    rest.map(({ match, outcome }) => {
+      const wider = without(match, change.subject)
+      if (testCount(wider) < testCount(match)) return { match: wider, outcome: refusal }
+      return {
+        match,
+        outcome: (outcome.backend ?? change.coversReplies) === undefined ? outcome : (apply(outcome) ?? refusal),
+      }
+    })
+  let result = condition.why === undefined ? inFront(condition.may, changed(change.apply), rest, budget) : undefined
+  if (result === undefined) {
+    const why = condition.why ?? cannotCombine
+    if (change.fallback === undefined || budget.steps < 0) return refuse(condition.may, rest, line, why, scope)
+    draft.note('skipped', line, why)
+    result = inFront([{ match: everything, except: [] }], changed(change.fallback), rest, budget) ?? only(refusal)
+  }
+  if (result.some(({ outcome }) => outcome === refusal)) {
+    block(draft, line, 'a later rule depends on what this rule changes')
+  }
+  return result
+}
+
+/** @param after where `allow` goes on */
+function withRule(rule: Rule, rest: Entries, after: Entries, scope: Scope): Entries {
+  const { line, action } = rule
+  const limited = denials.has(action[0] ?? '') && !scope.isResponse ? limitsOf(rule, scope) : undefined
+  let result = rest
+  for (const { change, condition } of limited?.limits ?? []) result = withChange(change, condition, result, line, scope)
+  const strict = {
+    ...scope,
+    decidesAccess: denials.has(action[0] ?? '') || /^(allow|accept|auth)$/.test(action[0] ?? ''),
+  }
+  const condition =
+    limited === undefined ? readCondition(rule.condition, strict, line) : readAlternatives(limited.rest, strict, line)
+  if (condition.may.length === 0) return result
+  const effect = effectOf(rule, scope)
+  switch (effect.kind) {
+    case 'none':
+      return result
+    case 'allow':
+      // With no effective rule after it, it makes no difference whether it holds.
+      return result === after ? result : place(condition, after, result, line, scope)
+    case 'reply':
+      return place(condition, only(effect.outcome), result, line, scope)
+    case 'block':
+      return refuse(condition.may, result, line, effect.why, scope)
+    default:
+      return withChange(effect, condition, result, line, scope)
+  }
+}
+
+/** Puts these rule sets of `scope.proxy` in front of `rest`. */
+export function withPhases(list: readonly Phase[], rest: Entries, scope: Scope): Entries {
+  return list.reduceRight(
+    (after, phase) => scope.proxy.rules[phase].reduceRight((later, rule) => withRule(rule, later, after, scope), after),
+    rest,
+  )
+}
+
+/** Applies the rules of `scope.proxy`, except the sets in `done`. */
+function withRules(rest: Entries, scope: Scope, done: readonly Phase[] = []): Entries {
+  const { proxy } = scope
+  const requests = withPhases(
+    phases.filter((phase) => !done.includes(phase)),
+    rest,
+    scope,
+  )
+  const responses = { ...scope, isResponse: true }
+  const all = proxy.rules.response.reduce((entries, rule) => withRule(rule, entries, entries, responses), requests)
+  return proxy.blockedBy === undefined ? all : only(blocked(proxy.blockedBy))
+}
+
+function toBackend(name: string, line: Line, scope: Scope): Entries {
+  const backend = scope.backends.get(name)
+  const none = (proxy: Proxy): Entries => only({ base: 'no-backend', respond: errorResponse(503, { ...scope, proxy }) })
+  if (backend === undefined) {
+    scope.draft.note('skipped', line, `there is no backend ${name} with servers`)
+    return none(scope.frontend)
+  }
+  if (scope.budget.steps < 0) return only(block(scope.draft, line, 'the file has too many rules to combine'))
+  scope.budget.steps -= backend.section.lines.length
+  if (backend.isHttp && !scope.isHttp) {
+    return only(block(scope.draft, line, 'one listener cannot have both HTTP and TCP backends'))
+  }
+  const served = backend.pool.hasMembers ? only({ base: name, backend }) : none(backend)
+  // The rules of a listen section are applied once, as those of its frontend.
+  return backend === scope.frontend ? served : withRules(served, { ...scope, proxy: backend })
+}
+
+/** `use_backend %[…,map(file)]` as one rule for each backend of the map; or why that is not possible. */
+function mapped({ line, action: [name = ''], condition }: Rule, scope: Scope): Rule[] | string {
+  const form =
+    /^%\[(path|(?:req\.)?hdr\(host\)(?:,lower|,(?:field|word)\(1,:\))*|req[._]ssl_sni(?:,lower)?),map(?:_(str|beg|end|dom|sub|reg))?\(([^,)]+)(?:,([^,)]+))?\)\]$/i
+  const [, fetch, how = 'str', path = '', otherwise] = form.exec(name) ?? []
+  if (fetch === undefined || condition.length > 0) return unsupported(name)
+  const lines = readList(scope.files, path)
+  if (typeof lines === 'string') return lines
+  const pairs = lines.map((text) => text.split(/\s+/))
+  // Prefixes are looked up in a tree, where the longest wins.
+  if (how === 'beg') pairs.sort(([a], [b]) => b!.length - a!.length)
+  const rules = pairs.map(([key = '', backend = '']) => ({
+    line,
+    action: [backend],
+    condition: ['if', '{', fetch.toLowerCase(), '-m', how, '--', key, '}'],
+  }))
+  return otherwise === undefined ? rules : [...rules, { line, action: [otherwise], condition: [] }]
+}
+
+function withBackendRule(rule: Rule, rest: Entries, scope: Scope): Entries {
+  const {
+    line,
+    action: [name = ''],
+  } = rule
+  const condition = readCondition(rule.condition, scope, line)
+  if (condition.may.length === 0) return rest
+  // Haechi is not a forward proxy and refuses this method.
+  if (condition.may.some(({ match }) => match.methods?.includes('CONNECT'))) {
+    noteUnsupported(scope.draft, line, 'CONNECT')
+  }
+  if (!name.includes('%')) return place(condition, toBackend(name, line, scope), rest, line, scope)
+  const rules = mapped(rule, scope)
+  if (typeof rules === 'string') return refuse(condition.may, rest, line, rules, scope)
+  if (rules.some(({ action }) => action[0]!.includes('%'))) {
+    return refuse(condition.may, rest, line, unsupported(name), scope)
+  }
+  return rules.reduceRight((later, one) => withBackendRule(one, later, scope), rest)
+}
+
+/** Everything that becomes of the traffic of a bind. `done`: rule sets that became access lists. */
+export function entriesOf(scope: Scope, done: readonly Phase[]): Entries {
+  const { defaultBackend, section, rules } = scope.frontend
+  const last = defaultBackend ?? (section.kind === 'listen' ? { name: section.name, line: section.head } : undefined)
+  const rest =
+    last === undefined
+      ? only({ base: 'no-backend', respond: errorResponse(503, scope) })
+      : toBackend(last.name, last.line, scope)
+  return withRules(
+    rules.backend.reduceRight((later, rule) => withBackendRule(rule, later, scope), rest),
+    scope,
+    done,
+  )
+}

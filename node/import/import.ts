@@ -1,0 +1,98 @@
+/** What the command and the API need of this folder: which format a text is in, and what becomes of it. Pure. */
+import type { Problem } from '../config/schema/document.ts'
+import { withLineFeeds } from '../config/values/text.ts'
+import { validateDocument } from '../config/validate.ts'
+import { toYaml } from '../config/yaml/yaml.ts'
+import type { CertificateNeed, Note } from './draft/draft.ts'
+import { noFiles, type Files } from './draft/files.ts'
+import { importHaproxy } from './haproxy/haproxy.ts'
+import { importKeepalived } from './keepalived/keepalived.ts'
+import { importNginx } from './nginx/nginx.ts'
+import { whyNothingIsServed } from './draft/serving.ts'
+
+export { importHaproxy, importNginx }
+
+export type Format = 'haproxy' | 'nginx' | 'keepalived'
+
+/** Undefined: it looks like none of them. */
+export function formatOf(saved: string): Format | undefined {
+  const text = withLineFeeds(saved)
+  // `^` stands for every line, so what is before a word must not reach over lines: with many empty ones that would take hours.
+  if (/^[ \t]*(?:global_defs|vrrp_(?:instance|sync_group|script)|virtual_server(?:_group)?)\b/m.test(text)) {
+    return 'keepalived'
+  }
+  if (/^[ \t]*(?:http|stream|server|events|upstream\s+\S+)\s*\{/m.test(text)) return 'nginx'
+  return /^[ \t]*(?:global|defaults|frontend|backend|listen)\b[^{;]*$/m.test(text) ? 'haproxy' : undefined
+}
+
+export interface Conversion {
+  readonly format: Format
+  /** Those that block come first. */
+  readonly notes: readonly Note[]
+  /** What must be in the store before. */
+  readonly certificates: readonly CertificateNeed[]
+  /** Why the document is not valid, which can be when two parts of the text contradict each other here. */
+  readonly problems: readonly Problem[]
+  /** Why a valid document is of no use. The command and the API treat it as a problem: see `problemsOf`. */
+  readonly nothingToServe?: string
+  /** The document without what is as by default; empty when it is not valid. */
+  readonly yaml: string
+  /** As it was made, with all defaults when it is valid. */
+  readonly document: unknown
+}
+
+export interface ConvertOptions {
+  /** A keepalived.conf that belongs to the proxy's file. `name`: how notes refer to it. */
+  readonly keepalived?: { readonly name: string; readonly text: string; readonly files: Files } | undefined
+  /** The node that replaces the machine of the keepalived.conf. */
+  readonly node?: string | undefined
+}
+
+/** @returns a text: why it cannot be read */
+export function convert(
+  saved: string,
+  format: Format,
+  files: Files = noFiles,
+  options: ConvertOptions = {},
+): Conversion | string {
+  const { keepalived, node } = options
+  const text = withLineFeeds(saved)
+  let draft =
+    format === 'keepalived'
+      ? importKeepalived(text, files, { node })
+      : format === 'haproxy'
+        ? importHaproxy(text, files)
+        : importNginx(text, files)
+  if (typeof draft !== 'string' && keepalived !== undefined) {
+    draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, { draft, node, file: keepalived.name })
+  }
+  if (typeof draft === 'string') return draft
+  const notes = draft.notes.toSorted((a, b) => Number(b.blocks === true) - Number(a.blocks === true))
+  const common = { format, notes, certificates: [...draft.certificates.values()] }
+  const result = validateDocument(draft.document())
+  if (!result.ok) return { ...common, problems: result.problems, yaml: '', document: draft.document() }
+  const { document } = result
+  const isVipsOnly = format === 'keepalived' && document.vips.length > 0 && document.listeners.length === 0
+  const nothingToServe = isVipsOnly ? undefined : whyNothingIsServed(document)
+  const yaml = toYaml(document, { omitDefaults: true })
+  return { ...common, problems: [], ...(nothingToServe === undefined ? {} : { nothingToServe }), yaml, document }
+}
+
+/** Everything for which an import counts as failed. */
+export function problemsOf({ problems, nothingToServe }: Conversion): readonly Problem[] {
+  return nothingToServe === undefined ? problems : [{ field: '/listeners', message: nothingToServe }]
+}
+
+/** Comment lines for the head of the YAML, so that whoever edits it sees what is blocked. `file`: the imported one. */
+export function blockedComment(notes: readonly Note[], file: string): string {
+  const blocking = notes.filter(({ blocks }) => blocks)
+  if (blocking.length === 0) return ''
+  const lines = blocking.map((note) => `  ${note.file ?? file}:${note.line}: ${note.text}: ${note.why}`)
+  // A line break in a comment would turn the rest of it into configuration.
+  return [blockedHeading, ...lines]
+    .map((line) => `# ${line.replaceAll(/[\p{Cc}\u2028\u2029\ufeff]/gu, ' ')}\n`)
+    .join('')
+}
+
+export const blockedHeading =
+  'BLOCKED: these access rules were not translated. What they guard refuses traffic until you edit the result'

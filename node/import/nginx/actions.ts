@@ -1,0 +1,294 @@
+/** What nginx does with a request in the end: `proxy_pass` and `return`. Pure. */
+import { addressOf, duration, given, hostAndPort, patternFault, type Draft, type Part } from '../draft/draft.ts'
+import { casesOf } from './conditions.ts'
+import { always, expand, within, type Context } from './context.ts'
+import { hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites, withResponseHeaders } from './headers.ts'
+import { nginxBytes, type Directive } from './lines.ts'
+import { encodedPath, wholePath } from './patterns.ts'
+import { countOf, lock, type Scope } from './scope.ts'
+import { literal, type Entry } from '../draft/route-match.ts'
+
+/** How a request came to a `proxy_pass`. */
+export interface Arrival {
+  /** The path of a prefix or exact location. */
+  readonly prefix?: string
+  /** The pattern of a regex location. */
+  readonly regex?: string
+  /** The `rewrite` of the route, from a `rewrite` directive. */
+  readonly rewrite?: Part
+}
+
+const defaultBodyLimit = 1024 * 1024
+const wholeTarget = /\$\{request_uri\}$|\$\{uri\}\$\{is_args\}\$\{(?:args|query_string)\}$/
+
+/** The entries for a `proxy_pass`. @param url its argument, with the variables that are resolved so far */
+export function passEntries(
+  pass: Directive,
+  scope: Scope,
+  arrival: Arrival,
+  context: Context,
+  url = pass.args[0] ?? '',
+  depth = 0,
+): Entry[] {
+  const { draft } = context
+  const expanded = expand(url, context.variables)
+  const name = [...expanded.matchAll(/\$\{(\w+)\}/g)].map((found) => found[1]!).find((one) => context.tables.has(one))
+  const table = context.tables.get(name ?? '')
+  if (table === undefined) {
+    return always(proxyAction(expanded, pass, scope, arrival, context) ?? { respond: { status: 502 } })
+  }
+  const withValue = (value: string): string => expanded.replaceAll(`\${${name}}`, () => value)
+  if (table.name === 'split_clients') {
+    return always(splitAction(table, (value) => proxyAction(withValue(value), pass, scope, arrival, context), draft))
+  }
+  const cases = depth > 1 ? 'this condition is not understood' : casesOf(table, context)
+  if (typeof cases === 'string') return lock(draft, pass, cases)
+  return cases.flatMap(({ match, value }) => {
+    const entries =
+      value === '' && !/^https?:\/\/[^/$]/.test(withValue(''))
+        ? always({ respond: { status: 500 } })
+        : passEntries(pass, scope, arrival, context, withValue(value), depth + 1)
+    return within(match, entries, pass, context)
+  })
+}
+
+function splitAction(table: Directive, actionFor: (value: string) => Part | undefined, draft: Draft): Part {
+  let rest = 1000
+  let common: Part = {}
+  const shares = new Map<unknown, number>()
+  for (const entry of table.block ?? []) {
+    const percent = /^(\d+(?:\.\d+)?)%$/.exec(entry.name)
+    const { pool, ...action } = actionFor(entry.args[0] ?? '') ?? {}
+    if (pool === undefined || (percent === null && entry.name !== '*')) {
+      draft.note('skipped', entry, 'a share is a percentage and an upstream')
+      continue
+    }
+    const weight = percent === null ? rest : Math.min(rest, Math.ceil(Number(percent[1]) * 10))
+    rest -= weight
+    common = action
+    shares.set(pool, (shares.get(pool) ?? 0) + weight)
+  }
+  if (rest === 1000) return { respond: { status: 502 } }
+  const bySource = /^\$\{?(binary_)?remote_addr\}?\w*$/.test(table.args[0] ?? '')
+  if (bySource) draft.note('differs', table, 'the shares are the same, but other clients are in them')
+  else {
+    draft.note('differs', table, 'each request is shared out anew (or by the address of the client: `split: source`)')
+  }
+  return {
+    pools: [...shares].map(([pool, weight]) => ({ pool, weight })),
+    ...(bySource ? { split: 'source' } : {}),
+    ...common,
+  }
+}
+
+/** @returns undefined after a note */
+function proxyAction(url: string, pass: Directive, scope: Scope, arrival: Arrival, context: Context): Part | undefined {
+  const { draft, upstreams } = context
+  const [, scheme, place = '', path = ''] =
+    /^(https?):\/\/(unix:[^:$]+|[^/$]+):?((?:\/|\$\{(?:request_uri|uri|\d)\}).*)?$/i.exec(url) ?? []
+  const hasVariables = pass.args[0]?.includes('$') === true
+  const rewrite = hasVariables
+    ? variablePath(path, pass, arrival, draft)
+    : (arrival.rewrite ?? prefixRewrite(path, arrival))
+  if (scheme === undefined || rewrite === undefined) {
+    return void draft.note(
+      'skipped',
+      pass,
+      'the target has a variable that Haechi does not have; the route responds with 502',
+    )
+  }
+  const isTls = scheme.toLowerCase() === 'https'
+  const usualPort = isTls ? 443 : 80
+  const isSocket = place.startsWith('unix:')
+  const target = isSocket || upstreams.has(place) || /:\d+$/.test(place) ? place : `${place}:${usualPort}`
+  if (target !== place && /^(?!localhost$)[\w-]+$/.test(place)) {
+    draft.note('differs', pass, `there is no upstream ${place}, so it is taken as a DNS name`)
+  }
+  const pool = upstreams.use(
+    target,
+    pass,
+    poolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft),
+  )
+  if (pool === undefined) return undefined
+  const host = hostOf(scope, isSocket ? 'localhost' : place.replace(new RegExp(`:${usualPort}$`), ''), context)
+  const idleMs = scope.time('proxy_read_timeout')
+  const upgrades = scope.all('proxy_set_header').some(({ args }) => args[0]?.toLowerCase() === 'upgrade')
+  const timeouts = given({
+    serverIdle: idleMs && duration(idleMs),
+    tunnel: upgrades ? duration(idleMs ?? 60_000) : undefined,
+  })
+  const implied = path === '' ? ([`${url}/`, '/'] as const) : ([url, encodedPath(arrival.prefix ?? '/')] as const)
+  const orNothing = (part: Part): Part | undefined => (Object.keys(part).length === 0 ? undefined : part)
+  return given({
+    pool,
+    rewrite: orNothing(given({ ...rewrite, host })),
+    headers: proxyHeaders(scope, context),
+    rewriteResponse: responseRewrites(scope, hasVariables ? undefined : implied, context),
+    timeouts: orNothing(timeouts),
+    rateLimit: rateLimitOf(scope, context),
+    maxRequestBodyBytes: bodyLimitOf(scope, draft),
+  })
+}
+
+/** A path in `proxy_pass` replaces the prefix of the location. */
+function prefixRewrite(path: string, { prefix }: Arrival): Part {
+  if (path === '' || prefix === undefined || path === prefix) return {}
+  return { regex: `^${literal(encodedPath(prefix))}`, replacement: path }
+}
+
+/** In a `proxy_pass` with variables the path replaces the whole target. undefined: it cannot be translated. */
+function variablePath(path: string, pass: Directive, { regex, rewrite }: Arrival, draft: Draft): Part | undefined {
+  if (path === '${request_uri}') return {}
+  if (path.replace(wholeTarget, '') === '') return rewrite ?? {}
+  const withoutQuery = path.replace(/(?:\$\{is_args\}|\?)\$\{(?:args|query_string)\}$/, '')
+  const replacement = withoutQuery.replace(/\$\{(request_uri|uri)\}$/, '$$0').replace(/\$\{(\d)\}/g, '$$$1')
+  const usesGroups = /\$[1-9]/.test(replacement)
+  if (!isReplacement(replacement) || rewrite !== undefined || (usesGroups && regex === undefined)) return undefined
+  if (withoutQuery === path && !path.endsWith('${request_uri}')) {
+    draft.note('differs', pass, 'the query is passed on to the member')
+  }
+  const pattern = usesGroups ? wholePath(regex!) : '^.*$'
+  return patternFault(pattern) === undefined ? { regex: pattern, replacement } : undefined
+}
+
+/** Whether a text can be the `replacement` of a rewrite: a path with numbered groups and without a query. */
+export function isReplacement(text: string): boolean {
+  return /^[/$][!-"$->@-~]*$/.test(text) && !/\$(?!\d)/.test(text)
+}
+
+/** The pool fields that `proxy_*` directives set. @param tlsTarget the target, if members are reached with TLS */
+export function poolSettings(scope: Scope, tlsTarget: string | undefined, draft: Draft): Part {
+  const connectMs = scope.time('proxy_connect_timeout', 600_000)
+  const next = scope.last('proxy_next_upstream')
+  if (next?.args.some((arg) => !['off', 'on', 'error', 'timeout'].includes(arg)) === true) {
+    draft.note('differs', next, 'requests are repeated after failed connections; for more set `retries` of the routes')
+  }
+  const triesLine = scope.last('proxy_next_upstream_tries')
+  const tries = next?.args[0] === 'off' ? 1 : triesLine && countOf(triesLine.args[0], triesLine, draft, 0, 11)
+  return given({
+    connectTimeout: connectMs && duration(connectMs),
+    retries: tries === undefined || tries === 0 ? undefined : tries - 1,
+    tls: tlsTarget === undefined ? undefined : memberTls(scope, tlsTarget, draft),
+  })
+}
+
+function memberTls(scope: Scope, target: string, draft: Draft): Part {
+  const verify = scope.value('proxy_ssl_verify') === 'on'
+  const nameLine = scope.last('proxy_ssl_name')
+  const written = nameLine?.args[0] === '$proxy_host' ? undefined : nameLine?.args[0]
+  if (written?.includes('$') === true) draft.note('skipped', nameLine!, 'a server name does not depend on the request')
+  const { host } = hostAndPort(written === undefined || written.includes('$') ? target : written)
+  const usesName = (verify || scope.value('proxy_ssl_server_name') === 'on') && addressOf(host) === undefined
+  const authority = scope.value('proxy_ssl_trusted_certificate')
+  const certificate = scope.value('proxy_ssl_certificate')
+  return given({
+    verify,
+    authority: verify && authority !== undefined ? draft.authority(authority) : undefined,
+    serverName: usesName ? host : undefined,
+    certificate: certificate && draft.certificate(certificate, scope.value('proxy_ssl_certificate_key')),
+    sessionReuse: scope.value('proxy_ssl_session_reuse') === 'off' ? false : undefined,
+  })
+}
+
+function bodyLimitOf(scope: Scope, draft: Draft): number | undefined {
+  const directive = scope.last('client_max_body_size')
+  const bytes = directive === undefined ? defaultBodyLimit : nginxBytes(directive.args[0])
+  if (bytes === undefined) draft.note('skipped', directive!, 'the value is not valid; the default is used')
+  return bytes === 0 ? undefined : Math.min(bytes ?? defaultBodyLimit, 999_999_999_999_999)
+}
+
+function rateLimitOf(scope: Scope, { draft, zones }: Context): Part | undefined {
+  let limit: Part | undefined
+  const status = scope.value('limit_req_status') ?? '503'
+  for (const directive of scope.all('limit_req')) {
+    const text = directive.args.join(' ')
+    const zone = zones.get(/zone=(\S+)/.exec(text)?.[1] ?? '')
+    const rate = /rate=(\d+)r\/(s|m)/.exec(zone?.args.join(' ') ?? '')
+    const header = /^\$http_([a-z0-9_]+)$/.exec(zone?.args[0] ?? '')?.[1]?.replaceAll('_', '-')
+    if (rate === null || zone === undefined) draft.note('skipped', directive, 'its zone is not known')
+    else if (header === undefined && !isByAddress(zone)) {
+      draft.note('skipped', directive, 'requests are counted by address or by a header field')
+    } else if (limit !== undefined)
+      draft.note('skipped', directive, 'a route has one rate limit: the first one is taken')
+    else {
+      const requests = countOf(rate[1], zone, draft, 1, 1_000_000) ?? 1
+      const burst = countOf(/burst=(\S+)/.exec(text)?.[1] ?? '0', directive, draft, 0, 999_999) ?? 0
+      limit = {
+        requests,
+        per: rate[2] === 's' ? '1s' : '1m',
+        burst: burst + 1,
+        ...(header === undefined ? {} : { key: 'header', header }),
+      }
+      if (burst > 0 && !text.includes('nodelay')) {
+        draft.note('differs', directive, 'requests within the burst are not delayed')
+      }
+      draft.note(
+        'differs',
+        directive,
+        `each location counts for itself${status === '429' ? '' : `; the answer is 429, not ${status}`}`,
+      )
+    }
+  }
+  return limit
+}
+
+/** Whether a zone counts by client address. */
+export function isByAddress(zone: Directive | undefined): boolean {
+  return /^\$(binary_)?remote_addr$/.test(zone?.args[0] ?? '')
+}
+
+/** The entries for a `return`. */
+export function returnEntries(directive: Directive, scope: Scope, context: Context): Entry[] {
+  const { draft } = context
+  const [code = '', second = ''] = directive.args
+  const isStatus = /^\d+$/.test(code)
+  const status = isStatus ? Number(code) : 302
+  const text = expand(isStatus ? second : code, context.variables)
+  if ([301, 302, 303, 307, 308].includes(status)) return redirectEntries(text, status, directive, scope, context)
+  if (status < 200 || status > 599) return lock(draft, directive, 'an answer has a status from 200 to 599')
+  // 444: nginx closes the connection without a response.
+  if (status === 444) draft.note('differs', directive, 'the answer is 403')
+  const isFixed = !text.includes('${') && new TextEncoder().encode(text).length <= 16_384
+  if (!isFixed) {
+    draft.note('skipped', directive, 'the response has no body, because a body must be fixed text of at most 16 KiB')
+  }
+  const body = isFixed && ![204, 205, 304].includes(status) ? text : ''
+  const headers = responseHeaders(scope, context)
+  const type = headers.find(({ name }) => /^content-type$/i.test(String(name)))
+  const setResponse = headers.filter((header) => header !== type)
+  const contentType = body === '' ? undefined : (type?.['value'] ?? scope.value('default_type'))
+  const respond = given({ status: status === 444 ? 403 : status, contentType, body })
+  return always({ respond, ...(setResponse.length === 0 ? {} : { headers: { setResponse } }) })
+}
+
+/** The entries for a redirect to an expanded URL. @param keepsQuery the query is appended, as `rewrite` does */
+export function redirectEntries(
+  url: string,
+  status: number,
+  source: Directive,
+  scope: Scope,
+  context: Context,
+  keepsQuery = false,
+): Entry[] {
+  const parts = /^(?:(https?):\/\/([^/$:]+|\$\{(?:host|http_host)\})(?::(\d+))?)?(\/[!-"%->@-~]*)?(\$\{.*)?$/.exec(url)
+  const [, scheme, host = '', port, path, rest] = parts ?? []
+  const keepsPath =
+    rest !== undefined && path === undefined && (rest === '${uri}' || rest.replace(wholeTarget, '') === '')
+  const isFixedHost = host !== '' && !host.startsWith('$')
+  // A redirect can be the only thing between a client and a protected location.
+  if (parts === null || url === '' || (rest !== undefined && !keepsPath) || (isFixedHost && !isHost(host))) {
+    return lock(context.draft, source, 'a redirect goes to a fixed place or keeps the path')
+  }
+  const usualPort = context.secure ? 443 : 80
+  const isSameScheme = scheme === (context.secure ? 'https' : 'http')
+  const dropsPort = host === '${host}' && isSameScheme && context.port !== usualPort
+  const redirect = given({
+    status,
+    scheme,
+    host: isFixedHost ? host : undefined,
+    port: port === undefined ? (dropsPort ? usualPort : undefined) : Number(port),
+    path: keepsPath ? undefined : (path ?? '/'),
+    keepQuery: keepsQuery || (keepsPath && rest !== '${uri}'),
+  })
+  return always(withResponseHeaders({ redirect }, scope, context))
+}

@@ -1,0 +1,189 @@
+/** Conditions of nginx (`if`, `map`, `geo`) as rules of routes. Pure. */
+import { patternFault } from '../draft/draft.ts'
+import { expand, type Context } from './context.ts'
+import type { Directive } from './lines.ts'
+import { matches, portable } from './patterns.ts'
+import { ignoringCase, literal, networkOf, type Branch, type RouteMatch } from '../draft/route-match.ts'
+
+/** A comparison of a variable with a text or a pattern. */
+type Test = { readonly equals: string; readonly regex?: undefined } | { readonly regex: string }
+
+/** The value of a variable for the requests that match. The first case counts, and the last one takes all. */
+export interface Case {
+  readonly match: RouteMatch
+  readonly value: string
+}
+
+const notUnderstood = 'this condition is not understood'
+const maxCases = 256
+
+const holds = (test: Test, value: string): boolean =>
+  test.regex === undefined ? value === test.equals : matches(test.regex, value)
+
+/** The alternatives under which a variable of the request passes a test; else why that cannot be said. */
+function rulesOf(variable: string, test: Test): RouteMatch[] | string {
+  const { regex } = test
+  const value = test.regex === undefined ? test.equals : ''
+  const fault = regex === undefined ? undefined : patternFault(regex)
+  if (fault !== undefined) return `the regular expression ${fault}`
+  if (value.includes('$') || !/^[ -~]{0,1024}$/.test(value)) return notUnderstood
+  if (variable === 'host' || (variable === 'http_host' && !(regex ?? value).includes(':'))) {
+    if (regex !== undefined) return [{ hostRegex: regex.replace(/^\(\?i\)/, '') }]
+    return [/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(value) ? { hosts: [value] } : { hostRegex: `^${literal(value)}$` }]
+  }
+  const [, kind, field = ''] = /^(http|cookie|arg)_(\w+)$/.exec(variable) ?? []
+  if (kind !== undefined) {
+    const list = kind === 'http' ? 'headers' : kind === 'arg' ? 'query' : 'cookies'
+    const name = kind === 'http' ? field.replaceAll('_', '-') : field
+    // To nginx a missing value is an empty one.
+    const empty = holds(test, '') ? [{ [list]: [{ name, regex: '.', not: true }] }] : []
+    return regex === undefined && value === '' ? empty : [{ [list]: [{ name, ...test }] }, ...empty]
+  }
+  if (variable === 'request_method') {
+    const methods = (regex?.replace(/^(\(\?i\))?\^?(\((\?:)?)?|\)?\$?$/g, '') ?? value).split('|')
+    const names = regex?.startsWith('(?i)') === true ? methods.map((method) => method.toUpperCase()) : methods
+    return names.length <= 16 && names.every((method) => /^[A-Z]{3,20}$/.test(method))
+      ? [{ methods: names }]
+      : notUnderstood
+  }
+  if (variable === 'remote_addr') {
+    return value.includes('/') || networkOf(value) === undefined ? notUnderstood : [{ sources: [value] }]
+  }
+  if (variable === 'uri' || variable === 'document_uri') return [{ pathRegex: regex ?? `^${literal(value)}$` }]
+  // The query is part of $request_uri, so only a test of how the path begins means the same without it.
+  if (variable === 'request_uri' && /^(\(\?i\))?\^\/([\w/-]|\\[./]|\([\w/|-]+\))*$/.test(regex ?? '')) {
+    return [{ pathRegex: regex! }]
+  }
+  return `the variable $${variable} is not known`
+}
+
+function geoCases({ args, block = [] }: Directive): Case[] | string {
+  if (args.length > 1 && args[0] !== '$remote_addr') return notUnderstood
+  const cases: (Case & { readonly bits: number })[] = []
+  for (const {
+    name,
+    args: [value = ''],
+  } of block) {
+    const network = networkOf(name)
+    if (name === 'default') cases.push({ match: {}, value, bits: -1 })
+    else if (network === undefined) return notUnderstood
+    else cases.push({ match: { sources: [network] }, value, bits: Number(network.split('/')[1] ?? 128) })
+  }
+  // The longest prefix counts, and of equal ones the last.
+  return [...cases.toReversed().toSorted((a, b) => b.bits - a.bits), { match: {}, value: '' }]
+}
+
+function mapCases({ args: [source = ''], block = [] }: Directive, { variables }: Context): Case[] | string {
+  const known = expand(source, variables)
+  const variable = /^\$\{(\w+)\}$/.exec(known)?.[1]
+  if (variable === undefined && known.includes('$')) return notUnderstood
+  const hostnames = block.some(({ name }) => name === 'hostnames')
+  const cases: (Case & { readonly order: number })[] = []
+  for (const {
+    name,
+    args: [value],
+  } of block) {
+    if (value === undefined) continue
+    if (name === 'include') return notUnderstood
+    if (name === 'default') {
+      cases.push({ match: {}, value, order: 2000 })
+      continue
+    }
+    const key = name.replace(/^\\/, '')
+    const [, flag, pattern] = /^~(\*?)([^]*)$/.exec(name) ?? []
+    const isWildcard = hostnames && /^\*?\.|\.\*$/.test(name)
+    // Fixed keys are compared without case; they come first, then the longest wildcard, then patterns.
+    let test: Test = { equals: variable === 'host' ? key.toLowerCase() : key }
+    if (pattern !== undefined) test = { regex: flag === '*' ? ignoringCase(portable(pattern)) : portable(pattern) }
+    else if (isWildcard) test = { regex: `^${literal(key).replace(/^\\\./, '(?:.*\\.)?').replace('\\*', '.+')}$` }
+    else if (variable === 'request_method') test = { equals: key.toUpperCase() }
+    else if (variable !== 'host' && /[a-z]/i.test(key)) test = { regex: `(?i)^${literal(key)}$` }
+    const rules = variable === undefined ? (holds(test, known) ? [{}] : []) : rulesOf(variable, test)
+    if (typeof rules === 'string') return rules
+    const order = pattern !== undefined ? 1000 : isWildcard ? (key.endsWith('*') ? 900 : 500) - key.length : 0
+    for (const match of rules) cases.push({ match, value, order })
+  }
+  return [...cases.toSorted((a, b) => a.order - b.order), { match: {}, value: '' }]
+}
+
+/** The cases of a `map` or `geo`; else why it is not understood. */
+export function casesOf(table: Directive, context: Context): Case[] | string {
+  if (table.name === 'split_clients' || (table.block ?? []).length > maxCases) return notUnderstood
+  const cases = table.name === 'geo' ? geoCases(table) : mapCases(table, context)
+  if (typeof cases === 'string') return cases
+  const result: Case[] = []
+  for (const { match, value } of cases) {
+    const joined = result.at(-1)?.value === value ? union(result.at(-1)!.match, match) : undefined
+    if (joined !== undefined) result.pop()
+    result.push({ match: joined ?? match, value })
+    if (Object.keys(match).length === 0) break
+  }
+  return result
+}
+
+/** One rule for two lists of the same kind: each case that stays apart multiplies the routes behind it. */
+function union(a: RouteMatch, b: RouteMatch): RouteMatch | undefined {
+  for (const [key, limit] of [
+    ['methods', 16],
+    ['sources', 256],
+    ['hosts', 256],
+  ] as const) {
+    const [first, second] = [a[key], b[key]]
+    if (first !== undefined && second !== undefined && first.length + second.length <= limit) {
+      return { [key]: [...first, ...second] }
+    }
+  }
+  return undefined
+}
+
+/** The requests for which the condition of an `if` holds, a constant, or why it is not understood. */
+export function conditionOf(directive: Directive, context: Context): Branch[] | boolean | string {
+  const words = [...directive.args]
+  if (words[0]?.startsWith('(') !== true || !words.at(-1)!.endsWith(')')) return notUnderstood
+  if (words[0] === '(') words.shift()
+  else words[0] = words[0].slice(1)
+  if (words.at(-1) === ')') words.pop()
+  else words.push((words.pop() ?? '').slice(0, -1))
+  const [subject = '', operator, operand = ''] = words
+  if (/^!?-[fdex]$/.test(subject)) {
+    context.draft.note('differs', directive, 'files are not served, so no file is taken to exist')
+    return subject.startsWith('!')
+  }
+  if (!subject.startsWith('$') || (words.length !== 1 && (words.length !== 3 || !/^!?(=|~\*?)$/.test(operator!)))) {
+    return notUnderstood
+  }
+  const isNegated = operator?.startsWith('!') === true
+  // A variable alone is false when it is empty or "0".
+  let test: Test = { regex: '^(?:[^0]|0.)' }
+  if (operator?.endsWith('=') === true) test = { equals: expand(operand, context.variables) }
+  else if (operator !== undefined) {
+    test = { regex: operator.endsWith('*') ? ignoringCase(portable(operand)) : portable(operand) }
+  }
+  if (test.regex === undefined ? test.equals.includes('$') : patternFault(test.regex) !== undefined) {
+    return notUnderstood
+  }
+  const known = expand(subject, context.variables)
+  if (!known.includes('$')) return holds(test, known) !== isNegated
+  const variable = /^\$\{(\w+)\}$/.exec(known)?.[1]
+  if (variable === undefined) return notUnderstood
+  const table = context.tables.get(variable)
+  if (table === undefined) {
+    // The names of cookies and parameters keep their case.
+    const rules = rulesOf(
+      subject.slice(1).toLowerCase() === variable && /^\$(cookie|arg)_/.test(subject) ? subject.slice(1) : variable,
+      test,
+    )
+    if (typeof rules === 'string') return rules
+    return isNegated ? [{ match: {}, except: rules }] : rules.map((match) => ({ match, except: [] }))
+  }
+  const cases = casesOf(table, context)
+  if (typeof cases === 'string') return cases
+  if (cases.some(({ value }) => value.includes('$'))) return notUnderstood
+  const branches: Branch[] = []
+  const except: RouteMatch[] = []
+  for (const { match, value } of cases) {
+    if (holds(test, value) === isNegated) except.push(match)
+    else branches.push({ match, except: [...except] })
+  }
+  return branches
+}

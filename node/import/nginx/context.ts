@@ -1,0 +1,75 @@
+/** What the parts of the nginx http importer share, and operations on ordered lists of entries. Pure. */
+import type { Draft, Source } from '../draft/draft.ts'
+import type { Directive } from './lines.ts'
+import { intersect } from './patterns.ts'
+import { lock } from './scope.ts'
+import type { Upstreams } from './upstreams.ts'
+import type { Entry, RouteMatch } from '../draft/route-match.ts'
+
+/** One server on one listener. */
+export interface Context {
+  readonly draft: Draft
+  readonly upstreams: Upstreams
+  /** `limit_req_zone` and `limit_conn_zone` by zone name. */
+  readonly zones: ReadonlyMap<string, Directive>
+  /** `map`, `geo` and `split_clients` by variable name, without the dollar sign. */
+  readonly tables: ReadonlyMap<string, Directive>
+  readonly secure: boolean
+  readonly port: number
+  readonly proxyProtocol: boolean
+  /** Variables whose value is known here: `$scheme`, `$server_name`, and those of `set`. Values can have variables. */
+  readonly variables: ReadonlyMap<string, string>
+  /** Steps left for the whole file: conditions multiply routes. */
+  readonly budget: { left: number }
+}
+
+/** Replaces the known variables. The others are written as `${name}`. */
+export function expand(text: string, variables: ReadonlyMap<string, string>): string {
+  return text.replace(/\$(?:\{(\w+)\}|(\d|\w+))/g, (_, braced?: string, plain?: string) => {
+    const name = (braced ?? plain!).toLowerCase()
+    return variables.get(name) ?? `\${${name}}`
+  })
+}
+
+/** Entries for all requests. */
+export function always(action: Entry['action'], base = ''): Entry[] {
+  return [{ match: {}, action, base }]
+}
+
+/** Drops the entries that no request reaches, because one before them takes all or has the same rule. */
+export function reachable(entries: readonly Entry[]): Entry[] {
+  const seen = new Set<string>()
+  return entries.filter(({ match }) => {
+    const key = JSON.stringify(match)
+    return !seen.has('{}') && !seen.has(key) && seen.add(key)
+  })
+}
+
+/** Whether some request gets an error response other than the 404 of a missing file. */
+export function refusesSome(entries: readonly Entry[]): boolean {
+  return entries.some(
+    ({ action, base }) =>
+      base !== missingFile && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400,
+  )
+}
+
+/** The name of entries that stand for files, which are not served. */
+export const missingFile = 'no-files'
+
+export const notCombinable = 'this rule and the rules around it cannot be combined into routes'
+
+/** The entries, limited to `match`. Where that cannot be expressed, the rest of `match` is locked. */
+export function within(
+  match: RouteMatch,
+  entries: readonly Entry[],
+  source: Source,
+  { draft, budget }: Context,
+): Entry[] {
+  const result: Entry[] = []
+  for (const entry of entries) {
+    const both = --budget.left < 0 ? undefined : intersect(match, entry.match)
+    if (both === undefined) return [...result, { ...lock(draft, source, notCombinable)[0]!, match }]
+    if (both !== 'never') result.push({ ...entry, match: both })
+  }
+  return reachable(result)
+}

@@ -1,0 +1,90 @@
+/**
+ * The reviewed lists of nginx directives that are not translated. A directive on none of them may be an access rule
+ * of some module, so it locks what it applies to. Pure.
+ */
+import type { Draft } from '../draft/draft.ts'
+import { descendants, type Directive } from './lines.ts'
+
+const anyOf = (...names: readonly string[]): RegExp => new RegExp(`^(?:${names.join('|')})$`)
+
+/** No effect on which request gets which response: processes, buffers, hash tables, logs of nginx itself. */
+const withoutEffect = anyOf(
+  'user|pid|daemon|master_process|load_module|env|events|thread_pool|pcre_jit|lock_file|timer_resolution|worker_\\w+',
+  'error_log|log_format|log_not_found|log_subrequest|rewrite_log|open_log_file_cache|limit_(req|conn)_log_level',
+  'uninitialized_variable_warn|sendfile(_max_chunk)?|tcp_nopush|tcp_nodelay|aio(_write)?|directio|read_ahead',
+  'types|server_tokens|\\w+_hash_(max|bucket)_size|\\w+_temp_path|open_file_cache\\w*|output_buffers|postpone_output',
+  'proxy_(http_version|buffering|buffers|buffer_size|busy_buffers_size|request_buffering|socket_keepalive)',
+  'proxy_(max_temp_file_size|temp_file_write_size|send_timeout)|send_timeout|chunked_transfer_encoding',
+  'client_(body|header)_buffer_size|client_body_in_(single_buffer|file_only)|large_client_header_buffers',
+  '(connection|request)_pool_size|reset_timedout_connection|keepalive_(requests|time|disable)|lingering_\\w+',
+  'ssl_(prefer_server_ciphers|session_cache|session_timeout|session_ticket_key|dhparam|buffer_size)',
+  'resolver_timeout|preread_(timeout|buffer_size)|recursive_error_pages|msie_padding',
+)
+
+/** Serving files, and gateways to other protocols. */
+const fileServing = anyOf(
+  'root|alias|index|autoindex\\w*|random_index|disable_symlinks|etag|if_modified_since|max_ranges|empty_gif|mp4\\w*',
+  'flv|dav_\\w+|create_full_put_path|(fastcgi|uwsgi|scgi|memcached)_\\w+',
+)
+
+const cachingOrCompression = anyOf(
+  'expires|proxy_cache\\w*|proxy_no_cache|proxy_store\\w*|proxy_ignore_headers|slice',
+  'gzip\\w*|gunzip\\w*|brotli\\w*|zstd\\w*',
+)
+
+/** Features that are lost, and that cannot refuse a request. */
+const harmlessLoss = anyOf(
+  'auth_basic_user_file|auth_request_set|auth_delay|valid_referers|secure_link\\w*|modsecurity_rules\\w*',
+  'charset\\w*|source_charset|override_charset|sub_filter\\w*|ssi\\w*|add_(before|after)_body|add_trailer|userid\\w*',
+  'stub_status|status_zone|vhost_traffic_status\\w*|mirror\\w*|limit_rate\\w*|proxy_(limit|upload|download)_rate',
+  'http[23]_\\w+|http3|quic_\\w+|grpc_\\w+|geoip\\w*|health_check\\w*|match|otel_\\w+|more_(set|clear)_headers',
+  'ssl_(stapling\\w*|ecdh_curve|early_data|conf_command|password_file|handshake_timeout|alpn)',
+  'proxy_(bind|method|set_body|pass_header|force_ranges|ignore_client_abort|next_upstream_timeout|half_close|requests)',
+  'proxy_ssl_(protocols|ciphers|verify_depth)|limit_(req|conn)_dry_run|limit_conn_status',
+  '(content|log|init|init_worker|body_filter|header_filter)_by_lua\\w*|lua_\\w+|js_(import|path|content|set)',
+)
+
+/** Switches with the value at which nginx behaves as Haechi does. */
+const neutralValues = new Map([
+  ['proxy_intercept_errors', 'off'],
+  ['proxy_pass_request_headers', 'on'],
+  ['proxy_pass_request_body', 'on'],
+  ['merge_slashes', 'on'],
+  ['underscores_in_headers', 'on'],
+  ['ignore_invalid_headers', 'off'],
+  ['port_in_redirect', 'on'],
+  ['server_name_in_redirect', 'off'],
+  ['absolute_redirect', 'on'],
+])
+
+/** Whether an untranslated directive may refuse requests. */
+export function isGuard({ name, args }: Directive): boolean {
+  if (args[0] === 'off' || name === 'resolver' || neutralValues.has(name)) return false
+  return ![withoutEffect, fileServing, cachingOrCompression, harmlessLoss].some((list) => list.test(name))
+}
+
+/** Reports a directive that is not translated. */
+export function report(directive: Directive, draft: Draft): void {
+  const {
+    name,
+    args: [first],
+  } = directive
+  // An include that is still here has been reported with its cause.
+  if (name === 'include') return
+  const neutral = neutralValues.get(name) ?? 'off'
+  if (withoutEffect.test(name) || first === neutral) {
+    draft.note('needless', directive, 'has no counterpart and is not missed')
+  } else if (fileServing.test(name)) draft.note('skipped', directive, 'files are not served, and there are no gateways')
+  else if (cachingOrCompression.test(name)) draft.note('skipped', directive, 'responses are not cached or compressed')
+  else if (name === 'resolver') {
+    draft.note('differs', directive, 'the resolvers of the node are used; set `dns.resolvers` for others')
+  } else reportBlock(directive, draft, `${name} has no counterpart`)
+}
+
+/** Reports a directive and everything inside it. */
+export function reportBlock(directive: Directive, draft: Draft, why: string): void {
+  draft.note('skipped', directive, why)
+  for (const inner of descendants(directive.block)) {
+    draft.note('skipped', inner, 'the enclosing block is not translated')
+  }
+}

@@ -1,0 +1,52 @@
+/** `error_page` of an nginx server as the `errorPages` of a listener. Pure. */
+import { errorStatuses, maxErrorPageBytes } from '../../config/schema/http.ts'
+import { given, type Draft, type Part } from '../draft/draft.ts'
+import type { Files } from '../draft/files.ts'
+import { descendants, type Directive } from './lines.ts'
+import { headOf } from './locations.ts'
+import type { Scope } from './scope.ts'
+
+/** The page at a URI or in a named location: the text of its `return`, or its file. */
+function pageAt(target: string, server: Directive, scope: Scope, files: Files): Part | undefined {
+  const location = server.block?.find((one) => one.name === 'location' && headOf(one).path === target)
+  const find = (name: string, block = location?.block): Directive | undefined => block?.find((one) => one.name === name)
+  const text = find('return')?.args
+  if (text !== undefined) {
+    const contentType = scope.inner(location?.block).value('default_type') ?? 'text/plain'
+    return text[0]?.startsWith('30') || text[1]?.includes('$') !== false ? undefined : { contentType, body: text[1] }
+  }
+  const root = (find('root') ?? find('root', server.block))?.args[0]
+  if (root === undefined || find('proxy_pass') !== undefined || !/^\/[\w./-]+\.html?$/.test(target)) return undefined
+  const found = files.read(`${root.replace(/\/$/, '')}${target}`)
+  return typeof found === 'string' || found.length !== 1 ? undefined : { body: found[0]!.text }
+}
+
+/** Every `error_page` that does not become a page is reported. */
+export function errorPagesOf(server: Directive, scope: Scope, files: Files, draft: Draft): Part {
+  const pages: Part[] = []
+  const taken = new Set<number>()
+  const inLocations = descendants(server.block).filter(({ name }) => name === 'error_page')
+  for (const directive of new Set([...scope.all('error_page'), ...inLocations])) {
+    const page = scope.all('error_page').includes(directive)
+      ? pageAt(directive.args.at(-1) ?? '', server, scope, files)
+      : undefined
+    const codes = directive.args.slice(0, -1)
+    const statuses = errorStatuses.filter((status) => codes.includes(String(status)) && !taken.has(status))
+    if (
+      page === undefined ||
+      statuses.length === 0 ||
+      new TextEncoder().encode(String(page['body'])).length > maxErrorPageBytes
+    ) {
+      draft.note(
+        'skipped',
+        directive,
+        'the page is not available as a file or fixed text of the server; see `errorPages` of the listener',
+      )
+      continue
+    }
+    for (const status of statuses) taken.add(status)
+    pages.push({ statuses, ...page })
+    draft.note('differs', directive, 'the page is used for the errors of Haechi itself, and the status stays')
+  }
+  return given({ errorPages: pages.length === 0 ? undefined : pages })
+}

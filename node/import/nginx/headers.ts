@@ -1,0 +1,223 @@
+/** Header edits of nginx: `proxy_set_header`, `add_header`, `proxy_redirect` and the cookie rewrites. Pure. */
+import { parseTemplate } from '../../config/values/variables.ts'
+import { given, headerFault, type Part } from '../draft/draft.ts'
+import { expand, type Context } from './context.ts'
+import type { Directive } from './lines.ts'
+import type { Scope } from './scope.ts'
+
+const variableNames = new Map([
+  ['remote_addr', 'client_ip'],
+  ['proxy_protocol_addr', 'client_ip'],
+  ['remote_port', 'client_port'],
+  ['host', 'host'],
+  ['http_host', 'http_host'],
+  ['server_addr', 'server_ip'],
+  ['request_id', 'request_id'],
+])
+const unknownVariable = 'the value has a variable that Haechi does not have'
+const maxEdits = 32
+
+/** A host with an optional port, as redirects and `rewrite.host` take it. */
+export const isHost = (text: string): boolean =>
+  /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(:[1-9][0-9]{0,4})?$/.test(text)
+
+/** A value with Haechi's variables in place of nginx's; undefined: one has no counterpart. */
+function templateOf(text: string, { variables }: Context): string | undefined {
+  const template = expand(text, variables).replace(
+    /\$\{(\w+)\}/g,
+    (_, name: string) => `\${${variableNames.get(name) ?? '?'}}`,
+  )
+  return parseTemplate(template).ok ? template.replace(/\$\{(\w+)\}(?!\w)/g, '$$$1') : undefined
+}
+
+/** Adds a header to `edits`; a repeated name gives a list. @returns why it cannot be set */
+function addHeader(
+  edits: Map<string, Part>,
+  name: string,
+  text: string,
+  of: 'request' | 'response',
+  context: Context,
+): string | undefined {
+  const before = edits.get(name.toLowerCase())?.['value']
+  const template = templateOf(text, context)
+  if (template === undefined) return unknownVariable
+  const value = before === undefined ? template : `${String(before)}, ${template}`
+  const fault = edits.size >= maxEdits ? 'a route sets at most 32 headers' : headerFault(name, value, of)
+  if (fault === undefined && value !== '') {
+    edits.set(name.toLowerCase(), { name, value, ...(value.includes('$') ? { variables: true } : {}) })
+  }
+  return fault
+}
+
+/** The `setResponse` list of `add_header`. */
+export function responseHeaders(scope: Scope, context: Context): Part[] {
+  const edits = new Map<string, Part>()
+  for (const directive of scope.all('add_header')) {
+    const [name = '', value = '', flag] = directive.args
+    const fault = /^set-cookie$/i.test(name)
+      ? 'it would take the place of the cookies of members'
+      : addHeader(edits, name, value, 'response', context)
+    if (fault !== undefined) context.draft.note('skipped', directive, fault)
+    else if (flag !== 'always') {
+      context.draft.note('differs', directive, 'answers of every status get it, in the place of what members say')
+    }
+  }
+  return [...edits.values()]
+}
+
+/** A redirect or a fixed response, with the headers of `add_header`. */
+export function withResponseHeaders(action: Part, scope: Scope, context: Context): Part {
+  const setResponse = responseHeaders(scope, context)
+  return setResponse.length === 0 ? action : { ...action, headers: { setResponse } }
+}
+
+/** The Host that members get; undefined: that of the request. @param proxyHost the host in `proxy_pass` */
+export function hostOf(scope: Scope, proxyHost: string, context: Context): string | undefined {
+  const directive = scope.all('proxy_set_header').findLast(({ args }) => args[0]?.toLowerCase() === 'host')
+  const value = expand(directive?.args[1] ?? proxyHost, new Map([...context.variables, ['proxy_host', proxyHost]]))
+  if (isHost(value)) return value
+  const hasUsualPort = context.port === (context.secure ? 443 : 80)
+  if (value === '${http_host}' || value === (hasUsualPort ? '${host}' : `\${host}:${context.port}`)) return undefined
+  const source = directive ?? scope.last('proxy_pass')
+  if (source !== undefined) {
+    context.draft.note('differs', source, 'members get the Host header as the client sent it, with its port')
+  }
+  return undefined
+}
+
+/** Handles the headers that Haechi writes itself. @returns false for any other */
+function isOwnHeader(directive: Directive, value: string, { draft, secure }: Context): boolean {
+  switch (directive.args[0]?.toLowerCase()) {
+    case 'host':
+      return true
+    case 'x-forwarded-for':
+      if (value === '${proxy_add_x_forwarded_for}') {
+        draft.note(
+          'differs',
+          directive,
+          'what clients say in X-Forwarded-For is replaced; where another proxy of yours stands in front: `forwardedHeaders: append`',
+        )
+      } else if (value !== '${remote_addr}') {
+        draft.note('skipped', directive, 'X-Forwarded-For has the address of the client')
+      }
+      return true
+    case 'x-forwarded-proto':
+      if (value !== (secure ? 'https' : 'http')) {
+        draft.note('skipped', directive, 'X-Forwarded-Proto says whether the client came over TLS')
+      }
+      return true
+    case 'upgrade':
+    case 'connection':
+      draft.note('needless', directive, 'upgrades (WebSocket) and kept connections need no rule')
+      return true
+    default:
+      return false
+  }
+}
+
+/** The `headers` of a route to a pool. */
+export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
+  const { draft } = context
+  const set = new Map<string, Part>()
+  const removed = new Set<string>()
+  for (const directive of scope.all('proxy_set_header')) {
+    const [name = '', text = ''] = directive.args
+    const lower = name.toLowerCase()
+    const value = expand(text, context.variables)
+    if (isOwnHeader(directive, value, context)) continue
+    const isPassedOn =
+      value === `\${http_${lower.replaceAll('-', '_')}}` || (lower === 'content-type' && value === '${content_type}')
+    if (isPassedOn && !/^(forwarded|x-real-ip|x-forwarded-(host|port))$/.test(lower)) continue
+    const fault = lower.startsWith('x-client-cert-')
+      ? `${name} is written by Haechi itself`
+      : addHeader(set, name, text, 'request', context)
+    if (fault !== undefined) draft.note('skipped', directive, fault)
+    // Members trust a header that nginx sets, so the client's own must not reach them.
+    if (
+      !set.has(lower) &&
+      !/^x-client-cert-(verified|subject|fingerprint)$/.test(lower) &&
+      headerFault(name, undefined, 'request') === undefined
+    )
+      removed.add(lower)
+  }
+  const setResponse = responseHeaders(scope, context)
+  const hidden = new Set<string>()
+  for (const directive of scope.all('proxy_hide_header')) {
+    const name = (directive.args[0] ?? '').toLowerCase()
+    const fault = headerFault(name, undefined, 'response')
+    if (fault !== undefined) draft.note('skipped', directive, fault)
+    else if (!setResponse.some((header) => String(header['name']).toLowerCase() === name)) hidden.add(name)
+  }
+  const removeRequest = [...removed].filter((name) => !set.has(name))
+  return withoutEmptyLists({ setRequest: [...set.values()], removeRequest, setResponse, removeResponse: [...hidden] })
+}
+
+function withoutEmptyLists(part: Part): Part | undefined {
+  const used = Object.entries(given(part)).filter(([, value]) => !Array.isArray(value) || value.length > 0)
+  return used.length === 0 ? undefined : Object.fromEntries(used)
+}
+
+/** Sets the cookie flags that the words name. @returns false, and sets none, if a word is no flag */
+function setCookieFlags(words: readonly string[], result: Part): boolean {
+  const flags = words.map((word) => /^(no)?(secure|httponly)$|^samesite=(strict|lax|none)$/.exec(word.toLowerCase()))
+  if (!flags.every((flag) => flag !== null)) return false
+  for (const [, no, flag, sameSite] of flags) {
+    if (sameSite !== undefined) result['cookieSameSite'] = sameSite
+    else result[flag === 'secure' ? 'cookieSecure' : 'cookieHttpOnly'] = no === undefined
+  }
+  return true
+}
+
+/** The `rewriteResponse` of a route. @param implied what `proxy_redirect default` replaces, if anything */
+export function responseRewrites(
+  scope: Scope,
+  implied: readonly [string, string] | undefined,
+  context: Context,
+): Part | undefined {
+  const lists = { location: [] as Part[], cookieDomain: [] as Part[], cookiePath: [] as Part[] }
+  const result: Part = { ...lists }
+  const skip = (directive: Directive): void =>
+    context.draft.note('skipped', directive, 'only fixed texts can be rewritten in redirects and cookies')
+  const add = (list: Part[], from: string | undefined, to: string | undefined): boolean =>
+    from !== undefined &&
+    to !== undefined &&
+    /^[ -}][ -~]*$/.test(from) &&
+    /^[ -~]*$/.test(to) &&
+    list.length < 16 &&
+    list.push({ from, to }) > 0
+  // nginx turns a rewritten path into an absolute URL.
+  const addRedirect = ([from = '', to = '']: readonly string[]): boolean =>
+    add(
+      lists.location,
+      templateOf(from, context),
+      templateOf(to.startsWith('/') ? `$scheme://$http_host${to}` : to, context),
+    )
+  if (scope.last('proxy_redirect') === undefined && implied !== undefined) addRedirect(implied)
+  for (const directive of scope.all('proxy_redirect')) {
+    const args = directive.args[0] === 'default' ? implied : directive.args
+    if (args !== undefined && args[0] !== 'off' && !addRedirect(args)) skip(directive)
+  }
+  for (const [name, list] of [
+    ['proxy_cookie_domain', lists.cookieDomain],
+    ['proxy_cookie_path', lists.cookiePath],
+  ] as const) {
+    for (const directive of scope.all(name)) {
+      const [from = '', text = ''] = directive.args.map((arg) => expand(arg, context.variables))
+      // `proxy_cookie_path / "/; Secure"` is the usual way to add flags.
+      const [to = '', ...flags] = text.split(';').map((word) => word.trim())
+      if (from === 'off') continue
+      if (
+        /\$/.test(from + text) ||
+        from.includes(';') ||
+        !setCookieFlags(flags, result) ||
+        (from !== to && !add(list, from, to))
+      )
+        skip(directive)
+    }
+  }
+  for (const directive of scope.all('proxy_cookie_flags')) {
+    const [cookies = '', ...flags] = directive.args
+    if (cookies !== 'off' && !(/^~(\.[*+]?)?$/.test(cookies) && setCookieFlags(flags, result))) skip(directive)
+  }
+  return withoutEmptyLists(result)
+}

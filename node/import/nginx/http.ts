@@ -1,0 +1,402 @@
+/** The `http` block of an nginx.conf: which servers share a listener, and which one takes a host name. Pure. */
+import { duration, given, Names, patternFault, type Draft, type Part } from '../draft/draft.ts'
+import type { Files } from '../draft/files.ts'
+import { isByAddress } from './actions.ts'
+import { always, refusesSome, within, type Context } from './context.ts'
+import { errorPagesOf } from './error-pages.ts'
+import { descendants, type Directive } from './lines.ts'
+import { isWildcard, readListens, type Listen } from './listen.ts'
+import { serverEntries } from './locations.ts'
+import { portable, widened } from './patterns.ts'
+import { countOf, forbidden, lock, lockedName, proxyProtocolOf, Scope } from './scope.ts'
+import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
+import { Upstreams } from './upstreams.ts'
+import { fieldsOf, literal, type Entry, type RouteMatch } from '../draft/route-match.ts'
+
+/** The directives that the http importer reads. */
+const translated = new Set([
+  'server',
+  'upstream',
+  'map',
+  'geo',
+  'split_clients',
+  'limit_req_zone',
+  'limit_conn_zone',
+  'listen',
+  'server_name',
+  'location',
+  'if',
+  'set',
+  'rewrite',
+  'return',
+  'break',
+  'try_files',
+  'error_page',
+  'default_type',
+  'access_log',
+  'allow',
+  'deny',
+  'satisfy',
+  'internal',
+  'limit_except',
+  'set_real_ip_from',
+  'real_ip_header',
+  'real_ip_recursive',
+  'limit_req',
+  'limit_req_status',
+  'limit_conn',
+  'client_max_body_size',
+  'keepalive_timeout',
+  'client_header_timeout',
+  'client_body_timeout',
+  'proxy_pass',
+  'proxy_set_header',
+  'proxy_hide_header',
+  'add_header',
+  'proxy_redirect',
+  'proxy_cookie_domain',
+  'proxy_cookie_path',
+  'proxy_cookie_flags',
+  'proxy_connect_timeout',
+  'proxy_read_timeout',
+  'proxy_next_upstream',
+  'proxy_next_upstream_tries',
+  'proxy_ssl_verify',
+  'proxy_ssl_trusted_certificate',
+  'proxy_ssl_certificate',
+  'proxy_ssl_certificate_key',
+  'proxy_ssl_name',
+  'proxy_ssl_server_name',
+  'proxy_ssl_session_reuse',
+  'ssl',
+  'ssl_reject_handshake',
+  'http2',
+  ...tlsDirectives,
+])
+
+type Shared = Pick<Context, 'draft' | 'upstreams' | 'zones' | 'tables' | 'budget'>
+
+/** A server on one of its addresses. */
+interface Site {
+  readonly server: Directive
+  readonly scope: Scope
+  readonly names: readonly string[]
+  readonly listen: Listen
+}
+
+/** The servers of one address. `sources` tells their clients from others when addresses share a listener. */
+interface Group {
+  readonly sites: readonly Site[]
+  readonly sources?: readonly string[]
+}
+
+const workLimit = 500_000
+
+export function readHttp(block: readonly Directive[], files: Files, draft: Draft): void {
+  const upstreams = new Upstreams(draft)
+  const tables = new Map<string, Directive>()
+  for (const directive of block) {
+    if (directive.name === 'upstream') upstreams.read(directive)
+    else if (/^(map|geo|split_clients)$/.test(directive.name)) {
+      tables.set((directive.args.at(-1) ?? '').slice(1).toLowerCase(), directive)
+    }
+  }
+  const shared: Shared = { draft, upstreams, tables, zones: zonesOf(block), budget: { left: workLimit } }
+  const scope = new Scope(draft, translated, block)
+  const sites = block
+    .filter(({ name }) => name === 'server')
+    .flatMap((server) => sitesOf(server, scope.inner(server.block), draft))
+  for (const onPort of Map.groupBy(sites, ({ listen }) => listen.port).values()) {
+    for (const [address, groups] of listenersOf(onPort, draft)) {
+      draft.listeners.push(listenerOf(address, groups, shared, files))
+    }
+  }
+  upstreams.noteUnused()
+  // Guards are reported where they lock a route. One that locks none must be in the report too.
+  const reported = new Set(draft.notes.map(({ file, line }) => `${file} ${line}`))
+  const inspect = (directives: readonly Directive[]): void => {
+    for (const guard of scope.inner(directives).guards) {
+      if (!reported.has(`${guard.file} ${guard.line}`)) draft.note('skipped', guard, `${guard.name} has no counterpart`)
+    }
+  }
+  inspect(descendants(block.filter(({ name }) => name === 'server')))
+}
+
+/** `limit_req_zone` and `limit_conn_zone` by the name of the zone. */
+export function zonesOf(block: readonly Directive[]): Map<string, Directive> {
+  const zones = block.filter(({ name }) => /^limit_(req|conn)_zone$/.test(name))
+  return new Map(zones.map((zone) => [/zone=([^:\s]+)/.exec(zone.args.join(' '))?.[1] ?? '', zone]))
+}
+
+function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
+  const names = scope
+    .all('server_name')
+    .flatMap(({ args }) => args.map((name) => (name.startsWith('~') ? name : name.toLowerCase())))
+  if (scope.value('http2') === 'on') {
+    draft.note('differs', scope.last('http2')!, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
+  }
+  const lines = scope.last('listen') === undefined ? [{ ...server, args: ['80'] }] : scope.all('listen')
+  return readListens(lines, draft).flatMap((listen) => {
+    if (listen.udp) {
+      draft.note('skipped', listen.source, 'HTTP/3 is not spoken yet')
+      return []
+    }
+    return [{ server, scope, names, listen: { ...listen, tls: listen.tls || scope.value('ssl') === 'on' } }]
+  })
+}
+
+const defaultOf = (sites: readonly Site[]): Site => sites.find(({ listen }) => listen.isDefault) ?? sites[0]!
+const uses = (sites: readonly Site[], option: 'tls' | 'proxyProtocol' | 'dualStack'): boolean =>
+  sites.some(({ listen }) => listen[option])
+
+/**
+ * The listeners of one port, by address. Haechi cannot have a wildcard beside another address, and its `::` takes
+ * IPv4 too. They share a listener where the client address tells them apart.
+ */
+function listenersOf(sites: readonly Site[], draft: Draft): [string, Group[]][] {
+  const byAddress = Map.groupBy(sites, ({ listen }) => listen.address)
+  const single = [...byAddress].filter(([address]) => !isWildcard(address))
+  const [v4, v6] = [byAddress.get('0.0.0.0'), byAddress.get('::')]
+  const wildcard = v4 ?? v6
+  const isAlike = (group: readonly Site[]): boolean =>
+    uses(group, 'tls') === uses(wildcard!, 'tls') && !uses(group, 'proxyProtocol') && !uses(wildcard!, 'proxyProtocol')
+  if (
+    wildcard === undefined ||
+    single.filter(([address]) => address !== '::1').length > 1 ||
+    !single.every(([address, group]) => /^(127\.|::1$)/.test(address) && isAlike(group))
+  ) {
+    for (const { listen } of [...(v4 ?? []), ...(v6 ?? [])]) {
+      draft.note(
+        'skipped',
+        listen.source,
+        'another listener has this port on one address; name each address in place of the wildcard',
+      )
+    }
+    return single.map(([address, group]) => [address, [{ sites: group }]])
+  }
+  const groups: Group[] = single.map(([address, group]) => {
+    draft.note(
+      'differs',
+      group[0]!.listen.source,
+      'it shares the wildcard listener of its port and takes the clients on loopback addresses',
+    )
+    return { sites: group, sources: [address === '::1' ? address : '127.0.0.0/8'] }
+  })
+  if (v6 === undefined) return [['0.0.0.0', [...groups, { sites: wildcard }]]]
+  const lines = (group: readonly Site[]): Directive[] => [defaultOf(group), ...group].map(({ server }) => server)
+  const isSame =
+    v4 !== undefined && v4.length === v6.length && lines(v4).every((server, at) => server === lines(v6)[at])
+  if (isSame) return [['::', [...groups, { sites: [...v4, ...v6] }]]]
+  if (v4 === undefined && uses(v6, 'dualStack')) return [['::', [...groups, { sites: v6 }]]]
+  return [['::', [...groups, { sites: v4 ?? [], sources: ['0.0.0.0/0'] }, { sites: v6 }]]]
+}
+
+interface HostRule {
+  readonly match: RouteMatch
+  /** Lower first: exact names, then the longest wildcard, then patterns. */
+  readonly order: number
+  readonly entries: readonly Entry[]
+}
+
+/** The rules for the names of a server. */
+function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRule[] {
+  const isName = (name: string): boolean => /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(name)
+  const source = site.scope.last('server_name') ?? site.server
+  const names = site.names.flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : [name]))
+  const exact = names.filter(isName)
+  const others = names
+    .filter((name) => !isName(name) && name !== '_')
+    .flatMap((name): HostRule[] => {
+      if (name.startsWith('*.') && isName(name.slice(2))) {
+        return [{ match: { hosts: [name] }, order: 500 - name.length, entries }]
+      }
+      const isPattern = name.startsWith('~')
+      const regex = isPattern ? portable(name.slice(1)) : `^${literal(name).replace('\\*', '.+')}$`
+      const order = isPattern
+        ? 1000
+        : name.endsWith('*')
+          ? 900 - name.length
+          : name.startsWith('*')
+            ? 500 - name.length
+            : 0
+      const fault = patternFault(regex)
+      if (fault === undefined) return [{ match: { hostRegex: regex }, order, entries }]
+      if (!refusesSome(entries)) {
+        draft.note('skipped', source, `the regular expression ${fault}`)
+        return []
+      }
+      return [
+        {
+          match: given({ hostRegex: widened(regex) }) as RouteMatch,
+          order,
+          entries: lock(draft, source, `the regular expression ${fault}`),
+        },
+      ]
+    })
+  return [...(exact.length === 0 ? [] : [{ match: { hosts: exact }, order: 0, entries }]), ...others]
+}
+
+/** The listener fields that a server sets. */
+function settingsOf({ server, scope }: Site, { draft, zones }: Shared, files: Files): Part {
+  const time = (name: string, maximumMs?: number): string | undefined => {
+    const ms = scope.time(name, maximumMs)
+    return ms === undefined ? undefined : duration(ms)
+  }
+  const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
+  for (const log of logs) draft.note('differs', log, 'it is access.log in the data directory, in the combined format')
+  return given({
+    clientKeepAlive: time('keepalive_timeout'),
+    requestHeadTimeout: time('client_header_timeout', 600_000),
+    clientIdleTimeout: time('client_body_timeout'),
+    accessLog: logs.length === 0 ? undefined : { format: 'combined' },
+    maxConnectionsPerSource: connectionLimitOf(scope, zones, draft),
+    ...errorPagesOf(server, scope, files, draft),
+  })
+}
+
+/** The lowest `limit_conn` by client address. */
+export function connectionLimitOf(
+  scope: Scope,
+  zones: ReadonlyMap<string, Directive>,
+  draft: Draft,
+): number | undefined {
+  const limits = scope.all('limit_conn').flatMap((directive) => {
+    if (!isByAddress(zones.get(directive.args[0] ?? ''))) {
+      draft.note('skipped', directive, 'connections are limited by address, by listener or by pool')
+      return []
+    }
+    draft.note('differs', directive, 'connections count, idle ones too; further ones are closed without an answer')
+    return countOf(directive.args[1], directive, draft, 1, 1_000_000) ?? []
+  })
+  return limits.toSorted((a, b) => a - b)[0]
+}
+
+/** The entries of a server, or a lock if the listener does not check client certificates as the server demands. */
+function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
+  const { draft, secure, port } = listener
+  const { server, scope, names } = site
+  const variables = new Map([
+    ['scheme', secure ? 'https' : 'http'],
+    ['https', secure ? 'on' : ''],
+    ['server_port', String(port)],
+    ['server_name', (names[0] ?? '').replace(/^\./, '')],
+  ])
+  if (secure) {
+    const [own, used] = [tlsOf(scope, draft), tlsOf(main.scope, draft)]
+    const { clientAuth } = own.settings
+    if (own.isLocked) return always(forbidden, lockedName)
+    if (clientAuth !== undefined && JSON.stringify(clientAuth) !== JSON.stringify(used.settings['clientAuth'])) {
+      return lock(
+        draft,
+        scope.last('ssl_verify_client')!,
+        'client certificates are set for a whole listener, so this server needs its own address or port',
+      )
+    }
+    if (JSON.stringify(own.settings) !== JSON.stringify(used.settings)) {
+      draft.note(
+        'differs',
+        server,
+        `what it says of TLS is taken from the default server of the listener (line ${main.server.line})`,
+      )
+    }
+    if (scope.value('ssl_verify_client') === 'on') variables.set('ssl_client_verify', 'SUCCESS')
+    if (scope.value('ssl_reject_handshake') === 'on') {
+      draft.note('differs', scope.last('ssl_reject_handshake')!, 'the answer is 403')
+      return always(forbidden, 'deny')
+    }
+  }
+  return serverEntries(server, scope, { ...listener, variables })
+}
+
+/** The entries of the servers of one address, with their names. */
+function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
+  if (sites.length === 0) return always(forbidden, 'ipv6-only')
+  const fallback = defaultOf(sites)
+  const servers = [...Map.groupBy(sites, ({ server }) => server).values()].map(([site]) => {
+    const title = site!.names.find((name) => /^[a-z0-9]/.test(name))?.slice(0, 22) ?? ''
+    const named = ({ base, ...entry }: Entry): Entry => ({
+      ...entry,
+      base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}`,
+    })
+    return {
+      site: site!,
+      isDefault: site!.server === fallback.server,
+      entries: siteEntries(site!, main, context).map(named),
+    }
+  })
+  const rules = servers
+    .flatMap((one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })))
+    .toSorted((a, b) => a.order - b.order)
+  // The names of the default server need routes only if a later rule could take them.
+  const ownNames = new Set(rules.filter(({ isDefault }) => isDefault).flatMap(({ match }) => match.hosts ?? []))
+  const isContested = rules.some(
+    ({ isDefault, order, match }) =>
+      !isDefault && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false),
+  )
+  return [
+    ...rules
+      .filter(({ isDefault }) => isContested || !isDefault)
+      .flatMap(({ site, match, entries }) => within(match, entries, site.server, context)),
+    ...servers.find(({ isDefault }) => isDefault)!.entries,
+  ]
+}
+
+/** `$request_id` needs `requestId` on the listener, whose own header no route may edit. */
+function requestIdFor(routes: readonly Part[]): Part {
+  const text = JSON.stringify(routes)
+  if (!/\$\{?request_id/.test(text)) return {}
+  return { requestId: /"x-request-id"/i.test(text) ? { header: 'X-Proxy-Request-Id' } : {} }
+}
+
+function listenerOf(address: string, groups: readonly Group[], shared: Shared, files: Files): Part {
+  const { draft } = shared
+  const sites = groups.flatMap((group) => group.sites)
+  const main = defaultOf(groups.at(-1)!.sites)
+  const { port } = main.listen
+  const context: Context = {
+    ...shared,
+    port,
+    secure: uses(sites, 'tls'),
+    proxyProtocol: uses(sites, 'proxyProtocol'),
+    variables: new Map(),
+  }
+  const names = new Names()
+  const routes = groups
+    .flatMap((group) => {
+      const entries = groupEntries(group, main, context)
+      return group.sources === undefined ? entries : within({ sources: group.sources }, entries, main.server, context)
+    })
+    .map(({ match, action, base }) => ({ name: names.fresh(base, 'all'), ...fieldsOf(match), ...action }))
+  const settingsFor = (site: Site): Part => ({
+    ...settingsOf(site, shared, files),
+    ...proxyProtocolOf(site.scope, context.proxyProtocol, site.scope.value('real_ip_header'), draft),
+  })
+  const settings = settingsFor(main)
+  for (const site of sites) {
+    if (JSON.stringify(settingsFor(site)) === JSON.stringify(settings)) continue
+    draft.note(
+      'differs',
+      site.server,
+      `timeouts, limits and logs are those of the listener, taken from its default server (line ${main.server.line})`,
+    )
+  }
+  const protocol = context.secure ? 'https' : 'http'
+  const certificates = (): string[] => [main, ...sites].flatMap(({ scope }) => tlsOf(scope, draft).certificates)
+  return {
+    name: draft.fresh('listener', `${protocol}-${port}`),
+    address,
+    port,
+    protocol,
+    routes,
+    ...settings,
+    ...requestIdFor(routes),
+    ...(context.secure
+      ? {
+          tls: {
+            certificates: certificatesOf(certificates(), main.listen.source, draft),
+            ...tlsOf(main.scope, draft).settings,
+          },
+        }
+      : {}),
+  }
+}

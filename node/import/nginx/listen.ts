@@ -1,0 +1,77 @@
+/** Lines `listen` of nginx. Pure. */
+import { addressOf, hostAndPort, type Draft } from '../draft/draft.ts'
+import type { Directive } from './lines.ts'
+
+export interface Listen {
+  readonly address: string
+  readonly port: number
+  readonly portEnd: number | undefined
+  readonly tls: boolean
+  readonly isDefault: boolean
+  readonly proxyProtocol: boolean
+  readonly udp: boolean
+  /** `ipv6only=off`: an IPv6 wildcard that takes IPv4 too. */
+  readonly dualStack: boolean
+  readonly source: Directive
+}
+
+const needless =
+  /^(reuseport|deferred|fastopen=.*|backlog=.*|rcvbuf=.*|sndbuf=.*|so_keepalive=.*|bind|ipv6only=on|accept_filter=.*|setfib=.*)$/
+const known = new Set([
+  'ssl',
+  'default_server',
+  'default',
+  'proxy_protocol',
+  'udp',
+  'http2',
+  'quic',
+  'spdy',
+  'ipv6only=off',
+])
+
+const maxListens = 100
+
+/** The `listen` lines of one server. Those that cannot be used are reported. */
+export function readListens(lines: readonly Directive[], draft: Draft): Listen[] {
+  for (const line of lines.slice(maxListens)) draft.note('skipped', line, 'the configuration is too large to translate')
+  return lines.slice(0, maxListens).flatMap((line) => readListen(line, draft) ?? [])
+}
+
+/** @returns undefined after a note */
+function readListen(directive: Directive, draft: Draft): Listen | undefined {
+  const [place = '', ...options] = directive.args
+  const { host, port } = /^\d+(-\d+)?$/.test(place) ? { host: '', port: place } : hostAndPort(place)
+  const address = host === '' || host === '*' ? '0.0.0.0' : addressOf(host)
+  const [from, to] = (port ?? '80').split('-')
+  const first = portOf(from)
+  if (address === undefined || first === undefined || (to !== undefined && portOf(to) === undefined)) {
+    draft.note('skipped', directive, `a listener has an IP address and a port; ${place} is not that`)
+    return undefined
+  }
+  if (options.includes('http2') || options.includes('spdy'))
+    draft.note('differs', directive, 'HTTP/2 is not spoken yet: clients use HTTP/1.1')
+  for (const option of options) {
+    if (known.has(option)) continue
+    draft.note(needless.test(option) ? 'needless' : 'skipped', directive, `the option ${option} has no counterpart`)
+  }
+  return {
+    address,
+    port: first,
+    portEnd: portOf(to),
+    tls: options.includes('ssl'),
+    isDefault: options.includes('default_server') || options.includes('default'),
+    proxyProtocol: options.includes('proxy_protocol'),
+    udp: options.includes('udp') || options.includes('quic'),
+    source: directive,
+    dualStack: options.includes('ipv6only=off'),
+  }
+}
+
+/** Undefined: the text is not a port. */
+export function portOf(text: string | undefined): number | undefined {
+  return /^\d{1,5}$/.test(text ?? '') && Number(text) >= 1 && Number(text) <= 65535 ? Number(text) : undefined
+}
+
+export function isWildcard(address: string): boolean {
+  return address === '0.0.0.0' || address === '::'
+}

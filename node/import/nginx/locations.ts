@@ -1,0 +1,297 @@
+/** Locations of an nginx server as entries, in the order in which nginx chooses among them. Pure. */
+import { patternFault } from '../draft/draft.ts'
+import { withAccess } from './access.ts'
+import { passEntries, type Arrival } from './actions.ts'
+import { always, missingFile, notCombinable, reachable, refusesSome, within, type Context } from './context.ts'
+import { reportBlock } from './directives.ts'
+import { withResponseHeaders } from './headers.ts'
+import { descendants, type Directive } from './lines.ts'
+import { encodedPath, intersect, portable, widened, withEncodedSpellings } from './patterns.ts'
+import { forbidden, lock, lockedName, type Scope } from './scope.ts'
+import { runScript, type State } from './script.ts'
+import { ignoringCase, literal, type Entry, type RouteMatch } from '../draft/route-match.ts'
+
+interface Location {
+  readonly directive: Directive
+  readonly modifier: string
+  readonly path: string
+  readonly scope: Scope
+  readonly match: RouteMatch
+  /** For its requests, without its own path rule. */
+  readonly entries: readonly Entry[]
+  /** The regex locations that nginx tries when this is the longest prefix. */
+  readonly regexes: readonly Location[]
+}
+
+interface Server {
+  readonly state: State
+  readonly named: ReadonlyMap<string, Directive>
+}
+
+const tooLarge = 'the configuration is too large to translate'
+const encodedSlash = 'paths with an encoded slash are refused, because they could get past this location'
+const listenerSettings = /^(keepalive_timeout|client_header_timeout|client_body_timeout|limit_conn)$/
+const maxInternalRedirects = 3
+/** In steps of the budget, which then covers about 10,000 locations. */
+const locationCost = 40
+/** A listener has no more routes. */
+const maxLocations = 1024
+
+const find = (block: readonly Directive[] | undefined, name: string): Directive | undefined =>
+  block?.find((one) => one.name === name)
+const isRegex = ({ modifier }: { readonly modifier: string }): boolean => modifier.startsWith('~')
+
+/** nginx also accepts a modifier without a space behind it. */
+export function headOf({ args }: Directive): { readonly modifier: string; readonly path: string } {
+  const [, modifier = '', path = ''] = args.length > 1 ? ['', ...args] : /^(=|~\*?|\^~|)([^]*)$/.exec(args[0] ?? '')!
+  return { modifier, path }
+}
+
+/** What a server does with its requests, without the rule for its names. */
+export function serverEntries(server: Directive, scope: Scope, context: Context): Entry[] {
+  const all = descendants(server.block)
+  context.budget.left -= all.length + scope.size
+  if (context.budget.left < 0 || all.filter(({ name }) => name === 'location').length > maxLocations) {
+    return lock(context.draft, server, tooLarge)
+  }
+  const locations = (server.block ?? []).filter(({ name }) => name === 'location')
+  const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
+  // A rewrite from a location with its own `allow` can lead to one that inherits a `deny`.
+  const inheritsDeny = scope.all('allow').some(({ name }) => name === 'deny')
+  const hasRestrictions = locations.some(
+    (location) =>
+      mayRefuse(location, scope) || (inheritsDeny && descendants(location.block).some(({ name }) => name === 'allow')),
+  )
+  const known = new Map<string, Entry[]>()
+  const start: State = { scope, context, arrival: undefined, pass: undefined, hasRestrictions }
+  const entries = runScript(server.block, start, (state) => {
+    const key = JSON.stringify([...state.context.variables])
+    if (!known.has(key)) known.set(key, locationEntries(server, { state: { ...state, scope }, named }))
+    return known.get(key)!
+  })
+  if (known.size === 0) {
+    for (const location of locations) {
+      context.draft.note('needless', location, 'the server answers everything before its locations are looked at')
+    }
+  }
+  return entries
+}
+
+/** Whether a block has anything that can refuse a request. */
+function mayRefuse(block: Directive, outer: Scope): boolean {
+  const all = descendants(block.block)
+  const refuses = ({ name, args }: Directive): boolean =>
+    /^(deny|internal|if)$/.test(name) || (name === 'return' && Number(args[0]) >= 400)
+  return all.some(refuses) || outer.inner(all).guards.length > 0
+}
+
+function locationEntries(block: Directive, server: Server): Entry[] {
+  const { scope, context } = server.state
+  const { fixed, regexes } = readLocations(block, scope, [], server)
+  const exact = fixed.filter(({ modifier }) => modifier === '=')
+  const prefixes = fixed.filter(({ modifier }) => modifier !== '=').toSorted((a, b) => b.path.length - a.path.length)
+  // A prefix goes before the server's regex locations if other ones apply to it, or to a prefix around it.
+  const special = prefixes.filter(
+    (one) => one.regexes.length !== regexes.length || one.regexes.some((regex, at) => regex !== regexes[at]),
+  )
+  const early = new Set(prefixes.filter(({ path }) => special.some((one) => path.startsWith(one.path))))
+  const own = (location: Location): Entry[] => entriesOf(location, context)
+  return reachable([
+    ...exact.flatMap(own),
+    ...slashRedirects(fixed, context),
+    ...[...early].flatMap((one) => [...one.regexes.flatMap((regex) => regexWithin(one, regex, context)), ...own(one)]),
+    ...regexes.flatMap(own),
+    ...prefixes.filter((one) => !early.has(one)).flatMap(own),
+    ...(prefixes.some(({ path }) => path === '/')
+      ? []
+      : withAccess(scope, always({ respond: { status: 404 } }, missingFile), context)),
+  ])
+}
+
+/** nginx redirects `/app` to a proxied location `/app/`, unless a location `/app` exists. */
+function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
+  const paths = new Set(fixed.map(({ path }) => path))
+  return fixed
+    .filter(
+      ({ path, directive }) =>
+        /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1)) && find(directive.block, 'proxy_pass'),
+    )
+    .map(({ path, scope }) => ({
+      match: { pathsExact: [encodedPath(path.slice(0, -1))] },
+      action: withResponseHeaders({ redirect: { status: 301, path: encodedPath(path) } }, scope, context),
+      base: `${path}-slash`,
+    }))
+}
+
+function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
+  const label = /[a-z0-9]/i.test(path) ? path : 'root'
+  const result = within(match, entries, directive, context).map((entry) => ({
+    ...entry,
+    base: `${entry.base}-${label}`,
+  }))
+  const fixed = match.prefixes?.[0] ?? match.pathsExact?.[0]
+  if (
+    match.pathRegex === undefined &&
+    match.pathsExact === undefined &&
+    refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))
+  ) {
+    context.draft.note('differs', directive, encodedSlash)
+    result.unshift({
+      match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` },
+      action: forbidden,
+      base: `encoded-${label}`,
+    })
+  }
+  const pattern = fixed === undefined ? match.pathRegex : `^${literal(fixed)}${match.prefixes === undefined ? '$' : ''}`
+  if (pattern === undefined || !refusesSome(entries)) return result
+  // Routes see %2F as it is. Without this entry `/admin%2Fx` would get past `location /admin/`.
+  const encoded = withEncodedSpellings(pattern)
+  if (encoded === pattern) return result
+  if (patternFault(encoded) === undefined) {
+    return [...result, { match: { pathRegex: encoded }, action: forbidden, base: `encoded-${label}` }]
+  }
+  context.draft.note('differs', directive, encodedSlash)
+  return [...result, { match: { pathRegex: '%2[fF]' }, action: forbidden, base: 'encoded' }]
+}
+
+/** The entries of a regex location for the paths under a prefix. */
+function regexWithin(prefix: Location, regex: Location, context: Context): Entry[] {
+  const match = intersect(prefix.match, regex.match)
+  if (match === 'never') return []
+  if (match !== undefined) return entriesOf({ ...regex, match }, context)
+  if (refusesSome(regex.entries)) {
+    return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
+  }
+  context.draft.note('skipped', regex.directive, notCombinable)
+  return []
+}
+
+/** Reads the locations in a block. Nested exact and prefix locations are part of `fixed`. */
+function readLocations(
+  block: Directive,
+  outer: Scope,
+  outerRegexes: readonly Location[],
+  server: Server,
+): { fixed: Location[]; regexes: Location[] } {
+  const heads = (block.block ?? [])
+    .filter(({ name, args }) => name === 'location' && args[0]?.startsWith('@') !== true)
+    .map((directive) => ({ directive, ...headOf(directive), scope: outer.inner(directive.block) }))
+  const regexes = heads.filter(isRegex).flatMap((head) => readRegex(head, server))
+  const fixed = heads
+    .filter((head) => !isRegex(head))
+    .flatMap((head): Location[] => {
+      const { directive, modifier, path, scope } = head
+      if (!path.startsWith('/') || !['', '=', '^~'].includes(modifier)) {
+        reportBlock(directive, server.state.context.draft, 'no request matches this location')
+        return []
+      }
+      const around = modifier === '^~' ? outerRegexes : [...regexes, ...outerRegexes]
+      const nested = readLocations(directive, scope, around, server)
+      const match =
+        modifier === '=' ? { pathsExact: [encodedPath(path)] } : path === '/' ? {} : { prefixes: [encodedPath(path)] }
+      const entries = handle(directive, scope, { prefix: path }, server, 0)
+      // nginx picks the longest prefix among these siblings first, and only then looks inside it.
+      const longer = heads.filter((one) => !isRegex(one) && one.modifier !== '=' && one.path.length > path.length)
+      const reached = nested.fixed.filter((inner) => !longer.some((one) => inner.path.startsWith(one.path)))
+      return [...reached, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
+    })
+  return { fixed, regexes }
+}
+
+function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'scope'>, server: Server): Location[] {
+  const { directive, modifier, path, scope } = head
+  const { context } = server.state
+  const regex = modifier === '~*' ? ignoringCase(portable(path)) : portable(path)
+  const fault = patternFault(regex)
+  if (fault !== undefined) {
+    const rules = [...scope.all('allow'), ...descendants(directive.block)]
+    if (!mayRefuse(directive, scope) && !rules.some(({ name }) => /^(deny|return|rewrite)$/.test(name))) {
+      reportBlock(directive, context.draft, `the regular expression ${fault}`)
+      return []
+    }
+    const wide = widened(regex)
+    const entries = lock(context.draft, directive, `the regular expression ${fault}`)
+    return [{ ...head, match: wide === undefined ? {} : { pathRegex: wide }, entries, regexes: [] }]
+  }
+  const own = {
+    ...head,
+    match: { pathRegex: regex },
+    entries: handle(directive, scope, { regex }, server, 0),
+    regexes: [],
+  }
+  const nested = readLocations(directive, scope, [], server)
+  return [
+    {
+      ...own,
+      entries: [
+        ...[...nested.fixed, ...nested.regexes].flatMap((inner) => regexWithin(own, inner, context)),
+        ...own.entries,
+      ],
+    },
+  ]
+}
+
+/** What one location does with the requests that reach it. @param redirects the number of internal redirects so far */
+function handle(location: Directive, scope: Scope, arrival: Arrival, server: Server, redirects: number): Entry[] {
+  const { context } = server.state
+  const { draft } = context
+  const { block = [] } = location
+  context.budget.left -= locationCost + block.length + scope.size
+  if (context.budget.left < 0) return lock(draft, location, tooLarge)
+  const pass = find(block, 'proxy_pass')
+  for (const directive of block) {
+    if (listenerSettings.test(directive.name)) {
+      draft.note('skipped', directive, 'it is a matter of the whole listener: say it of the server')
+    }
+    if (directive.name === 'access_log') {
+      draft.note('differs', directive, 'the access log is set for the whole listener')
+    }
+  }
+  const internal = scope.last('internal')
+  if (internal !== undefined && redirects === 0) {
+    if (pass === undefined) return always({ respond: { status: 404 } }, 'internal')
+    lock(draft, internal, 'there are no internal redirects')
+    return always({ respond: { status: 404 } }, lockedName)
+  }
+  const start: State = { ...server.state, scope, arrival, pass }
+  const usual = runScript(block, start, (state) =>
+    withAccess(state.scope, content(location, state, server, redirects), state.context),
+  )
+  const limit = find(block, 'limit_except')
+  if (limit === undefined) return usual
+  // For the other methods nginx uses the inner block in place of the location, and keeps only its proxy_pass.
+  const inner = scope.inner(limit.block)
+  const others = { ...start, scope: inner, pass: find(limit.block, 'proxy_pass') ?? pass }
+  const listed = limit.args.map((method) => method.toUpperCase())
+  const methods = [...new Set(listed.includes('GET') ? [...listed, 'HEAD'] : listed)]
+  if (methods.length === 0) return lock(draft, limit, 'this condition is not understood')
+  return [
+    ...within({ methods }, usual, limit, context),
+    ...withAccess(inner, content({ ...location, block: [] }, others, server, redirects), context),
+  ]
+}
+
+/** The content phase. No file exists, so `try_files` ends at its last argument. */
+function content(
+  location: Directive,
+  { scope, context, arrival, pass }: State,
+  server: Server,
+  redirects: number,
+): Entry[] {
+  const { draft } = context
+  const tryFiles = find(location.block, 'try_files')
+  if (tryFiles === undefined && pass !== undefined) return passEntries(pass, scope, arrival ?? {}, context)
+  const source = tryFiles ?? scope.all('error_page').find(({ args }) => args.includes('404') && args.includes('='))
+  const last = source?.args.at(-1) ?? ''
+  const target = server.named.get(last)
+  if (source !== undefined && target !== undefined && redirects < maxInternalRedirects) {
+    draft.note('differs', source, `files are not served: everything goes to ${last}`)
+    const inner = { ...server, state: { ...server.state, context } }
+    const rewrite = arrival?.rewrite === undefined ? {} : { rewrite: arrival.rewrite }
+    return handle(target, server.state.scope.inner(target.block), rewrite, inner, redirects + 1)
+  }
+  if (tryFiles !== undefined) draft.note('skipped', tryFiles, 'files are not served')
+  const isRefused = scope.all('allow')[0]?.name === 'deny' && scope.all('allow')[0]!.args[0] === 'all'
+  if (!isRefused) draft.note('skipped', location, 'it neither passes requests on nor answers them: the answer is 404')
+  return always({ respond: { status: /^=[45]\d\d$/.test(last) ? Number(last.slice(1)) : 404 } }, missingFile)
+}

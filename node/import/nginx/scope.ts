@@ -1,0 +1,144 @@
+/** The settings that apply inside an nginx block, with nginx's inheritance, and readers for their values. Pure. */
+import { whole, type Draft, type Part, type Source } from '../draft/draft.ts'
+import { isGuard, report } from './directives.ts'
+import { nginxMs, type Directive } from './lines.ts'
+import type { Entry } from '../draft/route-match.ts'
+
+export class Scope {
+  readonly #draft: Draft
+  readonly #translated: ReadonlySet<string>
+  readonly #settings: ReadonlyMap<string, readonly Directive[]>
+  /** Untranslated directives that may refuse requests. */
+  readonly guards: readonly Directive[]
+
+  /** @param translated the directives that the caller reads; all others are reported */
+  constructor(draft: Draft, translated: ReadonlySet<string>, block: readonly Directive[], outer?: Scope) {
+    const own = Map.groupBy(block, ({ name }) => (name === 'deny' ? 'allow' : name))
+    const others = block.filter(({ name }) => !translated.has(name))
+    for (const directive of others) if (!isGuard(directive)) report(directive, draft)
+    this.#draft = draft
+    this.#translated = translated
+    // A block that has a directive inherits none of that name.
+    const settings = [...own].filter(([name]) => translated.has(name))
+    this.#settings = new Map([...(outer === undefined ? [] : outer.#settings), ...settings])
+    const inherited = (outer?.guards ?? []).filter(({ name }) => name === 'include' || !own.has(name))
+    this.guards = [...inherited, ...others.filter(isGuard)].slice(0, maxGuards)
+  }
+
+  inner(block: readonly Directive[] | undefined): Scope {
+    return new Scope(this.#draft, this.#translated, block ?? [], this)
+  }
+
+  /** The number of settings that apply: a measure of the work to translate one location. */
+  get size(): number {
+    const lists = [...this.#settings].filter(
+      ([name]) => !/^(server|location|upstream|map|geo|if|set|rewrite)$/.test(name),
+    )
+    return lists.reduce((sum, [, list]) => sum + list.length, 0)
+  }
+
+  /** `allow` gives the `allow` and `deny` rules in their order. */
+  all(name: string): readonly Directive[] {
+    return this.#settings.get(name) ?? []
+  }
+
+  last(name: string): Directive | undefined {
+    return this.all(name).at(-1)
+  }
+
+  /** The first argument. */
+  value(name: string): string | undefined {
+    return this.last(name)?.args[0]
+  }
+
+  /** A time in milliseconds. */
+  time(name: string, maximumMs?: number, minimumMs?: number): number | undefined {
+    const directive = this.last(name)
+    return directive && timeOf(directive.args[0], directive, this.#draft, maximumMs, minimumMs)
+  }
+}
+
+/** One is enough to lock a route; the limit keeps a file of unknown words from taking quadratic time. */
+const maxGuards = 100
+
+function bounded(
+  value: number | undefined,
+  source: Source,
+  draft: Draft,
+  minimum: number,
+  maximum: number,
+): number | undefined {
+  if (value === undefined) return void draft.note('skipped', source, 'the value is not valid; the default is used')
+  const result = Math.min(maximum, Math.max(minimum, value))
+  if (result !== value) draft.note('differs', source, 'the value is out of range; the nearest allowed value is used')
+  return result
+}
+
+/** Milliseconds. A bad value and one out of range are reported. */
+export function timeOf(
+  text: string | undefined,
+  source: Source,
+  draft: Draft,
+  maximumMs = 24 * 86_400_000,
+  minimumMs = 1,
+): number | undefined {
+  return bounded(nginxMs(text), source, draft, minimumMs, maximumMs)
+}
+
+/** A whole number. A bad value and one out of range are reported. */
+export function countOf(
+  text: string | undefined,
+  source: Source,
+  draft: Draft,
+  minimum: number,
+  maximum: number,
+): number | undefined {
+  return bounded(whole(text, 0, Infinity), source, draft, minimum, maximum)
+}
+
+export const forbidden: Part = { respond: { status: 403 } }
+
+/** The start of the name of a route that refuses traffic until the operator edits it. */
+export const lockedName = 'locked'
+
+/** Reports a rule that cannot be translated. @returns the entries that refuse its traffic instead */
+export function lock(draft: Draft, source: Source, why: string): Entry[] {
+  draft.block(source, `${why}: THE RULE IS MISSING, so the traffic that it covers is refused`)
+  return [{ match: {}, action: forbidden, base: lockedName }]
+}
+
+/** `lock` for each guard. @returns undefined when there is none */
+export function lockGuards(draft: Draft, guards: readonly Directive[]): Entry[] | undefined {
+  const lockGuard = (guard: Directive): Entry[] =>
+    guard.name === 'include'
+      ? lock(draft, guard, 'the included file may contain access rules')
+      : lock(draft, guard, `${guard.name} is not translated and may control access`)
+  return guards.map(lockGuard)[0]
+}
+
+/** Why rules about client addresses would see another address than in nginx; undefined: they see the same. */
+export function addressFault(
+  scope: Scope,
+  proxyProtocol: boolean,
+  realIpHeader: string | undefined,
+): string | undefined {
+  const replaced = scope.last('set_real_ip_from') !== undefined
+  const isSame = proxyProtocol ? replaced && realIpHeader === 'proxy_protocol' : !replaced
+  return isSame ? undefined : 'nginx takes the client address from another source than Haechi does'
+}
+
+/** The listener fields for the PROXY protocol. */
+export function proxyProtocolOf(scope: Scope, accepts: boolean, realIpHeader: string | undefined, draft: Draft): Part {
+  const trusted = scope.all('set_real_ip_from')
+  if (accepts && realIpHeader === 'proxy_protocol' && trusted.length > 0) {
+    return { proxyProtocol: 'accept', trustedSources: trusted.map(({ args }) => args[0]) }
+  }
+  for (const directive of trusted) {
+    draft.note(
+      'skipped',
+      directive,
+      'the client address is not taken from a header; `forwardedHeaders: append` passes X-Forwarded-For on',
+    )
+  }
+  return accepts ? { proxyProtocol: 'accept' } : {}
+}

@@ -1,0 +1,163 @@
+/** The rewrite phase of nginx (`if`, `set`, `rewrite`, `return`, `break`), run for all requests at once. Pure. */
+import { patternFault } from '../draft/draft.ts'
+import { isAuthentication, sourceFault } from './access.ts'
+import { isReplacement, redirectEntries, returnEntries, type Arrival } from './actions.ts'
+import { conditionOf } from './conditions.ts'
+import { expand, notCombinable, reachable, refusesSome, type Context } from './context.ts'
+import { isGuard, reportBlock } from './directives.ts'
+import type { Directive } from './lines.ts'
+import { matches, portable, wholePath, widened, withEncodedSpellings } from './patterns.ts'
+import { lock, lockGuards, type Scope } from './scope.ts'
+import { inFront, type Branch, type Entry } from '../draft/route-match.ts'
+
+/** What the directives so far have made of a request. */
+export interface State {
+  readonly scope: Scope
+  readonly context: Context
+  /** Undefined at the level of the server. */
+  readonly arrival: Arrival | undefined
+  /** The `proxy_pass` that applies; an `if` can have its own. */
+  readonly pass: Directive | undefined
+  /** Some location of the server refuses requests, so a rewritten path might be refused there. */
+  readonly hasRestrictions: boolean
+}
+
+type Finish = (state: State) => Entry[]
+
+const stepNames = new Set(['if', 'set', 'rewrite', 'return', 'break'])
+const maxSteps = 200
+const maxEntries = 1024
+
+const stepsOf = (block: readonly Directive[] | undefined): Directive[] =>
+  (block ?? []).filter(({ name }) => stepNames.has(name))
+
+/** @param finish the entries for the requests that the block neither redirects nor responds to */
+export function runScript(block: readonly Directive[] | undefined, state: State, finish: Finish): Entry[] {
+  return run(stepsOf(block), state, finish, 0)
+}
+
+function run(steps: readonly Directive[], state: State, finish: Finish, depth: number): Entry[] {
+  const [step, ...rest] = steps
+  if (step === undefined || step.name === 'break') return finish(state)
+  const { context, scope } = state
+  context.budget.left -= steps.length
+  if (depth > maxSteps || context.budget.left < 0) return lock(context.draft, step, notCombinable)
+  const next = (changed: State, first: readonly Directive[] = []): Entry[] =>
+    run([...first, ...rest], changed, finish, depth + 1)
+  if (step.name === 'if') return conditional(step, state, next)
+  if (step.name === 'rewrite') return rewrite(step, state, rest.length === 0, next, finish)
+  if (step.name === 'set') return next(withVariable(state, step, expand(step.args[1] ?? '', context.variables)))
+  const entries = returnEntries(step, scope, context)
+  // A redirect gives nothing away, whatever an untranslated rule would have done first.
+  if (entries[0]!.action['respond'] === undefined) return entries
+  return (
+    lockGuards(
+      context.draft,
+      scope.guards.filter((guard) => !isAuthentication(guard)),
+    ) ?? entries
+  )
+}
+
+function withVariable(state: State, set: Directive, value: string): State {
+  const name = (set.args[0] ?? '').slice(1).toLowerCase()
+  if (name === 'args' || name === 'limit_rate') state.context.draft.note('skipped', set, `$${name} has no counterpart`)
+  // Groups belong to the pattern that matched last, which need not be that of the location.
+  const variables = new Map(state.context.variables).set(
+    name,
+    value.length > 2048 || /\$\{\d\}/.test(value) ? '${unknown}' : value,
+  )
+  return { ...state, context: { ...state.context, variables } }
+}
+
+function branch(
+  branches: readonly Branch[],
+  then: Entry[],
+  otherwise: Entry[],
+  source: Directive,
+  { context, scope }: State,
+): Entry[] {
+  const rules = branches.flatMap(({ match, except }) => [match, ...except])
+  const fault = rules.some(({ sources }) => sources !== undefined) ? sourceFault(scope, context) : undefined
+  if (fault !== undefined) return lock(context.draft, source, fault)
+  let entries: Entry[] | undefined = otherwise
+  for (const one of branches.toReversed()) {
+    context.budget.left -= (one.except.length + 1) * entries.length
+    entries = context.budget.left < 0 ? undefined : inFront([one], then, entries, context.secure)
+    if (entries !== undefined) entries = reachable(entries)
+    if (entries === undefined || entries.length > maxEntries) return lock(context.draft, source, notCombinable)
+  }
+  return entries
+}
+
+function conditional(
+  step: Directive,
+  state: State,
+  next: (state: State, first?: readonly Directive[]) => Entry[],
+): Entry[] {
+  const { context } = state
+  const body = step.block ?? []
+  const condition = conditionOf(step, context)
+  if (typeof condition === 'string') {
+    const isHarmless = (inner: Directive): boolean =>
+      /^(set|add_header|access_log)$/.test(inner.name) || !isGuard(inner)
+    reportBlock(step, context.draft, condition)
+    if (!body.every(isHarmless)) return lock(context.draft, step, condition)
+    return next(
+      body.filter(({ name }) => name === 'set').reduce((before, set) => withVariable(before, set, '${unknown}'), state),
+    )
+  }
+  if (condition === false) return next(state)
+  const pass = body.find(({ name }) => name === 'proxy_pass') ?? state.pass
+  const then = next({ ...state, scope: state.scope.inner(body), pass }, stepsOf(body))
+  if (condition === true) return then
+  // Inside a location, encoded spellings are refused for the location as a whole.
+  const guardsServer = state.arrival === undefined && then.length === 1 && refusesSome(then)
+  return branch(guardsServer ? condition.map(withEncodedPaths) : condition, then, next(state), step, state)
+}
+
+function withEncodedPaths({ match, except }: Branch): Branch {
+  if (match.pathRegex === undefined) return { match, except }
+  const encoded = withEncodedSpellings(match.pathRegex)
+  return {
+    match: { ...match, pathRegex: patternFault(encoded) === undefined ? encoded : `${match.pathRegex}|%2[fF]` },
+    except,
+  }
+}
+
+function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, finish: Finish): Entry[] {
+  const { context, arrival, scope } = state
+  const { draft } = context
+  const [written = '', text = '', flag = ''] = step.args
+  const regex = portable(written)
+  const target = expand(text, context.variables)
+  const where = (pattern: string | undefined, then: Entry[]): Entry[] => {
+    if (pattern === undefined || (/^\^?\/?(\(?\.[*+]\)?\$?)?$/.test(pattern) && matches(pattern, '/'))) return then
+    return branch([{ match: { pathRegex: pattern }, except: [] }], then, next(state), step, state)
+  }
+  const fault = patternFault(regex) ?? patternFault(wholePath(regex))
+  if (fault !== undefined) return where(widened(regex), lock(draft, step, `the regular expression ${fault}`))
+  if (/^https?:\/\//.test(target) || flag === 'redirect' || flag === 'permanent') {
+    // The whole path goes along: `^(.*)$ https://host$1`, `^/(.*)$ https://host/$1`.
+    const kept = /^\^?\(\/?\.\*\)\$?$/.test(regex) ? '${1}' : /^\^?\/\(\.\*\)\$?$/.test(regex) ? '/${1}' : undefined
+    const bare = target.replace(/\?$/, '')
+    const url = kept !== undefined && bare.endsWith(kept) ? `${bare.slice(0, -kept.length)}\${uri}` : bare
+    return where(regex, redirectEntries(url, flag === 'permanent' ? 301 : 302, step, scope, context, bare === target))
+  }
+  const replacement = target.replace(/\$\{(\d)\}/g, '$$$1')
+  const isTranslatable = arrival !== undefined && arrival.rewrite === undefined && isReplacement(replacement)
+  if (state.hasRestrictions && (flag !== 'break' || arrival === undefined)) {
+    return where(regex, lock(draft, step, 'the rewritten path may lead to a location with access rules'))
+  }
+  if (!isTranslatable) {
+    const why = 'a path can be rewritten once, inside a location, from its own parts'
+    // Without the rewrite, clients would reach paths of the member that nginx never asks for.
+    if (arrival !== undefined) return where(regex, lock(draft, step, why))
+    draft.note('skipped', step, why)
+    return next(state)
+  }
+  if (flag !== 'break') draft.note('differs', step, 'the location is not looked for again with the new path')
+  const rewritten = { ...state, arrival: { ...arrival, rewrite: { regex: wholePath(regex), replacement } } }
+  const then = flag === '' ? next(rewritten) : finish(rewritten)
+  // Haechi's rewrite leaves other paths alone, so one route is enough if nothing else would happen to them.
+  return isLast && !/^\w+:\/\/[^/]*\//.test(state.pass?.args[0] ?? '') ? then : where(regex, then)
+}

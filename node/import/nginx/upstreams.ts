@@ -1,0 +1,239 @@
+/** Upstreams of nginx as pools: those with a name, and the servers that a proxy_pass names itself. Pure. */
+import { readHost } from '../../config/values/host-name.ts'
+import { addressOf, duration, hostAndPort, Names, whole, type Draft, type Part } from '../draft/draft.ts'
+import { nginxMs, type Directive } from './lines.ts'
+import { portOf } from './listen.ts'
+import { countOf, timeOf } from './scope.ts'
+
+const maxWeight = 256
+const notAMember = 'a member needs an IP address or a DNS name, and a TCP or UDP port'
+
+/**
+ * Address and port of `host:port`; undefined for a Unix socket and for bad text. Linux connects 0.0.0.0 to loopback.
+ */
+function memberOf(place: string, names: Names): Part | undefined {
+  const { host, port = '80' } = hostAndPort(place)
+  const read = readHost(host === '0.0.0.0' ? '127.0.0.1' : (addressOf(host) ?? host))
+  if (!read.ok || portOf(port) === undefined) return undefined
+  return {
+    name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'),
+    address: read.address,
+    port: portOf(port),
+  }
+}
+
+export class Upstreams {
+  readonly #draft: Draft
+  readonly #known = new Map<string, { readonly pool: Part; readonly directive: Directive }>()
+  readonly #used = new Set<string>()
+  /** Pools made so far by what they are: an upstream with other settings of its users is another pool. */
+  readonly #made = new Map<string, string>()
+  readonly #bases = new Set<string>()
+
+  constructor(draft: Draft) {
+    this.#draft = draft
+  }
+
+  read(upstream: Directive): void {
+    const members: Part[] = []
+    const pool: Part = { members }
+    const names = new Names()
+    let failures: number | undefined
+    let ejectMs: number | undefined
+    for (const directive of upstream.block ?? []) {
+      const [first = '', ...options] = directive.args
+      switch (directive.name) {
+        case 'server': {
+          const member = memberOf(first, names)
+          if (member === undefined) {
+            this.#draft.note('skipped', directive, notAMember)
+            break
+          }
+          if (members.some((other) => other['address'] === member['address'] && other['port'] === member['port'])) {
+            this.#draft.note('skipped', directive, 'the same address and port is a member already')
+            break
+          }
+          for (const option of options) {
+            const [key, value = ''] = option.split('=')
+            if (key === 'weight') member['weight'] = countOf(value, directive, this.#draft, 1, 1e9) ?? 1
+            else if (key === 'resolve') continue
+            else if (key === 'backup') member['backup'] = true
+            else if (key === 'down') member['state'] = 'disabled'
+            else if (key === 'drain') member['state'] = 'drain'
+            else if (key === 'max_conns') {
+              member['maxConnections'] = countOf(value, directive, this.#draft, 0, 1_000_000) ?? 0
+            } else if (key === 'max_fails' || key === 'fail_timeout') {
+              const said =
+                key === 'max_fails'
+                  ? countOf(value, directive, this.#draft, 0, 1000)
+                  : timeOf(value, directive, this.#draft, 24 * 3600_000, 100)
+              const before = key === 'max_fails' ? failures : ejectMs
+              if (before !== undefined && before !== said)
+                this.#draft.note('differs', directive, `${key} is that of the first server for all members of a pool`)
+              else if (key === 'max_fails') failures = said
+              else ejectMs = said
+            } else if (key === 'slow_start') {
+              pool['slowStart'] = duration(timeOf(value, directive, this.#draft, 3600_000, 0) ?? 0, 3600_000, 0)
+            } else this.#draft.note('skipped', directive, `the option ${option} of a server has no counterpart`)
+          }
+          members.push(member)
+          break
+        }
+        case 'least_conn':
+          pool['balance'] = 'least-connections'
+          break
+        case 'random':
+          pool['balance'] = 'random-two-choices'
+          if (first !== 'two') this.#draft.note('differs', directive, 'the less busy of two drawn members')
+          break
+        case 'least_time':
+          pool['balance'] = 'least-response-time'
+          break
+        case 'ip_hash':
+          Object.assign(pool, { balance: 'hash', hash: { on: 'source' } })
+          this.#draft.note('differs', directive, 'the whole address counts, not its first three numbers')
+          break
+        case 'hash':
+          this.#hash(directive, pool)
+          break
+        case 'sticky':
+          this.#sticky(directive, pool)
+          break
+        case 'queue':
+          pool['queue'] = {
+            maxLength: whole(first, 1, 100_000) ?? 1000,
+            timeout: duration(nginxMs(options[0]?.replace('timeout=', '')) ?? 60_000, 600_000),
+          }
+          break
+        case 'keepalive':
+          pool['maxIdleConnections'] = countOf(first, directive, this.#draft, 0, 10_000) ?? 128
+          break
+        case 'keepalive_timeout':
+          pool['keepAlive'] = duration(timeOf(first, directive, this.#draft) ?? 60_000)
+          break
+        case 'zone':
+        case 'keepalive_requests':
+        case 'keepalive_time':
+          this.#draft.note('needless', directive, 'state is shared by all workers and nodes without it')
+          break
+        default:
+          this.#draft.note('skipped', directive, `${directive.name} of an upstream has no counterpart`)
+      }
+    }
+    this.#scaleWeights(members, upstream)
+    if (pool['queue'] !== undefined && members.every((member) => !member['maxConnections'])) {
+      delete pool['queue']
+      this.#draft.note(
+        'differs',
+        upstream,
+        'without max_conns nothing waits in a queue: requests are refused while no member is up',
+      )
+    }
+    // nginx ejects a member after one failed attempt for ten seconds, unless it is told otherwise.
+    const ejection = duration(ejectMs ?? 10_000, 24 * 3600_000, 100)
+    if (failures !== 0 && members.length > 1)
+      pool['passiveHealth'] = {
+        failures: failures ?? 1,
+        statuses: '599',
+        ejectionTime: ejection,
+        maxEjectionTime: ejection,
+        maxEjected: 100,
+      }
+    this.#known.set(upstream.args[0] ?? '', { pool, directive: upstream })
+  }
+
+  /** Keeps the ratios when a weight is above Haechi's maximum. */
+  #scaleWeights(members: readonly Part[], upstream: Directive): void {
+    const weights = members.map((member) => Number(member['weight'] ?? 1))
+    const largest = weights.reduce((a, b) => Math.max(a, b), 1)
+    if (largest <= maxWeight) return
+    const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b))
+    const common = weights.reduce(gcd)
+    const isExact = largest / common <= maxWeight
+    const divisor = isExact ? common : largest / maxWeight
+    for (const [index, member] of members.entries()) {
+      member['weight'] = Math.max(1, Math.round(weights[index]! / divisor))
+    }
+    if (!isExact) this.#draft.note('differs', upstream, 'the weights are scaled to at most 256 and rounded')
+  }
+
+  #hash(directive: Directive, pool: Part): void {
+    const [key = ''] = directive.args
+    const header = /^\$http_([a-z0-9_]+)$/.exec(key)
+    const cookie = /^\$cookie_(.+)$/.exec(key)
+    let hash: Part | undefined
+    if (key === '$request_uri' || key === '$scheme$proxy_host$request_uri') hash = { on: 'uri' }
+    else if (key === '$uri') hash = { on: 'path' }
+    else if (key === '$remote_addr' || key === '$binary_remote_addr') hash = { on: 'source' }
+    else if (header !== null) hash = { on: 'header', name: header[1]!.replaceAll('_', '-') }
+    else if (cookie !== null) hash = { on: 'cookie', name: cookie[1] }
+    if (hash === undefined)
+      return this.#draft.note('skipped', directive, `${key} cannot be hashed; round-robin is used`)
+    if (directive.args[1] !== 'consistent')
+      this.#draft.note('differs', directive, 'hashing is always consistent here (Maglev)')
+    else this.#draft.note('differs', directive, 'keys are at other members than before')
+    Object.assign(pool, { balance: 'hash', hash })
+  }
+
+  #sticky(directive: Directive, pool: Part): void {
+    const [kind, name = '', ...options] = directive.args
+    if (kind !== 'cookie') return this.#draft.note('skipped', directive, 'only sticky cookies are known')
+    this.#draft.note('differs', directive, 'the value of the cookie is authenticated: clients get a new one')
+    const cookie: Part = { sameSite: 'unset', secure: 'never', httpOnly: options.includes('httponly') }
+    for (const option of options) {
+      const [key, value = ''] = option.split('=')
+      if (key === 'domain') cookie['domain'] = value.replace(/^\./, '')
+      else if (key === 'path') cookie['path'] = value
+      else if (key === 'secure') cookie['secure'] = 'always'
+      else if (key === 'expires') cookie['maxAge'] = duration(nginxMs(value) ?? 0, undefined, 0)
+      else if (key === 'samesite') cookie['sameSite'] = value.toLowerCase()
+      else if (key !== 'httponly') this.#draft.note('skipped', directive, `the option ${option} has no counterpart`)
+    }
+    pool['persistence'] = { type: 'cookie', cookieName: name, cookie }
+  }
+
+  /** A note for each that nobody uses. */
+  noteUnused(): void {
+    for (const [name, { directive }] of this.#known)
+      if (!this.#used.has(name)) this.#draft.note('skipped', directive, 'no listener leads here')
+  }
+
+  /** Whether a name is that of an upstream. */
+  has(name: string): boolean {
+    return this.#known.has(name)
+  }
+
+  /**
+   * The pool for `NAME` or `HOST:PORT` with what its user sets of connections.
+   * @returns its name, or undefined after a note
+   */
+  use(place: string, source: Directive, settings: Part): string | undefined {
+    const key = `${place} ${JSON.stringify(settings)}`
+    const made = this.#made.get(key)
+    if (made !== undefined) return made
+    let pool = this.#known.get(place)?.pool
+    this.#used.add(place)
+    let base = place
+    if (pool === undefined) {
+      const member = hostAndPort(place).port === undefined ? undefined : memberOf(place, new Names())
+      if (member === undefined) {
+        this.#draft.note('skipped', source, notAMember)
+        // The routes to a Unix socket are kept, so that only the member has to be added.
+        if (!place.startsWith('unix:')) return undefined
+      }
+      base = `to-${place}`
+      pool = { members: member === undefined ? [] : [member] }
+    }
+    const name = this.#draft.fresh('pool', base)
+    if (this.#bases.has(place))
+      this.#draft.note(
+        'differs',
+        source,
+        `it has settings of its own, so it is another pool (${name}): its members are counted apart`,
+      )
+    this.#bases.add(place)
+    this.#draft.pools.push({ name, healthCheck: { type: 'none' }, ...pool, ...settings })
+    this.#made.set(key, name)
+    return name
+  }
+}

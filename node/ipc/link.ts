@@ -1,0 +1,335 @@
+/**
+ * The protocol between the heart (parent) and the child (main thread): length-prefixed msgpack frames on file
+ * descriptor 3. Types only plus the framing; both composition roots import it.
+ */
+import type { Socket } from 'node:net'
+import { Packr } from 'msgpackr'
+import type { StorageFault } from '../storage/watch.ts'
+import type { Entry, Peer, SnapshotMeta, TimingProfile } from '../../consensus/core/types.ts'
+import type {
+  ConsensusStatus,
+  JoinRequest,
+  JoinResponse,
+  ProposeResult,
+  ReadIndexResult,
+} from '../../consensus/contract/consensus.ts'
+import type { VipSpec, VipStatus } from '../../vip/kernel/types.ts'
+import type { PairStatus } from '../failover/pair.ts'
+import type { GroupWish } from '../failover/placement.ts'
+
+export interface HeartStatus {
+  readonly consensus: ConsensusStatus
+  readonly vips: readonly VipStatus[]
+  /** Longest event-loop gap of the heart since the last report, milliseconds. */
+  readonly loopGapMs: number
+  /** Longest one of the last minute, milliseconds: nothing is missed by who looks once a minute. */
+  readonly loopGapMaxMs: number
+  readonly residentBytes: number
+  readonly heartPid: number
+  /** Once the configuration has had `failover.pair`. */
+  readonly pair?: PairStatus
+  /** The members whose storage is stalled or failing, this one included. */
+  readonly storage?: Readonly<Record<string, StorageFault>>
+  /** Log lines that the heart has dropped. */
+  readonly droppedLogLines?: number
+}
+
+/** Heart → child. */
+export type ToChild =
+  | { readonly type: 'restore-begin'; readonly meta: SnapshotMeta }
+  | { readonly type: 'restore-chunk'; readonly data: Uint8Array }
+  | { readonly type: 'restore-end' }
+  | { readonly type: 'entries'; readonly entries: readonly Entry[] }
+  /** Everything committed before the child's start has been sent. */
+  | { readonly type: 'caught-up'; readonly index: number }
+  | { readonly type: 'status'; readonly status: HeartStatus }
+  | { readonly type: 'reply'; readonly id: number; readonly result: LinkResult }
+  | { readonly type: 'take-snapshot'; readonly id: number }
+  /** One chunk more of it is stored (`ok`), or it is not wanted any more. */
+  | { readonly type: 'snapshot-credit'; readonly id: number; readonly ok: boolean }
+  | { readonly type: 'gossip'; readonly from: string; readonly data: Uint8Array }
+  /** A line of the heart's log, for who looks at the node's. `again`: the child before may have had it. */
+  | { readonly type: 'log'; readonly line: string; readonly again: boolean }
+  | { readonly type: 'join'; readonly id: number; readonly request: JoinRequest }
+  /** Bind mode: listen on, or stop listening on, these VIP addresses; answer with `listening`. */
+  | { readonly type: 'hold'; readonly id: number; readonly addresses: readonly string[] }
+  /** The VIPs go to another node in a moment: answer `finished` when clients have what they asked for, or after this time. */
+  | { readonly type: 'finish'; readonly id: number; readonly limitMs: number; readonly addresses?: readonly string[] }
+  | { readonly type: 'stop' }
+
+/** Child → heart. */
+export type ToHeart =
+  | { readonly type: 'propose'; readonly id: number; readonly data: Uint8Array; readonly priority: 'normal' | 'bulk' }
+  | { readonly type: 'applied'; readonly index: number }
+  /** For a linearizable read: up to where must be applied before it may be answered. The reply is a `ReadIndexResult`. */
+  | { readonly type: 'read-index'; readonly id: number }
+  | { readonly type: 'fit'; readonly fit: boolean; readonly reason: string }
+  /** It serves, but another node may serve better (`../failover/degradation.ts`): why, or empty. Not said after a start as long as there is nothing. */
+  | { readonly type: 'impaired'; readonly reason: string }
+  /** Its machine is about to restart: it serves until then, but whoever else can has what it holds, and it gets nothing back before. */
+  | { readonly type: 'leaving'; readonly leaving: boolean }
+  /** Every `aliveEveryMs`: the child's main thread turns. */
+  | { readonly type: 'alive' }
+  /** It has started all that it has. Until then its program is loaded and compiled, which may take its main thread for long. */
+  | { readonly type: 'up' }
+  | { readonly type: 'vips'; readonly vips: readonly VipSpec[] }
+  /** VIPs by group, by the document in force; no groups: the leader holds all VIPs. Comes before the VIPs themselves. */
+  | {
+      readonly type: 'groups'
+      readonly groups: readonly (GroupWish & { readonly vips: readonly string[] })[]
+      readonly spread: boolean
+    }
+  /** Who should lead when it can, by the document in force; an empty `preferred` for nobody. */
+  | { readonly type: 'prefer'; readonly preferred: string; readonly preempt: boolean; readonly preemptDelayMs: number }
+  /** How soon silence counts as a failure, by the document in force. */
+  | { readonly type: 'timing'; readonly profile: TimingProfile }
+  /** Whether the leader may become the anchor node. Not sent until the cluster's command level allows it. */
+  | { readonly type: 'dynamic-quorum'; readonly wanted: boolean }
+  /** How long connections outlive a planned hand-over, by the applied document; 0: they do not. */
+  | { readonly type: 'drain-timeout'; readonly timeoutMs: number }
+  /** Whether one of two nodes goes on alone, by the document in force, and which gateway must answer then; empty: the default one. */
+  | { readonly type: 'pair'; readonly wanted: boolean; readonly gateway: string }
+  | { readonly type: 'snapshot-begin'; readonly id: number; readonly index: number }
+  | { readonly type: 'snapshot-chunk'; readonly id: number; readonly data: Uint8Array }
+  | { readonly type: 'snapshot-end'; readonly id: number }
+  | { readonly type: 'gossip'; readonly data: Uint8Array }
+  /** `group`: that one alone; absent: everything. */
+  | { readonly type: 'transfer'; readonly id: number; readonly to: string; readonly group?: string }
+  | { readonly type: 'add-peer'; readonly id: number; readonly peer: Peer }
+  | { readonly type: 'remove-peer'; readonly id: number; readonly peerId: string }
+  /** One of a pair that stands alone becomes the only voter; `command` is the entry for the audit log. */
+  | { readonly type: 'go-on-alone'; readonly id: number; readonly command: Uint8Array }
+  /** An operator has confirmed that the anchor node is off. */
+  | { readonly type: 'override-anchor'; readonly id: number; readonly anchor: string }
+  | { readonly type: 'listening'; readonly id: number; readonly error: string }
+  | { readonly type: 'finished'; readonly id: number }
+  | {
+      readonly type: 'join-reply'
+      readonly id: number
+      readonly result:
+        | { readonly ok: true; readonly response: JoinResponse }
+        | { readonly ok: false; readonly error: string }
+    }
+
+export type LinkResult =
+  | ProposeResult
+  | ReadIndexResult
+  | { readonly ok: true }
+  | { readonly ok: false; readonly detail: string }
+
+/** How often the child says that it lives, milliseconds. */
+export const aliveEveryMs = 250
+
+type Fields = Readonly<Record<string, unknown>>
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0
+const isText = (value: unknown): boolean => typeof value === 'string'
+const isBytes = (value: unknown): boolean => value instanceof Uint8Array
+const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null
+
+const isVip = (value: unknown): boolean =>
+  isObject(value) &&
+  isText(value.name) &&
+  isText(value.address) &&
+  isCount(value.prefixLength) &&
+  isText(value.interface) &&
+  (value.announcer === 'kernel' || value.announcer === 'bind') &&
+  (value.detectDuplicates === undefined || typeof value.detectDuplicates === 'boolean') &&
+  (value.virtualMac === undefined || isCount(value.virtualMac))
+
+const isGroup = (value: unknown): boolean =>
+  isObject(value) &&
+  isText(value.name) &&
+  isText(value.preferred) &&
+  typeof value.preempt === 'boolean' &&
+  isCount(value.preemptDelayMs) &&
+  Array.isArray(value.vips) &&
+  value.vips.every(isText)
+
+/** What each message has to hold. A parsed message of a broken child must not be able to break the heart. */
+const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean } = {
+  propose: ({ id, data, priority }) => isCount(id) && isBytes(data) && (priority === 'normal' || priority === 'bulk'),
+  applied: ({ index }) => isCount(index),
+  'read-index': ({ id }) => isCount(id),
+  fit: ({ fit, reason }) => typeof fit === 'boolean' && isText(reason),
+  impaired: ({ reason }) => isText(reason),
+  leaving: ({ leaving }) => typeof leaving === 'boolean',
+  alive: () => true,
+  up: () => true,
+  vips: ({ vips }) => Array.isArray(vips) && vips.every(isVip),
+  groups: ({ groups, spread }) => Array.isArray(groups) && groups.every(isGroup) && typeof spread === 'boolean',
+  prefer: ({ preferred, preempt, preemptDelayMs }) =>
+    isText(preferred) && typeof preempt === 'boolean' && isCount(preemptDelayMs),
+  timing: ({ profile }) => profile === 'balanced' || profile === 'fast' || profile === 'wan',
+  'dynamic-quorum': ({ wanted }) => typeof wanted === 'boolean',
+  'drain-timeout': ({ timeoutMs }) => isCount(timeoutMs),
+  pair: ({ wanted, gateway }) => typeof wanted === 'boolean' && isText(gateway),
+  'snapshot-begin': ({ id, index }) => isCount(id) && isCount(index),
+  'snapshot-chunk': ({ id, data }) => isCount(id) && isBytes(data),
+  'snapshot-end': ({ id }) => isCount(id),
+  gossip: ({ data }) => isBytes(data),
+  transfer: ({ id, to, group }) => isCount(id) && isText(to) && (group === undefined || isText(group)),
+  'add-peer': ({ id, peer }) =>
+    isCount(id) &&
+    isObject(peer) &&
+    [peer.id, peer.role, peer.address, peer.apiAddress].every(isText) &&
+    (peer.fingerprint === undefined || isText(peer.fingerprint)),
+  'remove-peer': ({ id, peerId }) => isCount(id) && isText(peerId),
+  'go-on-alone': ({ id, command }) => isCount(id) && isBytes(command),
+  'override-anchor': ({ id, anchor }) => isCount(id) && isText(anchor),
+  listening: ({ id, error }) => isCount(id) && isText(error),
+  finished: ({ id }) => isCount(id),
+  'join-reply': ({ id, result }) =>
+    isCount(id) &&
+    isObject(result) &&
+    (result.ok === true ? isObject(result.response) : result.ok === false && isText(result.error)),
+}
+
+/** Whether a message from the child is one, field by field. */
+export function isToHeart(message: unknown): message is ToHeart {
+  if (!isObject(message) || typeof message.type !== 'string' || !Object.hasOwn(shapes, message.type)) return false
+  return shapes[message.type as ToHeart['type']](message)
+}
+
+/** Frames above this, and frames that cannot be read, end the link: the other side is broken. */
+export const maxFrameBytes = 32 * 1024 * 1024
+
+/** Small messages of one turn are gathered in a buffer of this size, bytes; one above half of it is large, and written by itself. */
+const gatherBytes = 16 * 1024
+/** The encoder's buffer grows to four times the largest message and stays so, for all of the process. Above this it is replaced, bytes. */
+const keptEncoderBytes = 512 * 1024
+const encoderBytes = 8 * 1024
+
+/** Whether a large message, or the beginning of one, is in `bytes`, which starts with the length of a message. */
+function holdsLarge(bytes: Buffer): boolean {
+  for (let at = 0; bytes.length - at >= 4;) {
+    const length = bytes.readUInt32BE(at)
+    if (length > gatherBytes / 2) return true
+    at += 4 + length
+  }
+  return false
+}
+
+/** In memory of their own: what is kept of them would keep a whole slab of Node's pool. */
+function joined(parts: readonly Buffer[], length: number): Buffer {
+  const whole = Buffer.allocUnsafeSlow(length)
+  let at = 0
+  for (const part of parts) at += part.copy(whole, at)
+  return whole
+}
+
+export class Link<In, Out> {
+  readonly #socket: Socket
+  readonly #packr = new Packr({ useRecords: false, structuredClone: false })
+  /** What has arrived of a message that is not whole yet. */
+  #parts: Buffer[] = []
+  #have = 0
+  /** Bytes with which it can be read on: its length, then all of it. */
+  #need = 4
+  readonly #gathered = Buffer.allocUnsafeSlow(gatherBytes)
+  #gatheredEnd = 0
+  #drained: Promise<void> | undefined
+
+  constructor(socket: Socket, receive: (message: In) => void, closed: () => void) {
+    this.#socket = socket
+    socket.on('data', (chunk: Buffer) => this.#data(chunk, receive))
+    socket.on('error', () => socket.destroy())
+    socket.on('close', closed)
+  }
+
+  /** Sends one message; false when the socket's buffer is full (await `drained()` before sending bulk data). */
+  send(message: Out): boolean {
+    if (this.#socket.destroyed) return false
+    const body = this.#packr.pack(message)
+    if (body.length > gatherBytes / 2) {
+      this.#flush()
+      const head = Buffer.allocUnsafe(4)
+      head.writeUInt32BE(body.length, 0)
+      this.#socket.cork()
+      this.#socket.write(head)
+      this.#socket.write(body)
+      this.#socket.uncork()
+      if (body.length > keptEncoderBytes) this.#packr.useBuffer(Buffer.allocUnsafeSlow(encoderBytes))
+    } else {
+      // What is sent in one turn leaves in one write: a proposal and its answer are small, and there may be hundreds of them.
+      if (this.#gatheredEnd + 4 + body.length > gatherBytes) this.#flush()
+      if (this.#gatheredEnd === 0) process.nextTick(() => this.#flush())
+      this.#gathered.writeUInt32BE(body.length, this.#gatheredEnd)
+      this.#gathered.set(body, this.#gatheredEnd + 4)
+      this.#gatheredEnd += 4 + body.length
+    }
+    return !this.#socket.writableNeedDrain
+  }
+
+  #flush(): void {
+    const end = this.#gatheredEnd
+    if (end === 0) return
+    this.#gatheredEnd = 0
+    // A copy: it waits for as long as the other side stands still, and then takes no more than its own size.
+    if (!this.#socket.destroyed) this.#socket.write(Buffer.from(this.#gathered.subarray(0, end)))
+  }
+
+  /** The other side does not keep up reading. */
+  get full(): boolean {
+    return this.#socket.writableNeedDrain
+  }
+
+  /** Resolves when the send buffer is empty enough to go on, or the link is closed. */
+  drained(): Promise<void> {
+    if (!this.#socket.writableNeedDrain || this.#socket.destroyed) return Promise.resolve()
+    this.#drained ??= new Promise((resolve) => {
+      const done = () => {
+        this.#drained = undefined
+        this.#socket.off('drain', done)
+        this.#socket.off('close', done)
+        resolve()
+      }
+      this.#socket.on('drain', done)
+      this.#socket.on('close', done)
+    })
+    return this.#drained
+  }
+
+  close(): void {
+    this.#socket.destroy()
+  }
+
+  #data(chunk: Buffer, receive: (message: In) => void): void {
+    let bytes = chunk
+    if (this.#have > 0) {
+      this.#parts.push(chunk)
+      this.#have += chunk.length
+      if (this.#have < this.#need) return
+      bytes = joined(this.#parts, this.#have)
+      this.#parts = []
+      this.#have = 0
+    }
+    // Messages are views of what arrived, and a proposal is kept for as long as the log is in memory: a small one must not keep
+    // the piece of a snapshot that came with it.
+    const mixed = holdsLarge(bytes)
+    let at = 0
+    this.#need = 4
+    while (bytes.length - at >= 4) {
+      const length = bytes.readUInt32BE(at)
+      if (length > maxFrameBytes) return this.close()
+      if (bytes.length - at < 4 + length) {
+        this.#need = 4 + length
+        break
+      }
+      const body = bytes.subarray(at + 4, at + 4 + length)
+      let message: In
+      try {
+        message = this.#packr.unpack(mixed && length * 4 < bytes.length ? joined([body], length) : body) as In
+      } catch {
+        // The other side is broken: without the link it is ended and started anew, this side lives on.
+        return this.close()
+      }
+      at += 4 + length
+      receive(message)
+      // It may have ended the link: what comes after such a message does not count.
+      if (this.#socket.destroyed) return
+    }
+    if (at === bytes.length) return
+    this.#parts.push(at === 0 ? bytes : bytes.subarray(at))
+    this.#have = bytes.length - at
+  }
+}

@@ -1,0 +1,132 @@
+/** What a client gets when Haechi itself answers. The codes are stable: operators and scripts match on them. */
+import type { ErrorPage } from '../../../config/schema/http.ts'
+import type { Maintenance } from '../../../config/schema/document.ts'
+import type { ErrorCode } from '../../shared/memory.ts'
+import { ascii } from './bytes.ts'
+import { Fault } from './head.ts'
+import { reasonPhrase } from './reason-phrases.ts'
+
+/** Status per code; codes without one end the connection without an answer. */
+const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
+  'bad-request': [400, 'Bad Request'],
+  'body-malformed': [400, 'Bad Request'],
+  'no-route': [404, 'Not Found'],
+  'request-timeout': [408, 'Request Timeout'],
+  'client-timeout': [408, 'Request Timeout'],
+  'body-too-large': [413, 'Content Too Large'],
+  'target-too-long': [414, 'URI Too Long'],
+  'expectation-failed': [417, 'Expectation Failed'],
+  'rate-limited': [429, 'Too Many Requests'],
+  'head-too-large': [431, 'Request Header Fields Too Large'],
+  'not-implemented': [501, 'Not Implemented'],
+  'member-connect-failed': [502, 'Bad Gateway'],
+  'member-closed': [502, 'Bad Gateway'],
+  'bad-member-response': [502, 'Bad Gateway'],
+  'no-member-available': [503, 'Service Unavailable'],
+  'member-tls-failed': [502, 'Bad Gateway'],
+  'circuit-open': [503, 'Service Unavailable'],
+  'member-drained': [503, 'Service Unavailable'],
+  'member-down': [503, 'Service Unavailable'],
+  'queue-full': [503, 'Service Unavailable'],
+  'descriptor-limit': [503, 'Service Unavailable'],
+  'queue-timeout': [503, 'Service Unavailable'],
+  'member-connect-timeout': [504, 'Gateway Timeout'],
+  'member-timeout': [504, 'Gateway Timeout'],
+  'route-timeout': [504, 'Gateway Timeout'],
+  'version-not-supported': [505, 'HTTP Version Not Supported'],
+}
+
+export interface Answer {
+  readonly status: number
+  /** Whole answers, with and without body, that keep or close the connection. */
+  readonly keep: Buffer
+  readonly close: Buffer
+  readonly keepHead: Buffer
+  readonly closeHead: Buffer
+}
+
+/** A response in its four forms. @param fields lines that follow Content-Type and Content-Length */
+function prepare(status: number, reason: string, contentType: string, content: Buffer, fields: string): Answer {
+  // Those have no body, and no length of one (RFC 9110 §8.6).
+  const bodiless = status === 204 || status === 304
+  const framing = bodiless ? '' : `Content-Type: ${contentType}\r\nContent-Length: ${content.length}\r\n`
+  const [keepHead, closeHead] = ['', 'Connection: close\r\n'].map((connection) =>
+    ascii(`HTTP/1.1 ${status} ${reason}\r\n${framing}${fields}${connection}\r\n`),
+  ) as [Buffer, Buffer]
+  const withBody = (head: Buffer): Buffer => (bodiless ? head : Buffer.concat([head, content]))
+  return { status, keep: withBody(keepHead), close: withBody(closeHead), keepHead, closeHead }
+}
+
+const maxRetryAfterS = 3600
+/** Prepared 429 responses that a listener keeps: each may hold a large page. */
+const maxRateLimited = 128
+
+/** The error responses of one listener: its custom pages, else one line of text. Each is prepared on first use. */
+export class ErrorPages {
+  readonly #pages: readonly ErrorPage[]
+  readonly #byCode = new Map<ErrorCode, Answer>()
+  /** By the seconds in Retry-After: a flood is refused without allocating. */
+  readonly #rateLimited = new Map<number, Answer>()
+
+  constructor(pages: readonly ErrorPage[]) {
+    this.#pages = pages
+  }
+
+  /** The response for a code; undefined when the connection ends without one. */
+  responseFor(code: ErrorCode): Answer | undefined {
+    if (statuses[code] === undefined) return undefined
+    let response = this.#byCode.get(code)
+    if (response === undefined) this.#byCode.set(code, (response = this.#prepare(code, '')))
+    return response
+  }
+
+  /** The response to a request that a rate limit refused, with Retry-After (RFC 6585 §4) in whole seconds. */
+  rateLimited(waitMs: number): Answer {
+    const seconds = Math.min(maxRetryAfterS, Math.max(1, Math.ceil(waitMs / 1000)))
+    let response = this.#rateLimited.get(seconds)
+    if (response === undefined) {
+      if (this.#rateLimited.size === maxRateLimited) this.#rateLimited.clear()
+      this.#rateLimited.set(seconds, (response = this.#prepare('rate-limited', `Retry-After: ${seconds}\r\n`)))
+    }
+    return response
+  }
+
+  #prepare(code: ErrorCode, more: string): Answer {
+    const [status, reason] = statuses[code]!
+    const { contentType, body } = this.#pages.find((page) => page.statuses.includes(status)) ?? {
+      contentType: 'text/plain',
+      body: `${status} ${reason}: ${code}\n`,
+    }
+    return prepare(
+      status,
+      reason,
+      contentType,
+      Buffer.from(body, 'utf8'),
+      `X-Haechi-Error: ${code}\r\nCache-Control: no-store\r\n${more}`,
+    )
+  }
+}
+
+/** A pool's maintenance page, under this code. */
+export function maintenanceAnswer({ status, contentType, body, retryAfter }: Maintenance, code: ErrorCode): Answer {
+  const fields = `X-Haechi-Error: ${code}\r\n${retryAfter === 0 ? '' : `Retry-After: ${retryAfter}\r\n`}Cache-Control: no-store\r\n`
+  return prepare(status, reasonPhrase(status), contentType, Buffer.from(body, 'utf8'), fields)
+}
+
+/** The code for a request head that was refused. */
+export function codeOfFault(fault: number): ErrorCode {
+  switch (fault) {
+    case Fault.targetTooLong:
+      return 'target-too-long'
+    case Fault.tooManyFields:
+      return 'head-too-large'
+    case Fault.badVersion:
+      return 'version-not-supported'
+    case Fault.connectMethod:
+      return 'not-implemented'
+    case Fault.badExpectation:
+      return 'expectation-failed'
+    default:
+      return 'bad-request'
+  }
+}

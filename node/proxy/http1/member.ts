@@ -1,0 +1,179 @@
+/** A connection to a member: for one exchange at a time, kept for the next. And the idle ones of a worker. */
+import type { MemberPlan, PoolPlan } from '../route/table.ts'
+import { noEntry } from '../shared/linked-list.ts'
+import type { Runtime, Timed } from '../runtime/runtime.ts'
+import { maxMembers } from '../shared/memory.ts'
+import { Mirrors } from '../http/mirror.ts'
+import type { ClientTls, Connection, ConnectionOwner } from '../transport/transport.ts'
+
+/** What an exchange wants to hear of its member connection. */
+export interface MemberUser {
+  memberConnected(): void
+  memberReceived(buffer: Buffer, start: number, end: number): void
+  memberEnded(): void
+  memberDrained(): void
+  memberClosed(error: string): void
+}
+
+export class MemberConnection implements ConnectionOwner {
+  readonly plan: MemberPlan
+  /** The member's, or for a member without one the port that the client connected to. */
+  readonly port: number
+  readonly connection: Connection
+  /** How it was secured; another one since then, and it is not used again. */
+  readonly tls: ClientTls | undefined
+  readonly #pool: MemberPool
+  user: MemberUser | undefined
+  established = false
+  /** Exchanges so far: more than one means that it was kept. */
+  uses = 1
+  /** NTLM or Negotiate credentials were sent on it: it belongs to one client for life (`../http/private-connections.ts`). */
+  signedIn = false
+  closed_ = false
+  idleUntilMs = Infinity
+
+  constructor(
+    plan: MemberPlan,
+    port: number,
+    pool: MemberPool,
+    user: MemberUser,
+    runtime: Runtime,
+    first: Buffer | undefined,
+  ) {
+    this.plan = plan
+    this.port = port
+    this.#pool = pool
+    this.user = user
+    this.tls = runtime.memberTls(plan)
+    this.connection = runtime.transport.connect(plan.address, port, this, this.tls, first)
+  }
+
+  get usable(): boolean {
+    return !this.closed_
+  }
+
+  connected(): void {
+    this.established = true
+    this.user?.memberConnected()
+  }
+  received(_connection: Connection, buffer: Buffer, start: number, end: number): void {
+    // Bytes that nobody asked for: what follows could not be told from an answer.
+    if (this.user === undefined) this.discard()
+    else this.user.memberReceived(buffer, start, end)
+  }
+  ended(): void {
+    if (this.user === undefined) this.discard()
+    else this.user.memberEnded()
+  }
+  drained(): void {
+    this.user?.memberDrained()
+  }
+  closed(_connection: Connection, error: string): void {
+    this.closed_ = true
+    const { user } = this
+    this.user = undefined
+    if (user === undefined) this.#pool.forget(this)
+    else user.memberClosed(error)
+  }
+
+  /** Closes it; the user hears nothing any more. */
+  discard(): void {
+    const idle = this.user === undefined
+    this.user = undefined
+    this.closed_ = true
+    if (idle) this.#pool.forget(this)
+    this.connection.close()
+  }
+}
+
+/** So much sooner than the member says an idle connection is given up: a request could meet its end on the way. Milliseconds. */
+const idleMarginMs = 1000
+
+/** A member without a port has a list of idle connections for each port that clients use. */
+function idleKey({ slot, port }: MemberPlan, clientPort: number): number {
+  return port === 0 ? slot + clientPort * maxMembers : slot
+}
+
+/** Idle connections by member. The one used last is used next: the others can run out. */
+export class MemberPool implements Timed {
+  #timed = noEntry
+  readonly #runtime: Runtime
+  readonly #idle = new Map<number, MemberConnection[]>()
+  /** Copies of requests that nobody waits for. */
+  readonly mirrors: Mirrors
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime
+    this.mirrors = new Mirrors(runtime, this)
+    this.#timed = runtime.timed.add(this)
+  }
+
+  /** An idle connection to this member, if there is one. @param clientPort the port that the client connected to */
+  take(member: MemberPlan, clientPort: number, user: MemberUser): MemberConnection | undefined {
+    const list = this.#idle.get(idleKey(member, clientPort))
+    if (list === undefined) return undefined
+    for (;;) {
+      const connection = list.pop()
+      if (connection === undefined) return undefined
+      if (
+        !connection.usable ||
+        connection.idleUntilMs <= this.#runtime.nowMs ||
+        connection.plan.address !== member.address ||
+        connection.plan.port !== member.port ||
+        connection.tls !== this.#runtime.memberTls(member)
+      ) {
+        connection.user = user
+        connection.discard()
+        continue
+      }
+      connection.user = user
+      connection.uses++
+      return connection
+    }
+  }
+
+  /** @param first sent before everything else */
+  connect(member: MemberPlan, clientPort: number, user: MemberUser, first?: Buffer): MemberConnection {
+    return new MemberConnection(member, member.port === 0 ? clientPort : member.port, this, user, this.#runtime, first)
+  }
+
+  /** Takes a connection back after an exchange that ended in order. @param idleSeconds as `Head.idleSeconds` */
+  give(connection: MemberConnection, pool: PoolPlan, idleSeconds: number): void {
+    const idleMs = idleSeconds < 0 ? Infinity : idleSeconds * 1000 - idleMarginMs
+    connection.user = undefined
+    const key = idleKey(connection.plan, connection.port)
+    let list = this.#idle.get(key)
+    if (list === undefined) this.#idle.set(key, (list = []))
+    if (!connection.usable || connection.signedIn || idleMs <= 0 || list.length >= pool.maxIdle)
+      return connection.discard()
+    connection.idleUntilMs = this.#runtime.nowMs + Math.min(pool.keepAliveMs, idleMs)
+    list.push(connection)
+  }
+
+  forget(connection: MemberConnection): void {
+    const list = this.#idle.get(idleKey(connection.plan, connection.port))
+    const at = list?.indexOf(connection) ?? -1
+    if (at >= 0) list!.splice(at, 1)
+  }
+
+  /** Closes idle connections to members that are not wanted any more. */
+  keepOnly(wanted: (member: MemberPlan) => boolean): void {
+    for (const list of this.#idle.values()) {
+      for (const connection of list.filter(({ plan }) => !wanted(plan))) connection.discard()
+    }
+  }
+
+  sweep(nowMs: number): void {
+    for (const list of this.#idle.values()) {
+      // Its drain timeout has passed: nothing of it stays.
+      const drained = list.length > 0 && this.#runtime.shared.isCut(list[0]!.plan.slot)
+      // The oldest are in front.
+      while (list.length > 0 && (drained || list[0]!.idleUntilMs <= nowMs)) list[0]!.discard()
+    }
+  }
+
+  closeAll(): void {
+    this.keepOnly(() => false)
+    this.#timed.remove()
+  }
+}

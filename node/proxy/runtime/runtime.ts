@@ -1,0 +1,226 @@
+/**
+ * What one worker works with: the listeners in force; the transport; shared memory; the coarse clock; and the list of
+ * everything that has a deadline.
+ */
+import { Filters, type FilterSurroundings } from '../filters/filters.ts'
+import { Observer, ObserverWorker } from '../telemetry/observer.ts'
+import { actionsOf, type Action } from '../http/action.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { ErrorPages } from '../http/message/errors.ts'
+import { FailureLog } from '../telemetry/failure-log.ts'
+import { Head } from '../http/message/head.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import { Queues } from '../pool/queue.ts'
+import { Roster } from '../shared/linked-list.ts'
+import { Matcher } from '../route/matcher.ts'
+import { ServerNames } from '../route/server-names.ts'
+import type { ListenerPlan, MemberPlan } from '../route/table.ts'
+import type { ErrorCode, Shared } from '../shared/memory.ts'
+import { TlsContexts } from '../tls/contexts.ts'
+import type { TlsHandshake } from '../tls/handshake.ts'
+import type { ClientTls, Connection, ServerTls, Transport } from '../transport/transport.ts'
+
+/** Largest piece that is copied and written at once: a read of the transport and a head. */
+export const scratchBytes = 64 * 1024 + 70 * 1024
+
+/** Deadlines are looked at this often; a timeout is late by at most this, unless thousands are due at once. */
+export const sweepEveryMs = 100
+/**
+ * To end a connection takes some 50 µs. Thousands that time out together are ended in turns of this length with pauses between
+ * them, so that others wait for one turn at most.
+ */
+export const sweepTurnMs = 0.2
+export const sweepPauseMs = 1
+
+/** Something with a deadline. */
+export interface Timed {
+  /** Called at every sweep with the coarse clock. */
+  sweep(nowMs: number): void
+}
+
+/** A listener in force. The object stays while the listener does; `plan` and `matcher` follow the newest table. */
+export class ListenerRuntime {
+  plan: ListenerPlan
+  matcher: Matcher
+  /** Of a tls-passthrough listener, in place of `matcher`. */
+  serverNames: ServerNames | undefined
+  pools: readonly PoolRuntime[]
+  /** What each route does, by its index; the last one is for what no route takes. */
+  actions: readonly Action[]
+  /** What its connections and requests pass through, and what is written down of them; they follow the table too. */
+  filters: Filters
+  observer: Observer
+  errorPages: ErrorPages
+  readonly #runtime: Runtime
+  /** For new handshakes; undefined: the plan has none, or it could not be prepared. */
+  tls: ServerTls | undefined
+  /** Why the TLS of the newest plan is not in force; empty: it is. What was there before stays. */
+  tlsError = ''
+  /** Handshakes that go on, the oldest first. */
+  readonly handshakes = new Roster<Pick<TlsHandshake, 'giveWay'>>()
+  /** Removed: connections end after what they are doing. */
+  closing = false
+
+  constructor(plan: ListenerPlan, pools: readonly PoolRuntime[], runtime: Runtime) {
+    this.#runtime = runtime
+    this.filters = runtime.filtersOf(plan)
+    this.observer = new Observer(plan, runtime.observers)
+    this.errorPages = new ErrorPages(plan.errorPages)
+    this.plan = plan
+    this.pools = pools
+    this.matcher = new Matcher(plan, ascii)
+    this.serverNames = serverNamesOf(plan)
+    this.actions = actionsOf(plan, pools, [], runtime.randomOffset())
+    this.#prepareTls()
+  }
+
+  update(plan: ListenerPlan, pools: readonly PoolRuntime[]): void {
+    this.filters = this.#runtime.filtersOf(plan)
+    this.observer = new Observer(plan, this.#runtime.observers)
+    this.errorPages = new ErrorPages(plan.errorPages)
+    this.plan = plan
+    this.pools = pools
+    this.matcher = new Matcher(plan, ascii)
+    this.serverNames = serverNamesOf(plan)
+    this.actions = actionsOf(plan, pools, this.actions, this.#runtime.randomOffset())
+    this.#prepareTls()
+  }
+
+  #prepareTls(): void {
+    const { tls, name } = this.plan
+    const prepared = tls === undefined ? undefined : this.#runtime.tls.forListener(tls, name)
+    this.tlsError = prepared === undefined || prepared.ok ? '' : prepared.error
+    if (prepared === undefined || prepared.ok) this.tls = prepared?.tls
+  }
+}
+
+function serverNamesOf({ protocol, routes }: ListenerPlan): ServerNames | undefined {
+  return protocol === 'tls-passthrough' ? new ServerNames(routes) : undefined
+}
+
+export class Runtime {
+  readonly transport: Transport
+  readonly shared: Shared
+  readonly #via11: Buffer
+  readonly #via10: Buffer
+  /** Coarse: milliseconds, moved on by every sweep. */
+  nowMs: number
+  readonly timed = new Roster<Timed>()
+  readonly tls = new TlsContexts()
+  readonly requestHead = new Head()
+  readonly responseHead = new Head()
+  readonly failures = new FailureLog()
+  readonly observers: ObserverWorker
+  readonly queues: Queues
+  readonly #filtering: FilterSurroundings
+  /** What the sweep under way has not looked at yet. */
+  #unswept: Iterator<Timed> | undefined
+  /** For building what is written at once. Replaced when the kernel did not take it. */
+  scratch: Buffer = Buffer.allocUnsafeSlow(scratchBytes)
+  /** Whoever sends it is told which member answers; empty: nobody is. */
+  readonly memberQuestion: Uint8Array
+
+  constructor(transport: Transport, shared: Shared, nodeId: string, nowMs: number, memberQuestion: string = '') {
+    this.transport = transport
+    this.memberQuestion = ascii(memberQuestion)
+    this.shared = shared
+    this.#via11 = ascii(`1.1 ${nodeId}`)
+    this.#via10 = ascii(`1.0 ${nodeId}`)
+    this.nowMs = nowMs
+    this.queues = new Queues(shared)
+    const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))
+    this.observers = new ObserverWorker(shared.traffic, shared.logRings, [a!, b!, c!, d! | 1])
+    // The zero of `performance.now()` is another one in each worker.
+    const zeroMs = Number(process.hrtime.bigint()) / 1e6 - performance.now()
+    this.#filtering = { hash: shared.keyHash, sources: shared.sources, zeroMs }
+  }
+
+  /** This node's entry in `Via`, with the version that the message came with (RFC 9110 §7.6.3). */
+  viaFor(head: Head): Buffer {
+    return head.minor === 0 ? this.#via10 : this.#via11
+  }
+
+  /** Where a worker begins in an order that others walk through too. */
+  randomOffset(): number {
+    return Math.floor(Math.random() * 65_536)
+  }
+
+  filtersOf(plan: ListenerPlan): Filters {
+    return new Filters(plan.filters, plan.slot, plan.protocol === 'http', this.#filtering)
+  }
+
+  /** How connections to a member are secured; undefined: they are plain. */
+  memberTls(member: MemberPlan): ClientTls | undefined {
+    return member.tls === undefined ? undefined : this.tls.forPool(member.tls)
+  }
+
+  /** The scratch buffer, with room for a head of so many bytes: the largest ones with all that a route may set are larger than it usually is. */
+  scratchFor(bytes: number): Buffer {
+    if (this.scratch.length < bytes) this.scratch = Buffer.allocUnsafeSlow(bytes)
+    return this.scratch
+  }
+
+  /**
+   * Moves the coarse clock on and looks at every deadline, or goes on with the sweep under way.
+   * @param turnMs how long that may take before it returns, milliseconds
+   * @returns whether it is through; else `sweepOn` has to be called
+   */
+  sweep(nowMs: number, turnMs = Infinity): boolean {
+    this.nowMs = nowMs
+    this.observers.flush()
+    this.queues.sweep(nowMs)
+    this.#unswept ??= this.timed[Symbol.iterator]()
+    return this.sweepOn(turnMs)
+  }
+
+  /** Goes on with a sweep that was not through; see there. */
+  sweepOn(turnMs: number): boolean {
+    const untilMs = performance.now() + turnMs
+    for (let looked = 1; this.#unswept !== undefined; looked++) {
+      const { done, value } = this.#unswept.next()
+      if (done === true) this.#unswept = undefined
+      else {
+        value.sweep(this.nowMs)
+        if (looked % 4 === 0 && performance.now() >= untilMs) return false
+      }
+    }
+    return true
+  }
+
+  /** Writes `[0, length)` of the scratch buffer. */
+  writeScratch(connection: Connection, length: number): boolean {
+    // While a connection holds bytes, each further piece would hold a whole scratch buffer: many small ones would cost much.
+    if (connection.writePart !== undefined) return connection.writePart(this.scratch, 0, length)
+    if (connection.copies === true) return connection.write(this.scratch.subarray(0, length))
+    if (!connection.flushed) return connection.write(Buffer.from(this.scratch.subarray(0, length)))
+    const ok = connection.write(this.scratch.subarray(0, length))
+    if (!connection.flushed) this.scratch = Buffer.allocUnsafeSlow(scratchBytes)
+    return ok
+  }
+
+  /** Copies a piece that is valid only now and writes it. Pieces are at most one read of the transport. */
+  forward(connection: Connection, buffer: Buffer, start: number, end: number): boolean {
+    if (connection.writePart !== undefined) return connection.writePart(buffer, start, end)
+    let ok = true
+    for (let at = start; at < end;) {
+      const to = Math.min(end, at + scratchBytes)
+      buffer.copy(this.scratch, 0, at, to)
+      ok = this.writeScratch(connection, to - at)
+      at = to
+    }
+    return ok
+  }
+
+  /** Whether one more client can be served: the process and this thread have room for more than members need. */
+  mayAccept(): boolean {
+    return this.shared.mayAccept() && this.transport.isCrowded !== true
+  }
+
+  error(listener: ListenerRuntime, code: ErrorCode): void {
+    this.shared.addError(listener.plan.slot, code)
+  }
+}
+
+export function sameMember(a: MemberPlan, b: MemberPlan): boolean {
+  return a.slot === b.slot && a.address === b.address && a.port === b.port
+}

@@ -1,0 +1,92 @@
+/**
+ * Open client connections by listener and client address. Each worker counts its own in its own part of shared memory, so that a dead
+ * worker's part is simply emptied; what counts is the sum over all parts. One worker at a time adds up and adds one for a key: two that
+ * accept at the same instant cannot both take the last place. Taking one away needs no lock.
+ *
+ * A part is an open-addressing table of a fixed size whose places are used again when their count is back at zero. A key has
+ * its place within a window; when the whole window is taken, the connection is not counted and not limited.
+ */
+import { lock, unlock } from './lock.ts'
+
+const places = 65_536
+const window = 32
+/** Two words of key and a count. */
+const stride = 3
+const partWords = places * stride
+/** Behind the parts. Keys share them: they are held for less than a microsecond. */
+const locks = 1024
+
+/** 768 KiB for each worker, of which the system gives only the pages that are used. */
+export function allocateSourceConnections(workers: number): SharedArrayBuffer {
+  return new SharedArrayBuffer(4 * (partWords * workers + locks))
+}
+
+export class SourceConnections {
+  readonly #table: Int32Array
+  readonly #workers: number
+  readonly #own: number
+  /** Of this worker in the locks that it holds. */
+  readonly #mark: number
+
+  constructor(buffer: SharedArrayBuffer, worker: number) {
+    this.#table = new Int32Array(buffer)
+    this.#workers = (this.#table.length - locks) / partWords
+    this.#own = worker * partWords
+    this.#mark = worker + 1
+  }
+
+  /**
+   * Counts one more connection, unless the limit is reached.
+   * @param high and `low`: a hash of 64 bits of listener and address
+   * @returns its place, for `close`; -1: the limit is reached; -2: there is no place to count it
+   */
+  open(high: number, low: number, limit: number): number {
+    const at = this.#workers * partWords + (low & (locks - 1))
+    lock(this.#table, at, this.#mark)
+    const place = this.#add(high, low, limit)
+    unlock(this.#table, at, this.#mark)
+    return place
+  }
+
+  #add(high: number, low: number, limit: number): number {
+    const table = this.#table
+    let sum = 0
+    let free = -1
+    let mine = -1
+    for (let worker = 0; worker < this.#workers; worker++) {
+      const part = worker * partWords
+      for (let i = 0; i < window; i++) {
+        const at = part + ((low + i) & (places - 1)) * stride
+        // Before the key, which is written before it.
+        const count = Atomics.load(table, at + 2)
+        if (count === 0) {
+          if (part === this.#own && free < 0) free = at
+        } else if (table[at] === high && table[at + 1] === low) {
+          sum += count
+          if (part === this.#own) mine = at
+          break
+        }
+      }
+    }
+    if (sum >= limit) return -1
+    if (mine < 0) {
+      if (free < 0) return -2
+      mine = free
+      table[mine] = high
+      table[mine + 1] = low
+    }
+    Atomics.add(table, mine + 2, 1)
+    return mine
+  }
+
+  /** A connection that had a place has ended. */
+  close(place: number): void {
+    if (place >= 0) Atomics.sub(this.#table, place + 2, 1)
+  }
+
+  /** What a dead worker had counted. Its successor begins at zero. */
+  clear(worker: number): void {
+    this.#table.fill(0, worker * partWords, (worker + 1) * partWords)
+    for (let at = this.#workers * partWords; at < this.#table.length; at++) unlock(this.#table, at, worker + 1)
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Requests played on loopback when a worker has started. A standby may wait for months, and then everything that a request passes through
+ * would be compiled while the first clients of the new holder wait: 10 ms and more. Has counters of its own, which nobody reads.
+ */
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import { MemberPool } from '../http1/member.ts'
+import { Listening } from '../listener/listener.ts'
+import { poolsOf } from '../pool/pool.ts'
+import type { RouteTable } from '../route/table.ts'
+import { Runtime } from '../runtime/runtime.ts'
+import { allocate, Shared } from '../shared/memory.ts'
+import { chooseTransport } from '../transport/choose.ts'
+import type { TransportName } from '../transport/names.ts'
+
+const host = '127.0.0.1'
+/** Requests on one connection, and connections of one request each. */
+const kept = 20
+const single = 10
+/** Of one connection, whatever happens. */
+const limitMs = 200
+
+/** @returns how many requests were answered; 30 if all went well. Never rejects: without a rehearsal nothing is wrong */
+export async function rehearse(table: RouteTable, transport: TransportName): Promise<number> {
+  try {
+    return await play(table, transport)
+  } catch {
+    // No port is free, or no descriptor, or no memory.
+    return 0
+  }
+}
+
+async function play({ revision, listeners, pools }: RouteTable, transport: TransportName): Promise<number> {
+  const response = Buffer.from('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')
+  const accepted = new Set<Socket>()
+  const member = createServer((socket) => {
+    accepted.add(socket)
+    socket.on('error', () => undefined).on('data', () => socket.write(response))
+  })
+  const free = createServer()
+  const shared = new Shared(allocate(1), 0)
+  shared.setHealth(0, 'up')
+  const { transport: way, datagrams } = chooseTransport(transport)
+  const runtime = new Runtime(way, shared, 'rehearsal', performance.now())
+  const members = new MemberPool(runtime)
+  let listening: Listening | undefined
+  let answered = 0
+  try {
+    const [memberPort, port] = [await portOf(member), await portOf(free)]
+    await new Promise((resolve) => free.close(resolve))
+    const plan = { ...listeners[0]!, port, portEnd: port }
+    const real = {
+      revision,
+      listeners: [plan],
+      pools: pools.map((pool) => ({ ...pool, members: pool.members.map((one) => ({ ...one, port: memberPort })) })),
+    }
+    listening = new Listening(plan, poolsOf(real, shared), runtime, members, datagrams)
+    await listening.listen(plan)
+    answered = await ask(port, kept)
+    for (let i = 0, last = answered; i < single && last > 0; i++) answered += last = await ask(port, 1)
+  } finally {
+    // Reset, not closed: a port in TIME_WAIT would be missing to a listener of the document for a minute.
+    for (const socket of accepted) socket.resetAndDestroy()
+    listening?.remove(runtime.nowMs, true)
+    listening?.closeAll()
+    members.closeAll()
+    member.close()
+    free.close()
+  }
+  return answered
+}
+
+function portOf(server: ReturnType<typeof createServer>): Promise<number> {
+  return new Promise((resolve, reject) =>
+    server.once('error', reject).listen(0, host, () => resolve((server.address() as AddressInfo).port)),
+  )
+}
+
+/** So many requests after each other on one connection. @returns how many were answered */
+function ask(port: number, requests: number): Promise<number> {
+  const request = Buffer.from(
+    `GET / HTTP/1.1\r\nHost: rehearsal\r\n${requests === 1 ? 'Connection: close\r\n' : ''}\r\n`,
+  )
+  return new Promise((resolve) => {
+    let answered = 0
+    const socket = connect({ port, host, noDelay: true }, () => socket.write(request))
+    socket.setTimeout(limitMs, () => socket.destroy())
+    socket
+      .on('error', () => undefined)
+      .on('close', () => resolve(answered))
+      .on('data', () => {
+        if (++answered === requests) socket.resetAndDestroy()
+        else socket.write(request)
+      })
+  })
+}

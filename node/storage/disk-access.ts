@@ -1,0 +1,67 @@
+/**
+ * Lets the child ask whether a file can be read without waiting, before it does something that would block its event
+ * loop or a thread of libuv's pool on a stalled disk: starting a program, or reading a file for an API request.
+ */
+import { constants } from 'node:fs'
+import { open } from 'node:fs/promises'
+
+let isKnownStalled = false
+/** Reads by path. They run one after the other, so that a stalled disk holds a single thread. */
+const reads = new Map<string, Promise<void>>()
+let queue = Promise.resolve()
+
+/** Records what the heart's write probe (`watch.ts`) has found. */
+export function setStorageStalled(isStalled: boolean): void {
+  isKnownStalled = isStalled
+}
+
+/** Whether the heart reports this node's storage as stalled. */
+export const isStorageStalled = (): boolean => isKnownStalled
+
+/** Whether opening and reading the file completes within `limitMs`. An error, such as a missing file, is a response. */
+export function fileResponds(path: string, limitMs: number): Promise<boolean> {
+  let read = reads.get(path)
+  if (read === undefined) {
+    read = queue = queue
+      .then(() => readStart(path))
+      .catch(() => undefined)
+      .then(() => void reads.delete(path))
+    reads.set(path, read)
+  }
+  return completesWithin(read, limitMs)
+}
+
+/** Callers that wait, by operation. One that gives up is removed: an operation that hangs collects nothing. */
+const waiters = new WeakMap<Promise<unknown>, Set<(hasCompleted: boolean) => void>>()
+
+/** Whether `operation`, which must not reject, completes within `limitMs`. */
+export function completesWithin(operation: Promise<unknown>, limitMs: number): Promise<boolean> {
+  const waiting = waiters.get(operation) ?? new Set()
+  if (!waiters.has(operation)) {
+    waiters.set(operation, waiting)
+    void operation.then(() => {
+      waiters.delete(operation)
+      for (const end of waiting) end(true)
+    })
+  }
+  return new Promise((resolve) => {
+    const end = (hasCompleted: boolean): void => {
+      clearInterval(timer)
+      waiting.delete(end)
+      resolve(hasCompleted)
+    }
+    // Counted in steps: a long pause of the event loop is not the disk's fault, and uses up only one of them.
+    let steps = 20
+    const timer = setInterval(() => --steps === 0 && end(false), limitMs / steps)
+    waiting.add(end)
+  })
+}
+
+async function readStart(path: string): Promise<void> {
+  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK)
+  try {
+    await file.read(Buffer.allocUnsafe(4096), 0, 4096, 0)
+  } finally {
+    await file.close()
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * The addresses of active-active VIPs on the loopback interface. Each has a kernel lifetime that is renewed: when nobody does, it goes.
+ * Neighbours on the network must not hear of them, or one node would get everything: ARP is answered for addresses of the interface
+ * that was asked, and asks with those alone (arp_ignore 1, arp_announce 2; IPv6 does so by itself).
+ */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { Addresses } from '../kernel/addresses.ts'
+import { interfaceIndex, SyscallError } from '../kernel/syscalls.ts'
+
+/** Longer than any pause that the process may make without being ended for it. */
+const lifetimeS = 30
+const renewMs = 5000
+const arpSettings = [
+  ['arp_ignore', 1],
+  ['arp_announce', 2],
+] as const
+
+export class AnycastAddresses {
+  #kernel: Addresses | undefined
+  /** When each was last renewed, by performance.now(). */
+  readonly #present = new Map<string, number>()
+
+  /** Exactly these are to be there. Call again every few seconds. Returns for each address that cannot be had why, for people. */
+  keep(addresses: readonly string[], nowMs: number): ReadonlyMap<string, string> {
+    const errors = new Map<string, string>()
+    if (addresses.length === 0 && this.#present.size === 0) return errors
+    try {
+      this.#kernel ??= new Addresses()
+    } catch (error) {
+      if (!(error instanceof SyscallError)) throw error
+      for (const address of addresses)
+        errors.set(address, `no permission for the kernel's network settings (${error.message})`)
+      return errors
+    }
+    for (const address of this.#present.keys()) if (!addresses.includes(address)) this.#remove(this.#kernel, address)
+    const due = addresses.filter((address) => nowMs - (this.#present.get(address) ?? -Infinity) >= renewMs)
+    if (due.length === 0) return errors
+    const quiet = due.some((address) => !address.includes(':')) ? keepArpQuiet() : ''
+    const loopback = interfaceIndex('lo')
+    const elsewhere = this.#kernel.present()
+    for (const address of due) {
+      const found = elsewhere.find(
+        (one) => one.address === address && (one.origin !== 'haechi' || one.index !== loopback),
+      )
+      // Somebody put it on the loopback interface, which serves as well.
+      const error =
+        found === undefined
+          ? quiet || this.#kernel.put(address, bits(address), 'lo', lifetimeS)
+          : found.index === loopback
+            ? quiet
+            : `${address} is on another interface of this node: take it out of the network configuration there, the loopback interface gets it`
+      if (error !== '') errors.set(address, error)
+      else this.#present.set(address, nowMs)
+    }
+    return errors
+  }
+
+  /** Removes all. */
+  stop(): void {
+    if (this.#kernel === undefined) return
+    for (const address of this.#present.keys()) this.#remove(this.#kernel, address)
+    this.#kernel.dispose()
+    this.#kernel = undefined
+  }
+
+  #remove(kernel: Addresses, address: string): void {
+    this.#present.delete(address)
+    const loopback = interfaceIndex('lo')
+    if (kernel.present().some((one) => one.address === address && one.index === loopback && one.origin === 'haechi'))
+      kernel.remove(address, bits(address), 'lo')
+  }
+}
+
+function bits(address: string): number {
+  return address.includes(':') ? 128 : 32
+}
+
+/** An error for people, or empty. */
+function keepArpQuiet(): string {
+  for (const [name, least] of arpSettings) {
+    const file = `/proc/sys/net/ipv4/conf/all/${name}`
+    try {
+      if (Number(readFileSync(file, 'utf8')) < least) writeFileSync(file, String(least))
+    } catch {
+      return `net.ipv4.conf.all.${name} cannot be set to ${least}, and without it the network would take this node for the only one`
+    }
+  }
+  return ''
+}

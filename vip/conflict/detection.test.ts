@@ -1,0 +1,120 @@
+import test from 'ava'
+import { Rivals } from './detection.ts'
+
+const address = '10.77.0.100'
+const member = '02:00:00:77:00:12'
+const stranger = '02:00:00:77:00:31'
+const none: ReadonlySet<string> = new Set()
+const held: ReadonlySet<string> = new Set([address])
+
+class Wire {
+  readonly rivals = new Rivals()
+  nowMs = 1000
+  asked: number[] = []
+  defended: number[] = []
+  /** Who answers each question. */
+  answers: string[] = []
+
+  constructor(members: readonly string[] = [member]) {
+    this.rivals.configure([address], this.nowMs)
+    this.rivals.members(new Set(members))
+  }
+
+  /** Passes in steps of 100 ms, as the manager looks. */
+  pass(ms: number, holding = none): this {
+    for (const end = this.nowMs + ms; this.nowMs < end; this.nowMs += 100) {
+      const { ask, defend } = this.rivals.step(holding, this.nowMs)
+      if (defend.length > 0) this.defended.push(this.nowMs)
+      if (ask.length === 0) continue
+      this.asked.push(this.nowMs)
+      for (const mac of this.answers) this.rivals.heard({ address, mac }, this.nowMs + 1)
+    }
+    return this
+  }
+
+  get may(): boolean {
+    return this.rivals.verdict(address, this.nowMs).mayClaim
+  }
+  get error(): string {
+    return this.rivals.verdict(address, this.nowMs).error
+  }
+}
+
+test('an address that nobody had is claimed after one round of questions', (t) => {
+  const wire = new Wire()
+  t.false(wire.pass(600).may)
+  t.true(wire.pass(200).may)
+  t.is(wire.error, '')
+  t.deepEqual(wire.asked, [1000, 1200, 1400])
+  t.true(wire.pass(300_000).may)
+})
+
+test('an address that a node of the cluster has, or had until now, waits for nothing', (t) => {
+  const wire = new Wire()
+  wire.rivals.heard({ address, mac: member }, wire.nowMs)
+  t.true(wire.may, 'a start in the middle of a failover')
+  wire.answers = [member]
+  wire.pass(60_000)
+  wire.answers = []
+  t.true(wire.pass(140_000).may)
+})
+
+test('another machine has it: no claim, until it has gone', (t) => {
+  const wire = new Wire()
+  wire.answers = [stranger]
+  wire.pass(1100)
+  t.false(wire.may, 'it could still turn out to be one of the cluster')
+  t.is(wire.error, '')
+  wire.pass(200)
+  t.false(wire.may)
+  t.regex(wire.error, new RegExp(`another machine, ${stranger}`))
+  t.false(wire.pass(600_000).may)
+  wire.answers = []
+  t.true(wire.pass(10_000).may)
+  t.is(wire.error, '')
+})
+
+test('a node that answers before it has been introduced is no rival', (t) => {
+  const wire = new Wire([])
+  wire.answers = [member]
+  wire.pass(800)
+  t.false(wire.may)
+  wire.rivals.members(new Set([member]))
+  t.true(wire.may)
+  t.is(wire.pass(60_000).error, '')
+})
+
+test('a rival that turns up while the cluster has the address does not get it by that: announced again, at most every 10 s', (t) => {
+  const wire = new Wire()
+  wire.pass(2000, held)
+  for (let i = 0; i < 300; i++) {
+    wire.rivals.heard({ address, mac: stranger }, wire.nowMs)
+    wire.pass(100, held)
+  }
+  t.deepEqual(
+    wire.defended.map((atMs) => atMs - wire.defended[0]!),
+    [0, 10_000, 20_000],
+  )
+  t.true(wire.may, 'the other node may take it over as ever')
+  t.regex(wire.error, new RegExp(`${stranger} claims this address, too`))
+  t.is(wire.pass(125_000, held).error, '', 'it has not been heard of again')
+  t.is(wire.defended.length, 4, 'once more, for what came after the third time')
+})
+
+test('the claims of the cluster at a move are no foreign ones', (t) => {
+  const wire = new Wire()
+  wire.pass(2000, held)
+  for (let i = 0; i < 50; i++) {
+    wire.rivals.heard({ address, mac: member }, wire.nowMs)
+    wire.pass(100, held)
+  }
+  t.deepEqual(wire.defended, [])
+  t.is(wire.error, '')
+})
+
+test('a flood of claimants is bounded', (t) => {
+  const wire = new Wire()
+  for (let i = 0; i < 100_000; i++) wire.rivals.heard({ address, mac: `02:00:00:00:00:${i}` }, wire.nowMs)
+  wire.pass(1300)
+  t.regex(wire.error, /02:00:00:00:00:0,/)
+})

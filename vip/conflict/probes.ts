@@ -1,0 +1,213 @@
+/**
+ * What one of a pair asks the network before it goes on without the other: does a gateway answer, and does another machine answer
+ * for a VIP, or is it about to? ARP and neighbour discovery, from packet sockets: a host has no other way to be asked.
+ */
+import ipaddr from 'ipaddr.js'
+import { readFileSync } from 'node:fs'
+import { FilteredSocket, interfaceIndex, PacketSocket, type BpfInstruction } from '../kernel/syscalls.ts'
+import type { VipSpec } from '../kernel/types.ts'
+import { ethernet, give, jumpIfEqual, loadByte, loadWord, oneOf, passIfOneOf, wordAt } from '../kernel/bpf.ts'
+import { arpProbe, checksum, neighbourProbe } from '../kernel/frames.ts'
+
+/** Longest part of a frame that is looked at, bytes. */
+const frameBytes = 96
+/** Frames taken in at once; more wait in the kernel, or are lost there. */
+const maxFrames = 64
+/**
+ * Tells the questions of a survivor from everybody else's: in the padding of an ARP frame, and in a solicitation as a nonce (RFC 3971
+ * §5.3.2: type 14, length 8 bytes).
+ */
+const mark = Buffer.from('\x0e\x01haechi')
+const allNodesMac = Buffer.from('333300000001', 'hex')
+const allNodes = Buffer.from(ipaddr.parse('ff02::1').toByteArray())
+
+const arpSender = ethernet + 14
+const arpTarget = ethernet + 24
+const icmpv6 = ethernet + 40
+const solicitation = 135
+const advertisement = 136
+
+const bytesOf = (address: string): Buffer => Buffer.from(ipaddr.parse(address).toByteArray())
+const isV6 = (address: string): boolean => address.includes(':')
+const drop: BpfInstruction = [give, 0, 0, 0]
+
+/** ARP packets sent by one of these addresses, or that ask for `first` without saying who asks. */
+function arpFilter(senders: readonly string[], first: string): BpfInstruction[] {
+  return [
+    [loadWord, 0, 0, arpSender],
+    ...passIfOneOf(
+      senders.map((address) => wordAt(address, 0)),
+      frameBytes,
+    ),
+    [jumpIfEqual, 1, 0, 0],
+    drop,
+    [loadWord, 0, 0, arpTarget],
+    ...oneOf(isV6(first) ? [] : [wordAt(first, 0)], frameBytes),
+  ]
+}
+
+/** Solicitations and advertisements for one of these addresses, or for one that ends like it. */
+function neighbourFilter(targets: readonly string[]): BpfInstruction[] {
+  return [
+    [loadByte, 0, 0, ethernet + 6],
+    [jumpIfEqual, 1, 0, 58],
+    drop,
+    [loadByte, 0, 0, icmpv6],
+    [jumpIfEqual, 2, 0, advertisement],
+    [jumpIfEqual, 1, 0, solicitation],
+    drop,
+    [loadWord, 0, 0, icmpv6 + 20],
+    ...oneOf(
+      targets.map((address) => wordAt(address, 12)),
+      frameBytes,
+    ),
+  ]
+}
+
+export interface Answers {
+  readonly gateway: boolean
+  /** Another machine says that a VIP is its own. */
+  readonly claimed: boolean
+  /** Another survivor, that goes first (the lower MAC address does), asks for them, too. */
+  readonly contested: boolean
+}
+
+interface Question {
+  readonly index: number
+  readonly frame: Buffer
+}
+
+export class Questions {
+  readonly #sender = new PacketSocket()
+  readonly #listeners: readonly FilteredSocket[]
+  readonly #questions: readonly Question[]
+  readonly #vips: readonly Buffer[]
+  readonly #first: Buffer
+  readonly #gateways: readonly Buffer[]
+  readonly #ownMacs: readonly Buffer[]
+
+  /**
+   * `vips`: at least one, of kernel mode. `gateway`: its address, asked for on the interfaces of the VIPs; empty: the default gateways there.
+   *
+   * @throws SyscallError without CAP_NET_RAW, Error without such an interface.
+   */
+  constructor(vips: readonly VipSpec[], gateway: string) {
+    const interfaces = [...new Set(vips.map((vip) => vip.interface))].map((name) => ({
+      name,
+      index: interfaceIndex(name),
+      mac: Buffer.from(readFileSync(`/sys/class/net/${name}/address`, 'utf8').trim().replaceAll(':', ''), 'hex'),
+    }))
+    const routes = gateway === '' ? defaultGateways(readFileSync('/proc/net/route', 'utf8')) : []
+    const ask = (address: string, { index, mac }: (typeof interfaces)[number]): Question => ({
+      index,
+      frame: isV6(address) ? neighbourProbe(address, mac) : Buffer.concat([arpProbe(address, mac), mark]),
+    })
+    const gateways = interfaces.flatMap((one) => {
+      const own =
+        gateway === ''
+          ? routes.filter((route) => route.interface === one.name).map(({ address }) => address)
+          : [gateway]
+      return own.map((address) => ({ address, question: ask(address, one) }))
+    })
+    const addresses = vips.map(({ address }) => address)
+    // One VIP decides who goes first: by several, on several networks, each of two nodes could think that the other does.
+    const first = addresses.find((address) => !isV6(address)) ?? addresses[0]!
+    const questions = vips.map((vip) =>
+      ask(
+        vip.address,
+        interfaces.find(({ name }) => name === vip.interface)!,
+      ),
+    )
+    const { index, frame } = questions[addresses.indexOf(first)]!
+    this.#questions = [
+      ...gateways.map(({ question }) => question),
+      ...questions,
+      ...(isV6(first) ? [{ index, frame: toEverybody(frame) }] : []),
+    ]
+    this.#vips = addresses.map(bytesOf)
+    this.#first = bytesOf(first)
+    this.#gateways = gateways.map(({ address }) => bytesOf(address))
+    const interfaceOfFirst = vips.find(({ address }) => address === first)!.interface
+    this.#ownMacs = interfaces
+      .toSorted((a, b) => Number(b.name === interfaceOfFirst) - Number(a.name === interfaceOfFirst))
+      .map(({ mac }) => mac)
+    const heard = [...addresses, ...gateways.map(({ address }) => address)]
+    const [v4, v6] = [heard.filter((address) => !isV6(address)), heard.filter(isV6)]
+    this.#listeners = [
+      ...(v4.length > 0 ? [new FilteredSocket(0x0806, arpFilter(v4, first), frameBytes)] : []),
+      ...(v6.length > 0 ? [new FilteredSocket(0x86dd, neighbourFilter(v6), frameBytes)] : []),
+    ]
+  }
+
+  /** Whether there is a gateway to ask. */
+  get hasGateway(): boolean {
+    return this.#gateways.length > 0
+  }
+
+  ask(): void {
+    for (const { index, frame } of this.#questions) this.#sender.send(index, frame)
+  }
+
+  /** What has been heard since the last call. */
+  heard(): Answers {
+    const answers = { gateway: false, claimed: false, contested: false }
+    for (const listener of this.#listeners) for (const frame of listener.receive(maxFrames)) this.#read(frame, answers)
+    return answers
+  }
+
+  #read(frame: Buffer, answers: { -readonly [Key in keyof Answers]: Answers[Key] }): void {
+    const isArp = frame.length >= arpTarget + 4 && frame.readUInt16BE(12) === 0x0806
+    if (!isArp && frame.length < icmpv6 + 24) return
+    const mac = isArp ? frame.subarray(ethernet + 8, ethernet + 14) : frame.subarray(6, 12)
+    if (this.#ownMacs.some((own) => own.equals(mac))) return
+    const sender = isArp ? frame.subarray(arpSender, arpSender + 4) : frame.subarray(ethernet + 8, ethernet + 24)
+    const target = isArp ? frame.subarray(arpTarget, arpTarget + 4) : frame.subarray(icmpv6 + 8, icmpv6 + 24)
+    const isQuestion = isArp ? sender.readUInt32BE(0) === 0 : frame[icmpv6] === solicitation
+    if (isQuestion) {
+      const end = isArp ? arpTarget + 4 : icmpv6 + 24
+      const isSurvivor = frame.subarray(end, end + mark.length).equals(mark)
+      if (isSurvivor && target.equals(this.#first) && Buffer.compare(mac, this.#ownMacs[0]!) < 0)
+        answers.contested = true
+      return
+    }
+    const said = isArp ? sender : target
+    if (this.#gateways.some((address) => address.equals(said))) answers.gateway = true
+    if (this.#vips.some((address) => address.equals(said))) answers.claimed = true
+  }
+
+  close(): void {
+    this.#sender.close()
+    for (const listener of this.#listeners) listener.closeAside()
+  }
+}
+
+/**
+ * The same solicitation for the other survivor to see: that is not in the group of an address that it does not have yet, and switches know that.
+ * Hosts pass it over (RFC 4861 §7.1.1: without a sender's address only the group may be asked).
+ */
+function toEverybody(solicitation: Buffer): Buffer {
+  const frame = Buffer.concat([solicitation, mark])
+  allNodesMac.copy(frame)
+  allNodes.copy(frame, ethernet + 24)
+  const message = frame.subarray(icmpv6)
+  frame.writeUInt16BE(message.length, ethernet + 4)
+  message.writeUInt16BE(0, 2)
+  const pseudo = Buffer.alloc(8)
+  pseudo.writeUInt32BE(message.length, 0)
+  pseudo[7] = 58
+  message.writeUInt16BE(checksum(Buffer.concat([frame.subarray(ethernet + 8, ethernet + 40), pseudo, message])), 2)
+  return frame
+}
+
+/** The gateways of the default routes in `/proc/net/route` (addresses in hexadecimal, least significant byte first). */
+export function defaultGateways(table: string): { readonly interface: string; readonly address: string }[] {
+  return table
+    .split('\n')
+    .slice(1)
+    .flatMap((line) => {
+      const [name = '', destination, gateway = '', flags = '0', , , , mask] = line.trim().split(/\s+/)
+      // RTF_UP and RTF_GATEWAY.
+      if (destination !== '00000000' || mask !== '00000000' || (Number.parseInt(flags, 16) & 3) !== 3) return []
+      return [{ interface: name, address: [...Buffer.from(gateway, 'hex')].reverse().join('.') }]
+    })
+}

@@ -1,0 +1,89 @@
+/** The TCP connections of this host to given local addresses, listed and reset through sock_diag(7). */
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { keyOf } from '../fence/ruleset.ts'
+import { Netlink, netlinkMessage, AF_INET, AF_INET6, NLM_F_DUMP, NLM_F_REQUEST } from '../kernel/syscalls.ts'
+import { flowKey } from './rules.ts'
+
+const NETLINK_SOCK_DIAG = 4
+const SOCK_DIAG_BY_FAMILY = 20
+const SOCK_DESTROY = 21
+const TCP = 6
+const FIN_WAIT2 = 5
+/** ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK and CLOSING, as a bit mask. */
+const openStates = [1, 3, 4, FIN_WAIT2, 8, 9, 11].reduce((mask, state) => mask | (1 << state), 0)
+const ipv4Mapped = Buffer.from('00000000000000000000ffff', 'hex')
+/** Resets between two turns of the event loop. */
+const resetBatch = 100
+
+export interface Connection {
+  /** Its key in the kernel's sets, see `flowKey`. */
+  readonly key: Buffer
+  /** The kernel's struct inet_diag_msg. */
+  readonly socket: Buffer
+}
+
+/** struct inet_diag_req_v2. */
+function request(family: number, socket?: Buffer): Buffer {
+  const body = Buffer.alloc(56)
+  body[0] = family
+  body[1] = TCP
+  body.writeUInt32LE(openStates, 4)
+  socket?.copy(body, 8, 4, 52)
+  return body
+}
+
+function addressAt(socket: Buffer, at: number): Buffer {
+  if (socket[0] === AF_INET) return socket.subarray(at, at + 4)
+  return socket.subarray(socket.subarray(at, at + 12).equals(ipv4Mapped) ? at + 12 : at, at + 16)
+}
+
+/**
+ * Open connections by local address. Yields to the event loop after each datagram, so that a long list delays no
+ * heartbeat.
+ * @throws SyscallError
+ */
+export async function listConnections(addresses: readonly string[]): Promise<Map<string, Connection[]>> {
+  const found = new Map(addresses.map((address): [string, Connection[]] => [address, []]))
+  const byKey = new Map([...found].map(([address, list]) => [keyOf(address).toString('hex'), list]))
+  const netlink = new Netlink(NETLINK_SOCK_DIAG)
+  try {
+    for (const family of [AF_INET, AF_INET6]) {
+      netlink.send(netlinkMessage(SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, family, request(family)))
+      for (let some = netlink.receiveSome(); some !== undefined; some = netlink.receiveSome()) {
+        for (const { type, body: socket } of some) {
+          if (type !== SOCK_DIAG_BY_FAMILY) continue
+          const [local, remote] = [addressAt(socket, 8), addressAt(socket, 24)]
+          // Closed by the program, and the client has acknowledged everything.
+          const isFinished = socket[1] === FIN_WAIT2 && socket.readUInt32LE(68) === 0
+          const list = byKey.get(local.toString('hex'))
+          if (list === undefined || isFinished || local.equals(remote)) continue
+          list.push({ key: flowKey(remote, socket.readUInt16BE(6), local, socket.readUInt16BE(4)), socket })
+        }
+        await nextTurn()
+      }
+    }
+  } finally {
+    netlink.close()
+  }
+  return found
+}
+
+/**
+ * Sends each client a reset and fails the local socket, for as long as `isWanted`. Does nothing on a kernel without
+ * CONFIG_INET_DIAG_DESTROY.
+ * @throws SyscallError
+ */
+export async function resetConnections(connections: readonly Connection[], isWanted: () => boolean): Promise<void> {
+  const netlink = new Netlink(NETLINK_SOCK_DIAG)
+  try {
+    for (let at = 0; at < connections.length && isWanted(); at += resetBatch) {
+      for (const { socket } of connections.slice(at, at + resetBatch)) {
+        netlink.send(netlinkMessage(SOCK_DESTROY, NLM_F_REQUEST, at, request(socket[0]!, socket)))
+      }
+      netlink.receive()
+      await nextTurn()
+    }
+  } finally {
+    netlink.close()
+  }
+}

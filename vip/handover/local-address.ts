@@ -1,0 +1,62 @@
+/**
+ * Keeps a draining VIP usable by its sockets after it has left its interface. The address is on `lo`, so the node's
+ * own neighbor solicitations do not have it as their source; `arp_announce` does the same for ARP requests. The fence
+ * would drop such requests, and the node could not reach a client or gateway that is not in its neighbor table.
+ */
+import { readFileSync, writeFileSync } from 'node:fs'
+import ipaddr from 'ipaddr.js'
+import { addressLifetimeS, type Addresses } from '../kernel/addresses.ts'
+import type { VipSpec } from '../kernel/types.ts'
+
+const hostPrefix = (address: string): number => (address.includes(':') ? 128 : 32)
+const arpAnnounceFile = (device: string): string => `/proc/sys/net/ipv4/conf/${device}/arp_announce`
+
+export class LocalAddresses {
+  readonly #addresses: Addresses
+  /** `arp_announce` before the drain, by interface. */
+  readonly #saved = new Map<string, string>()
+
+  constructor(addresses: Addresses) {
+    this.#addresses = addresses
+  }
+
+  /** Whether the interface keeps an address, and so its routes to the clients, when the VIP leaves it. */
+  hasOwnAddress({ address, prefixLength }: VipSpec, index: number): boolean {
+    const vip = ipaddr.parse(address)
+    return this.#addresses.present().some((own) => {
+      const parsed = ipaddr.parse(own.address)
+      if (own.index !== index || own.origin === 'haechi' || parsed.kind() !== vip.kind()) return false
+      return prefixLength === hostPrefix(address) || vip.match([parsed, own.prefixLength] as never)
+    })
+  }
+
+  /** Adds the address, or renews it for at least `forMs`. Returns an error for people, or empty. */
+  keep({ address, interface: device }: VipSpec, forMs: number): string {
+    if (!address.includes(':') && !this.#saved.has(device)) {
+      try {
+        const before = readFileSync(arpAnnounceFile(device), 'utf8')
+        writeFileSync(arpAnnounceFile(device), '2')
+        this.#saved.set(device, before)
+      } catch (error) {
+        return (error as Error).message
+      }
+    }
+    return this.#addresses.put(address, hostPrefix(address), 'lo', addressLifetimeS(forMs))
+  }
+
+  remove({ address }: VipSpec): void {
+    this.#addresses.remove(address, hostPrefix(address), 'lo')
+  }
+
+  /** After the last drain. */
+  restoreSettings(): void {
+    for (const [device, value] of this.#saved) {
+      try {
+        writeFileSync(arpAnnounceFile(device), value)
+      } catch {
+        // The interface is gone, and its settings with it.
+      }
+    }
+    this.#saved.clear()
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * The receiving side of a drain: forwards the packets of another node's connections to that node. Every node sets the
+ * relay up before the hand-over, so it does not matter which of them takes the VIP, now or later.
+ */
+import type { Link } from '../kernel/addresses.ts'
+import { batch, deleteTable, type NftMessage } from '../fence/nftables.ts'
+import { Netlink, NETLINK_NETFILTER, refusalIn } from '../kernel/syscalls.ts'
+import type { DrainMessage, Offer } from './messages.ts'
+import { flowKeyBytes, relayFlows, relayTable } from './rules.ts'
+
+/** A relay ends when its draining node has been silent for this long; the clients then get resets from the holder. */
+export const silenceMs = 3000
+/** Parts of offers that wait for the kernel. Further ones are dropped and requested again. */
+const maxQueued = 256
+
+export interface RelaysOptions {
+  /** Prefix of the tables' names. */
+  readonly table: string
+  /** The interface of a VIP; undefined when this node has no such VIP. */
+  readonly linkOf: (address: string) => (Link & { readonly device: string }) | undefined
+  /** MAC addresses of all nodes. */
+  readonly members: () => readonly Buffer[]
+  readonly send: (message: DrainMessage) => void
+  readonly warn: (message: string) => void
+}
+
+interface Relay {
+  readonly table: string
+  heardMs: number
+  nextPart: number
+  complete: boolean
+}
+
+export class Relays {
+  readonly #options: RelaysOptions
+  readonly #netlink = new Netlink(NETLINK_NETFILTER)
+  readonly #relays = new Map<string, Relay>()
+  #queue: Offer[] = []
+  #working: NodeJS.Immediate | undefined
+  #tables = 0
+
+  /** @throws SyscallError */
+  constructor(options: RelaysOptions) {
+    this.#options = options
+  }
+
+  /** Tries the rules out, which also loads their kernel modules ahead of need. Returns the error code, or empty. */
+  probe(): string {
+    const table = `${this.#options.table}_relay_0`
+    const mac = Buffer.alloc(6)
+    const route = { address: '192.0.2.1', device: 'lo', index: 1, from: mac, to: mac, members: [] }
+    return this.#transact(relayTable(table, route)) || this.#transact([deleteTable('netdev', table)])
+  }
+
+  offered(offer: Offer): void {
+    if (this.#queue.length < maxQueued) this.#queue.push(offer)
+    this.#working ??= setImmediate(() => this.#work())
+  }
+
+  /** These drains go on. */
+  renew(ids: readonly string[]): void {
+    for (const id of ids) {
+      const relay = this.#relays.get(id)
+      if (relay !== undefined) relay.heardMs = performance.now()
+      if (relay?.complete !== true && this.#queue.length === 0) this.#options.send({ type: 'missing', id })
+    }
+  }
+
+  end(id: string): void {
+    this.#queue = this.#queue.filter((offer) => offer.id !== id)
+    const relay = this.#relays.get(id)
+    if (relay === undefined) return
+    this.#relays.delete(id)
+    this.#transact([deleteTable('netdev', relay.table)])
+  }
+
+  expire(): void {
+    for (const [id, { heardMs }] of this.#relays) if (performance.now() - heardMs > silenceMs) this.end(id)
+  }
+
+  /** The kernel removes the tables with the socket. */
+  dispose(): void {
+    clearImmediate(this.#working)
+    this.#netlink.close()
+  }
+
+  /** One part in each turn of the event loop. */
+  #work(): void {
+    const offer = this.#queue.shift()
+    this.#working = this.#queue.length === 0 ? undefined : setImmediate(() => this.#work())
+    if (offer === undefined) return
+    const relay = this.#relays.get(offer.id) ?? this.#create(offer)
+    if (relay === undefined || relay.complete || (offer.part !== 0 && offer.part !== relay.nextPart)) return
+    const flows = Buffer.from(offer.flows, 'base64')
+    const bytes = flowKeyBytes(offer.address)
+    const keys = Array.from({ length: flows.length / bytes }, (_, i) => flows.subarray(i * bytes, (i + 1) * bytes))
+    if (!this.#apply(offer, relayFlows(relay.table, keys))) return
+    relay.nextPart = offer.part + 1
+    relay.complete = offer.last
+    if (offer.last) this.#options.send({ type: 'relaying', id: offer.id })
+  }
+
+  #create(offer: Offer): Relay | undefined {
+    const { id, address, mac } = offer
+    const link = this.#options.linkOf(address)
+    if (link === undefined) return undefined
+    const table = `${this.#options.table}_relay_${++this.#tables}`
+    const route = { ...link, address, from: link.mac, to: Buffer.from(mac, 'hex'), members: this.#options.members() }
+    if (!this.#apply(offer, relayTable(table, route))) return undefined
+    const relay = { table, heardMs: performance.now(), nextPart: 0, complete: false }
+    this.#relays.set(id, relay)
+    return relay
+  }
+
+  #apply({ address }: Offer, messages: readonly NftMessage[]): boolean {
+    const code = this.#transact(messages)
+    if (code !== '') this.#options.warn(`connections to ${address} cannot be relayed to the draining node: ${code}`)
+    return code === ''
+  }
+
+  #transact(messages: readonly NftMessage[]): string {
+    return this.#netlink.send(batch(messages, 1).bytes) || (refusalIn(this.#netlink.receive())?.code ?? '')
+  }
+}

@@ -1,0 +1,246 @@
+/**
+ * The nftables rules of a drain. Encoding only, no I/O. FLOW is `ip saddr . tcp sport . ip daddr . tcp dport` of a
+ * client's packet; IPv6 has the same rules.
+ *
+ * On the draining node, in the fence's table and before its drop rules:
+ *
+ *   set drain4 { type ipv4_addr; flags timeout }   the permit, which the kernel ends like a lease
+ *   set flows4 { type FLOW }                       the connections that were open at the hand-over
+ *   prerouting: ip daddr @drain4, no SYN, FLOW @flows4 accept
+ *   output: ip saddr @drain4, the reverse of FLOW @flows4 accept
+ *
+ * On every other node, one table for each drain. It belongs to the heart's socket and disappears with it:
+ *
+ *   table netdev haechi_relay_N { chain relay { hook ingress, after the chain for virtual MAC addresses
+ *     ether saddr MEMBER accept         a frame is relayed once, so there are no loops
+ *     SYN: delete @flows { FLOW }       a client that reuses its port has a new connection, with this node
+ *     FLOW @flows: ether daddr set DRAINING_NODE, ether saddr set THIS_NODE, fwd to the same device } }
+ */
+import {
+  addElements,
+  deleteElements,
+  expression,
+  flushSet,
+  ifEqual,
+  ifInSet,
+  ifMeta,
+  ipv4Only,
+  ipv6Only,
+  keepBits,
+  load,
+  make,
+  nest,
+  newChain,
+  newRule,
+  newSet,
+  text,
+  u32,
+  write,
+  type Family,
+  type NftMessage,
+} from '../fence/nftables.ts'
+import { attribute, NLM_F_CREATE } from '../kernel/syscalls.ts'
+
+type Version = 4 | 6
+const versions: readonly Version[] = [4, 6]
+const layout = {
+  4: { bytes: 4, source: 12, destination: 16, type: 7, etherType: '0800', only: ipv4Only },
+  6: { bytes: 16, source: 8, destination: 24, type: 8, etherType: '86dd', only: ipv6Only },
+} as const
+/** nft's number for the type inet_service. */
+const portType = 13
+const NFT_REG32_00 = 8
+const NFT_SET_EVAL = 0x20
+const NFT_DYNSET_OP_DELETE = 2
+const NFT_TABLE_F_OWNER = 2
+const NFT_META_PKTTYPE = 19
+const NF_NETDEV_INGRESS = 0
+const relayPriority = -480
+const SYN = 0x02
+
+/** Connections in one transaction, which then takes a few milliseconds. */
+export const flowsPerMessage = 500
+
+/** Length of a connection's key for a VIP. */
+export const flowKeyBytes = (address: string): number => 2 * layout[versionOf(address)].bytes + 8
+
+/** A connection as a set element. Each port is padded to four bytes. */
+export function flowKey(client: Buffer, clientPort: number, vip: Buffer, vipPort: number): Buffer {
+  const half = client.length + 4
+  const key = Buffer.allocUnsafe(2 * half).fill(0)
+  key.set(client)
+  key.writeUInt16BE(clientPort, client.length)
+  key.set(vip, half)
+  key.writeUInt16BE(vipPort, half + vip.length)
+  return key
+}
+
+function versionOf(address: string): Version {
+  return address.includes(':') ? 6 : 4
+}
+
+const tcp = ifMeta('transportProtocol', Buffer.of(6))
+const ifSyn = (isSet: boolean): Buffer[] => [
+  load('transport', 13, 1),
+  keepBits(SYN),
+  ifEqual(Buffer.of(isSet ? SYN : 0)),
+]
+const accept = expression('immediate', attribute(1, u32(0)), nest(2, nest(2, attribute(1, u32(1)))))
+const constant = (register: number, value: Buffer): Buffer =>
+  expression('immediate', attribute(1, u32(register)), nest(2, attribute(1, value)))
+
+/** Loads the key of the packet's connection into consecutive registers. */
+function loadFlow(version: Version, from: 'client' | 'vip'): Buffer[] {
+  const { bytes, source, destination } = layout[version]
+  const sender = [
+    [1, source, bytes],
+    [2, 0, 2],
+  ] as const
+  const receiver = [
+    [1, destination, bytes],
+    [2, 2, 2],
+  ] as const
+  let register = NFT_REG32_00
+  return (from === 'client' ? [...sender, ...receiver] : [...receiver, ...sender]).map(([header, offset, length]) => {
+    const fields = [register, header, offset, length].map((value, index) => attribute(index + 1, u32(value)))
+    register += Math.ceil(length / 4)
+    return expression('payload', ...fields)
+  })
+}
+
+function newFlowSet(in_: Family, table: string, set: string, version: Version, flags: number): NftMessage {
+  const { bytes, type } = layout[version]
+  const keyType = [type, portType, type, portType].reduce((all: number, one) => (all << 6) | one, 0)
+  return make(
+    'newSet',
+    NLM_F_CREATE,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(set)),
+    attribute(3, u32(flags)),
+    attribute(4, u32(keyType)),
+    attribute(5, u32(2 * bytes + 8)),
+    attribute(10, u32(300 + version)),
+  )
+}
+
+/** As `addElements` and `deleteElements`, without an allocation for each key. */
+function flowElements(
+  kind: 'newElements' | 'deleteElements',
+  in_: Family,
+  table: string,
+  set: string,
+  keys: readonly Buffer[],
+): NftMessage {
+  const element = nest(1, nest(1, attribute(1, keys[0]!)))
+  const list = Buffer.alloc(keys.length * element.length, element)
+  for (const [index, key] of keys.entries()) list.set(key, (index + 1) * element.length - key.length)
+  const flags = kind === 'newElements' ? NLM_F_CREATE : 0
+  return make(kind, flags, in_, attribute(1, text(table)), attribute(2, text(set)), nest(3, list))
+}
+
+/** The sets that `drainRules` use. */
+export function drainSets(table: string): NftMessage[] {
+  return versions.flatMap((version) => [
+    newSet('inet', table, `drain${version}`, layout[version].bytes, true, 310 + version),
+    newFlowSet('inet', table, `flows${version}`, version, 0),
+  ])
+}
+
+/** The first rules of one of the fence's chains. */
+export function drainRules(table: string, chain: 'prerouting' | 'output'): NftMessage[] {
+  return versions.map((version) => {
+    const { bytes, source, destination, only } = layout[version]
+    const isInbound = chain === 'prerouting'
+    return newRule('inet', table, chain, [
+      ...only,
+      load('network', isInbound ? destination : source, bytes),
+      ifInSet(`drain${version}`, true),
+      ...tcp,
+      ...(isInbound ? ifSyn(false) : []),
+      ...loadFlow(version, isInbound ? 'client' : 'vip'),
+      ifInSet(`flows${version}`, true),
+      accept,
+    ])
+  })
+}
+
+/** Permits exactly these addresses (their bytes) to drain for `timeoutMs`. */
+export function permit(table: string, addresses: readonly Buffer[], timeoutMs: number): NftMessage[] {
+  return versions.flatMap((version) => {
+    const elements = addresses.filter((key) => key.length === layout[version].bytes).map((key) => ({ key, timeoutMs }))
+    const set = `drain${version}`
+    return [flushSet('inet', table, set), ...(elements.length === 0 ? [] : [addElements('inet', table, set, elements)])]
+  })
+}
+
+/** Fails its transaction when one of these addresses has lost its permit. */
+export function expectPermit(table: string, addresses: readonly Buffer[]): NftMessage[] {
+  return addresses.map((key) => deleteElements('inet', table, key.length === 4 ? 'drain4' : 'drain6', [key]))
+}
+
+/** Adds at most `flowsPerMessage` connections to those that may drain. */
+export function permitFlows(table: string, address: string, keys: readonly Buffer[]): NftMessage[] {
+  return [flowElements('newElements', 'inet', table, `flows${versionOf(address)}`, keys)]
+}
+
+/** Takes `permitFlows` back. The keys are added first, because deleting a missing one would fail the transaction. */
+export function forgetFlows(table: string, address: string, keys: readonly Buffer[]): NftMessage[] {
+  const remove = flowElements('deleteElements', 'inet', table, `flows${versionOf(address)}`, keys)
+  return [...permitFlows(table, address, keys), remove]
+}
+
+export interface RelayRoute {
+  /** The VIP. */
+  readonly address: string
+  readonly device: string
+  readonly index: number
+  /** MAC addresses of this node, of the draining node, and of all nodes. */
+  readonly from: Buffer
+  readonly to: Buffer
+  readonly members: readonly Buffer[]
+}
+
+/** A relay table without connections. */
+export function relayTable(table: string, { address, device, index, from, to, members }: RelayRoute): NftMessage[] {
+  const version = versionOf(address)
+  const rule = (...expressions: readonly Buffer[]): NftMessage => newRule('netdev', table, 'relay', expressions)
+  const match = [
+    expression('meta', attribute(1, u32(1)), attribute(2, u32(NFT_META_PKTTYPE))),
+    ifEqual(Buffer.of(0)),
+    ...ifMeta('etherType', Buffer.from(layout[version].etherType, 'hex')),
+    ...tcp,
+  ]
+  const forget = expression(
+    'dynset',
+    attribute(1, text('flows')),
+    attribute(3, u32(NFT_DYNSET_OP_DELETE)),
+    attribute(4, u32(NFT_REG32_00)),
+  )
+  const deviceIndex = Buffer.alloc(4)
+  deviceIndex.writeUInt32LE(index)
+  return [
+    make('newTable', NLM_F_CREATE, 'netdev', attribute(1, text(table)), attribute(2, u32(NFT_TABLE_F_OWNER))),
+    newFlowSet('netdev', table, 'flows', version, NFT_SET_EVAL),
+    newChain('netdev', table, 'relay', { number: NF_NETDEV_INGRESS, priority: relayPriority, device }),
+    // No set: nft lists this field as raw bytes, and would not load their lookup in a set of addresses again.
+    ...members.map((mac) => rule(load('link', 6, 6), ifEqual(mac), accept)),
+    rule(...match, ...ifSyn(true), ...loadFlow(version, 'client'), forget, accept),
+    rule(
+      ...match,
+      ...loadFlow(version, 'client'),
+      ifInSet('flows', true),
+      constant(2, to),
+      write('link', 0, 6),
+      constant(2, from),
+      write('link', 6, 6),
+      constant(1, deviceIndex),
+      expression('fwd', attribute(1, u32(1))),
+    ),
+  ]
+}
+
+/** Adds at most `flowsPerMessage` connections to a relay table. */
+export function relayFlows(table: string, keys: readonly Buffer[]): NftMessage[] {
+  return [flowElements('newElements', 'netdev', table, 'flows', keys)]
+}

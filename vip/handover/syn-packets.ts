@@ -1,0 +1,94 @@
+/** The packets with which clients begin TCP connections to a VIP: a filter for the kernel, and the way from one node to another. Pure. */
+import ipaddr from 'ipaddr.js'
+import type { BpfInstruction } from '../kernel/syscalls.ts'
+import { ethernet, give, jumpIfEqual, loadByte, loadHalf, loadWord, oneOf, wordAt } from '../kernel/bpf.ts'
+import { checksum } from '../kernel/frames.ts'
+
+/** Longest frame that is taken in whole, bytes: such a packet can bring data (RFC 7413). */
+export const firstPacketBytes = 1600
+
+const loadByteBehindHeader = 0x50
+const takeHeaderLength = 0xb1
+const and = 0x54
+const jumpIfAny = 0x45
+
+const TCP = 6
+/** Of FIN, SYN, RST and ACK only SYN. */
+const begins: readonly BpfInstruction[] = [
+  [and, 0, 0, 0x17],
+  [jumpIfEqual, 1, 0, 0x02],
+  [give, 0, 0, 0],
+]
+
+export function firstPackets4(addresses: readonly string[]): BpfInstruction[] {
+  return [
+    [loadByte, 0, 0, ethernet + 9],
+    [jumpIfEqual, 1, 0, TCP],
+    [give, 0, 0, 0],
+    // No fragments.
+    [loadHalf, 0, 0, ethernet + 6],
+    [jumpIfAny, 0, 1, 0x3fff],
+    [give, 0, 0, 0],
+    [takeHeaderLength, 0, 0, ethernet],
+    [loadByteBehindHeader, 0, 0, ethernet + 13],
+    ...begins,
+    [loadWord, 0, 0, ethernet + 16],
+    ...oneOf(
+      addresses.map((address) => wordAt(address, 0)),
+      firstPacketBytes,
+    ),
+  ]
+}
+
+/** For one of these IPv6 addresses, or for one that ends like it. */
+export function firstPackets6(addresses: readonly string[]): BpfInstruction[] {
+  return [
+    [loadByte, 0, 0, ethernet + 6],
+    [jumpIfEqual, 1, 0, TCP],
+    [give, 0, 0, 0],
+    [loadByte, 0, 0, ethernet + 40 + 13],
+    ...begins,
+    [loadWord, 0, 0, ethernet + 36],
+    ...oneOf(
+      addresses.map((address) => wordAt(address, 12)),
+      firstPacketBytes,
+    ),
+  ]
+}
+
+/** To which address, in the spelling of `ipaddr.js`. Of a frame that passed the filter. */
+export function destinationOf(frame: Buffer): string {
+  const isIpv4 = frame[ethernet]! >> 4 === 4
+  return ipaddr
+    .fromByteArray([
+      ...(isIpv4 ? frame.subarray(ethernet + 16, ethernet + 20) : frame.subarray(ethernet + 24, ethernet + 40)),
+    ])
+    .toString()
+}
+
+/** The same packet in a frame to another link-layer address; undefined when a part of it is missing. */
+export function passedOn(frame: Buffer, from: Buffer, to: Buffer): Buffer | undefined {
+  const isIpv4 = frame[ethernet]! >> 4 === 4
+  const headerBytes = isIpv4 ? (frame[ethernet]! & 15) * 4 : 40
+  const bytes = isIpv4 ? frame.readUInt16BE(ethernet + 2) : 40 + frame.readUInt16BE(ethernet + 4)
+  if (frame.length < ethernet + bytes || bytes < headerBytes + 20) return undefined
+  const out = Buffer.from(frame.subarray(0, ethernet + bytes))
+  to.copy(out, 0)
+  from.copy(out, 6)
+  fillChecksum(
+    out.subarray(ethernet + (isIpv4 ? 12 : 8), ethernet + (isIpv4 ? 20 : 40)),
+    out.subarray(ethernet + headerBytes),
+  )
+  return out
+}
+
+/** A sender on the same machine leaves the checksum of TCP to a network card that there may not be: then only that of the pseudo-header stands there. */
+function fillChecksum(addresses: Buffer, segment: Buffer): void {
+  const pseudo = Buffer.alloc(addresses.length + 4)
+  addresses.copy(pseudo)
+  pseudo.writeUInt16BE(TCP, addresses.length)
+  pseudo.writeUInt16BE(segment.length, addresses.length + 2)
+  if (segment.readUInt16BE(16) !== (~checksum(pseudo) & 0xffff)) return
+  segment.writeUInt16BE(0, 16)
+  segment.writeUInt16BE(checksum(Buffer.concat([pseudo, segment])), 16)
+}

@@ -1,0 +1,88 @@
+/** Edits of VIP groups: which VIPs move together, and where each group should be. Pure. */
+import type { ConfigurationDocument, Failover } from '../../../../node/api/contract/types.ts'
+import { newFailover, withOptional } from './operations.ts'
+
+type Change = (document: ConfigurationDocument) => ConfigurationDocument
+export type VipGroup = NonNullable<Failover['groups']>[number]
+
+export const newVipGroup = (name: string): VipGroup => ({ name, preferredNode: '', preempt: true, preemptDelay: '30s' })
+
+/** Names of the groups that VIPs are in, in their order. */
+export const groupsOf = ({ vips }: Pick<ConfigurationDocument, 'vips'>): string[] => [
+  ...new Set(vips.flatMap(({ group }) => group ?? [])),
+]
+
+/** `failover` without what says nothing (any more), and left out if that is all. */
+function tidied({ failover, ...document }: ConfigurationDocument): ConfigurationDocument {
+  if (failover === undefined) return document
+  const names = groupsOf(document)
+  const groups = failover.groups?.filter(({ name, preferredNode }) => names.includes(name) && preferredNode !== '')
+  const spread = failover.spread === true && names.length > 0 ? true : undefined
+  const timing = failover.timing === 'balanced' ? undefined : failover.timing
+  const outOfReach = failover.membersOutOfReach === 'hand-over' ? undefined : failover.membersOutOfReach
+  const some = withOptional(
+    withOptional(failover, 'groups', groups?.length === 0 ? undefined : groups),
+    'spread',
+    spread,
+  )
+  const more = withOptional(some, 'dynamicQuorum', failover.dynamicQuorum === false ? false : undefined)
+  const drained = withOptional(more, 'drainTimeout', failover.drainTimeout || undefined)
+  const next = withOptional(withOptional(drained, 'timing', timing), 'membersOutOfReach', outOfReach)
+  const { preempt: _preempt, preemptDelay: _delay, preferredNode = '', ...others } = next
+  return preferredNode === '' && Object.keys(others).length === 0
+    ? document
+    : { ...document, failover: preferredNode === '' ? { ...newFailover(), ...others } : next }
+}
+
+/** An empty `group` is none. A group that had this VIP alone is renamed: letters are typed one by one. */
+export const changeGroupOfVip =
+  (vip: string, group: string): Change =>
+  (d) => {
+    const before = d.vips.find(({ name }) => name === vip)?.group
+    const vips = d.vips.map((one) =>
+      one.name === vip ? withOptional(one, 'group', group === '' ? undefined : group) : one,
+    )
+    const isRenamed = group !== '' && !groupsOf({ vips }).includes(before ?? '') && !groupsOf(d).includes(group)
+    const { failover } = d
+    if (!isRenamed || failover?.groups === undefined) return tidied({ ...d, vips })
+    return tidied({
+      ...d,
+      vips,
+      failover: {
+        ...failover,
+        groups: failover.groups.map((one) => (one.name === before ? { ...one, name: group } : one)),
+      },
+    })
+  }
+
+/** An empty `preferredNode` is nobody: then there is nothing to say about the group. */
+export const changeVipGroup =
+  (name: string, fields: Partial<VipGroup>): Change =>
+  (d) => {
+    const failover = { ...newFailover(), ...d.failover }
+    const groups = failover.groups ?? []
+    const known = groups.some((group) => group.name === name)
+    const next = (known ? groups : [...groups, newVipGroup(name)]).map((group) =>
+      group.name === name ? { ...group, ...fields } : group,
+    )
+    return tidied({ ...d, failover: { ...failover, groups: next } })
+  }
+
+export const changeSpread =
+  (spread: boolean): Change =>
+  (d) =>
+    tidied({ ...d, failover: { ...newFailover(), ...d.failover, spread } })
+
+/** An empty `preferredNode` is nobody. */
+export const changeFailover =
+  (fields: Partial<Failover>): Change =>
+  (d) =>
+    tidied({ ...d, failover: { ...newFailover(), ...d.failover, ...fields } })
+
+/** Whether one of two nodes goes on alone, and which gateway has to answer it; empty: the default one. */
+export const changePair =
+  (alone: boolean, gateway = ''): Change =>
+  (d) => {
+    const failover = withOptional({ ...newFailover(), ...d.failover }, 'pair', alone ? 'availability-first' : undefined)
+    return tidied({ ...d, failover: withOptional(failover, 'gateway', alone && gateway !== '' ? gateway : undefined) })
+  }

@@ -1,0 +1,60 @@
+/** What one user works on in this browser tab. It outlives reloads and sessions that end; a user who signs in after him is not shown it. */
+import { currentUserName } from '../../api/session.ts'
+
+/** It is kept in the browser's storage when nothing was changed for so long, milliseconds. */
+const keepAfterMs = 300
+
+interface Kept<T> {
+  readonly owner: string
+  readonly value: T
+}
+
+export class TabValue<T> {
+  readonly #key: string
+  #kept: Kept<T> | undefined
+  #keeping: ReturnType<typeof setTimeout> | undefined
+  readonly #listeners = new Set<() => void>()
+
+  /** `key`: in the browser's storage. */
+  constructor(key: string) {
+    this.#key = key
+    try {
+      const text = sessionStorage.getItem(key)
+      if (text !== null) this.#kept = JSON.parse(text) as Kept<T>
+    } catch {
+      // Storage may be forbidden; then it lives as long as the page.
+    }
+    globalThis.addEventListener?.('pagehide', () => this.#keep())
+  }
+
+  /** Undefined also when it is another user's. */
+  get value(): T | undefined {
+    return this.#kept?.owner === currentUserName() ? this.#kept.value : undefined
+  }
+
+  set value(value: T | undefined) {
+    this.#kept = value === undefined ? undefined : { owner: currentUserName(), value }
+    clearTimeout(this.#keeping)
+    this.#keeping = setTimeout(() => this.#keep(), keepAfterMs)
+    for (const listener of this.#listeners) listener()
+  }
+
+  /** For `useSyncExternalStore`. */
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Not at each keystroke: a document may have hundreds of kilobytes. When the page goes, at once. */
+  #keep(): void {
+    if (this.#keeping === undefined) return
+    clearTimeout(this.#keeping)
+    this.#keeping = undefined
+    try {
+      if (this.#kept === undefined) sessionStorage.removeItem(this.#key)
+      else sessionStorage.setItem(this.#key, JSON.stringify(this.#kept))
+    } catch {
+      // Too large for the browser's storage.
+    }
+  }
+}

@@ -1,0 +1,166 @@
+/** What a certificate brings when it takes the place of another, before it does: both side by side, and what the node says about it. */
+import { useTranslation } from 'react-i18next'
+import { useQuery } from '@tanstack/react-query'
+import type { CertificateResult, CertificateVersion, CertificateView } from '../../../../node/api/contract/types.ts'
+import { call } from '../../api/client.ts'
+import { Confirm } from '../../display/Confirm.tsx'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { useFormat } from '../../display/format.ts'
+import { notify } from '../../display/notify.ts'
+import { FailureNote, Waiting } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { placeOf } from '../../draft/model/places.ts'
+import { said } from '../../words/said.ts'
+
+const shown = 12
+
+/** `plan`: the answer to a dry run. */
+export function CertificateChange({
+  known,
+  plan: { certificate, lostHosts, endsEarlier, isFinal, warnings },
+}: {
+  readonly known: CertificateView | undefined
+  readonly plan: CertificateResult
+}) {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { current } = useEditing()
+  const lines = (texts: readonly string[]) => (
+    <>
+      {texts.slice(0, shown).map((text) => (
+        <div key={text}>{text}</div>
+      ))}
+      {texts.length > shown && <div className="h-dim">{t('certificate.more', { count: texts.length - shown })}</div>}
+    </>
+  )
+  const rows: readonly { readonly what: string; readonly of: (one: CertificateView) => readonly string[] }[] = [
+    { what: t('certificate.for'), of: (one) => namesOf(one.kind, one) },
+    {
+      what: t('certificate.issuer'),
+      of: ({ kind, certificates }) => [
+        ...new Set(
+          certificates
+            .slice(0, kind === 'key-pair' ? 1 : undefined)
+            .map(({ issuer, subject }) => (issuer === subject ? t('certificate.itself') : issuer)),
+        ),
+      ],
+    },
+    {
+      what: t('certificate.valid'),
+      of: ({ certificates, notAfterEpochMs }) => [
+        `${format.instant(certificates[0]?.notBeforeEpochMs ?? 0).slice(0, 10)} – ${format.instant(notAfterEpochMs).slice(0, 10)}`,
+      ],
+    },
+    certificate.kind === 'key-pair'
+      ? { what: t('certificate.keyType'), of: ({ certificates }) => [certificates[0]?.keyType ?? ''] }
+      : { what: t('certificate.revocations'), of: ({ revocationLists }) => [String(revocationLists)] },
+  ]
+  const columns: Column<(typeof rows)[number]>[] = [
+    {
+      key: 'what',
+      title: <span className="h-hidden">{t('certificate.property')}</span>,
+      width: 90,
+      cell: ({ what }) => <span className="h-dim">{what}</span>,
+    },
+    ...(known === undefined
+      ? []
+      : [
+          {
+            key: 'now',
+            title: t('certificate.now'),
+            width: '42%',
+            cell: ({ of }: (typeof rows)[number]) => lines(of(known)),
+          },
+        ]),
+    { key: 'next', title: t('certificate.next'), cell: ({ of }) => lines(of(certificate)) },
+  ]
+  return (
+    <div data-testid="certificate-change">
+      <DataTable caption={t('certificate.compared')} columns={columns} rows={rows} rowKey={({ what }) => what} top />
+      <ul className="h-effects" aria-label={t('certificate.notes')}>
+        {lostHosts.slice(0, shown).map(({ host, field }) => (
+          <li key={`${host} ${field}`}>
+            <Status kind="bad">
+              {t('certificate.lostHost', {
+                host,
+                place: placeOf(field, current?.document).label.replace(/\/hosts\/\d+$/, ''),
+              })}
+            </Status>
+          </li>
+        ))}
+        {lostHosts.length > shown && (
+          <li className="h-dim">{t('certificate.more', { count: lostHosts.length - shown })}</li>
+        )}
+        {endsEarlier && (
+          <li>
+            <Status kind="warn">{t('certificate.endsEarlier')}</Status>
+          </li>
+        )}
+        {isFinal && (
+          <li>
+            <Status kind="bad">{t('certificate.isFinal')}</Status>
+          </li>
+        )}
+        {warnings.map((warning) => (
+          <li key={warning}>
+            <Status kind="warn">{said(warning)}</Status>
+          </li>
+        ))}
+      </ul>
+    </div>
+  )
+}
+
+/** Whom it is for: hosts, else subjects. */
+export function namesOf(kind: CertificateView['kind'], { certificates }: CertificateVersion): readonly string[] {
+  const first = certificates[0]
+  if (kind === 'key-pair' && first !== undefined && first.names.length > 0) return first.names
+  return certificates.slice(0, kind === 'key-pair' ? 1 : undefined).map(({ subject }) => subject)
+}
+
+/** Asks before the version that was replaced is put back, and shows what that does. `done`: it is back. */
+export function CertificateRollBack({
+  known,
+  close,
+  done,
+}: {
+  readonly known: CertificateView
+  readonly close: () => void
+  readonly done: () => void
+}) {
+  const { t } = useTranslation()
+  const { name, version } = known
+  const path = `/certificates/${encodeURIComponent(name)}/rollback`
+  const plan = useQuery({
+    queryKey: ['certificate-rollback', name, version],
+    queryFn: () => call<CertificateResult>('POST', `${path}?dryRun=true`, { ifMatch: version }),
+    retry: false,
+  })
+  return (
+    <Confirm
+      opened
+      size="lg"
+      title={t('certificate.rollBackTitle', { name })}
+      action={t('revision.rollBackAction')}
+      disabled={plan.data === undefined}
+      close={close}
+      run={async () => {
+        await call<CertificateResult>('POST', path, { ifMatch: version })
+        done()
+        notify(t('certificate.stored', { name }))
+      }}
+    >
+      {plan.error !== null ? (
+        <FailureNote error={plan.error} />
+      ) : plan.data === undefined ? (
+        <Waiting />
+      ) : (
+        <CertificateChange known={known} plan={plan.data} />
+      )}
+      <span className="h-dim">
+        {t('certificate.atOnce')} {t('certificate.forward')}
+      </span>
+    </Confirm>
+  )
+}

@@ -1,0 +1,307 @@
+/** Active-active VIPs: the routers that are told the way to them, how each node's sessions are, and taking a node out of the way. */
+import { useTranslation } from 'react-i18next'
+import { ActionIcon, SimpleGrid, Stack, Tooltip } from '@mantine/core'
+import { IconPlus, IconTrash } from '@tabler/icons-react'
+import type { BgpReport, ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import { useOverviewPart } from '../../api/queries.ts'
+import { RoleButton } from '../../display/Allowed.tsx'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { Panel } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { ChoiceField, DurationField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
+import { DraftMark } from '../../draft/ObjectPage.tsx'
+import { changeBgp, freeName, newBgp, withOptional } from '../../draft/model/operations.ts'
+import { said } from '../../words/said.ts'
+
+type Bgp = NonNullable<ConfigurationDocument['bgp']>
+type Router = Bgp['neighbors'][number]
+
+export function BgpCard({ bgp }: { readonly bgp: Bgp | undefined }) {
+  const { t } = useTranslation()
+  const { edit, mayEdit } = useEditing()
+  const settings = bgp ?? newBgp()
+  const put = (field: string, fields: Partial<Bgp>) => edit(`/bgp/${field}`, changeBgp(fields))
+  const set = <K extends keyof Router>(at: number, field: K, value: Router[K] | undefined) =>
+    put(`neighbors/${at}/${field}`, {
+      neighbors: settings.neighbors.map((router, index) =>
+        index === at ? withOptional(router, field, value) : router,
+      ),
+    })
+  const text = (value: string): string | undefined => (value.trim() === '' ? undefined : value.trim())
+  const indexed = settings.neighbors.map((router, at) => ({ router, at }))
+  const columns: Column<(typeof indexed)[number]>[] = [
+    {
+      key: 'name',
+      title: t('column.name'),
+      cell: ({ router, at }) => (
+        <TextField
+          inTable
+          pointer={`/bgp/neighbors/${at}/name`}
+          label={t('bgp.nameOf', { n: at + 1 })}
+          value={router.name}
+          onChange={(value) => set(at, 'name', value)}
+        />
+      ),
+    },
+    {
+      key: 'address',
+      title: t('column.address'),
+      cell: ({ router, at }) => (
+        <TextField
+          inTable
+          mono
+          pointer={`/bgp/neighbors/${at}/address`}
+          label={t('bgp.addressOf', { name: router.name })}
+          placeholder="10.0.0.1"
+          value={router.address ?? ''}
+          onChange={(value) => set(at, 'address', text(value))}
+          testId={`bgp-address-${at}`}
+        />
+      ),
+    },
+    {
+      key: 'interface',
+      title: t('vip.interface'),
+      cell: ({ router, at }) => (
+        <TextField
+          inTable
+          mono
+          pointer={`/bgp/neighbors/${at}/interface`}
+          label={t('bgp.interfaceOf', { name: router.name })}
+          value={router.interface ?? ''}
+          onChange={(value) => set(at, 'interface', text(value))}
+        />
+      ),
+    },
+    {
+      key: 'as',
+      title: 'AS',
+      width: 130,
+      cell: ({ router, at }) => (
+        <NumberField
+          inTable
+          pointer={`/bgp/neighbors/${at}/remoteAs`}
+          label={t('bgp.asOf', { name: router.name })}
+          value={router.remoteAs}
+          onChange={(value) => set(at, 'remoteAs', value)}
+          testId={`bgp-as-${at}`}
+        />
+      ),
+    },
+    {
+      key: 'password',
+      title: t('bgp.password'),
+      cell: ({ router, at }) => (
+        <TextField
+          inTable
+          secret
+          pointer={`/bgp/neighbors/${at}/password`}
+          label={t('bgp.passwordOf', { name: router.name })}
+          placeholder={t('bgp.noPassword')}
+          value={router.password ?? ''}
+          onChange={(value) => set(at, 'password', value === '' ? undefined : value)}
+        />
+      ),
+    },
+    {
+      key: 'remove',
+      title: <span className="h-hidden">{t('action.remove')}</span>,
+      width: 44,
+      cell: ({ router, at }) =>
+        mayEdit && (
+          <Tooltip label={t('bgp.removeOf', { name: router.name })}>
+            <ActionIcon
+              aria-label={t('bgp.removeOf', { name: router.name })}
+              onClick={() => put('', { neighbors: settings.neighbors.filter((_, index) => index !== at) })}
+            >
+              <IconTrash size={16} stroke={1.7} />
+            </ActionIcon>
+          </Tooltip>
+        ),
+    },
+  ]
+  const add = () =>
+    put('', {
+      neighbors: [
+        ...settings.neighbors,
+        {
+          name: freeName(`router-${settings.neighbors.length + 1}`, settings.neighbors),
+          address: '',
+          remoteAs: settings.neighbors.at(-1)?.remoteAs ?? (null as unknown as number),
+        },
+      ],
+    })
+  return (
+    <>
+      <Panel
+        title={t('bgp.title')}
+        note={
+          <>
+            {t('bgp.note')} <DraftMark path="bgp" />
+          </>
+        }
+        testId="bgp"
+      >
+        <Stack gap="sm" align="stretch">
+          <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
+            <NumberField
+              pointer="/bgp/localAs"
+              label={t('bgp.localAs')}
+              hint={t('bgp.localAsHint')}
+              value={settings.localAs}
+              onChange={(localAs) => put('localAs', { localAs })}
+              testId="bgp-local-as"
+            />
+            <DurationField
+              pointer="/bgp/holdTime"
+              label={t('bgp.hold')}
+              hint={t('bgp.holdHint')}
+              value={settings.holdTime}
+              onChange={(value) => put('holdTime', { holdTime: value.trim() })}
+            />
+            <ChoiceField
+              pointer="/bgp/bfd"
+              label="BFD"
+              hint={t('bgp.bfdHint')}
+              value={settings.bfd === undefined ? 'off' : 'on'}
+              choices={[
+                { value: 'off', label: t('bgp.off') },
+                { value: 'on', label: t('bgp.on') },
+              ]}
+              onChange={(value) =>
+                put('bfd', { bfd: value === 'on' ? { interval: '100ms', multiplier: 3 } : undefined } as Partial<Bgp>)
+              }
+            />
+            {settings.bfd !== undefined && (
+              <DurationField
+                pointer="/bgp/bfd/interval"
+                label={t('bgp.interval')}
+                hint={t('bgp.intervalHint')}
+                value={settings.bfd.interval}
+                onChange={(value) => put('bfd/interval', { bfd: { ...settings.bfd!, interval: value.trim() } })}
+              />
+            )}
+          </SimpleGrid>
+          <DataTable
+            caption={t('bgp.routers')}
+            columns={columns}
+            rows={indexed}
+            rowKey={({ at }) => String(at)}
+            minWidth={820}
+            testId="bgp-routers"
+          />
+          <div>
+            <RoleButton
+              role="operator"
+              variant="default"
+              size="compact-sm"
+              leftSection={<IconPlus size={14} aria-hidden />}
+              onClick={add}
+              testId="bgp-add-router"
+            >
+              {t('bgp.add')}
+            </RoleButton>
+          </div>
+        </Stack>
+      </Panel>
+      {bgp !== undefined && <Sessions bgp={bgp} />}
+    </>
+  )
+}
+
+interface Session {
+  readonly node: string
+  readonly first: boolean
+  readonly report: BgpReport | undefined
+  readonly router: BgpReport['routers'][number] | undefined
+}
+
+/** One line for each session; a node without any has one, too. */
+function Sessions({ bgp }: { readonly bgp: Bgp }) {
+  const { t } = useTranslation()
+  const { edit } = useEditing()
+  const nodes = (useOverviewPart((overview) => overview.nodes) ?? []).filter(({ role }) => role === 'node')
+  const rows = nodes.flatMap(({ id, report }): Session[] => {
+    const routers = report?.bgp?.routers ?? []
+    return routers.length === 0
+      ? [{ node: id, first: true, report: report?.bgp, router: undefined }]
+      : routers.map((router, at) => ({ node: id, first: at === 0, report: report?.bgp, router }))
+  })
+  const drained = (node: string): boolean => bgp.nodes?.find(({ name }) => name === node)?.drain === true
+  const drain = (node: string, on: boolean) => {
+    const others = (bgp.nodes ?? []).filter(({ name }) => name !== node)
+    const own = withOptional(
+      bgp.nodes?.find(({ name }) => name === node) ?? { name: node },
+      'drain',
+      on ? true : undefined,
+    )
+    const next = Object.keys(own).length > 1 ? [...others, own] : others
+    edit(`/bgp/nodes/${node}`, changeBgp({ nodes: next.length === 0 ? undefined : next } as Partial<Bgp>))
+  }
+  const columns: Column<Session>[] = [
+    { key: 'node', title: t('word.node'), cell: ({ node, first }) => first && <strong>{node}</strong> },
+    {
+      key: 'router',
+      title: t('bgp.router'),
+      cell: ({ router }) =>
+        router === undefined ? (
+          '–'
+        ) : (
+          <>
+            {router.name} <span className="h-mono h-dim">{router.address}</span>
+          </>
+        ),
+    },
+    {
+      key: 'state',
+      title: t('column.state'),
+      cell: ({ router, report }) =>
+        router === undefined ? (
+          <Status kind={report?.error ? 'bad' : 'off'}>{said(report?.error ?? '') || t('bgp.none')}</Status>
+        ) : router.state === 'established' ? (
+          <Status kind="ok">{t('bgp.up')}</Status>
+        ) : (
+          <Status kind="bad">{said(router.error) || router.state}</Status>
+        ),
+    },
+    {
+      key: 'bfd',
+      title: 'BFD',
+      cell: ({ router }) =>
+        router === undefined || router.bfd === 'none' ? (
+          '–'
+        ) : (
+          <Status kind={router.bfd === 'up' ? 'ok' : 'bad'}>{t(router.bfd === 'up' ? 'bgp.up' : 'bgp.down')}</Status>
+        ),
+    },
+    { key: 'routes', title: t('bgp.routes'), numeric: true, cell: ({ router }) => router?.routes ?? '–' },
+    {
+      key: 'drain',
+      title: t('bgp.drain'),
+      cell: ({ node, first }) =>
+        first && (
+          <SwitchField
+            inTable
+            pointer={`/bgp/nodes/${node}`}
+            label={t('bgp.drainOf', { node })}
+            value={drained(node)}
+            onChange={(on) => drain(node, on)}
+            testId={`bgp-drain-${node}`}
+          />
+        ),
+    },
+  ]
+  return (
+    <Panel title={t('bgp.sessions')} note={t('bgp.drainNote')} flush>
+      <DataTable
+        caption={t('bgp.sessions')}
+        columns={columns}
+        rows={rows}
+        rowKey={({ node, router }) => `${node} ${router?.name ?? ''}`}
+        minWidth={720}
+        testId="bgp-sessions"
+      />
+    </Panel>
+  )
+}

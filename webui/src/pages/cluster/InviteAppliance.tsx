@@ -1,0 +1,109 @@
+/** How another appliance becomes a member: a secret that is typed at its screen. */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Alert, Button, Group, Radio, Stack, Text } from '@mantine/core'
+import type { JoinSecretMade } from '../../../../node/api/contract/types.ts'
+import { call } from '../../api/client.ts'
+import { useOverviewPart } from '../../api/queries.ts'
+import { FailureNote } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { CodeLine, Instant } from '../../display/Values.tsx'
+
+const minutes = 60
+
+export function RoleChoice({
+  role,
+  choose,
+}: {
+  readonly role: 'node' | 'witness'
+  readonly choose: (role: 'node' | 'witness') => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <Radio.Group label={t('token.role')} value={role} onChange={(value) => choose(value as 'node' | 'witness')}>
+      <Stack gap={6} mt={6}>
+        <Radio value="node" label={t('word.node')} description={t('token.nodeHint')} />
+        <Radio value="witness" label={t('node.witness')} description={t('token.witnessHint')} />
+      </Stack>
+    </Radio.Group>
+  )
+}
+
+export function InviteAppliance({
+  wanted,
+  close,
+}: {
+  readonly wanted: 'node' | 'witness'
+  readonly close: () => void
+}) {
+  const { t } = useTranslation()
+  const nodes = useOverviewPart((overview) => overview.nodes) ?? []
+  const [role, setRole] = useState(wanted)
+  const [made, setMade] = useState<JoinSecretMade>()
+  /** Members when it was made: who comes later has been invited. */
+  const [before, setBefore] = useState<ReadonlySet<string>>(new Set())
+  const [failure, setFailure] = useState<unknown>()
+  const [busy, setBusy] = useState(false)
+  const create = async () => {
+    setBusy(true)
+    setFailure(undefined)
+    try {
+      setBefore(new Set(nodes.map(({ id }) => id)))
+      setMade(await call<JoinSecretMade>('POST', '/nodes/secret', { body: { minutes } }))
+    } catch (error) {
+      setFailure(error)
+    } finally {
+      setBusy(false)
+    }
+  }
+  if (made === undefined) {
+    return (
+      <Stack gap="sm">
+        <Text c="dimmed">{t('invite.note')}</Text>
+        <RoleChoice role={role} choose={setRole} />
+        {failure !== undefined && <FailureNote error={failure} />}
+        <Group justify="flex-end" gap="xs">
+          <Button variant="default" onClick={close}>
+            {t('action.cancel')}
+          </Button>
+          <Button loading={busy} onClick={() => void create()} data-autofocus data-testid="create-secret">
+            {t('invite.create')}
+          </Button>
+        </Group>
+      </Stack>
+    )
+  }
+  const fresh = nodes.filter(({ id }) => !before.has(id))
+  return (
+    <Stack gap="sm" data-testid="join-secret">
+      <Alert color="yellow" variant="light" className="h-alert-warn" title={t('invite.once')}>
+        {t('invite.onceText')} <Instant at={made.untilEpochMs} />
+      </Alert>
+      <Text fw={600}>{t('invite.press')}</Text>
+      <Text fw={600}>{t('invite.type')}</Text>
+      <div>
+        <Text size="sm">{t('invite.secret')}</Text>
+        <CodeLine text={made.secret} label={t('invite.copySecret')} />
+      </div>
+      <div>
+        <Text size="sm">{t('invite.address')}</Text>
+        <CodeLine text={made.address} label={t('invite.copyAddress')} />
+      </div>
+      <Text size="sm">{t(`invite.as.${role}`)}</Text>
+      <div role="status" data-testid="joining" data-joined={fresh.some(({ voter }) => voter)}>
+        {fresh.length === 0 ? (
+          <Status kind="busy">{t('invite.waiting')}</Status>
+        ) : (
+          fresh.map(({ id, voter }) => (
+            <Status key={id} kind={voter ? 'ok' : 'busy'}>
+              {t(voter ? 'token.votes' : 'token.joined', { name: id })}
+            </Status>
+          ))
+        )}
+      </div>
+      <Group justify="flex-end">
+        <Button onClick={close}>{t('action.close')}</Button>
+      </Group>
+    </Stack>
+  )
+}

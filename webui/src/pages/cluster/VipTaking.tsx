@@ -1,0 +1,92 @@
+/** How a node takes a VIP and gives it up: the part of the editors that few need. */
+import { useTranslation } from 'react-i18next'
+import type { Failover, Vip } from '../../../../node/api/contract/types.ts'
+import { useEditing } from '../../draft/document.tsx'
+import { NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
+import { changeVip, withOptional } from '../../draft/model/operations.ts'
+import '../../words/quorum.ts'
+
+export function TakingFields({ vip, pointer }: { readonly vip: Vip; readonly pointer: string }) {
+  const { t } = useTranslation()
+  const { edit } = useEditing()
+  const set = <K extends 'detectDuplicates' | 'virtualMac'>(field: K, value: Vip[K]) =>
+    edit(
+      `${pointer}/${field}`,
+      changeVip(vip.name, (old) => withOptional(old, field, value)),
+    )
+  return (
+    <>
+      <NumberField
+        pointer={`${pointer}/virtualMac`}
+        label={t('taking.virtualMac')}
+        hint={t('taking.virtualMacHint')}
+        testId="vip-virtual-mac"
+        value={vip.virtualMac as number}
+        onChange={(value) => set('virtualMac', (value as number | null) ?? undefined)}
+      />
+      <SwitchField
+        pointer={`${pointer}/detectDuplicates`}
+        label={t('taking.detect')}
+        hint={t('taking.detectHint')}
+        testId="vip-detect-duplicates"
+        value={vip.detectDuplicates !== false}
+        onChange={(value) => set('detectDuplicates', value ? undefined : false)}
+      />
+    </>
+  )
+}
+
+/** Of `failover`. */
+export function OutOfReachField({
+  failover,
+  set,
+}: {
+  readonly failover: Failover
+  readonly set: (field: 'membersOutOfReach', value: NonNullable<Failover['membersOutOfReach']>) => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <SwitchField
+      pointer="/failover/membersOutOfReach"
+      label={t('taking.outOfReach')}
+      hint={t('taking.outOfReachHint')}
+      testId="failover-out-of-reach"
+      value={failover.membersOutOfReach !== 'stay'}
+      onChange={(value) => set('membersOutOfReach', value ? 'hand-over' : 'stay')}
+    />
+  )
+}
+
+export function DynamicQuorumField(props: { readonly value: boolean; readonly onChange: (value: boolean) => void }) {
+  const { t } = useTranslation('quorum')
+  return (
+    <SwitchField
+      pointer="/failover/dynamicQuorum"
+      label={t('setting')}
+      hint={t('settingHint')}
+      testId="failover-dynamic-quorum"
+      {...props}
+    />
+  )
+}
+
+export function DrainField({
+  failover,
+  set,
+}: {
+  readonly failover: Failover
+  readonly set: (field: 'drainTimeout', value: string) => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <TextField
+      pointer="/failover/drainTimeout"
+      label={t('taking.drain')}
+      hint={t('taking.drainHint')}
+      testId="failover-drain-timeout"
+      placeholder="30s"
+      value={failover.drainTimeout ?? ''}
+      onChange={(value) => set('drainTimeout', value.trim())}
+    />
+  )
+}

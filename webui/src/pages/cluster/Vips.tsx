@@ -1,0 +1,441 @@
+/** VIPs: which there are and who holds them now; and the editor of one. */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Alert, Anchor, SimpleGrid } from '@mantine/core'
+import { IconPlus } from '@tabler/icons-react'
+import { Link, useLocation } from 'wouter'
+import type { ConfigurationDocument, Failover, Vip } from '../../../../node/api/contract/types.ts'
+import { useOverviewPart } from '../../api/queries.ts'
+import { RoleButton } from '../../display/Allowed.tsx'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { useFormat } from '../../display/format.ts'
+import { EmptyState, PageHead, Panel } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { Since, Unit } from '../../display/Values.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { ChoiceField, DurationField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
+import { changeFailover, changeGroupOfVip, changePair } from '../../draft/model/groups.ts'
+import { NameDialog } from '../../draft/NameDialog.tsx'
+import { BgpCard } from './Bgp.tsx'
+import { DraftMark, ObjectPage, ReadOnlyNote, WithDocument } from '../../draft/ObjectPage.tsx'
+import {
+  changeVip,
+  freeName,
+  newFailover,
+  newVip,
+  putVip,
+  removeVip,
+  renameVip,
+  usersOfVip,
+} from '../../draft/model/operations.ts'
+import { VipGroups } from './VipGroups.tsx'
+import { VipDrains } from './VipDrains.tsx'
+import { DrainField, DynamicQuorumField, OutOfReachField, TakingFields } from './VipTaking.tsx'
+import { said } from '../../words/said.ts'
+
+function Holder({ name }: { readonly name: string }) {
+  const { t } = useTranslation()
+  const live = useOverviewPart((overview) => overview.vips.find((vip) => vip.name === name))
+  if (live === undefined) return <Status kind="off">{t('state.notApplied')}</Status>
+  const holders = (live.holders ?? [live.holder]).join(', ')
+  if (live.error !== '')
+    return (
+      <Status kind={live.holder === '' ? 'bad' : 'warn'}>
+        {live.holder === '' ? said(live.error) : `${holders} · ${said(live.error)}`}
+      </Status>
+    )
+  return live.holder === '' ? (
+    <Status kind="bad">{t('vip.nobody')}</Status>
+  ) : (
+    <>
+      <Status kind="ok">{holders}</Status>
+      <VipDrains draining={live.draining} />
+    </>
+  )
+}
+
+export function Vips() {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { edit } = useEditing()
+  const [, navigate] = useLocation()
+  const [creating, setCreating] = useState(false)
+  const live = new Map((useOverviewPart((overview) => overview.vips) ?? []).map((vip) => [vip.name, vip]))
+  const create = (
+    <RoleButton
+      role="operator"
+      leftSection={<IconPlus size={15} aria-hidden />}
+      onClick={() => setCreating(true)}
+      testId="new-vip"
+    >
+      {t('vip.create')}
+    </RoleButton>
+  )
+  return (
+    <WithDocument title={t('nav.vips')}>
+      {(document) => {
+        const columns: Column<Vip>[] = [
+          {
+            key: 'name',
+            title: t('word.vip'),
+            cell: (vip) => (
+              <span className="h-inline">
+                <Anchor component={Link} href={`/vips/${vip.name}`} fw={600}>
+                  {vip.name}
+                </Anchor>
+                <DraftMark path={`vips/${vip.name}`} />
+              </span>
+            ),
+          },
+          {
+            key: 'address',
+            title: t('column.address'),
+            cell: (vip) => (
+              <span className="h-mono">
+                {vip.address === ''
+                  ? '–'
+                  : `${vip.address}/${vip.prefixLength ?? (vip.address.includes(':') ? 128 : 32)}`}
+              </span>
+            ),
+          },
+          { key: 'mode', title: t('vip.mode'), cell: (vip) => t(`vipMode.${vip.mode}`) },
+          {
+            key: 'interface',
+            title: t('vip.interface'),
+            cell: (vip) =>
+              vip.mode === 'active-active' ? (
+                <span className="h-mono">lo</span>
+              ) : vip.interface === '' ? (
+                <span className="h-dim">{t('vip.interfaceAuto')}</span>
+              ) : (
+                <span className="h-mono">{vip.interface}</span>
+              ),
+          },
+          { key: 'holder', title: t('vip.holder'), cell: (vip) => <Holder name={vip.name} /> },
+          {
+            key: 'since',
+            title: t('vip.since'),
+            numeric: true,
+            cell: (vip) =>
+              (live.get(vip.name)?.holder ?? '') === '' ? '–' : <Since at={live.get(vip.name)?.sinceEpochMs ?? 0} />,
+          },
+          {
+            key: 'lease',
+            title: t('vip.lease'),
+            numeric: true,
+            cell: (vip) =>
+              (live.get(vip.name)?.holder ?? '') === '' || live.get(vip.name)?.holders !== undefined ? (
+                '–'
+              ) : (
+                <Unit value={format.count(live.get(vip.name)?.leaseRemainingMs ?? 0)} unit="ms" />
+              ),
+          },
+          {
+            key: 'usedBy',
+            title: t('nav.listeners'),
+            cell: (vip) => {
+              const users = usersOfVip(document, vip.name)
+              return users.length === 0 ? (
+                <span className="h-dim">{t('vip.unused')}</span>
+              ) : (
+                users.map((name, at) => (
+                  <span key={name}>
+                    {at > 0 && ', '}
+                    <Anchor component={Link} href={`/listeners/${name}`}>
+                      {name}
+                    </Anchor>
+                  </span>
+                ))
+              )
+            },
+          },
+        ]
+        return (
+          <>
+            <PageHead title={t('nav.vips')} note={t('vip.note')}>
+              {create}
+            </PageHead>
+            <ReadOnlyNote />
+            <Panel flush>
+              {document.vips.length === 0 ? (
+                <EmptyState title={t('vip.none')} next={t('vip.noneNext')}>
+                  {create}
+                </EmptyState>
+              ) : (
+                <DataTable
+                  caption={t('nav.vips')}
+                  columns={columns}
+                  rows={document.vips}
+                  rowKey={(vip) => vip.name}
+                  searchText={(vip) => `${vip.name} ${vip.address}`}
+                  minWidth={820}
+                  testId="vip-list"
+                />
+              )}
+            </Panel>
+            {(document.bgp !== undefined || document.vips.some(({ mode }) => mode === 'active-active')) && (
+              <BgpCard bgp={document.bgp} />
+            )}
+            <FailoverCard document={document} />
+            <NameDialog
+              opened={creating}
+              title={t('vip.create')}
+              action={t('action.create')}
+              note={t('vip.createNote')}
+              initial={document.vips.length === 0 ? 'main' : freeName('vip', document.vips)}
+              taken={document.vips}
+              close={() => setCreating(false)}
+              done={(name) => {
+                edit('', putVip(newVip(name)))
+                navigate(`/vips/${name}`)
+              }}
+            />
+          </>
+        )
+      }}
+    </WithDocument>
+  )
+}
+
+/** Which node should hold the VIPs: for all of them together, since the leader holds them. */
+function FailoverCard({ document }: { readonly document: ConfigurationDocument }) {
+  const failover = document.failover ?? newFailover()
+  const { t } = useTranslation()
+  const { edit } = useEditing()
+  const members = useOverviewPart((overview) => overview.nodes) ?? []
+  const nodes = members.filter(({ role }) => role === 'node').map(({ id }) => id)
+  const isPair = members.length === 2 && nodes.length === 2
+  const pairs = (['closed', 'alone'] as const).map((value) => ({ value, label: t(`failover.pairs.${value}`) }))
+  const preferred = failover.preferredNode ?? ''
+  const set = <K extends keyof Failover>(field: K, value: Failover[K]) =>
+    edit(`/failover/${field}`, changeFailover({ [field]: value }))
+  const choices = [
+    { value: '', label: t('failover.nobody') },
+    ...nodes.map((id) => ({ value: id, label: id })),
+    ...(preferred === '' || nodes.includes(preferred)
+      ? []
+      : [{ value: preferred, label: t('failover.noSuchNode', { name: preferred }) }]),
+  ]
+  const timings = (['fast', 'balanced', 'wan'] as const).map((value) => ({
+    value,
+    label: t(`failover.timings.${value}`),
+  }))
+  const inForce = useOverviewPart((overview) => overview.timing)
+  const figures =
+    inForce === undefined
+      ? t('failover.timingHint')
+      : t('failover.timingInForce', {
+          profile: inForce.profile,
+          lease: inForce.leaseMs,
+          from: inForce.minElectionMs,
+          to: inForce.maxElectionMs,
+        })
+  return (
+    <>
+      <Panel
+        title={t('failover.title')}
+        note={
+          <>
+            {t('failover.note')} <DraftMark path="failover" />
+          </>
+        }
+        testId="failover"
+      >
+        <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
+          <ChoiceField
+            pointer="/failover/preferredNode"
+            label={t('failover.preferred')}
+            hint={t('failover.preferredHint')}
+            value={preferred}
+            choices={choices}
+            onChange={(value) => set('preferredNode', value)}
+            testId="failover-preferred"
+          />
+          <ChoiceField
+            pointer="/failover/timing"
+            label={t('failover.timing')}
+            hint={figures}
+            value={failover.timing ?? 'balanced'}
+            choices={timings}
+            onChange={(value) => set('timing', value as NonNullable<Failover['timing']>)}
+            testId="failover-timing"
+          />
+          {(isPair || failover.pair !== undefined) && (
+            <ChoiceField
+              pointer="/failover/pair"
+              label={t('failover.pair')}
+              hint={t('failover.pairHint')}
+              value={failover.pair === undefined ? 'closed' : 'alone'}
+              choices={pairs}
+              onChange={(value) => edit('/failover/pair', changePair(value === 'alone'))}
+              testId="failover-pair"
+            />
+          )}
+          {failover.pair !== undefined && (
+            <TextField
+              mono
+              pointer="/failover/gateway"
+              label={t('failover.gateway')}
+              hint={t('failover.gatewayHint')}
+              value={failover.gateway ?? ''}
+              onChange={(value) => edit('/failover/gateway', changePair(true, value.trim()))}
+              testId="failover-gateway"
+            />
+          )}
+          <SwitchField
+            pointer="/failover/preempt"
+            label={t('failover.preempt')}
+            hint={t('failover.preemptHint')}
+            value={failover.preempt}
+            disabled={preferred === ''}
+            onChange={(value) => set('preempt', value)}
+            testId="failover-preempt"
+          />
+          {preferred !== '' && failover.preempt && (
+            <DurationField
+              pointer="/failover/preemptDelay"
+              label={t('failover.delay')}
+              hint={t('failover.delayHint')}
+              value={failover.preemptDelay}
+              onChange={(value) => set('preemptDelay', value.trim())}
+              testId="failover-delay"
+            />
+          )}
+          <OutOfReachField failover={failover} set={set} />
+          <DynamicQuorumField
+            value={failover.dynamicQuorum ?? true}
+            onChange={(value) => set('dynamicQuorum', value)}
+          />
+          <DrainField failover={failover} set={set} />
+        </SimpleGrid>
+        {failover.pair !== undefined && (
+          <Alert
+            color="yellow"
+            variant="light"
+            className="h-alert-warn"
+            mt="sm"
+            title={t('failover.pairRisk')}
+            data-testid="failover-pair-risk"
+          >
+            {t('failover.pairRiskText')}
+          </Alert>
+        )}
+      </Panel>
+      <VipGroups document={document} choices={choices} />
+    </>
+  )
+}
+
+export function VipPage({ name }: { readonly name: string }) {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { document, edit } = useEditing()
+  const live = useOverviewPart((overview) => overview.vips.find((vip) => vip.name === name))
+  const usedBy = document === undefined ? [] : usersOfVip(document, name)
+  return (
+    <ObjectPage
+      part="vips"
+      name={name}
+      note={usedBy.length === 0 ? t('vip.notUsed') : t('vip.usedByNames', { names: usedBy.join(', ') })}
+      usedBy={usedBy}
+      rename={(next) => renameVip(name, next)}
+      remove={removeVip(name)}
+    >
+      {(index) => {
+        const vip = document?.vips[index]
+        if (vip === undefined) return null
+        const pointer = `/vips/${index}`
+        const set = (field: string, change: (vip: Vip) => Vip) => edit(`${pointer}/${field}`, changeVip(name, change))
+        return (
+          <>
+            <Panel title={t('vip.now')}>
+              <dl className="h-facts">
+                <div>
+                  <dt>{t('vip.holder')}</dt>
+                  <dd>
+                    <Holder name={name} />
+                  </dd>
+                </div>
+                <div>
+                  <dt>{t('vip.since')}</dt>
+                  <dd>{live === undefined || live.holder === '' ? '–' : <Since at={live.sinceEpochMs} />}</dd>
+                </div>
+                <div>
+                  <dt>{t('vip.lease')}</dt>
+                  <dd>
+                    {live === undefined || live.holder === '' || live.holders !== undefined ? (
+                      '–'
+                    ) : (
+                      <Unit value={format.count(live.leaseRemainingMs)} unit="ms" />
+                    )}
+                  </dd>
+                </div>
+              </dl>
+            </Panel>
+            <Panel title={t('object.settings')}>
+              <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
+                <TextField
+                  mono
+                  pointer={`${pointer}/address`}
+                  label={t('vip.address')}
+                  hint={t('vip.addressHint')}
+                  placeholder="10.0.0.100"
+                  value={vip.address}
+                  onChange={(value) => set('address', (old) => ({ ...old, address: value.trim() }))}
+                  testId="vip-address"
+                />
+                <NumberField
+                  pointer={`${pointer}/prefixLength`}
+                  label={t('vip.prefix')}
+                  hint={t('vip.prefixHint')}
+                  value={vip.prefixLength as number}
+                  onChange={(value) =>
+                    set('prefixLength', (old) => {
+                      const { prefixLength: _, ...rest } = old
+                      return (value as number | null) === null ? rest : { ...rest, prefixLength: value }
+                    })
+                  }
+                />
+                <TextField
+                  mono
+                  pointer={`${pointer}/interface`}
+                  label={t('vip.interface')}
+                  hint={t('vip.interfaceHint')}
+                  placeholder={t('vip.interfaceAuto')}
+                  value={vip.interface}
+                  onChange={(value) => set('interface', (old) => ({ ...old, interface: value.trim() }))}
+                />
+                {vip.mode === 'active-passive' && (
+                  <TextField
+                    pointer={`${pointer}/group`}
+                    label={t('vipGroup.group')}
+                    hint={t('vipGroup.groupHint')}
+                    placeholder={t('vipGroup.none')}
+                    value={vip.group ?? ''}
+                    onChange={(value) => edit(`${pointer}/group`, changeGroupOfVip(name, value.trim()))}
+                    testId="vip-group"
+                  />
+                )}
+                <ChoiceField
+                  pointer={`${pointer}/mode`}
+                  label={t('vip.mode')}
+                  hint={t('vip.modeHint')}
+                  value={vip.mode}
+                  choices={(['active-passive', 'active-active'] as const).map((mode) => ({
+                    value: mode,
+                    label: t(`vipMode.${mode}`),
+                  }))}
+                  onChange={(mode) => set('mode', (old) => ({ ...old, mode: mode as Vip['mode'] }))}
+                  testId="vip-mode"
+                />
+                {(vip.mode === 'active-passive' ||
+                  vip.virtualMac !== undefined ||
+                  vip.detectDuplicates !== undefined) && <TakingFields vip={vip} pointer={pointer} />}
+              </SimpleGrid>
+            </Panel>
+          </>
+        )
+      }}
+    </ObjectPage>
+  )
+}

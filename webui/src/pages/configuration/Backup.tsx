@@ -1,0 +1,395 @@
+/** For a bad day: a backup of the cluster and what one brings back, and the bundle for whoever helps. */
+import { useState, type FormEvent, type ReactNode } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Anchor, Button, Checkbox, FileButton, Group, PasswordInput, Stack, Text } from '@mantine/core'
+import { IconFileUpload } from '@tabler/icons-react'
+import { Link } from 'wouter'
+import type { RestoreView } from '../../../../node/api/contract/types.ts'
+import { call, send } from '../../api/client.ts'
+import { queries } from '../../api/queries.ts'
+import { useMay } from '../../api/session.ts'
+import { RoleButton } from '../../display/Allowed.tsx'
+import { ChangeList } from '../../display/Changes.tsx'
+import { useFormat } from '../../display/format.ts'
+import { EmptyState, FailureNote, PageHead, Panel } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { Instant } from '../../display/Values.tsx'
+
+const leastPassphrase = 12
+/** A large cluster takes a while, and so does a slow line. */
+const patienceMs = 600_000
+
+export function BackupPage() {
+  const { t } = useTranslation()
+  const may = useMay('administrator')
+  return (
+    <>
+      <PageHead title={t('nav.backup')} note={t('backup.note')} />
+      {may ? (
+        <div className="h-columns">
+          <div>
+            <Backup />
+            <Support />
+          </div>
+          <div>
+            <Restore />
+          </div>
+        </div>
+      ) : (
+        <Panel>
+          <EmptyState title={t('backup.notAllowed')} next={t('role.needed', { role: t('role.administrator') })} />
+        </Panel>
+      )}
+    </>
+  )
+}
+
+/** Runs one thing at a time and keeps why it failed. */
+function useWork() {
+  const [busy, setBusy] = useState(false)
+  const [failure, setFailure] = useState<unknown>()
+  const run = async (work: () => Promise<void>): Promise<void> => {
+    setBusy(true)
+    setFailure(undefined)
+    try {
+      await work()
+    } catch (error) {
+      setFailure(error)
+    } finally {
+      setBusy(false)
+    }
+  }
+  return { busy, failure, run }
+}
+
+/** Saves the answer under the name that the node gives it. `arrived`: bytes so far. */
+async function download(
+  method: 'GET' | 'POST',
+  path: string,
+  body: unknown,
+  arrived: (bytes: number) => void,
+): Promise<string> {
+  const response = await send(method, path, '*/*', { ...(body === undefined ? {} : { body }), patienceMs })
+  const parts: BlobPart[] = []
+  let bytes = 0
+  const reader = response.body?.getReader()
+  for (let piece = await reader?.read(); piece?.value !== undefined; piece = await reader?.read()) {
+    parts.push(piece.value as Uint8Array<ArrayBuffer>)
+    arrived((bytes += piece.value.length))
+  }
+  const name = /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? 'haechi'
+  const url = URL.createObjectURL(new Blob(parts))
+  const link = document.createElement('a')
+  link.href = url
+  link.download = name
+  link.click()
+  URL.revokeObjectURL(url)
+  return name
+}
+
+function Backup() {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { busy, failure, run } = useWork()
+  const [passphrase, setPassphrase] = useState('')
+  const [again, setAgain] = useState('')
+  const [made, setMade] = useState('')
+  const short = passphrase !== '' && passphrase.length < leastPassphrase
+  const differs = again !== '' && again !== passphrase
+  const make = (event: FormEvent) => {
+    event.preventDefault()
+    void run(async () => {
+      let size = 0
+      const name = await download('POST', '/backup', { passphrase }, (bytes) => (size = bytes))
+      const { value, unit } = format.memory(size)
+      setMade(t('backup.saved', { name, size: `${value} ${unit}` }))
+      setPassphrase('')
+      setAgain('')
+    })
+  }
+  return (
+    <Panel title={t('backup.title')} testId="backup">
+      <form onSubmit={make}>
+        <Stack gap="sm" align="stretch">
+          <Text>{t('backup.text')}</Text>
+          <Passphrase
+            label={t('backup.passphrase')}
+            hint={t('backup.passphraseHint', { min: leastPassphrase })}
+            value={passphrase}
+            onChange={setPassphrase}
+            error={short ? t('password.short', { min: leastPassphrase }) : undefined}
+            testId="backup-passphrase"
+            fresh
+          />
+          <Passphrase
+            label={t('backup.again')}
+            value={again}
+            onChange={setAgain}
+            error={differs ? t('password.differs') : undefined}
+            testId="backup-again"
+            fresh
+          />
+          {failure !== undefined && <FailureNote error={failure} />}
+          <Group justify="space-between">
+            <span role="status">{made !== '' && <Status kind="ok">{made}</Status>}</span>
+            <Button
+              type="submit"
+              loading={busy}
+              disabled={passphrase.length < leastPassphrase || again !== passphrase}
+              data-testid="backup-make"
+            >
+              {t('backup.make')}
+            </Button>
+          </Group>
+        </Stack>
+      </form>
+    </Panel>
+  )
+}
+
+function Support() {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { busy, failure, run } = useWork()
+  const [state, setState] = useState('')
+  const sized = (bytes: number): string => {
+    const { value, unit } = format.memory(bytes)
+    return `${value} ${unit}`
+  }
+  const make = () =>
+    void run(async () => {
+      let size = ''
+      const name = await download('GET', '/support-bundle', undefined, (bytes) =>
+        setState(t('backup.arrived', { size: (size = sized(bytes)) })),
+      )
+      setState(t('backup.saved', { name, size }))
+    })
+  return (
+    <Panel title={t('backup.support')} testId="support">
+      <Stack gap="sm" align="stretch">
+        <Text>{t('backup.supportText')}</Text>
+        <Text c="dimmed">{t('backup.supportNote')}</Text>
+        {failure !== undefined && <FailureNote error={failure} />}
+        <Group justify="space-between">
+          <span role="status">{state !== '' && <Status kind={busy ? 'busy' : 'ok'}>{state}</Status>}</span>
+          <Button loading={busy} onClick={make} data-testid="support-make">
+            {t('backup.makeBundle')}
+          </Button>
+        </Group>
+      </Stack>
+    </Panel>
+  )
+}
+
+function Restore() {
+  const { t } = useTranslation()
+  const { busy, failure, run } = useWork()
+  const [file, setFile] = useState<File>()
+  const [passphrase, setPassphrase] = useState('')
+  const [replaceCertificates, setReplace] = useState(false)
+  const [users, setUsers] = useState(true)
+  const [plan, setPlan] = useState<RestoreView>()
+  const ask = async (dryRun: boolean): Promise<void> => {
+    const body = { backup: file === undefined ? '' : await base64Of(file), passphrase, replaceCertificates, users }
+    const answer = await call<RestoreView>('POST', dryRun ? '/restore?dryRun=true' : '/restore', {
+      body,
+      patienceMs,
+      ...(dryRun || plan === undefined ? {} : { ifMatch: plan.revision }),
+    })
+    setPlan(answer)
+    if (!dryRun) void queries.invalidateQueries()
+  }
+  if (plan !== undefined) {
+    return (
+      <Plan
+        plan={plan}
+        busy={busy}
+        failure={failure}
+        back={() => setPlan(undefined)}
+        restore={() => void run(() => ask(false))}
+      />
+    )
+  }
+  const look = (event: FormEvent) => {
+    event.preventDefault()
+    void run(() => ask(true))
+  }
+  return (
+    <Panel title={t('backup.restore')} testId="restore">
+      <form onSubmit={look}>
+        <Stack gap="sm" align="stretch">
+          <Text>{t('backup.restoreText')}</Text>
+          <Group gap="xs">
+            <FileButton accept=".backup" onChange={(chosen) => setFile(chosen ?? undefined)}>
+              {(button) => (
+                <Button {...button} variant="default" leftSection={<IconFileUpload size={15} aria-hidden />}>
+                  {t('certificate.chooseFile')}
+                </Button>
+              )}
+            </FileButton>
+            <Text c={file === undefined ? 'dimmed' : 'inherit'}>{file?.name ?? t('certificate.noFile')}</Text>
+          </Group>
+          <Passphrase
+            label={t('backup.itsPassphrase')}
+            value={passphrase}
+            onChange={setPassphrase}
+            testId="restore-passphrase"
+          />
+          <Checkbox
+            label={t('backup.users')}
+            description={t('backup.usersHint')}
+            checked={users}
+            onChange={(event) => setUsers(event.currentTarget.checked)}
+          />
+          <Checkbox
+            label={t('backup.replace')}
+            description={t('backup.replaceHint')}
+            checked={replaceCertificates}
+            onChange={(event) => setReplace(event.currentTarget.checked)}
+          />
+          {failure !== undefined && <FailureNote error={failure} />}
+          <Group justify="flex-end">
+            <Button
+              type="submit"
+              loading={busy}
+              disabled={file === undefined || passphrase === ''}
+              data-testid="restore-look"
+            >
+              {t('backup.look')}
+            </Button>
+          </Group>
+        </Stack>
+      </form>
+    </Panel>
+  )
+}
+
+function Plan({
+  plan,
+  busy,
+  failure,
+  back,
+  restore,
+}: {
+  readonly plan: RestoreView
+  readonly busy: boolean
+  readonly failure: unknown
+  readonly back: () => void
+  readonly restore: () => void
+}) {
+  const { t } = useTranslation()
+  const { backup, changes, certificates, users, provider, revision, applied } = plan
+  const items = [
+    ...certificates.map((one) => ({ ...one, what: t('backup.certificate', { name: one.name }) })),
+    ...users.map((one) => ({ ...one, what: t('backup.user', { name: one.name, role: t(`role.${one.role}`) }) })),
+    ...(provider === null ? [] : [{ action: provider, what: t('backup.provider') }]),
+  ]
+  const brought = items.filter(({ action }) => action === 'added' || action === 'replaced')
+  const kept = items.filter(({ action }) => action === 'kept')
+  const nothing = changes.length + brought.length === 0
+  return (
+    <Panel
+      title={t(applied ? 'backup.restored' : 'backup.plan')}
+      note={
+        <>
+          {t('backup.from', { cluster: backup.clusterId.slice(0, 8), revision: backup.revision })}{' '}
+          <Instant at={backup.atEpochMs} />
+        </>
+      }
+      testId="restore-plan"
+    >
+      <Stack gap="sm" align="stretch">
+        {applied && <Status kind="ok">{t('backup.inForce', { revision })}</Status>}
+        {nothing && !applied && <Status kind="info">{t('backup.nothing')}</Status>}
+        {changes.length > 0 && (
+          <div className="h-scroll">
+            <ChangeList changes={changes} />
+          </div>
+        )}
+        <Items
+          title={t('backup.comes')}
+          items={brought.map(
+            ({ what, action }) => `${what}: ${t(action === 'replaced' ? 'backup.replaced' : 'changes.added')}`,
+          )}
+        />
+        <Items title={t('backup.stays')} items={kept.map(({ what }) => what)} />
+        {failure !== undefined && <FailureNote error={failure} />}
+        <Group justify="space-between">
+          {applied ? (
+            <Anchor component={Link} href="/revisions" underline="always">
+              {t('backup.wayBack')}
+            </Anchor>
+          ) : (
+            <Text c="dimmed" size="xs">
+              {t('backup.wayBackNote')}
+            </Text>
+          )}
+          <Group gap="xs">
+            <Button variant="default" onClick={back}>
+              {t(applied ? 'action.close' : 'action.cancel')}
+            </Button>
+            {!applied && (
+              <RoleButton
+                role="administrator"
+                loading={busy}
+                blocked={nothing ? t('backup.nothing') : undefined}
+                onClick={restore}
+                testId="restore-apply"
+              >
+                {t('backup.restoreNow')}
+              </RoleButton>
+            )}
+          </Group>
+        </Group>
+      </Stack>
+    </Panel>
+  )
+}
+
+function Items({ title, items }: { readonly title: string; readonly items: readonly string[] }) {
+  if (items.length === 0) return null
+  return (
+    <div>
+      <Text fw={600}>{title}</Text>
+      <ul className="h-problems">
+        {items.map((item) => (
+          <li key={item}>{item}</li>
+        ))}
+      </ul>
+    </div>
+  )
+}
+
+function Passphrase(props: {
+  readonly label: string
+  readonly hint?: string
+  readonly value: string
+  readonly onChange: (value: string) => void
+  readonly error?: ReactNode
+  readonly testId: string
+  /** A new one: the browser must not fill in another. */ readonly fresh?: boolean
+}) {
+  const { t } = useTranslation()
+  return (
+    <PasswordInput
+      label={props.label}
+      description={props.hint}
+      value={props.value}
+      error={props.error}
+      data-testid={props.testId}
+      autoComplete={props.fresh === true ? 'new-password' : 'off'}
+      onChange={(event) => props.onChange(event.currentTarget.value)}
+      visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }}
+    />
+  )
+}
+
+/** By the browser's own reader: a backup may have megabytes. */
+function base64Of(file: File): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader()
+    reader.addEventListener('load', () => resolve(String(reader.result).replace(/^data:[^,]*,/, '')))
+    reader.addEventListener('error', () => reject(reader.error ?? new Error(file.name)))
+    reader.readAsDataURL(file)
+  })
+}

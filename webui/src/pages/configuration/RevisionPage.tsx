@@ -1,0 +1,168 @@
+/** One revision: who made it, what it changed against any other, and the way back to it. */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Anchor, Group, NumberInput, SegmentedControl, Text } from '@mantine/core'
+import { IconRestore } from '@tabler/icons-react'
+import { useSearchParams } from 'wouter'
+import { useConfig, useDiff, useRevision } from '../../api/queries.ts'
+import { RoleButton } from '../../display/Allowed.tsx'
+import { ChangeList, UnifiedDiff } from '../../display/Changes.tsx'
+import { FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
+import { SideBySide } from '../../display/SideBySide.tsx'
+import { Instant } from '../../display/Values.tsx'
+import { RollBack } from '../../draft/RollBack.tsx'
+
+export function RevisionPage({ revision }: { readonly revision: number }) {
+  const { t } = useTranslation()
+  const [search, setSearch] = useSearchParams()
+  const config = useConfig()
+  const shown = useRevision(revision)
+  const current = config.data?.revision ?? 0
+  const isCurrent = revision === current
+  const previous = Math.max(0, revision - 1)
+  const asked = Number(search.get('against') ?? previous)
+  const against = Number.isInteger(asked) && asked >= 0 && asked !== revision ? asked : previous
+  const compare = (value: number) => setSearch(value === previous ? {} : { against: String(value) }, { replace: true })
+  const [older, newer] = against < revision ? [against, revision] : [revision, against]
+  const diff = useDiff(newer, older)
+  const [view, setView] = useState('unified')
+  /** As it was asked: a newer revision must not turn the question around. */
+  const [asking, setAsking] = useState<{
+    readonly revision: number
+    readonly current: number
+    readonly undone: boolean
+  }>()
+  // The link after an apply leads here with the question open. When somebody has changed more since, there is nothing to undo any more.
+  const isUndoing = search.has('undo') && isCurrent
+  // Of the revision in force: it is taken back.
+  const target = isCurrent ? previous : revision
+  const name = (n: number) => (n === 0 ? t('diff.empty') : t('diff.name', { revision: n }))
+  return (
+    <>
+      <PageHead
+        title={t('diff.revision', { revision })}
+        crumbs={[{ label: t('nav.revisions'), href: '/revisions' }]}
+        aside={isCurrent && <span className="h-tag h-tag-current">{t('revision.current')}</span>}
+      >
+        <RoleButton
+          role="operator"
+          variant="default"
+          leftSection={<IconRestore size={15} aria-hidden />}
+          blocked={
+            target === 0 ? t('revision.alreadyCurrent') : config.data === undefined ? t('state.loading') : undefined
+          }
+          onClick={() => setAsking({ revision: target, current, undone: isCurrent })}
+          testId="roll-back"
+        >
+          {isCurrent ? t('effect.undo') : t('revision.rollBack')}
+        </RoleButton>
+      </PageHead>
+      <Panel>
+        {shown.error !== null ? (
+          <FailureNote error={shown.error} retry={() => void shown.refetch()} />
+        ) : shown.data === undefined ? (
+          <Waiting lines={2} />
+        ) : (
+          <dl className="h-facts">
+            <div>
+              <dt>{t('column.when')}</dt>
+              <dd>
+                <Instant at={shown.data.atEpochMs} />
+              </dd>
+            </div>
+            <div>
+              <dt>{t('column.who')}</dt>
+              <dd>{shown.data.author}</dd>
+            </div>
+            <div>
+              <dt>{t('column.comment')}</dt>
+              <dd>
+                {shown.data.comment === '' ? <span className="h-dim">{t('live.noComment')}</span> : shown.data.comment}
+              </dd>
+            </div>
+            <div>
+              <dt>{t('revision.contents')}</dt>
+              <dd>
+                {t('revision.counts', {
+                  vips: shown.data.document.vips.length,
+                  listeners: shown.data.document.listeners.length,
+                  pools: shown.data.document.pools.length,
+                })}
+              </dd>
+            </div>
+            <div>
+              <dt>{t('revision.hash')}</dt>
+              <dd className="h-mono" title={shown.data.hash}>
+                {shown.data.hash.slice(0, 16)}…
+              </dd>
+            </div>
+          </dl>
+        )}
+      </Panel>
+      <Panel
+        title={t('diff.title', { from: name(older), to: name(newer) })}
+        actions={
+          <>
+            <Group gap={6} wrap="nowrap">
+              <Text size="xs" c="dimmed" component="label" htmlFor="against">
+                {t('diff.against')}
+              </Text>
+              <NumberInput
+                id="against"
+                size="xs"
+                w={84}
+                hideControls={false}
+                min={0}
+                max={Math.max(current, revision)}
+                value={against}
+                onChange={(value) => typeof value === 'number' && compare(value)}
+              />
+              {against !== previous && (
+                <Anchor component="button" type="button" size="xs" onClick={() => compare(previous)}>
+                  {t('diff.previous')}
+                </Anchor>
+              )}
+              {against !== current && !isCurrent && current > 0 && (
+                <Anchor component="button" type="button" size="xs" onClick={() => compare(current)}>
+                  {t('diff.current')}
+                </Anchor>
+              )}
+            </Group>
+            <SegmentedControl
+              aria-label={t('review.view')}
+              value={view}
+              onChange={setView}
+              data={[
+                { value: 'unified', label: t('diff.yaml') },
+                { value: 'split', label: t('diff.split') },
+                { value: 'list', label: t('diff.list') },
+              ]}
+            />
+          </>
+        }
+      >
+        {diff.error !== null ? (
+          <FailureNote error={diff.error} retry={() => void diff.refetch()} />
+        ) : diff.data === undefined ? (
+          <Waiting />
+        ) : view === 'list' ? (
+          <ChangeList changes={diff.data.changes} />
+        ) : view === 'split' ? (
+          <SideBySide text={diff.data.unified} label={t('diff.title', { from: name(older), to: name(newer) })} />
+        ) : (
+          <UnifiedDiff text={diff.data.unified} label={t('diff.title', { from: name(older), to: name(newer) })} />
+        )}
+      </Panel>
+      {current > 0 && target > 0 && (
+        <RollBack
+          opened={asking !== undefined || isUndoing}
+          {...(asking ?? { revision: target, current, undone: isCurrent })}
+          close={() => {
+            setAsking(undefined)
+            if (isUndoing) setSearch({}, { replace: true })
+          }}
+        />
+      )}
+    </>
+  )
+}

@@ -1,0 +1,26 @@
+/** Adds an imported document to the present one. */
+import { parse, stringify } from 'yaml'
+import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+
+/** Nothing that is there goes: names that both have are shown as problems of the text. The head comment stays. */
+export function joined(document: ConfigurationDocument, yaml: string): string {
+  const made = parse(yaml) as Partial<ConfigurationDocument>
+  const accessLists = [...(document.accessLists ?? []), ...(made.accessLists ?? [])]
+  const groups = [...(document.failover?.groups ?? []), ...(made.failover?.groups ?? [])]
+  const present = document.failover
+  const preference = present?.preferredNode === undefined ? { ...present, ...made.failover } : present
+  return (
+    /^(?:#.*\n)*/.exec(yaml)![0] +
+    stringify({
+      ...made,
+      ...document,
+      vips: [...document.vips, ...(made.vips ?? [])],
+      pools: [...document.pools, ...(made.pools ?? [])],
+      listeners: [...document.listeners, ...(made.listeners ?? [])],
+      ...(accessLists.length === 0 ? {} : { accessLists }),
+      ...(made.failover === undefined
+        ? {}
+        : { failover: { ...preference, ...(groups.length === 0 ? {} : { groups }) } }),
+    })
+  )
+}

@@ -1,0 +1,142 @@
+/** Editors of the HTTP settings of listeners and routes: body limit, response rewrites, error pages. */
+import { useTranslation } from 'react-i18next'
+import { ActionIcon, Button, Group, SimpleGrid } from '@mantine/core'
+import { IconPlus, IconTrash } from '@tabler/icons-react'
+import type { Listener } from '../../../../node/api/contract/types.ts'
+import { useEditing } from '../../draft/document.tsx'
+import { ChoiceField, ListField, LongTextField, TextField } from '../../draft/Fields.tsx'
+import { Lines } from '../../draft/LinesField.tsx'
+import { numberOf, replacementLines, replacementsOf } from '../../draft/model/lines.ts'
+import { withOptional } from '../../draft/model/operations.ts'
+
+type Rewrite = NonNullable<Listener['rewriteResponse']>
+type ErrorPage = NonNullable<Listener['errorPages']>[number]
+
+interface Editor<T> {
+  readonly pointer: string
+  /** Undefined: the field is left out. */
+  readonly value: T | undefined
+  readonly onChange: (value: T | undefined) => void
+}
+
+const cols = { base: 1, xs: 2, lg: 3 }
+const noRewrite: Rewrite = { location: [], cookieDomain: [], cookiePath: [] }
+const newErrorPage: ErrorPage = { statuses: [502, 503, 504], contentType: 'text/html; charset=utf-8', body: '' }
+
+export function BodyLimitField({ pointer, value, onChange, hint }: Editor<number> & { readonly hint: string }) {
+  const { t } = useTranslation()
+  return (
+    <TextField
+      mono
+      pointer={pointer}
+      label={t('http.bodyLimit')}
+      hint={hint}
+      value={String(value ?? '')}
+      onChange={(text) => onChange(numberOf(text))}
+      testId="body-limit"
+    />
+  )
+}
+
+export function ResponseRewriteFields({ pointer, value, onChange }: Editor<Rewrite>) {
+  const { t } = useTranslation()
+  const rewrite: Rewrite = { ...noRewrite, ...value }
+  const put = <K extends keyof Rewrite>(field: K, next: Rewrite[K] | undefined) => {
+    const changed = withOptional(rewrite, field, next)
+    onChange(Object.values(changed).every((one) => Array.isArray(one) && one.length === 0) ? undefined : changed)
+  }
+  const unchanged = { value: '', label: t('http.unchanged') }
+  return (
+    <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
+      {(['location', 'cookieDomain', 'cookiePath'] as const).map((field) => (
+        <Lines
+          key={field}
+          pointer={`${pointer}/${field}`}
+          label={t(`http.${field}`)}
+          hint={t(`http.${field}Hint`)}
+          values={rewrite[field]}
+          write={replacementLines}
+          read={replacementsOf}
+          onChange={(next) => put(field, next)}
+        />
+      ))}
+      {(['cookieSecure', 'cookieHttpOnly'] as const).map((field) => (
+        <ChoiceField
+          key={field}
+          pointer={`${pointer}/${field}`}
+          label={t(`http.${field}`)}
+          value={String(rewrite[field] ?? '')}
+          choices={[unchanged, { value: 'true', label: t('http.add') }, { value: 'false', label: t('http.remove') }]}
+          onChange={(next) => put(field, next === '' ? undefined : next === 'true')}
+        />
+      ))}
+      <ChoiceField
+        pointer={`${pointer}/cookieSameSite`}
+        label={t('http.cookieSameSite')}
+        value={rewrite.cookieSameSite ?? ''}
+        choices={[unchanged, ...['Strict', 'Lax', 'None'].map((label) => ({ value: label.toLowerCase(), label }))]}
+        onChange={(next) => put('cookieSameSite', next === '' ? undefined : (next as Rewrite['cookieSameSite']))}
+      />
+    </SimpleGrid>
+  )
+}
+
+export function ErrorPageFields({ pointer, value: pages = [], onChange }: Editor<ErrorPage[]>) {
+  const { t } = useTranslation()
+  const { mayEdit } = useEditing()
+  const change = (at: number, fields: Partial<ErrorPage>) =>
+    onChange(pages.map((page, index) => (index === at ? { ...page, ...fields } : page)))
+  return (
+    <>
+      {pages.map((page, at) => (
+        <div key={at} style={{ marginBottom: 12 }}>
+          <Group align="flex-end" gap="sm">
+            <ListField
+              pointer={`${pointer}/${at}/statuses`}
+              label={t('http.statuses')}
+              placeholder="503"
+              values={page.statuses.map(String)}
+              onChange={(values) => change(at, { statuses: values.map((text) => numberOf(text) ?? 0) })}
+            />
+            <TextField
+              mono
+              pointer={`${pointer}/${at}/contentType`}
+              label={t('route.contentType')}
+              value={page.contentType}
+              onChange={(contentType) => change(at, { contentType })}
+            />
+            {mayEdit && (
+              <ActionIcon
+                aria-label={t('http.removePage', { n: at + 1 })}
+                onClick={() => onChange(pages.length === 1 ? undefined : pages.filter((_, index) => index !== at))}
+              >
+                <IconTrash size={16} stroke={1.7} />
+              </ActionIcon>
+            )}
+          </Group>
+          <LongTextField
+            mono
+            apart
+            rows={4}
+            pointer={`${pointer}/${at}/body`}
+            label={t('http.page')}
+            hint={t('http.pageHint')}
+            value={page.body}
+            onChange={(body) => change(at, { body })}
+          />
+        </div>
+      ))}
+      {mayEdit && (
+        <Button
+          variant="default"
+          size="compact-sm"
+          leftSection={<IconPlus size={14} aria-hidden />}
+          onClick={() => onChange([...pages, pages.length === 0 ? newErrorPage : { ...newErrorPage, statuses: [] }])}
+          data-testid="add-error-page"
+        >
+          {t('http.addPage')}
+        </Button>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,252 @@
+/**
+ * "Which route would this request take?": answered by the node, by the draft if there is one. Nothing is sent to any member.
+ * A listener that passes TLS on knows nothing but the name asked for, so there the question is shorter.
+ */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Anchor, Button, Select, Text, Textarea, TextInput } from '@mantine/core'
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { Link } from 'wouter'
+import type { Listener, RouteTestView } from '../../../../node/api/contract/types.ts'
+import { call } from '../../api/client.ts'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { FailureNote, Panel } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { isAddress } from '../../draft/model/checks.ts'
+import { fieldsOf } from '../../draft/model/lines.ts'
+import { shareOf } from './RouteDetails.tsx'
+
+interface Question {
+  readonly method: string
+  readonly url: string
+  readonly source: string
+  /** A header field a line. */
+  readonly headers: string
+}
+type Tried = RouteTestView['routes'][number]
+
+const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']
+
+/** Host and target as they are written: a URL reader would make `/a/../b` another request. */
+export function partsOf(url: string): { readonly host: string; readonly target: string } | undefined {
+  const found = /^(?:https?:\/\/)?([^/?#\s]+)([/?][^#\s]*)?$/i.exec(url.trim())
+  if (found === null) return undefined
+  const target = found[2] ?? '/'
+  return { host: found[1] ?? '', target: target.startsWith('/') ? target : `/${target}` }
+}
+
+/** Something that the first route would take, to begin with. */
+function proposedUrl({ protocol, routes }: Listener): string {
+  const host = (routes.flatMap(({ hosts }) => hosts)[0] ?? 'www.example.com').replace(/^\*\./, 'www.')
+  return protocol === 'tls-passthrough' ? host : `${protocol}://${host}/`
+}
+
+export function RouteTest({ listener }: { readonly listener: Listener }) {
+  const { t } = useTranslation()
+  const { draft, validation, current, problems } = useEditing()
+  const [typed, setTyped] = useState<Question>({ method: 'GET', url: proposedUrl(listener), source: '', headers: '' })
+  const [asked, setAsked] = useState<Question>()
+  const requests = listener.protocol !== 'tls-passthrough'
+  const put = (fields: Partial<Question>) => setTyped((before) => ({ ...before, ...fields }))
+  const parts = partsOf(typed.url)
+  const badSource = typed.source !== '' && !isAddress(typed.source)
+  const document = draft !== undefined && draft.differences.length > 0 ? draft.document : undefined
+  const answer = useQuery({
+    queryKey: ['route-test', listener.name, asked, asked === undefined ? undefined : (document ?? current?.revision)],
+    queryFn: ({ signal }) => {
+      const { method, url, source, headers } = asked!
+      const body = {
+        listener: listener.name,
+        method,
+        ...partsOf(url),
+        headers: fieldsOf(headers),
+        ...(source === '' ? {} : { source }),
+        ...(document === undefined ? {} : { document }),
+      }
+      return call<RouteTestView>('POST', '/route-test', { body, signal })
+    },
+    enabled: asked !== undefined && (document === undefined || validation?.valid === true),
+    placeholderData: keepPreviousData,
+    staleTime: Number.POSITIVE_INFINITY,
+    gcTime: 30_000,
+  })
+  return (
+    <Panel
+      title={t('routeTest.title')}
+      note={t(document === undefined ? 'routeTest.note' : 'routeTest.draftNote')}
+      testId="route-test"
+    >
+      <form
+        className="h-try"
+        data-short={!requests}
+        onSubmit={(event) => {
+          event.preventDefault()
+          if (parts !== undefined && !badSource) setAsked(typed)
+        }}
+      >
+        {requests && (
+          <Select
+            label={t('routeTest.method')}
+            data={methods}
+            value={typed.method}
+            allowDeselect={false}
+            onChange={(method) => put({ method: method ?? 'GET' })}
+          />
+        )}
+        <TextInput
+          label={t(requests ? 'routeTest.url' : 'routeTest.name')}
+          error={parts === undefined && t('routeTest.urlRule')}
+          value={typed.url}
+          onChange={(event) => put({ url: event.currentTarget.value })}
+          classNames={{ input: 'h-mono' }}
+          spellCheck={false}
+          autoComplete="off"
+          data-testid="route-test-url"
+        />
+        {requests && (
+          <>
+            <TextInput
+              label={t('routeTest.source')}
+              placeholder={t('routeTest.anySource')}
+              error={badSource && t('check.address')}
+              value={typed.source}
+              onChange={(event) => put({ source: event.currentTarget.value.trim() })}
+              classNames={{ input: 'h-mono' }}
+              spellCheck={false}
+              autoComplete="off"
+              data-testid="route-test-source"
+            />
+            <Textarea
+              label={t('routeTest.headers')}
+              placeholder="Cookie: group=beta"
+              autosize
+              minRows={1}
+              maxRows={6}
+              value={typed.headers}
+              onChange={(event) => put({ headers: event.currentTarget.value })}
+              classNames={{ input: 'h-mono' }}
+              spellCheck={false}
+              data-testid="route-test-headers"
+            />
+          </>
+        )}
+        <Button type="submit" variant="default" data-testid="route-test-run">
+          {t('routeTest.run')}
+        </Button>
+      </form>
+      {asked !== undefined && document !== undefined && problems.length > 0 ? (
+        <Text mt="sm" c="dimmed">
+          {t('routeTest.problems')}
+        </Text>
+      ) : answer.error !== null ? (
+        <FailureNote error={answer.error} />
+      ) : (
+        answer.data !== undefined && <Answer view={answer.data} listener={listener} />
+      )}
+    </Panel>
+  )
+}
+
+function Answer({ view, listener }: { readonly view: RouteTestView; readonly listener: Listener }) {
+  const { t } = useTranslation()
+  const requests = listener.protocol !== 'tls-passthrough'
+  // Then no route is asked.
+  const redirects = listener.redirectToHttps !== undefined && view.action === 'redirect'
+  const all = view.pools.reduce((sum, { weight }) => sum + weight, 0)
+  const chosen = view.routes.findIndex(({ name }) => view.outcome === 'route' && name === view.route)
+  const columns: Column<Tried & { readonly at: number }>[] = [
+    { key: 'order', title: t('route.order'), width: 52, cell: ({ at }) => at + 1 },
+    { key: 'name', title: t('routeTest.route'), width: '28%', cell: ({ name }) => name },
+    {
+      key: 'verdict',
+      title: t('routeTest.verdict'),
+      cell: ({ at, matches, fails }) =>
+        at === chosen ? (
+          <Status kind="ok">{t('routeTest.takes')}</Status>
+        ) : matches ? (
+          <Status kind="off">{t('routeTest.later')}</Status>
+        ) : (
+          <span>{t('routeTest.fails', { rules: fails.map((kind) => t(`routeTest.rule.${kind}`)).join(', ') })}</span>
+        ),
+    },
+  ]
+  const bad = view.outcome === 'none' || view.outcome === 'refused' || view.outcome === 'malformed'
+  return (
+    <div role="status" data-testid="route-test-answer" data-outcome={view.outcome}>
+      <dl className="h-facts" style={{ margin: '14px 0' }}>
+        <div>
+          <dt>{t('routeTest.takenBy')}</dt>
+          <dd>
+            {bad ? (
+              <Status kind="bad">
+                {t(
+                  view.outcome === 'malformed' && !requests
+                    ? 'routeTest.noName'
+                    : `routeTest.${view.outcome as 'none'}`,
+                )}
+              </Status>
+            ) : (
+              <Status kind="ok">
+                {redirects
+                  ? t('routeTest.bySelf')
+                  : view.outcome === 'route'
+                    ? t('routeTest.byRoute', { name: view.route })
+                    : t('routeTest.byListener')}
+              </Status>
+            )}
+          </dd>
+        </div>
+        {view.pools.length > 0 && (
+          <div>
+            <dt>{t('routeTest.goesTo')}</dt>
+            <dd>
+              {view.pools.map(({ pool, weight }, at) => (
+                <span key={pool}>
+                  {at > 0 && ' · '}
+                  <Anchor component={Link} href={`/pools/${pool}`}>
+                    {pool}
+                  </Anchor>
+                  {view.pools.length > 1 && ` ${shareOf(weight, all)}`}
+                </span>
+              ))}
+            </dd>
+          </div>
+        )}
+        {view.status > 0 && (
+          <div>
+            <dt>{t('routeTest.answered')}</dt>
+            <dd>{view.status}</dd>
+          </div>
+        )}
+        {view.location !== '' && (
+          <div>
+            <dt>{t('routeTest.location')}</dt>
+            <dd className="h-mono">{view.location}</dd>
+          </div>
+        )}
+        {view.target !== '' && (
+          <div>
+            <dt>{t('routeTest.target')}</dt>
+            <dd className="h-mono">{view.target}</dd>
+          </div>
+        )}
+        {requests && view.memberHost !== '' && (
+          <div>
+            <dt>{t('routeTest.host')}</dt>
+            <dd className="h-mono">{view.memberHost}</dd>
+          </div>
+        )}
+      </dl>
+      {view.routes.length > 0 && !redirects && view.outcome !== 'refused' && (
+        <DataTable
+          caption={t('routeTest.verdict')}
+          columns={columns}
+          rows={view.routes.map((route, at) => ({ ...route, at }))}
+          rowKey={({ name }) => name}
+          testId="route-test-routes"
+        />
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,163 @@
+/**
+ * Requests of a route go from one pool to another in steps: a slider, the usual steps of a canary, and the way back to what it was before
+ * the last step. A step changes all weights together in the draft and opens the dialog to apply it.
+ */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Button, Group, SegmentedControl, Slider, Text } from '@mantine/core'
+import { IconArrowBackUp } from '@tabler/icons-react'
+import { useOverviewPart } from '../../api/queries.ts'
+import { useFormat } from '../../display/format.ts'
+import { Latency, Rate } from '../../display/Values.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { canarySteps, percentOf, sharesText, withShare, type Shares } from '../../draft/model/shares.ts'
+
+const storageKey = (route: string) => `haechi.shares.${route}`
+
+/** What the shares were before the last step in this browser tab: a canary is watched for longer than a page is open. */
+function sharesBefore(route: string): Shares | undefined {
+  try {
+    const kept: unknown = JSON.parse(sessionStorage.getItem(storageKey(route)) ?? 'null')
+    return Array.isArray(kept) ? (kept as Shares) : undefined
+  } catch {
+    return undefined
+  }
+}
+function keepSharesBefore(route: string, shares: Shares): void {
+  try {
+    sessionStorage.setItem(storageKey(route), JSON.stringify(shares))
+  } catch {
+    // Then the way back is by hand, or by the revisions.
+  }
+}
+
+type Put = (field: string, next: Shares) => void
+
+/** Changes all shares at once, so that there is a way back, and opens the dialog to apply them. `route`: `listener/route`. */
+export function useStep(route: string, shares: Shares, put: Put): (next: Shares) => void {
+  const { review } = useEditing()
+  return (next) => {
+    keepSharesBefore(route, shares)
+    put('', next)
+    review.open()
+  }
+}
+
+/** `put`: changes the draft; `field`: what is one step of undo, empty: a step of its own. */
+export function TrafficSteps({
+  route,
+  shares,
+  put,
+}: {
+  readonly route: string
+  readonly shares: Shares
+  readonly put: Put
+}) {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { mayEdit } = useEditing()
+  const step = useStep(route, shares, put)
+  // The newest version is where least goes as yet; of several the last, as it was added last.
+  const [chosen, setChosen] = useState(() =>
+    shares.reduce((least, { weight }, at) => (weight <= shares[least]!.weight ? at : least), 0),
+  )
+  const at = Math.min(chosen, shares.length - 1)
+  const pool = shares[at]!.pool
+  const percent = Math.round(percentOf(shares, at) * 10) / 10
+  const before = sharesBefore(route)
+  const canGoBack =
+    before !== undefined &&
+    before.length === shares.length &&
+    before.every((share, index) => share.pool === shares[index]!.pool) &&
+    sharesText(before) !== sharesText(shares)
+  if (!mayEdit) return null
+  return (
+    <div className="h-steps-of" data-testid="traffic-steps">
+      <Group gap="sm" mb={6}>
+        <Text fw={600}>{t('steps.title')}</Text>
+        <SegmentedControl
+          size="xs"
+          aria-label={t('steps.which')}
+          value={String(at)}
+          onChange={(value) => setChosen(Number(value))}
+          data={shares.map((share, index) => ({ value: String(index), label: share.pool }))}
+        />
+      </Group>
+      <Slider
+        maw={560}
+        min={0}
+        max={100}
+        step={1}
+        value={percent}
+        label={(value) => `${format.count(value)} %`}
+        thumbLabel={t('steps.share', { name: pool })}
+        marks={[0, 25, 50, 75, 100].map((value) => ({ value, label: `${value} %` }))}
+        mb={26}
+        mx={8}
+        onChange={(value) => value !== percent && put('shares', withShare(shares, at, value))}
+        data-testid="steps-slider"
+      />
+      <Group gap={6}>
+        {canarySteps.map((value) => (
+          <Button
+            key={value}
+            variant="default"
+            size="compact-sm"
+            disabled={percent === value}
+            aria-label={t('steps.to', { name: pool, percent: value })}
+            onClick={() => step(withShare(shares, at, value))}
+            data-testid={`step-${value}`}
+          >
+            {value} %
+          </Button>
+        ))}
+        {canGoBack && (
+          <Button
+            variant="default"
+            size="compact-sm"
+            leftSection={<IconArrowBackUp size={15} aria-hidden />}
+            onClick={() => step(before)}
+            data-testid="step-back"
+          >
+            {t('steps.back', { shares: sharesText(before) })}
+          </Button>
+        )}
+      </Group>
+      <Text size="xs" c="dimmed" mt={6}>
+        {t('steps.note')}
+      </Text>
+    </div>
+  )
+}
+
+/** How a pool does now: whether the next step can be taken. */
+export function PoolNow({ name }: { readonly name: string }) {
+  const { t } = useTranslation()
+  const live = useOverviewPart((overview) => {
+    const pool = overview.pools.find((candidate) => candidate.name === name)
+    return pool === undefined
+      ? null
+      : {
+          requests: pool.requestsPerSecond,
+          errors: pool.members.reduce((sum, member) => sum + member.errorsPerSecond, 0),
+          latency: pool.latency,
+          up: pool.up,
+        }
+  })
+  if (live === undefined || live === null) return <span data-now />
+  if (live.up === 0)
+    return (
+      <Text fz="xs" className="h-status-bad" data-now>
+        {t('steps.noneUp')}
+      </Text>
+    )
+  return (
+    <Text fz="xs" data-now title={t('steps.nowHint')}>
+      <Rate value={live.requests} /> ·{' '}
+      <span className={live.errors >= 0.05 ? 'h-status-bad' : ''}>
+        {t('column.errors')} <Rate value={live.errors} />
+      </span>{' '}
+      · <Latency of={live.latency} />
+    </Text>
+  )
+}

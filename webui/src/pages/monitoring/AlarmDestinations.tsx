@@ -1,0 +1,389 @@
+/** Who is told of alarms outside the console: a part of the draft like all configuration, and a test that shows what the other side really answers. */
+import { useState, type ReactNode } from 'react'
+import { useTranslation } from 'react-i18next'
+import { ActionIcon, Group, SimpleGrid, Stack, Text, Tooltip } from '@mantine/core'
+import { IconPlus, IconTrash } from '@tabler/icons-react'
+import type { AlarmsView, AlarmTestResult, ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import { call } from '../../api/client.ts'
+import { useCertificates } from '../../api/queries.ts'
+import { RoleButton } from '../../display/Allowed.tsx'
+import { FailureNote, Panel } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { EditingFor, useEditing } from '../../draft/document.tsx'
+import { ChoiceField, ListField, NumberField, TextField } from '../../draft/Fields.tsx'
+import { DraftMark } from '../../draft/ObjectPage.tsx'
+import { editAlarms, freeName, newDestination, withOptional } from '../../draft/model/operations.ts'
+import { said } from '../../words/said.ts'
+
+type Settings = NonNullable<ConfigurationDocument['alarms']>
+type Kind = keyof Settings
+type Common = Settings['syslog'][number] | Settings['mail'][number] | Settings['webhooks'][number]
+const kinds: readonly Kind[] = ['webhooks', 'mail', 'syslog']
+
+export function AlarmDestinations({ view }: { readonly view: AlarmsView }) {
+  return (
+    <EditingFor role="administrator">
+      <Destinations view={view} />
+    </EditingFor>
+  )
+}
+
+function Destinations({ view }: { readonly view: AlarmsView }) {
+  const { t } = useTranslation()
+  const { document, edit } = useEditing()
+  const alarms = document?.alarms
+  const all = kinds.flatMap<Common>((kind) => [...(alarms?.[kind] ?? [])])
+  const add = (kind: Kind) =>
+    edit(
+      `/alarms/${kind}`,
+      editAlarms((before) => ({
+        ...before,
+        [kind]: [
+          ...before[kind],
+          newDestination(kind, freeName({ webhooks: 'webhook', mail: 'mail', syslog: 'syslog' }[kind], all)),
+        ],
+      })),
+    )
+  return (
+    <Panel
+      title={t('alarm.destinations')}
+      note={
+        <>
+          {view.teller === '' ? t('alarm.toldByNobody') : t('alarm.toldBy', { node: view.teller })}{' '}
+          <DraftMark path="alarms" />
+        </>
+      }
+      testId="alarm-destinations"
+    >
+      <Stack gap="md" align="stretch">
+        {all.length === 0 && <Text c="dimmed">{t('alarm.noDestinations')}</Text>}
+        {alarms?.webhooks.map((_, at) => (
+          <Webhook key={at} settings={alarms} at={at} view={view} />
+        ))}
+        {alarms?.mail.map((_, at) => (
+          <Mail key={at} settings={alarms} at={at} view={view} />
+        ))}
+        {alarms?.syslog.map((_, at) => (
+          <Syslog key={at} settings={alarms} at={at} view={view} />
+        ))}
+        <Group gap="xs">
+          {kinds.map((kind) => (
+            <RoleButton
+              key={kind}
+              role="administrator"
+              variant="default"
+              size="compact-sm"
+              leftSection={<IconPlus size={14} aria-hidden />}
+              onClick={() => add(kind)}
+              testId={`add-${kind}`}
+            >
+              {t(`alarm.add.${kind}`)}
+            </RoleButton>
+          ))}
+        </Group>
+      </Stack>
+    </Panel>
+  )
+}
+
+interface OneProps {
+  readonly settings: Settings
+  readonly at: number
+  readonly view: AlarmsView
+}
+
+/** Changes one field of one destination; `undefined` takes an optional one away. */
+function useField<K extends Kind>(kind: K, at: number) {
+  const { edit } = useEditing()
+  type Item = Settings[K][number]
+  return <F extends keyof Item & string>(field: F, value: Item[F] | undefined): void =>
+    edit(
+      `/alarms/${kind}/${at}/${field}`,
+      editAlarms((before) => ({
+        ...before,
+        [kind]: before[kind].map((item, index) =>
+          index === at
+            ? value === undefined
+              ? withOptional(item as Item, field, undefined)
+              : { ...item, [field]: value }
+            : item,
+        ),
+      })),
+    )
+}
+
+function Webhook({ settings, at, view }: OneProps) {
+  const { t } = useTranslation()
+  const one = settings.webhooks[at]!
+  const set = useField('webhooks', at)
+  const pointer = `/alarms/webhooks/${at}`
+  // What comes after the host is sealed once it is stored: it can be typed anew, not read.
+  const host = /^(.*?\/)sealed:/.exec(one.url)?.[1]
+  return (
+    <Destination kind="webhooks" at={at} one={one} view={view} secure={one.url.startsWith('https:')}>
+      <TextField
+        mono
+        pointer={`${pointer}/url`}
+        label={t('alarm.url')}
+        hint={t('alarm.urlHint')}
+        placeholder={host === undefined ? 'https://' : `${host}…`}
+        value={host === undefined ? one.url : ''}
+        onChange={(value) => set('url', value.trim())}
+        testId={`webhook-url-${at}`}
+      />
+      <TextField
+        secret
+        pointer={`${pointer}/secret`}
+        label={t('alarm.secret')}
+        hint={t('alarm.secretHint')}
+        value={one.secret ?? ''}
+        onChange={(value) => set('secret', value === '' ? undefined : value)}
+      />
+    </Destination>
+  )
+}
+
+function Mail({ settings, at, view }: OneProps) {
+  const { t } = useTranslation()
+  const one = settings.mail[at]!
+  const set = useField('mail', at)
+  const pointer = `/alarms/mail/${at}`
+  return (
+    <Destination kind="mail" at={at} one={one} view={view} secure={one.security !== 'none'}>
+      <ListField
+        pointer={`${pointer}/to`}
+        label={t('alarm.to')}
+        hint={t('alarm.toHint')}
+        placeholder="ops@example.com"
+        values={one.to}
+        onChange={(values) => set('to', values)}
+      />
+      <TextField
+        pointer={`${pointer}/from`}
+        label={t('alarm.from')}
+        hint={t('alarm.fromHint')}
+        placeholder="haechi@example.com"
+        value={one.from}
+        onChange={(value) => set('from', value.trim())}
+      />
+      <TextField
+        mono
+        pointer={`${pointer}/host`}
+        label={t('alarm.mailHost')}
+        hint={t('alarm.hostHint')}
+        value={one.host}
+        onChange={(value) => set('host', value.trim())}
+      />
+      <NumberField
+        pointer={`${pointer}/port`}
+        label={t('column.port')}
+        hint={t('alarm.mailPortHint')}
+        value={one.port}
+        onChange={(value) => set('port', value)}
+      />
+      <ChoiceField
+        pointer={`${pointer}/security`}
+        label={t('alarm.security')}
+        hint={t('alarm.securityHint')}
+        value={one.security}
+        choices={(['starttls', 'tls', 'none'] as const).map((value) => ({
+          value,
+          label: t(`alarm.securities.${value}`),
+        }))}
+        onChange={(value) => set('security', value as typeof one.security)}
+      />
+      <TextField
+        pointer={`${pointer}/user`}
+        label={t('alarm.user')}
+        hint={t('alarm.userHint')}
+        value={one.user ?? ''}
+        onChange={(value) => set('user', value === '' ? undefined : value)}
+      />
+      <TextField
+        secret
+        pointer={`${pointer}/password`}
+        label={t('alarm.password')}
+        hint={t('alarm.passwordHint')}
+        value={one.password ?? ''}
+        onChange={(value) => set('password', value === '' ? undefined : value)}
+      />
+    </Destination>
+  )
+}
+
+function Syslog({ settings, at, view }: OneProps) {
+  const { t } = useTranslation()
+  const one = settings.syslog[at]!
+  const set = useField('syslog', at)
+  const pointer = `/alarms/syslog/${at}`
+  return (
+    <Destination kind="syslog" at={at} one={one} view={view} secure={one.transport === 'tls'}>
+      <TextField
+        mono
+        pointer={`${pointer}/host`}
+        label={t('alarm.syslogHost')}
+        hint={t('alarm.hostHint')}
+        value={one.host}
+        onChange={(value) => set('host', value.trim())}
+      />
+      <NumberField
+        pointer={`${pointer}/port`}
+        label={t('column.port')}
+        hint={t('alarm.syslogPortHint')}
+        value={one.port}
+        onChange={(value) => set('port', value)}
+      />
+      <ChoiceField
+        pointer={`${pointer}/transport`}
+        label={t('alarm.transport')}
+        hint={t('alarm.transportHint')}
+        value={one.transport}
+        choices={(['udp', 'tcp', 'tls'] as const).map((value) => ({ value, label: value.toUpperCase() }))}
+        onChange={(value) => set('transport', value as typeof one.transport)}
+      />
+      <NumberField
+        pointer={`${pointer}/facility`}
+        label={t('alarm.facility')}
+        hint={t('alarm.facilityHint')}
+        value={one.facility}
+        onChange={(value) => set('facility', value)}
+      />
+    </Destination>
+  )
+}
+
+const everyAuthority = '-'
+
+/** What all kinds have in common, around their own fields. */
+function Destination({
+  kind,
+  at,
+  one,
+  view,
+  secure,
+  children,
+}: {
+  readonly kind: Kind
+  readonly at: number
+  readonly one: Common
+  readonly view: AlarmsView
+  readonly secure: boolean
+  readonly children: ReactNode
+}) {
+  const { t } = useTranslation()
+  const { mayEdit, edit, draft } = useEditing()
+  const authorities = (useCertificates().data ?? []).filter((certificate) => certificate.kind === 'authority')
+  const set = useField<Kind>(kind, at)
+  const pointer = `/alarms/${kind}/${at}`
+  const known = view.destinations.find(({ name }) => name === one.name)
+  const touched =
+    draft?.differences.some(
+      ({ path }) =>
+        path === 'alarms' || path === `alarms/${kind}` || `${path}/`.startsWith(`alarms/${kind}/${one.name}/`),
+    ) === true
+  return (
+    <section aria-label={one.name} className="h-destination" data-row={one.name}>
+      <Group justify="space-between" gap="xs" mb={6}>
+        <Group gap="sm">
+          <Text fw={600}>{t(`alarm.kinds.${kind}`)}</Text>
+          {known?.last != null && <Status kind={known.last.ok ? 'ok' : 'bad'}>{said(known.last.text)}</Status>}
+        </Group>
+        <Group gap="xs" wrap="nowrap">
+          <SendTest name={one.name} blocked={known === undefined || touched ? t('alarm.applyFirst') : undefined} />
+          {mayEdit && (
+            <Tooltip label={t('alarm.removeOf', { name: one.name })}>
+              <ActionIcon
+                aria-label={t('alarm.removeOf', { name: one.name })}
+                onClick={() =>
+                  edit(
+                    `/alarms/${kind}`,
+                    editAlarms((before) => ({ ...before, [kind]: before[kind].filter((_, index) => index !== at) })),
+                  )
+                }
+              >
+                <IconTrash size={16} stroke={1.7} />
+              </ActionIcon>
+            </Tooltip>
+          )}
+        </Group>
+      </Group>
+      <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
+        <TextField
+          pointer={`${pointer}/name`}
+          label={t('column.name')}
+          hint={t('alarm.nameHint')}
+          value={one.name}
+          onChange={(value) => set('name', value)}
+        />
+        {children}
+        <ChoiceField
+          pointer={`${pointer}/minimumSeverity`}
+          label={t('alarm.minimum')}
+          hint={t('alarm.minimumHint')}
+          value={one.minimumSeverity}
+          choices={(['info', 'warning', 'critical'] as const).map((value) => ({
+            value,
+            label: t(`alarm.severities.${value}`),
+          }))}
+          onChange={(value) => set('minimumSeverity', value as typeof one.minimumSeverity)}
+        />
+        {secure && (
+          <ChoiceField
+            pointer={`${pointer}/authority`}
+            label={t('alarm.authority')}
+            hint={t('alarm.authorityHint')}
+            value={one.authority ?? everyAuthority}
+            choices={[
+              { value: everyAuthority, label: t('alarm.publicAuthorities') },
+              ...authorities.map(({ name }) => ({ value: name, label: name })),
+            ]}
+            onChange={(value) => set('authority', value === everyAuthority ? undefined : value)}
+          />
+        )}
+      </SimpleGrid>
+    </section>
+  )
+}
+
+function SendTest({ name, blocked }: { readonly name: string; readonly blocked: string | undefined }) {
+  const { t } = useTranslation()
+  const [busy, setBusy] = useState(false)
+  const [result, setResult] = useState<AlarmTestResult>()
+  const [error, setError] = useState<unknown>()
+  const send = async () => {
+    setBusy(true)
+    setResult(undefined)
+    setError(undefined)
+    try {
+      setResult(await call<AlarmTestResult>('POST', '/alarms/test', { body: { destination: name } }))
+    } catch (failure) {
+      setError(failure)
+    } finally {
+      setBusy(false)
+    }
+  }
+  return (
+    <>
+      <span role="status" aria-live="polite" data-testid={`test-answer-${name}`}>
+        {result !== undefined && (
+          <Status kind={result.ok ? 'ok' : 'bad'}>
+            {t(result.ok ? 'alarm.taken' : 'alarm.notTaken', { node: result.node, answer: said(result.answer) })}
+          </Status>
+        )}
+      </span>
+      {error !== undefined && <FailureNote error={error} />}
+      <RoleButton
+        role="administrator"
+        variant="default"
+        size="compact-sm"
+        loading={busy}
+        blocked={blocked}
+        label={t('alarm.testOf', { name })}
+        onClick={() => void send()}
+        testId={`test-${name}`}
+      >
+        {t('alarm.test')}
+      </RoleButton>
+    </>
+  )
+}

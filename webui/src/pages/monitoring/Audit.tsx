@@ -1,0 +1,172 @@
+/** The audit log: who did what, from where, through which node. Append-only; newest first. What is looked for is in the URL, and the node searches all of it. */
+import { useEffect, useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Anchor, Button, Center, Group, Select, TextInput } from '@mantine/core'
+import { useDebouncedValue } from '@mantine/hooks'
+import { Link } from 'wouter'
+import type { AuditView } from '../../../../node/api/contract/types.ts'
+import { useAudit } from '../../api/queries.ts'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
+import { useUrlFilter } from '../../display/url-filter.ts'
+import { Instant } from '../../display/Values.tsx'
+import { said } from '../../words/said.ts'
+
+export function Audit() {
+  const { t, i18n } = useTranslation()
+  const [filter, setFilter] = useUrlFilter(['who', 'action', 'text', 'from', 'to'])
+  const [who, setWho] = useTyped('who', filter.who, setFilter)
+  const [text, setText] = useTyped('text', filter.text, setFilter)
+  const query = queryOf(filter)
+  const audit = useAudit(query)
+  const rows = audit.data?.pages.flat() ?? []
+  // An action that this console does not know yet is shown by its code.
+  const actionText = (action: string) =>
+    i18n.exists(`auditAction.${action.replaceAll('.', '_')}`)
+      ? t(`auditAction.${action.replaceAll('.', '_')}` as 'auditAction.config_apply')
+      : action
+  const actions = Object.keys(t('auditAction', { returnObjects: true })).map((word) => word.replaceAll('_', '.'))
+  const columns: Column<AuditView>[] = [
+    { key: 'when', title: t('column.when'), width: 160, cell: (row) => <Instant at={row.atEpochMs} /> },
+    { key: 'who', title: t('column.who'), width: 120, cell: (row) => <strong>{row.actor.name}</strong> },
+    {
+      key: 'action',
+      title: t('audit.action'),
+      width: 190,
+      cell: (row) => <span title={row.action}>{actionText(row.action)}</span>,
+    },
+    {
+      key: 'detail',
+      title: t('audit.detail'),
+      cell: (row) => (
+        <>
+          {row.revision !== null && (
+            <Anchor component={Link} href={`/revisions/${row.revision}`} underline="always">
+              {t('diff.revision', { revision: row.revision })}
+            </Anchor>
+          )}{' '}
+          <span className="h-lines">{said(row.detail)}</span>
+        </>
+      ),
+    },
+    {
+      key: 'from',
+      title: t('audit.from'),
+      width: 150,
+      cell: (row) => <span className="h-mono">{row.actor.from === '' ? '–' : row.actor.from}</span>,
+    },
+    { key: 'node', title: t('audit.node'), width: 110, cell: (row) => row.actor.node },
+    { key: 'index', title: t('audit.index'), width: 90, numeric: true, cell: (row) => row.index },
+  ]
+  const file = (format: 'csv' | 'jsonl') => `/api/v1/audit/export?format=${format}${query === '' ? '' : `&${query}`}`
+  return (
+    <>
+      <PageHead title={t('nav.audit')} note={t('audit.note')}>
+        <Button component="a" variant="default" href={file('csv')} download data-testid="audit-csv">
+          {t('audit.csv')}
+        </Button>
+        <Button component="a" variant="default" href={file('jsonl')} download>
+          {t('audit.jsonl')}
+        </Button>
+      </PageHead>
+      <Panel flush>
+        <Group p="sm" gap="sm" align="end">
+          <TextInput
+            label={t('audit.text')}
+            w={260}
+            value={text}
+            onChange={(event) => setText(event.currentTarget.value)}
+            spellCheck={false}
+            autoComplete="off"
+            maxLength={200}
+            data-testid="audit-text"
+          />
+          <TextInput
+            label={t('column.who')}
+            w={150}
+            value={who}
+            onChange={(event) => setWho(event.currentTarget.value)}
+            spellCheck={false}
+            autoComplete="off"
+            maxLength={128}
+            data-testid="audit-who"
+          />
+          <Select
+            label={t('audit.action')}
+            w={220}
+            searchable
+            clearable
+            placeholder={t('audit.every')}
+            nothingFoundMessage={t('table.noMatch')}
+            data={actions.map((action) => ({ value: action, label: actionText(action) }))}
+            value={filter.action ?? null}
+            onChange={(action) => setFilter({ action: action ?? '' })}
+            data-testid="audit-action"
+          />
+          <TextInput
+            type="date"
+            label={t('audit.since')}
+            value={filter.from ?? ''}
+            onChange={(event) => setFilter({ from: event.currentTarget.value })}
+          />
+          <TextInput
+            type="date"
+            label={t('audit.until')}
+            value={filter.to ?? ''}
+            onChange={(event) => setFilter({ to: event.currentTarget.value })}
+          />
+        </Group>
+        {audit.error !== null ? (
+          <FailureNote error={audit.error} retry={() => void audit.refetch()} />
+        ) : audit.isPending ? (
+          <Waiting />
+        ) : rows.length === 0 ? (
+          <EmptyState
+            title={query === '' ? t('audit.none') : t('table.noMatch')}
+            next={query === '' ? t('audit.noneNext') : t('audit.searched')}
+          />
+        ) : (
+          <DataTable
+            caption={t('nav.audit')}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => String(row.index)}
+            pageSize={100_000}
+            top
+            minWidth={900}
+            testId="audit-list"
+          />
+        )}
+        {audit.hasNextPage && (
+          <Center py="sm">
+            <Button variant="default" loading={audit.isFetchingNextPage} onClick={() => void audit.fetchNextPage()}>
+              {t('table.older')}
+            </Button>
+          </Center>
+        )}
+      </Panel>
+    </>
+  )
+}
+
+/** What is typed is looked for when typing pauses. */
+function useTyped(
+  name: 'who' | 'text',
+  value: string | undefined,
+  set: (changes: { who?: string; text?: string }) => void,
+) {
+  const [typed, setTyped] = useState(value ?? '')
+  const [settled] = useDebouncedValue(typed.trim(), 300)
+  useEffect(() => set({ [name]: settled }), [name, settled, set])
+  return [typed, setTyped] as const
+}
+
+/** The days are whole ones here, where one looks at them. */
+function queryOf({ from, to, ...rest }: Partial<Record<'who' | 'action' | 'text' | 'from' | 'to', string>>): string {
+  const query = new URLSearchParams(rest)
+  const [since, until] = [new Date(`${from}T00:00`), new Date(`${to}T00:00`)]
+  until.setDate(until.getDate() + 1)
+  if (!Number.isNaN(since.getTime())) query.set('since', String(since.getTime()))
+  if (!Number.isNaN(until.getTime())) query.set('until', String(until.getTime()))
+  return query.toString()
+}

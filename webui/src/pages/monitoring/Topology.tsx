@@ -1,0 +1,235 @@
+/** How requests reach the servers: the configuration in force as a picture and as a table, with live rates and health. */
+import { useDeferredValue, useMemo, type ReactNode } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Anchor, Button, Group, Text, TextInput } from '@mantine/core'
+import { IconFocus2, IconSearch, IconX } from '@tabler/icons-react'
+import { Link, useLocation, useSearch } from 'wouter'
+import type { ConfigurationDocument, PoolView } from '../../../../node/api/contract/types.ts'
+import { useOverview } from '../../api/queries.ts'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { Rate } from '../../display/Values.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { Health, PoolState } from '../../overview/health.tsx'
+import { Diagram } from '../../topology/Diagram.tsx'
+import { chosenOf, graphOf, type Graph, type Part } from '../../topology/graph.ts'
+import { livePartsOf, rateOf, type LiveParts } from '../../topology/live.ts'
+import { waysOf, type Way } from '../../topology/rows.ts'
+import { urgentOf } from '../../topology/urgent.ts'
+
+/** Nobody finds anything in a larger picture, and browsers take their time. */
+const partsDrawn = 150
+const membersNamed = 6
+
+export function Topology() {
+  const { t } = useTranslation()
+  const { current, failure, retry } = useEditing()
+  if (current !== undefined) return <Loaded document={current.document} />
+  return (
+    <>
+      <PageHead title={t('nav.topology')} />
+      <Panel>{failure === null ? <Waiting /> : <FailureNote error={failure} retry={retry} />}</Panel>
+    </>
+  )
+}
+
+function Loaded({ document }: { readonly document: ConfigurationDocument }) {
+  const { t } = useTranslation()
+  const [, navigate] = useLocation()
+  const query = new URLSearchParams(useSearch())
+  const focus = query.get('focus') ?? ''
+  const typed = query.get('filter') ?? ''
+  const filter = useDeferredValue(typed)
+  const overview = useOverview().data
+  const live = useMemo(() => livePartsOf(overview), [overview])
+  const graph = useMemo(
+    () => chosenOf(graphOf(document, focus.startsWith('pool/') ? focus.slice('pool/'.length) : ''), focus, filter),
+    [document, focus, filter],
+  )
+  const show = (next: { readonly focus?: string; readonly filter?: string }, replace = false) => {
+    const search = new URLSearchParams()
+    for (const [key, value] of Object.entries({ focus, filter: typed, ...next }))
+      if (value !== '') search.set(key, value)
+    navigate(`/topology${search.size === 0 ? '' : `?${search.toString()}`}`, { replace })
+  }
+  const setFocus = (id: string) => show({ focus: id, filter: '' })
+  const none = document.listeners.length === 0 && document.pools.length === 0 && document.vips.length === 0
+  return (
+    <>
+      <PageHead title={t('nav.topology')} note={t('topology.note')} />
+      {none ? (
+        <Panel>
+          <EmptyState title={t('listener.none')} next={t('listener.nonePoolFirst')}>
+            <Button component={Link} href="/pools">
+              {t('pool.goTo')}
+            </Button>
+          </EmptyState>
+        </Panel>
+      ) : (
+        <>
+          <Group gap="sm" mb="sm">
+            <TextInput
+              w={280}
+              aria-label={t('topology.filter')}
+              placeholder={t('topology.filter')}
+              leftSection={<IconSearch size={14} aria-hidden />}
+              autoComplete="off"
+              spellCheck={false}
+              value={typed}
+              onChange={(event) => show({ filter: event.currentTarget.value }, true)}
+              data-testid="topology-filter"
+            />
+            {focus !== '' && (
+              <Button
+                variant="default"
+                leftSection={<IconFocus2 size={15} aria-hidden />}
+                rightSection={<IconX size={14} aria-hidden />}
+                aria-label={t('topology.all', { name: spoken(focus) })}
+                onClick={() => show({ focus: '' })}
+                data-testid="topology-all"
+              >
+                {t('topology.focused', { name: spoken(focus) })}
+              </Button>
+            )}
+            <Text size="xs" c="dimmed" role="status">
+              {t('topology.count', { count: graph.parts.length })}
+            </Text>
+          </Group>
+          <Panel flush testId="topology">
+            {graph.parts.length === 0 ? (
+              <EmptyState title={t('table.noMatch')} next={t('topology.noMatchNext')}>
+                <Button variant="default" onClick={() => show({ focus: '', filter: '' })}>
+                  {t('topology.showAll')}
+                </Button>
+              </EmptyState>
+            ) : graph.parts.length > partsDrawn ? (
+              <TooMany graph={graph} live={live} setFocus={setFocus} />
+            ) : (
+              <Diagram graph={graph} live={live} focus={focus} setFocus={setFocus} />
+            )}
+          </Panel>
+          <Ways graph={graph} live={live} />
+        </>
+      )}
+    </>
+  )
+}
+
+/** `route/web/api`: web/api */
+const spoken = (id: string): string => id.slice(id.indexOf('/') + 1).replace(/\/$/, '')
+
+/** Where to begin: what is wrong, then what has most to do. */
+function TooMany({
+  graph,
+  live,
+  setFocus,
+}: {
+  readonly graph: Graph
+  readonly live: LiveParts
+  readonly setFocus: (id: string) => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <EmptyState title={t('topology.tooMany', { count: graph.parts.length })} next={t('topology.tooManyNext')}>
+      {urgentOf(graph, live).map(({ part, isWrong }) => (
+        <Button
+          key={part.id}
+          variant="default"
+          size="compact-sm"
+          onClick={() => setFocus(part.id)}
+          data-testid="topology-begin"
+        >
+          {isWrong ? <Status kind="bad">{part.name}</Status> : part.name}
+        </Button>
+      ))}
+    </EmptyState>
+  )
+}
+
+function Ways({ graph, live }: { readonly graph: Graph; readonly live: LiveParts }) {
+  const { t } = useTranslation()
+  const ways = useMemo(() => waysOf(graph), [graph])
+  const to = (part: Part | undefined): ReactNode =>
+    part === undefined ? (
+      <span className="h-dim">–</span>
+    ) : (
+      <Anchor component={Link} href={part.href}>
+        {part.name === '' ? t('topology.rest') : part.name}
+      </Anchor>
+    )
+  const rate = ({ last }: Way) => (last === undefined ? undefined : rateOf(last, live))
+  const columns: Column<Way>[] = [
+    { key: 'vip', title: t('word.vip'), cell: ({ vip }) => to(vip) },
+    { key: 'listener', title: t('word.listener'), cell: ({ listener }) => to(listener) },
+    {
+      key: 'route',
+      title: t('routeTest.route'),
+      cell: ({ route }) =>
+        route?.answers === undefined ? (
+          to(route)
+        ) : (
+          <>
+            {to(route)} <span className="h-dim">{t(`route.${route.answers}`)}</span>
+          </>
+        ),
+    },
+    {
+      key: 'pool',
+      title: t('word.pool'),
+      cell: ({ pool, last }) => (
+        <>
+          {to(pool)}
+          {last?.share !== undefined && ` ${Math.round(last.share * 10) / 10} %`}
+          {last?.copies === true && <span className="h-dim"> {t('topology.copies')}</span>}
+        </>
+      ),
+    },
+    {
+      key: 'members',
+      title: t('word.members'),
+      cell: ({ pool }) => (pool === undefined ? '–' : <Members pool={live.pools.get(pool.name)} />),
+    },
+    { key: 'requests', title: t('column.requests'), numeric: true, cell: (way) => rated(rate(way)?.requestsPerSecond) },
+    {
+      key: 'errors',
+      title: t('column.errors'),
+      numeric: true,
+      cell: (way) => (
+        <span className={(rate(way)?.errorsPerSecond ?? 0) >= 0.05 ? 'h-status-bad' : ''}>
+          {rated(rate(way)?.errorsPerSecond)}
+        </span>
+      ),
+    },
+  ]
+  return (
+    <Panel title={t('topology.ways')} note={t('topology.waysNote')} flush>
+      <DataTable
+        caption={t('topology.ways')}
+        columns={columns}
+        rows={ways}
+        rowKey={({ id }) => id}
+        pageSize={25}
+        minWidth={760}
+        testId="topology-ways"
+      />
+    </Panel>
+  )
+}
+
+const rated = (value: number | undefined): ReactNode => (value === undefined ? '–' : <Rate value={value} />)
+
+function Members({ pool }: { readonly pool: PoolView | undefined }) {
+  if (pool === undefined) return '–'
+  if (pool.members.length === 0 || pool.members.length > membersNamed)
+    return <PoolState up={pool.up} members={pool.members.length} />
+  return (
+    <span className="h-inline" style={{ columnGap: 14 }}>
+      {pool.members.map((member) => (
+        <span key={member.name}>
+          {member.name} <Health health={member.health} />
+        </span>
+      ))}
+    </span>
+  )
+}

@@ -1,0 +1,104 @@
+/** Members by DNS name: the resolver settings, the state of a name, and the members that it expands to. */
+import { useTranslation } from 'react-i18next'
+import { SimpleGrid, Text } from '@mantine/core'
+import type { ConfigurationDocument, DiscoveryView, MemberView, PoolView } from '../../../../node/api/contract/types.ts'
+import { Panel } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { ChoiceField, DurationField, ListField } from '../../draft/Fields.tsx'
+import { FoldingPanel } from '../../draft/Fold.tsx'
+import { PoolState } from '../../overview/health.tsx'
+import { said } from '../../words/said.ts'
+import { Members, place } from '../monitoring/Overview.tsx'
+
+type Dns = NonNullable<ConfigurationDocument['dns']>
+
+const families = ['prefer-ipv4', 'prefer-ipv6', 'ipv4', 'ipv6', 'both'] as const
+const defaults: Dns = {
+  resolvers: [],
+  search: [],
+  family: 'prefer-ipv4',
+  minTtl: '5s',
+  maxTtl: '5m',
+  queryTimeout: '2s',
+}
+
+/** `192.0.2.1`, `192.0.2.1:5353`, `2001:db8::1` or `[2001:db8::1]:5353`. */
+function resolverOf(text: string): Dns['resolvers'][number] {
+  const [, address = text, port = '53'] = /^([^:]+):(\d+)$/.exec(text) ?? /^\[(.+)\]:(\d+)$/.exec(text) ?? []
+  return { address, port: Number(port) }
+}
+
+export function DnsSettings({ document }: { readonly document: ConfigurationDocument }) {
+  const { t } = useTranslation()
+  const { edit } = useEditing()
+  const dns = document.dns ?? defaults
+  const set = <K extends keyof Dns>(field: K, value: Dns[K]) =>
+    edit(`/dns/${field}`, (before) => ({ ...before, dns: { ...(before.dns ?? defaults), [field]: value } }))
+  const bound = (field: keyof Dns) => ({
+    pointer: `/dns/${field}`,
+    label: t(`dns.${field}`),
+    hint: t(`dns.${field}Hint`),
+  })
+  const resolvers = dns.resolvers.map(({ address, port }) => (port === 53 ? address : place(address, port)))
+  return (
+    <FoldingPanel title={t('dns.title')} testId="dns" pointers={['/dns']} holds={resolvers}>
+      <SimpleGrid cols={{ base: 1, xs: 2, md: 3 }} spacing="sm" verticalSpacing="sm">
+        <ListField
+          {...bound('resolvers')}
+          placeholder="10.0.0.2"
+          values={resolvers}
+          onChange={(values) => set('resolvers', values.map(resolverOf))}
+        />
+        <ListField
+          {...bound('search')}
+          placeholder="example.com"
+          values={dns.search}
+          onChange={(values) => set('search', values)}
+        />
+        <ChoiceField
+          {...bound('family')}
+          value={dns.family}
+          choices={families.map((value) => ({ value, label: t(`dns.${value}`) }))}
+          onChange={(value) => set('family', value as Dns['family'])}
+        />
+        {(['minTtl', 'maxTtl', 'queryTimeout'] as const).map((field) => (
+          <DurationField key={field} {...bound(field)} value={dns[field]} onChange={(value) => set(field, value)} />
+        ))}
+      </SimpleGrid>
+    </FoldingPanel>
+  )
+}
+
+/** How many of a name's `members` are up, and why its lookup fails. */
+export function NameState({
+  source,
+  members,
+}: {
+  readonly source: DiscoveryView
+  readonly members: readonly MemberView[]
+}) {
+  const { t } = useTranslation()
+  if (source.state === 'pending') return <Status kind="off">{t('dns.pending')}</Status>
+  return (
+    <>
+      <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
+      {source.state === 'failing' && (
+        <Text fz="xs" className="h-status-bad">
+          {t('dns.failing', { detail: said(source.error) })}
+        </Text>
+      )}
+    </>
+  )
+}
+
+export function DiscoveredMembers({ pool }: { readonly pool: PoolView }) {
+  const { t } = useTranslation()
+  const members = pool.members.filter(({ name }) => name.includes('@'))
+  if (members.length === 0) return null
+  return (
+    <Panel title={t('dns.discovered')} note={t('dns.discoveredNote')} flush testId="discovered">
+      <Members pool={{ ...pool, members }} />
+    </Panel>
+  )
+}

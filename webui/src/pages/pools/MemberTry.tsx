@@ -1,0 +1,81 @@
+/** One probe of a server by the node, now: as the draft's health check would do it, before anything is applied. */
+import type { ReactNode } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Button, Text } from '@mantine/core'
+import { useQuery } from '@tanstack/react-query'
+import type { Member, Pool, TriedMemberView } from '../../../../node/api/contract/types.ts'
+import { call } from '../../api/client.ts'
+import { useMay } from '../../api/session.ts'
+import { useFailureText } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { isHost } from '../../draft/model/checks.ts'
+import { said } from '../../words/said.ts'
+
+/** One that does not answer is asked again: its operator is at work on it. Milliseconds. */
+const againMs = 5000
+
+/** `enabled`: at once and again when anything of it changes; else only by `refetch`. */
+export function useTriedMember(
+  { name, healthCheck, tls, sendProxyProtocol }: Pool,
+  { address, port, checkPort }: Member,
+  enabled: boolean,
+) {
+  const pool = {
+    name,
+    healthCheck,
+    ...(tls === undefined ? {} : { tls }),
+    ...(sendProxyProtocol === undefined ? {} : { sendProxyProtocol }),
+    members: [{ name: 'tried', address, port, checkPort }],
+  }
+  return useQuery({
+    queryKey: ['try-member', pool],
+    queryFn: ({ signal }) => call<TriedMemberView>('POST', '/try/member', { body: { pool }, signal }),
+    enabled,
+    refetchInterval: ({ state }) => (enabled && (state.error !== null || state.data?.ok === false) ? againMs : false),
+    staleTime: Number.POSITIVE_INFINITY,
+    gcTime: 60_000,
+  })
+}
+
+/** "Try" beside the state of a member, and what came of it. `children`: the state. */
+export function MemberTry({
+  pool,
+  member,
+  children,
+}: {
+  readonly pool: Pool
+  readonly member: Member
+  readonly children: ReactNode
+}) {
+  const { t } = useTranslation()
+  const failureText = useFailureText()
+  const mayTry = useMay('operator')
+  const tried = useTriedMember(pool, member, false)
+  if (!mayTry || !isHost(member.address)) return children
+  return (
+    <>
+      <span className="h-inline">
+        {children}
+        <Button
+          variant="default"
+          size="compact-xs"
+          loading={tried.isFetching}
+          aria-label={t('member.tryOf', { name: member.name })}
+          onClick={() => void tried.refetch()}
+          data-testid={`try-${member.name}`}
+        >
+          {t('member.try')}
+        </Button>
+      </span>
+      {!tried.isFetching && (tried.error !== null || tried.data !== undefined) && (
+        <Text fz="xs" role="status" data-testid={`tried-${member.name}`}>
+          <Status kind={tried.data?.ok === true ? 'ok' : 'bad'}>
+            {tried.error !== null
+              ? failureText(tried.error)
+              : t('member.tried', { detail: said(tried.data?.detail ?? ''), node: tried.data?.node ?? '' })}
+          </Status>
+        </Text>
+      )}
+    </>
+  )
+}

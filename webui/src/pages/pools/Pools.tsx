@@ -1,0 +1,192 @@
+/** All pools: what is configured beside what is happening. */
+import { useMemo, useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Anchor, UnstyledButton } from '@mantine/core'
+import { IconChevronDown, IconChevronRight, IconPlus } from '@tabler/icons-react'
+import { Link, useLocation } from 'wouter'
+import type { Pool } from '../../../../node/api/contract/types.ts'
+import { useOverviewPart } from '../../api/queries.ts'
+import { RoleButton } from '../../display/Allowed.tsx'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { useFormat } from '../../display/format.ts'
+import { EmptyState, PageHead, Panel } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { Latency, Rate } from '../../display/Values.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { NameDialog } from '../../draft/NameDialog.tsx'
+import { DraftMark, ReadOnlyNote, WithDocument } from '../../draft/ObjectPage.tsx'
+import { freeName, newPool, putPool, usersByPool } from '../../draft/model/operations.ts'
+import { PoolState } from '../../overview/health.tsx'
+import { DnsSettings } from './Dns.tsx'
+import { MemberSteps } from './MemberSteps.tsx'
+
+export function Pools() {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { edit, current, document: edited } = useEditing()
+  const users = useMemo(() => (edited === undefined ? undefined : usersByPool(edited)), [edited])
+  const [, navigate] = useLocation()
+  const [creating, setCreating] = useState(false)
+  const [opened, setOpened] = useState<ReadonlySet<string>>(new Set())
+  const live = new Map((useOverviewPart((overview) => overview.pools) ?? []).map((pool) => [pool.name, pool]))
+  const create = (
+    <RoleButton
+      role="operator"
+      leftSection={<IconPlus size={15} aria-hidden />}
+      onClick={() => setCreating(true)}
+      testId="new-pool"
+    >
+      {t('pool.create')}
+    </RoleButton>
+  )
+  return (
+    <WithDocument title={t('nav.pools')}>
+      {(document) => {
+        const columns: Column<Pool>[] = [
+          {
+            key: 'name',
+            title: t('word.pool'),
+            cell: (pool) => (
+              <span className="h-inline">
+                <UnstyledButton
+                  aria-expanded={opened.has(pool.name)}
+                  aria-label={t('pool.members', { name: pool.name })}
+                  className="h-toggle"
+                  data-testid={`open-${pool.name}`}
+                  onClick={() =>
+                    setOpened((before) =>
+                      before.has(pool.name)
+                        ? new Set([...before].filter((name) => name !== pool.name))
+                        : new Set([...before, pool.name]),
+                    )
+                  }
+                >
+                  {opened.has(pool.name) ? <IconChevronDown size={15} /> : <IconChevronRight size={15} />}
+                </UnstyledButton>
+                <Anchor component={Link} href={`/pools/${pool.name}`} fw={600}>
+                  {pool.name}
+                </Anchor>
+                <DraftMark path={`pools/${pool.name}`} />
+              </span>
+            ),
+          },
+          {
+            key: 'health',
+            title: t('pool.health'),
+            cell: (pool) => {
+              const now = live.get(pool.name)
+              return now === undefined ? (
+                <Status kind="off">{t('state.notApplied')}</Status>
+              ) : (
+                <PoolState up={now.up} members={now.members.length} />
+              )
+            },
+          },
+          { key: 'balance', title: t('pool.balance'), cell: (pool) => t(`balance.${pool.balance}`) },
+          {
+            key: 'check',
+            title: t('pool.check'),
+            cell: (pool) => {
+              const probe = pool.healthCheck
+              if (probe.type === 'none') return <span className="h-dim">{t('probe.none')}</span>
+              const what =
+                probe.type === 'http' || probe.type === 'https'
+                  ? probe.path
+                  : probe.type === 'script'
+                    ? (probe.script ?? '')
+                    : ''
+              return `${t(`probe.${probe.type}`)} ${what} · ${t('probe.every', { interval: probe.interval })}`
+            },
+          },
+          {
+            key: 'usedBy',
+            title: t('pool.usedBy'),
+            cell: (pool) => {
+              const names = users?.get(pool.name) ?? []
+              return names.length === 0 ? (
+                <span className="h-dim">{t('pool.unused')}</span>
+              ) : (
+                names.map((name, at) => (
+                  <span key={name}>
+                    {at > 0 && ', '}
+                    <Anchor component={Link} href={`/listeners/${name}`}>
+                      {name}
+                    </Anchor>
+                  </span>
+                ))
+              )
+            },
+          },
+          {
+            key: 'active',
+            title: t('column.active'),
+            numeric: true,
+            cell: (pool) => format.count(live.get(pool.name)?.active ?? 0),
+          },
+          {
+            key: 'requests',
+            title: t('column.requests'),
+            numeric: true,
+            cell: (pool) => <Rate value={live.get(pool.name)?.requestsPerSecond ?? 0} />,
+          },
+          {
+            key: 'latency',
+            title: <span title={t('observe.latencyHint')}>{t('observe.latency')}</span>,
+            numeric: true,
+            cell: (pool) => <Latency of={live.get(pool.name)?.latency ?? null} />,
+          },
+        ]
+        return (
+          <>
+            <PageHead title={t('nav.pools')} note={t('pool.note')}>
+              {create}
+            </PageHead>
+            <ReadOnlyNote />
+            <Panel flush>
+              {document.pools.length === 0 ? (
+                <EmptyState title={t('pool.none')} next={t('pool.noneNext')}>
+                  {create}
+                </EmptyState>
+              ) : (
+                <DataTable
+                  caption={t('nav.pools')}
+                  columns={columns}
+                  rows={document.pools}
+                  rowKey={(pool) => pool.name}
+                  searchText={(pool) =>
+                    `${pool.name} ${pool.members.map((member) => `${member.name} ${member.address}`).join(' ')}`
+                  }
+                  minWidth={760}
+                  pageSize={25}
+                  below={({ name }) => {
+                    const [inForce, now] = [current?.document.pools.find((pool) => pool.name === name), live.get(name)]
+                    return (
+                      opened.has(name) &&
+                      inForce !== undefined &&
+                      now !== undefined && <MemberSteps pool={inForce} live={now} />
+                    )
+                  }}
+                  testId="pool-list"
+                />
+              )}
+            </Panel>
+            <DnsSettings document={document} />
+            <NameDialog
+              opened={creating}
+              title={t('pool.create')}
+              action={t('action.create')}
+              note={t('pool.createNote')}
+              initial={document.pools.length === 0 ? 'web' : freeName('pool', document.pools)}
+              taken={document.pools}
+              close={() => setCreating(false)}
+              done={(name) => {
+                edit('', putPool(newPool(name)))
+                navigate(`/pools/${name}`)
+              }}
+            />
+          </>
+        )
+      }}
+    </WithDocument>
+  )
+}

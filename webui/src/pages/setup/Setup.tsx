@@ -1,0 +1,147 @@
+/**
+ * From a new cluster to the first answered request, step by step: machines, address, servers, port, review, test. What is entered goes to the
+ * console's one draft; only the review applies anything.
+ */
+import { useEffect, useRef, type ReactNode } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Button, Stepper } from '@mantine/core'
+import { useLocation, useSearch } from 'wouter'
+import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import { PageHead } from '../../display/Panel.tsx'
+import { useEditing } from '../../draft/document.tsx'
+import { ReadOnlyNote, WithDocument } from '../../draft/ObjectPage.tsx'
+import { freeName } from '../../draft/model/operations.ts'
+import { AddressStep } from '../../setup/AddressStep.tsx'
+import { ClusterStep } from '../../setup/ClusterStep.tsx'
+import { keepPlan, steps, usePlan, type Plan, type Step } from '../../setup/plan.ts'
+import { PortStep } from '../../setup/PortStep.tsx'
+import { ReviewStep } from '../../setup/ReviewStep.tsx'
+import { markSeen } from '../../setup/seen.ts'
+import { ServersStep } from '../../setup/ServersStep.tsx'
+import { freeServiceName, listenerOf, poolOf } from '../../setup/service.ts'
+import '../../setup/setup.css'
+import type { StepProps } from '../../setup/StepPanel.tsx'
+import { TestStep } from '../../setup/TestStep.tsx'
+import { addWords } from '../../words/words.ts'
+
+await addWords('setup', {
+  en: async () => (await import('../../words/setup-en.ts')).setupEn,
+  ko: async () => (await import('../../words/setup-ko.ts')).setupKo,
+})
+
+/** A VIP that is there is most likely the one that is meant. */
+function newPlan(document: ConfigurationDocument): Plan {
+  return {
+    step: 'cluster',
+    name: freeServiceName(document),
+    vip: document.vips[0]?.name ?? freeName('main', document.vips),
+    placed: false,
+  }
+}
+
+export function Setup() {
+  const { t } = useTranslation('setup')
+  return <WithDocument title={t('title')}>{(document) => <Steps document={document} />}</WithDocument>
+}
+
+function Steps({ document }: { readonly document: ConfigurationDocument }) {
+  const { t } = useTranslation('setup')
+  const { current } = useEditing()
+  const [, navigate] = useLocation()
+  const asked = new URLSearchParams(useSearch()).get('step')
+  const stored = usePlan()
+  // In force, and left without the last button: whoever comes again wants another service.
+  const isOver =
+    asked === null &&
+    stored?.step === 'test' &&
+    current !== undefined &&
+    listenerOf(current.document, stored) !== undefined
+  const kept = isOver ? undefined : stored
+  const plan = kept ?? newPlan(document)
+  const step = steps.find((one) => one === asked) ?? plan.step
+  const go = (change: Partial<Plan>): void => {
+    const next = { ...plan, ...change }
+    keepPlan(next)
+    if (change.step !== undefined) navigate(`/setup?step=${change.step}`)
+  }
+  // Whoever was here is not led here again.
+  useEffect(markSeen, [])
+  const view = useRef<HTMLDivElement>(null)
+  const before = useRef(step)
+  useEffect(() => {
+    if (before.current === step) return
+    before.current = step
+    // What had the focus is gone: it goes on where the next thing is entered, or to the beginning of the step.
+    const first = view.current?.querySelector<HTMLElement>('[data-first]') ?? view.current
+    first?.focus()
+    window.scrollTo(0, 0)
+  }, [step])
+
+  const pool = poolOf(document, plan)
+  const listener = listenerOf(document, plan)
+  const servers = pool?.members.length ?? 0
+  const vip = document.vips.find(({ name }) => name === plan.vip)
+  const applied = current !== undefined && listenerOf(current.document, plan) !== undefined
+  const reached: Readonly<Record<Step, boolean>> = {
+    cluster: true,
+    address: true,
+    servers: plan.placed,
+    port: plan.placed && servers > 0,
+    review: listener !== undefined && servers > 0,
+    test: applied,
+  }
+  const notes: Readonly<Record<Step, string>> = {
+    cluster: '',
+    address: !plan.placed ? '' : plan.vip === '' ? t('done.own') : (vip?.address ?? ''),
+    servers: servers === 0 ? '' : t('done.servers', { count: servers }),
+    port: listener === undefined ? '' : String(listener.port),
+    review: applied ? t('done.applied') : '',
+    test: '',
+  }
+  const props: StepProps = { document, plan, go }
+  const views: Readonly<Record<Step, () => ReactNode>> = {
+    cluster: () => <ClusterStep {...props} />,
+    address: () => <AddressStep {...props} />,
+    servers: () => <ServersStep {...props} />,
+    port: () => <PortStep {...props} />,
+    review: () => <ReviewStep {...props} />,
+    test: () => <TestStep {...props} />,
+  }
+  return (
+    <>
+      <PageHead title={t('title')} note={t('note')}>
+        {step !== 'test' && (
+          <Button variant="default" title={t('leaveHint')} onClick={() => navigate('/')} data-testid="setup-leave">
+            {t('leave')}
+          </Button>
+        )}
+      </PageHead>
+      <ReadOnlyNote />
+      <div className="h-setup">
+        <nav aria-label={t('steps')} className="h-setup-steps">
+          <Stepper
+            active={steps.indexOf(step)}
+            orientation="vertical"
+            size="xs"
+            iconSize={26}
+            onStepClick={(at) => go({ step: steps[at]! })}
+          >
+            {steps.map((one) => (
+              <Stepper.Step
+                key={one}
+                label={t(`step.${one}`)}
+                description={notes[one]}
+                allowStepSelect={reached[one]}
+                data-testid={`setup-step-${one}`}
+                {...(one === step ? { 'aria-current': 'step' as const } : {})}
+              />
+            ))}
+          </Stepper>
+        </nav>
+        <div key={step} ref={view} tabIndex={-1}>
+          {views[step]()}
+        </div>
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,23 @@
+/** How one signs in, and what else may in one's name. Administrators see everybody's. */
+import { useTranslation } from 'react-i18next'
+import { Stack } from '@mantine/core'
+import { currentUserName } from '../../api/session.ts'
+import { PageHead } from '../../display/Panel.tsx'
+import { AccountSecondFactor } from './AccountSecondFactor.tsx'
+import { AccountSessions } from './AccountSessions.tsx'
+import { AccountTokens } from './AccountTokens.tsx'
+
+export function Account() {
+  const { t } = useTranslation()
+  return (
+    <>
+      <PageHead title={t('nav.account')} note={t('account.note')} />
+      <Stack gap="md">
+        {/* Who comes from the identity provider has an @ in the name, and the second factor there. */}
+        {!currentUserName().includes('@') && <AccountSecondFactor />}
+        <AccountTokens />
+        <AccountSessions />
+      </Stack>
+    </>
+  )
+}

@@ -1,0 +1,301 @@
+/** API tokens: what programs sign in with. A new one is shown once. */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Alert, Button, Group, Modal, MultiSelect, NativeSelect, Stack, Switch, Text, TextInput } from '@mantine/core'
+import { IconPlus } from '@tabler/icons-react'
+import { useQuery } from '@tanstack/react-query'
+import type { ApiTokenMade, ApiTokensView, ApiTokenView, UserRole } from '../../../../node/api/contract/types.ts'
+import { call } from '../../api/client.ts'
+import { queries, useUsers } from '../../api/queries.ts'
+import { currentUserName, useMay, useSession } from '../../api/session.ts'
+import { Confirm } from '../../display/Confirm.tsx'
+import { DataTable, type Column } from '../../display/DataTable.tsx'
+import { useFormat } from '../../display/format.ts'
+import { EmptyState, FailureNote, Panel, Waiting } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { CodeLine, Instant, useNow } from '../../display/Values.tsx'
+
+const roles: readonly UserRole[] = ['viewer', 'operator', 'administrator']
+const dayMs = 86_400_000
+/** Sooner than this an expiry is worth a warning. */
+const soonMs = 14 * dayMs
+const lifetimes = [7, 30, 90, 180, 365]
+
+export function AccountTokens() {
+  const { t } = useTranslation()
+  const isAdministrator = useMay('administrator')
+  const now = useNow(60_000)
+  const format = useFormat()
+  const answer = useQuery({
+    queryKey: ['tokens'],
+    queryFn: ({ signal }) => call<ApiTokensView>('GET', '/tokens', { signal }),
+  })
+  const [adding, setAdding] = useState(false)
+  const [revoking, setRevoking] = useState<ApiTokenView>()
+  const columns: Column<ApiTokenView>[] = [
+    {
+      key: 'name',
+      title: t('column.name'),
+      cell: (token) => (
+        <>
+          <strong>{token.name}</strong>
+          <div className="h-mono h-dim">haechi_{token.id}_…</div>
+        </>
+      ),
+    },
+    ...(isAdministrator ? [{ key: 'owner', title: t('signIn.name'), cell: ({ owner }: ApiTokenView) => owner }] : []),
+    {
+      key: 'scope',
+      title: t('account.may'),
+      cell: ({ role, readOnly, topics }) => (
+        <>
+          {t(`role.${role}`)}
+          {readOnly && (
+            <>
+              {' '}
+              <span className="h-tag">{t('account.readOnly')}</span>
+            </>
+          )}
+          {topics.length > 0 && <div className="h-dim">{topics.join(', ')}</div>}
+        </>
+      ),
+    },
+    {
+      key: 'expires',
+      title: t('account.expires'),
+      cell: ({ expiresEpochMs: at }) =>
+        at === null ? (
+          t('account.never')
+        ) : at <= now ? (
+          <Status kind="bad">{t('account.expired')}</Status>
+        ) : at - now < soonMs ? (
+          <Status kind="warn">
+            <Instant at={at} />
+          </Status>
+        ) : (
+          <Instant at={at} />
+        ),
+    },
+    {
+      key: 'used',
+      title: t('account.used'),
+      cell: ({ lastUsedEpochMs: at }) =>
+        at === null ? t('account.notUsed') : t('node.ago', { span: format.span(now - at) }),
+    },
+    {
+      key: 'tools',
+      title: <span className="h-hidden">{t('column.actions')}</span>,
+      cell: (token) => (
+        <Group justify="flex-end">
+          <Button
+            variant="default"
+            size="compact-xs"
+            aria-label={t('account.revokeOf', { name: token.name })}
+            onClick={() => setRevoking(token)}
+          >
+            {t('account.revoke')}
+          </Button>
+        </Group>
+      ),
+    },
+  ]
+  return (
+    <Panel
+      flush
+      title={t('account.tokens')}
+      note={t('account.tokensNote')}
+      actions={
+        <Button
+          size="xs"
+          leftSection={<IconPlus size={15} aria-hidden />}
+          onClick={() => setAdding(true)}
+          data-testid="new-api-token"
+        >
+          {t('account.newToken')}
+        </Button>
+      }
+    >
+      {answer.error !== null ? (
+        <FailureNote error={answer.error} retry={() => void answer.refetch()} />
+      ) : answer.isPending ? (
+        <Waiting lines={2} />
+      ) : answer.data.tokens.length === 0 ? (
+        <EmptyState title={t('account.noTokens')} next={t('account.noTokensNext')} />
+      ) : (
+        <DataTable
+          caption={t('account.tokens')}
+          columns={columns}
+          rows={answer.data.tokens}
+          rowKey={({ owner, name }) => `${owner}/${name}`}
+          searchText={({ owner, name, id }) => `${owner} ${name} ${id}`}
+          minWidth={720}
+          testId="api-token-list"
+        />
+      )}
+      <Modal
+        opened={adding}
+        onClose={() => setAdding(false)}
+        title={t('account.newToken')}
+        size={560}
+        closeButtonProps={{ 'aria-label': t('action.close') }}
+      >
+        {adding && <NewToken topics={answer.data?.topics ?? []} close={() => setAdding(false)} />}
+      </Modal>
+      {revoking !== undefined && (
+        <Confirm
+          opened
+          dangerous
+          title={t('account.revokeTitle', { name: revoking.name })}
+          action={t('account.revoke')}
+          close={() => setRevoking(undefined)}
+          run={async () => {
+            await call('DELETE', `/tokens/${revoking.id}`)
+            refresh()
+          }}
+        >
+          <Text>{t('account.revokeText')}</Text>
+        </Confirm>
+      )}
+    </Panel>
+  )
+}
+
+function refresh(): void {
+  void queries.invalidateQueries({ queryKey: ['tokens'] })
+  void queries.invalidateQueries({ queryKey: ['audit'] })
+}
+
+function NewToken({ topics: known, close }: { readonly topics: readonly string[]; readonly close: () => void }) {
+  const { t } = useTranslation()
+  const isAdministrator = useMay('administrator')
+  const session = useSession()
+  const users = useUsers(isAdministrator).data ?? []
+  const [name, setName] = useState('')
+  const [user, setUser] = useState(currentUserName())
+  const ownRole = session.phase === 'signed-in' ? session.info.user.role : 'viewer'
+  const most = users.find((one) => one.name === user)?.role ?? ownRole
+  const possible = roles.slice(0, roles.indexOf(most) + 1)
+  const [chosen, setRole] = useState<UserRole>('viewer')
+  const role = possible.includes(chosen) ? chosen : most
+  const [readOnly, setReadOnly] = useState(false)
+  const [topics, setTopics] = useState<string[]>([])
+  const [days, setDays] = useState('90')
+  const [made, setMade] = useState<ApiTokenMade>()
+  const [failure, setFailure] = useState<unknown>()
+  const [busy, setBusy] = useState(false)
+  const fault = name === '' || /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/.test(name) ? undefined : t('user.nameRule')
+  const create = async () => {
+    setBusy(true)
+    setFailure(undefined)
+    try {
+      setMade(
+        await call<ApiTokenMade>('POST', '/tokens', {
+          body: { name, user, role, readOnly, topics, days: days === 'never' ? null : Number(days) },
+        }),
+      )
+      refresh()
+    } catch (error) {
+      setFailure(error)
+    } finally {
+      setBusy(false)
+    }
+  }
+  if (made !== undefined) {
+    return (
+      <Stack gap="sm" data-testid="api-token">
+        <Alert color="yellow" variant="light" className="h-alert-warn" title={t('token.once')}>
+          {t('account.onceText')}
+        </Alert>
+        <CodeLine text={made.token} label={t('account.copyToken')} />
+        <Text c="dimmed">{t('account.useIt')}</Text>
+        <CodeLine
+          text={`curl -H "Authorization: Bearer $HAECHI_TOKEN" ${location.origin}/api/v1/${made.topics.length === 0 || made.topics.includes('cluster') ? 'status' : 'session'}`}
+          label={t('token.copyCommand')}
+        />
+        <Group justify="flex-end">
+          <Button onClick={close}>{t('action.close')}</Button>
+        </Group>
+      </Stack>
+    )
+  }
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault()
+        if (name !== '' && fault === undefined) void create()
+      }}
+    >
+      <Stack gap="sm">
+        <TextInput
+          label={t('column.name')}
+          description={t('account.nameHint')}
+          error={fault}
+          value={name}
+          onChange={(event) => setName(event.currentTarget.value)}
+          autoComplete="off"
+          spellCheck={false}
+          data-autofocus
+          data-testid="api-token-name"
+        />
+        {isAdministrator && (
+          <NativeSelect
+            label={t('signIn.name')}
+            description={t('account.ownerHint')}
+            value={user}
+            onChange={(event) => setUser(event.currentTarget.value)}
+            data={users.length === 0 ? [user] : users.map((one) => one.name)}
+            data-testid="api-token-user"
+          />
+        )}
+        <NativeSelect
+          label={t('user.role')}
+          description={t(`role.${role}Hint`)}
+          value={role}
+          onChange={(event) => setRole(event.currentTarget.value as UserRole)}
+          data={possible.map((one) => ({ value: one, label: t(`role.${one}`) }))}
+          data-testid="api-token-role"
+        />
+        {role !== 'viewer' && (
+          <Switch
+            label={t('account.readOnlyLabel')}
+            checked={readOnly}
+            onChange={(event) => setReadOnly(event.currentTarget.checked)}
+          />
+        )}
+        <MultiSelect
+          label={t('account.topics')}
+          description={t('account.topicsHint')}
+          placeholder={topics.length === 0 ? t('account.everything') : ''}
+          data={[...known]}
+          value={topics}
+          onChange={setTopics}
+          comboboxProps={{ withinPortal: true }}
+          data-testid="api-token-topics"
+        />
+        <NativeSelect
+          label={t('token.lifetime')}
+          value={days}
+          onChange={(event) => setDays(event.currentTarget.value)}
+          data={[
+            ...lifetimes.map((count) => ({ value: String(count), label: t('account.days', { count }) })),
+            ...(isAdministrator ? [{ value: 'never', label: t('account.noExpiry') }] : []),
+          ]}
+        />
+        {failure !== undefined && <FailureNote error={failure} />}
+        <Group justify="flex-end" gap="xs">
+          <Button variant="default" onClick={close}>
+            {t('action.cancel')}
+          </Button>
+          <Button
+            type="submit"
+            disabled={name === '' || fault !== undefined}
+            loading={busy}
+            data-testid="create-api-token"
+          >
+            {t('account.newToken')}
+          </Button>
+        </Group>
+      </Stack>
+    </form>
+  )
+}

@@ -1,0 +1,300 @@
+/** Signing in through an OpenID provider: its settings, and what has to be registered there. */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import {
+  Alert,
+  Button,
+  Group,
+  Modal,
+  NativeSelect,
+  PasswordInput,
+  SimpleGrid,
+  Stack,
+  TagsInput,
+  Text,
+  TextInput,
+} from '@mantine/core'
+import { useQuery } from '@tanstack/react-query'
+import type { Change, ProviderSettings, ProviderView, UserRole } from '../../../../node/api/contract/types.ts'
+import { ApiFailure, call } from '../../api/client.ts'
+import { queries, useCertificates, useOverviewPart } from '../../api/queries.ts'
+import { ChangeList } from '../../display/Changes.tsx'
+import { Confirm } from '../../display/Confirm.tsx'
+import { FailureNote, Panel, Waiting } from '../../display/Panel.tsx'
+import { Status } from '../../display/Status.tsx'
+import { CodeLine } from '../../display/Values.tsx'
+import { consoleOf } from '../../api/move.ts'
+import { differences } from '../../draft/model/difference.ts'
+import { rebase } from '../../draft/model/rebase.ts'
+
+const roles: readonly UserRole[] = ['administrator', 'operator', 'viewer']
+const initial: ProviderSettings = {
+  label: '',
+  issuer: '',
+  clientId: '',
+  scopes: 'openid profile email',
+  nameClaim: 'preferred_username',
+  roleClaim: 'groups',
+  roles: { viewer: [], operator: [], administrator: [] },
+  others: null,
+  authority: '',
+  url: '',
+}
+
+export function Provider() {
+  const { t } = useTranslation()
+  const answer = useQuery({
+    queryKey: ['provider'],
+    queryFn: ({ signal }) => call<ProviderView>('GET', '/provider', { signal }),
+  })
+  /** With what was seen when it was opened. */
+  const [dialog, setDialog] = useState<{ readonly kind: 'edit' | 'remove'; readonly view: ProviderView }>()
+  const close = () => setDialog(undefined)
+  const provider = answer.data?.provider ?? null
+  return (
+    <Panel
+      title={t('provider.title')}
+      note={t('provider.note')}
+      testId="provider"
+      actions={
+        answer.data !== undefined && (
+          <>
+            {provider !== null && (
+              <Button
+                size="xs"
+                variant="default"
+                onClick={() => setDialog({ kind: 'remove', view: answer.data })}
+                data-testid="remove-provider"
+              >
+                {t('action.remove')}
+              </Button>
+            )}
+            <Button
+              size="xs"
+              variant="default"
+              onClick={() => setDialog({ kind: 'edit', view: answer.data })}
+              data-testid="edit-provider"
+            >
+              {t('provider.edit')}
+            </Button>
+          </>
+        )
+      }
+    >
+      {answer.error !== null ? (
+        <FailureNote error={answer.error} retry={() => void answer.refetch()} />
+      ) : answer.isPending ? (
+        <Waiting lines={1} />
+      ) : provider === null ? (
+        <Status kind="off">{t('provider.off')}</Status>
+      ) : (
+        <Group gap="lg">
+          <Status kind="ok">{provider.label}</Status>
+          <span className="h-mono">{provider.issuer}</span>
+        </Group>
+      )}
+      <Modal
+        opened={dialog?.kind === 'edit'}
+        onClose={close}
+        title={t('provider.title')}
+        size={720}
+        closeButtonProps={{ 'aria-label': t('action.close') }}
+      >
+        {dialog?.kind === 'edit' && <Settings view={dialog.view} close={close} />}
+      </Modal>
+      {dialog?.kind === 'remove' && (
+        <Confirm
+          opened
+          dangerous
+          title={t('provider.removeTitle')}
+          action={t('action.remove')}
+          close={close}
+          run={() => call<void>('DELETE', '/provider', { ifMatch: dialog.view.version }).finally(refresh)}
+        >
+          <Text>{t('provider.removeText')}</Text>
+        </Confirm>
+      )}
+    </Panel>
+  )
+}
+
+function refresh(): void {
+  for (const queryKey of [['provider'], ['audit']]) void queries.invalidateQueries({ queryKey })
+}
+
+/** What somebody else has changed. Of the secret no more is known than that it is another one. */
+function changesBetween(before: ProviderView, after: ProviderView): Change[] {
+  const found = differences(before.provider ?? initial, after.provider ?? initial)
+  if (found.length === 0) return [{ path: 'secret', kind: 'changed', text: '' }]
+  return found.map((one) => ({
+    path: one.path,
+    kind: 'changed',
+    before: JSON.stringify(one.before),
+    after: JSON.stringify(one.after),
+    text: '',
+  }))
+}
+
+/** The form is longer than most windows. */
+const reveal = (element: HTMLElement | null) => element?.scrollIntoView({ block: 'center' })
+
+function Settings({ view, close }: { readonly view: ProviderView; readonly close: () => void }) {
+  const { t } = useTranslation()
+  const nodes = useOverviewPart((overview) => overview.nodes) ?? []
+  const authorities = (useCertificates().data ?? []).filter(({ kind }) => kind === 'authority').map(({ name }) => name)
+  /** What the settings began from, and what others have changed while they were edited. */
+  const [base, setBase] = useState(view)
+  const [theirs, setTheirs] = useState<readonly Change[]>()
+  const [settings, setSettings] = useState(view.provider ?? initial)
+  const [secret, setSecret] = useState('')
+  const [failure, setFailure] = useState<unknown>()
+  const [busy, setBusy] = useState(false)
+  const change = (more: Partial<ProviderSettings>) => setSettings({ ...settings, ...more })
+  const text = (key: 'label' | 'issuer' | 'clientId' | 'scopes' | 'nameClaim' | 'roleClaim' | 'url') => ({
+    label: t(`provider.${key}`),
+    description: t(`provider.${key}Hint`),
+    value: settings[key],
+    onChange: (event: { readonly currentTarget: { readonly value: string } }) =>
+      change({ [key]: event.currentTarget.value }),
+    autoComplete: 'off',
+    spellCheck: false,
+    'data-testid': `provider-${key}`,
+  })
+  // The address in use, and those of all nodes: each is one that people may come from.
+  const origins =
+    settings.url === ''
+      ? [
+          ...new Set([
+            location.origin,
+            ...nodes
+              .filter(({ apiAddress }) => apiAddress !== '')
+              .map(({ apiAddress }) => new URL(consoleOf(apiAddress)).origin),
+          ]),
+        ]
+      : [settings.url]
+  /** Their changes come into the form; who saves again has seen them. */
+  const meet = async () => {
+    const now = await call<ProviderView>('GET', '/provider')
+    setTheirs(changesBetween(base, now))
+    if (now.provider !== null) setSettings(rebase(base.provider ?? initial, settings, now.provider).document)
+    setBase(now)
+    refresh()
+  }
+  const save = async () => {
+    setBusy(true)
+    setFailure(undefined)
+    try {
+      await call('PUT', '/provider', {
+        body: { ...settings, ...(secret === '' ? {} : { secret }) },
+        ifMatch: base.version,
+      })
+      refresh()
+      close()
+    } catch (error) {
+      if (error instanceof ApiFailure && error.status === 412) await meet().catch(setFailure)
+      else setFailure(error)
+    } finally {
+      setBusy(false)
+    }
+  }
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault()
+        void save()
+      }}
+    >
+      <Stack gap="sm">
+        <div>
+          <Text fw={600}>{t('provider.register')}</Text>
+          <Stack gap={4} mt={4}>
+            {origins.map((origin) => (
+              <CodeLine key={origin} text={origin + view.redirectPath} label={t('provider.copyRedirect')} />
+            ))}
+          </Stack>
+        </div>
+        <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
+          <TextInput data-autofocus {...text('label')} />
+          <TextInput {...text('issuer')} />
+          <TextInput {...text('clientId')} />
+          <PasswordInput
+            label={t('provider.secret')}
+            description={base.hasSecret ? t('provider.secretStays') : t('provider.secretHint')}
+            value={secret}
+            onChange={(event) => setSecret(event.currentTarget.value)}
+            autoComplete="new-password"
+            visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }}
+            data-testid="provider-secret"
+          />
+          <TextInput {...text('nameClaim')} />
+          <TextInput {...text('roleClaim')} />
+        </SimpleGrid>
+        {roles.map((role) => (
+          <TagsInput
+            key={role}
+            label={t('provider.valuesOf', { role: t(`role.${role}`) })}
+            description={role === 'administrator' ? t('provider.valuesHint') : undefined}
+            value={[...settings.roles[role]]}
+            onChange={(values) => change({ roles: { ...settings.roles, [role]: values } })}
+            acceptValueOnBlur
+            data-testid={`provider-${role}`}
+          />
+        ))}
+        <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
+          <NativeSelect
+            label={t('provider.others')}
+            description={t('provider.othersHint')}
+            data={[
+              { value: '', label: t('provider.nobody') },
+              ...roles.map((role) => ({ value: role, label: t(`role.${role}`) })),
+            ]}
+            value={settings.others ?? ''}
+            onChange={(event) =>
+              change({ others: event.currentTarget.value === '' ? null : (event.currentTarget.value as UserRole) })
+            }
+          />
+          <NativeSelect
+            label={t('certificate.authority')}
+            description={t('alarm.authorityHint')}
+            data={[
+              { value: '', label: t('alarm.publicAuthorities') },
+              ...authorities.map((name) => ({ value: name, label: name })),
+            ]}
+            value={settings.authority}
+            onChange={(event) => change({ authority: event.currentTarget.value })}
+          />
+          <TextInput {...text('scopes')} />
+          <TextInput {...text('url')} />
+        </SimpleGrid>
+        {theirs !== undefined && (
+          <Alert
+            ref={reveal}
+            color="yellow"
+            variant="light"
+            className="h-alert-warn"
+            role="alert"
+            title={t('provider.conflict')}
+            data-testid="provider-conflict"
+          >
+            <Text mb="xs">{base.provider === null ? t('provider.conflictRemoved') : t('provider.conflictText')}</Text>
+            {base.provider !== null && <ChangeList changes={theirs} />}
+          </Alert>
+        )}
+        {failure !== undefined && <FailureNote error={failure} />}
+        <Group justify="flex-end" gap="xs">
+          <Button variant="default" onClick={close}>
+            {t('action.cancel')}
+          </Button>
+          <Button
+            type="submit"
+            loading={busy}
+            disabled={settings.label === '' || settings.issuer === '' || settings.clientId === ''}
+            data-testid="save-provider"
+          >
+            {t('provider.save')}
+          </Button>
+        </Group>
+      </Stack>
+    </form>
+  )
+}

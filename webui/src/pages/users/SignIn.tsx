@@ -1,0 +1,167 @@
+/** Sign-in. Says what went wrong and, when there were too many attempts, how long to wait. */
+import { useEffect, useState } from 'react'
+import type { TFunction } from 'i18next'
+import { useTranslation } from 'react-i18next'
+import { Alert, Button, Group, Paper, PasswordInput, Stack, Text, TextInput, Title } from '@mantine/core'
+import { useForm } from '@mantine/form'
+import type { ProviderOffer } from '../../../../node/api/contract/types.ts'
+import { ApiFailure, call } from '../../api/client.ts'
+import { expectSession, signIn } from '../../api/session.ts'
+import { useFailureText } from '../../display/Panel.tsx'
+import { LanguageMenu, Mark, ThemeMenu } from '../../shell/Menus.tsx'
+
+/** Why somebody has come back from the identity provider without a session. */
+function refusedText(t: TFunction<'console'>): string {
+  const why = new URLSearchParams(location.search).get('refused')
+  if (why === null) return ''
+  if (why === 'groups' || why === 'upgrade') return t(`signIn.refused.${why}`)
+  return why === 'role' || why === 'name' || why === 'quorum' || why === 'cancelled'
+    ? t(`signIn.refused.${why}`)
+    : t('signIn.refused.failed')
+}
+
+export function SignIn({ ended }: { readonly ended: boolean }) {
+  const { t } = useTranslation()
+  const failureText = useFailureText()
+  const form = useForm({ initialValues: { name: '', password: '', code: '' } })
+  const [busy, setBusy] = useState(false)
+  const [failure, setFailure] = useState<unknown>()
+  /** The password was right, and the second step is next. */
+  const [asksCode, setAsksCode] = useState(false)
+  const [provider, setProvider] = useState('')
+  useEffect(() => {
+    // Without an answer there is the form.
+    call<ProviderOffer>('GET', '/session/provider').then(
+      ({ label }) => setProvider(label ?? ''),
+      () => undefined,
+    )
+  }, [])
+  // A refusal is over once somebody has signed in.
+  useEffect(
+    () => () => {
+      if (location.search.startsWith('?refused=')) history.replaceState(null, '', location.pathname)
+    },
+    [],
+  )
+  const [waitSeconds, setWaitSeconds] = useState(0)
+  const waiting = waitSeconds > 0
+  useEffect(() => {
+    document.title = `${t('signIn.title')} · Haechi`
+  }, [t])
+  useEffect(() => {
+    if (!waiting) return
+    const timer = setInterval(() => setWaitSeconds((seconds) => seconds - 1), 1000)
+    return () => clearInterval(timer)
+  }, [waiting])
+
+  const submit = form.onSubmit(async ({ name, password, code }) => {
+    setBusy(true)
+    setFailure(undefined)
+    try {
+      await signIn(name.trim(), password, asksCode ? code : undefined)
+    } catch (error) {
+      const { code: problem } = error as ApiFailure
+      if (problem === 'second-factor-required') return setAsksCode(true)
+      setFailure(error)
+      form.setFieldValue('code', '')
+      if (error instanceof ApiFailure && error.status === 429) setWaitSeconds(Math.max(1, error.retryAfterSeconds))
+      if (problem !== 'wrong-code') {
+        setAsksCode(false)
+        form.setFieldValue('password', '')
+      }
+    } finally {
+      setBusy(false)
+    }
+  })
+  const message = waiting
+    ? t('signIn.wait', { seconds: waitSeconds })
+    : failure instanceof ApiFailure && failure.code === 'wrong-credentials'
+      ? t('signIn.wrong')
+      : failure instanceof ApiFailure && failure.status === 429
+        ? ''
+        : failure === undefined
+          ? refusedText(t)
+          : failureText(failure)
+
+  return (
+    <main className="h-sign-in">
+      <Group className="h-sign-in-tools" gap={4}>
+        <LanguageMenu />
+        <ThemeMenu />
+      </Group>
+      <Paper component="form" onSubmit={submit} className="h-sign-in-card" aria-label={t('signIn.title')}>
+        <Stack gap="sm">
+          <Group gap="xs">
+            <Mark />
+            <Title order={1}>{t('signIn.heading')}</Title>
+          </Group>
+          <Text c="dimmed">{t('signIn.node', { host: location.host })}</Text>
+          {ended && message === '' && (
+            <Alert color="steel" variant="light" role="status" className="h-alert-info">
+              {t('signIn.ended')}
+            </Alert>
+          )}
+          {message !== '' && (
+            <Alert color="red" variant="light" role="alert" className="h-alert-bad" data-testid="sign-in-error">
+              {message}
+            </Alert>
+          )}
+          {asksCode && (
+            <TextInput
+              label={t('signIn.code')}
+              description={t('signIn.codeHint')}
+              autoComplete="one-time-code"
+              autoFocus
+              required
+              withAsterisk={false}
+              data-testid="sign-in-code"
+              {...form.getInputProps('code')}
+            />
+          )}
+          <TextInput
+            display={asksCode ? 'none' : undefined}
+            label={t('signIn.name')}
+            autoComplete="username"
+            autoFocus
+            required
+            withAsterisk={false}
+            {...form.getInputProps('name')}
+          />
+          <PasswordInput
+            display={asksCode ? 'none' : undefined}
+            label={t('signIn.password')}
+            autoComplete="current-password"
+            required
+            withAsterisk={false}
+            visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }}
+            {...form.getInputProps('password')}
+          />
+          <Button type="submit" size="sm" mt={4} loading={busy} disabled={waiting} data-testid="sign-in">
+            {t('signIn.action')}
+          </Button>
+          {!asksCode && provider !== '' && (
+            <Button
+              component="a"
+              variant="default"
+              href={`/api/v1/session/provider/begin?to=${encodeURIComponent(location.pathname)}`}
+              onClick={expectSession}
+              data-testid="sign-in-provider"
+            >
+              {t('signIn.through', { label: provider })}
+            </Button>
+          )}
+          {asksCode && (
+            <Button variant="default" onClick={() => setAsksCode(false)}>
+              {t('action.cancel')}
+            </Button>
+          )}
+          {!asksCode && (
+            <Text c="dimmed" size="xs">
+              {t('signIn.help')}
+            </Text>
+          )}
+        </Stack>
+      </Paper>
+    </main>
+  )
+}
