@@ -52,6 +52,8 @@ export class LabNode {
   readonly host: LabHost
   /** Data directory. */
   readonly directory: string
+  /** The source tree that its next command runs, and the Node.js for it. Default: this one. */
+  checkout: { readonly directory: string; readonly node: string } | undefined
   readonly #lab: Lab
 
   constructor(lab: Lab, host: LabHost) {
@@ -72,7 +74,7 @@ export class LabNode {
 
   /** Arguments of the `haechi` command as run on this host. */
   command(...args: string[]): string[] {
-    return [process.execPath, 'node/cli/main.ts', ...args]
+    return [this.checkout?.node ?? process.execPath, join(this.checkout?.directory ?? '', 'node/cli/main.ts'), ...args]
   }
 
   /** Starts `haechi start`; nothing when it runs. Does not wait until it serves. */

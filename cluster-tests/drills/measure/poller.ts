@@ -29,6 +29,9 @@ export interface PollerResult {
   readonly served: number
 }
 
+/** The causes of this many failures go to standard error. */
+const namedFailures = 5
+
 const options = JSON.parse(process.argv[2] ?? '{}') as PollerOptions
 const start = `GET / HTTP/1.1\r\nHost: ${options.host.includes(':') ? `[${options.host}]` : options.host}\r\n`
 const head = Buffer.from(`${start}\r\n`)
@@ -50,7 +53,7 @@ class Client {
   #ask(): void {
     clearTimeout(this.#timer)
     this.#text = ''
-    this.#timer = setTimeout(() => this.#fail(this.#socket), options.timeoutMs)
+    this.#timer = setTimeout(() => this.#fail(this.#socket, 'timeout'), options.timeoutMs)
     this.#socket ??= this.#connect()
     this.#socket.write(options.sessions ? `${start}X-Session: ${process.pid}-${sessions++}\r\n\r\n` : head)
   }
@@ -60,7 +63,8 @@ class Client {
     socket.on('data', (chunk: Buffer) => {
       this.#text += chunk.toString('latin1')
       if (readAnswer(this.#text) === undefined) {
-        if (this.#text.length > 16_384 || /^HTTP\/1\.1 [345]/.test(this.#text)) this.#fail(socket)
+        if (this.#text.length > 16_384 || /^HTTP\/1\.1 [345]/.test(this.#text))
+          this.#fail(socket, this.#text.slice(0, 12))
         return
       }
       answered++
@@ -69,15 +73,15 @@ class Client {
       clearTimeout(this.#timer)
       this.#timer = setTimeout(() => this.#ask(), options.pauseMs)
     })
-    for (const event of ['error', 'end', 'close'] as const) socket.on(event, () => this.#fail(socket))
+    for (const event of ['error', 'end', 'close'] as const) socket.on(event, () => this.#fail(socket, event))
     return socket
   }
 
-  #fail(socket: Socket | undefined): void {
+  #fail(socket: Socket | undefined, cause: string): void {
     if (socket === undefined || socket !== this.#socket) return
     this.#socket = undefined
     socket.destroy()
-    failed++
+    if (failed++ < namedFailures) process.stderr.write(`a request of the load failed: ${cause}\n`)
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.#ask(), 50)
   }

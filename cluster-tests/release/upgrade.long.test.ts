@@ -1,0 +1,60 @@
+/** A rolling upgrade from the release in the lab, while a client opens a new connection every 10 ms. Needs root. */
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import test from 'ava'
+import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
+import { runDrill } from '../drills/run.ts'
+import { describe, seedDocument } from '../lab/cluster.ts'
+import { createLab } from '../lab/lab.ts'
+import { waitFor } from '../lab/wait.ts'
+import { checkOut, currentCheckout, unavailableReason } from './checkout.ts'
+
+const releaseCommit = 'b65acb7'
+const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || (unavailableReason(releaseCommit) ?? ''))
+
+onLab('a rolling upgrade from the release loses no request and never has two holders', async (t) => {
+  const scratch = mkdtempSync(join(tmpdir(), 'haechi-upgrade-'))
+  t.teardown(() => rmSync(scratch, { recursive: true, force: true }))
+  const release = checkOut(releaseCommit, join(scratch, 'release'))
+  const lab = await createLab({ name: `u${randomBytes(4).toString('hex')}` })
+  t.teardown(() => lab.destroy())
+  for (const node of lab.nodes()) node.checkout = release
+  // The release does not know the field.
+  const document = seedDocument(lab) as { listeners: { via?: boolean }[] }
+  for (const listener of document.listeners) delete listener.via
+  await lab.startCluster({ document })
+
+  const result = await runDrill({
+    lab,
+    system: lab,
+    run: 1,
+    phaseMs: 0,
+    random: Math.random,
+    drill: {
+      name: 'upgrade',
+      what: 'the witness, the standby and the holder restart with this version',
+      holderMayStay: true,
+      async inject({ holder }) {
+        const standby = lab.cluster.serving().find((node) => node !== holder)!
+        for (const node of [lab.node('witness'), standby, holder]) {
+          await node.stop()
+          node.checkout = currentCheckout
+          node.start()
+          await lab.waitHealthy(60_000)
+        }
+        await waitFor(
+          'the end of the upgrade',
+          async () => {
+            const { status, body } = await holder.api('POST', '/upgrade/finish', {})
+            return status < 300 ? true : `${status} ${describe(body)}`
+          },
+          { timeoutMs: 30_000, everyMs: 500 },
+        )
+      },
+    },
+  })
+  t.log(result.ok ? result.figures : result.error)
+  t.like(result, { ok: true, figures: { failed_requests: 0, dual_holder_ms: 0 } })
+})
