@@ -868,9 +868,12 @@ class Heart {
   /** Before a hand-over: who connects now is left to the next holder, and who has asked for something gets it, if that takes but a moment. */
   async #finishRequests(addresses?: readonly string[]): Promise<void> {
     // Whoever cannot be reached has nothing to finish.
-    if (!this.#fit || this.#cutOff !== '' || this.#vips?.admitNobody(2 * finishMs, addresses) !== true) return
+    if (!this.#fit || this.#cutOff !== '' || this.#vips === undefined) return
     const peers = this.#otherNodes().filter((id) => this.#words.best([id], performance.now()) !== undefined)
     const drain = { timeoutMs: this.#drainTimeoutMs, peers, limitMs: 1.5 * finishMs, only: addresses }
+    // The relay is set up while clients can still connect, unless they are waiting for a node that serves better.
+    if (this.#impaired === '') await this.#vips.prepareDrain(drain)
+    if (!this.#fit || !this.#vips.admitNobody(2 * finishMs, addresses)) return
     await Promise.all([this.#closeKeepAlives(addresses), this.#vips.prepareDrain(drain)])
   }
 

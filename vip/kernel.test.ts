@@ -197,15 +197,18 @@ onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a pa
   const { hosts } = t.context
   const a = await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
   // The lease under test is b's. This one must not lapse when a busy machine delays a renewal.
-  const timer = setInterval(() => a.lease(1, 10_000), 40)
-  t.teardown(() => clearInterval(timer))
-  await a.reaches('held')
-  for (const address of [v4, v6]) t.true(await hosts.answers(address))
+  await until('held', async () => {
+    a.lease(1, 50_000)
+    return (await a.report()).vips.every(({ state }) => state === 'held')
+  })
+  for (const address of [v4, v6]) await until('a response', () => hosts.answers(address))
   t.deepEqual(
     (await a.report()).log.filter((line) => line.includes('egress')),
     [],
     'the kernel has the egress hook',
   )
+  // Otherwise a's scheduled announcements would overwrite b's, whether or not those get out.
+  a.freeze()
   // The same announcement from a host that guards without a lease, and from one that guards nothing.
   const announce = `
     import { Announcer } from ${file('kernel/packets.ts')}
@@ -218,9 +221,8 @@ onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a pa
   t.is(await hosts.neighbour(v4), macA)
   t.is(await hosts.neighbour(v6), macA)
   await b.stop()
-  // Repeated, because one of a's scheduled announcements can overwrite it before the test looks.
+  await hosts.script('b', announce)
   await until('the unguarded announcement arrives', async () => {
-    await hosts.script('b', announce)
     return (await hosts.neighbour(v4)) === macB && (await hosts.neighbour(v6)) === macB
   })
   t.pass()

@@ -554,6 +554,7 @@ class Manager implements VipManager {
     for (const [device, link] of this.#links) if (link !== undefined && this.#fenced) fence.attach(device, link.index)
     this.#dressed = ''
     if (this.#fenced) this.#dress()
+    if (this.#fenced) this.#restoreDrains()
     if (this.#fenced) {
       const { owned, restartInPlace, egressError } = fence.abilities
       this.#log('info', 'fence set up', {
@@ -566,6 +567,11 @@ class Manager implements VipManager {
     return error
   }
 
+  /** In the next turn, so that the lease is written first. */
+  #restoreDrains(): void {
+    if (this.#desired.drains.length > 0) setImmediate(() => this.#drains?.restorePermit())
+  }
+
   #addressRenewMs(): number {
     return this.#kernel?.fence.protection === 'owner' ? addressRenewMs : shortAddressRenewMs
   }
@@ -575,8 +581,10 @@ class Manager implements VipManager {
     const fence = this.#fenced ? this.#kernel?.fence : undefined
     const change = fence?.foreignChange()
     if (fence === undefined || change === undefined) return false
-    if (fence.rebuild() === '') this.#repairs.record(change, '')
-    else this.#fenceLost(change)
+    if (fence.rebuild() === '') {
+      this.#repairs.record(change, '')
+      this.#restoreDrains()
+    } else this.#fenceLost(change)
     return true
   }
 

@@ -333,6 +333,14 @@ export class Fence {
     return this.#transact(change(this.#table)).code
   }
 
+  /**
+   * Changes other tables of this process. Through another socket, the notifications of a large change would overflow
+   * the monitor and cause a rebuild. Returns the error code, or empty.
+   */
+  changeOtherTables(messages: readonly NftMessage[]): string {
+    return this.#send(messages).code
+  }
+
   /** Ends every lease. Empty: the kernel has confirmed. Else the fence is closed only once `untilMs` has passed. */
   close(): string {
     const result = this.#transact(closeAll(this.#table, this.#families))

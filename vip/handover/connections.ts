@@ -18,6 +18,8 @@ const resetBatch = 100
 export interface Connection {
   /** Its key in the kernel's sets, see `flowKey`. */
   readonly key: Buffer
+  /** The key as a string. */
+  readonly name: string
   /** The kernel's struct inet_diag_msg. */
   readonly socket: Buffer
 }
@@ -57,7 +59,8 @@ export async function listConnections(addresses: readonly string[]): Promise<Map
           const isFinished = socket[1] === FIN_WAIT2 && socket.readUInt32LE(68) === 0
           const list = byKey.get(local.toString('hex'))
           if (list === undefined || isFinished || local.equals(remote)) continue
-          list.push({ key: flowKey(remote, socket.readUInt16BE(6), local, socket.readUInt16BE(4)), socket })
+          const key = flowKey(remote, socket.readUInt16BE(6), local, socket.readUInt16BE(4))
+          list.push({ key, name: key.toString('latin1'), socket })
         }
         await nextTurn()
       }

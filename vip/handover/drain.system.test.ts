@@ -1,6 +1,7 @@
 /** Drains on real hosts, for IPv4 and IPv6 at once. Needs root. */
 import { createInterface } from 'node:readline'
 import test, { type ExecutionContext } from 'ava'
+import { handOverWithinMs } from '../machine.ts'
 import { Hosts, run, until, vip, whyNoHosts, type Holder, type HostName } from '../testing/hosts.ts'
 import { skipIf } from '../testing/prerequisites.ts'
 import type { PeerCommand } from '../testing/tcp-peer.ts'
@@ -29,14 +30,23 @@ async function hold(holder: Holder, term: number): Promise<void> {
   })
 }
 
+/** A plan lapses when the hand-over does not follow soon, so a slow one is repeated. */
+async function plan(holder: Holder, timeoutMs: number, peers: readonly string[]): Promise<void> {
+  await until('a recent plan', async () => {
+    const beganMs = performance.now()
+    await holder.prepareDrain({ timeoutMs, peers, limitMs: 30_000 })
+    return performance.now() - beganMs < handOverWithinMs / 2
+  })
+}
+
 /** `a` holds the VIPs and has the connections `old`. */
-async function setUp(t: ExecutionContext, virtualMac?: number) {
+async function setUp(t: ExecutionContext, virtualMac?: number, asOnOldKernels = false) {
   const hosts = await Hosts.make()
   t.teardown(() => hosts.remove())
   const vips = addresses.map((address) => ({ ...vip(address), ...(virtualMac === undefined ? {} : { virtualMac }) }))
   const [a, b, client] = await Promise.all([
-    hosts.holder('a', { vips }),
-    hosts.holder('b', { vips }),
+    hosts.holder('a', { vips, asOnOldKernels }),
+    hosts.holder('b', { vips, asOnOldKernels }),
     startPeer(hosts, 'client'),
     startPeer(hosts, 'a'),
     startPeer(hosts, 'b'),
@@ -57,7 +67,7 @@ async function setUp(t: ExecutionContext, virtualMac?: number) {
   await until('the nodes hear each other', () => heard.size === 2)
   const handOver = async (from: Holder, timeoutMs: number, peers = [from === a ? 'b' : 'a']): Promise<void> => {
     const to = from === a ? b : a
-    await from.prepareDrain({ timeoutMs, peers, limitMs: 30_000 })
+    await plan(from, timeoutMs, peers)
     await from.close()
     await hold(to, ++term)
   }
@@ -97,7 +107,7 @@ for (const virtualMac of [undefined, 0x4d]) {
 
 onHosts('a draining node answers no ARP, NDP, ping or SYN, and stops when it is frozen', async (t) => {
   const { hosts, a, client } = await setUp(t)
-  await a.prepareDrain({ timeoutMs: 600_000, peers: ['b'], limitMs: 30_000 })
+  await plan(a, 600_000, ['b'])
   await a.close()
   // Nobody holds the VIPs, and the client still sends to `a`.
   t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'))
@@ -146,6 +156,45 @@ onHosts(
     t.deepEqual(new Set(await client({ type: 'ask', set: 'many' })), new Set(['ECONNRESET']))
   },
 )
+
+onHosts('connections that are opened after the relay was set up are added to it', async (t) => {
+  const { hosts, a, client, handOver } = await setUp(t)
+  const relays = async (): Promise<string[]> =>
+    (await hosts.in('b', 'nft', 'list', 'tables')).output.match(/haechi_relay_\d+/g) ?? []
+  await a.prepareRelay({ timeoutMs: 600_000, peers: ['b'], limitMs: 30_000 })
+  t.deepEqual(await client({ type: 'open', set: 'late', addresses }), both('a'))
+  await handOver(a, 600_000)
+  for (const set of ['old', 'late']) t.deepEqual(await client({ type: 'ask', set }), both('a'))
+  t.is((await relays()).length, addresses.length)
+})
+
+onHosts('on older kernels a drain causes no repair of the fence, and outlives one', async (t) => {
+  const { hosts, a, b, client, handOver } = await setUp(t, undefined, true)
+  // Their relay causes more nftables notifications than a socket holds.
+  await client({ type: 'open', set: 'many', addresses: Array.from({ length: 3000 }, () => addresses[1]!) })
+  await handOver(a, 600_000)
+  t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'), (await a.report()).log.join('\n'))
+  for (const holder of [a, b]) {
+    t.deepEqual(
+      (await holder.report()).log.filter((line) => /precaution|another program/.test(line)),
+      [],
+    )
+  }
+
+  for (const [host, holder] of [
+    ['a', a],
+    ['b', b],
+  ] as const) {
+    await hosts.in(host, 'nft', 'flush', 'ruleset')
+    await until('a repair', async () => (await holder.report()).vips[0]!.fenceRepairs !== undefined)
+  }
+  t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'))
+  for (const address of addresses) {
+    await until('a response', () => hosts.answers(address, true))
+    t.is(await hosts.neighbour(address), await hosts.mac('b'))
+  }
+  t.deepEqual(await client({ type: 'open', set: 'new', addresses }), both('b'))
+})
 
 onHosts('nothing drains when a peer cannot relay', async (t) => {
   const { a, client, handOver } = await setUp(t)

@@ -5,7 +5,6 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises'
 import type { Addresses } from '../kernel/addresses.ts'
-import type { Fence } from '../fence/fence.ts'
 import { keyOf } from '../fence/ruleset.ts'
 import type { Desired } from '../machine.ts'
 import type { VipSpec } from '../kernel/types.ts'
@@ -23,7 +22,6 @@ const tickMs = 500
 const countPauseMs = 50
 
 export interface DrainsOptions extends Omit<RelaysOptions, 'warn'> {
-  readonly fence: Fence
   readonly addresses: Addresses
   readonly desired: () => Desired
   /** The VIP of this name has nothing to drain any more. */
@@ -31,13 +29,21 @@ export interface DrainsOptions extends Omit<RelaysOptions, 'warn'> {
   readonly log: (level: 'info' | 'warn', message: string) => void
 }
 
+type Task = 'offer' | 'permit'
+
 interface Drain {
   readonly id: string
   readonly spec: VipSpec
   connections: readonly Connection[]
-  /** Nodes that have confirmed their relay. */
-  readonly relayedBy: Set<string>
-  offering: boolean
+  /** The keys of all connections that were listed before the hand-over. Parts are only appended. */
+  readonly parts: (readonly Buffer[])[]
+  /** The same keys as strings, until the VIP is released. */
+  listed: Set<string> | undefined
+  /** The next part to send to the other nodes, and to put into the fence. */
+  readonly next: Record<Task, number>
+  readonly running: Set<Task>
+  /** How many parts each node has confirmed. */
+  readonly relayedBy: Map<string, number>
 }
 
 export class Drains {
@@ -52,11 +58,10 @@ export class Drains {
   #timer: NodeJS.Timeout | undefined
   /** Addresses that the kernel has a permit for. */
   #permitted: readonly Buffer[] = []
-  /** The parts of connection lists that are in the fence's sets. */
-  readonly #installed: { readonly address: string; readonly keys: readonly Buffer[] }[] = []
+  /** The parts of connection lists that are in the fence's sets, each with its VIP. */
+  readonly #installed = new Map<readonly Buffer[], string>()
   #watching: Promise<void> | undefined
 
-  /** @throws SyscallError */
   constructor(options: DrainsOptions) {
     this.#options = options
     this.#local = new LocalAddresses(options.addresses)
@@ -83,12 +88,16 @@ export class Drains {
     return this.#drains.get(address)?.connections.length
   }
 
-  /** Starts the drains of these VIPs. Resolves when all `peers` relay them, or after `limitMs`. */
+  /**
+   * Starts the drains of these VIPs, or adds the connections that were opened since the last call. Resolves when all
+   * `peers` relay them, or after `limitMs`.
+   */
   async begin(specs: readonly VipSpec[], peers: readonly string[], limitMs: number): Promise<void> {
     const untilMs = performance.now() + limitMs
     let started: readonly Drain[] | undefined
     void this.#start(specs).then((drains) => (started = drains))
-    const isRelayed = (drain: Drain): boolean => !this.#isActive(drain) || peers.every((id) => drain.relayedBy.has(id))
+    const isRelayed = (drain: Drain): boolean =>
+      !this.#isActive(drain) || peers.every((id) => drain.relayedBy.get(id) === drain.parts.length)
     while (started?.every(isRelayed) !== true && performance.now() < untilMs) await delay(1)
   }
 
@@ -99,11 +108,24 @@ export class Drains {
     if (message.type === 'end') return this.#relays.end(message.id)
     if (message.type === 'status') {
       this.#peers.set(from, performance.now())
-      return this.#relays.renew(message.ids)
+      return this.#relays.renew(message.drains)
     }
     const drain = [...this.#drains.values()].find(({ id }) => id === message.id)
-    if (message.type === 'relaying') drain?.relayedBy.add(from)
-    else if (drain !== undefined) void this.#offer(drain)
+    if (message.type === 'relaying') drain?.relayedBy.set(from, message.parts)
+    else if (drain?.running.has('offer') === false) {
+      drain.next.offer = 0
+      void this.#offer(drain)
+    }
+  }
+
+  /** The fence's tables were made again, without the permit and the connections. */
+  restorePermit(): void {
+    this.#permitted = [...this.#drains.keys()].map(keyOf)
+    this.#options.fence.drain((table) => permit(table, this.#permitted, permitMs))
+    for (const drain of this.#drains.values()) {
+      drain.next.permit = 0
+      void this.#permitConnections(drain)
+    }
   }
 
   /** Resolves when the drains that the machine has ended are cleaned up. Call it after ending all of them. */
@@ -142,14 +164,19 @@ export class Drains {
   async #start(specs: readonly VipSpec[]): Promise<Drain[]> {
     const found = await this.#list(specs)
     const drains = specs.flatMap((spec) => {
-      const drain = this.#create(spec, found?.get(spec.address) ?? [])
+      const open = found?.get(spec.address) ?? []
+      const begun = this.#drains.get(spec.address)
+      const drain = begun?.listed !== undefined && begun.spec === spec ? begun : this.#create(spec, open)
       if (drain === undefined) this.#options.drained(spec.name)
+      else this.#append(drain, open)
       return drain ?? []
     })
     if (drains.length === 0) return drains
-    this.#renewPermit()
+    // The offers go first, so that the other nodes work at the same time.
+    const offers = drains.map((drain) => this.#offer(drain))
+    if (drains.some(({ next }) => next.permit === 0)) this.#renewPermit()
     this.#watching ??= this.#watch()
-    await Promise.all(drains.flatMap((drain) => [this.#offer(drain), this.#permitConnections(drain)]))
+    await Promise.all([...offers, ...drains.map((drain) => this.#permitConnections(drain))])
     return drains
   }
 
@@ -169,27 +196,54 @@ export class Drains {
     }
     const earlier = this.#drains.get(spec.address)
     if (earlier !== undefined) this.#send({ type: 'end', id: earlier.id })
-    const connections = all.slice(0, maxDrainedConnections)
-    const drain = { id: randomUUID(), spec, connections, relayedBy: new Set<string>(), offering: false }
+    const drain: Drain = {
+      id: randomUUID(),
+      spec,
+      connections: [],
+      parts: [],
+      listed: new Set(),
+      next: { offer: 0, permit: 0 },
+      running: new Set(),
+      relayedBy: new Map(),
+    }
     this.#drains.set(spec.address, drain)
     return drain
   }
 
-  /** Passes the keys of the drain's connections to `take`, one part in each turn of the event loop. */
-  async #inParts(drain: Drain, take: (keys: readonly Buffer[], part: number, last: boolean) => void): Promise<void> {
-    const { connections } = drain
-    for (let at = 0; at < connections.length && this.#isActive(drain); at += flowsPerMessage) {
-      const keys = connections.slice(at, at + flowsPerMessage).map(({ key }) => key)
-      take(keys, at / flowsPerMessage, at + flowsPerMessage >= connections.length)
+  /** Adds the connections that the drain does not have yet. */
+  #append(drain: Drain, open: readonly Connection[]): void {
+    const { listed = new Set(), parts } = drain
+    drain.connections = open.slice(0, maxDrainedConnections)
+    const keys: Buffer[] = []
+    for (const { key, name } of open) {
+      if (listed.size === maxDrainedConnections) break
+      if (listed.has(name)) continue
+      listed.add(name)
+      keys.push(key)
+    }
+    for (let at = 0; at < keys.length; at += flowsPerMessage) parts.push(keys.slice(at, at + flowsPerMessage))
+  }
+
+  /** Passes the parts that the task has not had yet to `take`, one in each turn of the event loop. */
+  async #inParts(drain: Drain, task: Task, take: (keys: readonly Buffer[], part: number) => void): Promise<void> {
+    const { parts, next, running } = drain
+    if (running.has(task)) return
+    running.add(task)
+    while (next[task] < parts.length && this.#isActive(drain)) {
+      const part = next[task]++
+      take(parts[part]!, part)
       await nextTurn()
     }
+    running.delete(task)
   }
 
   #permitConnections(drain: Drain): Promise<void> {
     const { name, address } = drain.spec
-    return this.#inParts(drain, (keys) => {
+    return this.#inParts(drain, 'permit', (keys) => {
       const code = this.#options.fence.drain((table) => permitFlows(table, address, keys))
-      if (code === '') return void this.#installed.push({ address, keys })
+      if (code === '') return void this.#installed.set(keys, address)
+      // Another program has removed the set. The repair calls `restorePermit`.
+      if (code === 'ENOENT') return
       this.#options.log('warn', `VIP ${name} is not drained: ${code}`)
       this.#options.drained(name)
     })
@@ -201,27 +255,28 @@ export class Drains {
       spec: { address },
     } = drain
     const mac = this.#options.linkOf(address)?.mac.toString('hex')
-    if (drain.offering || mac === undefined) return
-    drain.offering = true
-    await this.#inParts(drain, (keys, part, last) => {
+    if (mac === undefined) return
+    await this.#inParts(drain, 'offer', (keys, part) => {
+      const last = part === drain.parts.length - 1
       this.#send({ type: 'offer', id, address, mac, part, last, flows: Buffer.concat(keys).toString('base64') })
     })
-    drain.offering = false
   }
 
   #tick(): void {
     this.#relays.expire()
     const drains = [...this.#drains.values()]
-    this.#send({ type: 'status', ids: drains.map(({ id }) => id) })
+    this.#send({ type: 'status', drains: drains.map(({ id, next }) => ({ id, parts: next.offer })) })
+    // The address has to outlast the permit: without it a router would forward the packets to the holder.
+    for (const { spec } of drains) if (this.#allowed(spec)) this.#local.keep(spec, permitMs)
     if (drains.length > 0) this.#renewPermit()
     else void this.#forgetConnections()
-    for (const { spec } of drains) if (this.#allowed(spec)) this.#local.keep(spec, permitMs)
   }
 
   /** In parts: flushing a large set would block this thread for longer than a lease. */
   async #forgetConnections(): Promise<void> {
-    while (this.#installed.length > 0 && this.#drains.size === 0 && this.#timer !== undefined) {
-      const { address, keys } = this.#installed.pop()!
+    for (const [keys, address] of this.#installed) {
+      if (this.#drains.size > 0 || this.#timer === undefined) return
+      this.#installed.delete(keys)
       this.#options.fence.drain((table) => forgetFlows(table, address, keys))
       await nextTurn()
     }
@@ -233,9 +288,8 @@ export class Drains {
     const before = this.#permitted
     this.#permitted = addresses
     if (fence.drain((table) => [...expectPermit(table, before), ...permit(table, addresses, permitMs)]) === '') return
-    // The fence's tables may have been made again, without the connections.
-    fence.drain((table) => permit(table, addresses, permitMs))
-    for (const drain of this.#drains.values()) void this.#permitConnections(drain)
+    // A permit has expired, or the fence's tables were changed.
+    this.restorePermit()
   }
 
   /** Counts connections and ends drains, until none is left. */
@@ -259,6 +313,7 @@ export class Drains {
       if (!this.#allowed(spec)) this.#end(drain)
       return
     }
+    drain.listed = undefined
     if (open !== undefined) drain.connections = open.slice(0, maxDrainedConnections)
     if (drain.connections.length === 0) {
       log('info', `VIP ${spec.name} is drained`)

@@ -33,5 +33,6 @@ test('malformed and unknown messages are ignored', (t) => {
     '{"type":"status"}',
     ...changes.map((change) => JSON.stringify({ ...offer, ...change })),
   ]
+  texts.push('{"type":"status","drains":[null]}', '{"type":"relaying","id":"a"}')
   for (const text of texts) t.is(decodeMessage(Buffer.from(text)), undefined, text.slice(0, 100))
 })

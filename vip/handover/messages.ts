@@ -9,16 +9,25 @@ export interface Offer {
   readonly address: string
   readonly mac: string
   readonly part: number
+  /** The last one so far: the receiver confirms it. */
   readonly last: boolean
   readonly flows: string
+}
+
+/** A drain and a number of its offer's parts. */
+export interface Progress {
+  readonly id: string
+  readonly parts: number
 }
 
 export type DrainMessage =
   | Offer
   /** Periodic: the sender can relay, and these drains of its own go on. */
-  | { readonly type: 'status'; readonly ids: readonly string[] }
-  /** `relaying`: the sender has the whole offer. `missing`: it asks for the offer again. `end`: the drain is over. */
-  | { readonly type: 'relaying' | 'missing' | 'end'; readonly id: string }
+  | { readonly type: 'status'; readonly drains: readonly Progress[] }
+  /** The sender relays the connections of that many parts. */
+  | ({ readonly type: 'relaying' } & Progress)
+  /** `missing`: the sender asks for the offer again. `end`: the drain is over. */
+  | { readonly type: 'missing' | 'end'; readonly id: string }
 
 /** Connections of one VIP that are drained. The new holder resets the others. */
 export const maxDrainedConnections = 50_000
@@ -36,10 +45,16 @@ export function decodeMessage(data: Uint8Array): DrainMessage | undefined {
   return message !== null && isMessage(message) ? (message as unknown as DrainMessage) : undefined
 }
 
-function isMessage({ type, id, ids, address, mac, part, last, flows }: Readonly<Record<string, unknown>>): boolean {
-  if (type === 'status') return Array.isArray(ids) && ids.every((one) => typeof one === 'string')
+function isProgress(value: Readonly<Record<string, unknown>> | null): boolean {
+  return typeof value?.id === 'string' && Number.isInteger(value.parts)
+}
+
+function isMessage(message: Readonly<Record<string, unknown>>): boolean {
+  const { type, id, drains, address, mac, part, last, flows } = message
+  if (type === 'status') return Array.isArray(drains) && drains.every(isProgress)
+  if (type === 'relaying') return isProgress(message)
   if (typeof id !== 'string') return false
-  if (type !== 'offer') return type === 'relaying' || type === 'missing' || type === 'end'
+  if (type !== 'offer') return type === 'missing' || type === 'end'
   if (typeof address !== 'string' || isIP(address) === 0 || typeof flows !== 'string') return false
   const count = Buffer.byteLength(flows, 'base64') / flowKeyBytes(address)
   return (

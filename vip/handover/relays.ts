@@ -3,9 +3,9 @@
  * relay up before the hand-over, so it does not matter which of them takes the VIP, now or later.
  */
 import type { Link } from '../kernel/addresses.ts'
-import { batch, deleteTable, type NftMessage } from '../fence/nftables.ts'
-import { Netlink, NETLINK_NETFILTER, refusalIn } from '../kernel/syscalls.ts'
-import type { DrainMessage, Offer } from './messages.ts'
+import type { Fence } from '../fence/fence.ts'
+import { deleteTable, type NftMessage } from '../fence/nftables.ts'
+import type { DrainMessage, Offer, Progress } from './messages.ts'
 import { flowKeyBytes, relayFlows, relayTable } from './rules.ts'
 
 /** A relay ends when its draining node has been silent for this long; the clients then get resets from the holder. */
@@ -14,6 +14,7 @@ export const silenceMs = 3000
 const maxQueued = 256
 
 export interface RelaysOptions {
+  readonly fence: Fence
   /** Prefix of the tables' names. */
   readonly table: string
   /** The interface of a VIP; undefined when this node has no such VIP. */
@@ -28,18 +29,15 @@ interface Relay {
   readonly table: string
   heardMs: number
   nextPart: number
-  complete: boolean
 }
 
 export class Relays {
   readonly #options: RelaysOptions
-  readonly #netlink = new Netlink(NETLINK_NETFILTER)
   readonly #relays = new Map<string, Relay>()
   #queue: Offer[] = []
   #working: NodeJS.Immediate | undefined
   #tables = 0
 
-  /** @throws SyscallError */
   constructor(options: RelaysOptions) {
     this.#options = options
   }
@@ -58,11 +56,11 @@ export class Relays {
   }
 
   /** These drains go on. */
-  renew(ids: readonly string[]): void {
-    for (const id of ids) {
+  renew(drains: readonly Progress[]): void {
+    for (const { id, parts } of drains) {
       const relay = this.#relays.get(id)
       if (relay !== undefined) relay.heardMs = performance.now()
-      if (relay?.complete !== true && this.#queue.length === 0) this.#options.send({ type: 'missing', id })
+      if ((relay?.nextPart ?? 0) < parts && this.#queue.length === 0) this.#options.send({ type: 'missing', id })
     }
   }
 
@@ -78,10 +76,9 @@ export class Relays {
     for (const [id, { heardMs }] of this.#relays) if (performance.now() - heardMs > silenceMs) this.end(id)
   }
 
-  /** The kernel removes the tables with the socket. */
+  /** The kernel removes the tables with the fence's socket. */
   dispose(): void {
     clearImmediate(this.#working)
-    this.#netlink.close()
   }
 
   /** One part in each turn of the event loop. */
@@ -90,14 +87,13 @@ export class Relays {
     this.#working = this.#queue.length === 0 ? undefined : setImmediate(() => this.#work())
     if (offer === undefined) return
     const relay = this.#relays.get(offer.id) ?? this.#create(offer)
-    if (relay === undefined || relay.complete || (offer.part !== 0 && offer.part !== relay.nextPart)) return
+    if (relay === undefined || offer.part !== relay.nextPart) return
     const flows = Buffer.from(offer.flows, 'base64')
     const bytes = flowKeyBytes(offer.address)
     const keys = Array.from({ length: flows.length / bytes }, (_, i) => flows.subarray(i * bytes, (i + 1) * bytes))
     if (!this.#apply(offer, relayFlows(relay.table, keys))) return
     relay.nextPart = offer.part + 1
-    relay.complete = offer.last
-    if (offer.last) this.#options.send({ type: 'relaying', id: offer.id })
+    if (offer.last) this.#options.send({ type: 'relaying', id: offer.id, parts: relay.nextPart })
   }
 
   #create(offer: Offer): Relay | undefined {
@@ -107,7 +103,7 @@ export class Relays {
     const table = `${this.#options.table}_relay_${++this.#tables}`
     const route = { ...link, address, from: link.mac, to: Buffer.from(mac, 'hex'), members: this.#options.members() }
     if (!this.#apply(offer, relayTable(table, route))) return undefined
-    const relay = { table, heardMs: performance.now(), nextPart: 0, complete: false }
+    const relay = { table, heardMs: performance.now(), nextPart: 0 }
     this.#relays.set(id, relay)
     return relay
   }
@@ -119,6 +115,6 @@ export class Relays {
   }
 
   #transact(messages: readonly NftMessage[]): string {
-    return this.#netlink.send(batch(messages, 1).bytes) || (refusalIn(this.#netlink.receive())?.code ?? '')
+    return this.#options.fence.changeOtherTables(messages)
   }
 }

@@ -12,8 +12,8 @@
  * On every other node, one table for each drain. It belongs to the heart's socket and disappears with it:
  *
  *   table netdev haechi_relay_N { chain relay { hook ingress, after the chain for virtual MAC addresses
- *     ether saddr MEMBER accept         a frame is relayed once, so there are no loops
  *     SYN: delete @flows { FLOW }       a client that reuses its port has a new connection, with this node
+ *     ether saddr MEMBER accept         a frame is relayed once, so there are no loops
  *     FLOW @flows: ether daddr set DRAINING_NODE, ether saddr set THIS_NODE, fwd to the same device } }
  */
 import {
@@ -223,9 +223,10 @@ export function relayTable(table: string, { address, device, index, from, to, me
     make('newTable', NLM_F_CREATE, 'netdev', attribute(1, text(table)), attribute(2, u32(NFT_TABLE_F_OWNER))),
     newFlowSet('netdev', table, 'flows', version, NFT_SET_EVAL),
     newChain('netdev', table, 'relay', { number: NF_NETDEV_INGRESS, priority: relayPriority, device }),
+    // First, because the old holder passes on the SYNs that it has held back.
+    rule(...match, ...ifSyn(true), ...loadFlow(version, 'client'), forget, accept),
     // No set: nft lists this field as raw bytes, and would not load their lookup in a set of addresses again.
     ...members.map((mac) => rule(load('link', 6, 6), ifEqual(mac), accept)),
-    rule(...match, ...ifSyn(true), ...loadFlow(version, 'client'), forget, accept),
     rule(
       ...match,
       ...loadFlow(version, 'client'),

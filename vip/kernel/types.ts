@@ -81,7 +81,10 @@ export interface VipManager {
    * else goes on. False: nothing is held, or it cannot be done here (bind mode). `only`: the addresses that are handed over, when not all are.
    */
   admitNobody(ms: number, only?: readonly string[]): boolean
-  /** After `admitNobody`: the open TCP connections outlive the hand-over. Resolves when the peers relay them. */
+  /**
+   * The open TCP connections outlive the hand-over. Resolves when the peers relay them. Call it after `admitNobody`;
+   * an additional call before that does most of the work while clients can still connect.
+   */
   prepareDrain(plan: DrainPlan): Promise<void>
   /** What another node has passed to its `sendDrainMessage`. */
   drainMessage(from: string, data: Uint8Array): void

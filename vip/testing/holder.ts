@@ -44,6 +44,8 @@ async function obey(command: string, argument: string): Promise<unknown> {
     case 'drain':
       manager.admitNobody(400)
       return (await manager.prepareDrain(JSON.parse(argument) as DrainPlan)) ?? {}
+    case 'relay':
+      return (await manager.prepareDrain(JSON.parse(argument) as DrainPlan)) ?? {}
     case 'close':
       return (await manager.close()) ?? {}
     case 'report':

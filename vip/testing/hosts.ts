@@ -298,6 +298,10 @@ export class Holder {
   gossip(from: string, data: string): void {
     this.#child.stdin.write(`gossip ${from} ${data}\n`)
   }
+  /** As `prepareDrain`, but new connections are still admitted. */
+  async prepareRelay(plan: DrainPlan): Promise<void> {
+    await this.#ask(`relay ${JSON.stringify(plan)}`)
+  }
   async prepareDrain(plan: DrainPlan): Promise<void> {
     await this.#ask(`drain ${JSON.stringify(plan)}`)
   }
