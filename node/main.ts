@@ -18,7 +18,6 @@ import { holdFiles, readHeld } from '../consensus/storage/held-files.ts'
 import { caFingerprint, loadIdentity, signCsr } from '../consensus/identity/identity.ts'
 import { parseHostPort } from '../consensus/transport/address.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
-import { interfaceFor } from '../vip/kernel/addresses.ts'
 import type { VipSpec } from '../vip/kernel/types.ts'
 import { ActiveActive, strangersIn, type Fitness } from './failover/active-active.ts'
 import { Alarms } from './alarms/alarms.ts'
@@ -78,6 +77,7 @@ import { ClusterState, encodeCommand } from './state/state.ts'
 import type { Command, Outcome, SessionUpdate } from './state/types.ts'
 import { raiseThisThread } from './proxy/worker/thread-priority.ts'
 import { version } from './support/version.ts'
+import { VipHomes } from './failover/vip-interfaces.ts'
 
 /** A peer's report older than this says nothing any more. */
 const reportValidMs = 3500
@@ -92,7 +92,6 @@ const applyWaitMs = 10_000
 const closedMs = 3000
 /** In the words of `proxy/listener/listener.ts`. */
 const isPortTaken = (error: string): boolean => /in use by another program/.test(error)
-const homelessIn = (vips: readonly VipSpec[]): number => vips.filter((vip) => vip.interface === '').length
 const drainMs = 5000
 /** Of the access log, for who begins to look at it. */
 const accessTailBytes = 256 * 1024
@@ -179,9 +178,7 @@ class Child {
   #impaired = ''
   /** Since when a listener of a VIP has been closed. */
   #closedSinceMs = Infinity
-  /** Interface of each VIP that names none, as it was found last; and for how many one is still looked for. */
-  readonly #homes = new Map<string, string>()
-  #homeless = 0
+  readonly #homes = new VipHomes()
   /** Why the newest revision could not be put in force, or empty. */
   #applyFailed = ''
   #apiFailed = ''
@@ -541,6 +538,7 @@ class Child {
         const { discovery } = this.#state
         await this.#activeActive.release(document)
         this.#link.send(groupsOf(document))
+        this.#homes.resolve(document.vips.filter(({ mode }) => mode !== 'active-active'))
         this.#sendVips(document)
         this.#link.send(preferenceOf(document))
         this.#link.send({ type: 'timing', profile: document.failover?.timing ?? 'balanced' })
@@ -663,9 +661,7 @@ class Child {
   }
 
   #sendVips(document: ConfigurationDocument): void {
-    const vips = this.#vipSpecs(document)
-    this.#homeless = homelessIn(vips)
-    this.#link.send({ type: 'vips', vips })
+    this.#link.send({ type: 'vips', vips: this.#vipSpecs(document) })
   }
 
   #vipSpecs(document: ConfigurationDocument): VipSpec[] {
@@ -673,14 +669,11 @@ class Child {
       .filter(({ mode }) => mode !== 'active-active')
       .map((vip) => {
         const ipv6 = vip.address.includes(':')
-        const found = vip.interface === '' ? interfaceFor(vip.address)?.interface : undefined
-        // A link without a carrier has no addresses, and is still the one.
-        if (found !== undefined) this.#homes.set(vip.address, found)
         return {
           name: vip.name,
           address: vip.address,
           prefixLength: vip.prefixLength ?? (ipv6 ? 128 : 32),
-          interface: vip.interface !== '' ? vip.interface : (this.#homes.get(vip.address) ?? ''),
+          interface: this.#homes.of(vip),
           announcer: isLoopback(vip.address) ? 'bind' : 'kernel',
           ...(vip.detectDuplicates === undefined ? {} : { detectDuplicates: vip.detectDuplicates }),
           ...(vip.virtualMac === undefined ? {} : { virtualMac: vip.virtualMac }),
@@ -1059,9 +1052,8 @@ class Child {
       performance.now(),
     )
     this.#considerImpairment()
-    // The machine may have started before its network.
-    if (this.#homeless > 0 && homelessIn(this.#vipSpecs(this.#state.document)) < this.#homeless)
-      this.#sendVips(this.#state.document)
+    // The machine may have started before its network, or a subnet may have moved.
+    if (this.#homes.follow()) this.#sendVips(this.#state.document)
     this.#newcomers.look(
       this.#state.membership.learners,
       new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id))),

@@ -80,6 +80,10 @@ const sources: readonly Source[] = [
   { files: ['node/proxy/tls/contexts.ts', 'node/nat/{forwarding,kernel}.ts'], errors: true },
   { files: ['consensus/core/{leadership,membership,raft}.ts', 'consensus/driver/{driver,proposals}.ts'] },
   { files: ['appliance-image/agent/{updates,rauc}.ts', 'appliance-image/health/*.ts'] },
+  {
+    files: ['appliance-image/settings/{rules,link-rules}.ts'],
+    without: ['checkCluster', 'passwordFault', 'checkSecret', 'checkSettings'],
+  },
   { files: ['node/import/**/*.ts'], without: ['body', 'wordSet', 'monitorPage'] },
 ]
 

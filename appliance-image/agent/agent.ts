@@ -14,6 +14,7 @@ import { currentRecord, readRecord, type Release } from './record.ts'
 import { Refusal } from './refusal.ts'
 import { readMemberSeed, type SeedView } from './seed.ts'
 import type { Route } from './server.ts'
+import { readCards } from '../menu/cards.ts'
 import type { MachineSettings } from './settings.ts'
 import { saveSupportBundle, supportBundle } from './support.ts'
 import type { Updates } from './updates.ts'
@@ -111,6 +112,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
   return [
     { method: 'GET', path: '/status', run: async () => ({ body: await status() }) },
     { method: 'GET', path: '/settings', run: async () => ({ body: await settings.view() }) },
+    { method: 'GET', path: '/interfaces', run: () => ({ body: readCards(new Set()) }) },
     {
       method: 'PUT',
       path: '/settings',

@@ -1,4 +1,6 @@
 /** Why the agent does not do what it is asked: a stable code, and words that say what to do. */
+import type { Problem } from '../../node/config/schema/document.ts'
+
 const statuses = {
   'invalid-request': 400,
   'not-found': 404,
@@ -17,8 +19,11 @@ export type RefusalCode = keyof typeof statuses
 
 export class Refusal extends Error {
   readonly code: RefusalCode
-  constructor(code: RefusalCode, message: string) {
+  /** The fields at fault, if the refusal is about fields. */
+  readonly problems: readonly Problem[] | undefined
+  constructor(code: RefusalCode, message: string, problems?: readonly Problem[]) {
     super(message)
+    this.problems = problems
     this.code = code
   }
 

@@ -49,8 +49,12 @@ export function createAgentServer(routes: readonly Route[], isConsole: boolean, 
     (request, response) => {
       void answer(routes, isConsole, request)
         .catch((error: Error): Answer => {
-          if (error instanceof Refusal)
-            return { status: error.status, body: { code: error.code, message: error.message } }
+          if (error instanceof Refusal) {
+            return {
+              status: error.status,
+              body: { code: error.code, message: error.message, problems: error.problems },
+            }
+          }
           log(`${request.method} ${request.url}: ${error.stack ?? error.message}`)
           return {
             status: 500,

@@ -70,11 +70,10 @@ export class MachineSettings {
   put(value: unknown, isConsole: boolean): Promise<SettingsView> {
     return this.#inTurn(async () => {
       const read = readSettings(value)
-      if (!read.ok)
-        throw new Refusal(
-          'invalid-request',
-          `These settings cannot be used: ${read.problems.slice(0, 5).map(problemText).join('; ')}`,
-        )
+      if (!read.ok) {
+        const summary = read.problems.slice(0, 5).map(problemText).join('; ')
+        throw new Refusal('invalid-request', `These settings cannot be used: ${summary}`, read.problems)
+      }
       if (this.#trial !== undefined)
         throw new Refusal('busy', 'Other network settings are on trial. Confirm them or take them back first.')
       const before = await this.#stored()

@@ -4,9 +4,12 @@
  */
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { glob, mkdir, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { glob, mkdir, mkdtemp, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { dataFormat, diskBytes, partition, sectorBytes } from '../boot/layout.ts'
+import { addAccountsCommand } from './accounts.ts'
+import { writeSources } from './apt-sources.ts'
 import {
   debianRelease,
   formatLock,
@@ -28,20 +31,6 @@ export interface DebianBase {
 /** The date in what is made here (2025-01-01): not the release's, since many releases share one base. */
 const baseEpoch = '1735689600'
 
-/** The build machine's own sources of this release of Debian: mirror, proxy and keys are its administrator's choice. */
-async function aptSources(): Promise<readonly string[]> {
-  const found: string[] = []
-  for await (const file of glob([
-    '/etc/apt/sources.list',
-    '/etc/apt/sources.list.d/*.list',
-    '/etc/apt/sources.list.d/*.sources',
-  ])) {
-    const text = await readFile(file, 'utf8')
-    if (new RegExp(`^[^#]*\\b${debianRelease}\\b`, 'm').test(text) && /debian/.test(text)) found.push(file)
-  }
-  return found.toSorted()
-}
-
 /** Removes what the patterns match below a folder. */
 async function remove(folder: string, patterns: readonly string[]): Promise<void> {
   for (const pattern of patterns) {
@@ -57,7 +46,7 @@ async function trimKernel(tree: string): Promise<string> {
     throw new BuildFailure(`one kernel was expected, not: ${[version, ...others].join(', ')}`)
   const kernel = join(modules, version, 'kernel')
   const kept = keptModules(await readFile(join(modules, version, 'modules.dep'), 'utf8'))
-  for await (const path of glob('**/*.ko', { cwd: kernel })) if (!kept.has(path)) await rm(join(kernel, path))
+  for await (const path of glob('**/*.ko{,.xz}', { cwd: kernel })) if (!kept.has(path)) await rm(join(kernel, path))
   await run('chroot', [tree, 'depmod', version])
   return version
 }
@@ -93,12 +82,18 @@ async function makeInitramfs(tree: string, kernel: string): Promise<void> {
 
 function install(tree: string): Promise<readonly LockedPackage[]> {
   return step('Debian packages (a few minutes; kept for the next build)', async () => {
-    await run('mmdebstrap', await installation(tree), { env: { SOURCE_DATE_EPOCH: baseEpoch } })
+    const folder = await mkdtemp(join(tmpdir(), 'haechi-sources-'))
+    try {
+      const sources = await writeSources(debianRelease, folder)
+      await run('mmdebstrap', [...installation(tree), ...sources], { env: { SOURCE_DATE_EPOCH: baseEpoch } })
+    } finally {
+      await rm(folder, { recursive: true, force: true })
+    }
     return parseLock(await run('chroot', [tree, 'dpkg-query', '-W', '-f', '${Package} ${Version} ${Architecture}\n']))
   })
 }
 
-async function installation(tree: string): Promise<readonly string[]> {
+function installation(tree: string): readonly string[] {
   return [
     '--mode=root',
     '--variant=minbase',
@@ -108,9 +103,9 @@ async function installation(tree: string): Promise<readonly string[]> {
     // The initramfs is made once, when the kernel has been trimmed; the kernel's package makes one all the same, here a small one.
     '--dpkgopt=force-confold',
     `--essential-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && echo update_initramfs=no > "$1/etc/initramfs-tools/update-initramfs.conf" && echo MODULES=list > "$1/etc/initramfs-tools/conf.d/haechi"`,
+    `--essential-hook=${addAccountsCommand}`,
     debianRelease,
     tree,
-    ...(await aptSources()),
   ]
 }
 
@@ -122,11 +117,12 @@ const digest = (texts: readonly (string | Buffer)[]): string => {
 
 /** Where the packages of a lock are kept as they were installed. */
 const installedFolder = (lock: string): string =>
-  join(cacheFolder, `packages-${digest([lock, ...wantedPackages, ...unwantedFiles])}`)
+  join(cacheFolder, `packages-${digest([lock, ...wantedPackages, ...unwantedFiles, addAccountsCommand])}`)
 
 /** Where the finished base is kept: a change in any of these files makes a new one. */
 async function baseFolder(lock: string): Promise<string> {
   const sources = [
+    'build/accounts.ts',
     'build/debian.ts',
     'build/trim.ts',
     'boot/layout.ts',

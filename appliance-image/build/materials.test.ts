@@ -19,7 +19,7 @@ test('every package is in the bill of materials, with the name that scanners loo
   }
   t.deepEqual(
     document.packages.flatMap(({ externalRefs }) => externalRefs?.map((one) => one.referenceLocator) ?? []),
-    ['pkg:deb/debian/openssl@3.0.17-1~deb12u2?arch=amd64&distro=bookworm', 'pkg:npm/%40fastify/static@10.1.11'],
+    ['pkg:deb/debian/openssl@3.0.17-1~deb12u2?arch=amd64&distro=trixie', 'pkg:npm/%40fastify/static@10.1.11'],
   )
   t.is(document.relationships.length, 3)
   t.is(document.creationInfo.created, '2026-01-02T03:04:05Z')

@@ -6,7 +6,7 @@
  */
 import { architecture } from './architecture.ts'
 
-export const debianRelease = 'bookworm'
+export const debianRelease = 'trixie'
 
 /** What is asked for by name. What these depend on comes by itself, and is in the lock file, too. */
 export const wantedPackages: readonly string[] = [

@@ -1,8 +1,9 @@
 /** The whole root file system of a release: Debian's part, the overlay `root/`, the product, and what ties them together. */
-import { cp, mkdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { partition } from '../boot/layout.ts'
 import type { DebianBase } from './debian.ts'
+import { debianRelease } from './packages.ts'
 import { imageFolder } from './places.ts'
 import { bundlePrograms } from './bundle.ts'
 import { addProduct } from './product.ts'
@@ -15,7 +16,6 @@ const enabledUnits = [
   'systemd-networkd.service',
   'systemd-resolved.service',
   'systemd-timesyncd.service',
-  'tmp.mount',
   'systemd-pstore.service',
 ]
 
@@ -29,7 +29,7 @@ ID=haechi
 ID_LIKE=debian
 VERSION_ID=${version}
 VERSION="${version}"
-VERSION_CODENAME=bookworm
+VERSION_CODENAME=${debianRelease}
 IMAGE_VERSION=${version}
 BUILD_ID=${revision}
 `
@@ -61,7 +61,6 @@ export async function assembleRoot(
   const system = join(tree, 'etc/systemd/system')
   await rm(system, { recursive: true, force: true })
   await mkdir(system, { recursive: true })
-  await cp(join(tree, 'usr/share/systemd/tmp.mount'), join(system, 'tmp.mount'))
   for (const folder of mountPoints) await mkdir(join(tree, folder), { recursive: true })
   await run('systemctl', [`--root=${tree}`, 'enable', ...enabledUnits])
 

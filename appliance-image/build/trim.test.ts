@@ -36,3 +36,8 @@ test('bug: the drivers of common 10 Gbit cards were there, but not what they nee
     ['drivers/net/ethernet/intel/ixgbe/ixgbe.ko', 'drivers/net/mdio.ko', 'net/xfrm/xfrm_algo.ko', 'drivers/dca/dca.ko'],
   )
 })
+
+test('compressed modules are kept like the others', (t) => {
+  const kept = keptModules('kernel/drivers/net/virtio_net.ko.xz: kernel/net/x.ko.xz\nkernel/sound/core/snd.ko.xz:\n')
+  t.deepEqual([...kept], ['drivers/net/virtio_net.ko.xz', 'net/x.ko.xz'])
+})

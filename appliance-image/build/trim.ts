@@ -47,10 +47,17 @@ export const leftovers: readonly string[] = [
   'usr/bin/grub-script-check',
   'usr/bin/grub-syslinux2cfg',
   'usr/bin/perl*',
+  'usr/bin/sqv',
   'usr/lib/apt',
   'usr/lib/dpkg',
   `usr/lib/${architecture.triplet}/libapt*`,
   `usr/lib/${architecture.triplet}/perl-base`,
+  // It would offer ssh to the hypervisor (AF_VSOCK), past the firewall and although ssh is switched off.
+  'usr/lib/systemd/system-generators/systemd-ssh-generator',
+  // Nothing here uses them, and each one costs time at every start.
+  'usr/lib/systemd/system-generators/systemd-{gpt-auto,hibernate-resume,rc-local,system-update,sysv,tpm2}-generator',
+  'usr/lib/systemd/system/sockets.target.wants/systemd-{creds,pcrextend,pcrlock,sysext}.socket',
+  'usr/lib/systemd/system/sysinit.target.wants/{ldconfig,systemd-{hibernate-clear,hwdb-update,pcr*,tpm2-*}}.service',
   'usr/sbin/grub-*',
   'usr/sbin/*initramfs*',
   'usr/share/initramfs-tools',
@@ -150,9 +157,9 @@ const wantedModules: readonly string[] = [
   'drivers/xen',
 ]
 
-/** Whether the module at `path`, relative to `kernel/`, is wanted for itself. */
+/** Whether the module at `path`, relative to `kernel/`, is wanted for itself. It may be compressed. */
 export function keepsModule(path: string): boolean {
-  return wantedModules.some((wanted) => path === wanted || path.startsWith(`${wanted}/`))
+  return wantedModules.some((wanted) => path === wanted || path === `${wanted}.xz` || path.startsWith(`${wanted}/`))
 }
 
 /** The modules that stay, relative to `kernel/`: what is wanted, and what that cannot be loaded without. `dependencies`: `modules.dep`, of all modules. */

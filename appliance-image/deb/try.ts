@@ -2,13 +2,12 @@
  * Installs the package into a fresh Debian, founds a cluster there as an operator would, asks the node how it is, and purges the package.
  * In namespaces of its own: nothing is mounted, listens or stays outside.
  */
-import { glob, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { type Suite, writeSources } from '../build/apt-sources.ts'
 import { BuildFailure, run, step } from '../build/programs.ts'
 import { settingsPath } from './contents.ts'
-
-type Suite = 'bookworm' | 'trixie'
 
 /** Throws a `BuildFailure` for a release of Debian that the package is not for. */
 export function suiteOf(name: string): Suite {
@@ -36,24 +35,6 @@ dpkg --purge haechi
 if [ -e /var/lib/haechi ] || [ -e /usr/lib/haechi ]; then echo "something is left"; exit 1; fi
 `
 
-/** The build machine's own sources, for another release of Debian. */
-async function sourcesFor(suite: Suite, folder: string): Promise<string[]> {
-  const files: string[] = []
-  for await (const file of glob([
-    '/etc/apt/sources.list',
-    '/etc/apt/sources.list.d/*.list',
-    '/etc/apt/sources.list.d/*.sources',
-  ])) {
-    const text = await readFile(file, 'utf8')
-    if (!/^[^#]*\b(?:bookworm|trixie)\b/m.test(text) || !text.includes('debian')) continue
-    const copy = join(folder, `${files.length}-${file.split('/').at(-1)}`)
-    await writeFile(copy, text.replaceAll(/\b(?:bookworm|trixie)\b/g, suite))
-    files.push(copy)
-  }
-  if (files.length === 0) throw new BuildFailure('This machine has no sources of Debian packages for apt.')
-  return files
-}
-
 /** Resolves with what was printed inside. Rejects with a `BuildFailure` that has its last lines. */
 export async function tryPackage(file: string, suite: Suite): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'haechi-deb-'))
@@ -69,7 +50,7 @@ export async function tryPackage(file: string, suite: Suite): Promise<string> {
         '--customize-hook=chroot "$1" apt-get install -y --no-install-recommends /haechi.deb',
         suite,
         root,
-        ...(await sourcesFor(suite, folder)),
+        ...(await writeSources(suite, folder)),
       ]),
     )
     await writeFile(join(root, 'try.sh'), inside)

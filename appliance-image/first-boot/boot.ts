@@ -124,7 +124,9 @@ function byNumber(settings: Settings, found: readonly NumberedCard[]): Settings 
   const cards = settings.network.cards.map((card) => {
     const known = card.mac === undefined ? undefined : found.find(({ mac }) => mac === normalMac(card.mac!))
     const { mac: _, ...rest } = card
-    return known === undefined ? card : { card: known.number, ...rest }
+    // A port of a bond under `cards` would make the stored settings invalid.
+    const isPort = settings.network.bonds?.some((bond) => bond.cards.includes(known?.number ?? 0)) === true
+    return known === undefined || isPort ? card : { card: known.number, ...rest }
   })
   const isClear = new Set(cards.map(({ card, mac }) => card ?? mac)).size === cards.length
   return isClear && cards.some((card, index) => card !== settings.network.cards[index])

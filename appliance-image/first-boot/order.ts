@@ -8,6 +8,7 @@ import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { readPlainFile, replaceFile } from '../../consensus/storage/durable-file.ts'
 import type { NumberedCard } from '../settings/cards.ts'
+import { allInterfaces, bondName, primaryInterface, vlanName } from '../settings/interfaces.ts'
 import { normalMac, readInterfaceAddress } from '../settings/rules.ts'
 import type { ClusterSettings, Settings } from '../settings/schema.ts'
 
@@ -20,7 +21,7 @@ export interface Order {
   readonly name: string
   /** Address of this machine for the other nodes; undefined: the one that `card` gets. */
   readonly ownAddress?: string
-  /** Network card whose address counts. */
+  /** Network interface whose address counts. */
   readonly card: string
   readonly cluster: ClusterSettings
   /** Nothing is done as long as this is here: what an operator has to mend first. */
@@ -32,19 +33,22 @@ export function orderOf(
   cluster: ClusterSettings,
   cards: readonly NumberedCard[],
 ): Order {
-  const wanted = settings.network.cards
-  const fixed = wanted
+  const fixed = allInterfaces(settings.network)
     .flatMap(({ addresses }) => addresses)
     .map(readInterfaceAddress)
     .find((read) => 'address' in read)
-  const ownAddress = cluster.ownAddress ?? (wanted[0]?.dhcp === true ? undefined : fixed?.address)
-  const first = wanted[0]
-  const card = cards.find((one) =>
-    first?.mac === undefined ? one.number === (first?.card ?? 1) : one.mac === normalMac(first.mac),
-  )
+  const first = primaryInterface(settings.network)
+  const ownAddress = cluster.ownAddress ?? (first.dhcp === true ? undefined : fixed?.address)
+  const card =
+    'bond' in first
+      ? bondName(first)
+      : 'parent' in first
+        ? vlanName(first)
+        : cards.find((one) => (first.mac === undefined ? one.number === first.card : one.mac === normalMac(first.mac)))
+            ?.name
   return {
     name: settings.hostname,
-    card: card?.name ?? 'card1',
+    card: card ?? 'card1',
     cluster,
     ...(ownAddress === undefined ? {} : { ownAddress }),
   }

@@ -1,7 +1,8 @@
 import test from 'ava'
 import { readSettings } from '../settings/read.ts'
 import type { Settings } from '../settings/schema.ts'
-import { shownGateway, updateFacts, withCard } from './agent-client.ts'
+import { shownGateway } from './addressing.ts'
+import { updateFacts, withCard } from './agent-client.ts'
 
 const settingsOf = (network: unknown): Settings => {
   const read = readSettings({ network })

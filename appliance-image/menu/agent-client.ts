@@ -1,6 +1,8 @@
 /** What the menu asks of the machine's agent (`../agent`), and how its answers read here. */
 import { ConnectionFailed, request } from '../../node/cli/core/client.ts'
+import { effectiveCards } from '../settings/interfaces.ts'
 import type { CardSettings, Settings } from '../settings/schema.ts'
+import { shownGateway, withAddressing } from './addressing.ts'
 import type { MachineFacts } from './facts.ts'
 import type { CardChoice } from './menu.ts'
 
@@ -13,6 +15,7 @@ export interface Place {
 /** All reject with an `Error` whose message is for people. */
 export interface Agent {
   facts(): Promise<MachineFacts>
+  settings(): Promise<Settings>
   card(name: string, place: Place): Promise<CardChoice>
   /** Until when the settings are on trial. */
   tryNetwork(choice: CardChoice, place: Place): Promise<number>
@@ -76,10 +79,11 @@ export function openAgent(socketPath: string): Agent {
         update: updateFacts(status),
       }
     },
+    settings: async () => (await look<SettingsView>('/settings')).settings,
     async card(name, place) {
       const { network } = (await look<SettingsView>('/settings')).settings
       const card = network.cards.find((one) => isCard(one, place))
-      const isFirst = network.cards.length === 0 && place.index === 1
+      const isFirst = effectiveCards(network).some((one) => isCard(one, place))
       return {
         card: name,
         dhcp: card === undefined ? isFirst : (card.dhcp ?? card.addresses.length === 0),
@@ -127,57 +131,18 @@ export function updateFacts({ slot, otherVersion, refusal, installation, update 
 const isCard = ({ card, mac }: CardSettings, place: Place): boolean =>
   card === place.index || mac?.toLowerCase().replaceAll('-', ':') === place.mac
 
-/** Without the settings' rules, which the menu does not load. */
-const isDefault = ({ to }: { readonly to: string }): boolean => to.endsWith('/0')
-
-/** The one gateway that the form has a field for: that of IPv4, else that of IPv6. */
-export function shownGateway(card: CardSettings | undefined): string {
-  const onLink = (card?.onLinkRoutes ?? []).filter(isDefault).flatMap(({ via }) => via ?? [])
-  return card?.gateway ?? onLink.find((via) => !via.includes(':')) ?? card?.gateway6 ?? onLink[0] ?? ''
-}
-
 /** The settings with what was chosen for one card; what the menu has no field for stays. */
-export function withCard(settings: Settings, { dhcp, addresses, gateway, dns }: CardChoice, place: Place): Settings {
+export function withCard(settings: Settings, choice: CardChoice, place: Place): Settings {
   const { cards } = settings.network
   const old = cards.find((card) => isCard(card, place))
-  const {
-    gateway: oldGateway,
-    gateway6: oldGateway6,
-    onLinkRoutes: oldOnLink = [],
-    ...kept
-  }: CardSettings = old ?? { card: place.index, addresses: [], routes: [] }
-  const isSix = gateway.includes(':')
-  // An on-link gateway stays one until the form replaces or clears it.
-  const onLinkRoutes = oldOnLink.filter(
-    (route) => !isDefault(route) || (!dhcp && (route.via === gateway || route.to.includes(':') !== isSix)),
-  )
-  const isOnLink = onLinkRoutes.some((route) => isDefault(route) && route.via === gateway)
-  const routers = {
-    ...(gateway !== '' && !isSix && !isOnLink
-      ? { gateway }
-      : isSix && oldGateway !== undefined
-        ? { gateway: oldGateway }
-        : {}),
-    ...(isSix && !isOnLink ? { gateway6: gateway } : oldGateway6 === undefined ? {} : { gateway6: oldGateway6 }),
-  }
-  // Fixed addresses beside DHCP come from a seed; the menu has no place for them and leaves them alone.
-  const card = {
-    ...kept,
-    dhcp,
-    addresses: dhcp && old?.dhcp === true ? old.addresses : [...addresses],
-    ...(dhcp ? {} : routers),
-    ...(onLinkRoutes.length === 0 ? {} : { onLinkRoutes }),
-  }
+  const card = withAddressing<CardSettings>(old ?? { card: place.index, addresses: [], routes: [] }, choice)
   // Without any card named the first one has DHCP: that must stay so when another one is added.
-  const others =
-    cards.length === 0 && place.index !== 1
-      ? [{ card: 1, dhcp: true, addresses: [], routes: [] }]
-      : cards.filter((one) => one !== old)
+  const others = effectiveCards(settings.network).filter((one) => !isCard(one, place))
   return {
     ...settings,
     network: {
       ...settings.network,
-      dns: [...dns],
+      dns: [...choice.dns],
       cards: [...others, card].sort((a, b) => (a.card ?? 99) - (b.card ?? 99)),
     },
   }

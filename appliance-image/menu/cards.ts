@@ -1,7 +1,8 @@
-/** The network cards of this machine and their addresses, as the kernel has them. */
-import { readdirSync, readFileSync } from 'node:fs'
+/** The network cards, bonds and VLANs of this machine and their addresses, as the kernel has them. */
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { isManagedLink } from '../settings/links.ts'
 import type { CardFacts } from './facts.ts'
 
 /** `notOwn`: addresses that move between nodes. */
@@ -9,18 +10,28 @@ export function readCards(notOwn: ReadonlySet<string>, directory = '/sys/class/n
   const interfaces = networkInterfaces()
   const names = entries(directory).filter((name) => name !== 'lo')
   const real = names.filter((name) => entries(join(directory, name)).includes('device'))
+  const byName = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
   // In a container none has a device behind it.
-  return (real.length === 0 ? names : real)
-    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
-    .map((name) => ({
-      name,
-      mac: read(join(directory, name, 'address')),
-      // It cannot be read as long as the card is switched off.
-      hasLink: read(join(directory, name, 'carrier')) === '1',
-      addresses: (interfaces[name] ?? [])
-        .filter(({ address, scopeid }) => !notOwn.has(address) && !scopeid)
-        .map(({ cidr, address }) => cidr ?? address),
-    }))
+  return (
+    real.length === 0 ? names.sort(byName) : [...real.sort(byName), ...names.filter(isManagedLink).sort(byName)]
+  ).map((name) => ({
+    name,
+    mac: read(join(directory, name, 'bonding_slave/perm_hwaddr')) || read(join(directory, name, 'address')),
+    ...bondOf(join(directory, name)),
+    // It cannot be read as long as the card is switched off.
+    hasLink: read(join(directory, name, 'carrier')) === '1',
+    addresses: (interfaces[name] ?? [])
+      .filter(({ address, scopeid }) => !notOwn.has(address) && !scopeid)
+      .map(({ cidr, address }) => cidr ?? address),
+  }))
+}
+
+function bondOf(card: string): Pick<CardFacts, 'bond'> {
+  try {
+    return { bond: basename(readlinkSync(join(card, 'master'))) }
+  } catch {
+    return {}
+  }
 }
 
 function entries(directory: string): string[] {

@@ -9,6 +9,8 @@ export interface CardFacts {
   /** `card1` is the first by PCI address. */
   readonly name: string
   readonly mac: string
+  /** The bond that it is a port of. */
+  readonly bond?: string
   readonly hasLink: boolean
   /** With prefix length; link-local ones are left out. */
   readonly addresses: readonly string[]
@@ -76,6 +78,10 @@ export interface Facts {
   /** Parts that were skipped of the seed that this start took. */
   readonly seedNotices: readonly string[]
 }
+
+/** Whether the interface is there to carry a bond or VLANs, and so needs no address. */
+export const isCarrier = ({ name, bond }: CardFacts, all: readonly CardFacts[]): boolean =>
+  bond !== undefined || all.some((other) => other.name.startsWith(`${name}.`))
 
 /** VIPs that this node answers for. */
 export function heldHere({ node }: Facts): readonly Vip[] {

@@ -2,7 +2,17 @@
 import { isCondition } from '../../node/alarms/catalogue.ts'
 import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, plainText, span, type Span, wrapped } from './canvas.ts'
-import { type Alarm, consoleUrls, type Facts, hasLostAddress, heldHere, type Member, type Vip } from './facts.ts'
+import {
+  type CardFacts,
+  isCarrier,
+  type Alarm,
+  consoleUrls,
+  type Facts,
+  hasLostAddress,
+  heldHere,
+  type Member,
+  type Vip,
+} from './facts.ts'
 import type { Words } from './words/en.ts'
 import { ko, koreanAlarms } from './words/ko.ts'
 
@@ -93,16 +103,29 @@ function consoleText(facts: Facts, words: Words): readonly (readonly Text[])[] {
   return [[span('strong', first)], [words.signInAs(firstPassword.user), span('strong', firstPassword.password)]]
 }
 
+/** The addresses of an interface, or why it has none. */
+export function addressText(card: CardFacts, all: readonly CardFacts[], words: Words): string {
+  if (card.addresses.length > 0) return card.addresses.join(' ')
+  if (card.bond !== undefined) return words.links.portOf(card.bond)
+  return isCarrier(card, all) ? words.links.carriesVlans : words.noAddress
+}
+
 function cardTexts({ cards }: Facts, words: Words): readonly (readonly Text[])[] {
   if (cards.length === 0) return [[span('bad', words.noCard)]]
   const width = Math.max(...cards.map(({ name }) => textWidth(words.card(name)))) + 2
-  return cards.map(({ name, hasLink, addresses }) => {
-    const text = addresses.length === 0 ? words.noAddress : addresses.join(' ')
-    return [
-      fitted(words.card(name), width),
-      ...(hasLink ? [text] : [span('warning', words.noLink), ...(addresses.length === 0 ? [] : [` (${text})`])]),
-    ]
-  })
+  // Where there is room for a few only, the addresses and the ports without a link matter most.
+  const rank = (card: CardFacts): number =>
+    card.addresses.length > 0 ? 0 : card.hasLink && isCarrier(card, cards) ? 2 : 1
+  return cards
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((card) => {
+      const { name, hasLink, addresses } = card
+      const text = addressText(card, cards, words)
+      return [
+        fitted(words.card(name), width),
+        ...(hasLink ? [text] : [span('warning', words.noLink), ...(addresses.length === 0 ? [] : [` (${text})`])]),
+      ]
+    })
 }
 
 function vipText({ name, address, holders, error }: Vip, self: string, words: Words): readonly Text[] {

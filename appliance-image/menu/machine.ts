@@ -128,6 +128,12 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         const untilEpochMs = await agent.tryNetwork(task.choice, placeOf(task.choice.card))
         return untilEpochMs === 0 ? { kind: 'kept' } : { kind: 'trial', untilEpochMs }
       }
+      case 'read-links':
+        return { kind: 'links', settings: await agent.settings(), link: task.link }
+      case 'links': {
+        const until = untilEpochMs((await agent.ask<SettingsView>('PUT', '/settings', task.settings)).trialRemainingMs)
+        return until === null ? { kind: 'kept' } : { kind: 'trial', untilEpochMs: until }
+      }
       case 'read-seed':
         return { kind: 'seed', seed: await agent.ask<SeedView>('POST', '/settings/seed') }
       case 'settings': {

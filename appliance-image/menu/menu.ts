@@ -2,6 +2,7 @@
  * What the menu does with keys and news: a model in, the next one out, and what has to be done outside. Pure; `screens.ts` draws it.
  *
  *     home ─┬─ network (card, form) → trial → notice
+ *           ├─ VLANs and bonds (choice, form) → trial → notice
  *           ├─ confirmation → busy → notice
  *           ├─ seed (what a corrected file would change) → trial, notice
  *           └─ details, updates
@@ -9,10 +10,12 @@
  */
 import { familyOf, readAddress } from '../../node/config/values/address.ts'
 import type { SeedView } from '../agent/seed.ts'
+import { isManagedLink } from '../settings/links.ts'
 import type { Settings } from '../settings/schema.ts'
 import { type Facts, isNew } from './facts.ts'
 import { type Form, formOf, typed, valueOf, withProblems } from './form.ts'
 import type { Key } from './keys.ts'
+import { linkChoiceForm, linkForm, linkProblems, withLink } from './links.ts'
 import { en, type Words } from './words/en.ts'
 import { ko } from './words/ko.ts'
 
@@ -29,9 +32,10 @@ export const actions = [
   'shell',
   'details',
   'seed',
+  'links',
   'join',
 ] as const
-const letters: Partial<Record<(typeof actions)[number], string>> = { seed: 's', join: 'j' }
+const letters: Partial<Record<(typeof actions)[number], string>> = { seed: 's', links: 'v', join: 'j' }
 export type Action = (typeof actions)[number]
 export type Confirmed = 'password' | 'support' | 'restart' | 'powerOff' | 'factoryReset' | 'shell' | 'allowShell'
 
@@ -56,6 +60,8 @@ export type Page =
   | { readonly kind: 'updates' }
   | { readonly kind: 'cards' }
   | { readonly kind: 'network'; readonly card: string; readonly form: Form }
+  /** `link`: what `form` edits, as `linkChoiceForm` names it; undefined while `form` is that choice. */
+  | { readonly kind: 'links'; readonly settings: Settings; readonly link: string | undefined; readonly form: Form }
   | { readonly kind: 'trial'; readonly untilEpochMs: number }
   | { readonly kind: 'seed'; readonly seed: SeedView; readonly page: number }
   | { readonly kind: 'sign-in'; readonly wanted: Action; readonly form: Form }
@@ -76,6 +82,8 @@ export type Task =
   | { readonly kind: Confirmed | 'forbidShell' }
   | { readonly kind: 'read-network'; readonly card: string }
   | { readonly kind: 'network'; readonly choice: CardChoice }
+  | { readonly kind: 'read-links'; readonly link: string | undefined }
+  | { readonly kind: 'links'; readonly settings: Settings }
   | { readonly kind: 'keep-network' | 'revert-network' }
   | { readonly kind: 'read-seed' }
   | { readonly kind: 'settings'; readonly settings: Settings }
@@ -87,6 +95,7 @@ export type Task =
 export type Outcome =
   | { readonly kind: 'failed'; readonly text: string }
   | { readonly kind: 'card'; readonly choice: CardChoice }
+  | { readonly kind: 'links'; readonly settings: Settings; readonly link: string | undefined }
   | { readonly kind: 'trial'; readonly untilEpochMs: number }
   /** `isAnew`: a new machine founds its cluster once more, at its new address. `problems`: what could not be put in force. */
   | { readonly kind: 'kept'; readonly isAnew?: boolean; readonly problems?: readonly string[] }
@@ -147,6 +156,7 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
     'factoryReset',
     'shell',
     'seed',
+    'links',
     'join',
   ]
   return actions.filter((action) => {
@@ -188,12 +198,16 @@ export function pressed(before: Model, key: Key): Step {
       return isBack || key === 'enter' ? show(home) : { model }
     case 'cards': {
       const card = model.facts?.cards[Number(key) - 1]
-      return isBack
-        ? show(home)
-        : card === undefined
-          ? { model }
-          : begin(model, { kind: 'read-network', card: card.name })
+      if (isBack || card === undefined) return isBack ? show(home) : { model }
+      // A port has the addresses of its bond.
+      const name = card.bond ?? card.name
+      return begin(
+        model,
+        isManagedLink(name) ? { kind: 'read-links', link: name } : { kind: 'read-network', card: name },
+      )
     }
+    case 'links':
+      return isBack ? show(home) : linksTyped(model, page, key)
     case 'network':
       return isBack ? show(home) : networkTyped(model, page, key)
     case 'trial':
@@ -250,9 +264,10 @@ function chosen(model: Model, action: Action): Step {
   if (action === 'seed') return begin(model, { kind: 'read-seed' })
   if (action === 'shell' && facts?.machine?.isShellEnabled !== true)
     return show({ kind: 'confirm', what: 'allowShell', typed: '' })
-  if (action !== 'network') return show({ kind: 'confirm', what: action, typed: '' })
+  if (action !== 'network' && action !== 'links') return show({ kind: 'confirm', what: action, typed: '' })
   const trialUntilEpochMs = facts?.machine?.trialUntilEpochMs ?? 0
   if (trialUntilEpochMs > model.nowEpochMs) return show({ kind: 'trial', untilEpochMs: trialUntilEpochMs })
+  if (action === 'links') return begin(model, { kind: 'read-links', link: undefined })
   const [only, ...others] = facts?.cards ?? []
   return only !== undefined && others.length === 0
     ? begin(model, { kind: 'read-network', card: only.name })
@@ -301,6 +316,29 @@ function networkTyped(model: Model, page: Page & { readonly kind: 'network' }, k
   if (Object.keys(problems).length > 0)
     return { model: { ...model, page: { ...page, form: withProblems(page.form, problems) } } }
   return begin(model, { kind: 'network', choice })
+}
+
+const cardNames = ({ facts }: Model): string[] =>
+  (facts?.cards ?? []).map(({ name }) => name).filter((name) => !isManagedLink(name))
+
+function linksPage(model: Model, settings: Settings, link: string | undefined): Page {
+  const { network } = settings
+  const form = link === undefined ? linkChoiceForm(network) : linkForm(network, link, cardNames(model))
+  return { kind: 'links', settings, link, form }
+}
+
+function linksTyped(model: Model, page: Page & { readonly kind: 'links' }, key: Key): Step {
+  const show = (next: Page): Step => ({ model: { ...model, page: next } })
+  const { settings, link } = page
+  const form = typed(page.form, key)
+  if (form !== 'sent') return show({ ...page, form })
+  if (link === undefined) return show(linksPage(model, settings, valueOf(page.form, 'link')))
+  const problems = linkProblems(page.form, cardNames(model), wordsOf(model).problems)
+  if (Object.keys(problems).length > 0) return show({ ...page, form: withProblems(page.form, problems) })
+  return begin(model, {
+    kind: 'links',
+    settings: { ...settings, network: withLink(settings.network, link, page.form) },
+  })
 }
 
 /** Its form only: what else it must fulfil the agent says. */
@@ -362,7 +400,7 @@ export function ended(model: Model, outcome: Outcome): Step {
   switch (outcome.kind) {
     case 'failed': {
       const { sent } = model
-      if (sent?.kind === 'network' || sent?.kind === 'sign-in' || sent?.kind === 'join') {
+      if (sent?.kind === 'network' || sent?.kind === 'links' || sent?.kind === 'sign-in' || sent?.kind === 'join') {
         // What has been typed is not lost, but for a password.
         const form = withProblems(
           { ...sent.form, fields: sent.form.fields.map((field) => (field.isSecret ? { ...field, value: '' } : field)) },
@@ -372,6 +410,8 @@ export function ended(model: Model, outcome: Outcome): Step {
       }
       return show({ kind: 'notice', title: words.failed, isBad: true, texts: [outcome.text] })
     }
+    case 'links':
+      return show(linksPage(model, outcome.settings, outcome.link))
     case 'card':
       return show({ kind: 'network', card: outcome.choice.card, form: networkForm(outcome.choice) })
     case 'trial':

@@ -45,7 +45,7 @@ Nothing is wrong.
 --------------------------------------------------------------------------------
 1 Network          4 Support bundle   7 Factory reset    0 Show all
 2 Admin password   5 Restart          8 Korean           s Settings file
-3 Updates          6 Power off        9 Shell
+3 Updates          6 Power off        9 Shell            v VLANs, bonds
 
 Press a number. Enter draws the screen anew.`,
   )
@@ -71,7 +71,7 @@ Warning: Node node2 is unreachable
 --------------------------------------------------------------------------------
 1 Network          4 Support bundle   7 Factory reset    0 Show all
 2 Admin password   5 Restart          8 Korean           s Settings file
-3 Updates          6 Power off        9 Shell
+3 Updates          6 Power off        9 Shell            v VLANs, bonds
 Press a number. Enter draws the screen anew.`,
   )
   t.is(
@@ -92,7 +92,7 @@ VIP       10.0.0.101  shop: 보유 노드 없음
 --------------------------------------------------------------------------------
 1 네트워크          4 지원 번들         7 공장 초기화       0 모두 보기
 2 관리자 비밀번호   5 재시작            8 English           s 설정 파일
-3 업데이트          6 전원 끄기         9 셸
+3 업데이트          6 전원 끄기         9 셸                v VLAN, 본드
 번호를 누르십시오. Enter: 화면 다시 그리기`,
   )
 })

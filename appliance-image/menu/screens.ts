@@ -1,9 +1,9 @@
 /** Every page of the menu as lines. Pure: a model in, a picture out. */
 import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, type Picture, type Size, span, wrapped } from './canvas.ts'
-import { hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
+import { type CardFacts, hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
 import { type Form, shownFields } from './form.ts'
-import { everything, factLines, homeLines, seedNoticeLines, troubleLines } from './home.ts'
+import { addressText, everything, factLines, homeLines, seedNoticeLines, troubleLines } from './home.ts'
 import { type Action, type Confirmed, keyOf, type Model, offered, type Page, wordsOf } from './menu.ts'
 
 interface Body {
@@ -48,6 +48,8 @@ function body(model: Model, columns: number, room: number): Body {
   const { hints } = words
   const text = (value: string): string[] => wrapped(value, columns)
   const title = (value: string): Line[] => [[span('strong', value)], '']
+  const cardLabel = (name: string): string => fitted(words.card(name), Math.max(10, name.length))
+  const addressesOf = (card: CardFacts): string => addressText(card, facts?.cards ?? [], words)
   switch (page.kind) {
     case 'home': {
       const menu = menuLines(model, columns)
@@ -91,10 +93,12 @@ function body(model: Model, columns: number, room: number): Body {
           ...title(words.network.title),
           words.network.choose,
           '',
-          ...(facts?.cards ?? []).map(
-            ({ name, mac, hasLink, addresses }, at) =>
-              `  ${at + 1}  ${fitted(words.card(name), 10)} ${mac}  ${hasLink ? addresses.join(' ') || words.noAddress : words.noLink}`,
-          ),
+          ...(facts?.cards ?? [])
+            .slice(0, 9)
+            .map(
+              (card, at) =>
+                `  ${at + 1}  ${cardLabel(card.name)} ${card.mac}  ${card.hasLink ? addressesOf(card) : words.noLink}`,
+            ),
         ],
         hint: hints.card,
       }
@@ -106,11 +110,21 @@ function body(model: Model, columns: number, room: number): Body {
       ]
       return formBody(model, page.form, above, words.form.apply, columns)
     }
+    case 'links': {
+      const { link, form } = page
+      if (link === undefined) return formBody(model, form, title(words.links.title), words.links.next, columns)
+      const name = link === 'newVlan' || link === 'newBond' ? words.form[link] : link
+      const note = link.includes('.') || link === 'newVlan' ? [] : text(words.links.bondNote)
+      const above = [...title(`${words.links.title}: ${name}`), ...text(words.network.note), ...note, '']
+      return formBody(model, form, above, words.form.apply, columns)
+    }
     case 'trial': {
       const seconds = Math.max(0, Math.ceil((page.untilEpochMs - nowEpochMs) / 1000))
-      const addresses = (facts?.cards ?? []).map(
-        ({ name, addresses: own }) => `  ${fitted(words.card(name), 10)} ${own.join(' ') || words.noAddress}`,
-      )
+      const addresses = (facts?.cards ?? [])
+        .filter(({ bond }) => bond === undefined)
+        // The question below must stay on the screen.
+        .slice(0, Math.max(1, room - 9))
+        .map((card) => `  ${cardLabel(card.name)} ${addressesOf(card)}`)
       return {
         lines: [
           ...title(words.network.title),
@@ -212,7 +226,11 @@ function formBody(model: Model, form: Form, above: readonly Line[], send: string
   for (const [at, field] of fields.entries()) {
     const isHere = at === form.at
     const shown =
-      field.choices !== undefined ? labels[field.value]! : field.isSecret ? '*'.repeat(field.value.length) : field.value
+      field.choices !== undefined
+        ? (labels[field.value] ?? field.value)
+        : field.isSecret
+          ? '*'.repeat(field.value.length)
+          : field.value
     // The end of a long text is where one types.
     const visible = textWidth(shown) > columns - width - 1 ? shown.slice(-(columns - width - 1)) : shown
     if (isHere) cursor = { row: lines.length, column: width + textWidth(visible) }
@@ -326,10 +344,12 @@ function busyText({ what }: Page & { readonly kind: 'busy' }, model: Model): str
     case 'read-seed':
       return busy.seed
     case 'settings':
+    case 'links':
       return busy.network
     case 'allowShell':
     case 'forbidShell':
     case 'read-network':
+    case 'read-links':
     case 'keep-network':
     case 'revert-network':
     case 'language':

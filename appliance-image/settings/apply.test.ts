@@ -151,7 +151,7 @@ test('bug: when the DHCP server was away for longer than a lease, all members lo
   await fake.apply('{}', true)
   t.regex(
     await fake.read('run/systemd/network/10-haechi-card1.network'),
-    /\n\[Network\]\nDHCP=yes\nKeepConfiguration=dhcp\n/,
+    /\n\[Network\]\nDHCP=yes\nKeepConfiguration=dynamic\n/,
   )
 })
 

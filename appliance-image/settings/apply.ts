@@ -3,12 +3,13 @@
  * what differs is written, and only services whose files differ are told, so that a new time server disturbs no connection.
  */
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { chmod, mkdir, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import { cardName, findCards, type FoundCard, numberCards, type NumberedCard } from './cards.ts'
+import { isManagedLink, type KernelLink, linkCommands } from './links.ts'
 import { networkDirectory, networkPrefix, nodeEnvironmentFile, renderSettings } from './render.ts'
 import type { Settings } from './schema.ts'
 
@@ -88,6 +89,16 @@ export async function applySettings(
       if (!name.startsWith(networkPrefix) || files.some((file) => file.path === path)) continue
       await rm(join(root, path))
       changed.add(path)
+    }
+  })
+  const { network } = settings
+  await attempt('bonds and VLANs', async () => {
+    const net = join(root, 'sys/class/net')
+    const isWanted = network.bonds !== undefined || network.vlans !== undefined
+    if (!isWanted && !(existsSync(net) && readdirSync(net).some(isManagedLink))) return
+    const present = JSON.parse(await run('ip', ['-details', '-json', 'link', 'show'])) as KernelLink[]
+    for (const { name, argv } of linkCommands(network, cards, present)) {
+      await attempt(name, () => run('ip', argv))
     }
   })
   const has = (part: string) => [...changed].some((path) => path.includes(part))

@@ -30,9 +30,11 @@ export function findCards(sys = '/sys'): FoundCard[] {
     const isWireless = existsSync(join(at, 'phy80211'))
     if (!existsSync(join(at, 'device')) || readText(join(at, 'type')) !== '1' || isWireless) continue
     const device = realpathSync(join(at, 'device'))
+    // A port of a bond shows the bond's address.
+    const mac = readText(join(at, 'bonding_slave/perm_hwaddr')) || readText(join(at, 'address'))
     cards.push({
       name,
-      mac: readText(join(at, 'address')),
+      mac,
       place: `${device.slice(device.indexOf('/devices/') + 1)}#${Number(readText(join(at, 'dev_port'))) || 0}`,
     })
   }

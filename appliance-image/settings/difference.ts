@@ -1,4 +1,5 @@
 /** What differs between two settings of one machine, field by field, for people. What is said of the cluster does not count. Pure. */
+import { bondName, vlanName } from './interfaces.ts'
 import type { CardSettings, Settings } from './schema.ts'
 
 export interface SettingChange {
@@ -23,17 +24,13 @@ export function settingChanges(before: Settings, after: Settings): SettingChange
   })
 }
 
-function valuesOf({
-  hostname,
-  network: { cards, ...network },
-  time,
-  ssh,
-  shell,
-  menu,
-  transport,
-}: Settings): Map<string, readonly string[]> {
+function valuesOf(settings: Settings): Map<string, readonly string[]> {
+  const { hostname, time, ssh, shell, menu, transport } = settings
+  const { cards, bonds = [], vlans = [], ...network } = settings.network
   const groups: readonly (readonly [string, object])[] = [
     ...cards.map((card) => [`network.${nameOf(card)}`, { ...card, card: undefined, mac: undefined }] as const),
+    ...bonds.map((bond) => [`network.${bondName(bond)}`, { ...bond, bond: undefined }] as const),
+    ...vlans.map((vlan) => [`network.${vlanName(vlan)}`, { ...vlan, parent: undefined, id: undefined }] as const),
     ['network', network],
     ['time', time],
     ['ssh', ssh],

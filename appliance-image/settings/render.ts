@@ -1,7 +1,8 @@
 /** The settings as the files that systemd and sshd read. Pure: cards come in, files go out. */
 import type { NumberedCard } from './cards.ts'
+import { bondName, effectiveCards, primaryInterface, vlanName } from './interfaces.ts'
 import { isDefaultRoute, normalMac } from './rules.ts'
-import type { CardSettings, Settings } from './schema.ts'
+import type { Addressing, NetworkSettings, Settings } from './schema.ts'
 
 export interface RenderedFile {
   readonly path: string
@@ -26,21 +27,7 @@ const heading = '# Made from the settings of this machine at each start: change 
 
 /** Everything but the host name, which is no file. `cards`: those of this machine. */
 export function renderSettings(settings: Settings, cards: readonly NumberedCard[]): Rendered {
-  const wanted: readonly CardSettings[] =
-    settings.network.cards.length > 0 ? settings.network.cards : [{ card: 1, dhcp: true, addresses: [], routes: [] }]
-  const files: RenderedFile[] = []
-  const missing: string[] = []
-  for (const [index, card] of wanted.entries()) {
-    const found = cards.find((one) =>
-      card.card === undefined ? one.mac === normalMac(card.mac ?? '') : one.number === card.card,
-    )
-    const path = `${networkDirectory}/${networkPrefix}${found?.name}.network`
-    if (found === undefined)
-      missing.push(card.card === undefined ? `the card with the MAC address ${card.mac}` : `card ${card.card}`)
-    else if (files.some((file) => file.path === path))
-      missing.push(`a second card beside ${found.name}, which is named twice: by its number and by its MAC address`)
-    else files.push({ path, text: networkFile(card, found, index === 0), mode: 0o644 })
-  }
+  const { files, missing } = interfaceFiles(settings.network, cards)
   const { dns, search } = settings.network
   files.push(
     {
@@ -63,8 +50,55 @@ export function renderSettings(settings: Settings, cards: readonly NumberedCard[
   return { files, missing }
 }
 
-/** `isFirst`: the start of the machine waits for this card, and for no other. */
-function networkFile(card: CardSettings, { name, number }: NumberedCard, isFirst: boolean): string {
+/** A port of a bond, or a card that only carries VLANs: up, with no address. `links.ts` puts a port into its bond. */
+const unaddressedFile = (name: string): string =>
+  `${heading}[Match]\nName=${name}\n[Link]\nRequiredForOnline=no\n` +
+  '[Network]\nKeepMaster=yes\nDHCP=no\nLinkLocalAddressing=no\nIPv6AcceptRA=no\n'
+
+function interfaceFiles(
+  given: NetworkSettings,
+  cards: readonly NumberedCard[],
+): { readonly files: RenderedFile[]; readonly missing: readonly string[] } {
+  const network = { ...given, cards: [...effectiveCards(given)] }
+  const { bonds = [], vlans = [] } = network
+  const primary = primaryInterface(network)
+  const texts = new Map<string, string>()
+  const missing = new Set<string>()
+  // Of several default routes from DHCP, a card's is preferred to a bond's, and that to a VLAN's.
+  const add = (name: string, addressing: Addressing, rank: number): void =>
+    void texts.set(name, networkFile(addressing, name, 1000 + rank, addressing === primary))
+  for (const bond of bonds) {
+    for (const number of bond.cards) {
+      const port = cards.find((one) => one.number === number)
+      if (port === undefined) missing.add(`card ${number}`)
+      else texts.set(port.name, unaddressedFile(port.name))
+    }
+    add(bondName(bond), bond, 100 + bond.bond)
+  }
+  for (const card of network.cards) {
+    const found = cards.find((one) =>
+      card.card === undefined ? one.mac === normalMac(card.mac ?? '') : one.number === card.card,
+    )
+    if (found === undefined)
+      missing.add(card.card === undefined ? `the card with the MAC address ${card.mac}` : `card ${card.card}`)
+    else if (texts.has(found.name))
+      missing.add(`a second card beside ${found.name}, which is named twice: by its number and by its MAC address`)
+    else add(found.name, card, found.number)
+  }
+  for (const [index, vlan] of vlans.entries()) {
+    const { parent } = vlan
+    if (!texts.has(parent)) {
+      if (cards.some(({ name }) => name === parent)) texts.set(parent, unaddressedFile(parent))
+      else missing.add(parent.replace('card', 'card '))
+    }
+    add(vlanName(vlan), vlan, 200 + index)
+  }
+  const pathOf = (name: string): string => `${networkDirectory}/${networkPrefix}${name}.network`
+  return { files: [...texts].map(([name, text]) => ({ path: pathOf(name), text, mode: 0o644 })), missing: [...missing] }
+}
+
+/** `isFirst`: the start of the machine waits for this interface, and for no other. */
+function networkFile(card: Addressing, name: string, routeMetric: number, isFirst: boolean): string {
   const { dhcp = card.addresses.length === 0 } = card
   const { onLinkRoutes = [] } = card
   const hasRouter6 =
@@ -75,7 +109,7 @@ function networkFile(card: CardSettings, { name, number }: NumberedCard, isFirst
     `[Link]\n${card.mtu === undefined ? '' : `MTUBytes=${card.mtu}\n`}RequiredForOnline=${isFirst ? 'yes' : 'no'}\n`,
     `[Network]\nDHCP=${dhcp ? 'yes' : 'no'}\n`,
     // Without a DHCP server all members would lose their addresses, and with them the majority; a restart would give them to other machines.
-    dhcp ? 'KeepConfiguration=dhcp\n' : '',
+    dhcp ? 'KeepConfiguration=dynamic\n' : '',
     lines('Address', card.addresses),
     lines(
       'Gateway',
@@ -91,7 +125,7 @@ function networkFile(card: CardSettings, { name, number }: NumberedCard, isFirst
         }`,
     ),
     // Reservations are made by MAC address; the name comes from the settings; of several default routes the first card's counts.
-    dhcp ? `\n[DHCPv4]\nClientIdentifier=mac\nUseHostname=no\nUseDomains=yes\nRouteMetric=${1000 + number}\n` : '',
+    dhcp ? `\n[DHCPv4]\nClientIdentifier=mac\nUseHostname=no\nUseDomains=yes\nRouteMetric=${routeMetric}\n` : '',
   ].join('')
 }
 

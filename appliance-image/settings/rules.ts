@@ -4,7 +4,9 @@ import { addressBytes, contains, type Network, readNetwork } from '../../node/co
 import { ProblemList } from '../../node/config/schema/complete.ts'
 import { canonicalText } from '../../node/config/schema/canonical.ts'
 import { checkSemantics } from '../../node/config/rules/semantics.ts'
-import type { CardSettings, ClusterSettings, Settings } from './schema.ts'
+import { allInterfaces, bondUsesDhcp } from './interfaces.ts'
+import { checkLinks } from './link-rules.ts'
+import type { Addressing, CardSettings, ClusterSettings, NetworkSettings, Settings } from './schema.ts'
 import { readAuthorizedKey } from './ssh-keys.ts'
 
 /** An address of a card with the length of its network's prefix, bits. */
@@ -87,7 +89,8 @@ export const withoutFinalDot = (name: string): string => name.replace(/\.$/, '')
 
 /** Adds a problem for every rule that complete settings break. */
 export function checkSettings(settings: Settings, out: ProblemList): void {
-  checkCards(settings.network.cards, out)
+  checkInterfaces(settings.network, out)
+  checkLinks(settings.network, out)
   for (const [index, domain] of settings.network.search.entries()) {
     if (domain !== '.' && !isHostName(withoutFinalDot(domain)))
       out.add(`/network/search/${index}`, `expected a domain, found ${JSON.stringify(domain)}`)
@@ -105,16 +108,19 @@ export function checkSettings(settings: Settings, out: ProblemList): void {
   if (settings.cluster === undefined) return
   checkCluster(settings.cluster, out)
   const { ownAddress } = settings.cluster
-  const { cards } = settings.network
-  const fixed = cards
+  const { cards, bonds = [], vlans = [] } = settings.network
+  const fixed = allInterfaces(settings.network)
     .flatMap(({ addresses }) => addresses.map(readInterfaceAddress))
     .flatMap((read) => ('address' in read ? [read.address] : []))
-  const isAllKnown = cards.length > 0 && cards.every(({ dhcp, addresses }) => addresses.length > 0 && dhcp !== true)
+  const isAllKnown =
+    fixed.length > 0 &&
+    !bonds.some((bond) => bondUsesDhcp(bond, vlans)) &&
+    [...cards, ...vlans].every(({ dhcp, addresses }) => addresses.length > 0 && dhcp !== true)
   if (ownAddress !== undefined && isAllKnown && !fixed.includes(ownAddress))
     out.add('/cluster/ownAddress', `no network card has ${ownAddress}; the cards have ${fixed.join(', ')}`)
 }
 
-function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
+function checkInterfaces({ cards, bonds = [], vlans = [] }: NetworkSettings, out: ProblemList): void {
   const seen = new Map<string, string>()
   const only = (key: string, field: string, what: string): void => {
     const first = seen.get(key)
@@ -131,19 +137,25 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
           : 'has both card and mac; leave one out',
       )
     }
-    if (card.card !== undefined) only(`card ${card.card}`, `${at}/card`, `card ${card.card}`)
+    if (card.card !== undefined) only(`card:${card.card}`, `${at}/card`, `card ${card.card}`)
     if (card.mac !== undefined) {
       if (/^[0-9a-f]{2}(?:[:-][0-9a-f]{2}){5}$/i.test(card.mac))
-        only(`mac ${normalMac(card.mac)}`, `${at}/mac`, 'the MAC address')
+        only(`mac:${normalMac(card.mac)}`, `${at}/mac`, 'the MAC address')
       else out.add(`${at}/mac`, `expected a MAC address such as "52:54:00:12:34:56", found ${JSON.stringify(card.mac)}`)
     }
+    checkAddressing(card, at, 'card')
+  }
+  for (const [index, bond] of bonds.entries()) checkAddressing(bond, `/network/bonds/${index}`, 'bond')
+  for (const [index, vlan] of vlans.entries()) checkAddressing(vlan, `/network/vlans/${index}`, 'VLAN')
+
+  function checkAddressing(card: Addressing, at: string, kind: 'card' | 'bond' | 'VLAN'): void {
     let wellFormed = true
     for (const [place, text] of card.addresses.entries()) {
       const read = readInterfaceAddress(text)
       if ('expected' in read) {
         out.add(`${at}/addresses/${place}`, `expected ${read.expected}, found ${JSON.stringify(text)}`)
         wellFormed = false
-      } else only(`address ${read.address}`, `${at}/addresses/${place}`, read.address)
+      } else only(`address:${read.address}`, `${at}/addresses/${place}`, read.address)
     }
     checkRouter(card.gateway, 4, `${at}/gateway`)
     checkRouter(card.gateway6, 6, `${at}/gateway6`)
@@ -165,7 +177,7 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
       ) {
         out.add(
           `${at}/routes/${place}/via`,
-          `${via} is in no network of this card; check it, and the prefix lengths in addresses`,
+          `${via} is in no network of this ${kind}; check it, and the prefix lengths in addresses`,
         )
       }
     }
@@ -176,7 +188,7 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
       if (!network.ok) out.add(`${field}/to`, `expected ${network.expected}, found ${JSON.stringify(to)}`)
       else if (via !== undefined && (familyOf(via) !== family || !['unicast', 'link-local'].includes(kindOf(via)))) {
         out.add(`${field}/via`, `expected the IPv${family} address of a router, found ${via}`)
-      } else if (network.network.bits === 0) only(`gateway ${family}`, field, `a default router for IPv${family}`)
+      } else if (network.network.bits === 0) only(`gateway:${family}`, field, `a default router for IPv${family}`)
     }
 
     function checkRouter(router: string | undefined, family: 4 | 6, field: string): void {
@@ -188,9 +200,9 @@ function checkCards(cards: readonly CardSettings[], out: ProblemList): void {
         )
         return
       }
-      only(`gateway ${family}`, field, `a default router for IPv${family}`)
+      only(`gateway:${family}`, field, `a default router for IPv${family}`)
       if (wellFormed && !isReachable(card.addresses, router)) {
-        out.add(field, `${router} is in no network of this card; check it, and the prefix lengths in addresses`)
+        out.add(field, `${router} is in no network of this ${kind}; check it, and the prefix lengths in addresses`)
       }
     }
   }

@@ -27,6 +27,43 @@ export const OnLinkRoute = Type.Object(
 /** Most DNS servers, search domains and NTP servers, each. */
 export const maxListedServers = 8
 
+/** The fields that cards, bonds and VLANs share. */
+const addressing = {
+  dhcp: Type.Optional(
+    Type.Boolean({ description: 'Whether the card asks for an address. Default: when it has none in `addresses`.' }),
+  ),
+  addresses: Type.Array(Text(49, 'Address with its prefix length, such as "10.0.0.11/24".'), {
+    maxItems: 32,
+    default: [],
+    description: 'Fixed addresses.',
+  }),
+  gateway: Type.Optional(
+    Type.String({
+      maxLength: 45,
+      format: 'ip-address',
+      description: 'IPv4 address of the default router. One card has it.',
+    }),
+  ),
+  gateway6: Type.Optional(
+    Type.String({
+      maxLength: 45,
+      format: 'ip-address',
+      description: 'IPv6 address of the default router. Left out: as routers announce it.',
+    }),
+  ),
+  slaac: Type.Optional(
+    Type.Boolean({
+      description:
+        'Whether the card takes IPv6 addresses and a router that are announced (SLAAC). Default: not with `gateway6`, and not when all its addresses are fixed IPv4 ones.',
+    }),
+  ),
+  routes: Type.Array(Route, { maxItems: 64, default: [], description: 'Further routes.' }),
+  mtu: Type.Optional(
+    Type.Integer({ minimum: 1280, maximum: 9216, description: 'Largest packet, bytes. Default: as the card has it.' }),
+  ),
+  onLinkRoutes: Type.Optional(Type.Array(OnLinkRoute, { maxItems: 256, description: 'On-link routes.' })),
+}
+
 export const Card = Type.Object(
   {
     card: Type.Optional(
@@ -38,45 +75,34 @@ export const Card = Type.Object(
       }),
     ),
     mac: Type.Optional(Text(17, 'MAC address of the card, such as "52:54:00:12:34:56". Either this or `card`.')),
-    dhcp: Type.Optional(
-      Type.Boolean({ description: 'Whether the card asks for an address. Default: when it has none in `addresses`.' }),
-    ),
-    addresses: Type.Array(Text(49, 'Address with its prefix length, such as "10.0.0.11/24".'), {
-      maxItems: 32,
-      default: [],
-      description: 'Fixed addresses.',
-    }),
-    gateway: Type.Optional(
-      Type.String({
-        maxLength: 45,
-        format: 'ip-address',
-        description: 'IPv4 address of the default router. One card has it.',
-      }),
-    ),
-    gateway6: Type.Optional(
-      Type.String({
-        maxLength: 45,
-        format: 'ip-address',
-        description: 'IPv6 address of the default router. Left out: as routers announce it.',
-      }),
-    ),
-    slaac: Type.Optional(
-      Type.Boolean({
-        description:
-          'Whether the card takes IPv6 addresses and a router that are announced (SLAAC). Default: not with `gateway6`, and not when all its addresses are fixed IPv4 ones.',
-      }),
-    ),
-    routes: Type.Array(Route, { maxItems: 64, default: [], description: 'Further routes.' }),
-    mtu: Type.Optional(
-      Type.Integer({
-        minimum: 1280,
-        maximum: 9216,
-        description: 'Largest packet, bytes. Default: as the card has it.',
-      }),
-    ),
-    onLinkRoutes: Type.Optional(Type.Array(OnLinkRoute, { maxItems: 256, description: 'On-link routes.' })),
+    ...addressing,
   },
   { ...closed, description: 'A network card.' },
+)
+
+export const Bond = Type.Object(
+  {
+    bond: Type.Integer({ minimum: 1, maximum: 32, description: 'Number of the bond. Bond 1 is named "bond1".' }),
+    cards: Type.Array(Type.Integer({ minimum: 1, maximum: 64 }), {
+      maxItems: 16,
+      description: 'Numbers of its ports. The bond takes the MAC address of the first.',
+    }),
+    mode: Type.Union([Type.Literal('active-backup'), Type.Literal('lacp')], {
+      default: 'active-backup',
+      description: 'active-backup works with any switch. lacp: IEEE 802.3ad.',
+    }),
+    ...addressing,
+  },
+  { ...closed, description: 'Several cards as one interface. It uses no DHCP by default if it carries VLANs.' },
+)
+
+export const Vlan = Type.Object(
+  {
+    parent: Text(15, 'The card or bond that carries it, such as "card1" or "bond1".'),
+    id: Type.Integer({ minimum: 1, maximum: 4094, description: 'VLAN ID. VLAN 20 on bond 1 is named "bond1.20".' }),
+    ...addressing,
+  },
+  { ...closed, description: 'A tagged VLAN (IEEE 802.1Q).' },
 )
 
 export const Network = Type.Object(
@@ -84,8 +110,10 @@ export const Network = Type.Object(
     cards: Type.Array(Card, {
       maxItems: 64,
       default: [],
-      description: 'The network cards that are used. None: DHCP on the first one.',
+      description: 'The network cards that are used. None, and no bond or VLAN: DHCP on the first one.',
     }),
+    bonds: Type.Optional(Type.Array(Bond, { maxItems: 32, description: 'Bonds.' })),
+    vlans: Type.Optional(Type.Array(Vlan, { maxItems: 128, description: 'VLANs on cards and bonds.' })),
     dns: Type.Array(Address, {
       maxItems: maxListedServers,
       default: [],
@@ -215,5 +243,9 @@ export const SettingsSchema = Type.Object(
 /** Complete settings: every default filled in. Without `hostname` the machine takes one of its own at the first boot. */
 export type Settings = Static<typeof SettingsSchema>
 export type CardSettings = Static<typeof Card>
+export type BondSettings = Static<typeof Bond>
+export type VlanSettings = Static<typeof Vlan>
+export type NetworkSettings = Static<typeof Network>
+export type Addressing = Omit<CardSettings, 'card' | 'mac'>
 export type OnLinkRouteSettings = Static<typeof OnLinkRoute>
 export type ClusterSettings = Static<typeof Cluster>

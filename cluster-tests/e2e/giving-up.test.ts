@@ -202,6 +202,31 @@ onLab(
   },
 )
 
+onLab('bug: a VIP without an interface of its own did not follow its subnet to another interface', async (t) => {
+  t.timeout(120_000)
+  await lab.waitHealthy()
+  for (const [from, to] of [
+    ['clients', 'bond1'],
+    ['bond1', 'clients'],
+  ] as const) {
+    for (const host of ['node1', 'node2']) {
+      await ip(host, [`link set ${from} down`, `link set ${from} name ${to}`, `link set ${to} up`])
+    }
+    await waitFor(
+      `the VIP on ${to}`,
+      async () => {
+        const ping = await runCommand(['ip', 'netns', 'exec', namespaceOf(name, 'client'), 'ping', '-c1', '-W1', vip])
+        const { holder } = (await status()).vips[0]!
+        if (ping.code !== 0 || holder === '') return 'nobody responds'
+        const shown = await runCommand(['ip', '-n', namespaceOf(name, holder), 'address', 'show', 'dev', to])
+        return shown.stdout.includes(`${vip}/`) || shown.stdout
+      },
+      { timeoutMs: 30_000 },
+    )
+  }
+  t.not((await lab.waitHealthy()).holder, '')
+})
+
 onLab('bug: the VIP stayed with a node on which another program had the port of its listener', async (t) => {
   t.timeout(120_000)
   const { holder } = await lab.waitHealthy()

@@ -7,7 +7,7 @@ import { Hopeless, waitFor } from '../lab/wait.ts'
 import { ask, overview, signIn, type Headers } from './api.ts'
 import type { ImageLab, MachineWish } from './lab.ts'
 import type { Machine } from './machine.ts'
-import { addressOf, ports, settingsOf, type MemberName, type SharedSecrets } from './plan.ts'
+import { addressOf, ports, servedDocument, settingsOf, type MemberName, type SharedSecrets } from './plan.ts'
 
 /** The server behind the VIP: answers with its name. */
 export async function startBackend(): Promise<void> {
@@ -25,6 +25,7 @@ const chosenPassword = 'three small guardians of the gate'
 export class ImageCluster {
   readonly #lab: ImageLab
   readonly #settings: object
+  readonly #document: object
   readonly #machines = new Map<MemberName, Machine>()
   readonly #shared: SharedSecrets = {
     secret: randomBytes(32).toString('hex'),
@@ -32,8 +33,9 @@ export class ImageCluster {
   }
   #headers: Headers | undefined
 
-  /** `settings`: what all seeds say beside the usual. */
-  constructor(lab: ImageLab, settings: object = {}) {
+  /** `settings`: what all seeds say beside the usual. `document`: the cluster's first configuration. */
+  constructor(lab: ImageLab, settings: object = {}, document: object = servedDocument) {
+    this.#document = document
     this.#settings = settings
     this.#lab = lab
   }
@@ -44,11 +46,8 @@ export class ImageCluster {
     more: Omit<MachineWish, 'name' | 'settings'> = { diskGiB: 8 },
   ): Promise<void> {
     for (const name of names) {
-      const machine = await this.#lab.machine({
-        name,
-        settings: { ...settingsOf(name, this.#shared), ...this.#settings },
-        ...more,
-      })
+      const settings = { ...settingsOf(name, this.#shared, this.#document), ...this.#settings }
+      const machine = await this.#lab.machine({ name, settings, ...more })
       this.#machines.set(name, machine)
       await machine.start()
     }

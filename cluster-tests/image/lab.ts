@@ -5,7 +5,7 @@
 import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { runCommand } from '../lab/network.ts'
-import { Machine, type MachineOptions } from './machine.ts'
+import { Machine, type MachineOptions, tapOf } from './machine.ts'
 import { makeSeed } from './seed.ts'
 import { addressOf, cardOfClient, hostNumbers, prefixLength } from './plan.ts'
 
@@ -27,6 +27,9 @@ export interface MachineWish {
   readonly diskGiB?: number
   /** An empty disk instead of the lab's image. */
   readonly isBlank?: boolean
+  /** Another image than the lab's. */
+  readonly image?: string
+  readonly moreCards?: MachineOptions['moreCards']
   readonly medium?: MachineOptions['medium']
   readonly uefi?: boolean
 }
@@ -72,17 +75,19 @@ export class ImageLab {
   async machine(wish: MachineWish): Promise<Machine> {
     const { name, settings, memoryMiB = usualMemoryMiB, diskGiB, isBlank = false, medium, uefi = false } = wish
     await this.#machines.get(name)?.cutPower()
-    const made = await runCommand([
-      'sh',
-      '-ec',
-      `ip link show ${name} >/dev/null 2>&1 || ip tuntap add ${name} mode tap; ip link set ${name} master br0 up`,
-    ])
-    if (made.code !== 0) throw new Error(`cable of ${name}: ${made.stderr.trim()}`)
+    const { image = this.#image, moreCards = [] } = wish
+    const taps = [name, ...moreCards.flatMap((cable, index) => (cable === 'bridge' ? [tapOf(name, index + 2)] : []))]
+    for (const tap of taps) {
+      const script = `ip link show ${tap} >/dev/null 2>&1 || ip tuntap add ${tap} mode tap; ip link set ${tap} master br0 up`
+      const made = await runCommand(['sh', '-ec', script])
+      if (made.code !== 0) throw new Error(`cable of ${tap}: ${made.stderr.trim()}`)
+    }
     const seed = settings === undefined ? undefined : await makeSeed(this.directory, name, settings)
     const options: MachineOptions = {
       name,
       number: hostNumbers[name],
-      image: isBlank ? undefined : this.#image,
+      image: isBlank ? undefined : image,
+      moreCards,
       uefi,
       memoryMiB,
       isRealTime: this.#isRealTime,

@@ -24,6 +24,8 @@ export interface MachineOptions {
   readonly image: string | undefined
   /** Something else to start from, which the firmware tries after the disk. */
   readonly medium?: { readonly file: string; readonly drive: 'usb' | 'cd' }
+  /** The cables of card 2 and up: to the lab's bridge, or to the other card that has the same number here. */
+  readonly moreCards?: readonly ('bridge' | number)[]
   /** Default: BIOS. */
   readonly uefi?: boolean
   /** Disk with the seed (`seed.ts`); none: the machine configures itself. */
@@ -36,6 +38,9 @@ export interface MachineOptions {
   /** Where its files are: disk, sockets, log. */
   readonly directory: string
 }
+
+/** The name on the lab's bridge of card 2 and up. */
+export const tapOf = (machine: string, card: number): string => `${machine}-${card}`
 
 /** The virtual machine's own command of QEMU's monitor protocol, one at a time on a connection of its own. */
 async function monitor(
@@ -177,7 +182,8 @@ export class Machine {
       '-netdev',
       `tap,id=card,ifname=${name},script=no,downscript=no`,
       '-device',
-      `virtio-net-pci,netdev=card,mac=${this.mac},romfile=`,
+      `virtio-net-pci,id=card1,netdev=card,mac=${this.mac},romfile=`,
+      ...(this.#options.moreCards ?? []).flatMap((cable, index) => this.#cardArguments(index + 2, cable)),
       '-chardev',
       `socket,id=serial,path=${this.#serialSocket},server=on,wait=off,logfile=${this.logFile},logappend=on`,
       '-serial',
@@ -185,6 +191,20 @@ export class Machine {
       '-qmp',
       `unix:${this.#monitorSocket},server=on,wait=off`,
     ]
+  }
+
+  #cardArguments(card: number, cable: 'bridge' | number): string[] {
+    const backend =
+      cable === 'bridge' ? `tap,ifname=${tapOf(this.name, card)},script=no,downscript=no` : `hubport,hubid=${cable}`
+    const mac = this.mac.replace(':79:00:', `:79:${card.toString(16).padStart(2, '0')}:`)
+    // LACP aggregates only ports that report a speed and full duplex.
+    const device = `virtio-net-pci,id=card${card},netdev=cable${card},mac=${mac},speed=1000,duplex=full,romfile=`
+    return ['-netdev', `${backend},id=cable${card}`, '-device', device]
+  }
+
+  /** Takes the carrier from a card, or gives it back. */
+  async setLink(card: number, up: boolean): Promise<void> {
+    await monitor(this.#monitorSocket, 'set_link', { name: `card${card}`, up })
   }
 
   /** Pulls the plug: what the disk has been given stays, everything else is gone. */

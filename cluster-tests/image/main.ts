@@ -10,9 +10,11 @@ import { outputFolder } from '../../appliance-image/build/places.ts'
 import { ownDirectory, runAlone } from './alone.ts'
 import { bundle, type BundleName } from './bundles.ts'
 import type { Case } from './case.ts'
+import { bondsAndVlans } from './cases/bonds-and-vlans.ts'
 import { byHand } from './cases/by-hand.ts'
 import { damagedData, fullData } from './cases/data-partition.ts'
 import { failover } from './cases/failover.ts'
+import { fromRelease } from './cases/from-release.ts'
 import { hangs } from './cases/hangs.ts'
 import { installer } from './cases/installer.ts'
 import { ioUring } from './cases/io-uring.ts'
@@ -26,11 +28,13 @@ import { ImageLab } from './lab.ts'
 const shortCases: readonly Case[] = [failover]
 const longCases: readonly Case[] = [
   update,
+  fromRelease,
   brokenUpdate,
   fallback,
   refusedUpdates,
   menu,
   byHand,
+  bondsAndVlans,
   openPortsCase,
   tls,
   ioUring,

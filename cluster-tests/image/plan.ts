@@ -37,7 +37,7 @@ export interface SharedSecrets {
 export type MemberName = 'node1' | 'node2' | 'witness'
 
 /** `haechi.yaml` of a machine. */
-export function settingsOf(name: MemberName, { secret, password }: SharedSecrets): object {
+export function settingsOf(name: MemberName, { secret, password }: SharedSecrets, configuration: object): object {
   const join = { address: addressOf('node1'), secret, role: name === 'witness' ? 'witness' : 'node' }
   return {
     appliance: 1,
@@ -45,6 +45,6 @@ export function settingsOf(name: MemberName, { secret, password }: SharedSecrets
     // For the tests that fill disks and look into files.
     shell: { enabled: true },
     network: { cards: [{ card: 1, addresses: [`${addressOf(name)}/${prefixLength}`] }] },
-    cluster: name === 'node1' ? { create: { secret, password, configuration: servedDocument } } : { join },
+    cluster: name === 'node1' ? { create: { secret, password, configuration } } : { join },
   }
 }

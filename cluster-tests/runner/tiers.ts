@@ -64,9 +64,9 @@ const sim = (name: string, ...args: string[]): CommandStep => script(`sim: ${nam
 const image = (name: string, ...args: string[]): CommandStep =>
   script(`image: ${name}`, 'appliance-image/main.ts', args, imageNeeds())
 
-function imageNeeds(): string {
+function imageNeeds(more: readonly string[] = []): string {
   if (process.getuid?.() !== 0) return 'root'
-  const programs = ['mmdebstrap', 'qemu-system-x86_64', 'grub-mkimage', 'veritysetup', 'genisoimage', 'c++']
+  const programs = ['mmdebstrap', 'qemu-system-x86_64', 'grub-mkimage', 'veritysetup', 'genisoimage', 'c++', ...more]
   const missing = programs.filter((name) => findProgram(name) === undefined)
   if (faketimeLibrary() === undefined) missing.push('libfaketime')
   return missing.join(', ')
@@ -105,6 +105,13 @@ export function stepsOf(tier: Tier): readonly Step[] {
   return [
     image('build', 'build', '--any-packages'),
     image('three machines become a cluster, and the holder loses its power', 'test'),
+    image('VIPs on bonds and VLANs', 'test-long', '--case', 'bonds-and-vlans'),
+    script(
+      'image: an appliance of the release updates to this one',
+      'appliance-image/main.ts',
+      ['test-long', '--case', 'from-release'],
+      imageNeeds(['rauc', 'mksquashfs']),
+    ),
     { name: 'long tests', files, concurrency: 2 },
     {
       name: 'randomized tests with a fresh seed',

@@ -59,6 +59,7 @@ import { SignedSessions } from './auth/signed-session.ts'
 import { SignInAudit } from './auth/sign-in-audit.ts'
 import { SignInLimit, type SignInLimits, signInLimits } from './auth/sign-in-limit.ts'
 import { supportRoutes } from './routes/cluster/support.ts'
+import { networkRoutes } from './routes/cluster/network.ts'
 import { updateRoutes } from './routes/cluster/updates.ts'
 import { quorumRoutes } from './routes/cluster/quorum.ts'
 import { upgradeRoutes } from './routes/cluster/upgrade.ts'
@@ -247,6 +248,7 @@ export async function build(
       quorumRoutes,
       joinSecretRoutes,
       updateRoutes,
+      networkRoutes,
       upgradeRoutes,
       drillRoutes,
       alarmRoutes,

@@ -1130,3 +1130,18 @@ test('quorum: status states the price, and the override needs the typed name or 
   t.regex(done.out, /^A leader was elected without n2/, done.err)
   t.falsy(node.dynamicQuorum)
 })
+
+test('network: the settings of a seed are tried and kept; a fault names its field', async (t) => {
+  const { haechi, file } = t.context
+  const agent = new TestAgent()
+  agent.trialMs = 600_000
+  await agent.start()
+  t.teardown(() => agent.remove())
+  process.env['HAECHI_AGENT'] = agent.socket
+  const tried = (text: string) => haechi(['network', 'try', file('haechi.yaml', text)])
+  t.regex((await tried('hostname: a')).err, /has no network section/)
+  t.regex((await tried('network: { vlans: [{ parent: bond1, id: 20 }] }')).err, /parent.*expected a card/)
+  t.regex((await tried('network: { vlans: [{ parent: card1, id: 20 }] }')).out, /on trial for \d+ s/)
+  t.is((await haechi('network confirm')).code, 0)
+  t.notRegex((await haechi('network')).out, /on trial/)
+})

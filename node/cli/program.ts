@@ -14,6 +14,7 @@ import { addImportCommand } from './commands/config/import.ts'
 import { addLoginCommands } from './commands/cluster/login.ts'
 import { addLogsCommand } from './commands/cluster/logs.ts'
 import { addMemberCommands } from './commands/config/members.ts'
+import { addNetworkCommands } from './commands/cluster/network.ts'
 import { addNodeCommands } from './commands/cluster/nodes.ts'
 import { addRecoverCommand } from './commands/cluster/recover.ts'
 import { addRouteCommands } from './commands/config/routes.ts'
@@ -116,6 +117,7 @@ export function makeProgram(terminal: Terminal): Command {
   addDrillCommands(program, context)
   addUpdateCommands(program, context)
   addQuorumCommands(program, context)
+  addNetworkCommands(program, context)
   addUpgradeCommands(program, context)
   addSessionCommands(program, context)
   addUserCommands(program, context)

@@ -4,6 +4,7 @@
  */
 import { request as httpRequest } from 'node:http'
 import { Readable } from 'node:stream'
+import type { Problem } from '../config/schema/document.ts'
 
 /** Where the agent of an appliance listens; tests and other machines name their own in HAECHI_AGENT. */
 export const agentSocket = (): string => process.env['HAECHI_AGENT'] ?? '/run/haechi/agent.sock'
@@ -71,8 +72,11 @@ export interface AgentStatus {
 export class AgentRefusal extends Error {
   readonly code: string
   readonly status: number
-  constructor(message: string, code: string, status: number) {
+  /** The fields at fault; empty if the refusal is not about fields. */
+  readonly problems: readonly Problem[]
+  constructor(message: string, code: string, status: number, problems: readonly Problem[] = []) {
     super(message)
+    this.problems = problems
     this.code = code
     this.status = status
   }
@@ -127,10 +131,12 @@ export function askForStream(
       stream?.unpipe(outgoing)
       textOf(incoming).then((text) => {
         outgoing.destroy()
-        const { code = 'internal', message = `the agent answered with status ${incoming.statusCode}` } = parsed(
-          text,
-        ) as { code?: string; message?: string }
-        reject(new AgentRefusal(message, code, incoming.statusCode ?? 500))
+        const {
+          code = 'internal',
+          message = `the agent answered with status ${incoming.statusCode}`,
+          problems,
+        } = parsed(text) as { code?: string; message?: string; problems?: Problem[] }
+        reject(new AgentRefusal(message, code, incoming.statusCode ?? 500, problems))
       }, reject)
     })
     if (stream === undefined) outgoing.end(payload)

@@ -71,17 +71,21 @@ export function addressLifetimeS(leaseRemainingMs: number, renewMs = addressRene
   return Math.ceil((leaseRemainingMs + renewMs + lifetimeReserveMs) / 1000)
 }
 
+/** The addresses of each interface, as `os.networkInterfaces` lists them. */
+export type InterfaceList = NodeJS.Dict<readonly { readonly address: string; readonly cidr: string | null }[]>
+
 /**
  * The interface whose subnet contains the address (the longest prefix wins), with that subnet's prefix length.
  * Undefined when there is none.
  */
 export function interfaceFor(
   address: string,
+  interfaces: InterfaceList = networkInterfaces(),
 ): { readonly interface: string; readonly prefixLength: number } | undefined {
   if (!ipaddr.isValid(address)) return undefined
   const wanted = ipaddr.parse(address)
   let best: { interface: string; prefixLength: number } | undefined
-  for (const [name, addresses] of Object.entries(networkInterfaces())) {
+  for (const [name, addresses] of Object.entries(interfaces)) {
     for (const { cidr, address: own } of addresses ?? []) {
       if (cidr === null || own === address || !contains(cidr, wanted)) continue
       const prefixLength = Number(cidr.split('/')[1])

@@ -25,6 +25,8 @@ export class TestAgent {
   readonly socket: string
   readonly consoleSocket: string
   version: string
+  /** How long network settings are on trial; read by `start`. */
+  trialMs = 1500
   /** Programs that were run, with their arguments. */
   readonly ran: string[] = []
   readonly log: string[] = []
@@ -140,7 +142,7 @@ export class TestAgent {
       file: join(this.directory, 'settings.json'),
       trialFile: join(data, 'trial'),
       apply: async () => ({ cards: [], problems: [] }),
-      trialMs: 1500,
+      trialMs: this.trialMs,
       log,
     })
     for (const [path, isConsole] of [

@@ -67,6 +67,7 @@ export const en = {
     details: 'Show all',
     seed: 'Settings file',
     join: 'Join a cluster',
+    links: 'VLANs, bonds',
   } satisfies Record<Action, string>,
   hints: {
     home: 'Press a number. Enter draws the screen anew.',
@@ -80,7 +81,7 @@ export const en = {
     card: 'Press the number of a card   Esc or Ctrl+C: back',
   },
 
-  card: (name: string) => `Card ${name.replace(/^card/, '')}`,
+  card: (name: string) => (/^bond|\./.test(name) ? name : `Card ${name.replace(/^card/, '')}`),
   form: {
     way: 'Address from',
     dhcp: 'DHCP',
@@ -101,6 +102,22 @@ export const en = {
     roleHint: 'Space changes it',
     apply: 'Try these settings',
     addressesHint: 'with prefix length, such as 10.0.0.11/24; several with spaces between',
+    link: 'Edit',
+    newVlan: 'new VLAN',
+    newBond: 'new bond',
+    linkHint: 'Space shows the next one',
+    parent: 'Parent',
+    parentHint: 'Space changes it',
+    vlanId: 'VLAN ID',
+    vlanIdHint: '1 to 4094',
+    ports: 'Cards',
+    portsHint: 'their numbers, such as 1 2',
+    mode: 'Mode',
+    lacp: 'LACP (802.3ad)',
+    modeHint: 'Space changes it; LACP must be set up on the switch too',
+    inherit: 'its cards',
+    none: 'no address',
+    remove: 'REMOVE this interface',
     wayHint: 'Space changes it',
     codeHint: 'of the authenticator app; empty when there is none',
   },
@@ -108,6 +125,8 @@ export const en = {
     needsAddress: 'An address is missing, such as 10.0.0.11/24.',
     address: (text: string) => `${text} is no address with a prefix length, such as 10.0.0.11/24.`,
     host: (text: string) => `${text} is no IP address.`,
+    vlanId: 'A VLAN ID is a number from 1 to 4094.',
+    noSuchCard: (text: string) => `This machine has no card ${text}.`,
     needed: 'This is missing.',
   },
   network: {
@@ -120,6 +139,14 @@ export const en = {
     kept: 'The new settings are kept.',
     anew: 'This machine is new, so it begins anew at its new address. The first page shows the console and another one-time password in a moment.',
     reverted: 'The old settings are back.',
+  },
+  links: {
+    title: 'VLANs and bonds',
+    next: 'Next',
+    bondNote:
+      'A new bond takes over the VLANs of its cards. When a bond is removed, its first card gets its addresses and VLANs.',
+    portOf: (bond: string) => `port of ${bond}`,
+    carriesVlans: 'carries VLANs',
   },
   seed: {
     title: 'Settings from a file',

@@ -1,4 +1,4 @@
-/** The addon as it is in the image: on the oldest kernel that it is meant for, unprivileged, inside the service's sandbox. */
+/** The addon as it is in the image: on the image's kernel, unprivileged, inside the service's sandbox. */
 import { randomBytes } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'

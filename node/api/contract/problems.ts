@@ -35,6 +35,7 @@ export const problemCodes = {
   'override-refused': [409, 'The anchor node cannot be overridden'],
   'drill-refused': [409, 'The drill cannot begin'],
   'not-an-appliance': [409, 'This machine is no appliance'],
+  'network-refused': [409, 'The network settings were not changed'],
   'update-refused': [409, 'The machines are not updated'],
   'upgrade-refused': [409, 'The upgrade cannot be finished yet'],
   'not-supported': [409, 'The version of some node is too old'],

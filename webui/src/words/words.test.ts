@@ -5,6 +5,8 @@ import { chooseParticles } from './josa.ts'
 import { ko } from './ko.ts'
 import { quorumEn } from './quorum-en.ts'
 import { quorumKo } from './quorum-ko.ts'
+import { networkEn } from './network-en.ts'
+import { networkKo } from './network-ko.ts'
 import { setupEn } from './setup-en.ts'
 import { setupKo } from './setup-ko.ts'
 
@@ -43,6 +45,7 @@ test('every text has the same values in both languages', (t) => {
     [en, ko],
     [setupEn, setupKo],
     [quorumEn, quorumKo],
+    [networkEn, networkKo],
   ] as const) {
     const english = placeholders(one)
     for (const [key, names] of placeholders(other)) t.is(names, english.get(key) ?? '(missing)', key)

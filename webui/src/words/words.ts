@@ -3,6 +3,7 @@ import i18next, { type PostProcessorModule, type Resource } from 'i18next'
 import { initReactI18next } from 'react-i18next'
 import type { Widen, Words } from './en.ts'
 import type { quorumEn } from './quorum-en.ts'
+import type { networkEn } from './network-en.ts'
 import type { setupEn } from './setup-en.ts'
 import { chooseParticles } from './josa.ts'
 
@@ -14,7 +15,12 @@ const storageKey = 'haechi.language'
 declare module 'i18next' {
   interface CustomTypeOptions {
     defaultNS: 'console'
-    resources: { console: Words; setup: Widen<typeof setupEn>; quorum: Widen<typeof quorumEn> }
+    resources: {
+      console: Words
+      setup: Widen<typeof setupEn>
+      quorum: Widen<typeof quorumEn>
+      network: typeof networkEn
+    }
   }
 }
 

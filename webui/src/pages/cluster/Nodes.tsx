@@ -1,5 +1,5 @@
 /** The cluster's nodes: their part in consensus, how they are, and how one joins or leaves. */
-import { useState } from 'react'
+import { lazy, Suspense, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import {
   ActionIcon,
@@ -39,6 +39,8 @@ import { Traffic } from '../../overview/Traffic.tsx'
 import { said } from '../../words/said.ts'
 import { InviteAppliance, RoleChoice } from './InviteAppliance.tsx'
 
+const NetworkPanel = lazy(async () => ({ default: (await import('../../network/NetworkPanel.tsx')).NetworkPanel }))
+
 /** A few entries behind is what replication looks like at work. */
 const worthNoticing = 100
 
@@ -46,6 +48,8 @@ export function Nodes() {
   const { t } = useTranslation()
   const status = useOverview()
   const [adding, setAdding] = useState(false)
+  const isAdministrator = useMay('administrator')
+  const isAppliance = status.data?.nodes.some(({ self, report }) => self && report?.appliance !== undefined) ?? false
   return (
     <>
       <PageHead title={t('nav.nodes')} note={t('node.note')}>
@@ -68,6 +72,11 @@ export function Nodes() {
           <Waiting />
         )}
       </Panel>
+      {isAppliance && isAdministrator && (
+        <Suspense>
+          <NetworkPanel />
+        </Suspense>
+      )}
       <Traffic series="node" />
       <Panel
         title={t('authority.title')}

@@ -8,6 +8,7 @@ import { importKeepalived } from './import-keepalived.ts'
 import { importNotes } from './import.ts'
 import { importHaproxy } from './import-haproxy.ts'
 import { nginxImportNotes } from './import-nginx.ts'
+import { network } from './network.ts'
 import { node } from './node.ts'
 import { protocolChecks } from './protocol-checks.ts'
 import { quorum } from './quorum.ts'
@@ -25,6 +26,7 @@ export const translator = new Translator({
   ...protocolChecks,
   ...dns,
   ...typed,
+  ...network,
 })
 
 /** Tables say the same again every second. */

@@ -1,0 +1,94 @@
+/** An appliance of the released commit, on Debian 12, takes today's release by the ordinary update and keeps its data. */
+import { deepStrictEqual, match, strictEqual } from 'node:assert/strict'
+import { waitFor } from '../../lab/wait.ts'
+import { releases } from '../bundles.ts'
+import type { Case } from '../case.ts'
+import { ImageCluster, startBackend } from '../cluster.ts'
+import { addressOf, servedDocument } from '../plan.ts'
+import { releasedCommit } from '../released-image.ts'
+import { Shell } from '../shell.ts'
+import { Updates } from '../updates.ts'
+
+const hourMs = 3_600_000
+
+/** The release does not know `via`. */
+const releasedDocument = {
+  ...servedDocument,
+  listeners: servedDocument.listeners.map(({ via: _, ...listener }) => listener),
+}
+
+/** What must be the same in both releases. */
+const lasting = {
+  users: 'cut -d: -f1,3,4 /etc/passwd',
+  groups: 'cut -d: -f1,3 /etc/group',
+  owners:
+    "find /data/haechi/identity.json /data/appliance/*.json /var/log/journal /var/lib/systemd/timesync -printf '%u:%g\\n' | sort -u",
+  interfaces: 'ip -brief link show | cut -d" " -f1',
+  files:
+    'cd /data; sha256sum haechi/identity.json appliance/{settings.json,cards.json,machine-id} /boot/efi/EFI/BOOT/*',
+} as const
+
+async function inspect(shell: Shell): Promise<Record<string, string[]>> {
+  const found: Record<string, string[]> = {}
+  for (const [name, command] of Object.entries(lasting)) found[name] = (await shell.run(command)).trim().split('\n')
+  return found
+}
+
+const served = (): Promise<true> =>
+  waitFor(
+    'a response from the VIP',
+    async () => {
+      const response = await fetch(`http://${addressOf('vip')}/`, { signal: AbortSignal.timeout(10_000) })
+      return (await response.text()) === 'backend\n' || `status ${response.status}`
+    },
+    { timeoutMs: 900_000, everyMs: 3000 },
+  )
+
+export const fromRelease: Case = {
+  name: 'from-release',
+  about: `an appliance of the release ${releasedCommit} updates to this one with its data, and can update again`,
+  needs: ['released', 'next', 'later'],
+  async run({ lab, log, bundles }) {
+    await startBackend()
+    const cluster = new ImageCluster(lab, {}, releasedDocument)
+    await cluster.start(['node1'], { diskGiB: 8, image: bundles.released! })
+    const { serial } = cluster.machine('node1')
+    const updates = new Updates(cluster)
+    const { revision } = await cluster.overview('node1')
+    await served()
+    let shell = await Shell.open(serial)
+    const oldKernel = (await shell.run('uname -r')).trim()
+    match(oldKernel, /^6\.1\./)
+    const before = await inspect(shell)
+    await shell.close()
+    log(`the release serves on Linux ${oldKernel}`)
+
+    await updates.install(bundles.next!, { allowInterruption: true })
+    const job = await updates.end(hourMs, log)
+    strictEqual(job.state, 'done', job.reason)
+    strictEqual(await updates.version('node1'), releases.next)
+    await served()
+    // The session and the administrator's password are from before the update, too.
+    strictEqual((await cluster.overview('node1')).revision, revision)
+    shell = await Shell.open(serial)
+    const newKernel = (await shell.run('uname -r')).trim()
+    match(newKernel, /^6\.12\./)
+    const after = await inspect(shell)
+    for (const [name, lines] of Object.entries(before)) {
+      const lost = lines.filter((line) => !after[name]!.includes(line))
+      deepStrictEqual(lost, [], `${name} changed: ${lost.join(', ')}; now ${after[name]!.join(', ')}`)
+    }
+    strictEqual((await shell.run('systemctl --failed --no-legend --no-pager')).trim(), '')
+    await shell.close()
+    log(`${releases.next} serves on Linux ${newKernel}, with the same data`)
+
+    // The new updater, with the old boot loader and the old updater's status file.
+    const position = serial.position
+    await updates.install(bundles.later!, { allowInterruption: true })
+    await serial.waitFor(/Haechi, slot A/, { from: position, timeoutMs: hourMs })
+    return (
+      `${releasedCommit} (Linux ${oldKernel}) took ${releases.next} (Linux ${newKernel}) and serves; configuration, ` +
+      `session, account ids and interface names are the same; it then installed ${releases.later} into the first slot`
+    )
+  },
+}

@@ -1,0 +1,59 @@
+/** The network settings of an appliance, as the API and the console see them. docs/seed.md describes the fields. */
+
+export interface InterfaceAddressing {
+  readonly dhcp?: boolean
+  readonly addresses: readonly string[]
+  readonly gateway?: string
+  readonly gateway6?: string
+  readonly slaac?: boolean
+  readonly mtu?: number
+  readonly routes: readonly { readonly to: string; readonly via: string }[]
+  readonly onLinkRoutes?: readonly { readonly to: string; readonly via?: string }[]
+}
+
+export interface CardInterface extends InterfaceAddressing {
+  readonly card?: number
+  readonly mac?: string
+}
+
+export interface BondInterface extends InterfaceAddressing {
+  readonly bond: number
+  readonly cards: readonly number[]
+  readonly mode: 'active-backup' | 'lacp'
+}
+
+export interface VlanInterface extends InterfaceAddressing {
+  readonly parent: string
+  readonly id: number
+}
+
+export interface MachineNetwork {
+  readonly cards: readonly CardInterface[]
+  readonly bonds?: readonly BondInterface[]
+  readonly vlans?: readonly VlanInterface[]
+  readonly dns: readonly string[]
+  readonly search: readonly string[]
+}
+
+/** A card, bond or VLAN as the kernel has it now. */
+export interface InterfaceState {
+  readonly name: string
+  readonly mac: string
+  readonly hasLink: boolean
+  /** The bond that it is a port of. */
+  readonly bond?: string
+  /** With prefix lengths; VIPs included, link-local addresses not. */
+  readonly addresses: readonly string[]
+}
+
+export interface NetworkView {
+  /** The node whose machine this is. */
+  readonly node: string
+  /** The settings on trial if there are any, else the stored ones. */
+  readonly network: MachineNetwork
+  readonly interfaces: readonly InterfaceState[]
+  /** Parts of the last change that could not be applied. */
+  readonly problems: readonly string[]
+  /** Time until the previous settings return; null if nothing is on trial. */
+  readonly trialRemainingMs: number | null
+}

@@ -1,0 +1,49 @@
+/** An appliance's network over the API, with the real agent. */
+import { TestAgent } from '../../../../appliance-image/agent/testing/agent.ts'
+import { parseHostPort } from '../../../../consensus/transport/address.ts'
+import { call, problemOf, test } from '../../testing/api.ts'
+import type { AuditView } from '../../contract/types.ts'
+
+test('a machine that is no appliance has no network settings', async (t) => {
+  process.env['HAECHI_AGENT'] = `${t.context.directory}/nobody.sock`
+  const token = await t.context.token('administrator')
+  problemOf(t, await call(t.context.api, 'GET', '/network', { token }), 409, 'not-an-appliance')
+})
+
+test('bonds and VLANs are validated, tried, kept, reverted and audited', async (t) => {
+  const agent = new TestAgent()
+  agent.trialMs = 600_000
+  await agent.start()
+  t.teardown(() => agent.remove())
+  process.env['HAECHI_AGENT'] = agent.socket
+  const token = await t.context.token('administrator')
+  const ask = (method: string, path: string, body?: object) =>
+    call(t.context.api, method, `/network${path}`, { token, ...(body === undefined ? {} : { body }) })
+  const own = parseHostPort(t.context.node.state().membership.voters.find(({ id }) => id === 'n1')!.address)!.host
+  const network = {
+    bonds: [{ bond: 1, cards: [1, 2], addresses: [`${own}/24`] }],
+    vlans: [{ parent: 'bond1', id: 20 }],
+  }
+
+  const wrong = await ask('PUT', '', { ...network, vlans: [{ parent: 'card1', id: 20 }] })
+  t.deepEqual(problemOf(t, wrong, 400, 'invalid-request').problems, [
+    { field: '/vlans/0/parent', message: 'card1 is a port of bond1; put the VLAN on the bond' },
+  ])
+  problemOf(t, await ask('POST', '/confirm'), 409, 'network-refused')
+
+  const tried = await ask('PUT', '', network)
+  t.like(tried.body, { node: 'n1', network })
+  t.regex(problemOf(t, await ask('PUT', '', network), 409, 'network-refused').detail, /on trial/)
+  t.like((await ask('POST', '/confirm')).body, { network, trialRemainingMs: null })
+
+  const lost = await ask('PUT', '', { cards: [{ card: 1, addresses: ['192.0.2.99/24'] }] })
+  t.regex(problemOf(t, lost, 409, 'network-refused').detail, /knows this node by the address/)
+  t.is((await ask('PUT', '', { bonds: network.bonds })).status, 200)
+  t.like((await ask('POST', '/revert')).body, { network, trialRemainingMs: null })
+
+  const audit = (await call(t.context.api, 'GET', '/audit', { token })).body as AuditView[]
+  t.deepEqual(
+    audit.map(({ action }) => action).filter((action) => action.startsWith('network.')),
+    ['network.revert', 'network.try', 'network.confirm', 'network.try'],
+  )
+})

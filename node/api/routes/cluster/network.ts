@@ -1,0 +1,143 @@
+/**
+ * Cards, bonds and VLANs of the appliance that this node runs on. Its agent validates and applies the settings, and
+ * reverts them unless they are confirmed in time. They are not part of the replicated configuration.
+ */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { Type } from 'typebox'
+import { parseHostPort } from '../../../../consensus/transport/address.ts'
+import { readAddress } from '../../../config/values/address.ts'
+import { AgentRefusal, askAgent, NoAgent } from '../../../updates/agent.ts'
+import { actorOf } from '../../auth/guard.ts'
+import type { InterfaceState, MachineNetwork, NetworkView } from '../../contract/network-types.ts'
+import { problem } from '../../contract/problems.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+
+interface AgentSettings extends Pick<NetworkView, 'problems' | 'trialRemainingMs'> {
+  readonly settings: { readonly network: MachineNetwork }
+}
+
+const Network = Type.Object(
+  {},
+  {
+    additionalProperties: true,
+    description: 'The `network` section of haechi.yaml: cards, bonds, vlans, dns and search (docs/seed.md).',
+  },
+)
+
+const response = {
+  200: Type.Object({
+    node: Type.String(),
+    network: Network,
+    interfaces: Type.Array(
+      Type.Object({
+        name: Type.String(),
+        mac: Type.String(),
+        hasLink: Type.Boolean(),
+        bond: Type.Optional(Type.String()),
+        addresses: Type.Array(Type.String()),
+      }),
+    ),
+    problems: Type.Array(Type.String()),
+    trialRemainingMs: Type.Union([Type.Number(), Type.Null()]),
+  }),
+}
+
+/** The agent starts on demand and waits for systemd-networkd. */
+const timeoutMs = 120_000
+
+export function networkRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  const config = { access: 'administrator', takesLong: true } as const
+
+  async function viewOf({ settings: { network }, problems, trialRemainingMs }: AgentSettings): Promise<NetworkView> {
+    const interfaces = await askAgent<InterfaceState[]>('GET', '/interfaces')
+    return { node: context.selfId, network, interfaces, problems, trialRemainingMs }
+  }
+
+  /** The change stands even without a quorum to record it: it may be the repair of the cluster's network. */
+  async function record(
+    request: FastifyRequest,
+    action: string,
+    { network }: AgentSettings['settings'],
+  ): Promise<void> {
+    const actor = actorOf(request, context)
+    const names = [
+      ...network.cards.map(({ card, mac }) => mac ?? `card${card}`),
+      ...(network.bonds ?? []).map(({ bond }) => `bond${bond}`),
+      ...(network.vlans ?? []).map(({ parent, id }) => `${parent}.${id}`),
+    ]
+    const detail = `${context.selfId}: ${names.join(', ')}`.slice(0, 500)
+    const { ok } = await context.submit({ kind: 'audit', actor, action, detail })
+    log('info', action, { user: actor.name, from: actor.from, detail, recorded: ok })
+  }
+
+  app.get(
+    '/network',
+    { config, schema: { tags: ['network'], summary: 'Cards, bonds and VLANs of this appliance', response } },
+    (_request, reply) => withAgent(reply, async () => viewOf(await askAgent('GET', '/settings'))),
+  )
+
+  app.put(
+    '/network',
+    {
+      config,
+      schema: {
+        tags: ['network'],
+        summary: 'Try new network settings on this appliance',
+        description: 'The previous settings return after 60 seconds unless POST /network/confirm keeps the new ones.',
+        body: Network,
+        response,
+      },
+    },
+    (request, reply) =>
+      withAgent(reply, async () => {
+        const { settings } = await askAgent<AgentSettings>('GET', '/settings')
+        const { voters, learners } = context.state().membership
+        const own = parseHostPort([...voters, ...learners].find(({ id }) => id === context.selfId)?.address ?? '')?.host
+        if (own !== undefined && mentions(settings.network, own) && !mentions(request.body as object, own)) {
+          const message = `The cluster knows this node by the address ${own}. Keep it on a card, bond or VLAN.`
+          return problem(reply, 'network-refused', message)
+        }
+        const body = { ...settings, network: request.body }
+        const tried = await askAgent<AgentSettings>('PUT', '/settings', { body, timeoutMs })
+        if (tried.trialRemainingMs !== null) await record(request, 'network.try', tried.settings)
+        return await viewOf(tried)
+      }),
+  )
+
+  for (const { verb, summary } of [
+    { verb: 'confirm', summary: 'Keep the network settings that are on trial' },
+    { verb: 'revert', summary: 'Return to the previous network settings now' },
+  ]) {
+    app.post(`/network/${verb}`, { config, schema: { tags: ['network'], summary, response } }, (request, reply) =>
+      withAgent(reply, async () => {
+        const ended = await askAgent<AgentSettings>('POST', `/settings/${verb}`, { timeoutMs })
+        await record(request, `network.${verb}`, ended.settings)
+        return await viewOf(ended)
+      }),
+    )
+  }
+}
+
+/** Whether an interface has `address` as a fixed one. `network` has not been validated yet. */
+function mentions(network: object, address: string): boolean {
+  const listed = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
+  return Object.values(network)
+    .flatMap(listed)
+    .flatMap((entry) => listed((entry as { addresses?: unknown } | null)?.addresses))
+    .map((text) => readAddress(String(text).split('/')[0]!))
+    .some((read) => read.ok && read.address === address)
+}
+
+async function withAgent<T>(reply: FastifyReply, act: () => Promise<T>): Promise<T | FastifyReply> {
+  try {
+    return await act()
+  } catch (error) {
+    if (error instanceof NoAgent) {
+      return problem(reply, 'not-an-appliance', `The network cannot be configured here: ${error.message}.`)
+    }
+    if (!(error instanceof AgentRefusal)) throw error
+    if (error.problems.length === 0) return problem(reply, 'network-refused', error.message)
+    const problems = error.problems.map(({ field, message }) => ({ field: field.replace(/^\/network/, ''), message }))
+    return problem(reply, 'invalid-request', 'The network settings are not valid. Nothing was changed.', { problems })
+  }
+}

@@ -1,0 +1,71 @@
+/** `haechi network`: cards, bonds and VLANs of the appliance that the command talks to. */
+import { readFile } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import type { Command } from 'commander'
+import type { NetworkView } from '../../../api/contract/network-types.ts'
+import type { CommandContext } from '../../program.ts'
+import { Failure, printable, table, type Terminal } from '../../core/terminal.ts'
+
+export function addNetworkCommands(program: Command, context: CommandContext): void {
+  const { terminal } = context
+  const network = program.command('network').description('cards, bonds and VLANs of one appliance')
+  const show = async (command: Command, method: string, path: string, body?: unknown): Promise<void> => {
+    const api = await context.connect(command)
+    const view = await api.call<NetworkView>(method, path, {
+      timeoutMs: 150_000,
+      ...(body === undefined ? {} : { body }),
+    })
+    context.print(command, view, () => statusText(terminal, view))
+  }
+
+  network
+    .command('status', { isDefault: true })
+    .description('its interfaces, and whether settings are on trial')
+    .action((_options: unknown, command: Command) => show(command, 'GET', '/network'))
+
+  network
+    .command('try')
+    .description('apply the network section of a haechi.yaml for 60 seconds')
+    .argument('<file>', 'the file; its other sections are ignored')
+    .action(async (file: string, _options: unknown, command: Command) => {
+      await show(command, 'PUT', '/network', await networkSection(file, terminal))
+    })
+
+  network
+    .command('confirm')
+    .description('keep the settings that are on trial')
+    .action((_options: unknown, command: Command) => show(command, 'POST', '/network/confirm'))
+
+  network
+    .command('revert')
+    .description('return to the previous settings now')
+    .action((_options: unknown, command: Command) => show(command, 'POST', '/network/revert'))
+}
+
+async function networkSection(file: string, terminal: Terminal): Promise<unknown> {
+  const text = await readFile(resolve(terminal.cwd, file), 'utf8').catch((error: Error) => {
+    throw new Failure(`${file} cannot be read: ${error.message}`)
+  })
+  const { readYaml } = await import('../../../config/yaml/yaml.ts')
+  const read = readYaml(text)
+  if (!read.ok) throw new Failure(`${file}, line ${read.problems[0]!.line ?? 1}: ${read.problems[0]!.message}`)
+  const section = (read.value as { network?: unknown } | null)?.network
+  if (typeof section !== 'object' || section === null) throw new Failure(`${file} has no network section`)
+  return section
+}
+
+function statusText(terminal: Terminal, { node, interfaces, problems, trialRemainingMs }: NetworkView): string {
+  const rows = interfaces.map(({ name, mac, hasLink, bond, addresses }) =>
+    [name, mac, hasLink ? 'up' : 'down', bond ?? '-', addresses.join(' ') || '-'].map(printable),
+  )
+  const trial =
+    trialRemainingMs === null
+      ? []
+      : [
+          `The settings of ${node} are on trial for ${Math.ceil(trialRemainingMs / 1000)} s. Keep them: haechi network confirm`,
+        ]
+  const notes = [...problems.map((text) => `Not applied: ${printable(text)}`), ...trial]
+  return (
+    table(terminal, ['INTERFACE', 'MAC', 'LINK', 'BOND', 'ADDRESSES'], rows) + notes.map((line) => `${line}\n`).join('')
+  )
+}

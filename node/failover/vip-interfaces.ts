@@ -1,0 +1,96 @@
+/**
+ * Finds the interface of each VIP that names none, and follows the VIP's subnet when it moves to another interface,
+ * as when a card becomes a port of a bond.
+ */
+import { networkInterfaces } from 'node:os'
+import { Addresses, type InterfaceList, interfaceFor } from '../../vip/kernel/addresses.ts'
+import { SyscallError } from '../../vip/kernel/syscalls.ts'
+
+type Home = NonNullable<ReturnType<typeof interfaceFor>>
+export type LinkState = 'running' | 'down' | 'gone'
+
+interface Vip {
+  readonly address: string
+  readonly interface: string
+}
+
+function linkState(name: string): LinkState {
+  let addresses: Addresses | undefined
+  try {
+    addresses = new Addresses()
+    const link = addresses.link(name)
+    return link === undefined ? 'gone' : link.running ? 'running' : 'down'
+  } catch (error) {
+    if (!(error instanceof SyscallError)) throw error
+    return 'down'
+  } finally {
+    addresses?.dispose()
+  }
+}
+
+export class VipHomes {
+  readonly #homes = new Map<string, Home>()
+  readonly #list: () => InterfaceList
+  readonly #linkState: (name: string) => LinkState
+  #vips: readonly Vip[] = []
+  /** The host's addresses when `follow` last had nothing left to wait for. */
+  #settledAt = ''
+
+  constructor(list: () => InterfaceList = networkInterfaces, state: (name: string) => LinkState = linkState) {
+    this.#list = list
+    this.#linkState = state
+  }
+
+  /** The interface of a VIP; empty if none has been found. */
+  of(vip: Vip): string {
+    return vip.interface !== '' ? vip.interface : (this.#homes.get(vip.address)?.interface ?? '')
+  }
+
+  /** Resolves the VIPs of a new configuration. */
+  resolve(vips: readonly Vip[]): void {
+    this.#vips = vips
+    this.#settledAt = ''
+    // A link without a carrier lists no addresses, and is still the one.
+    for (const [address, found] of this.#candidates(vips, this.#list())) this.#homes.set(address, found)
+  }
+
+  /** Call it periodically. Returns whether a VIP has got an interface, or another one. */
+  follow(): boolean {
+    const vips = this.#vips
+    if (vips.every((vip) => vip.interface !== '')) return false
+    const all = this.#list()
+    const summary = JSON.stringify(Object.entries(all).map(([name, list]) => [name, list?.map(({ cidr }) => cidr)]))
+    if (summary === this.#settledAt) return false
+    this.#settledAt = summary
+    let hasChanged = false
+    for (const [address, found] of this.#candidates(vips, all)) {
+      const home = this.#homes.get(address)
+      if (home?.interface === found.interface) continue
+      if (home === undefined || this.#hasMoved(home, found)) {
+        this.#homes.set(address, found)
+        hasChanged = true
+      } else this.#settledAt = ''
+    }
+    return hasChanged
+  }
+
+  /** A lost carrier must lead to a failover, not to another interface with the same or a wider subnet. */
+  #hasMoved(home: Home, found: Home): boolean {
+    const state = this.#linkState(home.interface)
+    return state === 'gone' || (state === 'running' && found.prefixLength >= home.prefixLength)
+  }
+
+  #candidates(vips: readonly Vip[], all: InterfaceList): (readonly [string, Home])[] {
+    // The host's own addresses decide first: two VIPs of one subnet would keep each other on the old interface.
+    const addresses = new Set(vips.map(({ address }) => address))
+    const own = Object.fromEntries(
+      Object.entries(all).map(([name, list]) => [name, list?.filter(({ address }) => !addresses.has(address))]),
+    )
+    return vips
+      .filter((vip) => vip.interface === '')
+      .flatMap(({ address }) => {
+        const found = interfaceFor(address, own) ?? interfaceFor(address, all)
+        return found === undefined ? [] : [[address, found] as const]
+      })
+  }
+}
