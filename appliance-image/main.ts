@@ -106,7 +106,7 @@ for (const [name, description] of [
     .action((_options: unknown, command: Command) => {
       process.execve?.(process.execPath, [
         process.execPath,
-        fileURLToPath(new URL('../cluster-tests/image/main.ts', import.meta.url)),
+        fileURLToPath(new URL('../cluster-tests/image/cases/main.ts', import.meta.url)),
         name,
         ...command.args,
       ])

@@ -54,7 +54,7 @@ const sources: readonly Source[] = [
     without: ['subjectOf', 'textOf', 'syslogMessage', 'bodyOf', 'test'],
   },
   { files: ['node/drills/{plan,observation,runner}.ts'], without: ['drills', 'requestTo'], errors: true },
-  { files: ['node/health/*.ts', 'node/health/protocols/*.ts'], without: ['requestOf', 'proxyHeaders'] },
+  { files: ['node/health/*.ts', 'node/health/{probe,protocols}/*.ts'], without: ['requestOf', 'proxyHeaders'] },
   { files: ['node/updates/*.ts', 'node/backup/*.ts'], without: ['authorizationFor'], errors: true },
   { files: ['node/state/*.ts'] },
   { files: ['node/discovery/*.ts'] },

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { join } from 'node:path'
-import { conditionOf, overviewOf } from '../health/fitness.ts'
+import { conditionOf, overviewOf } from './fitness.ts'
 import { agentRoutes } from './agent.ts'
 import { run } from './program.ts'
 import { readBootId, readRelease } from './record.ts'

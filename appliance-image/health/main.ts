@@ -10,7 +10,7 @@ import { run } from '../agent/program.ts'
 import { leave, markGood, slots, stay } from '../agent/rauc.ts'
 import { readBootId, readRelease, recordAtStart, type Running, writeRecord } from '../agent/record.ts'
 import { readBootMemory, writeBootMemory } from './boot-memory.ts'
-import { obstacle, overviewOf } from './fitness.ts'
+import { obstacle, overviewOf } from '../agent/fitness.ts'
 import { passGate } from './gate.ts'
 
 const { values } = parseArgs({

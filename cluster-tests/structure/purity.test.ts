@@ -17,7 +17,7 @@ const pure = [
   'node/config/{schema,rules}/*.ts',
   'node/config/{validate,values/{duration,host-name},change/{diff,unified}}.ts',
   'node/state/*.ts',
-  'node/health/{transitions,eligible,ejection,slow-start,circuit,answer,payload,status-line}.ts',
+  'node/health/{transitions,eligible,ejection,slow-start,circuit,answer,probe/payload,status-line}.ts',
   'node/discovery/{dns-message,expand,loops,overlap}.ts',
   'node/nat/{plan,ruleset,flow,flow-table,replication}.ts',
   'node/proxy/tcp/proxy-protocol.ts',

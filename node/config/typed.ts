@@ -6,7 +6,7 @@
 import { pointerToken, ProblemList, type SchemaNode } from './schema/complete.ts'
 import { HealthCheck } from './schema/health.ts'
 import { limitsOfLimits } from './schema/limits.ts'
-import { durationPattern, statusPattern } from './parts.ts'
+import { durationPattern, statusPattern } from './schema/parts.ts'
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
 import { netmaskLength, typedNetworks } from './typed-networks.ts'
 import {
@@ -21,7 +21,7 @@ import {
   typedStatuses,
 } from './typed-values.ts'
 import { validateDocument, type ValidationResult } from './validate.ts'
-import { oddSpace, oddSpaceText } from './yaml/yaml-causes.ts'
+import { oddSpace, oddSpaceText } from './yaml-causes.ts'
 
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */

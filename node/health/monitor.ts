@@ -7,9 +7,9 @@ import { patternsOfCheck } from '../config/rules/protocol-check.ts'
 import { regexOf, type Regex } from '../config/values/regex.ts'
 import type { ExpandedMember, HealthCheck, Member, Pool } from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
-import { bytesOf } from './payload.ts'
+import { bytesOf } from './probe/payload.ts'
 import { createProbe, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'
-import { protocolSettings, type OpenPassword } from './protocols/settings.ts'
+import { protocolSettings, type OpenPassword } from './probe/settings.ts'
 import { afterProbe, afterWrongRole, unchecked, type Transitions } from './transitions.ts'
 
 export interface HealthMonitorOptions {

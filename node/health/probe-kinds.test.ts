@@ -10,7 +10,7 @@ import * as fc from 'fast-check'
 import forge from 'node-forge'
 import { regexOf } from '../config/values/regex.ts'
 import { AnswerReader, maxBodyBytes } from './answer.ts'
-import { beginsWith, bytesOf } from './payload.ts'
+import { beginsWith, bytesOf } from './probe/payload.ts'
 import { createProbe, type ProbeResult, type ProbeTarget } from './probes.ts'
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1')

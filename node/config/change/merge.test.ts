@@ -7,7 +7,7 @@ import { mergeParts, parsePart, validatePart } from './merge.ts'
 import { planOf } from './plan.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { validateDocument, type ValidationResult, withoutDefaults } from '../validate.ts'
-import { updateYaml } from '../yaml/yaml-update.ts'
+import { updateYaml } from './yaml-update.ts'
 import { parseYaml, toYaml } from '../yaml/yaml.ts'
 
 const documentOf = (text: string): ConfigurationDocument => {

@@ -2,7 +2,7 @@
 import type { ProblemList } from '../schema/complete.ts'
 import { durationMs } from '../values/duration.ts'
 import { HealthCheck, type Maintenance } from '../schema/health.ts'
-import { isGiven } from '../parts.ts'
+import { isGiven } from '../schema/parts.ts'
 import { compilePattern } from '../values/pattern.ts'
 import { checkProtocolCheck } from './protocol-check.ts'
 import { protocolCheckTypes } from '../schema/protocol-check.ts'

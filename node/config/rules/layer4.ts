@@ -3,7 +3,7 @@ import { familyOf } from '../values/address.ts'
 import { checkNetwork } from '../values/cidr.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { portLimits } from '../schema/layer4.ts'
-import { isGiven } from '../parts.ts'
+import { isGiven } from '../schema/parts.ts'
 import { Listener, type Pool } from '../schema/document.ts'
 
 /** The last port of a listener. */

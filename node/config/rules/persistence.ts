@@ -1,6 +1,6 @@
 /** What persistence must fulfil beyond its shape. */
 import type { ProblemList } from '../schema/complete.ts'
-import { isGiven } from '../parts.ts'
+import { isGiven } from '../schema/parts.ts'
 import { InsertedCookie, maxSessionEntries, Persistence } from '../schema/persistence.ts'
 import { poolsOfRoute } from './route.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'

@@ -3,7 +3,7 @@
  * (`../../alarms/findings.ts`). Left out where there is none: documents that were stored before stay the same.
  */
 import Type, { type Static } from 'typebox'
-import { closed, Name, Port } from '../parts.ts'
+import { closed, Name, Port } from './parts.ts'
 
 /** Without a user name or password: the host is shown to everyone who may read the configuration. */
 const urlPattern =

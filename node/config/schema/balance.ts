@@ -5,7 +5,7 @@
  * stay the same, to the byte.
  */
 import Type, { type Static } from 'typebox'
-import { closed } from '../parts.ts'
+import { closed } from './parts.ts'
 
 const fieldOrCookiePattern = "^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,128}$"
 

@@ -3,7 +3,7 @@
  * Left out where there is none: documents that were stored before stay the same.
  */
 import Type, { type Static } from 'typebox'
-import { closed, Duration, Name, namePattern } from '../parts.ts'
+import { closed, Duration, Name, namePattern } from './parts.ts'
 
 /** Stricter than the kernel: BIRD takes `*` and `?` for wildcards and `"` for the end of the name. */
 const linkPattern = '^[A-Za-z0-9][A-Za-z0-9._-]*$'

@@ -1,6 +1,6 @@
 /** The part of the configuration document for members by DNS name. */
 import Type, { type Static } from 'typebox'
-import { closed, Duration } from '../parts.ts'
+import { closed, Duration } from './parts.ts'
 
 const domainPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$'
 const discoveredNamePattern = '^[a-z0-9-]+@[\\]\\[0-9a-f.:]+$'

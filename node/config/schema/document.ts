@@ -39,7 +39,7 @@ import {
   Port,
   printablePattern,
   statusPattern,
-} from '../parts.ts'
+} from './parts.ts'
 
 export { durationPattern, Name, namePattern, Route }
 export type { CircuitBreaker, HealthCheck, Maintenance, PassiveHealth } from './health.ts'

@@ -1,6 +1,6 @@
 /** How a node takes a VIP, and when it gives it up though it could go on. */
 import Type from 'typebox'
-import { durationPattern } from '../parts.ts'
+import { durationPattern } from './parts.ts'
 
 /** Of a VIP. */
 export const vipFields = {

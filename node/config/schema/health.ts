@@ -6,7 +6,7 @@
  * stay the same, to the byte.
  */
 import Type, { type Static } from 'typebox'
-import { closed, Duration, durationPattern, pathPattern, Port, printablePattern, statusPattern } from '../parts.ts'
+import { closed, Duration, durationPattern, pathPattern, Port, printablePattern, statusPattern } from './parts.ts'
 import { bytesPattern, linePattern, protocolCheckFields } from './protocol-check.ts'
 
 /** A client can bring about 501 and 505 by itself, so they say nothing of the member. */

@@ -4,7 +4,7 @@
  * were stored before stay the same, to the byte.
  */
 import Type from 'typebox'
-import { durationPattern } from '../parts.ts'
+import { durationPattern } from './parts.ts'
 
 /** An address or a prefix; `checkNetwork` in cidr.ts says the rest. */
 export const prefixPattern = '^[0-9A-Fa-f:.]{2,45}(/(0|[1-9][0-9]{0,2}))?$'

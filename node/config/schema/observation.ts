@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from 'typebox'
 import { headerNamePattern } from './limits.ts'
-import { closed } from '../parts.ts'
+import { closed } from './parts.ts'
 
 export const AccessLog = Type.Object(
   {

@@ -3,7 +3,7 @@
  * application, its source address, or a header field. Left out where there is none: documents that were stored before stay the same.
  */
 import Type, { type Static } from 'typebox'
-import { closed, Duration } from '../parts.ts'
+import { closed, Duration } from './parts.ts'
 
 /** RFC 6265 §4.1.1 (token of RFC 9110 §5.6.2). */
 const cookieNamePattern = "^[!#$%&'*+.^_`|~A-Za-z0-9-]+$"

@@ -6,7 +6,7 @@ import Type, { type Static } from 'typebox'
 import { bodyPattern, headerNamePattern, headerValuePattern, linePattern, methodPattern } from './health.ts'
 import { routeHttpFields } from './http.ts'
 import { routeLimitFields } from './limits.ts'
-import { closed, durationPattern, Name, namePattern, pathPattern } from '../parts.ts'
+import { closed, durationPattern, Name, namePattern, pathPattern } from './parts.ts'
 import { variableNames } from '../values/variables.ts'
 
 export const hostPattern = '^((\\*\\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'

@@ -3,7 +3,7 @@
  * the document: it names those of the store (or of `haechi run --certificates`).
  */
 import Type, { type Static } from 'typebox'
-import { closed, durationPattern, Name, namePattern } from '../parts.ts'
+import { closed, durationPattern, Name, namePattern } from './parts.ts'
 
 const alpnPattern = '^[!-~]+$'
 const serverNamePattern = '^([A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?)?$'

@@ -17,7 +17,7 @@ import {
   unquotedStarText,
   type AliasTargets,
 } from './yaml-aliases.ts'
-import { syntaxCause } from './yaml-causes.ts'
+import { syntaxCause } from '../yaml-causes.ts'
 import { findExcess, tooDeepAt, yamlLimits, type Excess } from './yaml-limits.ts'
 
 /** A text as it was read, before anything is checked that is about documents. */

@@ -2,8 +2,8 @@
 import type { Socket } from 'node:net'
 import { checkServerIdentity } from 'node:tls'
 import type { ProbeTarget } from '../probes.ts'
-import { errorText, openPlain, openTls, printable, serverName, tlsText } from '../sockets.ts'
-import type { Role } from './settings.ts'
+import { errorText, openPlain, openTls, printable, serverName, tlsText } from '../probe/sockets.ts'
+import type { Role } from '../probe/settings.ts'
 
 /** What one probe may receive in all. */
 export const maxReceivedBytes = 256 * 1024

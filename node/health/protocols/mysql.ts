@@ -5,10 +5,10 @@
  * check that already knows that it has failed still completes the handshake, without its password.
  */
 import type { ProbeTarget } from '../probes.ts'
-import { printable } from '../sockets.ts'
+import { printable } from '../probe/sockets.ts'
 import { CheckFailure, serverError, unexpected, type Channel, type Protocol } from './channel.ts'
 import { cachingPlugin, encryptPassword, firstResponse, nativePlugin } from './mysql-password.ts'
-import type { Role } from './settings.ts'
+import type { Role } from '../probe/settings.ts'
 
 const Capability = {
   longPassword: 0x1,

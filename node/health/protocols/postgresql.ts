@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { CheckFailure, serverError, unexpected, type Channel, type Protocol } from './channel.ts'
 import { Scram } from './scram.ts'
-import type { Role } from './settings.ts'
+import type { Role } from '../probe/settings.ts'
 
 const protocolVersion = 0x3_0000
 const sslRequestCode = 80_877_103

@@ -1,9 +1,9 @@
 /** Send/expect steps on one connection. */
 import { setTimeout as pause } from 'node:timers/promises'
-import { beginsWith } from '../payload.ts'
-import { printable } from '../sockets.ts'
+import { beginsWith } from '../probe/payload.ts'
+import { printable } from '../probe/sockets.ts'
 import { CheckFailure, type Channel, type Protocol } from './channel.ts'
-import type { Step } from './settings.ts'
+import type { Step } from '../probe/settings.ts'
 
 /** How much of a response is searched. */
 const maxSearchedBytes = 16 * 1024

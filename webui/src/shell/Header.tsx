@@ -11,7 +11,7 @@ import { useSession } from '../api/session.ts'
 import { Status } from '../display/Status.tsx'
 import { useOthers } from '../draft/people.ts'
 import { Later } from '../display/Later.tsx'
-import { LanguageMenu, Mark, ThemeMenu } from './Menus.tsx'
+import { LanguageMenu, Mark, ThemeMenu } from '../display/Menus.tsx'
 import { leave } from './sign-out.ts'
 
 const People = lazy(async () => ({ default: (await import('./People.tsx')).People }))

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { sayInKorean } from './said-ko/index.ts'
-import { Translator } from './translator.ts'
+import { Translator } from './said-ko/translator.ts'
 
 test('what nodes say is told in Korean, with names, numbers and fields as they are', (t) => {
   for (const [english, korean] of [

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { makeFormat } from '../display/format.ts'
 import { en } from './en.ts'
-import { chooseParticles } from './josa.ts'
+import { chooseParticles } from './said-ko/josa.ts'
 import { ko } from './ko.ts'
 import { quorumEn } from './quorum-en.ts'
 import { quorumKo } from './quorum-ko.ts'

@@ -5,7 +5,7 @@ import type { Widen, Words } from './en.ts'
 import type { quorumEn } from './quorum-en.ts'
 import type { networkEn } from './network-en.ts'
 import type { setupEn } from './setup-en.ts'
-import { chooseParticles } from './josa.ts'
+import { chooseParticles } from './said-ko/josa.ts'
 
 export const languages = { en: 'English', ko: '한국어' } as const
 export type Language = keyof typeof languages

@@ -26,7 +26,7 @@ import { Health, NodeState, PoolState } from '../../overview/health.tsx'
 import { targetsOf } from '../../overview/targets.ts'
 import { Traffic } from '../../overview/Traffic.tsx'
 import { Later } from '../../display/Later.tsx'
-import { wasSeen } from '../../setup/seen.ts'
+import { wasSeen } from '../../overview/setup-seen.ts'
 import { said } from '../../words/said.ts'
 
 const HandOver = lazy(async () => ({ default: (await import('../../overview/HandOver.tsx')).HandOver }))

@@ -8,7 +8,7 @@ import type { ProviderOffer } from '../../../../node/api/contract/types.ts'
 import { ApiFailure, call } from '../../api/client.ts'
 import { expectSession, signIn } from '../../api/session.ts'
 import { useFailureText } from '../../display/Panel.tsx'
-import { LanguageMenu, Mark, ThemeMenu } from '../../shell/Menus.tsx'
+import { LanguageMenu, Mark, ThemeMenu } from '../../display/Menus.tsx'
 
 /** Why somebody has come back from the identity provider without a session. */
 function refusedText(t: TFunction<'console'>): string {

@@ -1,5 +1,5 @@
 /** API의 거부 이유, 인증서, 백업, 업데이트, 감사 로그: node/api, node/state, node/certificates, node/backup, node/updates. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const api: Templates = {
   // What many answers begin or end with.

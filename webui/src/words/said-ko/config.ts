@@ -1,5 +1,5 @@
 /** 구성 문서의 문제: node/config. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const config: Templates = {
   // What is expected, and what was found.

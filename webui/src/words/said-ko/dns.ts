@@ -1,5 +1,5 @@
 /** DNS 이름으로 지정한 멤버: 구성 검사와 조회 결과. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const dns: Templates = {
   'an IPv4 or IPv6 address, or a DNS name': 'IPv4 또는 IPv6 주소나 DNS 이름',

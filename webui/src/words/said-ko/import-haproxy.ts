@@ -1,5 +1,5 @@
 /** haproxy.cfg를 가져올 때의 참고 사항: node/cli/import/haproxy*.ts. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const importHaproxy: Templates = {
   'the section has no `mode`, which may be set in another file':

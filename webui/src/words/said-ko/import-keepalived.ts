@@ -1,5 +1,5 @@
 /** keepalived.conf 가져오기와 가져오기 공통 메시지: node/cli/import. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const importKeepalived: Templates = {
   'there is nothing to serve: no listener was imported': '서비스할 대상이 없습니다. 가져온 리스너가 없습니다.',

@@ -1,5 +1,5 @@
 /** nginx.conf를 가져올 때의 참고 사항: node/cli/import/nginx*.ts. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const nginxImportNotes: Templates = {
   '<why>: THE RULE IS MISSING, so the traffic that it covers is refused':

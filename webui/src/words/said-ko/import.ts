@@ -1,5 +1,5 @@
 /** haproxy.cfg와 nginx.conf를 가져올 때의 참고 사항: node/cli/import. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const importNotes: Templates = {
   'there are more than {count} notes: the others are left out': '참고 사항이 {count}건을 넘어 나머지를 생략했습니다.',

@@ -1,6 +1,6 @@
 /** 노드가 영어로 하는 말의 한국어 문구. */
-import { chooseParticles } from '../josa.ts'
-import { Translator } from '../translator.ts'
+import { chooseParticles } from './josa.ts'
+import { Translator } from './translator.ts'
 import { api } from './api.ts'
 import { config } from './config.ts'
 import { dns } from './dns.ts'

@@ -1,5 +1,5 @@
 /** 노드, VIP, 리스너, 멤버의 상태와 거부 이유: node, vip, consensus. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const node: Templates = {
   // Probes of members.

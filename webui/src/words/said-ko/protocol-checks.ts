@@ -1,5 +1,5 @@
 /** 데이터베이스 점검과 단계별 점검의 결과와 설정 오류. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const protocolChecks: Templates = {
   'check passed <time>': '점검 통과, <time>',

@@ -1,5 +1,5 @@
 /** 동적 쿼럼과 앵커 노드. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const quorum: Templates = {
   'the cluster has no anchor node': '클러스터에 앵커 노드가 없습니다.',

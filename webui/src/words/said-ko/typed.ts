@@ -1,5 +1,5 @@
 /** 입력한 그대로의 구성: 인코딩과 뜻이 모호한 값. */
-import type { Templates } from '../translator.ts'
+import type { Templates } from './translator.ts'
 
 export const typed: Templates = {
   'the text is UTF-32; save it as UTF-8': 'UTF-32 텍스트입니다. UTF-8로 저장하세요.',

@@ -4,14 +4,14 @@
  */
 import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, visit } from 'yaml'
 import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml'
-import { parsePart } from '../change/merge.ts'
-import { objectLists } from '../change/plan.ts'
+import { parsePart } from './merge.ts'
+import { objectLists } from './plan.ts'
 import { same } from '../values/same.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { isExtensionKey } from '../typed.ts'
 import { withoutDefaults } from '../validate.ts'
-import { plainValue, type AliasTargets } from './yaml-aliases.ts'
-import { needsQuotes, parseYaml, readYaml } from './yaml.ts'
+import { plainValue, type AliasTargets } from '../yaml/yaml-aliases.ts'
+import { needsQuotes, parseYaml, readYaml } from '../yaml/yaml.ts'
 
 export type YamlUpdate =
   | { readonly ok: true; readonly text: string }

@@ -1,13 +1,13 @@
 /** The reference in docs/ says what the schema says. */
 import test from 'ava'
 import { readFileSync } from 'node:fs'
-import type { SchemaNode } from './schema/complete.ts'
+import type { SchemaNode } from '../schema/complete.ts'
 import { exampleYaml, referenceMarkdown } from './reference.ts'
-import { ConfigurationDocument } from './schema/document.ts'
-import { parseYaml, toYaml } from './yaml/yaml.ts'
+import { ConfigurationDocument } from '../schema/document.ts'
+import { parseYaml, toYaml } from '../yaml/yaml.ts'
 
-test('docs/reference/configuration.md is up to date (node node/config/reference-cli.ts)', (t) => {
-  t.is(readFileSync(new URL('../../docs/reference/configuration.md', import.meta.url), 'utf8'), referenceMarkdown())
+test('docs/reference/configuration.md is up to date (node node/config/reference/generate.ts)', (t) => {
+  t.is(readFileSync(new URL('../../../docs/reference/configuration.md', import.meta.url), 'utf8'), referenceMarkdown())
 })
 
 test('the example is valid and looks like what Haechi writes', (t) => {

@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import type { HostPort } from '../../../../consensus/transport/address.ts'
-import { transportNames, type TransportName } from '../../../proxy/transport/names.ts'
-import { checkDirectory, checkIdentity, firstUser, initNode } from './init.ts'
-import type { CommandContext, GlobalOptions } from '../../program.ts'
-import { exit, Failure, paint } from '../../core/terminal.ts'
+import type { HostPort } from '../../consensus/transport/address.ts'
+import { transportNames, type TransportName } from '../proxy/transport/names.ts'
+import { checkDirectory, checkIdentity, firstUser, initNode } from './commands/cluster/init.ts'
+import type { CommandContext, GlobalOptions } from './program.ts'
+import { exit, Failure, paint } from './core/terminal.ts'
 
 interface StartOptions {
   readonly listen?: string
@@ -97,7 +97,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
         accessLog?: string
       }) => {
         useTransport(options.transport)
-        const { runStandalone } = await import('../../run.ts')
+        const { runStandalone } = await import('./run.ts')
         await runStandalone({
           file: resolve(terminal.cwd, options.config),
           accessLogPath: resolve(terminal.cwd, options.accessLog ?? 'access.log'),
@@ -112,7 +112,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
 }
 
 async function parseMetricsAddress(text: string): Promise<HostPort> {
-  const { parseHostPort } = await import('../../../../consensus/transport/address.ts')
+  const { parseHostPort } = await import('../../consensus/transport/address.ts')
   const address = parseHostPort(text)
   if (address !== undefined) return address
   throw new Failure(`--metrics: expected HOST:PORT, such as 127.0.0.1:9100, found ${text}`, exit.usage)
@@ -144,8 +144,8 @@ async function startNode(command: Command, options: StartOptions, cwd: string): 
   }
   useTransport(options.transport)
   const [{ becomeHeart }, { loadIdentity }] = await Promise.all([
-    import('../../../become-heart.ts'),
-    import('../../../../consensus/identity/identity.ts'),
+    import('../become-heart.ts'),
+    import('../../consensus/identity/identity.ts'),
   ])
   becomeHeart({ directory, ...options }, loadIdentity(directory).role)
 }

@@ -3,7 +3,7 @@ import { probesTrafficPort } from '../../config/rules/protocol-check.ts'
 import { isProtocolCheck } from '../../config/schema/protocol-check.ts'
 import type { Regex } from '../../config/values/regex.ts'
 import type { HealthCheck, Member, Pool } from '../../config/schema/document.ts'
-import { bytesOf } from '../payload.ts'
+import { bytesOf } from './payload.ts'
 
 export type Role = NonNullable<HealthCheck['role']>
 

@@ -1,6 +1,6 @@
 /** The reference of the configuration document as Markdown, made from the schema, so that it cannot say anything else. */
-import type { SchemaNode } from './schema/complete.ts'
-import { formatDuration } from './values/duration.ts'
+import type { SchemaNode } from '../schema/complete.ts'
+import { formatDuration } from '../values/duration.ts'
 import {
   ConfigurationDocument,
   documentLimits,
@@ -8,9 +8,9 @@ import {
   durationPattern,
   namePattern,
   patternText,
-} from './schema/document.ts'
-import { validateDocument } from './validate.ts'
-import { toYaml } from './yaml/yaml.ts'
+} from '../schema/document.ts'
+import { validateDocument } from '../validate.ts'
+import { toYaml } from '../yaml/yaml.ts'
 
 /** A document that shows every kind of object; the test of this file checks that it is valid. */
 export const exampleYaml = `haechi: 1
@@ -97,7 +97,7 @@ const sections: readonly { readonly title: string; readonly path: readonly strin
 /** The whole file. */
 export function referenceMarkdown(): string {
   const out = [
-    '<!-- Made from the schema by node/config/reference-cli.ts; do not edit. -->',
+    '<!-- Made from the schema by node/config/reference/generate.ts; do not edit. -->',
     '# Configuration reference',
     '',
     'One document holds the whole configuration of a cluster. It is written as YAML (or JSON), applied with',

@@ -1,6 +1,6 @@
 /**
  * What the fields of the configuration document are made of: names, durations, ports, addresses and the patterns of texts.
- * The objects are in `schema/document.ts` and, by topic, beside it.
+ * The objects are in `document.ts` and, by topic, beside it.
  */
 import Type from 'typebox'
 

@@ -1,5 +1,5 @@
 /** Causes of YAML syntax errors that pasting brings in, and that the parser's own messages do not name. Pure. */
-import type { Problem } from '../schema/document.ts'
+import type { Problem } from './schema/document.ts'
 
 export const oddSpaceText = 'found a no-break or invisible space; replace it with an ordinary space'
 const oddSpaces = '\\u00a0\\u2000-\\u200b\\u202f\\u2060\\u3000\\ufeff'
