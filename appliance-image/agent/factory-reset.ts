@@ -10,10 +10,8 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replaceFile, syncDirectory } from '../../consensus/storage/durable-file.ts'
+import { resetMarker } from '../first-boot/reset-marker.ts'
 import { Refusal } from './refusal.ts'
-
-/** In `/data/appliance`, until everything is erased. */
-export const resetMarker = 'factory-reset'
 
 export interface ResetPlaces {
   /** The data partition, `/data`. */

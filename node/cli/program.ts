@@ -8,7 +8,8 @@ import { addBackupCommands } from './commands/config/backup.ts'
 import { addCertificateCommands } from './commands/config/certificates.ts'
 import { addCompletionCommand } from './completion/completion.ts'
 import { addConfigCommands } from './commands/config/config.ts'
-import { connection, type Connection, type ConnectionOptions } from './core/connection.ts'
+import { connection } from './core/connection.ts'
+import type { CommandContext, GlobalOptions } from './core/context.ts'
 import { addDrillCommands } from './commands/cluster/drills.ts'
 import { addImportCommand } from './commands/config/import.ts'
 import { addLoginCommands } from './commands/cluster/login.ts'
@@ -30,20 +31,6 @@ import { addUpdateCommands } from './commands/cluster/update.ts'
 import { addQuorumCommands } from './commands/cluster/quorum.ts'
 import { addUpgradeCommands } from './commands/cluster/upgrade.ts'
 import { addUserCommands } from './commands/cluster/users.ts'
-
-/** Options that every command takes. */
-export interface GlobalOptions extends ConnectionOptions {
-  readonly json?: boolean
-}
-
-/** What a topic needs to add its commands. */
-export interface CommandContext {
-  readonly terminal: Terminal
-  /** The node that the command is for. */
-  connect(command: Command): Promise<Connection>
-  /** Prints `value` as JSON with --json, else what `text` makes of it. */
-  print<T>(command: Command, value: T, text: (value: T) => string): void
-}
 
 /** Runs one command line (without `node` and the script) and returns its exit code. Never throws for what a user can
  *  cause. */

@@ -5,7 +5,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { HostPort } from '../../consensus/transport/address.ts'
 import { transportNames, type TransportName } from '../proxy/transport/names.ts'
 import { checkDirectory, checkIdentity, firstUser, initNode } from './commands/cluster/init.ts'
-import type { CommandContext, GlobalOptions } from './program.ts'
+import type { CommandContext, GlobalOptions } from './core/context.ts'
 import { exit, Failure, paint } from './core/terminal.ts'
 
 interface StartOptions {

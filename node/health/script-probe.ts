@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileResponds, isStorageStalled } from '../storage/disk-access.ts'
-import type { Attempt, ProbeTarget } from './probes.ts'
+import type { Attempt, ProbeTarget } from './probe/target.ts'
 
 const atOnce = 8
 /** A program whose file cannot be read within this time is on a stalled disk. */

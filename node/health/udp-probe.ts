@@ -1,7 +1,7 @@
 /** A datagram to a member: healthy by its answer, or by the host not saying that the port is closed (ICMP). */
 import { createSocket } from 'node:dgram'
 import { beginsWith } from './probe/payload.ts'
-import type { Attempt, ProbeTarget } from './probes.ts'
+import type { Attempt, ProbeTarget } from './probe/target.ts'
 
 /** Without an expected answer: how long the host has to say that the port is closed. Milliseconds. */
 const silenceMs = 1000

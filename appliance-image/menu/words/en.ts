@@ -1,5 +1,4 @@
 /** What the menu says, in English: characters of ASCII only, since every terminal has them. */
-import type { Action } from '../menu.ts'
 
 const plural = (count: number, one: string): string => `${count} ${one}${count === 1 ? '' : 's'}`
 
@@ -68,7 +67,7 @@ export const en = {
     seed: 'Settings file',
     join: 'Join a cluster',
     links: 'VLANs, bonds',
-  } satisfies Record<Action, string>,
+  },
   hints: {
     home: 'Press a number. Enter draws the screen anew.',
     back: 'Esc or Ctrl+C: back',

@@ -1,6 +1,6 @@
 /** `haechi completion …`: what makes Tab work in bash, zsh and fish. */
 import type { Command } from 'commander'
-import type { CommandContext } from '../program.ts'
+import type { CommandContext } from '../core/context.ts'
 import { completionScript, shells } from './scripts.ts'
 import { places } from './tree.ts'
 

@@ -138,3 +138,11 @@ export function bytes(count: number): string {
 export function rate(perSecond: number): string {
   return perSecond >= 100 || perSecond === 0 ? String(Math.round(perSecond)) : perSecond.toFixed(1)
 }
+
+/** Parses the value of `--limit`: a whole number from 1 to 200, as the API takes it. */
+export function parseCount(text: string): number {
+  const count = Number(text)
+  if (!Number.isInteger(count) || count < 1 || count > 200)
+    throw new Failure(`${text} is not a number from 1 to 200`, exit.usage)
+  return count
+}

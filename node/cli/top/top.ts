@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { ClusterOverview } from '../../api/contract/types.ts'
 import { Connection } from '../core/connection.ts'
-import type { CommandContext, GlobalOptions } from '../program.ts'
+import type { CommandContext, GlobalOptions } from '../core/context.ts'
 import type { Screen } from '../core/screen.ts'
 import { exit, Failure } from '../core/terminal.ts'
 import { columnsOf, firstView, frame, tables, type Trouble, type View } from './frame.ts'

@@ -2,7 +2,6 @@
 import ipaddr from 'ipaddr.js'
 import { parseAddress } from './address-errors.ts'
 import { readAddress } from './address.ts'
-import type { ProblemList } from '../schema/complete.ts'
 
 export interface Network {
   /** 4 or 16 bytes; those behind the prefix are zero. */
@@ -37,7 +36,7 @@ export function readNetwork(text: string): NetworkResult {
 }
 
 /** Adds a problem for text that is no network by `readNetwork`. Fast for those that are: access lists are long. */
-export function checkNetwork(text: string, field: string, out: ProblemList): void {
+export function checkNetwork(text: string, field: string, out: { add(field: string, message: string): void }): void {
   if (isPlain(text)) return
   const network = readNetwork(text)
   if (!network.ok) out.add(field, `expected ${network.expected}, found ${JSON.stringify(text)}`)

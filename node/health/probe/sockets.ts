@@ -1,7 +1,7 @@
 /** Opens the TCP and TLS connections of probes, and describes their errors. */
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
-import type { ProbeTarget } from '../probes.ts'
+import type { ProbeTarget } from './target.ts'
 
 /** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
 const proxyHeaders = {

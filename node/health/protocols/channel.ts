@@ -1,7 +1,7 @@
 /** The connection of a protocol check: buffered reads as promises, with a limit on what a server can make it hold. */
 import type { Socket } from 'node:net'
 import { checkServerIdentity } from 'node:tls'
-import type { ProbeTarget } from '../probes.ts'
+import type { ProbeTarget } from '../probe/target.ts'
 import { errorText, openPlain, openTls, printable, serverName, tlsText } from '../probe/sockets.ts'
 import type { Role } from '../probe/settings.ts'
 

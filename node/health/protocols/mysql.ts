@@ -4,7 +4,7 @@
  * The server blocks a host after `max_connect_errors` interrupted handshakes, while a denied login does not count. So a
  * check that already knows that it has failed still completes the handshake, without its password.
  */
-import type { ProbeTarget } from '../probes.ts'
+import type { ProbeTarget } from '../probe/target.ts'
 import { printable } from '../probe/sockets.ts'
 import { CheckFailure, serverError, unexpected, type Channel, type Protocol } from './channel.ts'
 import { cachingPlugin, encryptPassword, firstResponse, nativePlugin } from './mysql-password.ts'

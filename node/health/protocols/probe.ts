@@ -1,5 +1,5 @@
 /** Runs one probe of a check with steps, or of a ready-made protocol check: connection, timeout, role and closing. */
-import type { Attempt, ProbeResult, ProbeTarget } from '../probes.ts'
+import type { Attempt, ProbeResult, ProbeTarget } from '../probe/target.ts'
 import { printable } from '../probe/sockets.ts'
 import { Channel, CheckFailure, type Protocol } from './channel.ts'
 import { checkLdap } from './ldap.ts'

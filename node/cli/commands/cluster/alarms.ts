@@ -2,7 +2,7 @@
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import { conditions } from '../../../alarms/catalogue.ts'
 import type { AlarmSilence, AlarmsView, AlarmTestResult, AlarmView } from '../../../api/contract/types.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import {
   type Colour,
   duration,

@@ -2,9 +2,8 @@
 import type { Command } from 'commander'
 import type { AuditView } from '../../../api/contract/types.ts'
 import { parseDuration } from '../../../config/values/duration.ts'
-import type { CommandContext } from '../../program.ts'
-import { parseCount } from './status.ts'
-import { exit, Failure, localTime, printable, table } from '../../core/terminal.ts'
+import type { CommandContext } from '../../core/context.ts'
+import { exit, Failure, localTime, parseCount, printable, table } from '../../core/terminal.ts'
 
 interface AuditOptions {
   readonly limit: number

@@ -8,7 +8,7 @@ import { drillKinds } from '../../../drills/plan.ts'
 import { verifyReport } from '../../../drills/signature.ts'
 import { readCa, type Connection } from '../../core/connection.ts'
 import { readCredentials } from '../../core/credentials.ts'
-import type { CommandContext, GlobalOptions } from '../../program.ts'
+import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { exit, Failure, localTime, paint, printable, progress, table, type Terminal } from '../../core/terminal.ts'
 
 /** The longest that a cluster takes for one, and some. */

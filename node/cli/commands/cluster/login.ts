@@ -7,7 +7,7 @@ import type { SessionInfo } from '../../../api/contract/types.ts'
 import { ConnectionFailed, request } from '../../core/client.ts'
 import { Connection, isUntrusted, readCa } from '../../core/connection.ts'
 import { type Credential, readCredentials, serverUrl, writeCredentials } from '../../core/credentials.ts'
-import type { CommandContext, GlobalOptions } from '../../program.ts'
+import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { exit, Failure, localTime, type Terminal } from '../../core/terminal.ts'
 
 interface LoginOptions {

@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { Option } from 'commander'
 import type { LogBatch, LogLine } from '../../../api/contract/types.ts'
-import type { CommandContext, GlobalOptions } from '../../program.ts'
+import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { type Colour, exit, Failure, localTime, paint, printable, type Terminal } from '../../core/terminal.ts'
 
 interface LogsOptions {

@@ -6,7 +6,7 @@ import type { ClusterOverview, JoinSecretMade, JoinToken } from '../../../api/co
 import { commandLevel } from '../../../state/level.ts'
 import { addDrainCommands } from '../config/drain.ts'
 import { checkDirectory, checkIdentity } from './init.ts'
-import type { CommandContext, GlobalOptions } from '../../program.ts'
+import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { nodeTable } from './status.ts'
 import { exit, Failure, localTime } from '../../core/terminal.ts'
 

@@ -1,7 +1,7 @@
 /** `haechi quorum`: the state of dynamic quorum, and the override for an anchor node that is lost. */
 import type { Command } from 'commander'
 import type { ClusterOverview, DynamicQuorumView, QuorumOverrideResult } from '../../../api/contract/types.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, paint, printable, type Terminal } from '../../core/terminal.ts'
 
 export function addQuorumCommands(program: Command, context: CommandContext): void {

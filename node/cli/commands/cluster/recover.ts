@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import type { RecoveryView } from '../../../../consensus/recovery/recovery.ts'
 import { encodeCommand } from '../../../state/command.ts'
 import { checkDirectory } from './init.ts'
-import type { CommandContext, GlobalOptions } from '../../program.ts'
+import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { exit, Failure, paint, table, type Terminal } from '../../core/terminal.ts'
 
 interface RecoverOptions {

@@ -2,20 +2,9 @@
 import type { Command } from 'commander'
 import type { ClusterOverview, NodeView, VipView } from '../../../api/contract/types.ts'
 import { drainText } from '../../../failover/draining.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { anchorLines } from './quorum.ts'
-import {
-  bytes,
-  type Colour,
-  duration,
-  exit,
-  Failure,
-  paint,
-  printable,
-  rate,
-  table,
-  type Terminal,
-} from '../../core/terminal.ts'
+import { bytes, type Colour, duration, paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 
 export function addStatusCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
@@ -57,14 +46,6 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
         return `Handed over in ${elapsedMs} ms. ${after.leader} leads; ${holders || 'there are no VIPs'}.\n${drainLines(after.vips)}`
       })
     })
-}
-
-/** A whole number from 1 to 200, as the API takes it. */
-export function parseCount(text: string): number {
-  const count = Number(text)
-  if (!Number.isInteger(count) || count < 1 || count > 200)
-    throw new Failure(`${text} is not a number from 1 to 200`, exit.usage)
-  return count
 }
 
 async function listVips(command: Command, context: CommandContext): Promise<void> {

@@ -1,7 +1,7 @@
 /** `haechi token …`: what programs sign in with. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ApiTokenMade, ApiTokensView, ApiTokenView, UserRole } from '../../../api/contract/types.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 
 interface CreateOptions {

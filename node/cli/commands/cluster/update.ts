@@ -5,7 +5,7 @@ import { Transform } from 'node:stream'
 import type { Command } from 'commander'
 import type { UpdateBundle, UpdateMachine, UpdatesView } from '../../../api/contract/types.ts'
 import type { Connection } from '../../core/connection.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { bytes, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 
 const lookEveryMs = 2000

@@ -1,7 +1,7 @@
 /** `haechi upgrade`: which versions the members run, and the end of an upgrade. */
 import type { Command } from 'commander'
 import type { UpgradeNode, UpgradeView } from '../../../api/contract/types.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 
 export function addUpgradeCommands(program: Command, context: CommandContext): void {

@@ -4,7 +4,7 @@ import { generatePassword, passwordProblem } from '../../../api/auth/password.ts
 import type { SessionInfo, SignInView, UserRole, UserView } from '../../../api/contract/types.ts'
 import type { Connection } from '../../core/connection.ts'
 import { askNew, changeOwnPassword } from './login.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, localTime, printable, table, type Terminal } from '../../core/terminal.ts'
 
 const roles: readonly UserRole[] = ['viewer', 'operator', 'administrator']

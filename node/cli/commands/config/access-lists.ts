@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
 import { readAccessList } from './access-list-file.ts'
 import { inputBytes, problemLines, textOf } from '../../core/config-files.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, table } from '../../core/terminal.ts'
 
 export function addAccessListCommands(program: Command, context: CommandContext): void {

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
 import type { Change, RestoreView } from '../../../api/contract/types.ts'
 import { changeLines } from './config.ts'
-import type { CommandContext, GlobalOptions } from '../../program.ts'
+import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { bytes, exit, Failure, localTime, printable, type Terminal } from '../../core/terminal.ts'
 
 interface PassphraseOptions {

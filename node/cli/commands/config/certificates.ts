@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import type { CertificateDetail, CertificateResult, CertificateView } from '../../../api/contract/types.ts'
 import { textOfFile } from '../../../certificates/file-text.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { type Colour, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 
 interface PutOptions {

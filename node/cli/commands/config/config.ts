@@ -20,9 +20,18 @@ import { updateYaml } from '../../../config/change/yaml-update.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
 import { type FileProblem, problemLines, readFiles, textOf } from '../../core/config-files.ts'
 import type { Connection } from '../../core/connection.ts'
-import type { CommandContext } from '../../program.ts'
-import { parseCount } from '../cluster/status.ts'
-import { exit, Failure, localTime, paint, paintDiff, printable, table, type Terminal } from '../../core/terminal.ts'
+import type { CommandContext } from '../../core/context.ts'
+import {
+  exit,
+  Failure,
+  localTime,
+  paint,
+  paintDiff,
+  parseCount,
+  printable,
+  table,
+  type Terminal,
+} from '../../core/terminal.ts'
 
 interface GetOptions {
   readonly revision?: number

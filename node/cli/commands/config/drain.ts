@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
 import type { BgpNode } from '../../../config/schema/bgp.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 
 const commands = [

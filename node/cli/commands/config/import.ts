@@ -17,7 +17,7 @@ import {
   type Format,
 } from '../../../import/import.ts'
 import { diskFiles, importedText } from './import-files.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, paint, printable, type Colour, type Terminal } from '../../core/terminal.ts'
 
 interface Options {

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import type { ApplyResult, ClusterOverview, ConfigView } from '../../../api/contract/types.ts'
 import { configuredNameOf } from '../../../config/values/host-name.ts'
 import type { Member } from '../../../config/schema/document.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 
 const commands: readonly {

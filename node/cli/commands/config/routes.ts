@@ -4,7 +4,7 @@ import type { RouteTestView } from '../../../api/contract/types.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { explainRoute } from '../../../proxy/control/explain.ts'
 import { readFiles } from '../../core/config-files.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, printable, table, type Terminal } from '../../core/terminal.ts'
 
 interface Options {

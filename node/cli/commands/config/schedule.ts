@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import type { ConfigView, ScheduleView, ValidateResult } from '../../../api/contract/types.ts'
 import { problemLines, readFiles } from '../../core/config-files.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, localTime, paint, printable, table } from '../../core/terminal.ts'
 
 export function addScheduleCommands(program: Command, context: CommandContext): void {

@@ -1,7 +1,7 @@
 /** `haechi sessions …`: which clients persistence keeps on which members. */
 import { type Command, InvalidArgumentError } from 'commander'
 import type { SessionEntriesView, SessionEntryView, SessionPurgeView } from '../../../api/contract/types.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, table } from '../../core/terminal.ts'
 
 interface FilterOptions {

@@ -1,0 +1,65 @@
+/** The input and the result of one probe, for every type of check. */
+import type { ProtocolCheckType } from '../../config/schema/protocol-check.ts'
+import type { Regex } from '../../config/values/regex.ts'
+import type { ProtocolSettings } from './settings.ts'
+
+export interface ProbeTarget extends ProtocolSettings {
+  readonly type: 'http' | 'https' | 'tcp' | 'tls' | 'udp' | 'script' | ProtocolCheckType
+  readonly address: string
+  readonly port: number
+  /** http, https, tcp, tls: begins with a PROXY header of this version that names nobody: the connection is Haechi’s own. */
+  readonly proxyProtocol?: 'v1' | 'v2'
+  /** http: request target. */
+  readonly path: string
+  /** http: Host header; empty: address and port of the target. */
+  readonly host: string
+  /** DNS name of a discovered member: the default for the Host header and the TLS server name. */
+  readonly hostName?: string
+  /** http: status codes of success, such as `200-399`. */
+  readonly expectStatus: string
+  /** For the whole probe, connecting included. Milliseconds. */
+  readonly timeoutMs: number
+  /** A success that takes longer is a failure. Milliseconds. */
+  readonly maxLatencyMs?: number
+  readonly method?: string
+  readonly headers?: readonly { readonly name: string; readonly value: string }[]
+  /** http: text that the first 16 KiB of the body must contain; empty: none. */
+  readonly expectBody?: string
+  /** http: what the first 16 KiB of the body must match. */
+  readonly expectBodyPattern?: Regex
+  /** TLS: whether the certificate must be valid. */
+  readonly verify?: boolean
+  /** TLS: PEM of the authorities that may have issued it; absent: those that the machine trusts. */
+  readonly authorities?: string
+  /** TLS: the client certificate and its key, PEM. */
+  readonly keyPair?: { readonly chain: string; readonly key: string }
+  /** Why the probe cannot be started. */
+  readonly fault?: string
+  /** TLS: server name; empty: for https that of `host`, else none. */
+  readonly sni?: string
+  /** tcp, tls, udp: sent once connected. */
+  readonly send?: Uint8Array
+  /** tcp, tls, udp: how the response must begin; empty: no response is expected. */
+  readonly expect?: Uint8Array
+  /** script: name of the program. */
+  readonly script?: string
+}
+
+export interface ProbeResult {
+  readonly success: boolean
+  /** For people: `200 in 3 ms`, `connection refused`. */
+  readonly detail: string
+  readonly durationMs: number
+  /** The probe failed because the server reported another replication role. */
+  readonly wrongRole?: true
+  /** The probe could not run on this node, and says nothing about the server. */
+  readonly inconclusive?: true
+}
+
+/** A probe in progress. Only the first call of `end` counts. */
+export interface Attempt {
+  readonly settled: boolean
+  /** `in 3 ms`, for the detail. */
+  took(): string
+  end(success: boolean, detail: string, wrongRole?: boolean): void
+}
