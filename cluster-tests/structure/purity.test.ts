@@ -15,7 +15,7 @@ const pure = [
   'vip/machine.ts',
   'node/failover/{networks,pair}.ts',
   'node/config/{schema,rules}/*.ts',
-  'node/config/{validate,values/{duration,host-name},change/{diff,unified}}.ts',
+  'node/config/{validate,values/{duration,host-name,sha256},change/{diff,unified}}.ts',
   'node/state/*.ts',
   'node/health/{transitions,eligible,ejection,slow-start,circuit,answer,probe/payload,status-line}.ts',
   'node/discovery/{dns-message,expand,loops,overlap}.ts',
@@ -40,7 +40,8 @@ const pure = [
 ]
 
 const forbidden: readonly [RegExp, string][] = [
-  [/from 'node:/, 'imports from node:'],
+  // A hash depends on its input alone, so `createHash` is allowed.
+  [/(?<!import \{ createHash \} )from 'node:/, 'imports from node:'],
   [/\bimport\('node:/, 'imports from node:'],
   [/\bDate\.now\b|\bnew Date\(\)|\bperformance\b/, 'reads a clock'],
   [/\bMath\.random\b|\brandomUUID\b|\bcrypto\.getRandomValues\b/, 'makes randomness'],
