@@ -22,6 +22,7 @@ import {
 } from './typed-values.ts'
 import { validateDocument, type ValidationResult } from './validate.ts'
 import { oddSpace, oddSpaceText } from './yaml-causes.ts'
+import { isFields } from './values/fields.ts'
 
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
@@ -238,8 +239,4 @@ function memberAt(address: string): Fields {
     .toLowerCase()
     .split(/[^a-z0-9]+/)
   return { name: words.filter((word) => word !== '').join('-'), address }
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -3,6 +3,7 @@
  * member does not look like a change of all that follow.
  */
 import { inWords, pointerToken } from '../schema/complete.ts'
+import { type Fields, isFields } from '../values/fields.ts'
 import { same } from '../values/same.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { unifiedText } from './unified.ts'
@@ -21,7 +22,6 @@ export interface Change {
   readonly text: string
 }
 
-type Fields = Readonly<Record<string, unknown>>
 interface Named extends Fields {
   readonly name: string
 }
@@ -224,8 +224,4 @@ function isNamedList(key: string, old: unknown, now: unknown): boolean {
 
 function isListOfNamed(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => isFields(item) && typeof item['name'] === 'string')
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -6,6 +6,7 @@ import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, visit } from 'ya
 import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml'
 import { parsePart } from './merge.ts'
 import { objectLists } from './plan.ts'
+import { type Fields, isFields } from '../values/fields.ts'
 import { same } from '../values/same.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { isExtensionKey } from '../typed.ts'
@@ -16,8 +17,6 @@ import { needsQuotes, parseYaml, readYaml } from '../yaml/yaml.ts'
 export type YamlUpdate =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly problems: readonly Problem[] }
-
-type Fields = Readonly<Record<string, unknown>>
 
 /**
  * The text, changed where it says something else than the document. Problems: it cannot be read.
@@ -172,10 +171,6 @@ function identityOf(value: unknown, by: string | undefined): string {
 
 function nameOf(key: unknown): string {
   return String(isScalar(key) ? key.value : key)
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** How the author indents. */

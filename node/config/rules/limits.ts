@@ -5,22 +5,12 @@ import { limitsOfLimits, type RateLimit } from '../schema/limits.ts'
 import type { HeaderEdits } from '../schema/route.ts'
 import type { ConfigurationDocument, Listener } from '../schema/document.ts'
 import { nearest } from '../values/suggest.ts'
+import { proxyRequestHeaders } from './route.ts'
 
 /** Names of fields that mean something to HTTP itself: nothing else may be written into them. */
 const reserved: ReadonlySet<string> = new Set([
-  'host',
-  'connection',
-  'keep-alive',
-  'proxy-connection',
-  'te',
-  'trailer',
-  'transfer-encoding',
-  'upgrade',
-  'content-length',
-  'expect',
+  ...proxyRequestHeaders,
   'via',
-  'x-forwarded-for',
-  'x-forwarded-proto',
   'x-haechi-error',
   'cookie',
   'set-cookie',

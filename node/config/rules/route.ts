@@ -8,33 +8,25 @@ import type { HeaderEdits, Route, ValueRule } from '../schema/route.ts'
 /** Regular expressions of all listeners and health checks together: each keeps up to 64 KiB on every worker, or on the main thread. */
 export const maxPatterns = 2000
 
-/** Framing, routing and what a proxy writes itself: these are never left to an edit. */
-const keptRequestNames = new Set([
-  'host',
+/** Header fields of the connection and of message framing. Only the proxy writes them, in both directions. */
+export const framingHeaders = [
   'connection',
   'keep-alive',
   'proxy-connection',
-  'te',
   'trailer',
   'transfer-encoding',
   'content-length',
   'upgrade',
-  'expect',
-  'x-forwarded-for',
-  'x-forwarded-proto',
+]
+/** The request header fields that only the proxy writes. */
+export const proxyRequestHeaders = [...framingHeaders, 'host', 'te', 'expect', 'x-forwarded-for', 'x-forwarded-proto']
+const keptRequestNames = new Set([
+  ...proxyRequestHeaders,
   'x-client-cert-verified',
   'x-client-cert-subject',
   'x-client-cert-fingerprint',
 ])
-const keptResponseNames = new Set([
-  'connection',
-  'keep-alive',
-  'proxy-connection',
-  'trailer',
-  'transfer-encoding',
-  'content-length',
-  'upgrade',
-])
+const keptResponseNames = new Set(framingHeaders)
 
 type Refer = (name: string, field: string) => void
 

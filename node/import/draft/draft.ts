@@ -3,6 +3,7 @@
  * something else here, or is not needed. Pure.
  */
 import { readAddress } from '../../config/values/address.ts'
+import { framingHeaders, proxyRequestHeaders } from '../../config/rules/route.ts'
 import { headerValuePattern, headerNamePattern } from '../../config/schema/health.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
 
@@ -221,20 +222,7 @@ export function hostAndPort(text: string): { readonly host: string; readonly por
 
 const isHeaderName = new RegExp(headerNamePattern)
 const isHeaderValue = new RegExp(headerValuePattern)
-const hop = [
-  'connection',
-  'keep-alive',
-  'proxy-connection',
-  'trailer',
-  'transfer-encoding',
-  'content-length',
-  'upgrade',
-  'via',
-]
-const kept = {
-  request: new Set([...hop, 'host', 'te', 'expect', 'x-forwarded-for', 'x-forwarded-proto']),
-  response: new Set(hop),
-}
+const kept = { request: new Set([...proxyRequestHeaders, 'via']), response: new Set([...framingHeaders, 'via']) }
 
 /** Why a header field cannot be set to a value (or be removed: no value); undefined: it can. */
 export function headerFault(name: string, value: string | undefined, of: 'request' | 'response'): string | undefined {
