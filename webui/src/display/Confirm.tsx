@@ -3,6 +3,7 @@ import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Group, Modal, Stack, TextInput } from '@mantine/core'
 import { FailureNote } from './Panel.tsx'
+import { useAction } from './use-action.ts'
 
 export interface ConfirmProps {
   readonly opened: boolean
@@ -36,26 +37,18 @@ export function Confirm(props: ConfirmProps) {
 function Body(props: ConfirmProps) {
   const { t } = useTranslation()
   const [text, setText] = useState('')
-  const [busy, setBusy] = useState(false)
-  const [error, setError] = useState<unknown>()
+  const { busy, failure, run } = useAction()
   const ready = (props.typed === undefined || text.trim() === props.typed) && props.disabled !== true
-  const run = async () => {
-    setBusy(true)
-    setError(undefined)
-    try {
+  const submit = () =>
+    run(async () => {
       await props.run()
       props.close()
-    } catch (failure) {
-      setError(failure)
-    } finally {
-      setBusy(false)
-    }
-  }
+    })
   return (
     <form
       onSubmit={(event) => {
         event.preventDefault()
-        if (ready) void run()
+        if (ready) void submit()
       }}
     >
       <Stack gap="sm">
@@ -69,7 +62,7 @@ function Body(props: ConfirmProps) {
             data-autofocus
           />
         )}
-        {error !== undefined && <FailureNote error={error} />}
+        {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="flex-end" gap="xs">
           <Button variant="default" onClick={props.close}>
             {t('action.cancel')}

@@ -200,7 +200,7 @@ export const newListenerTls: NonNullable<Listener['tls']> = {
 const headers = { setRequest: [], removeRequest: [], setResponse: [], removeResponse: [] }
 const rateLimit = { per: '1s', key: 'source' }
 /** Objects that may be left out, and what the schema fills in when they are there. */
-const inPools = {
+export const poolDefaults = {
   hash: { on: 'source', balanceFactor: 0 },
   passiveHealth: {
     failures: 5,
@@ -269,7 +269,7 @@ export function completed(document: ConfigurationDocument): ConfigurationDocumen
     vips: (document.vips ?? []).map((vip) => ({ ...newVip(vip.name), ...vip })),
     pools: (document.pools ?? []).map((pool) => ({
       ...newPool(pool.name),
-      ...filled(pool, inPools),
+      ...filled(pool, poolDefaults),
       members: (pool.members ?? []).map((member) => ({ ...newMember(member.name), ...member })),
       healthCheck: { ...newHealthCheck(), ...pool.healthCheck },
     })),

@@ -8,6 +8,7 @@ import { useOverviewPart } from '../../api/queries.ts'
 import { FailureNote } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { CodeLine, Instant } from '../../display/Values.tsx'
+import { useAction } from '../../display/use-action.ts'
 
 const minutes = 60
 
@@ -42,20 +43,12 @@ export function InviteAppliance({
   const [made, setMade] = useState<JoinSecretMade>()
   /** Members when it was made: who comes later has been invited. */
   const [before, setBefore] = useState<ReadonlySet<string>>(new Set())
-  const [failure, setFailure] = useState<unknown>()
-  const [busy, setBusy] = useState(false)
-  const create = async () => {
-    setBusy(true)
-    setFailure(undefined)
-    try {
+  const { busy, failure, run } = useAction()
+  const create = () =>
+    run(async () => {
       setBefore(new Set(nodes.map(({ id }) => id)))
       setMade(await call<JoinSecretMade>('POST', '/nodes/secret', { body: { minutes } }))
-    } catch (error) {
-      setFailure(error)
-    } finally {
-      setBusy(false)
-    }
-  }
+    })
   if (made === undefined) {
     return (
       <Stack gap="sm">

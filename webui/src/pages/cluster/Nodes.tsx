@@ -28,6 +28,7 @@ import { useFormat } from '../../display/format.ts'
 import { FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { CodeLine, Instant, Since, Unit } from '../../display/Values.tsx'
+import { useAction } from '../../display/use-action.ts'
 import { isAddress, isName } from '../../draft/model/checks.ts'
 import { useEditing } from '../../draft/document.tsx'
 import { ChoiceField } from '../../draft/Fields.tsx'
@@ -410,8 +411,7 @@ function AddNodeBody({ close, wanted }: { readonly close: () => void; readonly w
   const [address, setAddress] = useState('')
   const [ttlMinutes, setTtlMinutes] = useState(60)
   const [token, setToken] = useState<JoinToken>()
-  const [failure, setFailure] = useState<unknown>()
-  const [busy, setBusy] = useState(false)
+  const { busy, failure, run } = useAction()
 
   const taken = nodes.some((node) => node.id === name)
   const nameFault =
@@ -427,17 +427,10 @@ function AddNodeBody({ close, wanted }: { readonly close: () => void; readonly w
   // The new machine listens on the ports that this node uses.
   const self = nodes.find((node) => node.self)
   const at = (port: string) => (address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`)
-  const create = async () => {
-    setBusy(true)
-    setFailure(undefined)
-    try {
+  const create = () =>
+    run(async () => {
       setToken(await call<JoinToken>('POST', '/nodes/tokens', { body: { role, ttlMinutes } }))
-    } catch (error) {
-      setFailure(error)
-    } finally {
-      setBusy(false)
-    }
-  }
+    })
   if (token !== undefined) {
     const api = role === 'node' ? ` --api ${at(portOf(self?.apiAddress, '8443'))}` : ''
     const join = `haechi node join ${token.token} --dir ${dataDirectory} --name ${name} --address ${at(portOf(self?.address, '7400'))}${api} --role ${role}`

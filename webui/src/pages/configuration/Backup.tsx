@@ -14,6 +14,7 @@ import { useFormat } from '../../display/format.ts'
 import { EmptyState, FailureNote, PageHead, Panel } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { Instant } from '../../display/Values.tsx'
+import { useAction } from '../../display/use-action.ts'
 
 const leastPassphrase = 12
 /** A large cluster takes a while, and so does a slow line. */
@@ -44,24 +45,6 @@ export function BackupPage() {
   )
 }
 
-/** Runs one thing at a time and keeps why it failed. */
-function useWork() {
-  const [busy, setBusy] = useState(false)
-  const [failure, setFailure] = useState<unknown>()
-  const run = async (work: () => Promise<void>): Promise<void> => {
-    setBusy(true)
-    setFailure(undefined)
-    try {
-      await work()
-    } catch (error) {
-      setFailure(error)
-    } finally {
-      setBusy(false)
-    }
-  }
-  return { busy, failure, run }
-}
-
 /** Saves the answer under the name that the node gives it. `arrived`: bytes so far. */
 async function download(
   method: 'GET' | 'POST',
@@ -90,7 +73,7 @@ async function download(
 function Backup() {
   const { t } = useTranslation()
   const format = useFormat()
-  const { busy, failure, run } = useWork()
+  const { busy, failure, run } = useAction()
   const [passphrase, setPassphrase] = useState('')
   const [again, setAgain] = useState('')
   const [made, setMade] = useState('')
@@ -150,7 +133,7 @@ function Backup() {
 function Support() {
   const { t } = useTranslation()
   const format = useFormat()
-  const { busy, failure, run } = useWork()
+  const { busy, failure, run } = useAction()
   const [state, setState] = useState('')
   const sized = (bytes: number): string => {
     const { value, unit } = format.memory(bytes)
@@ -183,7 +166,7 @@ function Support() {
 
 function Restore() {
   const { t } = useTranslation()
-  const { busy, failure, run } = useWork()
+  const { busy, failure, run } = useAction()
   const [file, setFile] = useState<File>()
   const [passphrase, setPassphrase] = useState('')
   const [replaceCertificates, setReplace] = useState(false)

@@ -10,6 +10,7 @@ import { FailureNote } from '../../display/Panel.tsx'
 import { Status, type StatusKind } from '../../display/Status.tsx'
 import { said } from '../../words/said.ts'
 import { textOfBytes } from '../../display/chosen-file.ts'
+import { useAction } from '../../display/use-action.ts'
 import { joined } from './import-join.ts'
 
 type Note = ImportView['notes'][number]
@@ -56,24 +57,16 @@ function Body({
   const [keepalived, setKeepalived] = useState('')
   const [node, setNode] = useState('')
   const [made, setMade] = useState<ImportView>()
-  const [busy, setBusy] = useState(false)
-  const [failure, setFailure] = useState<unknown>()
-  const run = async () => {
-    setBusy(true)
-    setFailure(undefined)
-    try {
+  const { busy, failure, run } = useAction()
+  const submit = () =>
+    run(async () => {
       const [first, second] = [text, keepalived].filter((one) => one.trim() !== '')
       setMade(
         await call<ImportView>('POST', '/config/import', {
           body: { text: first, keepalived: second, node: node.trim() || undefined },
         }),
       )
-    } catch (error) {
-      setFailure(error)
-    } finally {
-      setBusy(false)
-    }
-  }
+    })
   if (made !== undefined) {
     const blocked = made.notes.filter(({ blocks }) => blocks).length
     const columns: Column<Note>[] = [
@@ -189,7 +182,7 @@ function Body({
         <Button
           loading={busy}
           disabled={(text + keepalived).trim() === ''}
-          onClick={() => void run()}
+          onClick={() => void submit()}
           data-testid="import-run"
         >
           {t('import.run')}

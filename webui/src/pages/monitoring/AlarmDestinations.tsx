@@ -9,6 +9,7 @@ import { useCertificates } from '../../api/queries.ts'
 import { RoleButton } from '../../display/Allowed.tsx'
 import { FailureNote, Panel } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
+import { useAction } from '../../display/use-action.ts'
 import { EditingFor, useEditing } from '../../draft/document.tsx'
 import { ChoiceField, ListField, NumberField, TextField } from '../../draft/Fields.tsx'
 import { DraftMark } from '../../draft/ObjectPage.tsx'
@@ -347,21 +348,13 @@ function Destination({
 
 function SendTest({ name, blocked }: { readonly name: string; readonly blocked: string | undefined }) {
   const { t } = useTranslation()
-  const [busy, setBusy] = useState(false)
+  const { busy, failure, run } = useAction()
   const [result, setResult] = useState<AlarmTestResult>()
-  const [error, setError] = useState<unknown>()
-  const send = async () => {
-    setBusy(true)
-    setResult(undefined)
-    setError(undefined)
-    try {
+  const send = () =>
+    run(async () => {
+      setResult(undefined)
       setResult(await call<AlarmTestResult>('POST', '/alarms/test', { body: { destination: name } }))
-    } catch (failure) {
-      setError(failure)
-    } finally {
-      setBusy(false)
-    }
-  }
+    })
   return (
     <>
       <span role="status" aria-live="polite" data-testid={`test-answer-${name}`}>
@@ -371,7 +364,7 @@ function SendTest({ name, blocked }: { readonly name: string; readonly blocked: 
           </Status>
         )}
       </span>
-      {error !== undefined && <FailureNote error={error} />}
+      {failure !== undefined && <FailureNote error={failure} />}
       <RoleButton
         role="administrator"
         variant="default"

@@ -9,7 +9,7 @@ import { Status, type StatusKind } from '../../display/Status.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { ChoiceField, DurationField, LongTextField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
 import { FoldingPanel, FoldingPart } from '../../draft/Fold.tsx'
-import { editPool, withOptional } from '../../draft/model/operations.ts'
+import { editPool, poolDefaults, withOptional } from '../../draft/model/operations.ts'
 import { probeUses, withProbeType } from '../../draft/model/probe.ts'
 import { CheckPorts, CheckSteps, ProtocolFields } from './ProtocolCheck.tsx'
 
@@ -33,24 +33,7 @@ const types = [
   'none',
 ] as const
 const methods = ['GET', 'HEAD', 'OPTIONS', 'POST'] as const
-// As the schema has them: what is switched on begins with the node's own defaults.
-const newPassive: Passive = {
-  failures: 5,
-  statuses: '500,502-504',
-  window: '10s',
-  minimumRequests: 20,
-  ejectionTime: '30s',
-  maxEjectionTime: '5m',
-  maxEjected: 50,
-}
-const newBreaker: Breaker = { failures: 20, openTime: '10s', trials: 3 }
-const newMaintenance: Maintenance = {
-  enabled: false,
-  status: 503,
-  contentType: 'text/html; charset=utf-8',
-  body: '',
-  retryAfter: 0,
-}
+const { passiveHealth: newPassive, circuitBreaker: newBreaker, maintenance: newMaintenance } = poolDefaults
 
 const given = (text: string): string | undefined => (text === '' ? undefined : text)
 

@@ -14,6 +14,7 @@ import { useFormat } from '../../display/format.ts'
 import { EmptyState, FailureNote, Panel, Waiting } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { CodeLine, Instant, useNow } from '../../display/Values.tsx'
+import { useAction } from '../../display/use-action.ts'
 
 const roles: readonly UserRole[] = ['viewer', 'operator', 'administrator']
 const dayMs = 86_400_000
@@ -181,25 +182,17 @@ function NewToken({ topics: known, close }: { readonly topics: readonly string[]
   const [topics, setTopics] = useState<string[]>([])
   const [days, setDays] = useState('90')
   const [made, setMade] = useState<ApiTokenMade>()
-  const [failure, setFailure] = useState<unknown>()
-  const [busy, setBusy] = useState(false)
+  const { busy, failure, run } = useAction()
   const fault = name === '' || /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/.test(name) ? undefined : t('user.nameRule')
-  const create = async () => {
-    setBusy(true)
-    setFailure(undefined)
-    try {
+  const create = () =>
+    run(async () => {
       setMade(
         await call<ApiTokenMade>('POST', '/tokens', {
           body: { name, user, role, readOnly, topics, days: days === 'never' ? null : Number(days) },
         }),
       )
       refresh()
-    } catch (error) {
-      setFailure(error)
-    } finally {
-      setBusy(false)
-    }
-  }
+    })
   if (made !== undefined) {
     return (
       <Stack gap="sm" data-testid="api-token">

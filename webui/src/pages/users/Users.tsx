@@ -14,6 +14,7 @@ import { DataTable, type Column } from '../../display/DataTable.tsx'
 import { notify } from '../../display/notify.ts'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
+import { useAction } from '../../display/use-action.ts'
 import { minimumPasswordLength } from './ChangePassword.tsx'
 import { Provider } from './Provider.tsx'
 
@@ -228,8 +229,7 @@ function AddUser({
 
 function AddUserForm({ users, close }: { readonly users: readonly UserView[]; readonly close: () => void }) {
   const { t } = useTranslation()
-  const [failure, setFailure] = useState<unknown>()
-  const [busy, setBusy] = useState(false)
+  const { busy, failure, run } = useAction()
   const form = useForm({
     initialValues: { name: '', role: 'operator' as UserRole, password: '' },
     validate: {
@@ -243,20 +243,14 @@ function AddUserForm({ users, close }: { readonly users: readonly UserView[]; re
         password.length < minimumPasswordLength ? t('password.short', { min: minimumPasswordLength }) : null,
     },
   })
-  const submit = form.onSubmit(async ({ name, role, password }) => {
-    setBusy(true)
-    setFailure(undefined)
-    try {
+  const submit = form.onSubmit(({ name, role, password }) =>
+    run(async () => {
       await call('PUT', `/users/${encodeURIComponent(name)}`, { body: { role, password, mustChangePassword: true } })
       refresh()
       notify(t('user.added', { name }))
       close()
-    } catch (error) {
-      setFailure(error)
-    } finally {
-      setBusy(false)
-    }
-  })
+    }),
+  )
   return (
     <form onSubmit={submit}>
       <Stack gap="sm">
