@@ -3,7 +3,9 @@
  * the others with its report, so that the next leader goes on from there.
  */
 import { parseHostPort } from '../../consensus/transport/address.ts'
-import type { AlarmsView, AlarmView, ClusterOverview, NodeAlarms, NodeTrouble } from '../api/contract/types.ts'
+import type { AlarmsView, AlarmView } from './schemas.ts'
+import type { ClusterOverview } from '../observe/schemas.ts'
+import type { NodeAlarms, NodeTrouble } from '../observe/report.ts'
 import { openPassword, openUrl } from '../certificates/passwords.ts'
 import { type ResponderRule, responderRule } from '../certificates/responder-address.ts'
 import type { Sealer } from '../certificates/seal.ts'

@@ -2,34 +2,9 @@
  * The conditions that raise an alarm: how bad each is, how long it must last, and in which words people outside the console are told of
  * it. The console has the same in its own languages. Pure.
  */
+import { type Condition, conditions, severities, type Severity } from '../observe/conditions.ts'
 
-/** Rising. */
-export const severities = ['info', 'warning', 'critical'] as const
-export type Severity = (typeof severities)[number]
-
-export const conditions = [
-  'no-quorum',
-  'witness-gone',
-  'node-gone',
-  'node-lagging',
-  'node-degraded',
-  'workers-missing',
-  'fence-missing',
-  'disk-full',
-  'clock-off',
-  'vip-unheld',
-  'foreign-claim',
-  'pool-empty',
-  'member-down',
-  'certificate-expiring',
-  'certificate-expired',
-  'destination-failing',
-  'schedule-refused',
-  'release-given-up',
-  'discovery-failing',
-  'storage-failing',
-] as const
-export type Condition = (typeof conditions)[number]
+export { type Condition, conditions, severities, type Severity }
 
 interface Entry {
   /** How long it must have lasted before the alarm is raised, milliseconds. */

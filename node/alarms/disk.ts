@@ -1,6 +1,6 @@
 /** How much room there is where a node keeps its log. */
 import { statfs } from 'node:fs/promises'
-import type { NodeTrouble } from '../api/contract/types.ts'
+import type { NodeTrouble } from '../observe/report.ts'
 
 const mebibyte = 1024 * 1024
 /** Below this the next snapshots and logs may not fit. */

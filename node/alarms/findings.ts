@@ -1,5 +1,6 @@
 /** What is wrong just now, read from the overview of the cluster and from what the nodes say of themselves. Pure. */
-import type { ClusterOverview, DynamicQuorumView, NodeReport, NodeTrouble, NodeView } from '../api/contract/types.ts'
+import type { ClusterOverview, DynamicQuorumView, NodeView } from '../observe/schemas.ts'
+import type { NodeReport, NodeTrouble } from '../observe/report.ts'
 import { type Condition, isCondition, type Severity } from './catalogue.ts'
 
 export interface Finding {

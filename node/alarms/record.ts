@@ -2,7 +2,7 @@
  * What people have said to alarms, as the audit log tells it: it is replicated, so that every node knows who looks after an alarm and
  * which ones nobody wants to hear of, also after a failover. Pure.
  */
-import type { AlarmSilence } from '../api/contract/types.ts'
+import type { AlarmSilence } from './schemas.ts'
 import { contentOf } from '../state/audit-content.ts'
 import { AuditFollower, type AuditReader } from '../state/audit-follower.ts'
 import type { AuditEntry } from '../state/types.ts'

@@ -45,7 +45,7 @@ import { partRoutes } from './routes/config/parts.ts'
 import { answerClientError, errorHandler, problem } from './contract/problems.ts'
 import { providerRoutes } from './routes/users/provider.ts'
 import { apiPrefix, type RouteOptions } from './core/route-kit.ts'
-import { answersByName, namedSchemas } from './contract/schemas.ts'
+import { responsesByName, namedSchemas } from './contract/schemas/components.ts'
 import { codeLimits, secondFactorRoutes, SecondFactors } from './routes/users/second-factor.ts'
 import { sessionRoutes } from './routes/users/session.ts'
 import { importRoutes } from './routes/config/import.ts'
@@ -427,7 +427,7 @@ async function addDocument(app: FastifyInstance, version: string): Promise<void>
                 description: describe(schema?.description, access),
                 ...accessExtensions(route.config),
               }),
-          response: { ...answersByName(schema?.response ?? {}), '4xx': problem, '5xx': problem },
+          response: { ...responsesByName(schema?.response ?? {}), '4xx': problem, '5xx': problem },
         },
       }
     },

@@ -1,23 +1,9 @@
 /** What a certificate or a revocation list says of itself, as people read it. */
 import { X509Certificate, type KeyObject } from 'node:crypto'
 import { inside, readTime, tags } from './der.ts'
+import type { CertificateFacts } from './schemas.ts'
 
-export interface CertificateFacts {
-  /** `CN=www.example.org, O=Example`. */
-  readonly subject: string
-  readonly issuer: string
-  /** DNS names and addresses of the subjectAltName: what clients compare. */
-  readonly names: readonly string[]
-  /** Milliseconds since the epoch. */
-  readonly notBeforeEpochMs: number
-  readonly notAfterEpochMs: number
-  /** SHA-256 over the DER, hexadecimal. */
-  readonly fingerprint: string
-  /** Hexadecimal. */
-  readonly serialNumber: string
-  /** `RSA 2048`, `EC P-256`, `Ed25519`. */
-  readonly keyType: string
-}
+export type { CertificateFacts }
 
 /** One block of a PEM text (RFC 7468). */
 export interface PemBlock {

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Membership } from '../../consensus/core/types.ts'
 import { parseHostPort } from '../../consensus/transport/address.ts'
-import type { Submission, SubmitResult } from '../api/core/context.ts'
+import type { Submission, SubmitResult } from '../state/types.ts'
 import { certificateNamesOf } from '../config/schema/certificate-names.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Log } from '../observe/log.ts'

@@ -2,7 +2,7 @@
  * Replaces each member that has a DNS name by one member for each discovered endpoint. The proxy, the health checks and
  * the views see only the result. The same input gives the same names and order on every node. Pure.
  */
-import type { DiscoveryView } from '../api/contract/types.ts'
+import type { DiscoveryView } from '../observe/schemas.ts'
 import { dnsKey } from '../config/rules/dns.ts'
 import { configuredNameOf, isHostName, serverNameOf } from '../config/values/host-name.ts'
 import {

@@ -5,12 +5,23 @@
 import { networkInterfaces } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { interfaceFor } from '../../vip/kernel/addresses.ts'
-import type { NodeContext } from '../api/core/context.ts'
-import type { DrillMoment, DrillReport, NodeReport } from '../api/contract/types.ts'
+import type { HeartStatus } from '../ipc/link.ts'
+import type { ClusterOverview } from '../observe/schemas.ts'
+import type { ClusterState } from '../state/state.ts'
+import type { DrillMoment, DrillReport } from './schemas.ts'
+import type { NodeReport } from '../observe/report.ts'
 import { ClaimProbe, mayWatchClaims } from './claim-probe.ts'
 import type { RunningDrill } from './record.ts'
 import { RequestProbe } from './request-probe.ts'
 import { blackout, type Asked } from './trace.ts'
+
+/** What the observer of a drill reads from its node. */
+export interface ObservedNode {
+  readonly selfId: string
+  state(): ClusterState
+  heart(): HeartStatus | undefined
+  overview(history: boolean): ClusterOverview
+}
 
 const periodMs = 10
 const requestTimeoutMs = 1000
@@ -30,7 +41,7 @@ const maxClaims = 100_000
 const now = (): number => Number(process.hrtime.bigint()) / 1e6
 
 export interface ObservationOptions {
-  readonly context: NodeContext
+  readonly context: ObservedNode
   readonly drill: RunningDrill
   /** Does what the drill is about; resolves when it has been asked for. Called again for the way back of a hand-over. */
   readonly strike: (to: string) => Promise<void>
@@ -143,7 +154,7 @@ function nodeOfAnswer(text: string): string | undefined {
 }
 
 /** Undefined on loopback, and where packets cannot be read: then nobody can see who claims it. */
-function claimProbe(context: NodeContext, name: string): ClaimProbe | undefined {
+function claimProbe(context: ObservedNode, name: string): ClaimProbe | undefined {
   const vip = context.state().document.vips.find((vip) => vip.name === name)
   if (vip === undefined) return undefined
   const device = vip.interface === '' ? interfaceFor(vip.address)?.interface : vip.interface
@@ -176,23 +187,23 @@ async function steady(asked: readonly Asked[], missing: string): Promise<void> {
 }
 
 /** When this node began to hold the VIP; undefined: it does not. */
-function heldSince(context: NodeContext, name: string): number | undefined {
+function heldSince(context: ObservedNode, name: string): number | undefined {
   const vip = context.heart()?.vips.find((vip) => vip.name === name && vip.state === 'held')
   return vip === undefined ? undefined : now() - (Date.now() - vip.sinceEpochMs)
 }
 
 /** Somebody else than `not`; this node's own word comes first. */
-function holderOf(context: NodeContext, name: string, not: string): string | undefined {
+function holderOf(context: ObservedNode, name: string, not: string): string | undefined {
   if (not !== context.selfId && heldSince(context, name) !== undefined) return context.selfId
   const holder = context.overview(false).vips.find((vip) => vip.name === name)?.holder ?? ''
   return holder === '' || holder === not ? undefined : holder
 }
 
-function reportOf(context: NodeContext, id: string): NodeReport | undefined {
+function reportOf(context: ObservedNode, id: string): NodeReport | undefined {
   return context.overview(false).nodes.find((node) => node.id === id)?.report ?? undefined
 }
 
-const countersOf = (context: NodeContext): ReadonlyMap<string, NodeReport> =>
+const countersOf = (context: ObservedNode): ReadonlyMap<string, NodeReport> =>
   new Map(context.overview(false).nodes.flatMap(({ id, report }) => (report === null ? [] : [[id, report]])))
 
 /** Answers of Haechi's own for which no client is to blame. */
@@ -206,7 +217,7 @@ const failuresIn = ({ listeners }: NodeReport): number =>
   )
 
 /** A node that was started anew counts from 0. */
-function failedSince(before: ReadonlyMap<string, NodeReport>, context: NodeContext): number {
+function failedSince(before: ReadonlyMap<string, NodeReport>, context: ObservedNode): number {
   let failed = 0
   for (const [id, report] of countersOf(context)) {
     const old = before.get(id)
@@ -216,7 +227,7 @@ function failedSince(before: ReadonlyMap<string, NodeReport>, context: NodeConte
   return failed
 }
 
-function sessionsOf(context: NodeContext): ReadonlyMap<string, string> {
+function sessionsOf(context: ObservedNode): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   for (const { key, member } of context.state().sessions()) {
     if (found.size === maxSessions) break

@@ -1,5 +1,5 @@
 /** The report of a cluster's drill as one page that needs nothing else: no script, no network. Pure. */
-import type { DrillMoment, DrillReport } from '../api/contract/types.ts'
+import type { DrillMoment, DrillReport } from './schemas.ts'
 import { drills } from './plan.ts'
 
 /** Text as it may stand in an element or in a quoted attribute. */

@@ -1,5 +1,6 @@
 /** The drills that a cluster in service runs on itself: what each does, and when it must not begin. Pure. */
-import type { ClusterOverview, DrillKind, NodeView } from '../api/contract/types.ts'
+import type { ClusterOverview, NodeView } from '../observe/schemas.ts'
+import type { DrillKind } from './schemas.ts'
 
 /** What is done, and what clients notice of it: asked before each drill. */
 export const drills: Readonly<Record<DrillKind, { readonly what: string; readonly traffic: string }>> = {

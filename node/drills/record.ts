@@ -2,7 +2,7 @@
  * Drills as the audit log tells of them: it is replicated and never changed, so that every node knows which one runs, and has the reports, also when those
  * who took part have died. Pure.
  */
-import type { DrillKind, DrillReport } from '../api/contract/types.ts'
+import type { DrillKind, DrillReport } from './schemas.ts'
 import { contentOf } from '../state/audit-content.ts'
 import { AuditFollower, type AuditReader } from '../state/audit-follower.ts'
 import type { AuditEntry } from '../state/types.ts'

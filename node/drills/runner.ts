@@ -2,13 +2,20 @@
  * Plays this node's part in the cluster's drills, as the log calls for it: the observer measures, the holder strikes itself. Both act on entries
  * only when they are news: what is replayed after a start has been done already, by a process that may not have survived it.
  */
-import type { NodeContext } from '../api/core/context.ts'
-import type { DrillKind, DrillReport } from '../api/contract/types.ts'
+import type { Submission, SubmitResult } from '../state/types.ts'
+import type { DrillKind, DrillReport } from './schemas.ts'
 import type { Log } from '../observe/log.ts'
 import { entryDetail } from '../state/audit-content.ts'
-import { observe, type Figures } from './observation.ts'
+import { observe, type ObservedNode, type Figures } from './observation.ts'
 import { DrillRecord, ended, strike, type RunningDrill } from './record.ts'
 import { signatureOf } from './signature.ts'
+
+export interface DrillContext extends ObservedNode {
+  readonly version: string
+  readonly directory: string
+  submit(submission: Submission): Promise<SubmitResult>
+  handOver(to: string, group?: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+}
 
 /** An entry that reaches this node later than this is not acted on any more: it was cut off, and the drill is another one's by now. */
 const freshMs = 5000
@@ -25,11 +32,11 @@ const nothing: Figures = {
 }
 
 export class DrillRunner {
-  readonly #context: NodeContext
+  readonly #context: DrillContext
   readonly #log: Log
   readonly #record = new DrillRecord()
 
-  constructor(context: NodeContext, log: Log) {
+  constructor(context: DrillContext, log: Log) {
     this.#context = context
     this.#log = log
   }

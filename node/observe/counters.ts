@@ -1,64 +1,75 @@
-/** The counters that the data plane keeps and everybody else reads. */
+/** Counters that the data plane keeps. Workers and the heart import only types from here, so they never load TypeBox. */
+import { Type } from 'typebox'
+import { EpochMs, List, OneOf, type Shape } from './schema-kit.ts'
 
-/** `checking`: no verdict yet since the start. `ejected`: failed live traffic, and rests for a time. */
-export type MemberHealth = 'checking' | 'up' | 'down' | 'draining' | 'disabled' | 'ejected'
+export const MemberHealth = OneOf(['checking', 'up', 'down', 'draining', 'disabled', 'ejected'])
+export type MemberHealth = Shape<typeof MemberHealth>
 
-/** What routes did beside sending requests on. */
-export interface RoutingCounters {
-  /** Further members tried. */
-  readonly retriesTotal: number
-  /** Retries that the budget of a route refused. */
-  readonly retriesRefusedTotal: number
-  /** Copies sent to shadow pools, and those left out because too many were under way or no member was there. */
-  readonly copiesTotal: number
-  readonly copiesSkippedTotal: number
-}
-/** What took a route on one node (since its child's start). */
-export interface RouteCounters {
-  readonly name: string
-  readonly requestsTotal: number
-  /** Those that failed, whoever was at fault. */
-  readonly errorsTotal: number
-}
 /** Running totals of one listener on one node (since its child's start). */
-export interface ListenerCounters {
-  readonly name: string
+export const ListenerCounters = Type.Object({
+  name: Type.String(),
   /** Open client connections now. */
-  readonly connections: number
-  readonly connectionsTotal: number
-  readonly requestsTotal: number
-  /** By status class: index 0 = 1xx … 4 = 5xx. */
-  readonly responsesTotal: readonly [number, number, number, number, number]
-  readonly bytesInTotal: number
-  readonly bytesOutTotal: number
+  connections: Type.Number(),
+  connectionsTotal: Type.Number(),
+  requestsTotal: Type.Number(),
+  // Type.Tuple writes it as older drafts of JSON Schema do, which means something else to OpenAPI 3.1.
+  responsesTotal: Type.Unsafe<readonly [number, number, number, number, number]>({
+    type: 'array',
+    items: { type: 'number' },
+    minItems: 5,
+    maxItems: 5,
+    description: '1xx to 5xx.',
+  }),
+  bytesInTotal: Type.Number(),
+  bytesOutTotal: Type.Number(),
   /** Answers that Haechi itself made or connections it ended, by stable error code. */
-  readonly errorsTotal: Readonly<Record<string, number>>
+  errorsTotal: Type.Record(Type.String(), Type.Number()),
   /** Older versions do not tell it. */
-  readonly routing?: RoutingCounters
+  routing: Type.Optional(
+    Type.Object({
+      retriesTotal: Type.Number(),
+      retriesRefusedTotal: Type.Number(),
+      copiesTotal: Type.Number(),
+      copiesSkippedTotal: Type.Number(),
+    }),
+  ),
   /** Its routes that have been taken. Absent: it has no routes, the node told of enough others, or its version is older. */
-  readonly routes?: readonly RouteCounters[]
+  routes: Type.Optional(
+    List(Type.Object({ name: Type.String(), requestsTotal: Type.Number(), errorsTotal: Type.Number() })),
+  ),
   /** Empty when it listens; else why not. */
-  readonly error: string
+  error: Type.String(),
+})
+export type ListenerCounters = Shape<typeof ListenerCounters>
+/** What routes did beside sending requests on. */
+export type RoutingCounters = NonNullable<ListenerCounters['routing']>
+/** What took a route on one node (since its child's start). */
+export type RouteCounters = NonNullable<ListenerCounters['routes']>[number]
+
+const memberCounters = Type.Object({
+  pool: Type.String(),
+  member: Type.String(),
+  /** Requests in flight (http) or connections (tcp) now. */
+  active: Type.Number(),
+  requestsTotal: Type.Number(),
+  connectFailuresTotal: Type.Number(),
+  errorsTotal: Type.Number(),
+  health: MemberHealth,
+  healthSinceEpochMs: EpochMs,
+  /** How often live traffic had it ejected; older versions do not tell it. */
+  ejectionsTotal: Type.Optional(Type.Number()),
+  /** Last probe in words: `200 in 3 ms`, `connection refused`. */
+  lastProbe: Type.String(),
+})
+export const MemberCounters = Type.Unsafe<MemberCounters>(memberCounters)
+export type MemberCounters = Shape<typeof memberCounters> & {
+  /** Share of its weight that the member has now, 0 to 1. Gossiped, but not part of the API schema. */
+  readonly weightFactor?: number
 }
+
+export const circuitStates = ['closed', 'open', 'half-open'] as const
 /** The circuit breaker of a pool on one node. */
 export interface PoolCircuit {
   readonly pool: string
-  readonly state: 'closed' | 'open' | 'half-open'
-}
-export interface MemberCounters {
-  readonly pool: string
-  readonly member: string
-  /** Requests in flight (http) or connections (tcp) now. */
-  readonly active: number
-  readonly requestsTotal: number
-  readonly connectFailuresTotal: number
-  readonly errorsTotal: number
-  readonly health: MemberHealth
-  readonly healthSinceEpochMs: number
-  /** How often live traffic had it ejected; older versions do not tell it. */
-  readonly ejectionsTotal?: number
-  /** What it has of its weight now, 0 to 1: less in a slow start, or by dynamic weights. Older versions do not tell it. */
-  readonly weightFactor?: number
-  /** Last probe in words: `200 in 3 ms`, `connection refused`. */
-  readonly lastProbe: string
+  readonly state: (typeof circuitStates)[number]
 }

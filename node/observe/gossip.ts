@@ -4,7 +4,7 @@
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
 import { Packr } from 'msgpackr'
-import type { NodeReport } from '../api/contract/types.ts'
+import type { NodeReport } from './report.ts'
 
 /** So many members are in every report; of more, each is renewed every so many reports. */
 export const membersPerPage = 4000

@@ -19,6 +19,7 @@ import {
   stepFor,
   type Sample,
 } from './history-series.ts'
+import type { HistoryView } from './schemas.ts'
 
 /** Series that have a file. With 1.41 MiB each they take 255 MiB, whatever the configuration. */
 export const maxSeries = 180
@@ -80,14 +81,7 @@ export interface HistoryOptions {
   readonly maxSeries?: number
 }
 
-export interface HistoryRange {
-  /** When the data of the series begin, milliseconds since the epoch; null: there are none. */
-  readonly sinceEpochMs: number | null
-  readonly fromEpochMs: number
-  readonly stepMs: number
-  /** By quantity a value for each step; null: a gap. */
-  readonly values: Readonly<Record<string, readonly (number | null)[]>>
-}
+export type HistoryRange = Omit<HistoryView, 'series' | 'node'>
 
 export class History {
   readonly #options: HistoryOptions

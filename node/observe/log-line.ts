@@ -1,16 +1,8 @@
 /** Lines of the logs as people look at them, and which ones they want to see. Pure. */
 import type { LogLevel } from './log.ts'
+import type { LogLine } from './schemas.ts'
 
-export interface LogLine {
-  /** Null: a line of the access log has its time in its text. */
-  readonly atEpochMs: number | null
-  readonly level: LogLevel | null
-  /** `heart`: consensus and VIPs. `node`: everything else. `access`: requests of clients. */
-  readonly component: string
-  readonly text: string
-  /** Further fields as `name=value`, values as JSON. */
-  readonly fields: string
-}
+export type { LogLine }
 
 /** What is absent does not matter. */
 export interface LogFilter {

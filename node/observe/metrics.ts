@@ -2,7 +2,8 @@
  * Prometheus metrics of one node: the counters of the data plane and the state of consensus and VIPs as text.
  * Pure: values in, text out. Format: Prometheus text exposition 0.0.4; base units (seconds, bytes) in the names.
  */
-import type { BgpReport, DiscoveryView, NodeReport } from '../api/contract/types.ts'
+import type { BgpReport, NodeReport } from './report.ts'
+import type { DiscoveryView } from './schemas.ts'
 import type { HeartStatus } from '../ipc/link.ts'
 import type { ClusterSessionCounters } from '../sessions/cluster.ts'
 import { trafficMetrics } from './traffic-metrics.ts'

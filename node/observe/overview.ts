@@ -10,12 +10,12 @@ import type {
   ExpiringCertificate,
   ListenerView,
   MemberView,
-  NodeReport,
   NodeView,
   PoolView,
   RouteView,
   VipView,
-} from '../api/contract/types.ts'
+} from './schemas.ts'
+import type { NodeReport } from './report.ts'
 import type { ConfigurationDocument, Listener, Member, Pool } from '../config/schema/document.ts'
 import type { HeartStatus } from '../ipc/link.ts'
 import type { ListenerCounters, MemberCounters, MemberHealth } from './counters.ts'

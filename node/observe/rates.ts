@@ -3,7 +3,8 @@
  * and bytes per second for each listener and member of the cluster, and the last five minutes of traffic.
  * Pure: instants come in as arguments.
  */
-import type { NodeReport, TrafficPoint } from '../api/contract/types.ts'
+import type { NodeReport } from './report.ts'
+import type { TrafficPoint } from './schemas.ts'
 import type { ListenerCounters, MemberCounters, RouteCounters } from './counters.ts'
 
 export interface ListenerRates {

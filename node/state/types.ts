@@ -3,6 +3,7 @@
  * `apply` is total and deterministic: same log, same state, byte for byte, on every node; a command that does not fit
  * yields an outcome with a code and changes nothing but the dedupe record.
  */
+import type { ProposeResult } from '../../consensus/contract/consensus.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { NodeId, Peer } from '../../consensus/core/types.ts'
 import type { DiscoveryUpdate } from './discovery.ts'
@@ -369,3 +370,11 @@ export interface Outcome {
   /** Current revision after the command. */
   readonly revision: number
 }
+
+/** A command without the fields that `submit` adds. */
+export type Submission = Command extends infer C ? (C extends Command ? Omit<C, 'id' | 'atEpochMs'> : never) : never
+
+/** The result of a proposal: applied here (with its outcome), or refused by consensus. */
+export type SubmitResult =
+  | { readonly ok: true; readonly outcome: Outcome }
+  | { readonly ok: false; readonly refusal: Extract<ProposeResult, { ok: false }> }

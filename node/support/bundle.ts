@@ -8,17 +8,35 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { createGzip } from 'node:zlib'
 import { type Pack, pack } from 'tar-stream'
 import { stringify } from 'yaml'
-import type { NodeContext } from '../api/core/context.ts'
+import type { AlarmsView } from '../alarms/schemas.ts'
 import { describe } from '../certificates/describe.ts'
 import { withOpenedPasswords } from '../certificates/passwords.ts'
 import { sealerOf } from '../certificates/seal.ts'
 import { diffDocuments } from '../config/change/diff.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { HeartStatus } from '../ipc/link.ts'
+import type { History } from '../observe/history.ts'
 import { tailOf } from '../observe/recent-log.ts'
+import type { ClusterOverview } from '../observe/schemas.ts'
 import { inWords } from '../state/audit-content.ts'
+import type { ClusterState } from '../state/state.ts'
 import type { StoredCertificate } from '../state/types.ts'
 import { cleaner, piecesOf, withoutQueries, withoutSecrets } from './cleaned.ts'
 import { diskFacts, fenceFacts, kernelFacts, networkFacts } from './machine.ts'
+
+/** What a support bundle reads from its node. */
+export interface BundleSources {
+  readonly selfId: string
+  readonly version: string
+  readonly directory: string
+  readonly history: Pick<History, 'has' | 'read'>
+  readonly logs: { readonly lines: readonly string[]; accessTail(): string }
+  state(): ClusterState
+  heart(): HeartStatus | undefined
+  overview(history: boolean): ClusterOverview
+  alarms(): AlarmsView
+  metrics(): string
+}
 
 /** Of one part, characters; of what is longer the end is kept. */
 const maxPartLength = 6 * 1024 * 1024
@@ -31,7 +49,7 @@ const dayMs = 86_400_000
 type Part = readonly [name: string, make: () => string | Promise<string>]
 
 /** @param failed is told why parts are missing, or the whole broke off */
-export function supportBundle(context: NodeContext, failed: (reason: string) => void): Readable {
+export function supportBundle(context: BundleSources, failed: (reason: string) => void): Readable {
   const tar = pack()
   const gzip = createGzip()
   tar.on('error', (error) => gzip.destroy(error))
@@ -46,7 +64,7 @@ export function supportBundle(context: NodeContext, failed: (reason: string) => 
   return gzip
 }
 
-async function fill(tar: Pack, context: NodeContext, failed: (reason: string) => void): Promise<void> {
+async function fill(tar: Pack, context: BundleSources, failed: (reason: string) => void): Promise<void> {
   const secrets = new Set<string>()
   const configuration = withoutSecrets(opened(context, context.state().document), (secret) => secrets.add(secret))
   for (const revision of context.state().revisions(undefined, revisionsSearched)) {
@@ -87,7 +105,7 @@ function add(tar: Pack, name: string, data: Buffer): Promise<void> {
   })
 }
 
-function partsOf(context: NodeContext, configuration: unknown): readonly Part[] {
+function partsOf(context: BundleSources, configuration: unknown): readonly Part[] {
   const state = context.state()
   const json = (value: unknown): string => `${JSON.stringify(value, null, 1)}\n`
   const history = async (series: string): Promise<string> =>
@@ -162,7 +180,7 @@ function certificateOf(stored: StoredCertificate, replaced: StoredCertificate | 
 }
 
 /** Which fields were changed, not to what. */
-async function revisionsOf(context: NodeContext): Promise<object[]> {
+async function revisionsOf(context: BundleSources): Promise<object[]> {
   const revisions = context.state().revisions(undefined, revisionsShown + 1)
   const shown: object[] = []
   // Each document is read once, from the oldest on, and with a turn for others after it: there may be megabytes of it.
@@ -178,12 +196,12 @@ async function revisionsOf(context: NodeContext): Promise<object[]> {
 }
 
 /** In clear, so that they are found where somebody wrote them into a comment or a program into a log. */
-function opened(context: NodeContext, document: ConfigurationDocument): ConfigurationDocument {
+function opened(context: BundleSources, document: ConfigurationDocument): ConfigurationDocument {
   const sealer = sealerOf(context.directory)
   return sealer === undefined ? document : withOpenedPasswords(document, sealer, () => undefined)
 }
 
-function readme({ selfId, version, state }: NodeContext): string {
+function readme({ selfId, version, state }: BundleSources): string {
   return `Haechi support bundle
 made by node ${selfId}, version ${version}, ${new Date().toISOString()}
 cluster ${state().clusterId}, revision ${state().revision}

@@ -1,15 +1,8 @@
 /** What the whole cluster may know of a machine's releases. Pure. */
+import type { MachineFacts } from '../observe/report.ts'
 import type { AgentStatus } from './agent.ts'
 
-export interface MachineFacts {
-  readonly version: string
-  /** That runs, `A` or `B`; empty: not known. */
-  readonly slot: string
-  /** In the other slot; empty: none, or not known. */
-  readonly otherVersion: string
-  /** Of the last update, when it was given up: which release, and why. */
-  readonly failure: string
-}
+export type { MachineFacts }
 
 export function factsOf({
   release,

@@ -1,14 +1,26 @@
 /** Updates of a machine that is a node: its place in the cluster comes from the node itself. Elsewhere than on an appliance it does nothing. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { NodeContext } from '../api/core/context.ts'
 import { drainOf, drainText } from '../failover/draining.ts'
+import type { HeartStatus } from '../ipc/link.ts'
 import type { Log } from '../observe/log.ts'
+import type { ClusterOverview } from '../observe/schemas.ts'
+import type { ClusterState } from '../state/state.ts'
+import type { Submission, SubmitResult } from '../state/types.ts'
 import { hasTurn, updateLevel } from '../state/update-job.ts'
 import { type AgentStatus, askAgent } from './agent.ts'
 import { factsOf, type MachineFacts } from './facts.ts'
 import { fetchRelease } from './fetch.ts'
 import { UpdatingMachine } from './machine.ts'
 import { obstacleTo } from './order.ts'
+
+export interface UpdateContext {
+  readonly selfId: string
+  readonly directory: string
+  state(): ClusterState
+  heart(): HeartStatus | undefined
+  overview(history: boolean): ClusterOverview
+  submit(submission: Submission): Promise<SubmitResult>
+}
 
 /** An agent that did not answer at the start, or did not know its slot, is asked again after this time, milliseconds: it may come later than the node. */
 const askAgainMs = 60_000
@@ -18,7 +30,7 @@ const decidedMs = 300_000
 const takeOverMs = 5000
 
 export class NodeUpdates {
-  readonly #context: NodeContext
+  readonly #context: UpdateContext
   readonly #machine: UpdatingMachine
   readonly #tellHeart: (leaving: boolean) => void
   #leaving = false
@@ -29,7 +41,7 @@ export class NodeUpdates {
   #seen = ''
 
   /** `tellHeart`: whether this machine is about to restart, whenever that changes. */
-  constructor(context: NodeContext, log: Log, tellHeart: (leaving: boolean) => void) {
+  constructor(context: UpdateContext, log: Log, tellHeart: (leaving: boolean) => void) {
     this.#context = context
     this.#tellHeart = tellHeart
     const { selfId: id, directory } = context

@@ -2,7 +2,7 @@
  * Whose turn it is in a rolling update, and what stands in its way. Every machine asks this for itself, with what it sees of the cluster;
  * the replicated state lets one at a time through. Pure.
  */
-import type { ClusterOverview, NodeView } from '../api/contract/types.ts'
+import type { ClusterOverview, NodeView } from '../observe/schemas.ts'
 import { hasTurn, isAtEnd, type UpdateJob, type UpdateMachine } from '../state/update-job.ts'
 
 /** What keeps `id` from beginning its turn, or while it has that, from restarting; empty: nothing does. */

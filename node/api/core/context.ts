@@ -7,15 +7,12 @@ import type { HeartStatus } from '../../ipc/link.ts'
 import type { History } from '../../observe/history.ts'
 import type { SessionKeeper } from '../../sessions/keeper.ts'
 import type { ClusterState } from '../../state/state.ts'
-import type { Actor, Command, Outcome } from '../../state/types.ts'
+import type { Actor, Submission, SubmitResult } from '../../state/types.ts'
 import type { Witnesses } from '../../updates/witnesses.ts'
 import type { People } from './presence.ts'
 import type { AlarmsView, ClusterOverview } from '../contract/types.ts'
 
-/** A proposal's fate: applied here (with its outcome), or refused by consensus. */
-export type SubmitResult =
-  | { readonly ok: true; readonly outcome: Outcome }
-  | { readonly ok: false; readonly refusal: Extract<ProposeResult, { ok: false }> }
+export type { Submission, SubmitResult }
 
 export type ReadBarrier =
   | { readonly ok: true }
@@ -25,9 +22,6 @@ export type ReadBarrier =
       readonly code: 'no-quorum' | 'not-ready' | 'overloaded' | 'stopping'
       readonly detail: string
     }
-
-/** A command without the fields that `submit` adds. */
-export type Submission = Command extends infer C ? (C extends Command ? Omit<C, 'id' | 'atEpochMs'> : never) : never
 
 export interface NodeContext {
   readonly selfId: NodeId

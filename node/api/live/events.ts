@@ -12,7 +12,7 @@ import type { Revision } from '../../state/types.ts'
 import { clientAddress, type Identity, identityOfRequest, isStillWelcome } from '../auth/guard.ts'
 import { problem } from '../contract/problems.ts'
 import type { RouteOptions } from '../core/route-kit.ts'
-import { EventsQuery } from '../contract/schemas.ts'
+import { EventsQuery } from '../contract/schemas/monitoring.ts'
 import type { AlarmsView, ClusterOverview, EventData, EventType } from '../contract/types.ts'
 
 export interface EventLimits {

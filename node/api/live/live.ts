@@ -12,7 +12,7 @@ import { OverviewChanges } from './live-changes.ts'
 import { readPerson } from '../core/presence.ts'
 import { problem } from '../contract/problems.ts'
 import type { RouteOptions } from '../core/route-kit.ts'
-import { LiveQuery } from '../contract/schemas.ts'
+import { LiveQuery } from '../contract/schemas/monitoring.ts'
 import type { LiveMessage } from '../contract/types.ts'
 
 export interface LiveLimits {

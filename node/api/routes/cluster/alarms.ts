@@ -10,13 +10,12 @@ import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
 import {
   AcknowledgeBody,
-  AlarmSilence,
-  AlarmsView,
   AlarmTestBody,
   AlarmTestResult,
   SilenceBody,
   SilenceParameter,
-} from '../../contract/schemas.ts'
+} from '../../contract/schemas/monitoring.ts'
+import { AlarmSilence, AlarmsView } from '../../../alarms/schemas.ts'
 
 /** Tests at once: each waits for somebody else. */
 const maxTests = 4

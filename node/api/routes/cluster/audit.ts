@@ -7,7 +7,7 @@ import { type AuditFilter, csvHead, csvLine, searchAudit } from '../../../state/
 import type { AuditEntry } from '../../../state/types.ts'
 import { pageOf } from '../../core/paging.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { AuditExportQuery, AuditQuery, AuditView } from '../../contract/schemas.ts'
+import { AuditExportQuery, AuditQuery, AuditView } from '../../contract/schemas/monitoring.ts'
 
 const tags = ['cluster']
 

@@ -11,7 +11,8 @@ import { refused, submit } from '../../core/change.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { ClusterOverview, Health, JoinToken, NodeParameter, NodeView, TokenBody } from '../../contract/schemas.ts'
+import { ClusterOverview, NodeView } from '../../../observe/schemas.ts'
+import { Health, JoinToken, NodeParameter, TokenBody } from '../../contract/schemas/cluster.ts'
 import type { JoinToken as JoinTokenType } from '../../contract/types.ts'
 
 export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void {

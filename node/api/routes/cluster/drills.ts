@@ -11,7 +11,8 @@ import { submit } from '../../core/change.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { DrillBody, DrillParameter, DrillStarted, DrillsView, SignedDrillReport } from '../../contract/schemas.ts'
+import { DrillBody, DrillParameter, DrillStarted } from '../../contract/schemas/cluster.ts'
+import { DrillsView, SignedDrillReport } from '../../../drills/schemas.ts'
 import type { DrillsView as DrillsViewType } from '../../contract/types.ts'
 
 export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {

@@ -12,7 +12,7 @@ import { actorOf } from '../../auth/guard.ts'
 import { idempotencyKeyHeader, once } from '../../core/idempotency.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { HandOverBody } from '../../contract/schemas.ts'
+import { HandOverBody } from '../../contract/schemas/cluster.ts'
 
 /** Longer than a hand-over takes that is under way on another node. Milliseconds. */
 const underWayMs = 3000

@@ -5,7 +5,8 @@ import { parseDuration } from '../../../config/values/duration.ts'
 import { minutesKeptMs } from '../../../observe/history-series.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { HistoryQuery, HistoryView } from '../../contract/schemas.ts'
+import { HistoryQuery } from '../../contract/schemas/monitoring.ts'
+import { HistoryView } from '../../../observe/schemas.ts'
 import type { HistoryView as View } from '../../contract/types.ts'
 
 const minRangeMs = 10_000

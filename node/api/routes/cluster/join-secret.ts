@@ -27,7 +27,13 @@ import { actorOf, clientAddress } from '../../auth/guard.ts'
 import { Pace } from '../../core/rate-limit.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { JoinSecretMade, JoinSecretView, SealedToken, SecretBody, SecretJoinBody } from '../../contract/schemas.ts'
+import {
+  JoinSecretMade,
+  JoinSecretView,
+  SealedToken,
+  SecretBody,
+  SecretJoinBody,
+} from '../../contract/schemas/cluster.ts'
 import { placeOf } from '../../auth/sign-in-limit.ts'
 import type { JoinSecretMade as JoinSecretMadeType } from '../../contract/types.ts'
 

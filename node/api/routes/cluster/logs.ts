@@ -11,7 +11,8 @@ import type { NodeContext } from '../../core/context.ts'
 import { identityOfRequest, isStillWelcome } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { LogLineView, LogsQuery } from '../../contract/schemas.ts'
+import { LogLineView } from '../../../observe/schemas.ts'
+import { LogsQuery } from '../../contract/schemas/monitoring.ts'
 import type { LogBatch } from '../../contract/types.ts'
 
 const sendEveryMs = 250

@@ -18,7 +18,7 @@ import {
   SessionPurgeQuery,
   SessionPurgeView,
   SessionQuery,
-} from '../../contract/schemas.ts'
+} from '../../contract/schemas/session-table.ts'
 import type { SessionEntriesView as Page, SessionEntryView } from '../../contract/types.ts'
 
 /** Places of the table that are looked at without a break. */

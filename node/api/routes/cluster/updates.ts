@@ -16,7 +16,8 @@ import type { NodeContext, Submission } from '../../core/context.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { BundleParameter, UpdateBody, UpdateBundle, UpdatesView, WitnessBody } from '../../contract/schemas.ts'
+import { BundleParameter, UpdateBody, WitnessBody } from '../../contract/schemas/cluster.ts'
+import { UpdateBundle, UpdatesView } from '../../../updates/schemas.ts'
 import type { UpdatesView as View } from '../../contract/types.ts'
 
 /** An agent that is asked by every open console would never end. */

@@ -11,7 +11,7 @@ import type { NodeContext } from '../../core/context.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { UpgradeView } from '../../contract/schemas.ts'
+import { UpgradeView } from '../../contract/schemas/cluster.ts'
 import type { UpgradeNode, UpgradeView as UpgradeViewType } from '../../contract/types.ts'
 
 export function upgradeRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {

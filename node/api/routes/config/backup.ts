@@ -17,7 +17,7 @@ import { changeHeaders, invalid, unfitHere } from './config.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas.ts'
+import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas/backup.ts'
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 
 /** As base64: the largest entry of the log, and what base64 adds. */

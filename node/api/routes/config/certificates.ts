@@ -24,14 +24,9 @@ import { actorOf, identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { settingsOf } from '../../auth/provider-claims.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import {
-  CertificateBody,
-  CertificateDetail,
-  CertificateQuery,
-  CertificateResult,
-  CertificateView,
-  NameParameter,
-} from '../../contract/schemas.ts'
+import { CertificateBody, CertificateQuery, CertificateResult } from '../../contract/schemas/certificates.ts'
+import { CertificateDetail, CertificateView } from '../../../certificates/schemas.ts'
+import { NameParameter } from '../../contract/schemas/common.ts'
 import type {
   CertificateDetail as CertificateDetailType,
   CertificateResult as CertificateResultType,

@@ -34,14 +34,14 @@ import {
   DiffView,
   documentInput,
   DryRunQuery,
-  PageQuery,
   PartQuery,
   RevisionParameter,
   RevisionSummary,
   RollbackBody,
   ValidateQuery,
   ValidateResult,
-} from '../../contract/schemas.ts'
+} from '../../contract/schemas/config.ts'
+import { PageQuery } from '../../contract/schemas/common.ts'
 import type {
   ApplyResult as ApplyResultType,
   Change,

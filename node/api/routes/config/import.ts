@@ -7,7 +7,7 @@ import type { Static } from 'typebox'
 import { blockedComment, formatOf, problemsOf, type Conversion } from '../../../import/import.ts'
 import { readApart } from '../../core/document.ts'
 import { problem } from '../../contract/problems.ts'
-import { ImportBody, ImportView } from '../../contract/schemas.ts'
+import { ImportBody, ImportView } from '../../contract/schemas/config.ts'
 import type { ImportView as View } from '../../contract/types.ts'
 
 export function importRoutes(app: FastifyInstance): void {

@@ -9,7 +9,8 @@ import { precondition } from '../../core/change.ts'
 import { appliedBefore, applyDocument, changeHeaders, invalid, maxDocumentBytes } from './config.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { ApplyResult, ChangeQuery, NameParameter, partInput, partReference } from '../../contract/schemas.ts'
+import { ApplyResult, ChangeQuery, partInput, partReference } from '../../contract/schemas/config.ts'
+import { NameParameter } from '../../contract/schemas/common.ts'
 
 /** A list of the document. */
 interface Kind {

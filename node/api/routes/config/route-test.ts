@@ -7,7 +7,7 @@ import { maxDocumentBytes } from './config.ts'
 import { readDocument } from '../../core/document.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { RouteTestBody, RouteTestView } from '../../contract/schemas.ts'
+import { RouteTestBody, RouteTestView } from '../../contract/schemas/try.ts'
 import type { RouteTestView as View } from '../../contract/types.ts'
 
 export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions): void {

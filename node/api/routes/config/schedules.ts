@@ -20,7 +20,7 @@ import {
   ScheduleParameter,
   ScheduleQuery,
   ScheduleView,
-} from '../../contract/schemas.ts'
+} from '../../contract/schemas/config.ts'
 import type { ScheduleDetail as Detail, ScheduleView as View } from '../../contract/types.ts'
 
 const longestMs = 366 * 24 * 3600_000

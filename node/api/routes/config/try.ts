@@ -23,7 +23,7 @@ import {
   TryMemberBody,
   VipAddressBody,
   VipAddressView,
-} from '../../contract/schemas.ts'
+} from '../../contract/schemas/try.ts'
 import { addressOf, sendTestRequest } from './trial-request.ts'
 import type {
   TestRequestView as TestRequestViewType,

@@ -8,7 +8,7 @@ import { submit } from '../../core/change.ts'
 import { actorOf, identityOfRequest, topicsOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { ApiTokenBody, ApiTokenMade, ApiTokenParameter, ApiTokensView } from '../../contract/schemas.ts'
+import { ApiTokenBody, ApiTokenMade, ApiTokenParameter, ApiTokensView } from '../../contract/schemas/users.ts'
 import type { ApiTokensView as ApiTokensViewType, ApiTokenView } from '../../contract/types.ts'
 
 const dayMs = 24 * 3600_000

@@ -15,7 +15,7 @@ import { problem } from '../../contract/problems.ts'
 import { isRoleClaimOmitted, levelOfName, roleOf, settingsOf, userNameOf } from '../../auth/provider-claims.ts'
 import { type Access, isIssuer, type Journey, ProviderClient } from '../../auth/provider-client.ts'
 import { apiPrefix, type RouteOptions } from '../../core/route-kit.ts'
-import { ProviderBeginQuery, ProviderBody, ProviderOffer, ProviderView } from '../../contract/schemas.ts'
+import { ProviderBeginQuery, ProviderBody, ProviderOffer, ProviderView } from '../../contract/schemas/users.ts'
 import { SessionStart } from './session.ts'
 import type {
   ProviderOffer as ProviderOfferType,

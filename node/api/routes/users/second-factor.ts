@@ -24,7 +24,7 @@ import {
   PasswordOnlyBody,
   RecoveryCodes,
   UserParameter,
-} from '../../contract/schemas.ts'
+} from '../../contract/schemas/users.ts'
 import { confirmedUser } from './session.ts'
 import type { SignInLimit, SignInLimits } from '../../auth/sign-in-limit.ts'
 import type {

@@ -12,7 +12,7 @@ import { hashPassword, passwordProblem, PasswordsBusy, verifyPassword } from '..
 import { paceForOneself } from '../../core/rate-limit.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { PassBody, PasswordBody, SessionInfo, SignInBody } from '../../contract/schemas.ts'
+import { PassBody, PasswordBody, SessionInfo, SignInBody } from '../../contract/schemas/users.ts'
 import { clientName, endSession } from './sign-ins.ts'
 import type { Session, SignedSessions } from '../../auth/signed-session.ts'
 import type { SessionInfo as SessionInfoType } from '../../contract/types.ts'

@@ -8,7 +8,7 @@ import { actorOf, beyondTopics, untouchable } from '../../auth/guard.ts'
 import { hashPassword, passwordProblem } from '../../auth/password.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { UserBody, userNamePattern, UserParameter, UserView } from '../../contract/schemas.ts'
+import { UserBody, userNamePattern, UserParameter, UserView } from '../../contract/schemas/users.ts'
 import { checked } from './session.ts'
 import type { UserView as UserViewType } from '../../contract/types.ts'
 

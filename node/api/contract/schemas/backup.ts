@@ -1,0 +1,59 @@
+/** Schemas of backup and restore. */
+import { Type } from 'typebox'
+import { closed, EpochMs, List, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+import { Change, UserRole } from './common.ts'
+
+const Passphrase = Type.String({ minLength: 1, maxLength: 1024 })
+export const BackupBody = Type.Object(
+  {
+    passphrase: Type.String({ minLength: 12, maxLength: 1024, description: 'Only who knows it can read the backup.' }),
+  },
+  closed,
+)
+export const RestoreQuery = Type.Object(
+  { dryRun: Type.Optional(Type.Boolean({ description: 'Say what would change, and change nothing.' })) },
+  closed,
+)
+export const RestoreBody = Type.Object(
+  {
+    backup: Type.String({ minLength: 1, description: 'The file, base64.' }),
+    passphrase: Passphrase,
+    replaceCertificates: Type.Optional(
+      Type.Boolean({
+        description:
+          'Certificates that are there already are replaced by those of the backup. Default: they stay, since they may have been renewed.',
+      }),
+    ),
+    users: Type.Optional(Type.Boolean({ description: 'Users that are not there are added. Default: true.' })),
+    comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
+  },
+  closed,
+)
+const restoreAction = OneOf(['added', 'replaced', 'kept', 'same'])
+/** What a backup changes, or would change. */
+export const RestoreView = Type.Object({
+  backup: Type.Object({
+    /** Version of the program. */
+    madeBy: Type.String(),
+    clusterId: Type.String(),
+    revision: Type.Integer(),
+    atEpochMs: EpochMs,
+  }),
+  /** Of the configuration, against the one in force before. */
+  changes: List(Change),
+  /** `kept`: the one that is there stays, and differs. */
+  certificates: List(
+    Type.Object({
+      name: Type.String(),
+      kind: OneOf(['key-pair', 'authority']),
+      action: restoreAction,
+      notAfterEpochMs: EpochMs,
+    }),
+  ),
+  users: List(Type.Object({ name: Type.String(), role: UserRole, action: restoreAction })),
+  /** How users sign in through an identity provider; null: the backup has none. */
+  provider: Nullable(OneOf(['added', 'kept', 'same'])),
+  revision: Type.Integer({ description: 'In force now.' }),
+  applied: Type.Boolean(),
+})
+export type RestoreView = Shape<typeof RestoreView>

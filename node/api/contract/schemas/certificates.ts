@@ -1,0 +1,81 @@
+/** Schemas for changing the certificate store. */
+import { Type } from 'typebox'
+import { CertificateView } from '../../../certificates/schemas.ts'
+import { closed, List, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+
+/** Largest text of PEM in a request, characters. */
+const maxPem = 262_144
+const Pem = (description: string) => Type.String({ maxLength: maxPem, description })
+export const CertificateBody = Type.Object(
+  {
+    kind: Type.Optional(
+      OneOf(['key-pair', 'authority'], {
+        default: 'key-pair',
+        description: 'key-pair: a certificate with its private key. authority: certificates to verify others with.',
+      }),
+    ),
+    certificate: Type.Optional(
+      Pem(
+        'key-pair: PEM (or base64 of DER or P7B) of the certificate and its intermediates, in any order. Left out: those that are stored already.',
+      ),
+    ),
+    key: Type.Optional(
+      Type.String({
+        maxLength: 32_768,
+        description:
+          'key-pair: PEM (or base64 of DER) of the private key (RSA, EC, Ed25519). Write-only. Left out: the one among the certificates, else the one that is stored already.',
+      }),
+    ),
+    passphrase: Type.Optional(
+      Type.String({ maxLength: 1024, description: 'Of an encrypted key or of the PKCS#12 file. Not stored.' }),
+    ),
+    pkcs12: Type.Optional(Pem('key-pair: base64 of a PKCS#12 file with certificate and key.')),
+    ocspResponse: Type.Optional(
+      Pem(
+        'key-pair: base64 of an OCSP response (DER) to staple; empty: none. Left out: none for a new certificate, else the one that is stored.',
+      ),
+    ),
+    ocspFetch: Type.Optional(
+      Type.Boolean({
+        description:
+          'key-pair: whether the cluster asks the responder that the certificate names (plain HTTP) for OCSP responses to staple. Left out: true for a new certificate, else as before.',
+      }),
+    ),
+    certificates: Type.Optional(Pem('authority: PEM of one or more CA certificates.')),
+    revocations: Type.Optional(Pem('authority: PEM of revocation lists. Left out: none.')),
+  },
+  closed,
+)
+export const CertificateResult = Type.Object({
+  /** Of a dry run: as it would be, but `version` is that of the one in place (0: none), to be sent as If-Match with the change. */
+  certificate: CertificateView,
+  warnings: List(Type.String({ description: 'What an operator should know and may intend.' })),
+  lostHosts: Type.Array(
+    Type.Object({
+      host: Type.String(),
+      field: Type.String({ description: 'JSON pointer of the host of a route, or of the listener.' }),
+    }),
+    {
+      description:
+        "Hosts that listeners serve, which the certificate before was for and none of the listener's is now; at most 100.",
+    },
+  ),
+  endsEarlier: Type.Boolean({ description: 'It ends before the one that it replaces.' }),
+  isFinal: Type.Boolean({
+    description:
+      'The version that it replaces is lost with its key: such are kept only once an upgrade from a version that did not is finished.',
+  }),
+})
+export type CertificateResult = Shape<typeof CertificateResult>
+
+export const CertificateQuery = Type.Object(
+  {
+    dryRun: Type.Optional(
+      Type.Boolean({
+        description:
+          'Changes nothing and says what would change. The ETag is that of the certificate in place: send it as If-Match with the change.',
+      }),
+    ),
+  },
+  closed,
+)

@@ -1,0 +1,134 @@
+/** Schemas of cluster operations: joining, hand-overs, upgrades, updates and drills. */
+import { Type } from 'typebox'
+import { Name } from '../../../config/schema/document.ts'
+import { DrillKind } from '../../../drills/schemas.ts'
+import { MachineFacts } from '../../../observe/report.ts'
+import { closed, EpochMs, List, NodeRole, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+import { UpdateMachine } from '../../../updates/schemas.ts'
+
+export const NodeName = Type.String({ pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$', maxLength: 63 })
+export const NodeParameter = Type.Object({ id: NodeName })
+export const TokenBody = Type.Object(
+  { role: NodeRole, ttlMinutes: Type.Optional(Type.Integer({ minimum: 1, maximum: 1440, default: 60 })) },
+  closed,
+)
+export const SecretJoinBody = Type.Object(
+  {
+    name: Name,
+    role: NodeRole,
+    nonce: Type.String({ pattern: '^[A-Za-z0-9_-]{43}$', description: '32 random bytes, base64url.' }),
+    proof: Type.String({
+      pattern: '^[A-Za-z0-9_-]{43}$',
+      description: 'HMAC-SHA256 with a key derived from the secret, base64url.',
+    }),
+  },
+  closed,
+)
+export const SealedToken = Type.Object({
+  sealed: Type.String({ description: 'The token, encrypted for who has sent this request; base64url.' }),
+})
+export const SecretBody = Type.Object(
+  {
+    minutes: Type.Integer({ minimum: 1, maximum: 1440, default: 60, description: 'How long machines may join by it.' }),
+  },
+  closed,
+)
+/** A secret by which machines may join. */
+export const JoinSecretMade = Type.Object({
+  secret: Type.String({ description: 'Shown only now.' }),
+  address: Type.String({ description: 'Of this node, which the machine has to ask: `host:port`.' }),
+  untilEpochMs: EpochMs,
+})
+export type JoinSecretMade = Shape<typeof JoinSecretMade>
+
+export const JoinSecretView = Type.Object({
+  open: Type.Boolean(),
+  untilEpochMs: Type.Integer({ description: '0: it has ended, or there was none.' }),
+})
+export const HandOverBody = Type.Union([
+  Type.Object(
+    {
+      to: Type.Optional(Type.Union([NodeName, Type.Literal('')], { description: 'Empty: the best other node.' })),
+      group: Type.Optional(
+        Type.String({ maxLength: 63, description: 'Only the VIPs of this group. Left out: everything.' }),
+      ),
+    },
+    closed,
+  ),
+  Type.Null(),
+])
+export const Health = Type.Object({ ok: Type.Boolean() })
+export const JoinToken = Type.Object({ token: Type.String(), role: NodeRole, expiresEpochMs: EpochMs })
+export type JoinToken = Shape<typeof JoinToken>
+
+/** A member's version, as it told this node when it last connected. */
+export const UpgradeNode = Type.Object({
+  id: Type.String(),
+  role: NodeRole,
+  version: Type.String({ description: 'Of the product; empty when it is not known.' }),
+  commandLevel: Nullable(Type.Integer({ description: 'Highest level of replicated commands that it understands.' })),
+  /** Protocols that it speaks; null when it is not known. */
+  protocols: Nullable(Type.Object({ min: Type.Integer(), max: Type.Integer() })),
+  protocol: Nullable(Type.Integer({ description: 'In use between it and this node.' })),
+  connected: Type.Boolean(),
+})
+export type UpgradeNode = Shape<typeof UpgradeNode>
+
+export const UpgradeView = Type.Object({
+  level: Type.Integer({ description: 'Level of replicated commands in use: what older members understand, too.' }),
+  target: Type.Integer({ description: 'Level after the upgrade is finished.' }),
+  state: OneOf(['current', 'ready', 'blocked'], {
+    description: 'current: nothing to finish. ready: every member understands the target. blocked: see blockers.',
+  }),
+  /** Why the upgrade cannot be finished yet, one line each. */
+  blockers: List(Type.String()),
+  nodes: List(UpgradeNode),
+})
+export type UpgradeView = Shape<typeof UpgradeView>
+
+export const UpdateBody = Type.Object(
+  {
+    sha256: Type.String({ pattern: '^[0-9a-f]{64}$', description: 'Of the release that was uploaded.' }),
+    allowDowngrade: Type.Optional(
+      Type.Boolean({ default: false, description: 'Also a release that is older than what runs.' }),
+    ),
+    allowInterruption: Type.Optional(
+      Type.Boolean({
+        default: false,
+        description:
+          'Also where clients are without the VIPs while a machine restarts, and with members that are degraded.',
+      }),
+    ),
+    without: Type.Optional(
+      Type.Array(Type.String({ minLength: 1, maxLength: 63 }), {
+        maxItems: 1000,
+        uniqueItems: true,
+        description:
+          'Members that are left out, by name. Every other one has to have said which release it has, and one that is no appliance never does.',
+      }),
+    ),
+  },
+  closed,
+)
+export const BundleParameter = Type.Object({ sha256: Type.String({ pattern: '^[0-9a-f]{64}$' }) })
+export const WitnessBody = Type.Object(
+  {
+    machine: MachineFacts,
+    step: Type.Optional(
+      Type.Object(
+        {
+          updateId: Type.String({ maxLength: 64 }),
+          step: UpdateMachine.properties.step,
+          percent: Type.Integer({ minimum: 0, maximum: 100 }),
+          text: Type.String({ maxLength: 4096 }),
+        },
+        closed,
+      ),
+    ),
+  },
+  closed,
+)
+export const DrillBody = Type.Object({ drill: DrillKind }, closed)
+export const DrillParameter = Type.Object({ id: Type.String({ maxLength: 36 }) })
+export const DrillStarted = Type.Object({ id: Type.String() })
+export type DrillStarted = Shape<typeof DrillStarted>

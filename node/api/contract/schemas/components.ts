@@ -1,0 +1,101 @@
+/** The named components of the OpenAPI document, and references to them. */
+import { AlarmsView } from '../../../alarms/schemas.ts'
+import { CertificateDetail, CertificateView } from '../../../certificates/schemas.ts'
+import { ConfigurationDocument, Listener, Pool, Vip } from '../../../config/schema/document.ts'
+import { AccessList } from '../../../config/schema/limits.ts'
+import { DrillReport, DrillsView } from '../../../drills/schemas.ts'
+import { ClusterOverview, HistoryView, NodeView } from '../../../observe/schemas.ts'
+import { UpdatesView } from '../../../updates/schemas.ts'
+import { JoinToken, UpgradeView } from './cluster.ts'
+import { ApiProblem, Change, ProblemSchema } from './common.ts'
+import { ApplyResult, ConfigView, DiffView, ImportView, Plan, RevisionSummary, ValidateResult } from './config.ts'
+import { AuditView } from './monitoring.ts'
+import { SessionEntriesView } from './session-table.ts'
+import { RouteTestView } from './try.ts'
+import { SessionInfo, UserView } from './users.ts'
+
+/** What has a name of its own in the OpenAPI document: generated clients have a type for each. */
+const named = {
+  ConfigurationDocument,
+  Vip,
+  Pool,
+  Listener,
+  AccessList,
+  ApiProblem,
+  SessionInfo,
+  ConfigView,
+  RevisionSummary,
+  DiffView,
+  ValidateResult,
+  ApplyResult,
+  RouteTestView,
+  ImportView,
+  JoinToken,
+  AuditView,
+  UpgradeView,
+  UpdatesView,
+  UserView,
+  ClusterOverview,
+  NodeView,
+  DrillReport,
+  DrillsView,
+  AlarmsView,
+  CertificateView,
+  CertificateDetail,
+  SessionEntriesView,
+  HistoryView,
+  Change,
+  Plan,
+  Problem: ProblemSchema,
+}
+const inputs = {
+  ConfigurationInput: ConfigurationDocument,
+  VipInput: Vip,
+  PoolInput: Pool,
+  ListenerInput: Listener,
+  AccessListInput: AccessList,
+}
+type Schema = Readonly<Record<string, unknown>>
+/** A copy with references in the place of all that has a name. `copy`: of the rest. */
+function withReferences(
+  schema: unknown,
+  names: ReadonlyMap<unknown, string>,
+  copy: (schema: Schema) => Schema = (same) => same,
+): unknown {
+  const within = (value: unknown): unknown => {
+    const name = names.get(value)
+    if (name !== undefined) return { $ref: `${name}#` }
+    if (Array.isArray(value)) return value.map(within)
+    return typeof value === 'object' && value !== null
+      ? copy(Object.fromEntries(Object.entries(value).map(([key, child]) => [key, within(child)])))
+      : value
+  }
+  // Itself it is not replaced.
+  return typeof schema === 'object' && schema !== null
+    ? copy(Object.fromEntries(Object.entries(schema).map(([key, child]) => [key, within(child)])))
+    : schema
+}
+const namesOf = (schemas: object): ReadonlyMap<unknown, string> =>
+  new Map(Object.entries(schemas).map(([name, schema]) => [schema, name]))
+const names = namesOf(named)
+/** Nobody has to write what has a default. */
+function withoutDefaulted(schema: Schema): Schema {
+  const { required, properties, ...rest } = schema as {
+    readonly required?: readonly string[]
+    readonly properties?: Readonly<Record<string, object>>
+  }
+  if (properties === undefined || !Array.isArray(required)) return schema
+  return { ...rest, properties, required: required.filter((key) => !('default' in properties[key]!)) }
+}
+/** The components of the OpenAPI document. */
+export const namedSchemas: readonly object[] = [
+  ...Object.entries(named).map(([$id, schema]) => ({ ...(withReferences(schema, names) as object), $id })),
+  ...Object.entries(inputs).map(([$id, schema]) => ({
+    ...(withReferences(schema, namesOf(inputs), withoutDefaulted) as object),
+    $id,
+  })),
+]
+/** Answers of a route, by the names of what is in them. */
+export function responsesByName(response: unknown): object {
+  return withReferences(response, names) as object
+}

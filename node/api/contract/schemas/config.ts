@@ -1,0 +1,241 @@
+/** Schemas for reading, changing, scheduling and importing the configuration. */
+import { Type } from 'typebox'
+import { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { closed, EpochMs, List, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+import { Change, ProblemSchema } from './common.ts'
+
+/** Of the configuration document, for answers: every default is there. */
+export const partReference = {
+  vips: { $ref: 'Vip#' },
+  pools: { $ref: 'Pool#' },
+  listeners: { $ref: 'Listener#' },
+  accessLists: { $ref: 'AccessList#' },
+}
+/** The same as they are written, where what has a default may be left out. Bodies that refer to them are validated by node/config, which
+ *  knows more than a schema can say. */
+export const documentInput = { $ref: 'ConfigurationInput#' }
+export const partInput = {
+  vips: { $ref: 'VipInput#' },
+  pools: { $ref: 'PoolInput#' },
+  listeners: { $ref: 'ListenerInput#' },
+  accessLists: { $ref: 'AccessListInput#' },
+}
+export const RevisionParameter = Type.Object({ revision: Type.Integer({ minimum: 1 }) })
+export const RollbackBody = Type.Object(
+  { toRevision: Type.Integer({ minimum: 1 }), comment: Type.Optional(Type.String({ maxLength: 500, default: '' })) },
+  closed,
+)
+export const DiffQuery = Type.Object({ against: Type.Optional(Type.Integer({ minimum: 0 })) }, closed)
+/** How fresh an answer must be. */
+export const ConsistencyQuery = Type.Object(
+  {
+    consistency: Type.Optional(
+      OneOf(['local', 'linearizable'], {
+        description:
+          '`local` (the default): what this node has applied, at once, even without a quorum. `linearizable`: with every change that was acknowledged before the request, wherever that was; 503 when no majority can be reached.',
+      }),
+    ),
+  },
+  closed,
+)
+const DryRun = Type.Optional(
+  Type.Boolean({
+    description:
+      'Changes nothing and answers with the plan. If-Match may be left out then: the plan is against the configuration in force.',
+  }),
+)
+const changeFields = {
+  comment: Type.Optional(Type.String({ maxLength: 500, default: '', description: 'Why; kept with the revision.' })),
+  dryRun: DryRun,
+} as const
+/** Of every change of the document. */
+export const ChangeQuery = Type.Object(changeFields, closed)
+export const DryRunQuery = Type.Object({ dryRun: DryRun }, closed)
+export const PartQuery = Type.Object(
+  {
+    ...changeFields,
+    prune: Type.Optional(
+      Type.String({
+        maxLength: 2000,
+        pattern: '^[a-z0-9-]*\\*?(,[a-z0-9-]*\\*?)*$',
+        description:
+          'Names, separated by commas, of VIPs, pools, listeners and access lists that the part owns; `shop-*` stands for all that begin so. Those that the part does not have are removed. Default: none.',
+      }),
+    ),
+  },
+  closed,
+)
+export const ValidateQuery = Type.Object(
+  {
+    plan: Type.Optional(Type.Boolean({ description: 'Answer with the plan, too.' })),
+    document: Type.Optional(Type.Boolean({ description: 'Include the submitted document in its canonical form.' })),
+  },
+  closed,
+)
+export const ScheduleQuery = Type.Object(
+  {
+    dueEpochMs: Type.Integer({
+      minimum: 0,
+      maximum: 8.64e15,
+      description: 'When, milliseconds since the epoch; at most a year ahead.',
+    }),
+    comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
+  },
+  closed,
+)
+export const ScheduleParameter = Type.Object({ id: Type.String({ minLength: 1, maxLength: 64 }) }, closed)
+/** The document keeps its own type, which is not read-only. */
+type WithDocument<T> = Omit<T, 'document'> & { readonly document: ConfigurationDocument }
+export const ConfigView = Type.Object({
+  revision: Type.Integer(),
+  hash: Type.String(),
+  document: ConfigurationDocument,
+  author: Type.String(),
+  atEpochMs: EpochMs,
+  comment: Type.String(),
+})
+export type ConfigView = WithDocument<Shape<typeof ConfigView>>
+
+export const RevisionSummary = Type.Object({
+  revision: Type.Integer(),
+  hash: Type.String(),
+  author: Type.String(),
+  from: Type.String(),
+  atEpochMs: EpochMs,
+  comment: Type.String(),
+  rolledBackTo: Nullable(Type.Integer()),
+  /** One line per change, such as `pool web: member b added`. */
+  summary: List(Type.String()),
+})
+export type RevisionSummary = Shape<typeof RevisionSummary>
+
+const scheduleFields = {
+  id: Type.String(),
+  author: Type.String(),
+  from: Type.String(),
+  atEpochMs: EpochMs,
+  dueEpochMs: EpochMs,
+  comment: Type.String(),
+  baseRevision: Type.Integer(),
+  /** Against the current revision, with what others have changed since kept; at most 200. */
+  changes: List(Change),
+  obstacle: Type.String({ description: 'Why it would be refused if its time came now; empty: it would be applied.' }),
+  refusal: Type.String({ description: 'Why it was refused when its time came; empty: it waits.' }),
+}
+/** A change that is to be applied at a time, or was refused when it came. */
+export const ScheduleView = Type.Object(scheduleFields)
+export type ScheduleView = Shape<typeof ScheduleView>
+
+export const ScheduleDetail = Type.Object({ ...scheduleFields, document: ConfigurationDocument })
+export type ScheduleDetail = WithDocument<Shape<typeof ScheduleDetail>>
+
+export const DiffView = Type.Object({
+  from: Type.Integer(),
+  to: Type.Integer(),
+  changes: List(Change),
+  /** Unified diff of the two documents as YAML. */
+  unified: Type.String(),
+})
+export type DiffView = Shape<typeof DiffView>
+
+/** What a change would do to the traffic of this moment. */
+export const Effect = Type.Object({
+  /** `address-gone`: a VIP that nobody answers for any more. `pool-empty`: no member is left that could serve. */
+  kind: OneOf(['address-gone', 'listener-closed', 'listener-moved', 'listener-full', 'member-drains', 'pool-empty']),
+  /** Its name; of members `pool/member`. */
+  object: Type.String(),
+  isHard: Type.Boolean({ description: 'Clients that are there now are refused or cut off; else they notice nothing.' }),
+  connections: Type.Integer({ description: 'Open connections, of members requests in progress.' }),
+  withinMs: Nullable(
+    Type.Integer({ description: 'After this time what has not ended is ended; null: as long as it takes.' }),
+  ),
+  /** In English. */
+  text: Type.String(),
+})
+export type Effect = Shape<typeof Effect>
+
+export const Plan = Type.Object(
+  {
+    add: Type.Integer(),
+    change: Type.Integer(),
+    remove: Type.Integer(),
+    unified: Type.String({ description: 'Unified diff of the two documents as YAML without defaults.' }),
+  },
+  { description: 'Counted in objects: VIPs, pools, listeners, access lists, and each other section of the document.' },
+)
+export const ValidateResult = Type.Object({
+  valid: Type.Boolean(),
+  problems: List(ProblemSchema),
+  /** Against the current revision; empty when invalid. */
+  changes: List(Change),
+  /** The worst first, at most 100; absent when there are none. */
+  effects: Type.Optional(List(Effect)),
+  /** When it was asked for and the document is valid. */
+  plan: Type.Optional(Plan),
+  /** The submitted document in its canonical form, when it was asked for and is valid. */
+  document: Type.Optional(ConfigurationDocument),
+})
+export type ValidateResult = Omit<Shape<typeof ValidateResult>, 'document'> & {
+  readonly document?: ConfigurationDocument
+}
+
+export const ImportBody = Type.Object(
+  {
+    text: Type.String({ minLength: 1, maxLength: 1024 * 1024, description: 'The file.' }),
+    format: Type.Optional(OneOf(['haproxy', 'nginx', 'keepalived'], { description: 'Default: by the content.' })),
+    keepalived: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 1024 * 1024,
+        description: 'The keepalived.conf that belongs to a haproxy.cfg or nginx.conf in `text`.',
+      }),
+    ),
+    node: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 63,
+        description: 'The node that replaces the machine of the keepalived.conf. Default: its router_id.',
+      }),
+    ),
+  },
+  closed,
+)
+/** What became of a haproxy.cfg, nginx.conf or keepalived.conf. */
+export const ImportView = Type.Object({
+  format: OneOf(['haproxy', 'nginx', 'keepalived']),
+  notes: List(
+    Type.Object({
+      kind: OneOf(['skipped', 'differs', 'needless']),
+      line: Type.Integer(),
+      text: Type.String(),
+      why: Type.String(),
+      file: Type.Optional(Type.String({ description: 'The file that has the line. Absent: `text`.' })),
+      blocks: Type.Optional(
+        Type.Boolean({
+          description: 'An access rule was not translated, so what it guards refuses traffic. These notes come first.',
+        }),
+      ),
+    }),
+  ),
+  /** What must be in the store before the document is applied, and where it was. */
+  certificates: List(
+    Type.Object({
+      name: Type.String(),
+      file: Type.String(),
+      keyFile: Type.Optional(Type.String()),
+      authority: Type.Boolean(),
+    }),
+  ),
+  problems: List(ProblemSchema),
+  yaml: Type.String({ description: 'The document; empty when there are problems.' }),
+})
+export type ImportView = Shape<typeof ImportView>
+
+export const ApplyResult = Type.Object({
+  revision: Type.Integer(),
+  changed: Type.Boolean({ description: 'A revision was made.' }),
+  changes: List(Change),
+  /** Of a dry run: nothing was changed, and this is what would be. */
+  plan: Type.Optional(Plan),
+})
+export type ApplyResult = Shape<typeof ApplyResult>

@@ -1,0 +1,115 @@
+/** Schemas of requests for events, the audit log, logs, history and alarms. */
+import { Type } from 'typebox'
+import { Name } from '../../../config/schema/document.ts'
+import { AlarmCondition } from '../../../observe/report.ts'
+import { Actor, closed, EpochMs, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+import { LogLevel } from '../../../observe/schemas.ts'
+import { PageQuery } from './common.ts'
+
+export const EventsQuery = Type.Object(
+  {
+    types: Type.Optional(
+      Type.String({
+        pattern: '^(revision|node|vip|member|alarm)(,(revision|node|vip|member|alarm)){0,9}$',
+        description: 'Only these: `revision`, `node`, `vip`, `member`, `alarm`, separated by commas. Default: all.',
+      }),
+    ),
+  },
+  closed,
+)
+export const AuditView = Type.Object({
+  index: Type.Integer(),
+  atEpochMs: EpochMs,
+  actor: Actor,
+  action: Type.String(),
+  detail: Type.String(),
+  revision: Nullable(Type.Integer()),
+})
+export type AuditView = Shape<typeof AuditView>
+
+const auditFilter = {
+  who: Type.Optional(Type.String({ maxLength: 128, description: 'Name of the user.' })),
+  action: Type.Optional(
+    Type.String({ maxLength: 128, description: 'Such as `config.apply`; `config` is all that begin with it.' }),
+  ),
+  text: Type.Optional(Type.String({ maxLength: 200, description: 'Words that all occur in the entry.' })),
+  since: Type.Optional(
+    Type.Integer({ minimum: 0, description: 'From this instant on, milliseconds since the epoch.' }),
+  ),
+  until: Type.Optional(Type.Integer({ minimum: 0, description: 'Before this instant, milliseconds since the epoch.' })),
+}
+export const AuditQuery = Type.Object({ ...PageQuery.properties, ...auditFilter }, closed)
+export const AuditExportQuery = Type.Object(
+  { format: Type.Optional(OneOf(['csv', 'jsonl'], { default: 'csv' })), ...auditFilter },
+  closed,
+)
+export const LogsQuery = Type.Object(
+  {
+    source: Type.Optional(
+      OneOf(['node', 'access'], {
+        default: 'node',
+        description: '`node`: what the node says. `access`: requests of clients, of listeners with an `accessLog`.',
+      }),
+    ),
+    level: Type.Optional(LogLevel),
+    component: Type.Optional(
+      OneOf(['heart', 'node'], { description: '`heart`: consensus and VIPs. `node`: everything else.' }),
+    ),
+    text: Type.Optional(Type.String({ maxLength: 200, description: 'Words that all occur in the line.' })),
+    limit: Type.Optional(Type.Integer({ minimum: 1, maximum: 2000, default: 200, description: 'Lines from before.' })),
+  },
+  closed,
+)
+export const LiveQuery = Type.Object({
+  changes: Type.Optional(
+    Type.Boolean({
+      description:
+        'After the first overviews `changes` follow, with only those listeners and pools that are not as they were. For large configurations.',
+    }),
+  ),
+})
+const AlarmObject = Type.String({
+  maxLength: 200,
+  pattern: '^[!-~ ]*$',
+  description: 'As GET /alarms has it: a name; of members `pool/member`.',
+})
+/** One line. */
+const AlarmComment = Type.Optional(Type.String({ maxLength: 300, pattern: '^[^\\p{Cc}]*$', default: '' }))
+export const AcknowledgeBody = Type.Object(
+  { condition: AlarmCondition, object: AlarmObject, comment: AlarmComment },
+  closed,
+)
+export const SilenceBody = Type.Object(
+  {
+    condition: AlarmCondition,
+    object: Type.Optional(AlarmObject),
+    minutes: Type.Integer({ minimum: 1, maximum: 43_200, description: 'Until then nobody is told; at most 30 days.' }),
+    comment: AlarmComment,
+  },
+  closed,
+)
+export const SilenceParameter = Type.Object({ id: Type.String({ maxLength: 36 }) })
+export const AlarmTestBody = Type.Object({ destination: Name }, closed)
+export const AlarmTestResult = Type.Object({ ok: Type.Boolean(), answer: Type.String(), node: Type.String() })
+export type AlarmTestResult = Shape<typeof AlarmTestResult>
+
+export const HistoryQuery = Type.Object(
+  {
+    series: Type.String({ maxLength: 80, description: '`cluster`, `node`, `listener/NAME` or `pool/NAME`.' }),
+    range: Type.Optional(
+      Type.String({
+        maxLength: 12,
+        default: '1h',
+        description: 'How far back: 10 seconds to 30 days, such as `5m`, `24h` or `7d`.',
+      }),
+    ),
+    until: Type.Optional(
+      Type.Integer({
+        minimum: 1e12,
+        maximum: 1e14,
+        description: 'End of the range, milliseconds since the epoch; now, if left out.',
+      }),
+    ),
+  },
+  closed,
+)

@@ -1,0 +1,57 @@
+/** Schemas for listing and purging the session table. */
+import { Type } from 'typebox'
+import { closed, List, Nullable, type Shape } from '../../../observe/schema-kit.ts'
+
+const SessionFilterFields = {
+  pool: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'Name of the pool.' })),
+  member: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'Name of the member; needs `pool`.' })),
+  client: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'One client, as it is listed.' })),
+  key: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 128, description: 'How the client begins: of an address, or of a hash.' }),
+  ),
+  value: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 4096,
+      description: 'Whole value of the cookie or header field; needs `pool`.',
+    }),
+  ),
+} as const
+export const SessionFilter = Type.Object(SessionFilterFields, closed)
+export const SessionQuery = Type.Object(
+  {
+    ...SessionFilterFields,
+    after: Type.Optional(Type.Integer({ minimum: 0, description: '`next` of the page before.' })),
+    limit: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000, default: 50 })),
+  },
+  closed,
+)
+export const SessionPurgeQuery = Type.Object(
+  { ...SessionFilterFields, all: Type.Optional(Type.Boolean({ description: 'Every entry of every pool.' })) },
+  closed,
+)
+/** One client that persistence keeps on a member. */
+export const SessionEntryView = Type.Object({
+  key: Type.String(),
+  pool: Type.String(),
+  /** `source`, `app-cookie` or `header`. */
+  type: Type.String(),
+  /** Address of the client (IPv6: its network); of cookies and header fields a hash of 16 hexadecimal digits. */
+  client: Type.String(),
+  member: Type.String(),
+  /** By this node's table; null when it has none, 0 when the entry has expired there. */
+  remainingMs: Nullable(Type.Number()),
+})
+export type SessionEntryView = Shape<typeof SessionEntryView>
+
+export const SessionEntriesView = Type.Object({
+  entries: List(SessionEntryView),
+  /** For `after`, to go on; null: that was all. */
+  next: Nullable(Type.Integer()),
+  /** Entries in the whole table. */
+  total: Type.Integer(),
+})
+export type SessionEntriesView = Shape<typeof SessionEntriesView>
+
+export const SessionPurgeView = Type.Object({ removed: Type.Integer() })
+export type SessionPurgeView = Shape<typeof SessionPurgeView>

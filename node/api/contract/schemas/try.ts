@@ -1,0 +1,102 @@
+/** Schemas for testing a route, a member, a VIP address or a request before relying on it. */
+import { Type } from 'typebox'
+import { closed, List, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+
+const RouteHeader = Type.Object(
+  { name: Type.String({ minLength: 1, maxLength: 256 }), value: Type.String({ maxLength: 8192 }) },
+  closed,
+)
+export const RouteTestBody = Type.Object(
+  {
+    listener: Type.String({ minLength: 1, maxLength: 63 }),
+    method: Type.Optional(Type.String({ minLength: 1, maxLength: 64, description: 'Default: GET.' })),
+    target: Type.Optional(Type.String({ minLength: 1, maxLength: 16_384, description: 'Path and query. Default: /.' })),
+    host: Type.String({
+      minLength: 1,
+      maxLength: 259,
+      description: 'Value of the Host field; tls-passthrough: the name that the client asks for.',
+    }),
+    headers: Type.Optional(Type.Array(RouteHeader, { maxItems: 100 })),
+    source: Type.Optional(
+      Type.String({ maxLength: 45, description: 'Address of the client. Default: 192.0.2.1, which is nobody.' }),
+    ),
+    document: Type.Optional(
+      Type.Unknown({ description: 'A configuration document that is not applied yet. Default: the one in force.' }),
+    ),
+  },
+  closed,
+)
+const RouteRuleKind = OneOf(['hosts', 'paths', 'methods', 'headers', 'cookies', 'query', 'sources'])
+export const RouteTestView = Type.Object({
+  outcome: OneOf(['route', 'default', 'none', 'refused', 'malformed'], {
+    description:
+      "route: that of `route`. default: the listener's pool. none: 404. refused: 400, the path can be read in two ways. malformed: 400, it is no request. tls-passthrough (`status` is 0): none: the connection is reset. malformed: no client can ask for this name.",
+  }),
+  route: Type.String(),
+  action: OneOf(['pools', 'redirect', 'respond', 'none']),
+  pools: List(Type.Object({ pool: Type.String(), weight: Type.Integer() })),
+  status: Type.Integer({ description: 'Of the answer that the listener gives itself; 0: it gives none.' }),
+  location: Type.String({ description: 'Where a redirect leads.' }),
+  target: Type.String({ description: 'What the member is asked for.' }),
+  memberHost: Type.String({ description: 'The Host that the member is asked for.' }),
+  routes: Type.Array(Type.Object({ name: Type.String(), matches: Type.Boolean(), fails: List(RouteRuleKind) }), {
+    description: 'Every route of the listener in order, with the kinds of its rules that do not hold.',
+  }),
+})
+export const TryMemberBody = Type.Object(
+  { pool: Type.Unknown({ description: 'A pool with one member, as in the configuration document.' }) },
+  closed,
+)
+/** One probe of a server that need not be in the configuration. */
+export const TriedMemberView = Type.Object({
+  node: Type.String(),
+  ok: Type.Boolean(),
+  detail: Type.String({ description: 'As a health check says it.' }),
+  durationMs: Type.Number(),
+})
+export type TriedMemberView = Shape<typeof TriedMemberView>
+
+export const VipAddressBody = Type.Object({ address: Type.Optional(Type.String({ maxLength: 45 })) }, closed)
+/** Whether an address can become a VIP, as far as one node can tell. */
+export const VipAddressView = Type.Object({
+  node: Type.String(),
+  networks: Type.Array(Type.Object({ interface: Type.String(), network: Type.String() }), {
+    description: 'Of that node, in which a VIP can be.',
+  }),
+  interface: Type.String({ description: 'Which has the address in its network, or empty.' }),
+  obstacle: OneOf(['', 'own-address', 'member-address', 'vip-address', 'no-network', 'no-host', 'taken'], {
+    description: 'Empty: nothing speaks against it.',
+  }),
+  by: Type.String({ description: 'Member, VIP or MAC address that has it.' }),
+  asked: Type.Boolean({ description: 'The network was asked who has it.' }),
+})
+export type VipAddressView = Shape<typeof VipAddressView>
+
+export const TestRequestBody = Type.Object(
+  {
+    listener: Type.String({ minLength: 1, maxLength: 63 }),
+    host: Type.Optional(
+      Type.String({
+        pattern: '^[A-Za-z0-9._:\\[\\]-]*$',
+        maxLength: 259,
+        description: 'Default: the address of the listener.',
+      }),
+    ),
+    path: Type.Optional(Type.String({ pattern: '^/[!-~]*$', maxLength: 2048, description: 'Default: /.' })),
+  },
+  closed,
+)
+/** What came of one request through a listener. */
+export const TestRequestView = Type.Object({
+  node: Type.String({ description: 'Which sent it.' }),
+  address: Type.String(),
+  port: Type.Integer(),
+  ok: Type.Boolean({ description: 'A member answered, with whatever status.' }),
+  status: Type.Integer({ description: '0: no answer, or no HTTP.' }),
+  error: Type.String({ description: 'Why no member answered; empty: one did.' }),
+  answeredBy: Type.String({ description: 'Node whose proxy answered.' }),
+  member: Type.String({ description: '`pool/member` that answered.' }),
+  /** To the head of the answer. */
+  durationMs: Type.Number(),
+})
+export type TestRequestView = Shape<typeof TestRequestView>

@@ -1,0 +1,241 @@
+/** Schemas of sessions, users, second factors, API tokens and the identity provider. */
+import { Type } from 'typebox'
+import { closed, EpochMs, List, Nullable, type Shape } from '../../../observe/schema-kit.ts'
+import { UserRole } from './common.ts'
+
+/** User names: what can be typed, logged and put into a path without a second thought. */
+export const userNamePattern = '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'
+/** Those of the identity provider have an @ in their names. */
+export const UserParameter = Type.Object({
+  name: Type.String({ pattern: "^[a-z0-9]([a-z0-9._+'@-]{0,126}[a-z0-9])?$", maxLength: 128 }),
+})
+const Password = Type.String({ minLength: 1, maxLength: 1024 })
+export const SignInBody = Type.Object(
+  {
+    name: Type.String({ minLength: 1, maxLength: 256 }),
+    password: Password,
+    code: Type.Optional(
+      Type.String({ minLength: 1, maxLength: 32, description: 'Of the authenticator app, or a recovery code.' }),
+    ),
+  },
+  closed,
+)
+const Values = Type.Array(Type.String({ minLength: 1, maxLength: 200 }), { maxItems: 50 })
+const providerFields = {
+  label: Type.String({
+    minLength: 1,
+    maxLength: 40,
+    pattern: '^[^\\p{Cc}]*$',
+    description: 'What the button of the sign-in page says it is.',
+  }),
+  issuer: Type.String({ minLength: 1, maxLength: 500 }),
+  clientId: Type.String({ minLength: 1, maxLength: 200 }),
+} as const
+export const ProviderBody = Type.Object(
+  {
+    ...providerFields,
+    secret: Type.Optional(
+      Type.String({
+        maxLength: 1000,
+        description: 'Client secret. Write-only. Left out: the one that is stored. Empty: there is none.',
+      }),
+    ),
+    scopes: Type.Optional(Type.String({ minLength: 1, maxLength: 300, description: 'Default: openid profile email.' })),
+    nameClaim: Type.Optional(
+      Type.String({ minLength: 1, maxLength: 200, description: 'Default: preferred_username.' }),
+    ),
+    roleClaim: Type.Optional(
+      Type.String({ minLength: 1, maxLength: 200, description: 'Default: groups. Dots lead into objects.' }),
+    ),
+    roles: Type.Optional(
+      Type.Object(
+        { viewer: Type.Optional(Values), operator: Type.Optional(Values), administrator: Type.Optional(Values) },
+        { ...closed, description: 'Values of the claim that give a role; the highest counts.' },
+      ),
+    ),
+    others: Type.Optional(
+      Type.Union([UserRole, Type.Null()], {
+        description: 'Role of everybody else. Default: null, they are not let in.',
+      }),
+    ),
+    authority: Type.Optional(
+      Type.String({ maxLength: 63, description: "Of the certificate store, to trust instead of the system's." }),
+    ),
+    url: Type.Optional(
+      Type.String({
+        maxLength: 300,
+        description:
+          'The one address of the console that the provider sends people back to. Default: the one that they use.',
+      }),
+    ),
+  },
+  closed,
+)
+export const ProviderBeginQuery = Type.Object(
+  { to: Type.Optional(Type.String({ maxLength: 600, description: 'Page to go on with.' })) },
+  closed,
+)
+export const ProviderOffer = Type.Object({ label: Nullable(Type.String()) })
+export type ProviderOffer = Shape<typeof ProviderOffer>
+
+export const ProviderView = Type.Object({
+  provider: Nullable(
+    Type.Object({
+      ...providerFields,
+      /** With spaces between them. */
+      scopes: Type.String(),
+      /** Claim that the user name is made of. */
+      nameClaim: Type.String(),
+      /** Claim with groups or roles; dots lead into objects. */
+      roleClaim: Type.String(),
+      /** Values of that claim which give a role. */
+      roles: Type.Object({
+        viewer: List(Type.String()),
+        operator: List(Type.String()),
+        administrator: List(Type.String()),
+      }),
+      /** Role of everybody else; null: they are not let in. */
+      others: Nullable(UserRole),
+      /** Of the certificate store, to trust instead of the system's; empty: none. */
+      authority: Type.String(),
+      /** The one address of the console that the provider sends people back to; empty: the one that they use. */
+      url: Type.String(),
+    }),
+  ),
+  version: Type.String({ description: 'Of the settings and the secret; it is the ETag, too.' }),
+  hasSecret: Type.Boolean(),
+  /** What has to be registered at the provider, behind the address of each console. */
+  redirectPath: Type.String(),
+})
+export type ProviderView = Shape<typeof ProviderView>
+/** How users sign in through an OpenID provider. */
+export type ProviderSettings = NonNullable<ProviderView['provider']>
+
+export const SignInParameter = Type.Object({ id: Type.String({ maxLength: 64 }) })
+/** A session of a user. */
+export const SignInView = Type.Object({
+  id: Type.String(),
+  user: Type.String(),
+  from: Type.String({ description: 'Address of the client.' }),
+  node: Type.String({ description: 'That it was begun on.' }),
+  client: Type.String({ description: 'Program and system, as far as they say.' }),
+  atEpochMs: EpochMs,
+  expiresEpochMs: EpochMs,
+  current: Type.Boolean({ description: 'The one that asks.' }),
+})
+export type SignInView = Shape<typeof SignInView>
+
+export const PasswordOnlyBody = Type.Object({ password: Password }, closed)
+export const SecondFactorBody = Type.Object(
+  { offer: Type.String({ minLength: 1, maxLength: 1024 }), code: Type.String({ minLength: 1, maxLength: 32 }) },
+  closed,
+)
+export const SecondFactorView = Type.Object({
+  sinceEpochMs: Nullable(Type.Number({ description: 'null: there is none.' })),
+  recoveryCodesLeft: Type.Integer(),
+})
+export type SecondFactorView = Shape<typeof SecondFactorView>
+
+export const SecondFactorOffer = Type.Object({
+  secret: Type.String({ description: 'Base32, for typing it in.' }),
+  uri: Type.String({ description: '`otpauth:`, for a QR code.' }),
+  /** To be sent back with a code of the app. */
+  offer: Type.String(),
+})
+export type SecondFactorOffer = Shape<typeof SecondFactorOffer>
+
+export const RecoveryCodes = Type.Object({
+  recoveryCodes: Type.Array(Type.String(), { description: 'Each is good once. Shown this once.' }),
+})
+export const PasswordBody = Type.Object({ current: Password, next: Password }, closed)
+export const UserBody = Type.Object(
+  {
+    role: Type.Optional(UserRole),
+    password: Type.Optional(Type.String({ minLength: 1, maxLength: 1024, description: 'Required for a new user.' })),
+    mustChangePassword: Type.Optional(
+      Type.Boolean({
+        description:
+          'The user has to choose another password at the next sign-in. Default: true when a password is given.',
+      }),
+    ),
+  },
+  closed,
+)
+export const PassBody = Type.Object(
+  {
+    pass: Type.String({ minLength: 1, maxLength: 2048 }),
+    from: Type.String({
+      maxLength: 300,
+      description: 'Origin of the page that the browser comes from (`document.referrer`): the console of another node.',
+    }),
+  },
+  closed,
+)
+export const SessionInfo = Type.Object({
+  user: Type.Object({ name: Type.String(), role: UserRole, mustChangePassword: Type.Boolean() }),
+  csrfToken: Type.String(),
+  token: Type.Optional(Type.String({ description: 'Not given to browsers: they have the cookie.' })),
+  expiresEpochMs: EpochMs,
+})
+export type SessionInfo = Shape<typeof SessionInfo>
+
+export const UserView = Type.Object({
+  name: Type.String(),
+  role: UserRole,
+  mustChangePassword: Type.Boolean(),
+  secondFactor: Type.Boolean(),
+})
+export type UserView = Shape<typeof UserView>
+
+export const ApiTokenParameter = Type.Object({ id: Type.String({ maxLength: 32 }) })
+export const ApiTokenBody = Type.Object(
+  {
+    name: Type.String({ pattern: userNamePattern, maxLength: 63 }),
+    user: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'Whose it is. Default: yours.' })),
+    role: Type.Optional(
+      Type.Enum(['viewer', 'operator', 'administrator'], {
+        description: "At most that of the user. Default: the user's.",
+      }),
+    ),
+    readOnly: Type.Optional(Type.Boolean({ default: false, description: 'It changes nothing, whatever its role.' })),
+    topics: Type.Optional(
+      Type.Array(Type.String({ maxLength: 63 }), {
+        maxItems: 50,
+        description: 'What it may be used for, as `topics` of GET /tokens has it. Default: everything.',
+      }),
+    ),
+    days: Type.Optional(
+      Nullable(
+        Type.Integer({
+          minimum: 1,
+          maximum: 365,
+          description: 'Until it expires. Default: 90. null: never; for administrators.',
+        }),
+      ),
+    ),
+  },
+  closed,
+)
+const apiTokenFields = {
+  /** The second part of the token: `haechi_ID_…`. */
+  id: Type.String(),
+  owner: Type.String(),
+  name: Type.String(),
+  role: UserRole,
+  readOnly: Type.Boolean(),
+  /** What it may be used for; empty: everything. */
+  topics: List(Type.String()),
+  createdBy: Type.String(),
+  createdEpochMs: EpochMs,
+  /** null: never. */
+  expiresEpochMs: Nullable(EpochMs),
+  /** Within the hour; null: not yet. */
+  lastUsedEpochMs: Nullable(EpochMs),
+} as const
+export const ApiTokensView = Type.Object({ tokens: List(Type.Object(apiTokenFields)), topics: List(Type.String()) })
+export type ApiTokensView = Shape<typeof ApiTokensView>
+/** What a program signs in with, without its secret. */
+export type ApiTokenView = ApiTokensView['tokens'][number]
+
+export const ApiTokenMade = Type.Object({ ...apiTokenFields, token: Type.String({ description: 'Shown this once.' }) })
+export type ApiTokenMade = Shape<typeof ApiTokenMade>

@@ -1,0 +1,29 @@
+/** Names of the alarm conditions and severities, which nodes exchange in their status reports. */
+
+/** In ascending order. */
+export const severities = ['info', 'warning', 'critical'] as const
+export type Severity = (typeof severities)[number]
+
+export const conditions = [
+  'no-quorum',
+  'witness-gone',
+  'node-gone',
+  'node-lagging',
+  'node-degraded',
+  'workers-missing',
+  'fence-missing',
+  'disk-full',
+  'clock-off',
+  'vip-unheld',
+  'foreign-claim',
+  'pool-empty',
+  'member-down',
+  'certificate-expiring',
+  'certificate-expired',
+  'destination-failing',
+  'schedule-refused',
+  'release-given-up',
+  'discovery-failing',
+  'storage-failing',
+] as const
+export type Condition = (typeof conditions)[number]

@@ -1,0 +1,247 @@
+/** Schemas of the cluster overview, the history and log lines. */
+import { Type } from 'typebox'
+import { circuitStates, MemberHealth } from './counters.ts'
+import { latencyFields, NodeReport } from './report.ts'
+import { EpochMs, List, NodeRole, Nullable, OneOf, type Shape } from './schema-kit.ts'
+
+export const LogLevel = OneOf(['debug', 'info', 'warn', 'error'])
+export const LogLineView = Type.Object({
+  /** Null: a line of the access log has its time in its text. */
+  atEpochMs: Nullable(EpochMs),
+  level: Nullable(LogLevel),
+  /** `heart`: consensus and VIPs. `node`: everything else. `access`: requests of clients. */
+  component: Type.String(),
+  text: Type.String(),
+  fields: Type.String({ description: 'Further fields as `name=value`, values as JSON.' }),
+})
+export type LogLine = Shape<typeof LogLineView>
+
+export const NodeView = Type.Object({
+  id: Type.String(),
+  role: NodeRole,
+  address: Type.String(),
+  apiAddress: Type.String(),
+  voter: Type.Boolean(),
+  leader: Type.Boolean(),
+  self: Type.Boolean(),
+  /** Heard from within the last 2 seconds. */
+  reachable: Type.Boolean(),
+  lastHeardAgoMs: Nullable(Type.Number()),
+  paths: Type.Optional(
+    List(
+      Type.Object({
+        name: Type.String({ description: 'Interface of the answering node; main: all that there are.' }),
+        address: Type.String(),
+        up: Type.Boolean(),
+        lastHeardAgoMs: Type.Number(),
+        roundTripMs: Type.Number(),
+      }),
+    ),
+  ),
+  storage: Type.Optional(
+    Type.Object(
+      { state: OneOf(['stalled', 'failing']), forMs: Type.Number() },
+      { description: 'Absent while its storage works. failing: writes end with an error, as on a full disk.' },
+    ),
+  ),
+  /** Leader's view of its log; null when unknown. */
+  matchIndex: Nullable(Type.Number()),
+  report: Nullable(NodeReport),
+})
+export type NodeView = Shape<typeof NodeView>
+export type PathView = NonNullable<NodeView['paths']>[number]
+
+export const VipView = Type.Object({
+  name: Type.String(),
+  address: Type.String(),
+  mode: Type.String(),
+  /** Which it moves with; absent: it is with the leader. */
+  group: Type.Optional(Type.String()),
+  /** Node id, or empty: nobody holds it. */
+  holder: Type.String(),
+  /** active-active: all nodes to which routers have a way. */
+  holders: Type.Optional(List(Type.String())),
+  draining: Type.Optional(
+    List(
+      Type.Object({
+        node: Type.String({ description: 'A former holder that still serves established connections.' }),
+        connections: Type.Integer(),
+        remainingMs: Type.Number({ description: 'Until the connections that are left are reset.' }),
+      }),
+    ),
+  ),
+  sinceEpochMs: EpochMs,
+  leaseRemainingMs: Type.Number(),
+  error: Type.String(),
+})
+export type VipView = Shape<typeof VipView>
+/** A former holder that still serves established connections of a VIP. */
+export type VipDrain = NonNullable<VipView['draining']>[number]
+
+export const ListenerView = Type.Object({
+  name: Type.String(),
+  address: Type.String(),
+  port: Type.Integer(),
+  portEnd: Type.Optional(Type.Integer({ description: 'Last port of a range.' })),
+  protocol: Type.String(),
+  connections: Type.Number(),
+  requestsPerSecond: Type.Number(),
+  bytesInPerSecond: Type.Number(),
+  bytesOutPerSecond: Type.Number(),
+  errorsPerSecond: Type.Number(),
+  /** `node: reason` for every node on which it does not listen. */
+  problems: List(Type.String()),
+  errorsTotal: Type.Optional(
+    Type.Record(Type.String(), Type.Number(), {
+      description:
+        'Answers that the nodes made themselves and connections they ended, by error code, since the start of each.',
+    }),
+  ),
+  routes: Type.Optional(
+    Type.Array(Type.Object({ name: Type.String(), requestsPerSecond: Type.Number(), errorsPerSecond: Type.Number() }), {
+      description: 'Routes that are being taken: the others are not. Absent: not known.',
+    }),
+  ),
+})
+export type ListenerView = Shape<typeof ListenerView>
+export type RouteView = NonNullable<ListenerView['routes']>[number]
+
+export const MemberView = Type.Object({
+  name: Type.String(),
+  address: Type.String(),
+  port: Type.Integer(),
+  weight: Type.Integer(),
+  health: MemberHealth,
+  healthSinceEpochMs: EpochMs,
+  lastProbe: Type.String(),
+  weightFactor: Type.Optional(
+    Type.Number({
+      description: 'What it has of its weight now, below 1: it starts slowly, or is slower than the others.',
+    }),
+  ),
+  active: Type.Number(),
+  requestsPerSecond: Type.Number(),
+  errorsPerSecond: Type.Number(),
+})
+export type MemberView = Shape<typeof MemberView>
+
+/** A configured member with a DNS name. The members that it expands to are named `member@address`. */
+export const DiscoveryView = Type.Object({
+  member: Type.String({
+    description: 'The configured member. The members that it expands to are named `member@address`.',
+  }),
+  name: Type.String({ description: 'Its DNS name.' }),
+  /** `pending`: not looked up yet. `failing`: see `error`; the last addresses stay in use. */
+  state: OneOf(['pending', 'ok', 'failing']),
+  members: Type.Integer({ description: 'How many members it expands to.' }),
+  error: Type.String({ description: 'Why it is failing. The last addresses stay in use.' }),
+})
+export type DiscoveryView = Shape<typeof DiscoveryView>
+
+export const PoolView = Type.Object({
+  name: Type.String(),
+  balance: Type.String(),
+  requestsPerSecond: Type.Number(),
+  active: Type.Number(),
+  up: Type.Integer(),
+  /** Circuit breaker on the node that takes the traffic; `none`: the pool has no circuit breaker, or nothing is known. */
+  circuit: OneOf([...circuitStates, 'none']),
+  /** Time to the first byte of answers within the last half minute, on the node that takes the traffic; null: there were none. */
+  latency: Nullable(Type.Object(latencyFields)),
+  members: List(MemberView),
+  /** Absent: no member has a DNS name. */
+  discovery: Type.Optional(List(DiscoveryView)),
+})
+export type PoolView = Shape<typeof PoolView>
+
+/** One second of the whole cluster. */
+export const TrafficPoint = Type.Object({
+  atEpochMs: EpochMs,
+  requestsPerSecond: Type.Number(),
+  errorsPerSecond: Type.Number(),
+  bytesInPerSecond: Type.Number(),
+  bytesOutPerSecond: Type.Number(),
+  connections: Type.Number(),
+})
+export type TrafficPoint = Shape<typeof TrafficPoint>
+
+export const ClusterOverview = Type.Object({
+  clusterId: Type.String(),
+  self: Type.String(),
+  atEpochMs: EpochMs,
+  revision: Type.Integer(),
+  leader: Type.String(),
+  term: Type.Integer(),
+  /** False when this node knows no leader, or leads without a majority: changes are refused, reads may be stale. */
+  quorum: Type.Boolean(),
+  dynamicQuorum: Type.Optional(
+    Type.Object(
+      { state: OneOf(['anchored', 'alone', 'blocked']), anchor: Type.String() },
+      {
+        description:
+          'Present while the cluster has an anchor node, without which no leader is elected. anchored: it survives another failure. alone: it is this node and serves without a majority; `quorum` is false. blocked: it is unreachable, see `POST /quorum/override`.',
+      },
+    ),
+  ),
+  timing: Type.Optional(
+    Type.Object(
+      {
+        profile: OneOf(['balanced', 'fast', 'wan']),
+        heartbeatMs: Type.Number(),
+        minElectionMs: Type.Number(),
+        maxElectionMs: Type.Number(),
+        leaseMs: Type.Number(),
+      },
+      { description: 'The timing in force: an election begins after `minElectionMs` to `maxElectionMs` of silence.' },
+    ),
+  ),
+  pair: Type.Optional(
+    Type.Object(
+      { state: OneOf(['together', 'asking', 'alone']), obstacle: Type.String() },
+      {
+        description:
+          'With `failover.pair`, while the other node is silent. alone: this one answers for the VIPs without a majority. `obstacle`: why it does not.',
+      },
+    ),
+  ),
+  nodes: List(NodeView),
+  vips: List(VipView),
+  listeners: List(ListenerView),
+  pools: List(PoolView),
+  /** Certificates that expire soon or have expired, the most urgent first; at most 50. Absent: none. */
+  expiring: Type.Optional(
+    List(
+      Type.Object({
+        name: Type.String(),
+        kind: OneOf(['key-pair', 'authority']),
+        state: OneOf(['soon', 'urgent', 'expired']),
+        notAfterEpochMs: EpochMs,
+        /** The subject, or `revocation list`. */
+        what: Type.String(),
+      }),
+    ),
+  ),
+  /** Last 5 minutes, oldest first. In live messages only the newest point. */
+  traffic: List(TrafficPoint),
+})
+export type ClusterOverview = Shape<typeof ClusterOverview>
+export type DynamicQuorumView = NonNullable<ClusterOverview['dynamicQuorum']>
+export type TimingView = NonNullable<ClusterOverview['timing']>
+export type PairView = NonNullable<ClusterOverview['pair']>
+export type ExpiringCertificate = NonNullable<ClusterOverview['expiring']>[number]
+
+/**
+ * What one node has recorded of a series: `cluster`, `node` (that node itself), `listener/NAME` or `pool/NAME`. Of the cluster, listeners and pools it is
+ * what the overview of that node said.
+ */
+export const HistoryView = Type.Object({
+  series: Type.String(),
+  node: Type.String({ description: 'Node that recorded it, and answers.' }),
+  sinceEpochMs: Nullable(Type.Number({ description: 'When its data begin; null: there are none.' })),
+  fromEpochMs: EpochMs,
+  stepMs: Type.Integer({ description: 'From one value to the next: a second, a minute, 5 or 15 minutes.' }),
+  values: Type.Record(Type.String(), List(Nullable(Type.Number())), {
+    description: 'By quantity a value for each step; null: a gap.',
+  }),
+})
+export type HistoryView = Shape<typeof HistoryView>
