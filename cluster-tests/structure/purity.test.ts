@@ -28,7 +28,7 @@ const pure = [
   'node/proxy/pool/wait-queue.ts',
   'node/alarms/{catalogue,findings,tracker,record,notices}.ts',
   'node/drills/{plan,record,trace,page,neighbour-frames}.ts',
-  'node/api/{core/rate-limit,routes/config/vip-address}.ts',
+  'node/api/{auth/rate-limit,routes/config/vip-address}.ts',
   'node/proxy/shared/{address-set,token-bucket}.ts',
   'appliance-image/settings/{schema,rules,read,render,canonical,ssh-keys}.ts',
   'appliance-image/menu/{canvas,keys,form,facts,menu,home,screens}.ts',

@@ -13,7 +13,7 @@ import type { Actor, StoredApiToken, StoredUser, UserRole } from '../../state/ty
 import { type ApiTokens, isApiToken } from './api-token.ts'
 import type { NodeContext } from '../core/context.ts'
 import { PasswordsBusy, verifyPassword } from './password.ts'
-import { paceForOneself } from '../core/rate-limit.ts'
+import { paceForOneself } from './rate-limit.ts'
 import { problem } from '../contract/problems.ts'
 import type { SignInAudit } from './sign-in-audit.ts'
 import type { SignInLimit } from './sign-in-limit.ts'

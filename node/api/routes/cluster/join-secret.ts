@@ -24,7 +24,7 @@ import { contentOf, entryDetail } from '../../../state/audit-content.ts'
 import { AuditFollower, type AuditReader } from '../../../state/audit-follower.ts'
 import { refused, submit } from '../../core/change.ts'
 import { actorOf, clientAddress } from '../../auth/guard.ts'
-import { Pace } from '../../core/rate-limit.ts'
+import { Pace } from '../../auth/rate-limit.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
 import {

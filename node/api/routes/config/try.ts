@@ -13,7 +13,7 @@ import { kindOf, readAddress } from '../../../config/values/address.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { claimant } from './address-probe.ts'
 import { clientAddress, identityOfRequest } from '../../auth/guard.ts'
-import { Pace } from '../../core/rate-limit.ts'
+import { Pace } from '../../auth/rate-limit.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
 import {
