@@ -6,7 +6,7 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Log } from '../../observe/log.ts'
 import { apiTokenLevel } from '../../state/api-tokens.ts'
 import type { StoredApiToken, StoredUser } from '../../state/types.ts'
-import type { NodeContext } from '../core/context.ts'
+import type { AuthContext } from './context.ts'
 
 /** A use is told to the cluster when the last one it knows of is older than this. */
 const tellUseAfterMs = 3600_000
@@ -26,12 +26,12 @@ export function makeApiToken(): { readonly id: string; readonly token: string; r
 export const isApiToken = (text: string): boolean => pattern.test(text)
 
 export class ApiTokens {
-  readonly #context: NodeContext
+  readonly #context: AuthContext
   readonly #log: Log
   /** Uses on this node by id, wall-clock milliseconds: the last one, and when the cluster was last told. */
   readonly #uses = new Map<string, { readonly lastEpochMs: number; readonly toldEpochMs: number }>()
 
-  constructor(context: NodeContext, log: Log) {
+  constructor(context: AuthContext, log: Log) {
     this.#context = context
     this.#log = log
   }

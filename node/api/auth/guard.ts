@@ -11,7 +11,7 @@ import { memberOf } from '../../updates/member.ts'
 import { roleRanks } from '../../state/api-tokens.ts'
 import type { Actor, StoredApiToken, StoredUser, UserRole } from '../../state/types.ts'
 import { type ApiTokens, isApiToken } from './api-token.ts'
-import type { NodeContext } from '../core/context.ts'
+import type { AuthContext } from './context.ts'
 import { PasswordsBusy, verifyPassword } from './password.ts'
 import { paceForOneself } from './rate-limit.ts'
 import { problem } from '../contract/problems.ts'
@@ -79,7 +79,7 @@ export interface GuardOptions {
   readonly apiTokens: ApiTokens
   readonly signInLimit: SignInLimit
   readonly signInAudit: SignInAudit
-  readonly context: NodeContext
+  readonly context: AuthContext
   /** Monotonic milliseconds. */
   readonly now: () => number
 }
@@ -310,7 +310,7 @@ export function isStillWelcome(
 }
 
 /** Who a change is recorded for. */
-export function actorOf(request: FastifyRequest, context: NodeContext): Actor {
+export function actorOf(request: FastifyRequest, context: AuthContext): Actor {
   return { name: actorName(identityOfRequest(request)), from: clientAddress(request), node: context.selfId }
 }
 

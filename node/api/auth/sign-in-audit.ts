@@ -4,11 +4,11 @@
  * entry. A name that is no user's is not recorded: it may be a password typed into the wrong field.
  */
 import type { Log } from '../../observe/log.ts'
-import type { NodeContext } from '../core/context.ts'
+import type { AuthContext } from './context.ts'
 import { type SignIn, signedIn, signInDetail } from './session-record.ts'
 
 interface SignInAuditOptions {
-  readonly context: NodeContext
+  readonly context: AuthContext
   readonly log: Log
   /** Monotonic milliseconds. */
   readonly now: () => number

@@ -3,11 +3,11 @@
  * A change is one command: it is applied whole or not at all.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { ProposeResult } from '../../../consensus/contract/consensus.ts'
 import type { Outcome } from '../../state/types.ts'
 import type { NodeContext, Submission } from './context.ts'
 import { answerAgain, once } from './idempotency.ts'
 import { problem } from '../contract/problems.ts'
+import { refused } from '../contract/refusal.ts'
 
 /** How long a node that is behind waits for the revision that a client has seen elsewhere. Milliseconds. */
 const catchUpMs = 2000
@@ -132,41 +132,5 @@ export async function submit(
       return undefined
     default:
       throw new Error(`unknown outcome ${String(outcome.code)}`)
-  }
-}
-
-/** Answers for a proposal that consensus refused. */
-export function refused(reply: FastifyReply, refusal: Extract<ProposeResult, { ok: false }>): FastifyReply {
-  const { code, detail } = refusal
-  if (!refusal.retrySafe) {
-    return problem(
-      reply,
-      'unknown-fate',
-      `The change was handed to the cluster, and no answer came in time: it may or may not have been made (${detail}). ${reply.request.commandId === null ? 'Before you repeat it, look at GET /api/v1/config and GET /api/v1/audit, on this node or another' : 'Repeat it with the same Idempotency-Key, on this node or another: it is made once'}.`,
-    )
-  }
-  switch (code) {
-    case 'too-large':
-      return problem(reply, 'too-large', `The change is too large for the cluster's log: ${detail}`)
-    case 'invalid':
-      return problem(reply, 'membership-refused', `Nothing was changed: ${detail}`)
-    case 'not-supported':
-      return problem(reply, 'not-supported', `Nothing was changed: ${detail}.`)
-    case 'overloaded':
-      return problem(reply, 'overloaded', `Nothing was changed: ${detail}`, { retryAfterMs: 1000 })
-    case 'stopped':
-      return problem(reply, 'stopping', `Nothing was changed: ${detail}. Use another node.`, { retryAfterMs: 2000 })
-    case 'no-leader':
-    case 'not-leader':
-    case 'timeout':
-    case 'lost':
-      return problem(
-        reply,
-        'no-quorum',
-        `Nothing was changed, because no majority of the cluster's voters can be reached: ${detail}. Reading still works; changes do again as soon as a majority is back.`,
-        { retryAfterMs: 1000 },
-      )
-    default:
-      throw new Error(`unknown refusal ${String(code)}`)
   }
 }

@@ -2,7 +2,7 @@
 import type { Log } from '../../observe/log.ts'
 import type { ApiTokens } from '../auth/api-token.ts'
 import type { NodeContext } from './context.ts'
-import type { SecondFactors } from '../routes/users/second-factor.ts'
+import type { SecondFactors } from '../auth/second-factors.ts'
 import type { SessionRecord } from '../auth/session-record.ts'
 import type { SignInAudit } from '../auth/sign-in-audit.ts'
 import type { SignInLimit } from '../auth/sign-in-limit.ts'

@@ -6,7 +6,7 @@
 import type { FastifyInstance } from 'fastify'
 import { type Static, Type } from 'typebox'
 import type { Actor, Outcome } from '../../../state/types.ts'
-import { refused } from '../../core/change.ts'
+import { refused } from '../../contract/refusal.ts'
 import type { SubmitResult } from '../../core/context.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { idempotencyKeyHeader, once } from '../../core/idempotency.ts'

@@ -11,7 +11,7 @@ import { AgentRefusal, type AgentStatus, askAgent, askForStream, NoAgent } from 
 import { newChallenge } from '../../../updates/member.ts'
 import { interruptionBy, obstacleTo, troubles } from '../../../updates/order.ts'
 import type { Instructions, WitnessWord } from '../../../updates/witness.ts'
-import { refused } from '../../core/change.ts'
+import { refused } from '../../contract/refusal.ts'
 import type { NodeContext, Submission } from '../../core/context.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'

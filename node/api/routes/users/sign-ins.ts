@@ -1,7 +1,7 @@
 /** Who is signed in where, and ending that: on all nodes at once. */
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
-import { refused } from '../../core/change.ts'
+import { refused } from '../../contract/refusal.ts'
 import type { NodeContext, SubmitResult } from '../../core/context.ts'
 import { actorOf, clientAddress, identityOfRequest } from '../../auth/guard.ts'
 import { once } from '../../core/idempotency.ts'

@@ -1,0 +1,12 @@
+/** What authentication uses of the node. */
+import type { HeartStatus } from '../../ipc/link.ts'
+import type { ClusterState } from '../../state/state.ts'
+import type { Submission, SubmitResult } from '../../state/types.ts'
+
+export interface AuthContext {
+  readonly selfId: string
+  readonly directory: string
+  state(): ClusterState
+  heart(): HeartStatus | undefined
+  submit(submission: Submission, id?: string): Promise<SubmitResult>
+}

@@ -1,0 +1,160 @@
+/**
+ * The second factor of a sign-in: a code of an authenticator app (RFC 6238: SHA-1, 6 digits, 30 s), or one of ten recovery codes. Each is good
+ * once in the whole cluster. Without a quorum codes are still taken, so that one can look at a broken cluster: then each node knows only of
+ * the codes that were used there. Recovery codes need the quorum, because nothing else makes them old.
+ */
+import { createHmac } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { Secret, TOTP } from 'otpauth'
+import { type SealedFor, sealerOf } from '../../certificates/seal.ts'
+import type { Log } from '../../observe/log.ts'
+import { secondFactorLevel } from '../../state/second-factors.ts'
+import type { StoredSecondFactor, StoredUser } from '../../state/types.ts'
+import { problem } from '../contract/problems.ts'
+import { refused } from '../contract/refusal.ts'
+import type { AuthContext } from './context.ts'
+import { clientAddress } from './guard.ts'
+import type { SignInLimit, SignInLimits } from './sign-in-limit.ts'
+
+/** Three of a million codes are good at any time, so guessing has to be slower than with passwords: less than one chance in a thousand a day. */
+export const codeLimits: SignInLimits = {
+  freePerAddress: 20,
+  freePerPair: 5,
+  firstDelayMs: 5000,
+  maxAddressDelayMs: 15 * 60_000,
+  maxPairDelayMs: 15 * 60_000,
+  budgetPerName: 20,
+  refillMs: 10 * 60_000,
+  forgetMs: 24 * 3600_000,
+  maxEntries: 10_000,
+}
+
+export const periodS = 30
+/** Clocks may be one step apart. */
+export const window = 1
+/** Longest wait for the cluster to note that a code was used. */
+const noteMs = 2000
+const maxRemembered = 10_000
+
+export class SecondFactors {
+  readonly #context: AuthContext
+  readonly #limit: SignInLimit
+  readonly #now: () => number
+  readonly #log: Log
+  /** Newest step used on this node, by user. */
+  readonly #usedSteps = new Map<string, number>()
+
+  /** `now`: monotonic milliseconds. */
+  constructor(context: AuthContext, limit: SignInLimit, now: () => number, log: Log) {
+    this.#context = context
+    this.#limit = limit
+    this.#now = now
+    this.#log = log
+  }
+
+  /** Whether the code that a user has sent is right, and uses it up; false when the request has been answered. */
+  async takes(
+    user: StoredUser,
+    factor: StoredSecondFactor,
+    code: string,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<boolean> {
+    const address = clientAddress(request)
+    const permit = this.#limit.begin(address, user.name, this.#now())
+    if (!permit.ok) {
+      problem(reply, 'too-many-requests', 'Too many wrong codes.', { retryAfterMs: permit.retryAfterMs })
+      return false
+    }
+    const secret = opened(this.#context, { secondFactor: user.name }, factor.sealedSecret)
+    if (secret === undefined) {
+      this.#limit.withdrawn(address, user.name)
+      problem(
+        reply,
+        'not-ready',
+        'This node cannot open the secret of your second factor. Use another node, or let an administrator reset it.',
+      )
+      return false
+    }
+    const text = code.replaceAll(/[\s-]/g, '').toLowerCase()
+    const fate = /^\d{6}$/.test(text)
+      ? await this.#useStep(user.name, factor, secret, text)
+      : await this.#useRecovery(user.name, factor, secret, text, request, reply)
+    if (fate === 'right') this.#limit.succeeded(address, user.name)
+    else if (fate === 'answered') this.#limit.withdrawn(address, user.name)
+    else {
+      const detail =
+        fate === 'used'
+          ? 'This code was used already. Wait for the next one.'
+          : 'The code is wrong. Check the clock of the device that shows it, or use a recovery code.'
+      problem(reply, 'wrong-code', detail, {
+        problems: [{ field: '/code', message: fate === 'used' ? 'was used already' : 'is wrong' }],
+      })
+    }
+    return fate === 'right'
+  }
+
+  async #useStep(
+    user: string,
+    factor: StoredSecondFactor,
+    secret: Secret,
+    code: string,
+  ): Promise<'right' | 'wrong' | 'used'> {
+    const nowEpochMs = Date.now()
+    const delta = TOTP.validate({ token: code, secret, period: periodS, window, timestamp: nowEpochMs })
+    if (delta === null) return 'wrong'
+    const step = TOTP.counter({ period: periodS, timestamp: nowEpochMs }) + delta
+    if (step <= Math.max(factor.usedStep, this.#usedSteps.get(user) ?? 0)) return 'used'
+    // Before anything is awaited: of two requests with one code the second one ends here.
+    this.#usedSteps.delete(user)
+    this.#usedSteps.set(user, step)
+    if (this.#usedSteps.size > maxRemembered) this.#usedSteps.delete(this.#usedSteps.keys().next().value!)
+    const actor = { name: user, from: '', node: this.#context.selfId }
+    const noted = this.#context.submit({ kind: 'second-factor-use', level: secondFactorLevel, actor, user, step })
+    const result = await Promise.race([noted, delay(noteMs, undefined, { ref: false })])
+    if (result?.ok === true) return result.outcome.code === 'code-used' ? 'used' : 'right'
+    this.#log('warn', 'a code was taken that other nodes may not know as used', { user })
+    return 'right'
+  }
+
+  async #useRecovery(
+    user: string,
+    factor: StoredSecondFactor,
+    secret: Secret,
+    code: string,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<'right' | 'wrong' | 'used' | 'answered'> {
+    const recoveryHash = recoveryHashOf(secret, code)
+    if (!factor.recoveryHashes.includes(recoveryHash)) return 'wrong'
+    const actor = { name: user, from: clientAddress(request), node: this.#context.selfId }
+    const result = await this.#context.submit({
+      kind: 'second-factor-use',
+      level: secondFactorLevel,
+      actor,
+      user,
+      step: 0,
+      recoveryHash,
+    })
+    if (!result.ok) {
+      refused(reply, result.refusal)
+      return 'answered'
+    }
+    return result.outcome.code === 'ok' ? 'right' : 'used'
+  }
+}
+
+/** Keyed, so that nobody can try codes who reads the log or a snapshot. */
+export function recoveryHashOf(secret: Secret, code: string): string {
+  return createHmac('sha256', secret.bytes).update(`recovery ${code}`).digest('hex')
+}
+
+export function secretOf(bytes: Uint8Array): Secret {
+  return new Secret({ buffer: new Uint8Array(bytes).buffer })
+}
+
+function opened(context: AuthContext, what: SealedFor, ciphertext: Uint8Array): Secret | undefined {
+  const bytes = sealerOf(context.directory)?.open(what, ciphertext)
+  return bytes === undefined ? undefined : secretOf(bytes)
+}
