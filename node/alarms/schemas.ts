@@ -16,16 +16,16 @@ export type AlarmSilence = Shape<typeof AlarmSilence>
 
 export const AlarmView = Type.Object({
   condition: AlarmCondition,
-  /** Which node, VIP, pool, certificate, destination; of members `pool/member`. */
+  /** Name of the node, VIP, pool, certificate or destination; `pool/member` for a member. */
   object: Type.String(),
   severity: AlarmSeverity,
-  /** What is known of it, may be empty. */
+  /** May be empty. */
   detail: Type.String(),
-  /** In English: what is wrong, and what to do next. */
+  /** In English, like `next`. */
   title: Type.String(),
   next: Type.String({ description: 'What to do next.' }),
   sinceEpochMs: EpochMs,
-  /** Null as long as it lasts. */
+  /** Null while the alarm is active. */
   clearedEpochMs: Nullable(EpochMs),
   acknowledged: Nullable(Type.Object({ by: Type.String(), atEpochMs: EpochMs, comment: Type.String() })),
   silenced: Type.Boolean(),
@@ -33,9 +33,9 @@ export const AlarmView = Type.Object({
 export type AlarmView = Shape<typeof AlarmView>
 
 export const AlarmsView = Type.Object({
-  /** The worst first; at most 200. */
+  /** Most severe first; at most 200. */
   present: List(AlarmView),
-  /** That are over, the newest first, as this node has seen them since its start; at most 200. */
+  /** Cleared alarms that this node has seen since it started, newest first; at most 200. */
   recent: List(AlarmView),
   silences: List(AlarmSilence),
   destinations: List(
@@ -44,11 +44,11 @@ export const AlarmsView = Type.Object({
       kind: OneOf(['webhook', 'mail', 'syslog']),
       to: Type.String(),
       minimumSeverity: AlarmSeverity,
-      /** Null: it has not been told anything yet. */
+      /** Null until the first notification. */
       last: Nullable(AlarmAnswer),
     }),
   ),
-  /** Who answers. */
+  /** The responding node. */
   node: Type.String(),
   teller: Type.String({ description: 'Node that tells the destinations; empty: nobody leads.' }),
 })

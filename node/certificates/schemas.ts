@@ -24,7 +24,7 @@ const certificateVersion = {
   updatedEpochMs: EpochMs,
   /** `soon`, `urgent`: expires within the warning times. */
   state: OneOf(['ok', 'soon', 'urgent', 'expired', 'not-yet-valid']),
-  /** Of the first of a chain to expire, or the last of several authorities. */
+  /** The earliest expiry in a chain, or the latest among several authorities. */
   notAfterEpochMs: EpochMs,
   /** The certificate then its intermediates, or all authorities. */
   certificates: List(CertificateFacts),
@@ -62,5 +62,5 @@ export const CertificateDetail = Type.Object({
   warnings: Type.Optional(List(Type.String({ description: 'A current problem, such as a missing root.' }))),
 })
 export type CertificateDetail = Shape<typeof CertificateDetail>
-/** What of a certificate in the store one version differs in from another. */
+/** The fields that differ between versions of a stored certificate. */
 export type CertificateVersion = NonNullable<CertificateDetail['replaced']>

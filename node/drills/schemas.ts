@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { EpochMs, List, Nullable, OneOf, type Shape } from '../observe/schema-kit.ts'
 
-/** `hand-over`: planned, there and back. The others strike the node that holds the VIP: its data plane, or all of it. */
+/** `hand-over` moves the VIP away and back. The others kill or freeze the holder's data plane or whole service. */
 export const DrillKind = OneOf(['hand-over', 'data-plane-kill', 'data-plane-freeze', 'service-kill'])
 export type DrillKind = Shape<typeof DrillKind>
 
@@ -28,16 +28,16 @@ const drillReportFields = {
       description: 'How long the former holder still claimed the VIP. Null: nothing can be seen of that.',
     }),
   ),
-  /** Of the observer's own requests, one every 10 ms. */
+  /** Probe requests that the observer sent, one every 10 ms. */
   asked: Type.Integer(),
   unanswered: Type.Integer(),
-  /** Requests that the nodes answered with an error of their own, by their counters. */
+  /** Local error replies, according to the nodes' counters. */
   failed: Type.Number(),
-  /** Requests that were under way on the holder, by its last report before the fault: as many are lost at most. Null for a hand-over. */
+  /** Requests in flight in the holder's last report, an upper bound for losses. Null for a hand-over. */
   underWay: Nullable(Type.Number()),
-  /** Entries of the session table before, and how many of them were there with the same member afterwards. */
+  /** Session table entries before the drill, and how many kept their member. */
   sessions: Type.Object({ before: Type.Integer(), kept: Type.Integer() }),
-  /** From the fault on. */
+  /** Times are relative to the fault. */
   timeline: List(
     Type.Object({
       atMs: Type.Number(),
@@ -46,11 +46,10 @@ const drillReportFields = {
     }),
   ),
 }
-/** What came of a drill, as another node than the one that was struck saw it. Durations and instants of the timeline in milliseconds. */
+/** The result of a drill, measured by a node other than the one that failed. */
 export const DrillReport = Type.Object(drillReportFields)
 export type DrillReport = Shape<typeof DrillReport>
-/** `struck`: the fault, or that a hand-over was asked for. `silent`: the last answer before the blackout. `taken-over`: `node` has the VIP. `served`: the
- *  first answer after it. `returned`: `node` is fit again. */
+/** `struck`: the fault. `silent`, `served`: the responses before and after the outage. `returned`: ready again. */
 export type DrillMoment = DrillReport['timeline'][number]['what']
 
 export const SignedDrillReport = Type.Object({

@@ -1,11 +1,11 @@
-/** Counters that the data plane keeps. Workers and the heart import only types from here, so they never load TypeBox. */
+/** Counters of the data plane. Workers and the heart import only types from here, so that they do not load TypeBox. */
 import { Type } from 'typebox'
 import { EpochMs, List, OneOf, type Shape } from './schema-kit.ts'
 
 export const MemberHealth = OneOf(['checking', 'up', 'down', 'draining', 'disabled', 'ejected'])
 export type MemberHealth = Shape<typeof MemberHealth>
 
-/** Running totals of one listener on one node (since its child's start). */
+/** Totals of one listener on one node since the child process started. */
 export const ListenerCounters = Type.Object({
   name: Type.String(),
   /** Open client connections now. */
@@ -22,9 +22,9 @@ export const ListenerCounters = Type.Object({
   }),
   bytesInTotal: Type.Number(),
   bytesOutTotal: Type.Number(),
-  /** Answers that Haechi itself made or connections it ended, by stable error code. */
+  /** Local replies and terminated connections, by error code. */
   errorsTotal: Type.Record(Type.String(), Type.Number()),
-  /** Older versions do not tell it. */
+  /** Absent from older versions. */
   routing: Type.Optional(
     Type.Object({
       retriesTotal: Type.Number(),
@@ -33,17 +33,17 @@ export const ListenerCounters = Type.Object({
       copiesSkippedTotal: Type.Number(),
     }),
   ),
-  /** Its routes that have been taken. Absent: it has no routes, the node told of enough others, or its version is older. */
+  /** Routes that have matched. Absent without routes, beyond the report's limit, and from older versions. */
   routes: Type.Optional(
     List(Type.Object({ name: Type.String(), requestsTotal: Type.Number(), errorsTotal: Type.Number() })),
   ),
-  /** Empty when it listens; else why not. */
+  /** Why the listener is not open; empty when it is. */
   error: Type.String(),
 })
 export type ListenerCounters = Shape<typeof ListenerCounters>
-/** What routes did beside sending requests on. */
+/** Retries, retries refused by the budget, and mirrored requests sent and skipped. */
 export type RoutingCounters = NonNullable<ListenerCounters['routing']>
-/** What took a route on one node (since its child's start). */
+/** Totals of one route on one node since the child process started. */
 export type RouteCounters = NonNullable<ListenerCounters['routes']>[number]
 
 const memberCounters = Type.Object({
@@ -56,7 +56,7 @@ const memberCounters = Type.Object({
   errorsTotal: Type.Number(),
   health: MemberHealth,
   healthSinceEpochMs: EpochMs,
-  /** How often live traffic had it ejected; older versions do not tell it. */
+  /** Ejections by passive health checks. Absent from older versions. */
   ejectionsTotal: Type.Optional(Type.Number()),
   /** Last probe in words: `200 in 3 ms`, `connection refused`. */
   lastProbe: Type.String(),

@@ -6,7 +6,7 @@ import { EpochMs, List, Nullable, OneOf, type Shape } from './schema-kit.ts'
 
 export const AlarmCondition = Type.Enum([...conditions])
 export const AlarmSeverity = Type.Enum([...severities])
-/** What came of a message to a destination of alarms. */
+/** The result of sending a notification to a destination. */
 export const AlarmAnswer = Type.Object({
   ok: Type.Boolean(),
   text: Type.String({ description: 'What the other side said, or why nothing reached it.' }),
@@ -15,25 +15,25 @@ export const AlarmAnswer = Type.Object({
 export type AlarmAnswer = Shape<typeof AlarmAnswer>
 
 export const latencyFields = { p50Ms: Type.Number(), p90Ms: Type.Number(), p99Ms: Type.Number() }
-/** BGP as one node has it. */
+/** BGP state of one node. */
 export const BgpReport = Type.Object({
-  /** Of BIRD; `off`: no router is for this node. */
+  /** State of BIRD; `off`: no router is configured for this node. */
   state: OneOf(['off', 'starting', 'running', 'failed']),
   error: Type.String(),
-  /** The node has taken its routes back, or is about to, as `bgp.nodes[].drain` says. */
+  /** The node has withdrawn its routes, or is about to, because of `bgp.nodes[].drain`. */
   draining: Type.Boolean(),
-  /** Where other nodes on the same network can send packets of connections that routers have moved away from this one. */
+  /** Addresses to which other nodes can forward packets of connections that routers moved away from this node. */
   takesStrayAt: List(Type.String()),
-  /** Names of the VIPs that the routers are told of. */
+  /** Names of the announced VIPs. */
   announced: List(Type.String()),
   routers: List(
     Type.Object({
       name: Type.String(),
       address: Type.String(),
-      /** `established`, or how far the session is. */
+      /** State of the BGP session, such as `established`. */
       state: Type.String(),
       bfd: OneOf(['up', 'down', 'none']),
-      /** VIP routes that the router has been given. */
+      /** Number of VIP routes exported to the router. */
       routes: Type.Integer(),
       error: Type.String(),
     }),
@@ -49,21 +49,21 @@ export const MachineFacts = Type.Object({
 })
 export type MachineFacts = Shape<typeof MachineFacts>
 
-/** What a node tells the others about itself every second (gossip, ≤ 256 KiB). */
+/** Gossiped every second; at most 256 KiB. */
 export const NodeReport = Type.Object({
   id: Type.String(),
   atEpochMs: EpochMs,
   startedEpochMs: EpochMs,
   revisionInForce: Type.Integer(),
-  /** Why it is not fully in force or not fit, or empty. */
+  /** Why the node is degraded or not ready; empty when it is healthy. */
   degraded: Type.String(),
-  /** What is wrong with it, for alarms; older versions do not tell. */
+  /** Local problems that raise alarms. Absent from older versions. */
   troubles: Type.Optional(
     List(
       Type.Object({ condition: AlarmCondition, object: Type.String(), severity: AlarmSeverity, detail: Type.String() }),
     ),
   ),
-  /** Of the node that tells the destinations of alarms. */
+  /** Present on the node that sends notifications. */
   alarms: Type.Optional(
     Type.Object({
       /** `key`: condition/object. */
@@ -77,19 +77,19 @@ export const NodeReport = Type.Object({
       ),
     }),
   ),
-  /** Who has the console open through it; older versions do not tell. At most 50. */
+  /** Console users connected to this node, at most 50. Absent from older versions. */
   people: Type.Optional(
     List(
       Type.Object({
         user: Type.String(),
         /** One browser window, 8 hexadecimal digits: a user may have several. */
         window: Type.String(),
-        /** Changes that are not applied yet; null: only looks on. */
+        /** Unapplied changes: base revision, count, and up to 5 parts such as `pools/web`. Null without a draft. */
         draft: Nullable(Type.Object({ revision: Type.Integer(), changes: Type.Integer(), parts: List(Type.String()) })),
       }),
     ),
   ),
-  /** Its machine's releases; absent: it is no appliance. */
+  /** Installed releases; absent unless the node is an appliance. */
   appliance: Type.Optional(MachineFacts),
   appliedIndex: Type.Integer(),
   vips: List(
@@ -105,20 +105,20 @@ export const NodeReport = Type.Object({
   ),
   /** Absent without `bgp` in the configuration, and from older versions. */
   bgp: Type.Optional(BgpReport),
-  /** Peers that it has heard from and how long ago, milliseconds: followers hardly hear each other or the witness. */
+  /** Time since each peer was last heard. Followers rarely hear each other or the witness. */
   heard: Type.Optional(List(Type.Object({ id: Type.String(), agoMs: Type.Number() }))),
-  /** Of listeners and members by node: only in the answer to `GET /nodes`, elsewhere empty (the overview has the sums). */
+  /** Filled, like `members`, only in `GET /nodes`; the overview has the sums instead. */
   listeners: List(ListenerCounters),
   members: List(MemberCounters),
-  /** Circuit breakers of the pools that have one; older versions do not tell them. */
+  /** For pools that have a circuit breaker. Absent from older versions. */
   circuits: Type.Optional(List(Type.Object({ pool: Type.String(), state: OneOf(circuitStates) }))),
-  /** Of pools that have had requests within the last half minute; older versions do not tell them. */
+  /** For pools with requests in the last 30 seconds. Absent from older versions. */
   latencies: Type.Optional(List(Type.Object({ pool: Type.String(), ...latencyFields }))),
   restarts: Type.Optional(Type.Boolean({ description: 'Whatever started the node starts it again when it ends.' })),
   /** Process id of the heart, the parent of all processes of the node. */
   heartPid: Type.Optional(Type.Integer()),
   heartLoopGapMs: Type.Number(),
-  /** Longest gap of the last minute, milliseconds; older versions do not tell it. */
+  /** Longest event loop gap of the last minute. Absent from older versions. */
   heartLoopGapMaxMs: Type.Optional(Type.Number()),
   heartResidentBytes: Type.Number(),
   residentBytes: Type.Number(),
@@ -127,9 +127,9 @@ export const NodeReport = Type.Object({
   stateHash: Type.String(),
 })
 export type NodeReport = Shape<typeof NodeReport>
-/** What a node says is wrong with itself. */
+/** A problem that a node reports about itself. */
 export type NodeTrouble = NonNullable<NodeReport['troubles']>[number]
-/** What the node that tells of alarms says to the others, so that the next one goes on from there. */
+/** Notification state, shared so that the next notifying node can continue from it. */
 export type NodeAlarms = NonNullable<NodeReport['alarms']>
 /** Somebody who has the console open. */
 export type Person = NonNullable<NodeReport['people']>[number]

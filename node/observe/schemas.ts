@@ -55,11 +55,11 @@ export const VipView = Type.Object({
   name: Type.String(),
   address: Type.String(),
   mode: Type.String(),
-  /** Which it moves with; absent: it is with the leader. */
+  /** The VIP group; absent when the VIP follows the leader. */
   group: Type.Optional(Type.String()),
-  /** Node id, or empty: nobody holds it. */
+  /** Node id; empty when no node holds the VIP. */
   holder: Type.String(),
-  /** active-active: all nodes to which routers have a way. */
+  /** active-active: all nodes to which the routers have a route. */
   holders: Type.Optional(List(Type.String())),
   draining: Type.Optional(
     List(
@@ -144,9 +144,9 @@ export const PoolView = Type.Object({
   requestsPerSecond: Type.Number(),
   active: Type.Number(),
   up: Type.Integer(),
-  /** Circuit breaker on the node that takes the traffic; `none`: the pool has no circuit breaker, or nothing is known. */
+  /** State on the node that takes the traffic; `none`: no circuit breaker, or unknown. */
   circuit: OneOf([...circuitStates, 'none']),
-  /** Time to the first byte of answers within the last half minute, on the node that takes the traffic; null: there were none. */
+  /** Time to first byte over the last 30 seconds on the node that takes the traffic; null without responses. */
   latency: Nullable(Type.Object(latencyFields)),
   members: List(MemberView),
   /** Absent: no member has a DNS name. */
@@ -230,10 +230,7 @@ export type TimingView = NonNullable<ClusterOverview['timing']>
 export type PairView = NonNullable<ClusterOverview['pair']>
 export type ExpiringCertificate = NonNullable<ClusterOverview['expiring']>[number]
 
-/**
- * What one node has recorded of a series: `cluster`, `node` (that node itself), `listener/NAME` or `pool/NAME`. Of the cluster, listeners and pools it is
- * what the overview of that node said.
- */
+/** One node's recording of a series: `cluster`, `node`, `listener/NAME` or `pool/NAME`. */
 export const HistoryView = Type.Object({
   series: Type.String(),
   node: Type.String({ description: 'Node that recorded it, and answers.' }),

@@ -54,7 +54,7 @@ export type { UpdateJob, UpdateMachine, UpdateStep } from '../../state/update-jo
 
 export interface LogBatch {
   readonly lines: readonly LogLine[]
-  /** Lines that were left out, because more came than can be sent or read. */
+  /** Lines dropped because they arrived faster than they could be sent. */
   readonly dropped: number
 }
 export interface QuorumOverrideResult {
@@ -62,19 +62,19 @@ export interface QuorumOverrideResult {
   readonly audited: boolean
 }
 
-/** What a browser says over the live connection: who is there, for the others. */
+/** Presence message that a browser sends over the live connection. */
 export type LiveNotice = { readonly type: 'present' } & Pick<Person, 'window' | 'draft'>
 export type LiveMessage =
   | { readonly type: 'overview'; readonly overview: ClusterOverview }
-  /** With `?changes=true`: all but listeners and pools that are as they were. The revision is that of the message before. */
+  /** With `?changes=true`: omits unchanged listeners and pools. The revision is that of the previous message. */
   | { readonly type: 'changes'; readonly overview: ClusterOverview }
   | { readonly type: 'revision'; readonly revision: number; readonly author: string; readonly comment: string }
-  /** With this the session can go on at another node's console when this node is gone (POST /session/continue): for 90 s, from the same address. */
+  /** Continues the session on another node (POST /session/continue). Valid for 90 s from the same address. */
   | { readonly type: 'pass'; readonly pass: string }
   /** The session has ended; sign in again. */
   | { readonly type: 'signed-out' }
 
-/** What `GET /events` tells: each type with its data. `gone`: the thing is no more; of an alarm, that it is over. */
+/** The data of each event type of `GET /events`. `gone`: the object was removed, or the alarm has cleared. */
 export interface EventData {
   readonly revision: {
     readonly revision: number
@@ -109,7 +109,7 @@ export interface EventData {
     AlarmView,
     'condition' | 'object' | 'severity' | 'title' | 'next' | 'sinceEpochMs' | 'silenced'
   > & { readonly acknowledged: boolean; readonly gone?: true }
-  /** Everything has been told once; what follows are changes. */
+  /** The initial state is complete; only changes follow. */
   readonly ready: { readonly revision: number }
 }
 export type EventType = keyof EventData

@@ -39,9 +39,9 @@ export const RestoreView = Type.Object({
     revision: Type.Integer(),
     atEpochMs: EpochMs,
   }),
-  /** Of the configuration, against the one in force before. */
+  /** Configuration changes, relative to the revision that was active before. */
   changes: List(Change),
-  /** `kept`: the one that is there stays, and differs. */
+  /** `kept`: the existing certificate differs from the backup's and stays. */
   certificates: List(
     Type.Object({
       name: Type.String(),

@@ -47,7 +47,7 @@ export const CertificateBody = Type.Object(
   closed,
 )
 export const CertificateResult = Type.Object({
-  /** Of a dry run: as it would be, but `version` is that of the one in place (0: none), to be sent as If-Match with the change. */
+  /** In a dry run, `version` is that of the existing certificate (0: none); send it as If-Match with the change. */
   certificate: CertificateView,
   warnings: List(Type.String({ description: 'What an operator should know and may intend.' })),
   lostHosts: Type.Array(

@@ -61,13 +61,13 @@ export const Health = Type.Object({ ok: Type.Boolean() })
 export const JoinToken = Type.Object({ token: Type.String(), role: NodeRole, expiresEpochMs: EpochMs })
 export type JoinToken = Shape<typeof JoinToken>
 
-/** A member's version, as it told this node when it last connected. */
+/** The version that a member announced when it last connected to this node. */
 export const UpgradeNode = Type.Object({
   id: Type.String(),
   role: NodeRole,
   version: Type.String({ description: 'Of the product; empty when it is not known.' }),
   commandLevel: Nullable(Type.Integer({ description: 'Highest level of replicated commands that it understands.' })),
-  /** Protocols that it speaks; null when it is not known. */
+  /** Supported protocol versions; null when unknown. */
   protocols: Nullable(Type.Object({ min: Type.Integer(), max: Type.Integer() })),
   protocol: Nullable(Type.Integer({ description: 'In use between it and this node.' })),
   connected: Type.Boolean(),

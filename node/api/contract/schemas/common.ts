@@ -31,7 +31,7 @@ export const ApiProblem = Type.Object(
     detail: Type.String(),
     /** Stable machine-readable code, such as `revision-conflict`, `invalid-document`, `no-quorum`. */
     code: Type.String(),
-    /** Fields at fault, when the input was. */
+    /** The invalid fields of the input. */
     problems: Type.Optional(List(ProblemSchema)),
     /** Current revision, with `revision-conflict`. */
     revision: Type.Optional(Type.Integer()),

@@ -14,7 +14,7 @@ import { SessionEntriesView } from './session-table.ts'
 import { RouteTestView } from './try.ts'
 import { SessionInfo, UserView } from './users.ts'
 
-/** What has a name of its own in the OpenAPI document: generated clients have a type for each. */
+/** Schemas that are named in the OpenAPI document, so that generated clients have a type for each. */
 const named = {
   ConfigurationDocument,
   Vip,
@@ -56,7 +56,7 @@ const inputs = {
   AccessListInput: AccessList,
 }
 type Schema = Readonly<Record<string, unknown>>
-/** A copy with references in the place of all that has a name. `copy`: of the rest. */
+/** Copies a schema, replacing named subschemas with references. `copy` transforms all other objects. */
 function withReferences(
   schema: unknown,
   names: ReadonlyMap<unknown, string>,
@@ -70,7 +70,7 @@ function withReferences(
       ? copy(Object.fromEntries(Object.entries(value).map(([key, child]) => [key, within(child)])))
       : value
   }
-  // Itself it is not replaced.
+  // The root itself is never replaced.
   return typeof schema === 'object' && schema !== null
     ? copy(Object.fromEntries(Object.entries(schema).map(([key, child]) => [key, within(child)])))
     : schema
@@ -78,7 +78,7 @@ function withReferences(
 const namesOf = (schemas: object): ReadonlyMap<unknown, string> =>
   new Map(Object.entries(schemas).map(([name, schema]) => [schema, name]))
 const names = namesOf(named)
-/** Nobody has to write what has a default. */
+/** Makes fields with a default optional. */
 function withoutDefaulted(schema: Schema): Schema {
   const { required, properties, ...rest } = schema as {
     readonly required?: readonly string[]
@@ -95,7 +95,7 @@ export const namedSchemas: readonly object[] = [
     $id,
   })),
 ]
-/** Answers of a route, by the names of what is in them. */
+/** A route's response schemas, with references to the named components. */
 export function responsesByName(response: unknown): object {
   return withReferences(response, names) as object
 }

@@ -4,15 +4,14 @@ import { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { closed, EpochMs, List, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
 import { Change, ProblemSchema } from './common.ts'
 
-/** Of the configuration document, for answers: every default is there. */
+/** Parts of the document in responses, where all defaults are filled in. */
 export const partReference = {
   vips: { $ref: 'Vip#' },
   pools: { $ref: 'Pool#' },
   listeners: { $ref: 'Listener#' },
   accessLists: { $ref: 'AccessList#' },
 }
-/** The same as they are written, where what has a default may be left out. Bodies that refer to them are validated by node/config, which
- *  knows more than a schema can say. */
+/** Request bodies, where defaults may be omitted. node/config validates them, with rules beyond the schema. */
 export const documentInput = { $ref: 'ConfigurationInput#' }
 export const partInput = {
   vips: { $ref: 'VipInput#' },
@@ -26,7 +25,7 @@ export const RollbackBody = Type.Object(
   closed,
 )
 export const DiffQuery = Type.Object({ against: Type.Optional(Type.Integer({ minimum: 0 })) }, closed)
-/** How fresh an answer must be. */
+/** Read consistency. */
 export const ConsistencyQuery = Type.Object(
   {
     consistency: Type.Optional(
@@ -48,7 +47,7 @@ const changeFields = {
   comment: Type.Optional(Type.String({ maxLength: 500, default: '', description: 'Why; kept with the revision.' })),
   dryRun: DryRun,
 } as const
-/** Of every change of the document. */
+/** Query parameters of every change to the document. */
 export const ChangeQuery = Type.Object(changeFields, closed)
 export const DryRunQuery = Type.Object({ dryRun: DryRun }, closed)
 export const PartQuery = Type.Object(
@@ -117,12 +116,12 @@ const scheduleFields = {
   dueEpochMs: EpochMs,
   comment: Type.String(),
   baseRevision: Type.Integer(),
-  /** Against the current revision, with what others have changed since kept; at most 200. */
+  /** Relative to the current revision, after rebasing on later changes; at most 200. */
   changes: List(Change),
   obstacle: Type.String({ description: 'Why it would be refused if its time came now; empty: it would be applied.' }),
   refusal: Type.String({ description: 'Why it was refused when its time came; empty: it waits.' }),
 }
-/** A change that is to be applied at a time, or was refused when it came. */
+/** A scheduled change that is waiting, or was refused when it was due. */
 export const ScheduleView = Type.Object(scheduleFields)
 export type ScheduleView = Shape<typeof ScheduleView>
 
@@ -138,11 +137,11 @@ export const DiffView = Type.Object({
 })
 export type DiffView = Shape<typeof DiffView>
 
-/** What a change would do to the traffic of this moment. */
+/** How a change would affect current traffic. */
 export const Effect = Type.Object({
-  /** `address-gone`: a VIP that nobody answers for any more. `pool-empty`: no member is left that could serve. */
+  /** `address-gone`: a VIP is no longer served. `pool-empty`: no eligible member is left. */
   kind: OneOf(['address-gone', 'listener-closed', 'listener-moved', 'listener-full', 'member-drains', 'pool-empty']),
-  /** Its name; of members `pool/member`. */
+  /** Name of the object; `pool/member` for a member. */
   object: Type.String(),
   isHard: Type.Boolean({ description: 'Clients that are there now are refused or cut off; else they notice nothing.' }),
   connections: Type.Integer({ description: 'Open connections, of members requests in progress.' }),
@@ -168,11 +167,11 @@ export const ValidateResult = Type.Object({
   problems: List(ProblemSchema),
   /** Against the current revision; empty when invalid. */
   changes: List(Change),
-  /** The worst first, at most 100; absent when there are none. */
+  /** Most severe first, at most 100; absent when there are none. */
   effects: Type.Optional(List(Effect)),
-  /** When it was asked for and the document is valid. */
+  /** Present when requested and the document is valid. */
   plan: Type.Optional(Plan),
-  /** The submitted document in its canonical form, when it was asked for and is valid. */
+  /** The canonical form of the document, when requested and valid. */
   document: Type.Optional(ConfigurationDocument),
 })
 export type ValidateResult = Omit<Shape<typeof ValidateResult>, 'document'> & {
@@ -200,7 +199,7 @@ export const ImportBody = Type.Object(
   },
   closed,
 )
-/** What became of a haproxy.cfg, nginx.conf or keepalived.conf. */
+/** The result of importing a haproxy.cfg, nginx.conf or keepalived.conf. */
 export const ImportView = Type.Object({
   format: OneOf(['haproxy', 'nginx', 'keepalived']),
   notes: List(
@@ -217,7 +216,7 @@ export const ImportView = Type.Object({
       ),
     }),
   ),
-  /** What must be in the store before the document is applied, and where it was. */
+  /** Certificates to upload before the document is applied, with their original paths. */
   certificates: List(
     Type.Object({
       name: Type.String(),
@@ -235,7 +234,7 @@ export const ApplyResult = Type.Object({
   revision: Type.Integer(),
   changed: Type.Boolean({ description: 'A revision was made.' }),
   changes: List(Change),
-  /** Of a dry run: nothing was changed, and this is what would be. */
+  /** Present in a dry run. */
   plan: Type.Optional(Plan),
 })
 export type ApplyResult = Shape<typeof ApplyResult>

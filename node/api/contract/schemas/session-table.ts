@@ -36,17 +36,17 @@ export const SessionEntryView = Type.Object({
   pool: Type.String(),
   /** `source`, `app-cookie` or `header`. */
   type: Type.String(),
-  /** Address of the client (IPv6: its network); of cookies and header fields a hash of 16 hexadecimal digits. */
+  /** Client address (IPv6: its network), or a 16-digit hexadecimal hash of the cookie or header. */
   client: Type.String(),
   member: Type.String(),
-  /** By this node's table; null when it has none, 0 when the entry has expired there. */
+  /** According to this node's table; null without a table, 0 when the entry has expired there. */
   remainingMs: Nullable(Type.Number()),
 })
 export type SessionEntryView = Shape<typeof SessionEntryView>
 
 export const SessionEntriesView = Type.Object({
   entries: List(SessionEntryView),
-  /** For `after`, to go on; null: that was all. */
+  /** Value of `after` for the next page; null on the last page. */
   next: Nullable(Type.Integer()),
   /** Entries in the whole table. */
   total: Type.Integer(),

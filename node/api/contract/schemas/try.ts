@@ -86,7 +86,7 @@ export const TestRequestBody = Type.Object(
   },
   closed,
 )
-/** What came of one request through a listener. */
+/** The result of one request through a listener. */
 export const TestRequestView = Type.Object({
   node: Type.String({ description: 'Which sent it.' }),
   address: Type.String(),
@@ -96,7 +96,7 @@ export const TestRequestView = Type.Object({
   error: Type.String({ description: 'Why no member answered; empty: one did.' }),
   answeredBy: Type.String({ description: 'Node whose proxy answered.' }),
   member: Type.String({ description: '`pool/member` that answered.' }),
-  /** To the head of the answer. */
+  /** Time until the response head arrived. */
   durationMs: Type.Number(),
 })
 export type TestRequestView = Shape<typeof TestRequestView>

@@ -3,9 +3,9 @@ import { Type } from 'typebox'
 import { closed, EpochMs, List, Nullable, type Shape } from '../../../observe/schema-kit.ts'
 import { UserRole } from './common.ts'
 
-/** User names: what can be typed, logged and put into a path without a second thought. */
+/** User names are safe to type, log and use in a path. */
 export const userNamePattern = '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'
-/** Those of the identity provider have an @ in their names. */
+/** Users of the identity provider have an @ in their names. */
 export const UserParameter = Type.Object({
   name: Type.String({ pattern: "^[a-z0-9]([a-z0-9._+'@-]{0,126}[a-z0-9])?$", maxLength: 128 }),
 })
@@ -82,7 +82,7 @@ export const ProviderView = Type.Object({
   provider: Nullable(
     Type.Object({
       ...providerFields,
-      /** With spaces between them. */
+      /** Separated by spaces. */
       scopes: Type.String(),
       /** Claim that the user name is made of. */
       nameClaim: Type.String(),
@@ -94,17 +94,17 @@ export const ProviderView = Type.Object({
         operator: List(Type.String()),
         administrator: List(Type.String()),
       }),
-      /** Role of everybody else; null: they are not let in. */
+      /** Role of all other users; null: they are refused. */
       others: Nullable(UserRole),
-      /** Of the certificate store, to trust instead of the system's; empty: none. */
+      /** Stored CA to trust instead of the system's; empty: none. */
       authority: Type.String(),
-      /** The one address of the console that the provider sends people back to; empty: the one that they use. */
+      /** Console address that the provider redirects to; empty: the address that the user opened. */
       url: Type.String(),
     }),
   ),
   version: Type.String({ description: 'Of the settings and the secret; it is the ETag, too.' }),
   hasSecret: Type.Boolean(),
-  /** What has to be registered at the provider, behind the address of each console. */
+  /** The redirect path to register at the provider for each console address. */
   redirectPath: Type.String(),
 })
 export type ProviderView = Shape<typeof ProviderView>
@@ -223,18 +223,18 @@ const apiTokenFields = {
   name: Type.String(),
   role: UserRole,
   readOnly: Type.Boolean(),
-  /** What it may be used for; empty: everything. */
+  /** Topics that the token may use; empty: all. */
   topics: List(Type.String()),
   createdBy: Type.String(),
   createdEpochMs: EpochMs,
   /** null: never. */
   expiresEpochMs: Nullable(EpochMs),
-  /** Within the hour; null: not yet. */
+  /** Accurate to an hour; null: never used. */
   lastUsedEpochMs: Nullable(EpochMs),
 } as const
 export const ApiTokensView = Type.Object({ tokens: List(Type.Object(apiTokenFields)), topics: List(Type.String()) })
 export type ApiTokensView = Shape<typeof ApiTokensView>
-/** What a program signs in with, without its secret. */
+/** An API token, without its secret. */
 export type ApiTokenView = ApiTokensView['tokens'][number]
 
 export const ApiTokenMade = Type.Object({ ...apiTokenFields, token: Type.String({ description: 'Shown this once.' }) })
