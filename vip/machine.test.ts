@@ -1,8 +1,8 @@
 /** The lease machine: named cases of the safety rules, then random histories against a simple oracle. */
 import test from 'ava'
 import * as fc from 'fast-check'
-import { announceAtMs, announceEveryMs, VipMachine, type Desired, type VipEvent } from './machine.ts'
-import type { VipSpec } from './kernel/types.ts'
+import { announceAtMs, announceEveryMs, VipMachine, type VipEvent } from './machine.ts'
+import type { VipSpec, Desired } from './kernel/types.ts'
 
 function spec(name: string, device = 'eth0', announcer: VipSpec['announcer'] = 'kernel'): VipSpec {
   return { name, address: `10.77.0.${name.charCodeAt(0)}`, prefixLength: 32, interface: device, announcer }

@@ -10,7 +10,7 @@
  * Draining: a VIP that was held when its hand-over was planned keeps its established connections after it is released,
  * until a deadline. That gives no right to anything else: it is neither open nor announced.
  */
-import type { VipLease, VipSpec, VipState } from './kernel/types.ts'
+import type { VipLease, VipSpec, VipState, Desired } from './kernel/types.ts'
 
 /** Instants after the acquisition at which a VIP is announced, milliseconds; then every `announceEveryMs`. */
 export const announceAtMs: readonly number[] = [0, 100, 500, 2000]
@@ -44,25 +44,6 @@ export type VipEvent =
   | { readonly type: 'drained'; readonly name: string }
   /** Time has passed. */
   | { readonly type: 'tick' }
-
-export interface Desired {
-  /** To be open, present and listened on until `untilMs`; all others closed and withdrawn. */
-  readonly open: readonly VipSpec[]
-  /** 0 when nothing is open. */
-  readonly untilMs: number
-  /** Held, and an announcement is due now. Said once for each. */
-  readonly announce: readonly VipSpec[]
-  /** VIPs whose established connections may go on without a lease. No deadline yet: it is still held. */
-  readonly drains: readonly { readonly spec: VipSpec; readonly deadlineMs: number | undefined }[]
-  readonly states: readonly {
-    readonly spec: VipSpec
-    readonly state: VipState
-    readonly error: string
-    readonly obstructed: boolean
-  }[]
-  /** The next instant at which time alone changes something; Infinity: none. */
-  readonly wakeMs: number
-}
 
 interface Entry {
   readonly spec: VipSpec

@@ -18,10 +18,10 @@ import { missingObject, Repairs } from './fence/repairs.ts'
 import { watchSavedRulesets } from './fence/saved-rulesets.ts'
 import { defaultTable } from './fence/ruleset.ts'
 import { virtualMac } from './fence/virtual-mac.ts'
-import { VipMachine, type Desired, type VipEvent } from './machine.ts'
+import { VipMachine, type VipEvent } from './machine.ts'
 import { Rivals, type Verdict } from './conflict/detection.ts'
 import { SyscallError } from './kernel/syscalls.ts'
-import type { DrainPlan, VipLease, VipManager, VipSpec, VipState, VipStatus } from './kernel/types.ts'
+import type { DrainPlan, VipLease, VipManager, VipSpec, VipState, VipStatus, Desired } from './kernel/types.ts'
 
 export interface VipManagerOptions {
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void

@@ -5,7 +5,8 @@
 import type { Lease } from '../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import { randomFrom } from '../../consensus/scenarios/events.ts'
-import { handOverWithinMs, VipMachine, type Desired, type VipEvent } from '../../vip/machine.ts'
+import type { Desired } from '../../vip/kernel/types.ts'
+import { handOverWithinMs, VipMachine, type VipEvent } from '../../vip/machine.ts'
 import type { SimulatedCluster } from './cluster.ts'
 import type { Life } from './time.ts'
 

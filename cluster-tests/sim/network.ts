@@ -4,9 +4,14 @@
  * do but the core must bear.
  */
 import { datagramTypes, type NodeId, type Peer, type PeerMessage } from '../../consensus/core/types.ts'
-import type { Network, NetworkHandlers, NetworkParts } from '../../consensus/contract/environment.ts'
-import type { SnapshotPayload } from '../../consensus/transport/snapshots.ts'
-import type { Request, SnapshotMessage } from '../../consensus/transport/wire.ts'
+import type {
+  Network,
+  NetworkHandlers,
+  NetworkParts,
+  Request,
+  SnapshotMessage,
+  SnapshotPayload,
+} from '../../consensus/contract/environment.ts'
 import type { Life, VirtualTime } from './time.ts'
 
 export interface NetworkFaults {

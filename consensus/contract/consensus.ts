@@ -14,10 +14,22 @@ import type {
   Timing,
   TimingProfile,
 } from '../core/types.ts'
-import type { PathStatus } from '../transport/paths.ts'
 import type { Versions } from './versions.ts'
 
 export type { Preference } from '../core/options.ts'
+
+/** One network path to a peer, as this node sees it. */
+export interface PathStatus {
+  /** The interface that it leaves by; `main` where this node does not listen on one of its own alone. */
+  readonly name: string
+  /** Address of the peer. */
+  readonly address: string
+  readonly up: boolean
+  /** Milliseconds since the last answer to a probe. */
+  readonly lastHeardAgoMs: number
+  /** The shortest of the last two seconds. */
+  readonly roundTripMs: number
+}
 
 /** The right to answer for VIPs. `untilMs` is an instant of this node's `performance.now()` clock. */
 export interface Lease {

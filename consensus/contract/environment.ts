@@ -4,11 +4,8 @@
  * as a `Store`, see `../storage/store.ts`.)
  */
 import { performance } from 'node:perf_hooks'
-import type { ConsensusHooks } from './consensus.ts'
-import type { NodeId, Peer, PeerMessage } from '../core/types.ts'
-import type { PathStatus } from '../transport/paths.ts'
-import type { SnapshotPayload, SnapshotSink } from '../transport/snapshots.ts'
-import type { Request, SnapshotMessage } from '../transport/wire.ts'
+import type { ConsensusHooks, PathStatus } from './consensus.ts'
+import type { NodeId, Peer, PeerMessage, Membership, Message } from '../core/types.ts'
 import type { Versions } from './versions.ts'
 
 /** What `after` gives back and `cancel` takes. */
@@ -56,6 +53,48 @@ export const realWorld: World = {
     void setImmediate(() => {
       throw error
     }),
+}
+
+/** What one node asks of another over the stream. */
+export type Request =
+  | { readonly type: 'propose'; readonly data: Uint8Array; readonly priority: 'normal' | 'bulk' }
+  | { readonly type: 'add-peer'; readonly peer: Peer }
+  | { readonly type: 'remove-peer'; readonly id: NodeId }
+  | { readonly type: 'transfer'; readonly to: NodeId; readonly what?: string }
+  | { readonly type: 'read-index' }
+  /** The sender has lost its log and asks the leader to count it no more until it has got a new one (`../recovery/repair.ts`). */
+  | { readonly type: 'repair'; readonly fingerprint: string }
+  /** Who is a member, as far as the receiver knows: the sender may have been away for long. */
+  | { readonly type: 'members' }
+  /** Which anchor the receiver's log names. With `override`: an operator has confirmed that this anchor is off. */
+  | { readonly type: 'anchor'; readonly override?: NodeId }
+
+/** What a member answers to a `repair` request. */
+export type RepairReply =
+  /** `index`: of the committed membership entry by which the node lost its vote. `term`: it must start at least there. */
+  | { readonly ok: true; readonly index: number; readonly term: number; readonly membership: Membership }
+  | { readonly ok: false; readonly code: 'not-leader' | 'not-a-member' | 'invalid'; readonly detail: string }
+
+export type SnapshotMessage = Extract<Message, { type: 'snapshot' }>
+
+/** A stored snapshot that is to be sent. */
+export interface SnapshotPayload {
+  /** Of the whole, hex. */
+  readonly sha256: string
+  /** Its chunks from the given number on (0 is the first). */
+  readonly open: (fromChunk: number) => AsyncIterable<Uint8Array>
+}
+
+/** Where a received snapshot goes. */
+export interface SnapshotSink {
+  /** Called once, first: the number of chunks that are there already, which need not be sent. */
+  start(): Promise<number>
+  /** The next chunk. One call at a time. */
+  write(data: Uint8Array): Promise<void>
+  /** All chunks have been written. Rejects when the whole is not what was announced, or cannot be stored. */
+  end(): Promise<void>
+  /** The stream is over before the end. What is stored is kept, for a while. */
+  abort(): void
 }
 
 /** What the network tells the driver. */

@@ -37,16 +37,24 @@ import type {
 import { isValidClaim } from '../core/validate.ts'
 import { DynamicQuorum } from './dynamic-quorum.ts'
 import { Feed } from './feed.ts'
-import { pause, type Clock, type Network, type NetworkParts, type Timer, type World } from '../contract/environment.ts'
+import {
+  pause,
+  type Clock,
+  type Network,
+  type NetworkParts,
+  type Timer,
+  type World,
+  type Request,
+  type RepairReply,
+} from '../contract/environment.ts'
 import type { Identity } from '../identity/identity.ts'
 import { leavingMs, Members } from './members.ts'
-import type { RepairReply } from '../recovery/repair.ts'
 import { PayloadCache } from './payloads.ts'
 import { Proposals, refusal, type ProposalRequest } from './proposals.ts'
 import { Reads } from './reads.ts'
 import { Snapshots } from './snapshots.ts'
 import { StorageError, type LogStorage } from '../storage/storage.ts'
-import { maxGossipBytes, type Request } from '../transport/wire.ts'
+import { maxGossipBytes } from '../transport/wire.ts'
 
 const maxCacheBytes = 2 * 1024 * 1024
 /** More than any append message that the core asks for; a larger single entry still goes alone. */

@@ -6,8 +6,7 @@
 import type { ProposeErrorCode, ProposeResult } from '../contract/consensus.ts'
 import type { NodeId, Peer } from '../core/types.ts'
 import type { Raft } from '../core/raft.ts'
-import type { Clock, Timer } from '../contract/environment.ts'
-import type { Request } from '../transport/wire.ts'
+import type { Clock, Timer, Request } from '../contract/environment.ts'
 
 /** `demote` is the leader's own doing: a member has lost its log. */
 export type ProposalRequest =

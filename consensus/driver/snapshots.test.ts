@@ -7,14 +7,12 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { Raft } from '../core/raft.ts'
 import type { Entry, SnapshotMeta } from '../core/types.ts'
-import type { Clock } from '../contract/environment.ts'
+import type { Clock, SnapshotMessage, SnapshotPayload } from '../contract/environment.ts'
 import { Snapshots } from './snapshots.ts'
 import { createLog, openLog } from '../storage/level.ts'
 import { maxChunkBytes } from '../storage/records.ts'
 import type { LogStorage } from '../storage/storage.ts'
 import { Cluster, text, until } from '../testing/cluster.ts'
-import type { SnapshotPayload } from '../transport/snapshots.ts'
-import type { SnapshotMessage } from '../transport/wire.ts'
 
 const owner = { clusterId: 'c', nodeId: 'n' }
 const membership = { voters: [{ id: 'n', role: 'node', address: 'a:1', apiAddress: '' }], learners: [] } as const

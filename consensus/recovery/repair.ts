@@ -9,16 +9,10 @@
  * of them has a longer log than a candidate that still counts this node.
  */
 import { find, isMembership } from '../core/membership.ts'
-import type { Membership, NodeId, Peer } from '../core/types.ts'
+import type { NodeId, Peer } from '../core/types.ts'
 import type { ConsensusOptions } from '../contract/consensus.ts'
-import { pause, type Clock, type Network, type NetworkParts } from '../contract/environment.ts'
+import { pause, type Clock, type Network, type NetworkParts, type RepairReply } from '../contract/environment.ts'
 import { refusal } from '../driver/proposals.ts'
-
-/** What a member answers to a `repair` request. */
-export type RepairReply =
-  /** `index`: of the committed membership entry by which the node lost its vote. `term`: it must start at least there. */
-  | { readonly ok: true; readonly index: number; readonly term: number; readonly membership: Membership }
-  | { readonly ok: false; readonly code: 'not-leader' | 'not-a-member' | 'invalid'; readonly detail: string }
 
 export interface RepairOptions {
   readonly id: NodeId

@@ -8,6 +8,7 @@ import { BlockList, createServer, isIPv6, type Server, type Socket } from 'node:
 import { networkInterfaces } from 'node:os'
 import type { HostPort } from './address.ts'
 import { DatagramSocket } from './datagrams.ts'
+import type { PathStatus } from '../contract/consensus.ts'
 
 /** Every way is probed this often, milliseconds. */
 export const probeEveryMs = 100
@@ -21,19 +22,6 @@ const maxConnections = 64
 const virtualMac = '00:00:5e:00:0'
 /** Of one peer. More networks in common than this are not looked at. */
 const maxWays = 8
-
-/** A way as it is seen from here. */
-export interface PathStatus {
-  /** The interface that it leaves by; `main` where this node does not listen on one of its own alone. */
-  readonly name: string
-  /** Address of the peer. */
-  readonly address: string
-  readonly up: boolean
-  /** Milliseconds since the last answer to a probe. */
-  readonly lastHeardAgoMs: number
-  /** The shortest of the last two seconds. */
-  readonly roundTripMs: number
-}
 
 /** One network that this machine is on. */
 interface Network {

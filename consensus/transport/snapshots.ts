@@ -6,32 +6,12 @@
  */
 import { chunkChecksum } from '../storage/records.ts'
 import type { Stream } from './stream.ts'
-import type { SnapshotMessage } from './wire.ts'
+import type { SnapshotMessage, SnapshotPayload, SnapshotSink } from '../contract/environment.ts'
 
 /** Chunks (≤ 256 KiB each) under way. */
 const window = 4
 /** Without an acknowledgement for this long the transfer has failed. */
 const creditTimeoutMs = 15_000
-
-/** A stored snapshot that is to be sent. */
-export interface SnapshotPayload {
-  /** Of the whole, hex. */
-  readonly sha256: string
-  /** Its chunks from the given number on (0 is the first). */
-  readonly open: (fromChunk: number) => AsyncIterable<Uint8Array>
-}
-
-/** Where a received snapshot goes. */
-export interface SnapshotSink {
-  /** Called once, first: the number of chunks that are there already, which need not be sent. */
-  start(): Promise<number>
-  /** The next chunk. One call at a time. */
-  write(data: Uint8Array): Promise<void>
-  /** All chunks have been written. Rejects when the whole is not what was announced, or cannot be stored. */
-  end(): Promise<void>
-  /** The stream is over before the end. What is stored is kept, for a while. */
-  abort(): void
-}
 
 interface Outgoing {
   readonly stream: Stream

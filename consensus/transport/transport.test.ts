@@ -8,12 +8,12 @@ import { createAuthority, createRequest, issue, type CertificateAuthority } from
 import type { Message, NodeId, Peer, PeerMessage } from '../core/types.ts'
 import { certificateFingerprint } from '../identity/identity.ts'
 import { DatagramSocket } from './datagrams.ts'
-import type { NetworkHandlers } from '../contract/environment.ts'
+import type { NetworkHandlers, SnapshotMessage, SnapshotPayload, SnapshotSink } from '../contract/environment.ts'
 import { Transport } from './transport.ts'
 import { chunkChecksum } from '../storage/records.ts'
-import { IncomingSnapshot, type SnapshotPayload, type SnapshotSink } from './snapshots.ts'
+import { IncomingSnapshot } from './snapshots.ts'
 import type { Stream } from './stream.ts'
-import type { Frame, SnapshotMessage } from './wire.ts'
+import type { Frame } from './wire.ts'
 
 const clusterId = '01234567-89ab-cdef-0123-456789abcdef'
 

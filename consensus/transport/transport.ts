@@ -13,26 +13,26 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { PeerCertificate, TLSSocket } from 'node:tls'
 import { WebSocket, WebSocketServer } from 'ws'
 import { datagramTypes, type NodeId, type Peer, type PeerMessage } from '../core/types.ts'
-import type { Network, NetworkHandlers, NetworkParts } from '../contract/environment.ts'
+import type {
+  Network,
+  NetworkHandlers,
+  NetworkParts,
+  Request,
+  SnapshotMessage,
+  SnapshotPayload,
+} from '../contract/environment.ts'
 import type { KnownNetworks } from './known-networks.ts'
 import { formatHostPort, parseHostPort, type HostPort } from './address.ts'
 import { DatagramSocket } from './datagrams.ts'
 import { HandshakeBudget } from './handshake-budget.ts'
 import { JoinServer } from './join.ts'
-import { answered, isUp, newWay, Paths, probeEveryMs, statusOf, type PathStatus, type Way } from './paths.ts'
+import type { PathStatus } from '../contract/consensus.ts'
+import { answered, isUp, newWay, Paths, probeEveryMs, statusOf, type Way } from './paths.ts'
 import { ReceivingSessions, SendingSession } from './sessions.ts'
-import { IncomingSnapshot, OutgoingSnapshots, type SnapshotPayload } from './snapshots.ts'
+import { IncomingSnapshot, OutgoingSnapshots } from './snapshots.ts'
 import { defaultVersions, type Versions } from '../contract/versions.ts'
 import { otherGeneration, Stream, type StreamHandlers } from './stream.ts'
-import {
-  encodeFrame,
-  maxFrameBytes,
-  maxGossipBytes,
-  notSupported,
-  type ReceivedFrame,
-  type Request,
-  type SnapshotMessage,
-} from './wire.ts'
+import { encodeFrame, maxFrameBytes, maxGossipBytes, notSupported, type ReceivedFrame } from './wire.ts'
 
 /** Above this, appends to a peer are dropped: the core repeats what is not acknowledged. */
 const maxBufferedBytes = 8 * 1024 * 1024

@@ -9,30 +9,15 @@
 import { Buffer } from 'node:buffer'
 import { isIP } from 'node:net'
 import { Packr } from 'msgpackr'
-import type { ClaimMessage, Message, NodeId, Peer, PeerMessage, TimingProfile } from '../core/types.ts'
+import type { ClaimMessage, Message, NodeId, PeerMessage, TimingProfile } from '../core/types.ts'
 import { timings } from '../core/timing.ts'
 import { packEntries, unpackEntries } from '../storage/entries.ts'
 import { maxProductLength, type Versions } from '../contract/versions.ts'
+import type { Request, SnapshotMessage } from '../contract/environment.ts'
 
 /** Largest frame: one entry of the largest size and its envelope. */
 export const maxFrameBytes = 17 * 1024 * 1024
 export const maxGossipBytes = 256 * 1024
-
-/** What one node asks of another over the stream. */
-export type Request =
-  | { readonly type: 'propose'; readonly data: Uint8Array; readonly priority: 'normal' | 'bulk' }
-  | { readonly type: 'add-peer'; readonly peer: Peer }
-  | { readonly type: 'remove-peer'; readonly id: NodeId }
-  | { readonly type: 'transfer'; readonly to: NodeId; readonly what?: string }
-  | { readonly type: 'read-index' }
-  /** The sender has lost its log and asks the leader to count it no more until it has got a new one (`repair.ts`). */
-  | { readonly type: 'repair'; readonly fingerprint: string }
-  /** Who is a member, as far as the receiver knows: the sender may have been away for long. */
-  | { readonly type: 'members' }
-  /** Which anchor the receiver's log names. With `override`: an operator has confirmed that this anchor is off. */
-  | { readonly type: 'anchor'; readonly override?: NodeId }
-
-export type SnapshotMessage = Extract<Message, { type: 'snapshot' }>
 
 export type Frame =
   /** First frame in both directions; `session` and `key` are for the datagrams that the sender will send. */

@@ -1,7 +1,8 @@
 /** When the survivor of a pair goes on alone, when it does not, and when it lets go. */
 import test from 'ava'
 import type { ConsensusStatus } from '../../consensus/contract/consensus.ts'
-import { Pair, seen, type PairState, type PairView } from './pair.ts'
+import type { PairState } from '../ipc/link.ts'
+import { Pair, seen, type PairView } from './pair.ts'
 
 const well: PairView = {
   wanted: true,

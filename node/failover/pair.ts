@@ -5,6 +5,7 @@
  */
 import type { ConsensusStatus } from '../../consensus/contract/consensus.ts'
 import { isPair } from '../../consensus/core/membership.ts'
+import type { PairState, PairStatus } from '../ipc/link.ts'
 
 /** Networks that must have fallen silent, and within what time: one that has been dead for long says nothing about the peer. */
 const networksNeeded = 2
@@ -31,20 +32,6 @@ export interface PairView {
   readonly gatewayMs: number
   readonly claimedMs: number
   readonly contestedMs: number
-}
-
-export type PairState =
-  /** The peer is there, or this is not a case for it. */
-  | 'together'
-  /** The peer is silent on every network; it is being found out whether this node may go on alone. */
-  | 'asking'
-  | 'alone'
-
-/** What an operator has to know of it. */
-export interface PairStatus {
-  readonly state: PairState
-  /** Why this node does not go on alone although the peer is silent, or an empty text. */
-  readonly obstacle: string
 }
 
 export class Pair {

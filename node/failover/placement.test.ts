@@ -1,5 +1,6 @@
 import test from 'ava'
-import { balanceDelayMs, defaultGroup, place, type Candidate, type GroupWish, type Situation } from './placement.ts'
+import type { GroupWish } from '../ipc/link.ts'
+import { balanceDelayMs, defaultGroup, place, type Candidate, type Situation } from './placement.ts'
 
 const group = (name: string, preferred = '', fields: Partial<GroupWish> = {}): GroupWish => ({
   name,

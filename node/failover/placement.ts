@@ -3,18 +3,10 @@
  * (`../../consensus/core/claims.ts`). The leader decides it anew whenever something changes. Pure.
  */
 import type { NodeId } from '../../consensus/core/types.ts'
+import type { GroupWish } from '../ipc/link.ts'
 
 /** VIPs without a group are in this one. It is with the leader, like the VIPs of a cluster without groups. */
 export const defaultGroup = 'default'
-
-export interface GroupWish {
-  readonly name: string
-  /** Empty for none. */
-  readonly preferred: NodeId
-  /** Whether it goes back to the preferred node once that has been well for `preemptDelayMs`. */
-  readonly preempt: boolean
-  readonly preemptDelayMs: number
-}
 
 export interface Candidate {
   readonly id: NodeId

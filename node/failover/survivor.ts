@@ -5,7 +5,8 @@
 import type { Consensus } from '../../consensus/contract/consensus.ts'
 import { Questions } from '../../vip/conflict/probes.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
-import { aloneForMs, Pair, seen, stepMs, type PairStatus } from './pair.ts'
+import type { PairStatus } from '../ipc/link.ts'
+import { aloneForMs, Pair, seen, stepMs } from './pair.ts'
 
 /** As long as it stands alone it asks in every so manieth step. */
 const askEvery = 4

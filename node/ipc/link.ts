@@ -4,8 +4,7 @@
  */
 import type { Socket } from 'node:net'
 import { Packr } from 'msgpackr'
-import type { StorageFault } from '../storage/watch.ts'
-import type { Entry, Peer, SnapshotMeta, TimingProfile } from '../../consensus/core/types.ts'
+import type { Entry, Peer, SnapshotMeta, TimingProfile, NodeId } from '../../consensus/core/types.ts'
 import type {
   ConsensusStatus,
   JoinRequest,
@@ -14,8 +13,35 @@ import type {
   ReadIndexResult,
 } from '../../consensus/contract/consensus.ts'
 import type { VipSpec, VipStatus } from '../../vip/kernel/types.ts'
-import type { PairStatus } from '../failover/pair.ts'
-import type { GroupWish } from '../failover/placement.ts'
+
+export type PairState =
+  /** The peer is there, or this is not a case for it. */
+  | 'together'
+  /** The peer is silent on every network; it is being found out whether this node may go on alone. */
+  | 'asking'
+  | 'alone'
+
+/** What an operator has to know of it. */
+export interface PairStatus {
+  readonly state: PairState
+  /** Why this node does not go on alone although the peer is silent, or an empty text. */
+  readonly obstacle: string
+}
+
+export interface GroupWish {
+  readonly name: string
+  /** Empty for none. */
+  readonly preferred: NodeId
+  /** Whether it goes back to the preferred node once that has been well for `preemptDelayMs`. */
+  readonly preempt: boolean
+  readonly preemptDelayMs: number
+}
+
+/** `stalled`: writes do not complete. `failing`: they end with an error, as on a full disk. */
+export interface StorageFault {
+  readonly state: 'stalled' | 'failing'
+  readonly forMs: number
+}
 
 export interface HeartStatus {
   readonly consensus: ConsensusStatus

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as turn } from 'node:timers/promises'
 import test from 'ava'
-import { probeWrite, StorageWatch, type StorageFault } from './watch.ts'
+import type { StorageFault } from '../ipc/link.ts'
+import { probeWrite, StorageWatch } from './watch.ts'
 
 /** A member whose probes the test ends, and a peer that hears it. */
 function members() {

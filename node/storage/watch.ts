@@ -6,12 +6,7 @@ import { constants } from 'node:fs'
 import { open, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { NodeId } from '../../consensus/core/types.ts'
-
-/** `stalled`: writes do not complete. `failing`: they end with an error, as on a full disk. */
-export interface StorageFault {
-  readonly state: 'stalled' | 'failing'
-  readonly forMs: number
-}
+import type { StorageFault } from '../ipc/link.ts'
 
 const probeEveryMs = 3000
 /** A probe that takes longer is a stall. */

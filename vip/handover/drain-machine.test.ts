@@ -1,6 +1,7 @@
 /** The lease machine's rule for drains. */
 import test from 'ava'
-import { handOverWithinMs, VipMachine, type Desired, type VipEvent } from '../machine.ts'
+import type { Desired } from '../kernel/types.ts'
+import { handOverWithinMs, VipMachine, type VipEvent } from '../machine.ts'
 
 const name = 'front'
 const spec = { name, address: '192.0.2.1', prefixLength: 24, interface: 'eth0', announcer: 'kernel' } as const

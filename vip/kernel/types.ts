@@ -107,3 +107,22 @@ export interface VipManager {
   /** close(), remove addresses, delete the nftables table only if no VIP of ours is left guarded. */
   stop(): Promise<void>
 }
+
+export interface Desired {
+  /** To be open, present and listened on until `untilMs`; all others closed and withdrawn. */
+  readonly open: readonly VipSpec[]
+  /** 0 when nothing is open. */
+  readonly untilMs: number
+  /** Held, and an announcement is due now. Said once for each. */
+  readonly announce: readonly VipSpec[]
+  /** VIPs whose established connections may go on without a lease. No deadline yet: it is still held. */
+  readonly drains: readonly { readonly spec: VipSpec; readonly deadlineMs: number | undefined }[]
+  readonly states: readonly {
+    readonly spec: VipSpec
+    readonly state: VipState
+    readonly error: string
+    readonly obstructed: boolean
+  }[]
+  /** The next instant at which time alone changes something; Infinity: none. */
+  readonly wakeMs: number
+}
