@@ -5,7 +5,7 @@
  */
 import { flushCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
-import { run } from './become-heart.ts'
+import { run } from './heart/become-heart.ts'
 
 /** The compiler for TypeScript is WebAssembly and 30 MiB. Once loaded it stays. */
 function compilerIsLoaded(): boolean {

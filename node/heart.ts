@@ -755,7 +755,7 @@ class Heart {
     if (this.#storage.own !== undefined) return { ok: false, detail: 'the storage of this node is stalled or full' }
     const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([
       import('../consensus/recovery/recovery.ts'),
-      import('./become-heart.ts'),
+      import('./heart/become-heart.ts'),
     ])
     try {
       checkRecoverable(directory)

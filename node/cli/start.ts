@@ -144,7 +144,7 @@ async function startNode(command: Command, options: StartOptions, cwd: string): 
   }
   useTransport(options.transport)
   const [{ becomeHeart }, { loadIdentity }] = await Promise.all([
-    import('../become-heart.ts'),
+    import('../heart/become-heart.ts'),
     import('../../consensus/identity/identity.ts'),
   ])
   becomeHeart({ directory, ...options }, loadIdentity(directory).role)

@@ -328,7 +328,7 @@ export class Fence {
     return this.#transact(leave(this.#table, addresses, timeoutMs)).code
   }
 
-  /** Changes the elements of the drain's sets (`../handover/rules.ts`). Returns the error code, or empty. */
+  /** Changes the elements of the drain's sets (`./drain-rules.ts`). Returns the error code, or empty. */
   drain(change: (table: string) => readonly NftMessage[]): string {
     return this.#transact(change(this.#table)).code
   }

@@ -26,7 +26,7 @@
  * The target of neighbour discovery is checked in the chain `nd_target`, against `guarded6_nd` and `lease6_nd`: copies of the
  * IPv6 sets with an integer key. Only in this form can every version of nft load the rule as it has listed it.
  *
- * The one exception is a drain: the listed TCP connections pass while its permit lasts (`../handover/rules.ts`).
+ * The one exception is a drain: the listed TCP connections pass while its permit lasts (`./drain-rules.ts`).
  *
  * At prerouting, and not at input, so that nothing is forwarded for a guarded address either (`forward: nat` of listeners): clients
  * send to it, and so do members, which see it as the client. Both end with the lease, before connection tracking sees a packet.
@@ -36,7 +36,7 @@
  * sees them too.
  */
 import ipaddr from 'ipaddr.js'
-import { drainRules, drainSets } from '../handover/rules.ts'
+import { drainRules, drainSets } from './drain-rules.ts'
 import {
   addElements,
   countAndDrop,

@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { keyOf } from '../fence/ruleset.ts'
 import { Netlink, netlinkMessage, AF_INET, AF_INET6, NLM_F_DUMP, NLM_F_REQUEST } from '../kernel/syscalls.ts'
-import { flowKey } from './rules.ts'
+import { flowKey } from '../fence/drain-rules.ts'
 
 const NETLINK_SOCK_DIAG = 4
 const SOCK_DIAG_BY_FAMILY = 20

@@ -11,7 +11,7 @@ import { listConnections, resetConnections, type Connection } from './connection
 import { LocalAddresses } from './local-address.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
 import { Relays, silenceMs, type RelaysOptions } from './relays.ts'
-import { expectPermit, flowsPerMessage, forgetFlows, permit, permitFlows } from './rules.ts'
+import { expectPermit, flowsPerMessage, forgetFlows, permit, permitFlows } from '../fence/drain-rules.ts'
 
 /** How long the kernel lets a drain go on without this process. */
 const permitMs = 1500

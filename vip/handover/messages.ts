@@ -1,6 +1,6 @@
 /** What nodes tell each other about drains. Every message goes to all nodes and may be lost. Pure. */
 import { isIP } from 'node:net'
-import { flowKeyBytes, flowsPerMessage } from './rules.ts'
+import { flowKeyBytes, flowsPerMessage } from '../fence/drain-rules.ts'
 
 /** One part of a drain's connections. `mac` is hexadecimal, `flows` are the connections' keys in base64. */
 export interface Offer {

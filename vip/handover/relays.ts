@@ -6,7 +6,7 @@ import type { Link } from '../kernel/addresses.ts'
 import type { Fence } from '../fence/fence.ts'
 import { deleteTable, type NftMessage } from '../fence/nftables.ts'
 import type { DrainMessage, Offer, Progress } from './messages.ts'
-import { flowKeyBytes, relayFlows, relayTable } from './rules.ts'
+import { flowKeyBytes, relayFlows, relayTable } from '../fence/drain-rules.ts'
 
 /** A relay ends when its draining node has been silent for this long; the clients then get resets from the holder. */
 export const silenceMs = 3000

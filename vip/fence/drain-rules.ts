@@ -38,7 +38,7 @@ import {
   write,
   type Family,
   type NftMessage,
-} from '../fence/nftables.ts'
+} from './nftables.ts'
 import { attribute, NLM_F_CREATE } from '../kernel/syscalls.ts'
 
 type Version = 4 | 6

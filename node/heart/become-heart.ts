@@ -1,7 +1,7 @@
-/** How a process becomes the heart's (`heart-process.ts`): the command line at its start, and a heart that begins anew. */
+/** How a process becomes the heart's (`../heart-process.ts`): the command line at its start, and a heart that begins anew. */
 import { fileURLToPath } from 'node:url'
-import type { HeartOptions } from './heart.ts'
-import { heartEnvironment, heartFlags } from './heart/settings.ts'
+import type { HeartOptions } from '../heart.ts'
+import { heartEnvironment, heartFlags } from './settings.ts'
 
 type Role = keyof typeof heartFlags
 
@@ -24,7 +24,7 @@ export function run(role: Role, environment: NodeJS.ProcessEnv, args: readonly s
   if (execve === undefined) throw new Error('this Node.js cannot replace a process')
   return execve(
     process.execPath,
-    [process.execPath, ...heartFlags[role], fileURLToPath(new URL('./heart-process.ts', import.meta.url)), ...args],
+    [process.execPath, ...heartFlags[role], fileURLToPath(new URL('../heart-process.ts', import.meta.url)), ...args],
     environment,
   )
 }
