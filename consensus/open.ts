@@ -3,7 +3,7 @@ import { join as joinPath } from 'node:path'
 import type { ConsensusOptions } from './contract/consensus.ts'
 import type { Membership } from './core/types.ts'
 import {
-  beginAnew,
+  resetLog,
   demandRepair,
   MemberMemory,
   readRepairMarker,
@@ -21,7 +21,7 @@ import {
 } from './identity/identity.ts'
 import { KnownNetworks } from './transport/known-networks.ts'
 import { inGeneration } from './recovery/recovery.ts'
-import { rehearse } from './driver/warm-up.ts'
+import { warmUp } from './driver/warm-up.ts'
 import { askForRepair } from './recovery/repair.ts'
 import { openLog } from './storage/level.ts'
 import { StorageError, type LogStorage } from './storage/storage.ts'
@@ -34,7 +34,7 @@ import { Transport } from './transport/transport.ts'
  */
 export async function openConsensus(options: ConsensusOptions, world: World = realWorld): Promise<AbortableConsensus> {
   const { directory, hooks, log } = options
-  rehearse()
+  warmUp()
   const listenText = options.listen ?? loadIdentity(directory).address
   const listen = parseHostPort(listenText)
   if (listen === undefined) throw new Error(`${listenText} is not host:port`)
@@ -71,7 +71,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
       connect: connect(identity),
       signal: options.signal,
     })
-    await beginAnew(
+    await resetLog(
       directory,
       { clusterId, nodeId: id, ...(identity.generation === undefined ? {} : { generation: identity.generation }) },
       start,

@@ -23,10 +23,10 @@ import { maxProductLength, spokenProtocols } from '../consensus/contract/version
 import type { VipManager, VipSpec, VipStatus } from '../vip/kernel/types.ts'
 import { anchorDelayMs } from './failover/dynamic-quorum.ts'
 import { drainText, waitForDrains } from './failover/draining.ts'
-import { Liveness, word, Words, type Word } from './failover/readiness.ts'
+import { Liveness, readiness, StatusReports, type Readiness } from './failover/readiness.ts'
 import type { Groups } from './failover/groups.ts'
 import { environmentOfChild } from './heart/settings.ts'
-import { Impairment } from './failover/degradation.ts'
+import { Degradation } from './failover/degradation.ts'
 import { endLeftoverChildren } from './heart/leftover.ts'
 import {
   aliveEveryMs,
@@ -177,7 +177,7 @@ class Heart {
   #wantsDynamicQuorum: boolean | undefined
   readonly #liveness = new Liveness()
   #fit = false
-  readonly #impairment = new Impairment()
+  readonly #impairment = new Degradation()
   readonly #storage = new StorageWatch({
     probe: () => probeWrite(this.#options.directory),
     logFault: () => this.#consensus.status().storage,
@@ -206,7 +206,7 @@ class Heart {
   readonly #waiting = new Map<number, (answer: { error: string } | JoinAnswer) => void>()
   #snapshot: { id: number; chunks: ChunkQueue } | undefined
   #snapshotNotBeforeMs = -Infinity
-  readonly #words = new Words(4 * fitGossipEveryMs)
+  readonly #reports = new StatusReports(4 * fitGossipEveryMs)
   /** The preference that consensus was last told, as text. */
   #preference = ''
   #preemptDelayMs = 0
@@ -602,7 +602,7 @@ class Heart {
 
   #gossipFit(): void {
     if (this.#witness) return
-    const own = this.#liveness.suspect ? word.notFit : this.#word()
+    const own = this.#liveness.suspect ? readiness.notReady : this.#readiness()
     this.#consensus?.gossip(
       Buffer.from([
         gossipForHeart,
@@ -613,16 +613,16 @@ class Heart {
     )
   }
 
-  #word(): Word {
-    if (!this.#fit || this.#stopping) return word.notFit
-    if (this.#impairment.reason(performance.now()) !== '') return word.vipsFail
-    return this.#cutOff === '' ? word.fit : word.cutOff
+  #readiness(): Readiness {
+    if (!this.#fit || this.#stopping) return readiness.notReady
+    if (this.#impairment.reason(performance.now()) !== '') return readiness.degraded
+    return this.#cutOff === '' ? readiness.ready : readiness.cutOff
   }
 
   #gossiped(from: NodeId, data: Uint8Array): void {
     if (data[0] === gossipForHeart) {
       const flags = data[2] ?? 0
-      this.#words.heard(from, data[1], performance.now(), (flags & 1) !== 0)
+      this.#reports.heard(from, data[1], performance.now(), (flags & 1) !== 0)
       this.#isolated.heard(from, flags >> 1, performance.now())
       this.#vips?.introduce(from, data.subarray(3))
       this.#groups?.look()
@@ -647,7 +647,7 @@ class Heart {
 
   /** A peer node whose child serves, by its own recent word; undefined when there is none. */
   #fitPeer(): NodeId | undefined {
-    return this.#words.best(this.#otherNodes(), performance.now())
+    return this.#reports.best(this.#otherNodes(), performance.now())
   }
 
   /** Leads but cannot serve: another one shall, if there is one that can. The fence is closed already. */
@@ -701,8 +701,8 @@ class Heart {
     const to = leaving
       ? this.#fitPeer()
       : obstructed
-        ? this.#words.bestThatHolds(others, performance.now())
-        : this.#words.bestVips(others, performance.now())
+        ? this.#reports.bestThatHolds(others, performance.now())
+        : this.#reports.bestVips(others, performance.now())
     if (to !== undefined) this.#transfer(to, reason)
   }
 
@@ -717,8 +717,8 @@ class Heart {
     const groups = new Opened({
       self: this.#self,
       consensus: this.#consensus,
-      words: this.#words,
-      ownWord: () => this.#word(),
+      reports: this.#reports,
+      ownReadiness: () => this.#readiness(),
       otherNodes: () => this.#otherNodes(),
       isolated: () => this.#isolatedNodes(),
       steadyMs: (id) => this.#isolated.steadyMs(id, performance.now()),
@@ -803,7 +803,7 @@ class Heart {
     const peer = status.peers.find((candidate) => candidate.peer.id === target)
     if (peer === undefined) return { ok: false, detail: `there is no node ${target}` }
     if (peer.peer.role === 'witness') return { ok: false, detail: `${target} is a witness and cannot hold VIPs` }
-    if (this.#words.of(target, performance.now()) === word.notFit)
+    if (this.#reports.of(target, performance.now()) === readiness.notReady)
       return { ok: false, detail: `${target} is not fit to serve` }
     return this.#transferForOperator(target)
   }
@@ -829,7 +829,7 @@ class Heart {
       : this.#cutOff !== '' && !isolated.has(this.#self)
         ? `${to} is not reached over ${this.#cutOff}`
         : ''
-    const detail = unsure || this.#words.againstPreferred(to, performance.now(), this.#preemptDelayMs)
+    const detail = unsure || this.#reports.againstPreferred(to, performance.now(), this.#preemptDelayMs)
     if (detail !== '') return { ok: false, detail }
     this.#log('info', `handing leadership over to ${to}: it is preferred`)
     return this.#consensus.transfer(to)
@@ -837,7 +837,7 @@ class Heart {
 
   /** A bad disk stops no traffic, so only a node that serves at least as well takes over. */
   async #leaveBadDisk(): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }> {
-    const to = this.#words.bestVips(this.#otherNodes(), performance.now())
+    const to = this.#reports.bestVips(this.#otherNodes(), performance.now())
     return to === undefined ? { ok: false, detail: 'no other node is fit to serve' } : this.#consensus.transfer(to)
   }
 
@@ -869,7 +869,7 @@ class Heart {
   async #finishRequests(addresses?: readonly string[]): Promise<void> {
     // Whoever cannot be reached has nothing to finish.
     if (!this.#fit || this.#cutOff !== '' || this.#vips === undefined) return
-    const peers = this.#otherNodes().filter((id) => this.#words.best([id], performance.now()) !== undefined)
+    const peers = this.#otherNodes().filter((id) => this.#reports.best([id], performance.now()) !== undefined)
     const drain = { timeoutMs: this.#drainTimeoutMs, peers, limitMs: 1.5 * finishMs, only: addresses }
     // The relay is set up while clients can still connect, unless they are waiting for a node that serves better.
     if (this.#impaired === '') await this.#vips.prepareDrain(drain)
@@ -927,7 +927,7 @@ class Heart {
     const now = performance.now()
     const isolated = this.#isolatedNodes()
     if (role !== 'leader' || !this.#fit || !isolated.has(this.#self) || now < this.#cutOffAgainMs) return
-    const to = this.#words.bestVips(
+    const to = this.#reports.bestVips(
       this.#otherNodes().filter((id) => !isolated.has(id)),
       now,
     )
@@ -1016,7 +1016,7 @@ class Heart {
     this.#stopping = true
     this.#log('info', `stopping (${why})`)
     if (next === undefined) this.#supervision?.stopping()
-    else this.#supervision?.beginningAnew()
+    else this.#supervision?.restarting()
     clearTimeout(this.#restartTimer)
     // A node that cannot stop cleanly must still stop: the lease then does the rest.
     const limit = setTimeout(() => process.exit(1), childStopMs + 4000).unref()

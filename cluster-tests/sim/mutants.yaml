@@ -205,7 +205,7 @@
   replace: "          : claim.voters === this.#voters && (promise.voters === claim.voters || carried.has(name))\n"
 - name: a restarted voter promises names at once
   file: consensus/core/claims.ts
-  find: "    this.#settledMs = options.founder ? -Infinity : options.now + longestPromiseMs"
+  find: "    this.#settledMs = options.bootstrapNode ? -Infinity : options.now + longestPromiseMs"
   replace: "    this.#settledMs = -Infinity"
 - name: a name begins although the leader may hold everything
   file: consensus/core/claims.ts

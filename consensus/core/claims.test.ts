@@ -39,7 +39,7 @@ class Bench {
         now: bornMs,
         life: 1 + this.nodes.size + Math.round(this.now * 1000),
         timing: () => this.timing,
-        founder: false,
+        bootstrapNode: false,
       }),
     )
   }
@@ -347,7 +347,7 @@ test('bug: names were promised to a member whose admission was not on the disk o
 })
 
 test('bug: a founder that was started again promised a new member what its earlier process still held', (t) => {
-  const a = new Claims({ self: 'a', mayHold: true, now: 0, life: 1, timing: () => balancedTiming, founder: true })
+  const a = new Claims({ self: 'a', mayHold: true, now: 0, life: 1, timing: () => balancedTiming, bootstrapNode: true })
   const membership = { voters: members('a').voters, learners: members('s').voters }
   a.follow({ term: 2, leader: 'a', membership, committed: membership }, 0)
   a.hold(true, ['y'], 0)

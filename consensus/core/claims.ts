@@ -43,7 +43,7 @@ export interface ClaimsOptions {
   readonly life: number
   readonly timing: () => Timing
   /** Nobody else has ever been a member: it has promised nothing but to itself. */
-  readonly founder: boolean
+  readonly bootstrapNode: boolean
   /** Until when this node may hold alone what a majority supports until `supportedMs`, see `Raft.anchorNames`. Absent: never. */
   readonly anchorNames?: (supportedMs: number, now: number) => number
 }
@@ -85,7 +85,7 @@ export class Claims {
   #voters = ''
   /** What this process, or the voters before the present ones, promised before is over from then on. */
   #settledMs: number
-  /** What an earlier process of this node held is over from then on, a founder's too. */
+  /** What an earlier process of this node held is over from then on, a bootstrap node's too. */
   readonly #inheritedMs: number
   /** The leader of this term has said that it holds nothing but what it claims; else -1. */
   #dividedTerm = -1
@@ -126,7 +126,7 @@ export class Claims {
     this.#life = options.life
     this.#timing = options.timing
     this.#anchorNames = options.anchorNames
-    this.#settledMs = options.founder ? -Infinity : options.now + longestPromiseMs
+    this.#settledMs = options.bootstrapNode ? -Infinity : options.now + longestPromiseMs
     this.#inheritedMs = options.now + longestPromiseMs
   }
 
@@ -422,7 +422,7 @@ export class Claims {
   /** Undefined for a claim that is older than what is known. */
   #judge(claim: Claim, now: number): ClaimReply | undefined {
     const { from, names } = claim
-    // Not yet a member, or by an entry that a crash may take with it: a founder would not know after its start that there could be promises to others.
+    // Not yet a member, or by an entry that a crash may take with it: a bootstrap node would not know after its start that there could be promises to others.
     if (
       from !== this.#self &&
       (find(this.#view.membership, from) === undefined || find(this.#view.committed, from) === undefined)

@@ -55,7 +55,7 @@ export class Progress {
   #retryAtMs = -Infinity
   #snapshotIndex = 0
   /** The peer began anew and has not yet answered about this index, which its earlier life cannot have known. */
-  #anewIndex: number
+  #resetIndex: number
   readonly #retry: RetryTiming
   // A ring of what is under way: where each message ends, how large it is and when it left.
   readonly #ends = new Float64Array(maxInflight)
@@ -65,10 +65,10 @@ export class Progress {
   #inflight = 0
   #inflightBytes = 0
 
-  /** `anewIndex`: the entry that says that the peer has lost its log; 0 if it has not. */
-  constructor(nextIndex: number, retry: RetryTiming, now: number, anewIndex = 0) {
+  /** `resetIndex`: the entry that says that the peer has lost its log; 0 if it has not. */
+  constructor(nextIndex: number, retry: RetryTiming, now: number, resetIndex = 0) {
     this.#nextIndex = nextIndex
-    this.#anewIndex = anewIndex
+    this.#resetIndex = resetIndex
     this.heardMs = now
     this.#retry = retry
   }
@@ -126,8 +126,8 @@ export class Progress {
 
   /** The peer has everything up to `index`. Returns whether that is news. */
   acknowledged(index: number): boolean {
-    if (index < this.#anewIndex) return false
-    this.#anewIndex = 0
+    if (index < this.#resetIndex) return false
+    this.#resetIndex = 0
     while (this.#inflight > 0 && this.#ends[this.#head]! <= index) {
       this.#inflightBytes -= this.#sizes[this.#head]!
       this.#head = (this.#head + 1) % maxInflight
@@ -151,8 +151,8 @@ export class Progress {
    * ignored.
    */
   refused(previousIndex: number, hint: number): void {
-    if (previousIndex < this.#anewIndex) return
-    this.#anewIndex = 0
+    if (previousIndex < this.#resetIndex) return
+    this.#resetIndex = 0
     if (this.#state === 'snapshot') return
     if (this.#state === 'replicate') {
       if (previousIndex > this.#matchIndex) this.becomeProbe()

@@ -834,7 +834,7 @@ export class Raft {
     const result = this.propose([{ type: 'membership', data: encodeMembership(next.membership) }], now)
     // Whatever it acknowledged is gone. What was counted by that stays true of the other voters, see README.md.
     if (result.ok && change.type === 'demote') {
-      this.#leading?.replication.startAnew(change.peer.id, result.firstIndex, this.#now)
+      this.#leading?.replication.resetPeer(change.peer.id, result.firstIndex, this.#now)
     }
     return result
   }

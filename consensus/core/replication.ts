@@ -79,7 +79,7 @@ export class Replication {
   }
 
   /** The entry at `index` says that this peer has lost its log: forgets all that was known about it. */
-  startAnew(id: NodeId, index: number, now: number): void {
+  resetPeer(id: NodeId, index: number, now: number): void {
     this.#peers.set(id, new Progress(index + 1, this.#retry, now, index))
   }
 

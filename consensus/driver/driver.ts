@@ -71,7 +71,7 @@ const probeMs = 800
 const askForMembersEveryMs = 1000
 const maxWriteBackoffMs = 1000
 /** A disk that stays in trouble is named again after this time, not with every attempt: logs are on a disk, too. */
-const troubleLogEveryMs = 10_000
+const storageFaultLogEveryMs = 10_000
 
 /** What is to be written together, and sent once it is. */
 interface Bundle {
@@ -135,9 +135,9 @@ export class Driver implements AbortableConsensus {
   #writing: Bundle | undefined
   /** Why the log cannot be written at the moment, or empty; and when that was last logged. */
   #storageError = ''
-  #troubleLoggedMs = -Infinity
-  #troubleState: 'stalled' | 'failing' = 'stalled'
-  #troubleSinceMs = 0
+  #storageFaultLoggedMs = -Infinity
+  #storageFaultState: 'stalled' | 'failing' = 'stalled'
+  #storageFaultSinceMs = 0
   #pumping = false
   #pumpAgain = false
 
@@ -198,7 +198,7 @@ export class Driver implements AbortableConsensus {
       now: this.#clock.now(),
       life: 1 + Math.floor(world.random() * 2 ** 40),
       timing: () => this.#raft.timing,
-      founder: this.#raft.membershipIndex === 1 && voters.length === 1 && voters[0]!.id === identity.id,
+      bootstrapNode: this.#raft.membershipIndex === 1 && voters.length === 1 && voters[0]!.id === identity.id,
       anchorNames: (supportedMs, now) => this.#raft.anchorNames(supportedMs, now),
     })
     this.#quorum = new DynamicQuorum({
@@ -408,7 +408,7 @@ export class Driver implements AbortableConsensus {
     }
     if (!written || this.#stopped) return
     const now = this.#clock.now()
-    this.#troubleOver()
+    this.#clearStorageFault()
     this.#checkLease(now)
     this.#writing = undefined
     for (const message of bundle.messages) this.#send(message)
@@ -448,19 +448,19 @@ export class Driver implements AbortableConsensus {
     // A stall is the lesser news: while writes fail it is only a part of that.
     if (before === '' || level === 'error') this.#storageError = message
     const now = this.#clock.now()
-    if (before === '' || level === 'error') this.#troubleState = level === 'error' ? 'failing' : 'stalled'
-    if (before === '') this.#troubleSinceMs = now
-    if (this.#storageError !== before || now - this.#troubleLoggedMs >= troubleLogEveryMs) {
-      this.#troubleLoggedMs = now
+    if (before === '' || level === 'error') this.#storageFaultState = level === 'error' ? 'failing' : 'stalled'
+    if (before === '') this.#storageFaultSinceMs = now
+    if (this.#storageError !== before || now - this.#storageFaultLoggedMs >= storageFaultLogEveryMs) {
+      this.#storageFaultLoggedMs = now
       this.#log(level, `${message}; trying on`, fields)
     }
     if (before === '') this.#changed()
   }
 
-  #troubleOver(): void {
+  #clearStorageFault(): void {
     if (this.#storageError === '') return
     this.#storageError = ''
-    this.#troubleLoggedMs = -Infinity
+    this.#storageFaultLoggedMs = -Infinity
     this.#log('info', 'the log can be written again')
     this.#changed()
   }
@@ -980,7 +980,7 @@ export class Driver implements AbortableConsensus {
         ? {}
         : {
             storageError: this.#storageError,
-            storage: { state: this.#troubleState, forMs: now - this.#troubleSinceMs },
+            storage: { state: this.#storageFaultState, forMs: now - this.#storageFaultSinceMs },
           }),
       ...(identityError === '' ? {} : { identityError }),
     }

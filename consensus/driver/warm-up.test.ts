@@ -1,6 +1,6 @@
 import test from 'ava'
-import { rehearse } from './warm-up.ts'
+import { warmUp } from './warm-up.ts'
 
 test('the rehearsal comes to its end: elected, committed, leased, handed over', (t) => {
-  t.true(rehearse())
+  t.true(warmUp())
 })

@@ -6,7 +6,7 @@ import { balancedTiming, type Entry, type Message, type NodeId } from '../core/t
 import { Raft } from '../core/raft.ts'
 
 /** Three voters elect a leader, which commits an entry, gets a lease and hands over. False: it did not come to that. */
-export function rehearse(): boolean {
+export function warmUp(): boolean {
   const voters = ['a', 'b', 'c'].map((id) => ({ id, role: 'node' as const, address: '', apiAddress: '' }))
   const cores = new Map<NodeId, Raft>(
     voters.map(({ id }, at) => [

@@ -23,7 +23,7 @@ import { openLog } from '../storage/level.ts'
 import { JoinServer } from '../transport/join.ts'
 
 const secret = 'a-secret-of-enough-length'
-const founderPeer = {
+const bootstrapPeer = {
   id: 'a',
   role: 'node',
   address: '127.0.0.1:7000',
@@ -36,9 +36,9 @@ async function place(t: ExecutionContext): Promise<string> {
   return directory
 }
 
-async function founded(t: ExecutionContext): Promise<string> {
+async function bootstrapped(t: ExecutionContext): Promise<string> {
   const directory = join(await place(t), 'a')
-  await initCluster({ directory, ...founderPeer, firstEntries: [Buffer.from('one'), Buffer.from('two')] })
+  await initCluster({ directory, ...bootstrapPeer, firstEntries: [Buffer.from('one'), Buffer.from('two')] })
   return directory
 }
 
@@ -72,7 +72,7 @@ function admitting(
         caCertificate: await readFile(`${directory}/ca.pem`, 'utf8'),
         certificate: (await signCsr(directory, request.csr, request.peer)).certificate,
         caKey: request.peer.role === 'node' ? await readFile(`${directory}/ca.key`, 'utf8') : '',
-        membership: { voters: [founderPeer], learners: [request.peer] },
+        membership: { voters: [bootstrapPeer], learners: [request.peer] },
       }),
     }
   }
@@ -88,7 +88,7 @@ const tokenFor = (directory: string, addresses: string[], over: object = {}) =>
   })
 
 test('a founded cluster has a CA, a certificate for every name, and a log that starts with the membership', async (t) => {
-  const directory = await founded(t)
+  const directory = await bootstrapped(t)
   t.deepEqual((await readdir(directory)).sort(), [
     'ca.key',
     'ca.pem',
@@ -101,7 +101,7 @@ test('a founded cluster has a CA, a certificate for every name, and a log that s
   for (const name of ['ca.key', 'node.key']) t.is((await stat(join(directory, name))).mode & 0o777, 0o600, name)
   t.is((await stat(directory)).mode & 0o777, 0o700)
   const identity = loadIdentity(directory)
-  t.like(identity, founderPeer)
+  t.like(identity, bootstrapPeer)
   const ca = new X509Certificate(await readFile(join(directory, 'ca.pem')))
   const certificate = new X509Certificate(await readFile(join(directory, 'node.pem')))
   t.true(ca.ca)
@@ -124,15 +124,15 @@ test('a founded cluster has a CA, a certificate for every name, and a log that s
     ],
   )
   const fingerprint = createHash('sha256').update(certificate.raw).digest('hex')
-  t.deepEqual(log.membershipAt(3), { voters: [{ ...founderPeer, fingerprint }], learners: [] })
+  t.deepEqual(log.membershipAt(3), { voters: [{ ...bootstrapPeer, fingerprint }], learners: [] })
   t.is(Buffer.from(entries[2]!.data).toString(), 'two')
-  await t.throwsAsync(initCluster({ directory, ...founderPeer, firstEntries: [] }), {
+  await t.throwsAsync(initCluster({ directory, ...bootstrapPeer, firstEntries: [] }), {
     message: /already belongs to node a/,
   })
 })
 
 test('joining: a certificate, the CA, the members, an empty log; only a node gets the CA key', async (t) => {
-  const directory = await founded(t)
+  const directory = await bootstrapped(t)
   const address = await joinServer(t, directory, admitting(directory))
   for (const role of ['node', 'witness'] as const) {
     const joined = join(await place(t), 'there', 'already')
@@ -150,7 +150,7 @@ test('joining: a certificate, the CA, the members, an empty log; only a node get
     })
     t.deepEqual(loadIdentity(joined), identity)
     t.is(identity.clusterId, loadIdentity(directory).clusterId)
-    t.deepEqual(identity.membership.voters, [founderPeer])
+    t.deepEqual(identity.membership.voters, [bootstrapPeer])
     const files = await readdir(joined)
     t.is(files.includes('ca.key'), role === 'node')
     t.is(files.filter((name) => name.startsWith('.')).length, 0)
@@ -186,7 +186,7 @@ const refusals: readonly [
 ]
 for (const [what, message, make] of refusals) {
   test(`joining fails and leaves nothing usable: ${what}`, async (t) => {
-    const directory = await founded(t)
+    const directory = await bootstrapped(t)
     let asked = 0
     const admit = admitting(directory)
     const address = await joinServer(t, directory, (request) => {
@@ -225,7 +225,7 @@ const wrongAnswers: readonly [string, (response: JoinResponse, other: string) =>
 ]
 for (const [what, change] of wrongAnswers) {
   test(`an answer with ${what} is refused`, async (t) => {
-    const [directory, other] = [await founded(t), await founded(t)]
+    const [directory, other] = [await bootstrapped(t), await bootstrapped(t)]
     const admit = admitting(directory)
     const address = await joinServer(t, directory, async (request) => {
       const answer = await admit(request)
@@ -248,7 +248,7 @@ for (const [what, change] of wrongAnswers) {
 }
 
 test('only POST /join is served, in bounds', async (t) => {
-  const directory = await founded(t)
+  const directory = await bootstrapped(t)
   const address = await joinServer(t, directory, admitting(directory))
   const ask = (text: string) =>
     new Promise<string>((resolve) => {
@@ -278,7 +278,7 @@ test('only POST /join is served, in bounds', async (t) => {
 })
 
 test('a request must be signed by its own key, and its names do not count', async (t) => {
-  const directory = await founded(t)
+  const directory = await bootstrapped(t)
   const peer = { id: 'b', role: 'node', address: '10.1.2.3:7001', apiAddress: 'b.example.org:8443' } as const
   const { csrPem } = await createRequest('somebody-else')
   const signed = await signCsr(directory, csrPem, { ...peer, fingerprint: 'ab'.repeat(32) })
@@ -343,8 +343,8 @@ test('tokens are decoded strictly', (t) => {
 
 for (const name of ['node.pem', 'node.key', 'ca.pem']) {
   test(`${name} missing, cut off, or of another node: a clear error that names it`, async (t) => {
-    const directory = await founded(t)
-    const other = await founded(t)
+    const directory = await bootstrapped(t)
+    const other = await bootstrapped(t)
     const file = `${directory}/${name}`
     const whole = await readFile(file, 'utf8')
     t.truthy(loadCredentials(directory).key)
@@ -360,11 +360,11 @@ for (const name of ['node.pem', 'node.key', 'ca.pem']) {
 test('the log is for its owner alone, also in a directory that others may look into', async (t) => {
   const directory = await place(t)
   await chmod(directory, 0o755)
-  await initCluster({ directory, ...founderPeer, firstEntries: [Buffer.from('secret')] })
+  await initCluster({ directory, ...bootstrapPeer, firstEntries: [Buffer.from('secret')] })
   t.is((await stat(`${directory}/log`)).mode & 0o777, 0o700)
   await chmod(`${directory}/log`, 0o755)
   const { clusterId } = loadIdentity(directory)
-  const storage = await openLog(`${directory}/log`, { clusterId, nodeId: founderPeer.id })
+  const storage = await openLog(`${directory}/log`, { clusterId, nodeId: bootstrapPeer.id })
   await storage.close()
   t.is((await stat(`${directory}/log`)).mode & 0o777, 0o700)
 })

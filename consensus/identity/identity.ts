@@ -1,5 +1,5 @@
 /**
- * Who this node is: the files that make a machine a member of one cluster, and how they come to be — by founding the
+ * Who this node is: the files that make a machine a member of one cluster, and how they come to be — by bootstrapping the
  * cluster (`initCluster`) or by joining it with a token (`joinCluster`).
  *
  *     identity.json  cluster id, node id, role, addresses, members at the time of joining; written last: no file, no member
@@ -33,7 +33,7 @@ export interface Identity {
   readonly address: string
   /** host:port of the API; empty for a witness. */
   readonly apiAddress: string
-  /** As told when this node joined, or began anew: whom to connect to before its own log says more. Empty for the founder. */
+  /** As told when this node joined, or began anew: whom to connect to before its own log says more. Empty for the bootstrap node. */
   readonly membership: Membership
   /**
    * The membership entry by which this log began: that took the node in, or took its vote when it had lost its log
@@ -72,7 +72,7 @@ export function newClusterId(): string {
   return randomUUID()
 }
 
-/** Founds a cluster of one voter. Rejects with a clear `Error` when it cannot; then nothing usable is left behind. */
+/** Bootstraps a cluster of one voter. Rejects with a clear `Error` when it cannot; then nothing usable is left behind. */
 export async function initCluster(options: InitOptions): Promise<Identity> {
   const peer = checkedPeer(options)
   const clusterId = options.clusterId ?? newClusterId()
@@ -83,7 +83,7 @@ export async function initCluster(options: InitOptions): Promise<Identity> {
   const certificate = await certificates.issue(authority, csrPem, peer)
   const identity: Identity = { clusterId, ...peer, membership: emptyMembership }
   const member: Peer = { ...peer, fingerprint: certificateFingerprint(certificate) }
-  const founding: Entry = {
+  const bootstrapEntry: Entry = {
     index: 1,
     term: 1,
     type: 'membership',
@@ -91,7 +91,10 @@ export async function initCluster(options: InitOptions): Promise<Identity> {
   }
   const commands = options.firstEntries.map((data, at): Entry => ({ index: at + 2, term: 1, type: 'command', data }))
   await using draft = await DirectoryDraft.begin(options.directory)
-  await createLog(draft.path('log'), { clusterId, nodeId: peer.id }, { term: 1, vote: '' }, [founding, ...commands])
+  await createLog(draft.path('log'), { clusterId, nodeId: peer.id }, { term: 1, vote: '' }, [
+    bootstrapEntry,
+    ...commands,
+  ])
   await draft.write('ca.pem', authority.certificatePem, 0o644)
   await draft.write('ca.key', authority.keyPem, 0o600)
   await draft.write('node.pem', certificate, 0o644)

@@ -72,7 +72,7 @@ export async function setAside(directory: string, marker: RepairMarker): Promise
 }
 
 /** Makes the empty log of a node that the cluster has made a learner, and ends the repair. */
-export async function beginAnew(
+export async function resetLog(
   directory: string,
   owner: OwnerRecord,
   start: { readonly index: number; readonly term: number; readonly membership: Membership },

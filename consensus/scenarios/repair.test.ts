@@ -182,13 +182,13 @@ test('found by simulation: a node without its log elects a stranger to what was 
 
 test('a founder that begins anew does not found the cluster a second time', (t) => {
   // The old log begins with the membership in which it was alone.
-  const founding: Entry = { index: 1, term: 1, type: 'membership', data: encodeMembership(members('a')) }
-  const founder = new Solo('a', emptyMembership, { demotedAtIndex: 9, hardState: { term: 4, vote: '' } })
-  founder.hear('b', append(4, 0, 0, [founding]))
-  founder.flush()
-  founder.pass(timing.maxElectionMs * 20)
-  t.is(founder.raft.role, 'follower')
-  t.is(founder.raft.term, 4)
+  const bootstrapEntry: Entry = { index: 1, term: 1, type: 'membership', data: encodeMembership(members('a')) }
+  const bootstrapNode = new Solo('a', emptyMembership, { demotedAtIndex: 9, hardState: { term: 4, vote: '' } })
+  bootstrapNode.hear('b', append(4, 0, 0, [bootstrapEntry]))
+  bootstrapNode.flush()
+  bootstrapNode.pass(timing.maxElectionMs * 20)
+  t.is(bootstrapNode.raft.role, 'follower')
+  t.is(bootstrapNode.raft.term, 4)
 })
 
 // ---- lost memory ----------------------------------------------------------------------------------------------------

@@ -159,16 +159,16 @@ export class Cluster {
     const cluster = new Cluster(await mkdtemp(join(tmpdir(), 'haechi-driver-')))
     t.teardown(() => cluster.end())
     const [first, ...others] = ids
-    const founder = cluster.member(first!, 'node')
+    const bootstrapNode = cluster.member(first!, 'node')
     await initCluster({
-      directory: founder.directory,
-      id: founder.id,
+      directory: bootstrapNode.directory,
+      id: bootstrapNode.id,
       role: 'node',
       address: `127.0.0.1:${await freePort()}`,
       apiAddress: '127.0.0.1:1',
       firstEntries: [Buffer.from('first')],
     })
-    await founder.open()
+    await bootstrapNode.open()
     for (const id of others) await cluster.join(id, roles[id] ?? 'node')
     return cluster
   }

@@ -8,7 +8,7 @@ import type { VipStatus } from '../../vip/kernel/types.ts'
 /** A VIP that was tried and could not be held is not tried again by the others' hand-overs for this long, or until VIPs change. */
 const vipsFailMs = 300_000
 
-export class Impairment {
+export class Degradation {
   /** Known without trying: it ends when it ends. */
   #obstacle = ''
   #failure = ''
@@ -21,14 +21,14 @@ export class Impairment {
 
   /** What became of the VIPs. */
   vips(status: readonly VipStatus[], nowMs: number): void {
-    const words = ({ name, error }: VipStatus) => `VIP ${name} cannot be held here (${error})`
+    const describe = ({ name, error }: VipStatus) => `VIP ${name} cannot be held here (${error})`
     const obstructed = status.find((vip) => vip.obstructed)
-    this.#obstacle = obstructed === undefined ? '' : words(obstructed)
+    this.#obstacle = obstructed === undefined ? '' : describe(obstructed)
     // A later attempt has succeeded.
     if (status.some(({ name, state }) => name === this.#failedVip && state === 'held')) this.#failedMs = -Infinity
     const failed = status.find(({ state, obstructed }) => state === 'failed' && !obstructed)
     if (failed === undefined) return
-    this.#failure = words(failed)
+    this.#failure = describe(failed)
     this.#failedVip = failed.name
     this.#failedMs = nowMs
   }

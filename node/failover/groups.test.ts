@@ -2,14 +2,14 @@
 import test from 'ava'
 import { VipMachine } from '../../vip/machine.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
-import { word, Words } from './readiness.ts'
+import { readiness, StatusReports } from './readiness.ts'
 import { Groups } from './groups.ts'
 
 function open(claimed: string[][] = [], finish: () => Promise<void> = () => Promise.resolve()): Groups {
   return new Groups({
     self: 'a',
-    words: new Words(2000),
-    ownWord: () => word.fit,
+    reports: new StatusReports(2000),
+    ownReadiness: () => readiness.ready,
     otherNodes: () => ['b'],
     isolated: () => new Set(),
     steadyMs: () => Infinity,

@@ -7,7 +7,7 @@ import ipaddr from 'ipaddr.js'
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { Consensus } from '../../consensus/contract/consensus.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
-import { word, type Word, type Words } from './readiness.ts'
+import { readiness, type Readiness, type StatusReports } from './readiness.ts'
 import type { ToHeart } from '../ipc/link.ts'
 import { defaultGroup, place, type Candidate } from './placement.ts'
 
@@ -16,9 +16,9 @@ type GroupsMessage = Extract<ToHeart, { type: 'groups' }>
 export interface GroupsOptions {
   readonly self: NodeId
   readonly consensus: Pick<Consensus, 'hold' | 'gossip'>
-  readonly words: Words
+  readonly reports: StatusReports
   /** This node's own. */
-  readonly ownWord: () => Word
+  readonly ownReadiness: () => Readiness
   readonly otherNodes: () => readonly NodeId[]
   /** Who is cut off on the network of the VIPs, and not just for a moment (`Isolated`). */
   readonly isolated: () => ReadonlySet<NodeId>
@@ -41,9 +41,9 @@ const lateMs = 10_000
 const handOverMs = 2000
 
 /** Of two nodes on a network, one whose link is down cuts the other off, which can hold VIPs all the same. */
-const grade = { well: 0, isolated: 1, vipsFail: 2 }
+const grade = { well: 0, isolated: 1, degraded: 2 }
 
-interface Said {
+interface Assignment {
   readonly term: number
   readonly number: number
   readonly placed: Readonly<Record<string, NodeId>>
@@ -81,7 +81,7 @@ export class Groups {
     this.#options = options
     // Who is well now may have been for long.
     for (const id of options.otherNodes())
-      if (options.words.of(id, performance.now()) !== word.notFit) this.#wellSinceMs.set(id, -Infinity)
+      if (options.reports.of(id, performance.now()) !== readiness.notReady) this.#wellSinceMs.set(id, -Infinity)
   }
 
   /** Whether VIPs are in groups; else the leader holds them all. */
@@ -148,9 +148,9 @@ export class Groups {
 
   /** What the leader says. */
   heard(data: Uint8Array): void {
-    let said: Partial<Said> | null
+    let said: Partial<Assignment> | null
     try {
-      said = JSON.parse(Buffer.from(data).toString()) as Partial<Said> | null
+      said = JSON.parse(Buffer.from(data).toString()) as Partial<Assignment> | null
     } catch {
       return
     }
@@ -223,25 +223,25 @@ export class Groups {
   }
 
   #candidates(): Candidate[] {
-    const { self, words, ownWord, otherNodes, steadyMs } = this.#options
+    const { self, reports, ownReadiness, otherNodes, steadyMs } = this.#options
     const now = performance.now()
     const isolated = this.#options.isolated()
     const candidates: Candidate[] = []
     let unsure = false
     for (const id of [self, ...otherNodes()]) {
-      const said = id !== self ? words.of(id, now) : this.#leaving ? word.notFit : ownWord()
-      const isSilent = id !== self && words.heardMs(id) <= (this.#lostMs.get(id) ?? -Infinity)
-      if (said === word.notFit || isSilent) {
+      const said = id !== self ? reports.of(id, now) : this.#leaving ? readiness.notReady : ownReadiness()
+      const isSilent = id !== self && reports.heardMs(id) <= (this.#lostMs.get(id) ?? -Infinity)
+      if (said === readiness.notReady || isSilent) {
         this.#wellSinceMs.delete(id)
         continue
       }
-      if (said === word.cutOff && isolated.size === 0) unsure = true
+      if (said === readiness.cutOff && isolated.size === 0) unsure = true
       // Impaired is not well: a loose contact must not take its groups to and fro.
-      const sinceMs = said === word.vipsFail ? now : (this.#wellSinceMs.get(id) ?? now)
+      const sinceMs = said === readiness.degraded ? now : (this.#wellSinceMs.get(id) ?? now)
       this.#wellSinceMs.set(id, sinceMs)
       candidates.push({
         id,
-        grade: said === word.vipsFail ? grade.vipsFail : isolated.has(id) ? grade.isolated : grade.well,
+        grade: said === readiness.degraded ? grade.degraded : isolated.has(id) ? grade.isolated : grade.well,
         wellMs: Math.min(now - sinceMs, steadyMs(id)),
       })
     }
@@ -301,7 +301,7 @@ export class Groups {
 
   #say(): void {
     this.#number += 1
-    const said: Said = {
+    const said: Assignment = {
       term: this.#term,
       number: this.#number,
       placed: Object.fromEntries(this.#placed),
@@ -311,8 +311,8 @@ export class Groups {
   }
 
   #claim(): void {
-    const { self, consensus, ownWord } = this.#options
-    const mayHold = !this.#leaving && ownWord() !== word.notFit
+    const { self, consensus, ownReadiness } = this.#options
+    const mayHold = !this.#leaving && ownReadiness() !== readiness.notReady
     const own = this.#vips
       .filter(({ group }) => !this.divided || (mayHold && this.#placed.get(group) === self))
       .map(({ address }) => address)

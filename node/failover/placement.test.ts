@@ -1,8 +1,8 @@
 import test from 'ava'
-import type { GroupWish } from '../ipc/link.ts'
+import type { DesiredPlacement } from '../ipc/link.ts'
 import { balanceDelayMs, defaultGroup, place, type Candidate, type Situation } from './placement.ts'
 
-const group = (name: string, preferred = '', fields: Partial<GroupWish> = {}): GroupWish => ({
+const group = (name: string, preferred = '', fields: Partial<DesiredPlacement> = {}): DesiredPlacement => ({
   name,
   preferred,
   preempt: true,

@@ -3,7 +3,7 @@
  * (`../../consensus/core/claims.ts`). The leader decides it anew whenever something changes. Pure.
  */
 import type { NodeId } from '../../consensus/core/types.ts'
-import type { GroupWish } from '../ipc/link.ts'
+import type { DesiredPlacement } from '../ipc/link.ts'
 
 /** VIPs without a group are in this one. It is with the leader, like the VIPs of a cluster without groups. */
 export const defaultGroup = 'default'
@@ -17,7 +17,7 @@ export interface Candidate {
 }
 
 export interface Situation {
-  readonly groups: readonly GroupWish[]
+  readonly groups: readonly DesiredPlacement[]
   /** Groups without a preferred node are balanced, not with the leader. */
   readonly spread: boolean
   readonly leader: NodeId
@@ -41,10 +41,10 @@ export function place(situation: Situation): Map<string, NodeId> {
   const result = new Map<string, NodeId>()
   const load = (id: NodeId) => [...result.values()].filter((node) => node === id).length
   const leastLoaded = () => candidates.toSorted((a, b) => load(a.id) - load(b.id) || (a.id < b.id ? -1 : 1))[0]?.id
-  const balanced: GroupWish[] = []
+  const balanced: DesiredPlacement[] = []
 
   // First what is well where it is, or belongs somewhere: the rest is spread around that.
-  const homeless: GroupWish[] = []
+  const homeless: DesiredPlacement[] = []
   for (const group of groups) {
     const now = find(placed.get(group.name))
     const pinned = find(situation.pinned.get(group.name))

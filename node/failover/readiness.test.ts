@@ -1,5 +1,5 @@
 import test from 'ava'
-import { Liveness, word, Words } from './readiness.ts'
+import { Liveness, readiness, StatusReports } from './readiness.ts'
 import { aliveEveryMs } from '../ipc/link.ts'
 
 /** Turns until the child is ended. */
@@ -72,69 +72,69 @@ test('a machine that is too slow for a start within 60 s gets there in the end',
 })
 
 test('a word counts only for its time', (t) => {
-  const words = new Words(2000)
-  words.heard('b', word.fit, 0)
-  t.is(words.best(['b'], 2000), 'b')
-  t.is(words.best(['b'], 2001), undefined)
+  const reports = new StatusReports(2000)
+  reports.heard('b', readiness.ready, 0)
+  t.is(reports.best(['b'], 2000), 'b')
+  t.is(reports.best(['b'], 2001), undefined)
 })
 
 test('VIPs that fail on both nodes do not make them hand over to each other without end', (t) => {
-  const words = new Words(2000)
-  words.heard('b', word.vipsFail, 0)
-  t.is(words.bestVips(['b'], 0), undefined, 'b could not hold them either')
-  t.is(words.best(['b'], 0), 'b', 'but b can serve when the own child has died')
+  const reports = new StatusReports(2000)
+  reports.heard('b', readiness.degraded, 0)
+  t.is(reports.bestVips(['b'], 0), undefined, 'b could not hold them either')
+  t.is(reports.best(['b'], 0), 'b', 'but b can serve when the own child has died')
 })
 
 test('a node whose VIPs work goes before one whose VIPs fail', (t) => {
-  const words = new Words(2000)
-  words.heard('b', word.vipsFail, 0)
-  words.heard('c', word.fit, 0)
-  t.is(words.best(['b', 'c'], 0), 'c')
+  const reports = new StatusReports(2000)
+  reports.heard('b', readiness.degraded, 0)
+  reports.heard('c', readiness.ready, 0)
+  t.is(reports.best(['b', 'c'], 0), 'c')
 })
 
 test('bug: a link that went down cut the other node off as well, and nobody was handed over to', (t) => {
-  const words = new Words(2000)
-  words.heard('b', word.cutOff, 0)
-  t.is(words.bestVips(['b'], 0), undefined, 'not from a node that is no worse')
-  t.is(words.bestThatHolds(['b'], 0), 'b')
+  const reports = new StatusReports(2000)
+  reports.heard('b', readiness.cutOff, 0)
+  t.is(reports.bestVips(['b'], 0), undefined, 'not from a node that is no worse')
+  t.is(reports.bestThatHolds(['b'], 0), 'b')
 })
 
 test('what is no word is ignored', (t) => {
-  const words = new Words(2000)
-  words.heard('b', word.fit, 0)
-  words.heard('b', 77, 0)
-  words.heard('b', undefined, 0)
-  t.is(words.of('b', 0), word.fit)
+  const reports = new StatusReports(2000)
+  reports.heard('b', readiness.ready, 0)
+  reports.heard('b', 77, 0)
+  reports.heard('b', undefined, 0)
+  t.is(reports.of('b', 0), readiness.ready)
 })
 
 test('the preferred node is handed over to only by its own good word', (t) => {
-  const words = new Words(2000)
-  t.regex(words.againstPreferred('a', 0, 0), /not fit/)
-  words.heard('a', word.fit, 0)
-  t.is(words.againstPreferred('a', 2000, 0), '')
-  t.regex(words.againstPreferred('a', 2001, 0), /not fit/)
-  words.heard('a', word.vipsFail, 3000)
-  t.regex(words.againstPreferred('a', 3000, 0), /would not serve as well/, 'it would only hand over again')
-  words.heard('a', word.fit, 4000, true)
-  t.regex(words.againstPreferred('a', 4000, 0), /an operator has handed over from a/)
-  t.is(words.best(['a'], 4000), 'a', 'it takes over when it is needed')
+  const reports = new StatusReports(2000)
+  t.regex(reports.againstPreferred('a', 0, 0), /not fit/)
+  reports.heard('a', readiness.ready, 0)
+  t.is(reports.againstPreferred('a', 2000, 0), '')
+  t.regex(reports.againstPreferred('a', 2001, 0), /not fit/)
+  reports.heard('a', readiness.degraded, 3000)
+  t.regex(reports.againstPreferred('a', 3000, 0), /would not serve as well/, 'it would only hand over again')
+  reports.heard('a', readiness.ready, 4000, true)
+  t.regex(reports.againstPreferred('a', 4000, 0), /an operator has handed over from a/)
+  t.is(reports.best(['a'], 4000), 'a', 'it takes over when it is needed')
 })
 
 test('a preferred node whose link flaps gets the VIPs back once it has been well for the delay of preemption', (t) => {
-  const words = new Words(2000)
-  words.heard('a', word.vipsFail, 0)
+  const reports = new StatusReports(2000)
+  reports.heard('a', readiness.degraded, 0)
   for (const [atMs, expected] of [
     [500, /only just recovered/],
     [4999, /only just recovered/],
     [5000, /^$/],
   ] as const) {
-    words.heard('a', word.fit, atMs)
-    t.regex(words.againstPreferred('a', atMs, 5000), expected)
+    reports.heard('a', readiness.ready, atMs)
+    t.regex(reports.againstPreferred('a', atMs, 5000), expected)
   }
-  t.is(words.bestVips(['a'], 5000), 'a')
-  words.heard('a', word.vipsFail, 6000)
-  words.heard('a', word.fit, 6500)
-  t.is(words.bestVips(['a'], 6500), 'a', 'but when the holder has trouble of its own it is as good as any')
+  t.is(reports.bestVips(['a'], 5000), 'a')
+  reports.heard('a', readiness.degraded, 6000)
+  reports.heard('a', readiness.ready, 6500)
+  t.is(reports.bestVips(['a'], 6500), 'a', 'but when the holder has trouble of its own it is as good as any')
 })
 
 test('a child that waits for a stalled disk is suspect, and has its time again afterwards', (t) => {

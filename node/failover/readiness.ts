@@ -70,20 +70,23 @@ export class Liveness {
 }
 
 /** What a heart tells the others of itself; the values are those on the wire. */
-export const word = {
-  notFit: 0,
-  fit: 1,
-  /** Fit, but impaired (`degradation.ts`), above all by a VIP that cannot be held here. */ vipsFail: 2,
+export const readiness = {
+  notReady: 0,
+  ready: 1,
+  /** Fit, but impaired (`degradation.ts`), above all by a VIP that cannot be held here. */ degraded: 2,
   /** Fit, but hears nobody on the network of the VIPs: the others may be at fault. */ cutOff: 3,
 } as const
-export type Word = (typeof word)[keyof typeof word]
+export type Readiness = (typeof readiness)[keyof typeof readiness]
 
 /** The last words of the peers' hearts. */
-export class Words {
+export class StatusReports {
   readonly #validMs: number
-  readonly #words = new Map<NodeId, { readonly word: Word; readonly standsBack: boolean; readonly atMs: number }>()
+  readonly #reports = new Map<
+    NodeId,
+    { readonly status: Readiness; readonly standby: boolean; readonly atMs: number }
+  >()
   /** When each was last impaired. */
-  readonly #impairedMs = new Map<NodeId, number>()
+  readonly #degradedMs = new Map<NodeId, number>()
 
   /** A word counts for `validMs`. */
   constructor(validMs: number) {
@@ -91,22 +94,22 @@ export class Words {
   }
 
   /** Ignores what is no word. `standsBack`: an operator has handed over from it, and it is not to be preferred for that. */
-  heard(from: NodeId, value: number | undefined, nowMs: number, standsBack = false): void {
-    const known = Object.values(word).find((candidate) => candidate === value)
+  heard(from: NodeId, value: number | undefined, nowMs: number, standby = false): void {
+    const known = Object.values(readiness).find((candidate) => candidate === value)
     if (known === undefined) return
-    this.#words.set(from, { word: known, standsBack, atMs: nowMs })
-    if (known === word.vipsFail || known === word.cutOff) this.#impairedMs.set(from, nowMs)
+    this.#reports.set(from, { status: known, standby, atMs: nowMs })
+    if (known === readiness.degraded || known === readiness.cutOff) this.#degradedMs.set(from, nowMs)
   }
 
   /** The word of one peer that still counts; `notFit` if there is none. */
-  of(id: NodeId, nowMs: number): Word {
-    const last = this.#words.get(id)
-    return last === undefined || nowMs - last.atMs > this.#validMs ? word.notFit : last.word
+  of(id: NodeId, nowMs: number): Readiness {
+    const last = this.#reports.get(id)
+    return last === undefined || nowMs - last.atMs > this.#validMs ? readiness.notReady : last.status
   }
 
   /** When it last said anything; -Infinity if never. */
   heardMs(id: NodeId): number {
-    return this.#words.get(id)?.atMs ?? -Infinity
+    return this.#reports.get(id)?.atMs ?? -Infinity
   }
 
   /**
@@ -115,24 +118,24 @@ export class Words {
    */
   againstPreferred(id: NodeId, nowMs: number, wellForMs: number): string {
     const now = this.of(id, nowMs)
-    if (now === word.notFit) return `${id} is not fit to serve`
-    if (now !== word.fit) return `${id} would not serve as well`
-    if (nowMs - (this.#impairedMs.get(id) ?? -Infinity) < wellForMs) return `${id} has only just recovered`
-    return this.#words.get(id)!.standsBack ? `an operator has handed over from ${id}` : ''
+    if (now === readiness.notReady) return `${id} is not fit to serve`
+    if (now !== readiness.ready) return `${id} would not serve as well`
+    if (nowMs - (this.#degradedMs.get(id) ?? -Infinity) < wellForMs) return `${id} has only just recovered`
+    return this.#reports.get(id)!.standby ? `an operator has handed over from ${id}` : ''
   }
 
   /** Who of `candidates` could serve in this node's place, those whose VIPs work first. */
   best(candidates: readonly NodeId[], nowMs: number): NodeId | undefined {
-    return this.bestThatHolds(candidates, nowMs) ?? candidates.find((id) => this.of(id, nowMs) === word.vipsFail)
+    return this.bestThatHolds(candidates, nowMs) ?? candidates.find((id) => this.of(id, nowMs) === readiness.degraded)
   }
 
   /** Who of `candidates` could hold VIPs that cannot be held here at all: of two nodes on a network, one whose link is down cuts the other off. */
   bestThatHolds(candidates: readonly NodeId[], nowMs: number): NodeId | undefined {
-    return this.bestVips(candidates, nowMs) ?? candidates.find((id) => this.of(id, nowMs) === word.cutOff)
+    return this.bestVips(candidates, nowMs) ?? candidates.find((id) => this.of(id, nowMs) === readiness.cutOff)
   }
 
   /** Who of `candidates` could hold VIPs that fail here. One that failed with them too is none: no ping-pong. */
   bestVips(candidates: readonly NodeId[], nowMs: number): NodeId | undefined {
-    return candidates.find((id) => this.of(id, nowMs) === word.fit)
+    return candidates.find((id) => this.of(id, nowMs) === readiness.ready)
   }
 }

@@ -90,7 +90,7 @@ test('ready, then a word for as long as it works', async (t) => {
   t.is(systemd.count('WATCHDOG=1'), before)
   works = true
   await until('another word', () => systemd.count('WATCHDOG=1') > before)
-  supervision.beginningAnew()
+  supervision.restarting()
   t.true(systemd.listen().includes('WATCHDOG_USEC=300000000'))
   supervision.stopping()
   t.true(systemd.listen().includes('STOPPING=1'))

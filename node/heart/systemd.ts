@@ -6,15 +6,15 @@ import type { Log } from '../observe/log.ts'
 
 /** While the start takes its time (a damaged log is repaired), it asks for this much more, again and again. */
 const startExtensionMs = 60_000
-const startWordEveryMs = 10_000
+const startExtensionEveryMs = 10_000
 /** What a heart that begins anew has until it is ready again: systemd takes it for the same process. */
-const beginAnewMs = 300_000
+const restartMs = 300_000
 
 export interface Supervision {
   /** The start is over. From now on systemd hears from us for as long as `works` says so, asked each time. */
   ready(works: () => boolean): void
   /** The process is about to be replaced by its successor. */
-  beginningAnew(): void
+  restarting(): void
   stopping(): void
   /** The stop needs up to `ms` more, whatever `TimeoutStopSec=` says. `systemctl status` shows `status`. */
   extendStop(ms: number, status: string): void
@@ -25,7 +25,7 @@ export const supervisionVariables = ['NOTIFY_SOCKET', 'WATCHDOG_USEC', 'WATCHDOG
 
 const unsupervised: Supervision = {
   ready: () => undefined,
-  beginningAnew: () => undefined,
+  restarting: () => undefined,
   stopping: () => undefined,
   extendStop: () => undefined,
 }
@@ -44,7 +44,7 @@ export async function supervise(log: Log, environment: NodeJS.ProcessEnv = proce
   }
   const extend = (): void => tell(`EXTEND_TIMEOUT_USEC=${startExtensionMs * 1000}`)
   extend()
-  let timer = setInterval(extend, startWordEveryMs).unref()
+  let timer = setInterval(extend, startExtensionEveryMs).unref()
   const limitMs = watched === undefined || watched === String(process.pid) ? Number(limitUs ?? 0) / 1000 : 0
   return {
     ready: (works) => {
@@ -55,8 +55,8 @@ export async function supervise(log: Log, environment: NodeJS.ProcessEnv = proce
       // Four times within the limit: one word that is late, or lost, is no reason to end a node.
       timer = setInterval(() => works() && tell('WATCHDOG=1'), limitMs / 4).unref()
     },
-    beginningAnew: () => {
-      if (limitMs > 0) tell(`WATCHDOG_USEC=${beginAnewMs * 1000}`)
+    restarting: () => {
+      if (limitMs > 0) tell(`WATCHDOG_USEC=${restartMs * 1000}`)
     },
     stopping: () => tell('STOPPING=1'),
     extendStop: (ms, status) => tell(`EXTEND_TIMEOUT_USEC=${ms * 1000}\nSTATUS=${status}`),

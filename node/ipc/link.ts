@@ -28,7 +28,7 @@ export interface PairStatus {
   readonly obstacle: string
 }
 
-export interface GroupWish {
+export interface DesiredPlacement {
   readonly name: string
   /** Empty for none. */
   readonly preferred: NodeId
@@ -102,7 +102,7 @@ export type ToHeart =
   /** VIPs by group, by the document in force; no groups: the leader holds all VIPs. Comes before the VIPs themselves. */
   | {
       readonly type: 'groups'
-      readonly groups: readonly (GroupWish & { readonly vips: readonly string[] })[]
+      readonly groups: readonly (DesiredPlacement & { readonly vips: readonly string[] })[]
       readonly spread: boolean
     }
   /** Who should lead when it can, by the document in force; an empty `preferred` for nobody. */
