@@ -159,10 +159,12 @@ export interface ConsensusHooks {
   gossip(from: NodeId, data: Uint8Array): void
   /** A machine without a certificate presented a join request over TLS (`join` in `transport/`). Returns the response
    *  body, or an error text for the joiner. Absent on a witness. */
-  join?(
-    request: JoinRequest,
-  ): Promise<{ readonly ok: true; readonly response: JoinResponse } | { readonly ok: false; readonly error: string }>
+  join?(request: JoinRequest): Promise<JoinResult>
 }
+
+export type JoinResult =
+  | { readonly ok: true; readonly response: JoinResponse }
+  | { readonly ok: false; readonly error: string }
 
 export interface JoinRequest {
   readonly secret: string

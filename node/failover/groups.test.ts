@@ -14,7 +14,6 @@ function open(claimed: string[][] = [], finish: () => Promise<void> = () => Prom
     isolated: () => new Set(),
     steadyMs: () => Infinity,
     finish,
-    tag: 2,
     log: () => undefined,
     consensus: { hold: (_divided, names) => void claimed.push([...names]), gossip: () => undefined },
   })

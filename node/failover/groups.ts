@@ -8,10 +8,9 @@ import type { NodeId } from '../../consensus/core/types.ts'
 import type { Consensus } from '../../consensus/contract/consensus.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import { readiness, type Readiness, type StatusReports } from './readiness.ts'
-import type { ToHeart } from '../ipc/link.ts'
+import type { GroupsMessage } from '../ipc/link.ts'
+import { gossipTag, tagged } from './gossip.ts'
 import { defaultGroup, place, type Candidate } from './placement.ts'
-
-type GroupsMessage = Extract<ToHeart, { type: 'groups' }>
 
 export interface GroupsOptions {
   readonly self: NodeId
@@ -26,8 +25,6 @@ export interface GroupsOptions {
   readonly steadyMs: (id: NodeId) => number
   /** Before they go to another node: lets requests to these addresses end, if that takes but a moment. Never rejects. */
   readonly finish: (addresses: readonly string[]) => Promise<void>
-  /** First byte of what is said to the other hearts. */
-  readonly tag: number
   readonly log: (level: 'info' | 'warn', message: string) => void
 }
 
@@ -68,7 +65,7 @@ export class Groups {
   #settledMs = -Infinity
   #holders: ReadonlyMap<string, NodeId> = new Map()
   readonly #wellSinceMs = new Map<NodeId, number>()
-  /** These let go of what they held without a word: not before they have said something again. */
+  /** These let go of what they held unannounced: they get nothing before their next status report. */
   readonly #lostMs = new Map<NodeId, number>()
   #claimed = ''
   #own: readonly string[] = []
@@ -136,7 +133,7 @@ export class Groups {
     this.#decide()
   }
 
-  /** A word of a heart was heard, or this node's own fitness has changed, or time has passed. */
+  /** Call when a status report arrives, when this node's readiness changes, and periodically. */
   look(): void {
     this.#decide()
   }
@@ -236,7 +233,7 @@ export class Groups {
         continue
       }
       if (said === readiness.cutOff && isolated.size === 0) unsure = true
-      // Impaired is not well: a loose contact must not take its groups to and fro.
+      // Degraded is not healthy: a loose contact must not take its groups to and fro.
       const sinceMs = said === readiness.degraded ? now : (this.#wellSinceMs.get(id) ?? now)
       this.#wellSinceMs.set(id, sinceMs)
       candidates.push({
@@ -307,7 +304,7 @@ export class Groups {
       placed: Object.fromEntries(this.#placed),
       pinned: Object.fromEntries(this.#pinned),
     }
-    this.#options.consensus.gossip(Buffer.concat([Buffer.of(this.#options.tag), Buffer.from(JSON.stringify(said))]))
+    this.#options.consensus.gossip(tagged(gossipTag.groups, Buffer.from(JSON.stringify(said))))
   }
 
   #claim(): void {

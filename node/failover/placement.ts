@@ -1,5 +1,5 @@
 /**
- * Which node each group of VIPs should be with. Only a wish: that a VIP never has two holders is consensus's matter
+ * Which node each group of VIPs should be with. Only a desired placement: that a VIP never has two holders is consensus's matter
  * (`../../consensus/core/claims.ts`). The leader decides it anew whenever something changes. Pure.
  */
 import type { NodeId } from '../../consensus/core/types.ts'

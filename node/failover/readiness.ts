@@ -7,8 +7,8 @@ import { aliveEveryMs } from '../ipc/link.ts'
 
 const turns = (ms: number): number => Math.ceil(ms / aliveEveryMs)
 /**
- * Stalls of up to half a second (garbage collection, a large document) change nothing at all: one that begins just before a word is due
- * makes for 750 ms of silence, and the first turn may follow the last word at once.
+ * Stalls of up to half a second (garbage collection, a large document) change nothing at all: one that begins just before a message is due
+ * makes for 750 ms of silence, and the first turn may follow the last message at once.
  */
 const suspectTurns = turns(750) + 1
 /** The child hangs, and another node can serve: it shall. Longer than the largest document takes to be read: the workers serve on. */
@@ -19,7 +19,7 @@ const aloneTurns = turns(10_000)
 const startTurns = turns(120_000)
 
 /**
- * Listens for the child's words. Silence is counted in turns of the heart (`aliveEveryMs`), not by the clock: after a pause
+ * Listens for the child's messages. Silence is counted in turns of the heart (`aliveEveryMs`), not by the clock: after a pause
  * of both processes the child gets its chance.
  */
 export class Liveness {
@@ -69,31 +69,31 @@ export class Liveness {
   }
 }
 
-/** What a heart tells the others of itself; the values are those on the wire. */
+/** The state in a heart's status report; the values are those on the wire. */
 export const readiness = {
   notReady: 0,
   ready: 1,
-  /** Fit, but impaired (`degradation.ts`), above all by a VIP that cannot be held here. */ degraded: 2,
-  /** Fit, but hears nobody on the network of the VIPs: the others may be at fault. */ cutOff: 3,
+  /** Serves, but another node may serve better (`degradation.ts`). */ degraded: 2,
+  /** Ready, but hears nobody on the network of the VIPs: the others may be at fault. */ cutOff: 3,
 } as const
 export type Readiness = (typeof readiness)[keyof typeof readiness]
 
-/** The last words of the peers' hearts. */
+/** The latest status report of each peer. */
 export class StatusReports {
   readonly #validMs: number
   readonly #reports = new Map<
     NodeId,
     { readonly status: Readiness; readonly standby: boolean; readonly atMs: number }
   >()
-  /** When each was last impaired. */
+  /** When each was last degraded. */
   readonly #degradedMs = new Map<NodeId, number>()
 
-  /** A word counts for `validMs`. */
+  /** A report counts for `validMs`. */
   constructor(validMs: number) {
     this.#validMs = validMs
   }
 
-  /** Ignores what is no word. `standsBack`: an operator has handed over from it, and it is not to be preferred for that. */
+  /** Ignores unknown values. `standby`: an operator has handed over from the node, so it is not preferred for now. */
   heard(from: NodeId, value: number | undefined, nowMs: number, standby = false): void {
     const known = Object.values(readiness).find((candidate) => candidate === value)
     if (known === undefined) return
@@ -101,7 +101,7 @@ export class StatusReports {
     if (known === readiness.degraded || known === readiness.cutOff) this.#degradedMs.set(from, nowMs)
   }
 
-  /** The word of one peer that still counts; `notFit` if there is none. */
+  /** The state that a peer reported; `notReady` if there is no valid report. */
   of(id: NodeId, nowMs: number): Readiness {
     const last = this.#reports.get(id)
     return last === undefined || nowMs - last.atMs > this.#validMs ? readiness.notReady : last.status
@@ -113,8 +113,8 @@ export class StatusReports {
   }
 
   /**
-   * Why the preferred node should not lead although it could, or an empty text. Without its own recent word it should not, nor within
-   * `wellForMs` of being impaired: a cable with a loose contact must not take the VIPs to and fro.
+   * Why the preferred node should not lead although it could, or an empty text. Without a recent report it should not, nor within
+   * `wellForMs` of being degraded: a cable with a loose contact must not take the VIPs to and fro.
    */
   againstPreferred(id: NodeId, nowMs: number, wellForMs: number): string {
     const now = this.of(id, nowMs)

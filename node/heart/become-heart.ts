@@ -1,7 +1,6 @@
-/** How a process becomes the heart's (`../heart-process.ts`): the command line at its start, and a heart that begins anew. */
+/** Replaces the process with `../heart-process.ts`: used by `haechi start`, and by a heart that restarts itself. */
 import { fileURLToPath } from 'node:url'
-import type { HeartOptions } from '../heart.ts'
-import { heartEnvironment, heartFlags } from './settings.ts'
+import { heartEnvironment, heartFlags, type HeartOptions } from './settings.ts'
 
 type Role = keyof typeof heartFlags
 

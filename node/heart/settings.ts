@@ -3,6 +3,18 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { supervisionVariables } from './systemd.ts'
 
+export interface HeartOptions {
+  readonly directory: string
+  /** host:port for consensus; default: from the identity. */
+  readonly listen?: string
+  /** host:port for the API; default: from the identity. */
+  readonly api?: string
+  /** Proxy worker threads; default: one per core. */
+  readonly workers?: number
+  /** Stop when standard input ends: the starter has gone. */
+  readonly stopOnStdinEnd?: boolean
+}
+
 /** For V8. Its defaults suit large heaps: they let garbage grow to a multiple of what is in use before they collect it. */
 const nodeFlags: readonly string[] = [
   '--disable-warning=ExperimentalWarning',

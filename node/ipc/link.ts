@@ -8,7 +8,8 @@ import type { Entry, Peer, SnapshotMeta, TimingProfile, NodeId } from '../../con
 import type {
   ConsensusStatus,
   JoinRequest,
-  JoinResponse,
+  JoinResult,
+  Outcome,
   ProposeResult,
   ReadIndexResult,
 } from '../../consensus/contract/consensus.ts'
@@ -83,6 +84,12 @@ export type ToChild =
   | { readonly type: 'finish'; readonly id: number; readonly limitMs: number; readonly addresses?: readonly string[] }
   | { readonly type: 'stop' }
 
+export interface GroupsMessage {
+  readonly type: 'groups'
+  readonly groups: readonly (DesiredPlacement & { readonly vips: readonly string[] })[]
+  readonly spread: boolean
+}
+
 /** Child → heart. */
 export type ToHeart =
   | { readonly type: 'propose'; readonly id: number; readonly data: Uint8Array; readonly priority: 'normal' | 'bulk' }
@@ -100,11 +107,7 @@ export type ToHeart =
   | { readonly type: 'up' }
   | { readonly type: 'vips'; readonly vips: readonly VipSpec[] }
   /** VIPs by group, by the document in force; no groups: the leader holds all VIPs. Comes before the VIPs themselves. */
-  | {
-      readonly type: 'groups'
-      readonly groups: readonly (DesiredPlacement & { readonly vips: readonly string[] })[]
-      readonly spread: boolean
-    }
+  | GroupsMessage
   /** Who should lead when it can, by the document in force; an empty `preferred` for nobody. */
   | { readonly type: 'prefer'; readonly preferred: string; readonly preempt: boolean; readonly preemptDelayMs: number }
   /** How soon silence counts as a failure, by the document in force. */
@@ -129,19 +132,9 @@ export type ToHeart =
   | { readonly type: 'override-anchor'; readonly id: number; readonly anchor: string }
   | { readonly type: 'listening'; readonly id: number; readonly error: string }
   | { readonly type: 'finished'; readonly id: number }
-  | {
-      readonly type: 'join-reply'
-      readonly id: number
-      readonly result:
-        | { readonly ok: true; readonly response: JoinResponse }
-        | { readonly ok: false; readonly error: string }
-    }
+  | { readonly type: 'join-reply'; readonly id: number; readonly result: JoinResult }
 
-export type LinkResult =
-  | ProposeResult
-  | ReadIndexResult
-  | { readonly ok: true }
-  | { readonly ok: false; readonly detail: string }
+export type LinkResult = ProposeResult | ReadIndexResult | Outcome
 
 /** How often the child says that it lives, milliseconds. */
 export const aliveEveryMs = 250

@@ -1,0 +1,22 @@
+import type { Consensus } from '../../consensus/contract/consensus.ts'
+import type { VipManager } from '../../vip/kernel/types.ts'
+import type { Log } from '../observe/log.ts'
+import type { StorageWatch } from '../storage/watch.ts'
+import type { Groups } from './groups.ts'
+
+/** The services under the parts of the heart. Most appear during the start, so parts read them at each use. */
+interface Services {
+  readonly id: string
+  readonly log: Log
+  readonly storage: StorageWatch
+  /** Undefined while the log is opened or repaired. Signals, gossip and VIP events can arrive before that ends. */
+  consensus: Consensus
+  /** Absent on a witness. */
+  vips?: VipManager
+  /** Present once the configuration has had VIP groups. */
+  groups?: Groups
+  stopping: boolean
+}
+
+/** A part names the services that it uses, and sees no others. */
+export type LocalNode<Used extends keyof Services = keyof Services> = Pick<Services, Used>

@@ -1,0 +1,62 @@
+/** Whether and how well this node can serve, and the status report that tells the other hearts. */
+import { Degradation } from './degradation.ts'
+import { gossipTag } from './gossip.ts'
+import type { LocalNode } from './local-node.ts'
+import type { Peers } from './peers.ts'
+import { Liveness, readiness, type Readiness } from './readiness.ts'
+
+type Node = LocalNode<'log' | 'consensus' | 'vips' | 'groups' | 'stopping'>
+
+export class LocalReadiness {
+  readonly #node: Node
+  readonly #networks: Pick<Peers, 'cutOff' | 'reached'>
+  readonly liveness = new Liveness()
+  readonly degradation = new Degradation()
+  ready = false
+  /** As last announced; empty when the node is not degraded. */
+  degradedReason = ''
+  /** The term in which an operator handed over from this node, which is on standby until it leads again; else -1. */
+  standbyTerm = -1
+
+  constructor(node: Node, networks: Pick<Peers, 'cutOff' | 'reached'>) {
+    this.#node = node
+    this.#networks = networks
+  }
+
+  /** Tells the fence before anything else. Returns whether a change was announced. */
+  setReady(ready: boolean, reason: string): boolean {
+    this.#node.vips?.setFit(ready)
+    if (ready === this.ready) return false
+    this.ready = ready
+    if (this.#node.stopping) return false
+    this.#node.log(ready ? 'info' : 'warn', ready ? 'fit to serve' : `not fit to serve: ${reason}`)
+    this.announce()
+    this.#node.groups?.look()
+    return true
+  }
+
+  /** Announces a change of the degraded reason, and returns the reason. */
+  updateDegradation(): string {
+    const reason = this.degradation.reason(performance.now())
+    if (reason === this.degradedReason) return reason
+    this.degradedReason = reason
+    this.announce()
+    this.#node.groups?.look()
+    return reason
+  }
+
+  current(): Readiness {
+    if (!this.ready || this.#node.stopping) return readiness.notReady
+    if (this.degradation.reason(performance.now()) !== '') return readiness.degraded
+    return this.#networks.cutOff === '' ? readiness.ready : readiness.cutOff
+  }
+
+  /** Gossips the status report. A witness, which has no VIPs, sends none. */
+  announce(): void {
+    const { consensus, vips } = this.#node
+    if (vips === undefined) return
+    const own = this.liveness.suspect ? readiness.notReady : this.current()
+    const flags = (this.standbyTerm < 0 ? 0 : 1) | (Math.min(this.#networks.reached, 63) << 1)
+    consensus?.gossip(Buffer.from([gossipTag.readiness, own, flags, ...vips.macs()]))
+  }
+}

@@ -1,0 +1,60 @@
+/** What this node knows of the other nodes: their status reports, and who is cut off on the networks of the VIPs. */
+import type { NodeId } from '../../consensus/core/types.ts'
+import { tickMs } from './gossip.ts'
+import type { LocalNode } from './local-node.ts'
+import { cutOff, Isolated, reached } from './networks.ts'
+import { StatusReports } from './readiness.ts'
+
+type Node = LocalNode<'id' | 'log' | 'storage' | 'consensus' | 'vips' | 'groups'>
+
+export class Peers {
+  readonly #node: Node
+  readonly reports = new StatusReports(4 * tickMs)
+  readonly isolation = new Isolated()
+  vipInterfaces: ReadonlySet<string> = new Set()
+  /** A VIP interface on which this node reaches no member, although it does on another network; else empty. */
+  cutOff = ''
+  /** The number of VIP interfaces on which this node reaches a member. */
+  reached = 0
+
+  constructor(node: Node) {
+    this.#node = node
+  }
+
+  /** Takes a status report as `LocalReadiness.announce` writes it, without the tag. */
+  heard(from: NodeId, report: Uint8Array): void {
+    const flags = report[1] ?? 0
+    this.reports.heard(from, report[0], performance.now(), (flags & 1) !== 0)
+    this.isolation.heard(from, flags >> 1, performance.now())
+    this.#node.vips?.introduce(from, report.subarray(2))
+    this.#node.groups?.look()
+  }
+
+  checkNetworks(): void {
+    const { id, log, consensus } = this.#node
+    const { peers } = consensus.status()
+    const before = this.cutOff
+    this.cutOff = cutOff(peers, this.vipInterfaces)
+    this.reached = reached(peers, this.vipInterfaces)
+    this.isolation.heard(id, this.reached, performance.now())
+    if (before === '' && this.cutOff !== '')
+      log('warn', `no other member is reached over ${this.cutOff}, which carries VIPs, but over another network`)
+  }
+
+  /** The other voters that can hold VIPs. A node that cannot write cannot be elected, so it comes last. */
+  otherNodes(): NodeId[] {
+    const { consensus, storage } = this.#node
+    const nodes = consensus.status().peers.filter(({ peer, voter }) => voter && peer.role === 'node')
+    const rank = (id: NodeId): number => Number(storage.of(id) !== undefined)
+    return nodes.map(({ peer }) => peer.id).toSorted((a, b) => rank(a) - rank(b))
+  }
+
+  /** The best other node that can serve, according to its recent status report. */
+  readyPeer(): NodeId | undefined {
+    return this.reports.best(this.otherNodes(), performance.now())
+  }
+
+  isolatedNodes(): ReadonlySet<NodeId> {
+    return this.isolation.among([this.#node.id, ...this.otherNodes()], performance.now())
+  }
+}

@@ -1,0 +1,65 @@
+/** Sends the heart's status to the child, and measures the gaps of the heart's event loop for it. */
+import { tickMs } from '../failover/gossip.ts'
+import type { LocalNode } from '../failover/local-node.ts'
+import type { HeartStatus, PairStatus } from '../ipc/link.ts'
+import { droppedLogLines } from '../observe/log-sink.ts'
+import type { ChildChannel } from './child-channel.ts'
+
+export const statusEveryMs = 250
+const sampleEveryMs = 20
+
+interface Dependencies {
+  readonly node: LocalNode<'id' | 'storage' | 'consensus' | 'vips'>
+  readonly channel: Pick<ChildChannel, 'link'>
+  readonly pair: () => PairStatus | undefined
+}
+
+export class StatusReporter {
+  readonly #deps: Dependencies
+  #queued = false
+  #loopGapMs = 0
+  /** The longest gap of each tick of the last minute. */
+  readonly #loopGaps: number[] = []
+
+  constructor(deps: Dependencies) {
+    this.#deps = deps
+    let last = performance.now()
+    setInterval(() => {
+      const now = performance.now()
+      this.#loopGapMs = Math.max(this.#loopGapMs, now - last - sampleEveryMs)
+      last = now
+    }, sampleEveryMs).unref()
+  }
+
+  tick(): void {
+    if (this.#loopGaps.push(this.#loopGapMs) > 60_000 / tickMs) this.#loopGaps.shift()
+    this.#loopGapMs = 0
+  }
+
+  /** All calls in one turn of the event loop yield one message. */
+  queue(): void {
+    if (this.#queued || this.#deps.channel.link === undefined) return
+    this.#queued = true
+    setImmediate(() => this.#send())
+  }
+
+  #send(): void {
+    this.#queued = false
+    const { node, channel } = this.#deps
+    // A child that does not keep up gets the next status instead.
+    if (channel.link?.full !== false) return
+    const pair = this.#deps.pair()
+    const status: HeartStatus = {
+      consensus: node.consensus.status(),
+      vips: node.vips?.status() ?? [],
+      loopGapMs: this.#loopGapMs,
+      loopGapMaxMs: Math.max(this.#loopGapMs, ...this.#loopGaps),
+      residentBytes: process.memoryUsage.rss(),
+      heartPid: process.pid,
+      storage: node.storage.faults(node.id),
+      droppedLogLines: droppedLogLines(),
+      ...(pair === undefined ? {} : { pair }),
+    }
+    channel.link.send({ type: 'status', status })
+  }
+}
