@@ -68,7 +68,7 @@ import type { TlsMaterial } from './proxy/tls/material.ts'
 import { ClusterSessions } from './sessions/cluster.ts'
 import { memberQuestion, persistenceSecret } from './sessions/keys.ts'
 import { defaultGroup } from './failover/placement.ts'
-import { Newcomers } from './membership/incomplete-joins.ts'
+import { IncompleteJoins } from './membership/incomplete-joins.ts'
 import { SnapshotFeed } from './ipc/snapshot-transfer.ts'
 import { discoveryLevel } from './state/discovery.ts'
 import { LevelError } from './state/level.ts'
@@ -161,7 +161,7 @@ class Child {
   readonly #changeListeners = new Set<() => void>()
   readonly #people = new People()
   readonly #witnesses = new Witnesses()
-  readonly #newcomers = new Newcomers()
+  readonly #newcomers = new IncompleteJoins()
   readonly #updates: NodeUpdates
   #revisionInForce = 0
   #reportedMs = -Infinity

@@ -9,7 +9,7 @@ const silentMs = 30_000
 
 const keyOf = ({ id, fingerprint }: Peer): string => `${id} ${fingerprint}`
 
-export class Newcomers {
+export class IncompleteJoins {
   /** Learners, and since when nobody has heard of each; Infinity: somebody has. */
   #silentSinceMs: ReadonlyMap<string, number> = new Map()
 
