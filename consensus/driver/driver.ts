@@ -37,16 +37,8 @@ import type {
 import { isValidClaim } from '../core/validate.ts'
 import { DynamicQuorum } from './dynamic-quorum.ts'
 import { Feed } from './feed.ts'
-import {
-  pause,
-  type Clock,
-  type Network,
-  type NetworkParts,
-  type Timer,
-  type World,
-  type Request,
-  type RepairReply,
-} from '../contract/environment.ts'
+import type { Clock, Network, NetworkParts, RepairReply, Request, Timer, World } from '../contract/environment.ts'
+import { pause } from '../contract/environment.ts'
 import type { Identity } from '../identity/identity.ts'
 import { leavingMs, Members } from './members.ts'
 import { PayloadCache } from './payloads.ts'

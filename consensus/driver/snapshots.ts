@@ -5,14 +5,8 @@
 import type { ConsensusOptions } from '../contract/consensus.ts'
 import type { Raft } from '../core/raft.ts'
 import type { HardState, NodeId, NodeRole, SnapshotMeta } from '../core/types.ts'
-import {
-  pause,
-  type Clock,
-  type Timer,
-  type SnapshotMessage,
-  type SnapshotPayload,
-  type SnapshotSink,
-} from '../contract/environment.ts'
+import type { Clock, SnapshotMessage, SnapshotPayload, SnapshotSink, Timer } from '../contract/environment.ts'
+import { pause } from '../contract/environment.ts'
 import { StorageError, type LogStorage, type SnapshotDraft } from '../storage/storage.ts'
 
 /** The log kept behind a snapshot, so that a peer that is a little late does not need the snapshot: so many entries, and no more

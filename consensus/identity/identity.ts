@@ -83,7 +83,7 @@ export async function initCluster(options: InitOptions): Promise<Identity> {
   const certificate = await certificates.issue(authority, csrPem, peer)
   const identity: Identity = { clusterId, ...peer, membership: emptyMembership }
   const member: Peer = { ...peer, fingerprint: certificateFingerprint(certificate) }
-  const bootstrapEntry: Entry = {
+  const initial: Entry = {
     index: 1,
     term: 1,
     type: 'membership',
@@ -91,10 +91,7 @@ export async function initCluster(options: InitOptions): Promise<Identity> {
   }
   const commands = options.firstEntries.map((data, at): Entry => ({ index: at + 2, term: 1, type: 'command', data }))
   await using draft = await DirectoryDraft.begin(options.directory)
-  await createLog(draft.path('log'), { clusterId, nodeId: peer.id }, { term: 1, vote: '' }, [
-    bootstrapEntry,
-    ...commands,
-  ])
+  await createLog(draft.path('log'), { clusterId, nodeId: peer.id }, { term: 1, vote: '' }, [initial, ...commands])
   await draft.write('ca.pem', authority.certificatePem, 0o644)
   await draft.write('ca.key', authority.keyPem, 0o600)
   await draft.write('node.pem', certificate, 0o644)
