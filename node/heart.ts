@@ -6,26 +6,22 @@ import type { ConsensusHooks } from '../consensus/contract/consensus.ts'
 import { maxProductLength, spokenProtocols } from '../consensus/contract/versions.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { openConsensus } from '../consensus/open.ts'
-import { ConsensusTuning } from './failover/consensus-tuning.ts'
 import { gossipTag, tagged, tickMs } from './failover/gossip.ts'
 import { HandOverPolicy } from './failover/hand-over-policy.ts'
-import { HandOverRequests } from './failover/hand-over-requests.ts'
 import type { LocalNode } from './failover/local-node.ts'
 import { LocalReadiness } from './failover/local-readiness.ts'
 import { Peers } from './failover/peers.ts'
 import { ChildChannel, type ChildLink } from './heart/child-channel.ts'
 import { routeMessage } from './heart/child-messages.ts'
 import { ChildSupervisor } from './heart/child-supervisor.ts'
-import { ConnectionDrain } from './heart/connection-drain.ts'
 import { endLeftoverChildren } from './heart/leftover.ts'
-import { PairRecovery } from './heart/pair-recovery.ts'
 import { raisePriority } from './heart/priority.ts'
 import type { HeartOptions } from './heart/settings.ts'
 import { Shutdown } from './heart/shutdown.ts'
 import { Snapshots } from './heart/snapshots.ts'
 import { statusEveryMs, StatusReporter } from './heart/status.ts'
 import { supervise } from './heart/systemd.ts'
-import { VipConfiguration } from './heart/vip-configuration.ts'
+import { VipControl } from './heart/vip-control.ts'
 import { aliveEveryMs, type ToHeart } from './ipc/link.ts'
 import { createLog } from './observe/log.ts'
 import { commandLevel } from './state/level.ts'
@@ -55,12 +51,9 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const peers = new Peers(node)
   const own = new LocalReadiness(node, peers)
   const policy = new HandOverPolicy(node, peers, own)
-  const requests = new HandOverRequests(node, peers, own)
-  const tuning = new ConsensusTuning(node)
   const snapshots = new Snapshots(node)
-  const drain = new ConnectionDrain({ node, peers, own, channel })
-  const config: VipConfiguration = new VipConfiguration({ node, peers, own, drain, pairChanged: () => status.queue() })
-  const pair = () => config.survivor?.status
+  const control: VipControl = new VipControl({ node, peers, own, channel, pairChanged: () => status.queue() })
+  const pair = () => control.survivor?.status
   const status = new StatusReporter({ node, channel, pair })
   const setReady = (ready: boolean, reason: string): void => {
     if (!own.setReady(ready, reason)) return
@@ -69,9 +62,8 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   }
   const received = (link: ChildLink, message: ToHeart): void => routeMessage(recipients, link, message)
   const child = new ChildSupervisor({ node, options, channel, own, peers, snapshots, received, setReady })
-  const shutdown = new Shutdown({ node, systemd, child, peers, own, drain })
-  const recovery = new PairRecovery({ node, options, pair, shutdown })
-  const recipients = { node, channel, own, policy, requests, drain, tuning, snapshots, config, recovery, setReady }
+  const shutdown = new Shutdown({ node, options, pair, systemd, child, peers, own, control })
+  const recipients = { node, channel, own, policy, peers, snapshots, control, shutdown, setReady }
 
   // A witness is never ready, and consensus moves the leadership away from it.
   const checkReadiness = (): void => void (witness || policy.checkReadiness())
@@ -82,11 +74,11 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     lease: (lease) => node.vips?.lease(lease === null ? null : { ...lease, only: lease.names }),
     settled: () => node.vips?.settled() ?? Promise.resolve(),
     promised: (holders) => node.groups?.promised(holders),
-    leaving: () => drain.finishRequests(),
+    leaving: () => control.finishRequests(),
     closeFence: () => node.vips?.close() ?? Promise.resolve(),
     transferRequested: (to, why, group) => {
-      if (why === 'asked') return requests.byOperator(to, group)
-      return why === 'storage' ? requests.fromBadDisk() : requests.toPreferred(to)
+      if (why === 'asked') return policy.byOperator(to, group)
+      return why === 'storage' ? policy.fromBadDisk() : policy.toPreferred(to)
     },
     changed: ({ role, term, leader }) => {
       node.groups?.follow(leader, term)
@@ -109,15 +101,15 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   }
   const tick = (): void => {
     storage.tick()
-    tuning.updateTiming()
-    tuning.updateDynamicQuorum()
+    peers.updateTiming()
+    peers.updateDynamicQuorum()
     peers.checkNetworks()
     policy.checkIsolation()
     policy.checkDegradation()
     own.announce()
     node.groups?.look()
     node.groups?.repeat()
-    drain.tick()
+    control.tick()
     status.tick()
     checkReadiness()
   }
@@ -137,7 +129,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       policy.checkDegradation()
     })
     kernel.prepareKernel()
-    await config.load()
+    await control.load()
   }
   if (options.stopOnStdinEnd === true) shutdown.watchStarter()
   node.consensus = await openConsensus({

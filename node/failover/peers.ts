@@ -1,11 +1,12 @@
-/** What this node knows of the other nodes: their status reports, and who is cut off on the networks of the VIPs. */
-import type { NodeId } from '../../consensus/core/types.ts'
+/** The other nodes' status reports, the state of the networks to them, and the consensus timing that these allow. */
+import type { NodeId, TimingProfile } from '../../consensus/core/types.ts'
+import { anchorDelayMs } from './dynamic-quorum.ts'
 import { tickMs } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
-import { cutOff, Isolated, reached } from './networks.ts'
+import { affordable, cutOff, Isolated, reached } from './networks.ts'
 import { StatusReports } from './readiness.ts'
 
-type Node = LocalNode<'id' | 'log' | 'storage' | 'consensus' | 'vips' | 'groups'>
+type Node = LocalNode<'id' | 'log' | 'storage' | 'consensus' | 'vips' | 'groups' | 'stopping'>
 
 export class Peers {
   readonly #node: Node
@@ -16,6 +17,10 @@ export class Peers {
   cutOff = ''
   /** The number of VIP interfaces on which this node reaches a member. */
   reached = 0
+  #timing: TimingProfile = 'balanced'
+  /** Both are undefined until the child has read the configuration. */
+  #configuredTiming: TimingProfile | undefined
+  #dynamicQuorum: boolean | undefined
 
   constructor(node: Node) {
     this.#node = node
@@ -56,5 +61,19 @@ export class Peers {
 
   isolatedNodes(): ReadonlySet<NodeId> {
     return this.isolation.among([this.#node.id, ...this.otherNodes()], performance.now())
+  }
+
+  updateTiming(configured = this.#configuredTiming): void {
+    this.#configuredTiming = configured
+    if (configured === undefined) return
+    this.#timing = affordable(configured, this.#node.consensus.status().peers, this.#timing)
+    this.#node.consensus.setTiming(this.#timing)
+  }
+
+  updateDynamicQuorum(configured = this.#dynamicQuorum): void {
+    this.#dynamicQuorum = configured
+    // A stopping node gives the anchor role up, and must not take it again.
+    if (configured === undefined || this.#node.stopping) return
+    this.#node.consensus.setDynamicQuorum(anchorDelayMs(configured, this.#node.consensus.status().peers))
   }
 }

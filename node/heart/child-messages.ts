@@ -1,27 +1,24 @@
 /** Routes each validated message from the child to the part of the heart that handles it. */
-import type { ConsensusTuning } from '../failover/consensus-tuning.ts'
 import { gossipTag, tagged } from '../failover/gossip.ts'
-import type { HandOverRequests } from '../failover/hand-over-requests.ts'
+import type { HandOverPolicy } from '../failover/hand-over-policy.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LocalReadiness } from '../failover/local-readiness.ts'
+import type { Peers } from '../failover/peers.ts'
 import type { LinkResult, ToHeart } from '../ipc/link.ts'
 import type { ChildChannel, ChildLink } from './child-channel.ts'
-import type { ConnectionDrain } from './connection-drain.ts'
 import type { Snapshots } from './snapshots.ts'
-import type { VipConfiguration } from './vip-configuration.ts'
+import type { VipControl } from './vip-control.ts'
 
 interface Recipients {
   readonly node: LocalNode<'consensus'>
   readonly channel: Pick<ChildChannel, 'resolve'>
   readonly own: Pick<LocalReadiness, 'liveness' | 'degradation'>
-  readonly requests: Pick<HandOverRequests, 'prefer' | 'byOperator'>
-  readonly drain: Pick<ConnectionDrain, 'timeoutMs'>
-  readonly tuning: ConsensusTuning
+  readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator' | 'checkDegradation'>
+  readonly peers: Pick<Peers, 'updateTiming' | 'updateDynamicQuorum'>
   readonly snapshots: Snapshots
-  readonly config: VipConfiguration
+  readonly control: VipControl
   readonly setReady: (ready: boolean, reason: string) => void
-  readonly policy: { checkDegradation(): void }
-  readonly recovery: { continueAlone(command: Uint8Array): Promise<LinkResult> }
+  readonly shutdown: { continueAlone(command: Uint8Array): Promise<LinkResult> }
 }
 
 export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart): void {
@@ -47,20 +44,20 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       to.own.degradation.leaving = message.leaving
       return to.policy.checkDegradation()
     case 'groups':
-      return to.config.setGroups(message)
+      return to.control.setGroups(message)
     case 'vips':
       to.own.degradation.configured(JSON.stringify(message.vips))
-      return to.config.setVips(message.vips)
+      return to.control.setVips(message.vips)
     case 'pair':
-      return to.config.setPair(message.wanted, message.gateway)
+      return to.control.setPair(message.wanted, message.gateway)
     case 'prefer':
-      return to.requests.prefer(message)
+      return to.policy.prefer(message)
     case 'timing':
-      return to.tuning.updateTiming(message.profile)
+      return to.peers.updateTiming(message.profile)
     case 'dynamic-quorum':
-      return to.tuning.updateDynamicQuorum(message.wanted)
+      return to.peers.updateDynamicQuorum(message.wanted)
     case 'drain-timeout':
-      to.drain.timeoutMs = message.timeoutMs
+      to.control.drainTimeoutMs = message.timeoutMs
       return
     case 'snapshot-begin':
     case 'snapshot-chunk':
@@ -69,13 +66,13 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
     case 'gossip':
       return consensus.gossip(tagged(gossipTag.child, message.data))
     case 'transfer':
-      return reply(link, message.id, to.requests.byOperator(message.to, message.group ?? ''))
+      return reply(link, message.id, to.policy.byOperator(message.to, message.group ?? ''))
     case 'add-peer':
       return reply(link, message.id, consensus.addPeer(message.peer))
     case 'remove-peer':
       return reply(link, message.id, consensus.removePeer(message.peerId))
     case 'go-on-alone':
-      return reply(link, message.id, to.recovery.continueAlone(message.command))
+      return reply(link, message.id, to.shutdown.continueAlone(message.command))
     case 'override-anchor':
       return reply(link, message.id, consensus.overrideAnchor(message.anchor))
     case 'listening':

@@ -1,21 +1,28 @@
 /** The orderly stop: hand over, close the fence, wait for drains, then stop consensus, the VIPs and the child. */
+import { getPriority, setPriority } from 'node:os'
 import { drainText, waitForDrains } from '../failover/draining.ts'
 import type { LocalNode } from '../failover/local-node.ts'
+import type { LinkResult, PairStatus } from '../ipc/link.ts'
+import { stderrSink } from '../observe/log-sink.ts'
 import { childStopMs, type ChildSupervisor } from './child-supervisor.ts'
+import type { HeartOptions } from './settings.ts'
 import type { Supervision } from './systemd.ts'
 
 interface Dependencies {
-  readonly node: LocalNode<'log' | 'consensus' | 'vips' | 'groups' | 'stopping'>
+  readonly node: LocalNode<'log' | 'storage' | 'consensus' | 'vips' | 'groups' | 'stopping'>
+  readonly options: HeartOptions
+  readonly pair: () => PairStatus | undefined
   readonly systemd: Supervision
   readonly child: Pick<ChildSupervisor, 'cancelRestart' | 'stop'>
   readonly peers: { readyPeer(): string | undefined }
   readonly own: { announce(): void }
-  readonly drain: { finishRequests(): Promise<void> }
+  readonly control: { finishRequests(): Promise<void> }
 }
 
 export class Shutdown {
   readonly #deps: Dependencies
   #requested = false
+  #continuingAlone = false
 
   constructor(deps: Dependencies) {
     this.#deps = deps
@@ -42,7 +49,7 @@ export class Shutdown {
     if (this.#requested) return node.vips?.endDrains()
     this.#requested = true
     // Groups are released as soon as this node reports that it stops.
-    if (next === undefined && node.groups?.divided === true) await this.#deps.drain.finishRequests()
+    if (next === undefined && node.groups?.divided === true) await this.#deps.control.finishRequests()
     node.stopping = true
     node.log('info', `stopping (${why})`)
     if (next === undefined) systemd.stopping()
@@ -78,5 +85,46 @@ export class Shutdown {
       await next()
     }
     process.exit(0)
+  }
+
+  /** The other node of a pair is lost for good: rewrites the log, with `command` as audit entry, and restarts. */
+  async continueAlone(command: Uint8Array): Promise<LinkResult> {
+    const { node, options, pair } = this.#deps
+    // A peer that is back can be removed like any other. Paths tell, because a stream outlives its other end.
+    const isBack = () => node.consensus.status().peers.some(({ paths = [] }) => paths.some(({ up }) => up))
+    if (this.#continuingAlone) return { ok: true }
+    if (pair()?.state !== 'alone' || node.stopping) return { ok: false, detail: 'this node does not stand alone' }
+    if (isBack()) return { ok: false, detail: 'it answers again: try once more when it has followed' }
+    if (node.storage.own !== undefined) return { ok: false, detail: 'the storage of this node is stalled or full' }
+    const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([
+      import('../../consensus/recovery/recovery.ts'),
+      import('./become-heart.ts'),
+    ])
+    try {
+      checkRecoverable(options.directory)
+    } catch (error) {
+      return { ok: false, detail: (error as Error).message }
+    }
+    this.#continuingAlone = true
+    // After the response, which the child passes on before it ends.
+    setImmediate(() => {
+      if (isBack()) {
+        this.#continuingAlone = false
+        return node.log('warn', 'the other node was not removed: it answers again')
+      }
+      void this.stop('an operator removed the other node', async () => {
+        await recoverAlone(options.directory, () => [command]).catch((error: Error) => {
+          node.log(
+            'error',
+            `the other node was not removed: ${error.message}. Until it is back this node does not serve: see haechi recover`,
+          )
+        })
+        // The new heart raises its own priority. Threads that V8 starts before that must not inherit this one.
+        if (getPriority() < 0) setPriority(0)
+        await stderrSink().drain(1000)
+        becomeHeart(options)
+      })
+    })
+    return { ok: true }
   }
 }

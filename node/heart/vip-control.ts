@@ -1,21 +1,25 @@
-/** Applies the configured VIPs, and starts groups and the pair's survivor when the configuration first needs them. */
+/** The heart's side of the VIPs: applies VIPs, groups and `failover.pair`, and finishes requests before a hand-over. */
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import type { Groups } from '../failover/groups.ts'
 import type { LocalNode } from '../failover/local-node.ts'
+import type { LocalReadiness } from '../failover/local-readiness.ts'
 import type { Peers } from '../failover/peers.ts'
-import type { Readiness } from '../failover/readiness.ts'
 import type { Survivor } from '../failover/survivor.ts'
 import type { GroupsMessage } from '../ipc/link.ts'
+import type { ChildChannel } from './child-channel.ts'
+
+/** How long a hand-over waits for requests in flight. */
+const finishMs = 200
 
 interface Dependencies {
   readonly node: LocalNode<'id' | 'log' | 'consensus' | 'vips' | 'groups'>
   readonly peers: Peers
-  readonly own: { current(): Readiness }
-  readonly drain: { finishRequests(addresses: readonly string[]): Promise<void> }
+  readonly own: Pick<LocalReadiness, 'ready' | 'current'>
+  readonly channel: Pick<ChildChannel, 'request'>
   readonly pairChanged: () => void
 }
 
-export class VipConfiguration {
+export class VipControl {
   readonly #deps: Dependencies
   #optional!: typeof import('./optional.ts')
   #vips: readonly VipSpec[] = []
@@ -24,6 +28,8 @@ export class VipConfiguration {
   #configuring: Promise<void> = Promise.resolve()
   /** Present once `failover.pair` has been on. */
   survivor: Survivor | undefined
+  /** 0: connections do not outlive a hand-over. */
+  drainTimeoutMs = 0
 
   constructor(deps: Dependencies) {
     this.#deps = deps
@@ -59,6 +65,28 @@ export class VipConfiguration {
     this.survivor?.configure(wanted, gateway)
   }
 
+  /** New connections are left to the next holder. Without `addresses`: on all VIPs. */
+  async finishRequests(addresses?: readonly string[]): Promise<void> {
+    const { node, peers, own } = this.#deps
+    // A node that clients cannot reach has nothing to finish.
+    if (!own.ready || peers.cutOff !== '' || node.vips?.admitNobody(2 * finishMs, addresses) !== true) return
+    const ready = peers.otherNodes().filter((id) => peers.reports.best([id], performance.now()) !== undefined)
+    const drain = { timeoutMs: this.drainTimeoutMs, peers: ready, limitMs: 1.5 * finishMs, only: addresses }
+    await Promise.all([this.#closeKeepAlives(addresses), node.vips.prepareDrain(drain)])
+  }
+
+  /** Catches clients that were still in their handshake at the hand-over. */
+  tick(): void {
+    const draining = this.#deps.node.vips?.status().filter(({ drain }) => drain !== undefined) ?? []
+    if (draining.length > 0) void this.#closeKeepAlives(draining.map(({ address }) => address))
+  }
+
+  /** Idle HTTP connections are closed now, the others after their current response. */
+  async #closeKeepAlives(addresses?: readonly string[]): Promise<void> {
+    const only = addresses === undefined ? {} : { addresses }
+    await this.#deps.channel.request((id) => ({ type: 'finish', id, limitMs: finishMs, ...only }), 1.5 * finishMs)
+  }
+
   async #configure(vips: readonly VipSpec[], groups: GroupsMessage): Promise<void> {
     const { node } = this.#deps
     node.groups ??= await this.#openGroups()
@@ -67,7 +95,7 @@ export class VipConfiguration {
   }
 
   async #openGroups(): Promise<Groups> {
-    const { node, peers, own, drain } = this.#deps
+    const { node, peers, own } = this.#deps
     const groups = new this.#optional.Groups({
       self: node.id,
       consensus: node.consensus,
@@ -76,7 +104,7 @@ export class VipConfiguration {
       otherNodes: () => peers.otherNodes(),
       isolated: () => peers.isolatedNodes(),
       steadyMs: (id) => peers.isolation.steadyMs(id, performance.now()),
-      finish: (addresses) => drain.finishRequests(addresses),
+      finish: (addresses) => this.finishRequests(addresses),
       log: node.log,
     })
     const { leader, term } = node.consensus.status()
