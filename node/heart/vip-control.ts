@@ -69,9 +69,12 @@ export class VipControl {
   async finishRequests(addresses?: readonly string[]): Promise<void> {
     const { node, peers, own } = this.#deps
     // A node that clients cannot reach has nothing to finish.
-    if (!own.ready || peers.cutOff !== '' || node.vips?.admitNobody(2 * finishMs, addresses) !== true) return
+    if (!own.ready || peers.cutOff !== '' || node.vips === undefined) return
     const ready = peers.otherNodes().filter((id) => peers.reports.best([id], performance.now()) !== undefined)
     const drain = { timeoutMs: this.drainTimeoutMs, peers: ready, limitMs: 1.5 * finishMs, only: addresses }
+    // The relay is set up while clients can still connect, unless they are waiting for a node that serves better.
+    if (own.degradedReason === '') await node.vips.prepareDrain(drain)
+    if (!own.ready || !node.vips.admitNobody(2 * finishMs, addresses)) return
     await Promise.all([this.#closeKeepAlives(addresses), node.vips.prepareDrain(drain)])
   }
 

@@ -1,0 +1,91 @@
+/** Implements the API's view of the node on top of the parts of the child process. */
+import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
+import type { ProposeResult } from '../../consensus/contract/consensus.ts'
+import { caFingerprint } from '../../consensus/identity/identity.ts'
+import type { NodeReport } from '../api/contract/types.ts'
+import type { NodeContext } from '../api/core/context.ts'
+import { People } from '../api/core/presence.ts'
+import { expiries } from '../certificates/describe.ts'
+import { tryResolved } from '../discovery/try-member.ts'
+import type { ToHeart } from '../ipc/link.ts'
+import { droppedLogLines } from '../observe/log-sink.ts'
+import { metricsText } from '../observe/metrics.ts'
+import { tailOf, type RecentLog } from '../observe/recent-log.ts'
+import { encodeCommand } from '../state/state.ts'
+import { version } from '../support/version.ts'
+import { Witnesses } from '../updates/witnesses.ts'
+import type { DataPlane } from './data-plane.ts'
+import type { Monitoring } from './monitoring.ts'
+import type { Parts } from './parts.ts'
+
+/** How much of the access log a new viewer gets. */
+const accessTailBytes = 256 * 1024
+
+interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'replica' | 'proposals' | 'reports'> {
+  readonly plane: Pick<DataPlane, 'proxy' | 'health' | 'dns' | 'members' | 'sessions' | 'memberQuestion'>
+  readonly monitoring: Pick<Monitoring, 'overview' | 'history' | 'alarms'>
+  readonly recentLog: RecentLog
+  ownReport(): NodeReport
+}
+
+export function createContext(options: Options): NodeContext {
+  const { directory, heart, replica, proposals, plane, monitoring, reports, recentLog, ownReport } = options
+  const { proxy, health, dns } = plane
+  const command = async (make: (id: number) => ToHeart): ReturnType<NodeContext['handOver']> => {
+    const result = await heart.request(make)
+    return result.ok ? { ok: true } : { ok: false, detail: result.detail }
+  }
+  return {
+    selfId: options.identity.id,
+    directory,
+    version,
+    state: () => replica.state,
+    submit: (submission, id) => proposals.submit(submission, id),
+    readBarrier: () => proposals.readBarrier(),
+    heart: () => heart.status,
+    overview: (history) => monitoring.overview(history),
+    history: monitoring.history,
+    onChange: (listener) => reports.subscribe(listener),
+    people: new People(),
+    witnesses: new Witnesses(),
+    alarms: () => monitoring.alarms.view(),
+    testAlarms: (destination, by) => monitoring.alarms.test(destination, by),
+    handOver: (to, group) => command((id) => ({ type: 'transfer', id, to, ...(group === undefined ? {} : { group }) })),
+    goOnAlone: async (actor, detail) => {
+      const [id, atEpochMs] = [randomUUID(), Date.now()]
+      const audit = encodeCommand({ kind: 'audit', id, actor, atEpochMs, action: 'node.remove', detail })
+      return command((id) => ({ type: 'go-on-alone', id, command: audit }))
+    },
+    overrideAnchor: (anchor) => command((id) => ({ type: 'override-anchor', id, anchor })),
+    removeNode: (peerId) => heart.request((id) => ({ type: 'remove-peer', id, peerId })) as Promise<ProposeResult>,
+    joinAnchor: () => ({
+      caFingerprint: caFingerprint(directory),
+      addresses: replica.state.membership.voters.filter((peer) => peer.role === 'node').map((peer) => peer.address),
+    }),
+    sessionTable: () => proxy.sessions,
+    logs: {
+      get lines() {
+        return recentLog.lines
+      },
+      watch: (listener) => recentLog.watch(listener),
+      accessTail: () => tailOf(join(directory, 'access.log'), accessTailBytes).text,
+      watchAccess: (listener) => proxy.watchAccessLog(listener),
+    },
+    tryMember: (pool, member, limitMs) =>
+      tryResolved(dns, replica.state.document, pool, member, (one) => health.tryMember(pool, one, limitMs)),
+    memberQuestion: plane.memberQuestion,
+    metrics: () =>
+      metricsText({
+        certificates: expiries(replica.state.certificates),
+        report: ownReport(),
+        heart: heart.status,
+        revision: replica.state.revision,
+        sessions: replica.state.sessionCount,
+        sessionTable: plane.sessions.counters,
+        traffic: proxy.traffic(),
+        discovery: plane.members.view(replica.state.document, replica.state.discovery).sources,
+        droppedLogLines: droppedLogLines(),
+      }),
+  }
+}

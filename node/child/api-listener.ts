@@ -1,0 +1,65 @@
+/** Opens the API and retries while it cannot listen: that degrades the node, but does not stop the data plane. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ApiListenOptions, NodeContext } from '../api/core/context.ts'
+import { createApi } from '../api/server.ts'
+import type { Log } from '../observe/log.ts'
+import type { DataPlane } from './data-plane.ts'
+import { isLoopback } from './failover-settings.ts'
+
+const retryMs = 2000
+
+interface Options extends Pick<DataPlane, 'keyPair'> {
+  /** Host and port. */
+  readonly address: string
+  readonly consoleDirectory: string
+  readonly context: NodeContext
+  readonly log: Log
+  isStopping(): boolean
+  afterAttempt(): void
+}
+
+export class ApiListener {
+  /** Why the API cannot be served, or empty. */
+  failure = ''
+  /** Undefined until the API is open. */
+  close: (() => Promise<void>) | undefined
+
+  async open(options: Options): Promise<void> {
+    const { context, log } = options
+    while (!options.isStopping()) {
+      try {
+        const api = await createApi(context, listenOptions(options), log)
+        this.close = () => api.close()
+        this.failure = ''
+        log('info', `API and console at ${api.url}`)
+        return
+      } catch (error) {
+        const { message } = error as Error
+        if (message !== this.failure) log('error', `the API cannot be served: ${message}; trying again`)
+        this.failure = message
+        await sleep(retryMs)
+      } finally {
+        options.afterAttempt()
+      }
+    }
+  }
+}
+
+function listenOptions({ address, consoleDirectory, context, keyPair }: Options): ApiListenOptions {
+  const colon = address.lastIndexOf(':')
+  const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1')
+  const read = (name: string): string => readFileSync(join(context.directory, name), 'utf8')
+  const named = (): ReturnType<typeof keyPair> => keyPair(context.state().document.console?.certificate)
+  return {
+    host,
+    port: Number(address.slice(colon + 1)),
+    ...(isLoopback(host)
+      ? {}
+      : { tls: { certificate: read('node.pem') + read('ca.pem'), key: read('node.key'), named } }),
+    socketPath: join(context.directory, 'api.sock'),
+    isSocketForGroup: process.env.HAECHI_GROUP_SOCKET === '1',
+    consoleDirectory,
+  }
+}

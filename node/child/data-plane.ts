@@ -1,0 +1,105 @@
+/** Creates the parts that serve clients and connects them to each other. Nothing is started here. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseHostPort } from '../../consensus/transport/address.ts'
+import { CertificateFeed } from '../certificates/feed.ts'
+import { openPassword } from '../certificates/passwords.ts'
+import { sealerOf } from '../certificates/seal.ts'
+import { ActiveMembers } from '../discovery/active-members.ts'
+import { DnsLookup } from '../discovery/dns-lookup.ts'
+import { DnsWatcher } from '../discovery/dns-watcher.ts'
+import { ActiveActive } from '../failover/active-active.ts'
+import { createHealthMonitor } from '../health/monitor.ts'
+import { Forwarding } from '../nat/forwarding.ts'
+import { createProxy } from '../proxy/control/manager.ts'
+import type { TlsMaterial } from '../proxy/tls/material.ts'
+import { ClusterSessions } from '../sessions/cluster.ts'
+import { memberQuestion, persistenceSecret } from '../sessions/keys.ts'
+import { discoveryLevel } from '../state/discovery.ts'
+import type { Parts } from './parts.ts'
+
+interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart' | 'replica' | 'proposals'> {
+  readonly workers: number
+  /** Descriptor of the parent-death pipe (`proxy/worker/parent-death.ts`), if the heart has made one. */
+  readonly sentinel: number | undefined
+  appliedRevision(): number
+  refreshMembers(): void
+  onProxyFailed(reason: string): void
+  onWorkersChanged(): void
+  onChange(): void
+}
+
+/** Each user picks the parts that it needs. */
+export type DataPlane = Readonly<ReturnType<typeof createDataPlane>>
+
+export function createDataPlane(options: Options) {
+  const { directory, identity, sentinel, log, heart, replica, proposals, onChange: changed } = options
+  const nodeId = identity.id
+  const secret = persistenceSecret(readFileSync(join(directory, 'ca.key'), 'utf8'), identity.clusterId)
+  const proxy = createProxy({
+    workers: options.workers,
+    ...(sentinel === undefined ? {} : { sentinelDescriptor: sentinel }),
+    nodeId,
+    accessLogPath: join(directory, 'access.log'),
+    log,
+    failed: options.onProxyFailed,
+    workersChanged: options.onWorkersChanged,
+    persistenceSecret: secret,
+    replicate: (update) => sessions.replicate(update),
+    sessionsWanted: () => sessions.refill(),
+  })
+  const sessions: ClusterSessions = new ClusterSessions({
+    keeper: () => proxy.sessions,
+    state: () => replica.state,
+    // With an older revision applied, the leader would expire the entries of members that it does not know yet.
+    leads: () => heart.isLeader && options.appliedRevision() === replica.state.revision,
+    propose: (id, entries) => proposals.proposeSessions(id, entries),
+  })
+  sessions.watch(replica.state)
+  const sealer = sealerOf(directory)
+  const health = createHealthMonitor({
+    openPassword: (password) => openPassword(password, sealer, 'check-password'),
+    log,
+    checksDirectory: join(directory, 'checks'),
+    onChange: (pool, member, health) => {
+      proxy.setMemberHealth(pool, member, health)
+      forwarding.setMemberHealth(pool, member, health)
+      if (members.hasOverlap) options.refreshMembers()
+      changed()
+    },
+  })
+  const members: ActiveMembers = new ActiveMembers({
+    log,
+    health: () => health.snapshot(),
+    nodeAddresses: () => {
+      const { voters, learners } = replica.state.membership
+      const nodes = [...voters, ...learners].filter(({ role }) => role === 'node')
+      return nodes.map(({ address }) => parseHostPort(address)?.host ?? '')
+    },
+  })
+  const dns = new DnsLookup()
+  const dnsWatcher = new DnsWatcher({
+    lookup: (...parameters) => dns.lookup(...parameters),
+    results: () => replica.state.discovery,
+    publish: async (updates) =>
+      (await proposals.submit({ kind: 'discovery', level: discoveryLevel, actor: proposals.systemActor, updates })).ok,
+  })
+  const forwarding = new Forwarding({ log, gossip: (data) => heart.send({ type: 'gossip', data }), changed })
+  let keyPairs: TlsMaterial['keyPairs'] = []
+  const certificates = new CertificateFeed({
+    sealer,
+    nodeId,
+    log,
+    submit: (submission) => proposals.submit(submission),
+    use: (material) => {
+      health.useCertificates(material)
+      keyPairs = material.keyPairs
+      return proxy.setTlsMaterial(material)
+    },
+  })
+  const address = parseHostPort(identity.address)?.host ?? ''
+  const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed })
+  const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
+  const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
+  return { ...parts, keyPair, memberQuestion: memberQuestion(secret) }
+}

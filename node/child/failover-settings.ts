@@ -1,0 +1,89 @@
+/** Translates the configuration into the VIPs and failover settings that the heart works with. */
+import ipaddr from 'ipaddr.js'
+import type { VipSpec } from '../../vip/kernel/types.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { durationMs } from '../config/values/duration.ts'
+import { defaultDrainTimeout } from '../failover/draining.ts'
+import { wantsDynamicQuorum } from '../failover/dynamic-quorum.ts'
+import { defaultGroup } from '../failover/placement.ts'
+import { VipHomes } from '../failover/vip-interfaces.ts'
+import type { ToHeart } from '../ipc/link.ts'
+import type { ClusterState } from '../state/state.ts'
+
+export class FailoverSettings {
+  readonly #send: (message: ToHeart) => void
+  readonly #homes = new VipHomes()
+
+  constructor(send: (message: ToHeart) => void) {
+    this.#send = send
+  }
+
+  /** Absent settings are sent as their defaults, so that the heart drops earlier values. */
+  send(document: ConfigurationDocument): void {
+    const { failover } = document
+    const { preferredNode = '', preempt = false, preemptDelay = '0ms' } = failover ?? {}
+    this.#send(groupsOf(document))
+    this.#homes.resolve(document.vips.filter(({ mode }) => mode !== 'active-active'))
+    this.#sendVips(document)
+    this.#send({ type: 'prefer', preferred: preferredNode, preempt, preemptDelayMs: durationMs(preemptDelay) })
+    this.#send({ type: 'timing', profile: failover?.timing ?? 'balanced' })
+    this.#send({ type: 'drain-timeout', timeoutMs: durationMs(failover?.drainTimeout ?? defaultDrainTimeout) })
+    this.#send({ type: 'pair', wanted: failover?.pair !== undefined, gateway: failover?.gateway ?? '' })
+  }
+
+  sendDynamicQuorum({ document, level }: ClusterState): void {
+    const wanted = wantsDynamicQuorum(document, level)
+    if (wanted !== undefined) this.#send({ type: 'dynamic-quorum', wanted })
+  }
+
+  /** Sends the VIPs again when an interface has appeared or a subnet has moved to another one. */
+  retryInterfaces(document: ConfigurationDocument): void {
+    if (this.#homes.follow()) this.#sendVips(document)
+  }
+
+  #sendVips(document: ConfigurationDocument): void {
+    this.#send({ type: 'vips', vips: this.#vipSpecs(document) })
+  }
+
+  #vipSpecs(document: ConfigurationDocument): VipSpec[] {
+    return document.vips
+      .filter(({ mode }) => mode !== 'active-active')
+      .map((vip) => {
+        const ipv6 = vip.address.includes(':')
+        return {
+          name: vip.name,
+          address: vip.address,
+          prefixLength: vip.prefixLength ?? (ipv6 ? 128 : 32),
+          interface: this.#homes.of(vip),
+          announcer: isLoopback(vip.address) ? 'bind' : 'kernel',
+          ...(vip.detectDuplicates === undefined ? {} : { detectDuplicates: vip.detectDuplicates }),
+          ...(vip.virtualMac === undefined ? {} : { virtualMac: vip.virtualMac }),
+        }
+      })
+  }
+}
+
+/** If no VIP names a group there are no groups, and the leader holds all VIPs. */
+function groupsOf({ vips, failover }: ConfigurationDocument): Extract<ToHeart, { type: 'groups' }> {
+  const { groups: settings = [], spread = false } = failover ?? {}
+  const byGroup = Map.groupBy(
+    vips.filter(({ mode }) => mode === 'active-passive'),
+    ({ group = defaultGroup }) => group,
+  )
+  if (byGroup.size === 0 || (byGroup.size === 1 && byGroup.has(defaultGroup)))
+    return { type: 'groups', groups: [], spread: false }
+  const groups = [...byGroup].map(([name, members]) => {
+    const {
+      preferredNode: preferred = '',
+      preempt = false,
+      preemptDelay = '0ms',
+    } = settings.find((group) => group.name === name) ?? {}
+    return { name, preferred, preempt, preemptDelayMs: durationMs(preemptDelay), vips: members.map((vip) => vip.name) }
+  })
+  return { type: 'groups', groups, spread }
+}
+
+export function isLoopback(address: string): boolean {
+  if (address === 'localhost') return true
+  return ipaddr.isValid(address) && ipaddr.process(address).range() === 'loopback'
+}

@@ -1,0 +1,43 @@
+/** The child's side of the link to the heart: messages, requests with replies, and the heart's latest status. */
+import type { HeartStatus, LinkResult, ToHeart } from '../ipc/link.ts'
+
+export class HeartClient {
+  readonly send: (message: ToHeart) => void
+  /** Undefined until the first status arrives. */
+  status: HeartStatus | undefined
+  readonly #replies = new Map<number, (result: LinkResult) => void>()
+  #nextId = 1
+
+  constructor(send: (message: ToHeart) => void) {
+    this.send = send
+  }
+
+  get isLeader(): boolean {
+    return this.status?.consensus.role === 'leader'
+  }
+
+  /** Sends the message that `make` builds for a new request id, and resolves with the reply. */
+  request(make: (id: number) => ToHeart): Promise<LinkResult> {
+    const id = this.#nextId++
+    return new Promise((resolve) => {
+      this.#replies.set(id, resolve)
+      this.send(make(id))
+    })
+  }
+
+  receiveReply(id: number, result: LinkResult): void {
+    this.#replies.get(id)?.(result)
+    this.#replies.delete(id)
+  }
+
+  /** Returns whether the leader, the role, the quorum or the state of a VIP has changed. */
+  receiveStatus(status: HeartStatus): boolean {
+    const before = this.status
+    this.status = status
+    return before === undefined || summaryOf(before) !== summaryOf(status)
+  }
+}
+
+function summaryOf({ consensus: { leader, role, quorum }, vips }: HeartStatus): string {
+  return [leader, role, quorum?.state, ...vips.map((vip) => `${vip.name}=${vip.state}`)].join()
+}

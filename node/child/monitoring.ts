@@ -1,0 +1,95 @@
+/** What this node derives from the status reports: the cluster overview, traffic rates, history and alarms. */
+import { join } from 'node:path'
+import { Alarms } from '../alarms/alarms.ts'
+import { DiskWatch } from '../alarms/disk.ts'
+import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
+import { sealerOf } from '../certificates/seal.ts'
+import { History } from '../observe/history.ts'
+import { samplesOf } from '../observe/history-series.ts'
+import { PoolLatencies } from '../observe/latency.ts'
+import { buildOverview, Rates } from '../observe/overview.ts'
+import type { DataPlane } from './data-plane.ts'
+import type { Parts } from './parts.ts'
+import type { Reconciler } from './reconciler.ts'
+import { reportValidMs, startupGraceMs } from './reports.ts'
+
+interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart' | 'replica' | 'reports'> {
+  readonly reconciler: Pick<Reconciler, 'expansion'>
+  readonly plane: Pick<DataPlane, 'certificates'>
+}
+
+export class Monitoring {
+  readonly history: History
+  readonly disk: DiskWatch
+  readonly alarms: Alarms
+  readonly latencies = new PoolLatencies()
+  readonly #options: Options
+  readonly #rates = new Rates()
+  /** CPU time of the process at the last sample. */
+  #cpu = { microseconds: 0, atMs: 0 }
+  /** When this node last knew a leader, or was deliberately alone; monotonic. */
+  #connectedMs = 0
+
+  constructor(options: Options) {
+    const { directory, identity, log, replica, reports } = options
+    this.#options = options
+    this.history = new History({ directory: join(directory, 'history'), log })
+    this.disk = new DiskWatch(directory)
+    this.alarms = new Alarms({
+      nodeId: identity.id,
+      log,
+      sealer: sealerOf(directory),
+      state: () => replica.state,
+      overview: () => this.overview(false),
+      clocks: () => reports.clockOffsets(),
+      told: () => void reports.publish(),
+    })
+  }
+
+  /** `history`: with the last five minutes of traffic. */
+  overview(history: boolean): ClusterOverview {
+    const { identity, heart, replica, reports, reconciler, plane } = this.#options
+    return buildOverview({
+      self: identity.id,
+      clusterId: identity.clusterId,
+      atEpochMs: Date.now(),
+      revision: replica.state.revision,
+      ...reconciler.expansion,
+      heart: heart.status,
+      reports: reports.fresh(),
+      rates: this.#rates,
+      expiring: plane.certificates.expiring,
+      history,
+    })
+  }
+
+  /** Updates the traffic rates and the disk usage. Call every second. */
+  measure(): void {
+    this.#rates.add(Date.now(), this.#options.reports.fresh(), performance.now())
+    this.disk.look()
+  }
+
+  /** Adds to the history and evaluates alarms. Call every second. Never throws, so that clients are still served. */
+  record(own: NodeReport): void {
+    try {
+      this.#sample(own)
+      if (this.#options.replica.caughtUp) this.alarms.tick()
+    } catch (error) {
+      this.#options.log('error', `history or alarms: ${(error as Error).message}`, { stack: (error as Error).stack })
+    }
+  }
+
+  #sample(own: NodeReport): void {
+    const [{ user, system }, atMs] = [process.cpuUsage(), performance.now()]
+    const before = this.#cpu
+    this.#cpu = { microseconds: user + system, atMs }
+    // Traffic would appear to be zero until every node has reported twice.
+    if (!this.#options.replica.caughtUp || atMs < startupGraceMs) return
+    const processors = (user + system - before.microseconds) / 1000 / (atMs - before.atMs)
+    const overview = this.overview(false)
+    if (overview.leader !== '' || overview.pair?.state === 'alone') this.#connectedMs = atMs
+    const isCutOff = atMs - this.#connectedMs > reportValidMs
+    const leaseMs = this.#options.heart.status?.consensus.leaseRemainingMs ?? 0
+    this.history.add(Date.now(), samplesOf(overview, own, leaseMs, processors, isCutOff))
+  }
+}

@@ -1,0 +1,17 @@
+/** The names and types of what `../main.ts` creates. No object has this type: each module picks what it needs. */
+import type { Identity } from '../../consensus/identity/identity.ts'
+import type { Log } from '../observe/log.ts'
+import type { HeartClient } from './heart-client.ts'
+import type { Proposals } from './proposals.ts'
+import type { Replica } from './replica.ts'
+import type { Reports } from './reports.ts'
+
+export interface Parts {
+  readonly directory: string
+  readonly identity: Identity
+  readonly log: Log
+  readonly heart: HeartClient
+  readonly replica: Replica
+  readonly proposals: Proposals
+  readonly reports: Reports
+}

@@ -1,0 +1,110 @@
+/** Writes and linearizable reads: proposes commands through the heart and waits until this node has applied them. */
+import { createHash, randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ProposeResult, ReadIndexResult } from '../../consensus/contract/consensus.ts'
+import type { ReadBarrier, Submission, SubmitResult } from '../api/core/context.ts'
+import { encodeCommand } from '../state/state.ts'
+import type { Actor, Command, Outcome, SessionUpdate } from '../state/types.ts'
+import type { HeartClient } from './heart-client.ts'
+import type { Replica } from './replica.ts'
+
+/** The result of a proposal that is not applied here within this time is unknown to its caller. */
+const applyWaitMs = 10_000
+/** A linearizable read is refused if it is not confirmed and applied here within this time. */
+const readBarrierMs = 2000
+
+export class Proposals {
+  /** The actor of commands that no user has requested. */
+  readonly systemActor: Actor
+  readonly #heart: HeartClient
+  readonly #replica: Replica
+  readonly #waiters = new Map<string, { resolve(result: SubmitResult): void; readonly timer: NodeJS.Timeout }>()
+
+  constructor(nodeId: string, heart: HeartClient, replica: Replica) {
+    this.systemActor = { name: 'system', from: '', node: nodeId }
+    this.#heart = heart
+    this.#replica = replica
+  }
+
+  async submit(submission: Submission, id: string = randomUUID()): Promise<SubmitResult> {
+    const { state, outdated } = this.#replica
+    if (outdated !== '') return notSupported(outdated)
+    if ((submission.level ?? 1) > state.level) {
+      const detail = `the cluster's commands are of levels up to ${state.level} until the upgrade is finished (haechi upgrade finish)`
+      return notSupported(detail)
+    }
+    const body = submission.kind === 'config-apply' ? state.shortened(submission) : submission
+    const command = { ...body, id, atEpochMs: Date.now() } as Command
+    const applied = new Promise<SubmitResult>((resolve) => {
+      const timer = setTimeout(() => {
+        this.#waiters.delete(id)
+        resolve(unknownResult('it was not seen applied on this node in time'))
+      }, applyWaitMs)
+      this.#waiters.set(id, { resolve, timer })
+    })
+    const replied = this.#propose(command, submission.kind === 'sessions' ? 'bulk' : 'normal').then((result) =>
+      result.ok || this.#takeWaiter(id) === undefined ? applied : ({ ok: false, refusal: result } as const),
+    )
+    if (command.kind === 'config-edit' && submission.kind === 'config-apply')
+      setImmediate(() => this.#replica.state.foresee(command, submission.document, sha256))
+    // An applied command needs no reply: if the leader has failed meanwhile, the reply comes late or never.
+    return Promise.race([applied, replied])
+  }
+
+  /** Proposes persistence entries at bulk priority, so that a flood of them delays nothing else. */
+  async proposeSessions(id: string, entries: readonly SessionUpdate[]): Promise<'done' | 'again' | 'refused'> {
+    if (this.#replica.outdated !== '') return 'refused'
+    const actor = this.systemActor
+    const result = await this.#propose({ kind: 'sessions', id, actor, atEpochMs: Date.now(), entries }, 'bulk')
+    if (result.ok) return 'done'
+    return ['too-large', 'invalid', 'not-supported'].includes(result.code) ? 'refused' : 'again'
+  }
+
+  async readBarrier(): Promise<ReadBarrier> {
+    const deadlineMs = performance.now() + readBarrierMs
+    const timeout: ReadIndexResult = { ok: false, code: 'timeout', detail: 'no majority confirmed the leader in time' }
+    const confirmed = await Promise.race([
+      this.#heart.request((id) => ({ type: 'read-index', id })) as Promise<ReadIndexResult>,
+      sleep(readBarrierMs, timeout, { ref: false }),
+    ])
+    if (!confirmed.ok) {
+      const { code, detail } = confirmed
+      return { ok: false, code: code === 'overloaded' ? code : code === 'stopped' ? 'stopping' : 'no-quorum', detail }
+    }
+    if (await this.#replica.appliedUpTo(confirmed.index, deadlineMs - performance.now())) return { ok: true }
+    const { appliedIndex } = this.#replica.state
+    const detail = `this node has applied the log up to ${appliedIndex} and would need ${confirmed.index}`
+    return { ok: false, code: 'not-ready', detail }
+  }
+
+  settle(outcome: Outcome): void {
+    this.#takeWaiter(outcome.id)?.resolve({ ok: true, outcome })
+  }
+
+  /** Ends all pending proposals with an unknown result. */
+  abandon(reason: string): void {
+    for (const id of this.#waiters.keys()) this.#takeWaiter(id)?.resolve(unknownResult(reason))
+  }
+
+  #propose(command: Command, priority: 'normal' | 'bulk'): Promise<ProposeResult> {
+    const data = encodeCommand(command)
+    return this.#heart.request((id) => ({ type: 'propose', id, data, priority })) as Promise<ProposeResult>
+  }
+
+  #takeWaiter(id: string): { resolve(result: SubmitResult): void } | undefined {
+    const waiter = this.#waiters.get(id)
+    clearTimeout(waiter?.timer)
+    this.#waiters.delete(id)
+    return waiter
+  }
+}
+
+export const sha256 = (bytes: Uint8Array | string): string => createHash('sha256').update(bytes).digest('hex')
+
+function notSupported(detail: string): SubmitResult {
+  return { ok: false, refusal: { ok: false, code: 'not-supported', retrySafe: true, detail } }
+}
+
+function unknownResult(detail: string): SubmitResult {
+  return { ok: false, refusal: { ok: false, code: 'timeout', retrySafe: false, detail } }
+}

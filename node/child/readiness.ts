@@ -1,0 +1,123 @@
+/** Decides whether this node can serve and whether another would serve better, for the heart and for BGP. */
+import type { NodeReport } from '../api/contract/types.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { Fitness } from '../failover/active-active.ts'
+import { Reach } from '../health/reach.ts'
+import type { DataPlane } from './data-plane.ts'
+import type { Parts } from './parts.ts'
+import { startupGraceMs } from './reports.ts'
+
+/** When another program has had a listener's port for this long, another node should serve. */
+const portTakenMs = 3000
+/** Matches the message of `proxy/listener/listener.ts`. */
+const isPortTaken = (error: string): boolean => /in use by another program/.test(error)
+
+interface Options extends Pick<Parts, 'identity' | 'log' | 'heart' | 'replica' | 'proposals' | 'reports'> {
+  readonly plane: Pick<DataPlane, 'proxy' | 'activeActive'>
+  appliedRevision(): number
+}
+
+export class Readiness {
+  /** Why the proxy has failed for good, or empty. */
+  proxyFailure = ''
+  /** By name: VIPs whose members only this node cannot reach, each with its message. */
+  unreachable: ReadonlyMap<string, string> = new Map()
+  readonly #options: Options
+  readonly #reach = new Reach()
+  /** A majority has confirmed since the start that this node's state is recent. Until then it announces no routes. */
+  #confirmed = false
+  #confirming = false
+  /** The degraded reason that was last sent to the heart. */
+  #degraded = ''
+  #portTakenSinceMs = Infinity
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  /** Tells the heart that this node is ready, unless it has failed for good. */
+  announce(): void {
+    const { heart, replica } = this.#options
+    if (this.proxyFailure === '' && replica.outdated === '') heart.send({ type: 'fit', fit: true, reason: '' })
+  }
+
+  /** Gives up all VIPs after a failure of the proxy. */
+  fail(reason: string): void {
+    this.proxyFailure = reason
+    this.#options.heart.send({ type: 'fit', fit: false, reason })
+    this.#options.plane.activeActive.abandon()
+    this.#options.log('error', `the proxy failed: ${reason}`)
+  }
+
+  /** Compares this node's health checks with those of the other nodes. */
+  checkReach(document: ConfigurationDocument, own: NodeReport, others: readonly NodeReport[]): void {
+    const elsewhere = others.map((report) => report.members)
+    this.unreachable = this.#reach.look(document, own.members, elsewhere, performance.now())
+  }
+
+  /** Tells the heart when another node may serve better; the heart then hands over. */
+  checkDegraded(): void {
+    const { heart, replica, plane } = this.#options
+    const toLeave = this.#vipsToLeave()
+    const held = replica.state.document.vips.find(({ name, mode }) => mode === 'active-passive' && toLeave.has(name))
+    const reason = plane.proxy.absence() || toLeave.get(held?.name ?? '') || this.#blockedListener()
+    if (reason === this.#degraded) return
+    this.#degraded = reason
+    heart.send({ type: 'impaired', reason })
+  }
+
+  /** Announces or withdraws the active-active VIPs. */
+  checkActiveActive(): void {
+    const { plane, log } = this.#options
+    const { activeActive } = plane
+    if (!this.#confirmed && !this.#confirming && activeActive.wanted) void this.confirm()
+    activeActive.judge(this.fitness()).catch((error: Error) => log('error', `active-active VIPs: ${error.message}`))
+  }
+
+  async confirm(): Promise<void> {
+    this.#confirming = true
+    const { ok } = await this.#options.proposals.readBarrier()
+    this.#confirming = false
+    this.#confirmed ||= ok
+  }
+
+  fitness(): Fitness {
+    const { identity, replica, reports, plane, appliedRevision } = this.#options
+    const unfit =
+      replica.outdated ||
+      this.proxyFailure ||
+      (appliedRevision() === 0 ? 'no configuration is in force' : '') ||
+      (this.#confirmed ? '' : 'no majority of the cluster has been met since the start')
+    const others = reports.others()
+    // Routers move other nodes' connections here at once, and their packets must be forwarded back from the start.
+    const { voters, learners } = replica.state.membership
+    const unheard = [...voters, ...learners].filter(
+      ({ id, role }) => role === 'node' && id !== identity.id && !others.some((report) => report.id === id),
+    )
+    if (unfit === '' && unheard.length > 0 && performance.now() < startupGraceMs) {
+      const reason = `not heard from ${unheard.map(({ id }) => id).join(' and ')} yet`
+      return { unfit: reason, listeners: [], others, outOfReach: new Map() }
+    }
+    return { unfit, listeners: plane.proxy.listeners(), others, outOfReach: this.#vipsToLeave() }
+  }
+
+  /** The unreachable VIPs, unless the configuration keeps them on this node. */
+  #vipsToLeave(): ReadonlyMap<string, string> {
+    return this.#options.replica.state.document.failover?.membersOutOfReach === 'stay' ? new Map() : this.unreachable
+  }
+
+  /** A listener of a VIP whose port another program has had for a while; empty: there is none. */
+  #blockedListener(): string {
+    const { vips, listeners } = this.#options.replica.state.document
+    const isServed = (name: string): boolean => {
+      const wanted = listeners.find((listener) => listener.name === name)?.vip
+      return vips.some((vip) => vip.name === wanted && vip.mode === 'active-passive')
+    }
+    const closed = this.#options.plane.proxy.listeners().find(({ name, error }) => isPortTaken(error) && isServed(name))
+    if (closed === undefined) this.#portTakenSinceMs = Infinity
+    else this.#portTakenSinceMs = Math.min(this.#portTakenSinceMs, performance.now())
+    return closed !== undefined && performance.now() - this.#portTakenSinceMs > portTakenMs
+      ? `listener ${closed.name}: ${closed.error}`
+      : ''
+  }
+}

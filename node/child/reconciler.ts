@@ -1,0 +1,144 @@
+/** Applies the replicated configuration to the heart and the data plane, one revision at a time. */
+import { setImmediate as turn } from 'node:timers/promises'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { Expansion } from '../discovery/expand.ts'
+import { forProxy } from '../nat/plan.ts'
+import type { ApplyReport } from '../proxy/control/proxy.ts'
+import type { DataPlane } from './data-plane.ts'
+import { isLoopback, type FailoverSettings } from './failover-settings.ts'
+import type { Parts } from './parts.ts'
+import type { Readiness } from './readiness.ts'
+
+interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
+  readonly plane: Omit<DataPlane, 'sessions' | 'dns' | 'memberQuestion' | 'keyPair'>
+  readonly settings: FailoverSettings
+  readonly readiness: Pick<Readiness, 'announce' | 'confirm' | 'fitness'>
+  isStopping(): boolean
+  /** A queued step has ended, successfully or not. */
+  onSettled(): void
+}
+
+export class Reconciler {
+  /** The revision that the proxy serves; 0 before the first. */
+  appliedRevision = 0
+  /** Why the newest revision could not be applied, or empty. */
+  failure = ''
+  readonly #options: Options
+  #queue: Promise<void> = Promise.resolve()
+  #isMemberRefreshQueued = false
+  #loggedFailures = new Set<string>()
+  /** VIP addresses that the heart holds in bind mode. */
+  #boundVips: readonly string[] = []
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  /** The document with DNS names expanded to members. */
+  get expansion(): Expansion {
+    const { document, discovery } = this.#options.replica.state
+    return this.#options.plane.members.view(document, discovery)
+  }
+
+  /** Queues the current revision. */
+  reconcile(): void {
+    const { replica, settings, log } = this.#options
+    const { revision, document } = replica.state
+    this.watchNames()
+    settings.sendDynamicQuorum(replica.state)
+    this.#enqueue(
+      () => this.#apply(revision, document),
+      (error) => {
+        // A committed revision stays committed: the previous one keeps serving, and the node reports the failure.
+        this.failure = `revision ${revision} is not in force: ${error.message}`
+        log('error', this.failure, { stack: error.stack })
+      },
+    )
+  }
+
+  /** Queues changed discovery results for the revision that is applied already. */
+  refreshMembers(): void {
+    if (this.#isMemberRefreshQueued) return
+    this.#isMemberRefreshQueued = true
+    this.#enqueue(
+      () => this.#applyMembers(),
+      ({ message, stack }) => this.#options.log('error', `discovered members were not applied: ${message}`, { stack }),
+    )
+  }
+
+  /** The leader resolves the members' DNS names for all nodes. */
+  watchNames(): void {
+    const { heart, replica, plane, isStopping } = this.#options
+    plane.dnsWatcher.watch(heart.isLeader && replica.isCurrent && !isStopping() ? replica.state.document : undefined)
+  }
+
+  /** Listens on exactly these bind-mode VIPs, and replies to the heart's request `id`. */
+  async hold(id: number, addresses: readonly string[]): Promise<void> {
+    const { heart, replica, plane } = this.#options
+    this.#boundVips = addresses
+    try {
+      const report = await plane.proxy.setHeld(this.#heldAddresses(replica.state.document))
+      this.#logFailures(report.failures, report.revision)
+      // One unavailable port degrades this node; it does not take the VIP from the other listeners.
+      heart.send({ type: 'listening', id, error: '' })
+    } catch (error) {
+      heart.send({ type: 'listening', id, error: (error as Error).message })
+    }
+  }
+
+  /** Each step waits for a turn of the event loop, so that the author of the change gets the response first. */
+  #enqueue(step: () => Promise<void>, onError: (error: Error) => void): void {
+    this.#queue = this.#queue
+      .then(() => turn())
+      .then(step)
+      .catch(onError)
+      .then(this.#options.onSettled)
+  }
+
+  async #apply(revision: number, document: ConfigurationDocument): Promise<void> {
+    const { replica, plane, settings, readiness } = this.#options
+    if (revision !== replica.state.revision) return // A newer one is queued behind.
+    const { discovery } = replica.state
+    await plane.activeActive.release(document)
+    settings.send(document)
+    // Certificates first, so that no listener starts without those that it names.
+    await plane.certificates.feed(replica.state)
+    const expanded = plane.members.update(document, discovery)
+    const report = await plane.proxy.apply(revision, forProxy(expanded))
+    await plane.forwarding.apply(document)
+    if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
+    plane.health.configure(expanded.pools)
+    this.appliedRevision = report.revision
+    this.#logFailures(report.failures, revision)
+    this.failure = ''
+    readiness.announce()
+    // The heart replies after it has processed the VIPs above, so it has released those that are now active-active.
+    if (document.vips.some(({ mode }) => mode === 'active-active')) await readiness.confirm()
+    await plane.activeActive.configure(document, readiness.fitness())
+  }
+
+  async #applyMembers(): Promise<void> {
+    const { replica, plane, isStopping } = this.#options
+    this.#isMemberRefreshQueued = false
+    const { revision, document, discovery } = replica.state
+    // A newer revision is queued behind, and expands the names itself.
+    if (revision !== this.appliedRevision || isStopping()) return
+    const expanded = plane.members.update(document, discovery)
+    await plane.proxy.apply(revision, forProxy(expanded))
+    plane.health.configure(expanded.pools)
+  }
+
+  #logFailures(failures: ApplyReport['failures'], revision: number): void {
+    const before = this.#loggedFailures
+    this.#loggedFailures = new Set(
+      failures.map(({ listener, error }) => `listener ${listener} does not listen: ${error}`),
+    )
+    for (const text of this.#loggedFailures) if (!before.has(text)) this.#options.log('error', text, { revision })
+  }
+
+  /** Kernel-mode VIPs are always listened on (the fence guards them); bind-mode ones only while held. */
+  #heldAddresses(document: ConfigurationDocument): string[] {
+    const kernel = document.vips.filter((vip) => !isLoopback(vip.address)).map((vip) => vip.address)
+    return [...kernel, ...this.#boundVips]
+  }
+}

@@ -1,0 +1,143 @@
+/** This node's copy of the replicated state: applies the heart's snapshots and log entries, and takes snapshots. */
+import type { Entry } from '../../consensus/core/types.ts'
+import type { ToChild, ToHeart } from '../ipc/link.ts'
+import { SnapshotFeed } from '../ipc/snapshot-transfer.ts'
+import type { Log } from '../observe/log.ts'
+import { LevelError } from '../state/level.ts'
+import { ClusterState } from '../state/state.ts'
+import type { Outcome } from '../state/types.ts'
+import { version } from '../support/version.ts'
+
+type ReplicaMessage = Extract<
+  ToChild,
+  { type: `restore-${string}` | 'entries' | 'caught-up' | `${string}snapshot${string}` }
+>
+
+interface Options {
+  readonly log: Log
+  send(message: ToHeart): void
+  /** A snapshot has replaced the state object. */
+  onRestored(): void
+  onOutcome(outcome: Outcome): void
+  /** The outcomes of pending proposals may never be seen on this node. */
+  onOutcomesLost(reason: string): void
+  onMembership(): void
+  /** This and the next two are not called before the replica has caught up. */
+  onLevel(): void
+  onRevision(): void
+  onDiscovery(): void
+  /** After a batch of entries or a snapshot. `live`: new entries, as opposed to a replay. */
+  onApplied(live: boolean): void
+  onOutdated(): void
+}
+
+export class Replica {
+  /** Only this class writes its public fields. */
+  state = ClusterState.empty()
+  /** Why the log needs a newer version of this program, or empty. Once it is set, nothing more is applied. */
+  outdated = ''
+  /** Everything that was committed before this process started has been received. */
+  caughtUp = false
+  readonly #options: Options
+  readonly #snapshots = new SnapshotFeed()
+  readonly #waitingReads = new Set<{ readonly index: number; readonly resolve: (applied: boolean) => void }>()
+  #restoring: ReturnType<typeof ClusterState.restoration> | undefined
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  get isCurrent(): boolean {
+    return this.caughtUp && this.outdated === ''
+  }
+
+  receive(message: ReplicaMessage): void {
+    switch (message.type) {
+      case 'restore-begin':
+        this.#restoring = ClusterState.restoration()
+        return
+      case 'restore-chunk':
+        return this.#unlessOutdated(() => this.#restoring?.add(message.data))
+      case 'restore-end':
+        if (this.outdated === '' && this.#restoring !== undefined) this.#install(this.#restoring.finish())
+        this.#restoring = undefined
+        return
+      case 'entries':
+        this.#unlessOutdated(() => message.entries.forEach((entry) => this.#apply(entry)))
+        this.#options.send({ type: 'applied', index: this.state.appliedIndex })
+        this.#releaseReads()
+        return this.#options.onApplied(this.caughtUp)
+      case 'caught-up':
+        this.caughtUp = true
+        return this.#options.onRevision()
+      case 'take-snapshot':
+        return this.#takeSnapshot(message.id)
+      case 'snapshot-credit':
+        return this.#snapshots.credit(message.id, message.ok)
+    }
+  }
+
+  /** Resolves with true once `index` is applied, with false after `timeoutMs`. */
+  appliedUpTo(index: number, timeoutMs: number): Promise<boolean> {
+    if (this.state.appliedIndex >= index) return Promise.resolve(true)
+    return new Promise((resolve) => {
+      const reader = {
+        index,
+        resolve: (applied: boolean): void => {
+          clearTimeout(timer)
+          this.#waitingReads.delete(reader)
+          resolve(applied)
+        },
+      }
+      const timer = setTimeout(() => reader.resolve(false), Math.max(0, timeoutMs))
+      this.#waitingReads.add(reader)
+    })
+  }
+
+  #releaseReads(): void {
+    for (const reader of this.#waitingReads) if (reader.index <= this.state.appliedIndex) reader.resolve(true)
+  }
+
+  /** At a log or snapshot of a newer version the node stops applying, gives up its VIPs and reports why. */
+  #unlessOutdated(apply: () => void): void {
+    if (this.outdated !== '') return
+    try {
+      apply()
+    } catch (error) {
+      if (!(error instanceof LevelError)) throw error
+      this.outdated = error.message
+      this.#options.log('error', this.outdated, { level: error.level, supported: error.supported, version })
+      this.#options.send({ type: 'fit', fit: false, reason: this.outdated })
+      this.#options.onOutcomesLost(this.outdated)
+      this.#options.onOutdated()
+    }
+  }
+
+  #install(state: ClusterState): void {
+    this.state = state
+    this.#options.onRestored()
+    this.#options.send({ type: 'applied', index: state.appliedIndex })
+    this.#options.onOutcomesLost('a snapshot was installed while the change was under way')
+    this.#releaseReads()
+    this.#options.onApplied(false)
+    if (this.caughtUp) this.#options.onRevision()
+  }
+
+  #apply(entry: Entry): void {
+    const { revision, discovery, level } = this.state
+    const outcome = this.state.apply(entry)
+    if (this.state.level !== level && this.caughtUp) this.#options.onLevel()
+    if (outcome !== undefined) this.#options.onOutcome(outcome)
+    if (entry.type === 'membership') this.#options.onMembership()
+    if (this.state.revision !== revision && this.caughtUp) this.#options.onRevision()
+    else if (this.state.discovery !== discovery && this.caughtUp) this.#options.onDiscovery()
+  }
+
+  /** The content is fixed now and encoded in chunks, while further entries are applied. */
+  #takeSnapshot(id: number): void {
+    this.#options.send({ type: 'snapshot-begin', id, index: this.state.appliedIndex })
+    this.#snapshots.start(id, this.state.snapshot(), (data) =>
+      this.#options.send(data === undefined ? { type: 'snapshot-end', id } : { type: 'snapshot-chunk', id, data }),
+    )
+  }
+}

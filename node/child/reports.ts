@@ -1,0 +1,100 @@
+/** Exchanges status reports with the other nodes, and notifies subscribers when the cluster overview changes. */
+import type { NodeId } from '../../consensus/core/types.ts'
+import type { NodeReport } from '../api/contract/types.ts'
+import { ReportReader, ReportWriter } from '../observe/gossip.ts'
+
+export const reportEveryMs = 1000
+/** An older report is ignored. */
+export const reportValidMs = 3500
+/** A process of this age has heard from all reachable nodes. */
+export const startupGraceMs = 5000
+/** Least time between the previous report and one that a configuration change causes. */
+const reportGapMs = 250
+
+interface Options {
+  readonly nodeId: NodeId
+  ownReport(): NodeReport
+  broadcast(data: Uint8Array): void
+}
+
+export class Reports {
+  readonly #options: Options
+  readonly #writer = new ReportWriter()
+  readonly #readers = new Map<NodeId, ReportReader>()
+  /** `aheadMs`: by how much the node's wall clock is ahead of this one's. */
+  readonly #reports = new Map<NodeId, { report: NodeReport; receivedMs: number; aheadMs: number }>()
+  readonly #listeners = new Set<() => void>()
+  #publishedMs = -Infinity
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  publish(): NodeReport {
+    this.#publishedMs = performance.now()
+    const report = this.#options.ownReport()
+    this.#reports.set(report.id, { report, receivedMs: performance.now(), aheadMs: 0 })
+    this.#options.broadcast(this.#writer.write(report))
+    return report
+  }
+
+  publishChange(): void {
+    this.publish()
+    this.notify()
+  }
+
+  /** A report lists all members, so a burst of changes shares one report. */
+  publishChangeSoon(): void {
+    if (this.#timer !== undefined) return
+    const delayMs = Math.max(0, this.#publishedMs + reportGapMs - performance.now())
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined
+      this.publishChange()
+    }, delayMs)
+  }
+
+  /** Returns the report, or undefined if `data` does not yield one. */
+  receive(from: NodeId, data: Uint8Array): NodeReport | undefined {
+    const reader = this.#readers.get(from) ?? new ReportReader()
+    const report = reader.read(from, data)
+    if (report === undefined) return undefined
+    this.#readers.set(from, reader)
+    this.#reports.set(from, { report, receivedMs: performance.now(), aheadMs: report.atEpochMs - Date.now() })
+    return report
+  }
+
+  /** The valid reports, including this node's. */
+  fresh(): Map<NodeId, NodeReport> {
+    const now = performance.now()
+    const fresh = new Map<NodeId, NodeReport>()
+    for (const [id, { report, receivedMs }] of this.#reports) {
+      if (now - receivedMs > 60_000) {
+        this.#reports.delete(id)
+        this.#readers.delete(id)
+      } else if (now - receivedMs <= reportValidMs) fresh.set(id, report)
+    }
+    return fresh
+  }
+
+  others(): NodeReport[] {
+    return [...this.fresh().values()].filter(({ id }) => id !== this.#options.nodeId)
+  }
+
+  /** By how many milliseconds each other node's wall clock is ahead. */
+  clockOffsets(): Map<NodeId, number> {
+    const fresh = this.fresh()
+    const others = [...this.#reports].filter(([id]) => id !== this.#options.nodeId && fresh.has(id))
+    return new Map(others.map(([id, { aheadMs }]) => [id, aheadMs]))
+  }
+
+  /** Returns the function that unsubscribes. */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  notify(): void {
+    for (const listener of this.#listeners) listener()
+  }
+}
