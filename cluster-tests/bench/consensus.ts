@@ -1,6 +1,6 @@
 /**
  * Consensus beside etcd: three members each, on this machine's loopback and disk, with their defaults, in turn, over several
- * rounds. What is measured and how it may be compared: `../README.md`.
+ * rounds. What is measured and how it may be compared: docs/testing/benchmarks.md.
  *
  * `npm run bench -- consensus [--json FILE] [--rounds N] [--seconds S] [--dir DIRECTORY] [--only etcd|haechi] [--session-rate N] [--connections N]`
  */

@@ -1,7 +1,7 @@
 /**
  * Dynamic quorum (safety rule 11). When so many voters are silent that one more failure would end the majority, the
  * leader commits a membership that names it as the *anchor*: its lease then needs no other voter, and no election
- * succeeds without its vote. `../README.md` has the safety argument. One instance per leadership. Pure.
+ * succeeds without its vote. docs/internals/leases.md has the safety argument. One instance per leadership. Pure.
  */
 import type { Progress } from './progress.ts'
 import { majority } from './quorum.ts'

@@ -1,7 +1,7 @@
 /**
  * Leases by name. As a rule the leader's lease is *whole*: it is the right to everything, and nothing in here costs anything.
  * When the lease is *divided*, each node holds the names that it claims, by promises of a majority of the voters that it
- * renews by itself: no leader is needed for that, so one node's end touches nobody else's names. Pure; `../README.md` has the
+ * renews by itself: no leader is needed for that, so one node's end touches nobody else's names. Pure; docs/internals/leases.md has the
  * argument why no name ever has two holders.
  *
  * A voter promises a name to one claimant at a time, for a minimum election timeout from the moment it hears the claim. The

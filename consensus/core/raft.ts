@@ -5,7 +5,7 @@
  *
  * Sources: Ongaro, "Consensus: Bridging Theory and Practice" (2014): §3 the algorithm, §3.10 leadership transfer, §4
  * membership, §6.2 check-quorum, §6.4.1 lease, §9.6 pre-vote. Rule numbers are those of the safety rules in the design;
- * `README.md` beside this file says what was decided where the sources leave room.
+ * docs/internals/raft.md says what was decided where the sources leave room.
  */
 import type { DynamicQuorum } from './anchor.ts'
 import { Election } from './election.ts'
@@ -832,7 +832,7 @@ export class Raft {
       return this.#giveNotice(change.id, now)
     }
     const result = this.propose([{ type: 'membership', data: encodeMembership(next.membership) }], now)
-    // Whatever it acknowledged is gone. What was counted by that stays true of the other voters, see README.md.
+    // Whatever it acknowledged is gone. What was counted by that stays true of the other voters: docs/internals/raft.md.
     if (result.ok && change.type === 'demote') {
       this.#leading?.replication.resetPeer(change.peer.id, result.firstIndex, this.#now)
     }

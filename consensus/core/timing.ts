@@ -1,6 +1,6 @@
 /**
  * The timing profiles, and how a leader changes from one to another while the cluster runs: without an election, and
- * without a lease that outlives the promise of any voter it rests on. `../README.md` has the argument. Pure.
+ * without a lease that outlives the promise of any voter it rests on. docs/internals/leases.md has the argument. Pure.
  */
 import { balancedTiming } from './types.ts'
 import type { Timing, TimingProfile } from './types.ts'

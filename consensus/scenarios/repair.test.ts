@@ -1,6 +1,6 @@
 /**
  * A node that has lost its disk: how its vote is taken from it, what counts meanwhile, and how a node notices that it
- * has lost what it acknowledged. `core/README.md` has the proof.
+ * has lost what it acknowledged. docs/internals/raft.md has the proof.
  */
 import test from 'ava'
 import { changed, decodeMembership, emptyMembership, encodeMembership, isVoter } from '../core/membership.ts'

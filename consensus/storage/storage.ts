@@ -61,7 +61,7 @@ export interface SnapshotReading {
   close(): void
 }
 
-/** Entries that are written together share a row, up to this. One checksum and one key for all of them: see README.md. */
+/** Entries that are written together share one row, key and checksum, up to this limit. */
 const maxRunEntries = 256
 const maxRunBytes = 256 * 1024
 

@@ -1,6 +1,6 @@
 /**
  * Listeners with `forward: nat`, as the child's main thread has them: keeps the kernel's rules at what the document and the health of
- * the members say, and the states of established connections at what the holder of their VIP knows. README.md says why it is so.
+ * the members say, and the states of established connections at what the holder of their VIP knows. See docs/internals/nat.md.
  */
 import { randomUUID } from 'node:crypto'
 import ipaddr from 'ipaddr.js'
