@@ -1,20 +1,10 @@
 /** What the menu knows of its machine and the cluster. Types, and questions about them. Pure. */
+import type { CardFacts } from '../agent/card-facts.ts'
 import type { EventData } from '../../node/api/contract/types.ts'
 
 export type Member = EventData['node']
 export type Vip = EventData['vip']
 export type Alarm = EventData['alarm']
-
-export interface CardFacts {
-  /** `card1` is the first by PCI address. */
-  readonly name: string
-  readonly mac: string
-  /** The bond that it is a port of. */
-  readonly bond?: string
-  readonly hasLink: boolean
-  /** With prefix length; link-local ones are left out. */
-  readonly addresses: readonly string[]
-}
 
 /** The node or witness of this machine. */
 export type NodeFacts =

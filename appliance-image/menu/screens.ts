@@ -1,7 +1,8 @@
 /** Every page of the menu as lines. Pure: a model in, a picture out. */
 import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, type Picture, type Size, span, wrapped } from './canvas.ts'
-import { type CardFacts, hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
+import type { CardFacts } from '../agent/card-facts.ts'
+import { hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
 import { type Form, shownFields } from './form.ts'
 import { addressText, everything, factLines, homeLines, seedNoticeLines, troubleLines } from './home.ts'
 import { type Action, type Confirmed, keyOf, type Model, offered, type Page, wordsOf } from './menu.ts'

@@ -9,8 +9,8 @@ import { ClusterState } from '../state/state.ts'
 import type { AuditEntry } from '../state/types.ts'
 import { Alarms } from './alarms.ts'
 import { silenced } from './record.ts'
-import { memberOf, overviewOf, poolOf, reportOf } from './test-overview.ts'
-import { httpReceiver } from './test-receivers.ts'
+import { memberOf, overviewOf, poolOf, reportOf } from './testing/overview.ts'
+import { httpReceiver } from './testing/receivers.ts'
 
 const epoch = 1_790_000_000_000
 

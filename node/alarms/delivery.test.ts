@@ -10,7 +10,7 @@ import { destinationPlans } from './destination.ts'
 import { mail } from './mail.ts'
 import type { Notice } from './notices.ts'
 import { syslog } from './syslog.ts'
-import { httpReceiver, type Keys, mailReceiver, type Receiver, tcpReceiver, udpReceiver } from './test-receivers.ts'
+import { httpReceiver, type Keys, mailReceiver, type Receiver, tcpReceiver, udpReceiver } from './testing/receivers.ts'
 import { webhook } from './webhook.ts'
 
 const epoch = 1_790_000_000_000

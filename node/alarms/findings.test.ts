@@ -4,7 +4,7 @@ import type { ClusterOverview } from '../api/contract/types.ts'
 import { withoutNftables } from '../../vip/fence/fence.ts'
 import { diskTroubles } from './disk.ts'
 import { findingsOf, isFenceMissing, isForeignClaim, maxFindings } from './findings.ts'
-import { memberOf, nodeOf, overviewOf, poolOf, reportOf } from './test-overview.ts'
+import { memberOf, nodeOf, overviewOf, poolOf, reportOf } from './testing/overview.ts'
 
 const found = (more: Partial<ClusterOverview>, clocks: Readonly<Record<string, number>> = {}): string[] =>
   findingsOf(overviewOf(more), new Map(Object.entries(clocks))).map(({ severity, condition, object, stage }) =>

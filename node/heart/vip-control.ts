@@ -14,7 +14,7 @@ const finishMs = 200
 interface Dependencies {
   readonly node: LocalNode<'id' | 'log' | 'consensus' | 'vips' | 'groups'>
   readonly peers: Peers
-  readonly own: Pick<LocalReadiness, 'ready' | 'current'>
+  readonly own: Pick<LocalReadiness, 'ready' | 'current' | 'degradedReason'>
   readonly channel: Pick<ChildChannel, 'request'>
   readonly pairChanged: () => void
 }

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import type { NetworkView } from '../../../api/contract/network-types.ts'
-import type { CommandContext } from '../../program.ts'
+import type { CommandContext } from '../../core/context.ts'
 import { Failure, printable, table, type Terminal } from '../../core/terminal.ts'
 
 export function addNetworkCommands(program: Command, context: CommandContext): void {

@@ -1,6 +1,6 @@
 /** An overview of a healthy cluster for the tests of alarms: two nodes, a witness, a VIP, a pool of two. */
-import type { ClusterOverview, MemberView, NodeView, PoolView } from '../observe/schemas.ts'
-import type { NodeReport } from '../observe/report.ts'
+import type { ClusterOverview, MemberView, NodeView, PoolView } from '../../observe/schemas.ts'
+import type { NodeReport } from '../../observe/report.ts'
 
 export function reportOf(id: string, more: Partial<NodeReport> = {}): NodeReport {
   return {

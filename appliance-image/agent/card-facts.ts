@@ -3,7 +3,17 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { basename, join } from 'node:path'
 import { isManagedLink } from '../settings/links.ts'
-import type { CardFacts } from './facts.ts'
+
+export interface CardFacts {
+  /** `card1` is the first by PCI address. */
+  readonly name: string
+  readonly mac: string
+  /** The bond that it is a port of. */
+  readonly bond?: string
+  readonly hasLink: boolean
+  /** With prefix length; link-local ones are left out. */
+  readonly addresses: readonly string[]
+}
 
 /** `notOwn`: addresses that move between nodes. */
 export function readCards(notOwn: ReadonlySet<string>, directory = '/sys/class/net'): readonly CardFacts[] {
