@@ -1,10 +1,11 @@
+/** The services that the parts of the heart share. */
 import type { Consensus } from '../../consensus/contract/consensus.ts'
 import type { VipManager } from '../../vip/kernel/types.ts'
 import type { Log } from '../observe/log.ts'
 import type { StorageWatch } from '../storage/watch.ts'
 import type { Groups } from './groups.ts'
 
-/** The services under the parts of the heart. Most appear during the start, so parts read them at each use. */
+/** Most services appear during the start, so parts read them at each use. */
 interface Services {
   readonly id: string
   readonly log: Log
