@@ -2,7 +2,7 @@
 import { Body, Framing } from '../../node/proxy/http1/body.ts'
 import { ChunkedReader } from '../../node/proxy/http1/chunked.ts'
 import { Head, HeadScanner } from '../../node/proxy/http/message/head.ts'
-import { readProxyHeader, scanProxyHeader } from '../../node/proxy/tcp/proxy-protocol.ts'
+import { readProxyHeader, scanProxyHeader } from '../../node/proxy/transport/proxy-protocol.ts'
 import { HelloReader } from '../../node/proxy/tls/client-hello.ts'
 import { chunkedBodies, requests, responses, type Chance } from './inputs.ts'
 import { readChunked, readRequest, readResponse, type Message } from './reference.ts'

@@ -4,11 +4,11 @@
  */
 import { readAddress } from '../../config/values/address.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
-import { Redirection } from '../http/redirect.ts'
+import { Redirection } from '../filters/redirect.ts'
 import type { RouteExplanation, RouteQuestion, RouteRuleKind } from './explanation.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { Head } from '../http/message/head.ts'
-import { normalTarget, Rewriting } from '../http/target-rewrite.ts'
+import { normalTarget, Rewriting } from '../filters/rewrite.ts'
 import { Matcher, noRoute, refusedPath } from '../route/matcher.ts'
 import { routePlanOf, type RoutePlan } from '../route/plan.ts'
 import { ServerNames } from '../route/server-names.ts'

@@ -10,7 +10,7 @@ import type { ListenerCounters, MemberCounters, MemberHealth, PoolCircuit } from
 import { AccessLog } from '../../observe/access-log.ts'
 import { AbsentWorkers } from './absent-workers.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
-import { KeptFilterMemory } from '../filters/memory.ts'
+import { KeptFilterMemory } from './filter-memory.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
 import { DynamicWeights } from './dynamic-weights.ts'

@@ -1,6 +1,6 @@
 /** What workers play at their start (`../worker/warm-up.ts`), made where documents are read. */
 import { validateDocument } from '../../config/validate.ts'
-import { KeptFilterMemory } from '../filters/memory.ts'
+import { KeptFilterMemory } from './filter-memory.ts'
 import { compileTable, type RouteTable } from '../route/table.ts'
 
 /** One listener and one member on loopback. Ports are put in when it is played. */

@@ -6,7 +6,7 @@
 import { maxFieldBytes, maxTargetBytes, type RequestNote } from '../../observe/access-line.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
-import { fieldNamed } from './filters.ts'
+import { fieldNamed } from '../runtime/admission.ts'
 import type { FiltersPlan } from '../route/filter-plan.ts'
 
 /** At most this much is appended to a head. */

@@ -9,11 +9,11 @@ import { RetryBudget } from '../route/retry-budget.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { ascii } from './message/bytes.ts'
 import type { Answer } from './message/errors.ts'
-import { mergedEdits, ownAnswerEdits, type HeaderEdits } from './header-edits.ts'
-import { fixedAnswer, Redirection } from './redirect.ts'
-import { ResponseRewriting } from './response-rewrite.ts'
-import { Rewriting } from './target-rewrite.ts'
-import type { SignedInConnections } from './private-connections.ts'
+import { mergedEdits, ownAnswerEdits, type HeaderEdits } from '../filters/header-edits.ts'
+import { fixedAnswer, Redirection } from '../filters/redirect.ts'
+import { ResponseRewriting } from '../filters/response-rewrite.ts'
+import { Rewriting } from '../filters/rewrite.ts'
+import type { PrivateConnections } from '../http1/private-connections.ts'
 
 /** Statuses of an answer are from here to 599. */
 const firstStatus = 500
@@ -145,7 +145,7 @@ export class Action {
    * @param address of the client, as text, in bytes
    * @param signedIn a client stays in the pool where it has signed in
    */
-  choose(address: Uint8Array, signedIn?: SignedInConnections): PoolRuntime | undefined {
+  choose(address: Uint8Array, signedIn?: PrivateConnections): PoolRuntime | undefined {
     const order = this.#order
     if (order.length === 0) return this.#pool
     if (signedIn !== undefined) for (const pool of this.#pools) if (signedIn.memberIn(pool) >= 0) return pool

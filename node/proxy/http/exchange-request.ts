@@ -11,18 +11,18 @@ import type { Waiter } from '../pool/queue.ts'
 import type { Ticket } from '../pool/wait-queue.ts'
 import { sameMember, type ListenerRuntime, type Runtime } from '../runtime/runtime.ts'
 import type { MemberPlan } from '../route/table.ts'
-import { proxyHeader } from '../tcp/proxy-protocol.ts'
+import { proxyHeader } from '../transport/proxy-protocol.ts'
 import type { Action } from './action.ts'
-import { AnswerReader } from '../http1/response-reader.ts'
+import { ResponseReader } from '../http1/response-reader.ts'
 import { ascii } from './message/bytes.ts'
 import { Phase, type ExchangeClient } from './exchange-client.ts'
 import { ExchangeRecord } from './exchange-record.ts'
 import { isIdempotent, type Head } from './message/head.ts'
-import { KeptBody } from './replay-buffer.ts'
+import { ReplayBuffer } from './replay-buffer.ts'
 import type { MemberConnection, MemberPool, MemberUser } from '../http1/member.ts'
 import { MemberHead } from './member-head.ts'
 import { asksForMember } from './member-question.ts'
-import { SignedInConnections } from './private-connections.ts'
+import { PrivateConnections } from '../http1/private-connections.ts'
 import { RequestVariables } from './variables.ts'
 
 const nothing = Buffer.alloc(0)
@@ -51,14 +51,14 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
   /** Undefined until a route needs them. */
   protected variables: RequestVariables | undefined
   /** Undefined until the client signs in a member connection. */
-  signedIn: SignedInConnections | undefined
+  signedIn: PrivateConnections | undefined
   protected readonly head = new MemberHead()
   /** What its route does with it; of the table that it began with. */
   action: Action
   /** When the route's time for the whole exchange is over; Infinity: it has none. */
   deadlineMs = Infinity
   /** Of the request's body, where the route wants it; undefined: never yet. */
-  protected keptBody: KeptBody | undefined
+  protected keptBody: ReplayBuffer | undefined
   protected mirrored = false
   protected index = -1
   /** What the choice of a member depends on. */
@@ -76,7 +76,7 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
   protected namesMember = false
 
   protected interims = 0
-  protected readonly reader = new AnswerReader()
+  protected readonly reader = new ResponseReader()
 
   constructor(runtime: Runtime, listener: ListenerRuntime, members: MemberPool, client: ExchangeClient) {
     super(listener, client)
@@ -180,7 +180,7 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
       return this.refuseTarget()
     this.deadlineMs = action.requestMs === 0 ? Infinity : this.runtime.nowMs + action.requestMs
     action.budget?.request(this.runtime.nowMs)
-    if (action.keptBodyBytes > 0 && this.hasBody) (this.keptBody ??= new KeptBody()).begin(action.keptBodyBytes)
+    if (action.keptBodyBytes > 0 && this.hasBody) (this.keptBody ??= new ReplayBuffer()).begin(action.keptBodyBytes)
     this.mirrored = action.mirror === undefined
     if (this.index >= 0) return this.reach(true)
     this.phase = Phase.connecting
@@ -334,7 +334,7 @@ export abstract class ExchangeRequest extends ExchangeRecord implements MemberUs
     if (!member.signedIn && (plan.proxyVersion === 0 || plan.connectionReuse === 'never'))
       return this.members.give(member, plan, idleSeconds)
     member.user = undefined
-    if (member.signedIn) return (this.signedIn ??= new SignedInConnections()).keep(member, this.pool!)
+    if (member.signedIn) return (this.signedIn ??= new PrivateConnections()).keep(member, this.pool!)
     this.own?.discard()
     this.own = member
   }

@@ -7,13 +7,13 @@ import { statusClass } from '../../observe/traffic.ts'
 import { ListenerField, MemberField, type ErrorCode } from '../shared/memory.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection } from '../transport/transport.ts'
-import { Body, Framing, framingOfAnswer, isKept } from '../http1/body.ts'
+import { Body, Framing, responseFraming, isKept } from '../http1/body.ts'
 import { ascii } from './message/bytes.ts'
 import { Phase } from './exchange-client.ts'
 import { ExchangeRequest } from './exchange-request.ts'
 import { isIdempotent, type Head } from './message/head.ts'
 import { nameMember } from './member-question.ts'
-import { writeResponseHead } from './rewrite.ts'
+import { writeResponseHead } from '../http1/write-head.ts'
 
 const maxInterimResponses = 16
 
@@ -88,7 +88,7 @@ export class Exchange extends ExchangeRequest {
   #beginAnswer(head: Head, buffer: Buffer, bodyStart: number, end: number): void {
     const { status } = head
     const client = this.client
-    const framing = framingOfAnswer(head, this.method)
+    const framing = responseFraming(head, this.method)
     const body = this.#body
     body.begin(framing, head.contentLength)
     this.#memberKeeps = isKept(head, framing)

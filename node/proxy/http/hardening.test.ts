@@ -2,7 +2,7 @@
 import test from 'ava'
 import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
 import { ListenerField } from '../shared/memory.ts'
-import { Redirection } from './redirect.ts'
+import { Redirection } from '../filters/redirect.ts'
 import { Action } from './action.ts'
 
 const request = (path: string, more = '', method = 'GET'): string =>

@@ -5,8 +5,8 @@ import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { Action } from './action.ts'
 import type { ExchangeClient } from './exchange-client.ts'
 import type { Head } from './message/head.ts'
-import { headRoomBytes, writeRequestHead } from './rewrite.ts'
-import { normalTarget } from './target-rewrite.ts'
+import { headRoomBytes, writeRequestHead } from '../http1/write-head.ts'
+import { normalTarget } from '../filters/rewrite.ts'
 import type { RequestVariables } from './variables.ts'
 
 /** What nearly every head has room in. Buffers of this size go from exchange to exchange, of whatever connection. */

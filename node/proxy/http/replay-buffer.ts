@@ -2,7 +2,7 @@
 
 const nothing = Buffer.alloc(0)
 
-export class KeptBody {
+export class ReplayBuffer {
   #limit = 0
   #bytes: Buffer = nothing
   #length = 0

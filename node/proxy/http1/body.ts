@@ -72,7 +72,7 @@ export class Body {
 }
 
 /** How the body of an answer ends. @param method of the request, one of `Method` */
-export function framingOfAnswer(head: Head, method: number): number {
+export function responseFraming(head: Head, method: number): number {
   if (method === Method.head || head.status === 204 || head.status === 304) return Framing.none
   if (head.chunked) return Framing.chunked
   if (head.contentLength >= 0) return head.contentLength === 0 ? Framing.none : Framing.length

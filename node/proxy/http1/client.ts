@@ -13,7 +13,7 @@ import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { Body, Framing } from './body.ts'
 import { ascii, find } from '../http/message/bytes.ts'
 import type { Action } from '../http/action.ts'
-import type { SourceKey } from '../filters/filters.ts'
+import type { SourceKey } from '../runtime/admission.ts'
 import { type Answer, codeOfFault } from '../http/message/errors.ts'
 import { Exchange } from '../http/exchange.ts'
 import { Phase, type ExchangeClient } from '../http/exchange-client.ts'
@@ -291,7 +291,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
 
   /** @param alone nothing has come behind its head */
   #begin(head: Head, buffer: Buffer, alone: boolean): void {
-    const { matcher, filters, closing } = this.#listener
+    const { matcher, admission, closing } = this.#listener
     this.#method = head.method
     this.#minor = head.minor
     const last = head.close || (head.minor === 0 && !head.keepAlive)
@@ -308,12 +308,12 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#exchange.arrive(route < 0 ? -1 : route)
     this.#exchange.observe(head, buffer)
     if (route === refusedPath) return this.#answer('bad-request')
-    if (filters.atRequest) {
-      const waitMs = filters.refuse(
+    if (admission.atRequest) {
+      const waitMs = admission.refuse(
         route,
         head,
         buffer,
-        (this.#source ??= filters.sourceOf(this.connection.remoteAddress)),
+        (this.#source ??= admission.sourceOf(this.connection.remoteAddress)),
         this.#exchange.arrivedMs,
       )
       if (waitMs > 0) return this.#answer('rate-limited', this.#listener.errorPages.rateLimited(waitMs))

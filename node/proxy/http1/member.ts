@@ -3,7 +3,7 @@ import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
 import { maxMembers } from '../shared/memory.ts'
-import { Mirrors } from '../http/mirror.ts'
+import { Mirrors } from '../filters/mirror.ts'
 import type { ClientTls, Connection, ConnectionOwner } from '../transport/transport.ts'
 
 /** What an exchange wants to hear of its member connection. */
@@ -27,7 +27,7 @@ export class MemberConnection implements ConnectionOwner {
   established = false
   /** Exchanges so far: more than one means that it was kept. */
   uses = 1
-  /** NTLM or Negotiate credentials were sent on it: it belongs to one client for life (`../http/private-connections.ts`). */
+  /** NTLM or Negotiate credentials were sent on it: it belongs to one client for life (`./private-connections.ts`). */
   signedIn = false
   closed_ = false
   idleUntilMs = Infinity

@@ -8,7 +8,7 @@ const crlfcrlf = ascii('\r\n\r\n')
 const httpName = ascii('HTTP/')
 const tooLarge = 'headers larger than maxHeadBytes'
 
-export class AnswerReader {
+export class ResponseReader {
   /** What is there and not read yet: `[start, end)` of `buffer`. Valid until the call that took it returns. */
   buffer: Buffer = nothing
   start = 0

@@ -4,7 +4,7 @@
  */
 import { inAddressSet } from '../shared/address-set.ts'
 import { parseAddress } from '../shared/address.ts'
-import { uncounted } from '../filters/filters.ts'
+import { uncounted } from '../runtime/admission.ts'
 import { HttpClient } from '../http1/client.ts'
 import type { MemberPool } from '../http1/member.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
@@ -14,8 +14,8 @@ import type { ListenerPlan } from '../route/table.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { ProxyHeaderReader } from '../tcp/proxy-reader.ts'
 import { TcpSession } from '../tcp/session.ts'
-import { TlsHandshake } from '../tls/handshake.ts'
-import { Passthrough } from '../tls/passthrough.ts'
+import { TlsHandshake } from './handshake.ts'
+import { Passthrough } from '../tcp/passthrough.ts'
 import type { DatagramTransport } from '../transport/datagrams.ts'
 import type { Acceptor, Connection } from '../transport/transport.ts'
 import { UdpPort } from '../udp/port.ts'
@@ -191,10 +191,10 @@ export class Listening {
 
   /** Access lists and limits by address, once it is known whose connection this is. @returns what is given back at its end, or `refused` */
   #enter(connection: Connection): number {
-    const { filters } = this.runtime
-    if (!filters.atAccept) return uncounted
-    const refusal = filters.enter(connection.remoteAddress)
-    if (refusal === '') return filters.place
+    const { admission } = this.runtime
+    if (!admission.atAccept) return uncounted
+    const refusal = admission.enter(connection.remoteAddress)
+    if (refusal === '') return admission.place
     this.#worker.error(this.runtime, refusal)
     connection.abort()
     return refused

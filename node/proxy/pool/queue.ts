@@ -4,7 +4,7 @@
  * of `wait-queue.ts`; between workers there is none.
  */
 import type { ErrorCode, Shared } from '../shared/memory.ts'
-import { fieldNamed } from '../filters/filters.ts'
+import { fieldNamed } from '../runtime/admission.ts'
 import { Priority, type QueuePlan } from '../route/filter-plan.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { fieldStride, type Head } from '../http/message/head.ts'

@@ -2,7 +2,7 @@
  * What one worker works with: the listeners in force; the transport; shared memory; the coarse clock; and the list of
  * everything that has a deadline.
  */
-import { Filters, type FilterSurroundings } from '../filters/filters.ts'
+import { Admission, type AdmissionContext } from './admission.ts'
 import { Observer, ObserverWorker } from '../telemetry/observer.ts'
 import { actionsOf, type Action } from '../http/action.ts'
 import { ascii } from '../http/message/bytes.ts'
@@ -17,7 +17,7 @@ import { ServerNames } from '../route/server-names.ts'
 import type { ListenerPlan, MemberPlan } from '../route/table.ts'
 import type { ErrorCode, Shared } from '../shared/memory.ts'
 import { TlsContexts } from '../tls/contexts.ts'
-import type { TlsHandshake } from '../tls/handshake.ts'
+import type { TlsHandshake } from '../listener/handshake.ts'
 import type { ClientTls, Connection, ServerTls, Transport } from '../transport/transport.ts'
 
 /** Largest piece that is copied and written at once: a read of the transport and a head. */
@@ -48,7 +48,7 @@ export class ListenerRuntime {
   /** What each route does, by its index; the last one is for what no route takes. */
   actions: readonly Action[]
   /** What its connections and requests pass through, and what is written down of them; they follow the table too. */
-  filters: Filters
+  admission: Admission
   observer: Observer
   errorPages: ErrorPages
   readonly #runtime: Runtime
@@ -63,7 +63,7 @@ export class ListenerRuntime {
 
   constructor(plan: ListenerPlan, pools: readonly PoolRuntime[], runtime: Runtime) {
     this.#runtime = runtime
-    this.filters = runtime.filtersOf(plan)
+    this.admission = runtime.admissionOf(plan)
     this.observer = new Observer(plan, runtime.observers)
     this.errorPages = new ErrorPages(plan.errorPages)
     this.plan = plan
@@ -75,7 +75,7 @@ export class ListenerRuntime {
   }
 
   update(plan: ListenerPlan, pools: readonly PoolRuntime[]): void {
-    this.filters = this.#runtime.filtersOf(plan)
+    this.admission = this.#runtime.admissionOf(plan)
     this.observer = new Observer(plan, this.#runtime.observers)
     this.errorPages = new ErrorPages(plan.errorPages)
     this.plan = plan
@@ -112,7 +112,7 @@ export class Runtime {
   readonly failures = new FailureLog()
   readonly observers: ObserverWorker
   readonly queues: Queues
-  readonly #filtering: FilterSurroundings
+  readonly #filtering: AdmissionContext
   /** What the sweep under way has not looked at yet. */
   #unswept: Iterator<Timed> | undefined
   /** For building what is written at once. Replaced when the kernel did not take it. */
@@ -145,8 +145,8 @@ export class Runtime {
     return Math.floor(Math.random() * 65_536)
   }
 
-  filtersOf(plan: ListenerPlan): Filters {
-    return new Filters(plan.filters, plan.slot, plan.protocol === 'http', this.#filtering)
+  admissionOf(plan: ListenerPlan): Admission {
+    return new Admission(plan.filters, plan.slot, plan.protocol === 'http', this.#filtering)
   }
 
   /** How connections to a member are secured; undefined: they are plain. */

@@ -1,5 +1,4 @@
 /** Places in shared memory by name: stable while a name lives, so that counts go on over a change of the document. Pure. */
-import type { Slots } from '../route/table.ts'
 
 /** What a place in shared memory is asked before it gets another name, and told when it does. */
 export interface SlotUse {
@@ -75,7 +74,7 @@ export interface SlotLimits {
   readonly members: number
 }
 
-export class NamedSlots implements Slots {
+export class NamedSlots {
   readonly #listeners: Places
   readonly #routes: Places
   readonly #pools: Places

@@ -2,7 +2,7 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import ava from 'ava'
 import { Backend, Client, TestProxy, until } from '../testing/proxy.ts'
-import { proxyHeader, readProxyHeader, scanProxyHeader } from './proxy-protocol.ts'
+import { proxyHeader, readProxyHeader, scanProxyHeader } from '../transport/proxy-protocol.ts'
 
 const test = ava.serial
 const front = '127.15.2.1'

@@ -3,7 +3,7 @@ import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/memory.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
-import { maxProxyHeaderBytes, readProxyHeader, scanProxyHeader } from './proxy-protocol.ts'
+import { maxProxyHeaderBytes, readProxyHeader, scanProxyHeader } from '../transport/proxy-protocol.ts'
 
 export class ProxyHeaderReader implements ConnectionOwner, Timed {
   #timed = noEntry

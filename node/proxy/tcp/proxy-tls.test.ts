@@ -6,7 +6,7 @@ import { Backend, TestProxy, until } from '../testing/proxy.ts'
 import { TestAuthority } from '../testing/certificates.ts'
 import { createNetTransport } from '../transport/net.ts'
 import type { Acceptor, Connection, ConnectionOwner } from '../transport/transport.ts'
-import { proxyHeader } from './proxy-protocol.ts'
+import { proxyHeader } from '../transport/proxy-protocol.ts'
 
 const authority = await TestAuthority.create('one')
 const pair = await authority.issue('one', ['one.test'])

@@ -9,7 +9,7 @@ import { SessionFacts } from '../telemetry/observer.ts'
 import type { PoolQueue, Waiter } from '../pool/queue.ts'
 import type { Ticket } from '../pool/wait-queue.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
-import { proxyHeader } from './proxy-protocol.ts'
+import { proxyHeader } from '../transport/proxy-protocol.ts'
 import { Tunnel } from './tunnel.ts'
 
 const nothing = Buffer.alloc(0)

@@ -5,7 +5,7 @@
 import { validateDocument } from '../../config/validate.ts'
 import { HttpClient } from '../http1/client.ts'
 import { MemberPool } from '../http1/member.ts'
-import { KeptFilterMemory } from '../filters/memory.ts'
+import { KeptFilterMemory } from '../control/filter-memory.ts'
 import { poolsOf } from '../pool/pool.ts'
 import { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import { compileTable, type RouteTable } from '../route/table.ts'

@@ -4,7 +4,7 @@
  *
  * At its limit of sessions a listener refuses new ones: those that there are keep what they have, whoever floods.
  */
-import { uncounted } from '../filters/filters.ts'
+import { uncounted } from '../runtime/admission.ts'
 import { ListenerField } from '../shared/memory.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { noEntry } from '../shared/linked-list.ts'
@@ -84,17 +84,17 @@ export class UdpPort implements DatagramOwner, Timed {
 
   #open(key: string, client: DatagramPeer): UdpSession | undefined {
     const { shared } = this.runtime
-    const { plan, filters } = this.listener
+    const { plan, admission } = this.listener
     if (this.#draining || this.#socket === undefined) return undefined
     const plain = client.address.startsWith('::ffff:') ? client.address.slice(7) : client.address
     let place = uncounted
-    if (filters.atAccept) {
-      const refusal = filters.enter(plain)
+    if (admission.atAccept) {
+      const refusal = admission.enter(plain)
       if (refusal !== '') {
         this.runtime.error(this.listener, refusal)
         return undefined
       }
-      place = filters.place
+      place = admission.place
     }
     // A new client: what is left beyond that is for members of those that are there.
     if (!this.runtime.mayAccept()) {

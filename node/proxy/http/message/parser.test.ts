@@ -1,6 +1,6 @@
 import test from 'ava'
 import * as fc from 'fast-check'
-import { AnswerReader } from '../../http1/response-reader.ts'
+import { ResponseReader } from '../../http1/response-reader.ts'
 import { isHost } from './bytes.ts'
 import { ChunkedReader } from '../../http1/chunked.ts'
 import { Head, HeadScanner } from './head.ts'
@@ -214,7 +214,7 @@ test('bug: the end of a head that was not whole was searched for in the bytes of
     found.push(Reflect.apply(Buffer.prototype.indexOf as () => number, buffer, given) as number)
     return found.at(-1)!
   }
-  const reader = new AnswerReader()
+  const reader = new ResponseReader()
   reader.take(buffer, 0, own.length)
   t.is(reader.next(new Head(), 1024, 10), 0)
   t.false(isHost(buffer, own.indexOf('['), own.length))

@@ -4,7 +4,7 @@
  */
 import ipaddr from 'ipaddr.js'
 import { parseAddress } from '../shared/address.ts'
-import type { Endpoints } from '../transport/transport.ts'
+import type { Endpoints } from './transport.ts'
 
 /** The longest line of version 1, with CRLF (§2.1). */
 const maxLineBytes = 107

@@ -2,10 +2,10 @@
 import { nameEnd, type Matcher } from '../route/matcher.ts'
 import { pathEndOf } from '../route/path.ts'
 import type { RedirectPlan, RespondPlan } from '../route/plan.ts'
-import { ascii } from './message/bytes.ts'
-import type { Answer } from './message/errors.ts'
-import type { Head } from './message/head.ts'
-import { reasonPhrase } from './message/reason-phrases.ts'
+import { ascii } from '../http/message/bytes.ts'
+import type { Answer } from '../http/message/errors.ts'
+import type { Head } from '../http/message/head.ts'
+import { reasonPhrase } from '../http/message/reason-phrases.ts'
 
 const slash = 0x2f
 

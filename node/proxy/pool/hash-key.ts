@@ -1,7 +1,7 @@
 /** What a request's choice of member depends on, where the pool balances by hash: 32 bits of its head, read in place. Pure. */
-import { equalsIgnoreCase } from '../../http/message/bytes.ts'
-import { fieldStride, type Head } from '../../http/message/head.ts'
-import { xxHash32 } from './hash.ts'
+import { equalsIgnoreCase } from '../http/message/bytes.ts'
+import { fieldStride, type Head } from '../http/message/head.ts'
+import { xxHash32 } from './balance/hash.ts'
 
 const QUESTION = 0x3f
 const SEMICOLON = 0x3b

@@ -5,9 +5,9 @@ import { noRoute } from '../route/matcher.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/memory.ts'
-import { TcpSession } from '../tcp/session.ts'
+import { TcpSession } from './session.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
-import { HelloReader, maxHelloBytes } from './client-hello.ts'
+import { HelloReader, maxHelloBytes } from '../tls/client-hello.ts'
 
 const nothing = Buffer.alloc(0)
 
@@ -66,11 +66,11 @@ export class Passthrough implements ConnectionOwner, Timed {
   }
 
   #go(serverName: string): void {
-    const { plan, pools, serverNames, filters } = this.#listener
+    const { plan, pools, serverNames, admission } = this.#listener
     const route = serverNames?.find(serverName) ?? noRoute
     const pool = pools[route === noRoute ? plan.pool : plan.routes[route]!.pool]
     if (pool === undefined) return this.#fail('tls-name-refused', serverName)
-    if (filters.refusesConnection(route, this.#address)) return this.#fail('rate-limited', serverName, route)
+    if (admission.refusesConnection(route, this.#address)) return this.#fail('rate-limited', serverName, route)
     const kept = this.#kept
     this.#kept = nothing
     this.#timed.remove()

@@ -1,7 +1,7 @@
 /** Whom an address counts for. */
 import test from 'ava'
 import { buildAddressSet } from '../shared/address-set.ts'
-import { Filters } from './filters.ts'
+import { Admission } from './admission.ts'
 import type { FiltersPlan } from '../route/filter-plan.ts'
 import { allocateRateTable, KeyHash } from '../shared/rate-table.ts'
 import { allocateSourceConnections, SourceConnections } from '../shared/source-connections.ts'
@@ -18,8 +18,8 @@ const nothing: FiltersPlan = {
   traceShare: undefined,
 }
 
-function filtersOf(plan: Partial<FiltersPlan>, requests = false): Filters {
-  return new Filters({ ...nothing, ...plan }, 0, requests, {
+function filtersOf(plan: Partial<FiltersPlan>, requests = false): Admission {
+  return new Admission({ ...nothing, ...plan }, 0, requests, {
     hash: new KeyHash(1, 2),
     sources: new SourceConnections(allocateSourceConnections(1), 0),
     zeroMs: 0,

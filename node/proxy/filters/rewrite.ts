@@ -2,8 +2,8 @@
 import { regexOf, type Regex } from '../../config/values/regex.ts'
 import type { Matcher } from '../route/matcher.ts'
 import type { RewritePlan } from '../route/plan.ts'
-import { ascii } from './message/bytes.ts'
-import { maxTargetBytes, type Head } from './message/head.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { maxTargetBytes, type Head } from '../http/message/head.ts'
 
 const slash = 0x2f
 

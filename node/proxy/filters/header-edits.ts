@@ -2,9 +2,9 @@
  * Header fields that a listener or a route sets and removes, prepared: of a head that is about to be written fields are dropped by
  * marking them, and what is set is appended as bytes that were made when the table came into force.
  */
-import { ascii, soundsLike } from './message/bytes.ts'
-import { FieldKind, fieldStride, type Head } from './message/head.ts'
-import { ByteTemplate, type RequestVariables } from './variables.ts'
+import { ascii, soundsLike } from '../http/message/bytes.ts'
+import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
+import { ByteTemplate, type RequestVariables } from '../http/variables.ts'
 
 interface Field {
   readonly name: string

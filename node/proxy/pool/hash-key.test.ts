@@ -1,9 +1,9 @@
 import test from 'ava'
 import * as fc from 'fast-check'
-import { ascii } from '../../http/message/bytes.ts'
-import { Head } from '../../http/message/head.ts'
-import { xxHash32 } from './hash.ts'
-import { cookieKey, headerKey, noKey, pathKey, uriKey } from './key.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { Head } from '../http/message/head.ts'
+import { xxHash32 } from './balance/hash.ts'
+import { cookieKey, headerKey, noKey, pathKey, uriKey } from './hash-key.ts'
 
 function parsed(target: string, ...fields: string[]): [Head, Buffer] {
   const buffer = Buffer.from(

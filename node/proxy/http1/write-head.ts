@@ -2,8 +2,8 @@
  * Message heads as they go on: the start line, the fields that pass (copied in runs), and what a proxy adds or takes away
  * (RFC 9110 §7.6: Connection and what it names, Via). Everything is written into a buffer that has room for it.
  */
-import { ascii, copy, put } from './message/bytes.ts'
-import { FieldKind, fieldStride, type Head } from './message/head.ts'
+import { ascii, copy, put } from '../http/message/bytes.ts'
+import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 
 const crlf = ascii('\r\n')
 const http11 = ascii(' HTTP/1.1\r\n')

@@ -3,12 +3,12 @@
  * not the request (RFC 4559 §6), so such a connection serves no other client, and its client keeps using it.
  */
 import type { PoolRuntime } from '../pool/pool.ts'
-import type { MemberConnection } from '../http1/member.ts'
+import type { MemberConnection } from './member.ts'
 
 /** A client keeps one connection for each pool that it uses, up to this many; then the least recently used is closed. */
 const maxConnections = 8
 
-export class SignedInConnections {
+export class PrivateConnections {
   /** Idle ones only: the connection of the current request is with its exchange. */
   readonly #connections: MemberConnection[] = []
 

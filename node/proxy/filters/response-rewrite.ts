@@ -3,9 +3,9 @@
  * affected fields are marked as dropped in the parsed head and appended in their new form.
  */
 import type { RewriteResponse } from '../../config/schema/http.ts'
-import { ascii, copy, equalsIgnoreCase, find, put } from './message/bytes.ts'
-import { FieldKind, fieldStride, type Head } from './message/head.ts'
-import { ByteTemplate, type RequestVariables } from './variables.ts'
+import { ascii, copy, equalsIgnoreCase, find, put } from '../http/message/bytes.ts'
+import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
+import { ByteTemplate, type RequestVariables } from '../http/variables.ts'
 
 const SEMICOLON = 0x3b
 const EQUALS = 0x3d

@@ -23,7 +23,7 @@ interface Limit {
   readonly header: Uint8Array
 }
 
-export interface FilterSurroundings {
+export interface AdmissionContext {
   readonly hash: KeyHash
   readonly sources: SourceConnections
   /** What makes `performance.now()` of this worker a clock that all workers share, milliseconds: to be added. */
@@ -36,14 +36,14 @@ export interface SourceKey {
   readonly low: number
 }
 
-export class Filters {
+export class Admission {
   /** Whether `enter` has to be asked about a connection. */
   readonly atAccept: boolean
   /** Whether `refuse` has to be asked about a request. */
   readonly atRequest: boolean
   readonly #plan: FiltersPlan
   readonly #slot: number
-  readonly #around: FilterSurroundings
+  readonly #around: AdmissionContext
   readonly #rate: Limit | undefined
   readonly #routeRates: readonly (Limit | undefined)[]
   /** A connection counts for the rate limit, where there are no requests. */
@@ -53,7 +53,7 @@ export class Filters {
   place: number = uncounted
 
   /** @param requests the listener's rate limit counts requests, not connections */
-  constructor(plan: FiltersPlan, slot: number, requests: boolean, around: FilterSurroundings) {
+  constructor(plan: FiltersPlan, slot: number, requests: boolean, around: AdmissionContext) {
     this.#plan = plan
     this.#slot = slot
     this.#around = around

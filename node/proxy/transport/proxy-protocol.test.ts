@@ -1,7 +1,7 @@
 /** The PROXY protocol: vectors of the specification, round trips, splits at every point, and what must be refused. */
 import test from 'ava'
 import fc from 'fast-check'
-import type { Endpoints } from '../transport/transport.ts'
+import type { Endpoints } from './transport.ts'
 import { maxProxyHeaderBytes, proxyHeader, readProxyHeader, scanProxyHeader } from './proxy-protocol.ts'
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1')

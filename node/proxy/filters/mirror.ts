@@ -7,10 +7,10 @@ import { MemberField } from '../shared/memory.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { noEntry, Roster } from '../shared/linked-list.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
-import { proxyHeader } from '../tcp/proxy-protocol.ts'
-import { AnswerReader } from '../http1/response-reader.ts'
-import { Body, Framing, framingOfAnswer, isKept } from '../http1/body.ts'
-import { Head } from './message/head.ts'
+import { proxyHeader } from '../transport/proxy-protocol.ts'
+import { ResponseReader } from '../http1/response-reader.ts'
+import { Body, Framing, responseFraming, isKept } from '../http1/body.ts'
+import { Head } from '../http/message/head.ts'
 import type { MemberConnection, MemberPool, MemberUser } from '../http1/member.ts'
 
 /** Copies under way at once on one worker. */
@@ -63,7 +63,7 @@ class Copy implements MemberUser {
   readonly #method: number
   #request: Buffer
   #member: MemberConnection | undefined
-  readonly #reader = new AnswerReader()
+  readonly #reader = new ResponseReader()
   readonly #body = new Body(true)
   #connected = false
   #answered = false
@@ -130,7 +130,7 @@ class Copy implements MemberUser {
     const { health, measures } = this.#pool
     if (health.counts) health.answered(this.#slot, head.status)
     if (measures) this.#measured(head.status < 500)
-    const framing = framingOfAnswer(head, this.#method)
+    const framing = responseFraming(head, this.#method)
     this.#body.begin(framing, head.contentLength)
     this.#keeps = isKept(head, framing) && !reader.normalized
     this.#idleSeconds = head.idleSeconds
