@@ -50,8 +50,7 @@ export function explainRoute(
   const index = matcher.match(head, buffer, source)
   if (index === refusedPath) return { ...nothing, outcome: 'refused', routes }
   const secure = listener.protocol !== 'http'
-  const locationOf = (redirection: Redirection): string =>
-    /\r\nLocation: ([^\r]*)/.exec(redirection.answer(head, buffer, matcher, false).toString('latin1'))?.[1] ?? ''
+  const locationOf = (redirection: Redirection): string => redirection.location(head, matcher)
   const common = {
     ...nothing,
     outcome: index === noRoute ? ('default' as const) : ('route' as const),

@@ -1,7 +1,5 @@
-/**
- * Header fields that a listener or a route sets and removes, prepared: of a head that is about to be written fields are dropped by
- * marking them, and what is set is appended as bytes that were made when the table came into force.
- */
+/** Sets and removes the header fields that a listener or route names. What is set is prepared when the table is applied. */
+import { Verdict, type FilterContext, type FilterFactory } from '../http/filter.ts'
 import { ascii, soundsLike } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { ByteTemplate, type RequestVariables } from '../http/variables.ts'
@@ -12,94 +10,84 @@ interface Field {
   readonly variables?: boolean
 }
 
-export class HeaderEdits {
-  /** Lower case: what is removed, and what is set anew. */
-  readonly #drops: readonly Uint8Array[]
-  readonly #adds: Buffer
-  /** The lines that have variables; undefined: there are none. */
-  readonly #templates: readonly ByteTemplate[] | undefined
-  /** The most bytes that `append` adds. */
-  readonly size: number
+/** Fields that error responses have already (`../http/message/errors.ts`). */
+const errorFields = ['content-type', 'x-haechi-error', 'cache-control', 'retry-after']
 
-  constructor(set: readonly Field[], remove: readonly string[]) {
-    this.#drops = [...new Set([...remove, ...set.map(({ name }) => name)].map((name) => name.toLowerCase()))].map(ascii)
-    this.#adds = ascii(
-      set
-        .filter(({ variables }) => variables !== true)
-        .map(({ name, value }) => `${name}: ${value}\r\n`)
-        .join(''),
-    )
+export const setHeaders: FilterFactory = (context) => {
+  const { set: ofRequest } = editsOf(context, 'Request')
+  const { set: ofResponse } = editsOf(context, 'Response')
+  if (ofRequest.length + ofResponse.length === 0) return undefined
+  const except = (names: readonly string[]) =>
+    new AddedFields(ofResponse.filter(({ name }) => !names.includes(name.toLowerCase())))
+  const request = new AddedFields(ofRequest)
+  const response = new AddedFields(ofResponse)
+  const error = except(errorFields)
+  const redirects = context.listener.plan.redirectToHttps > 0 || context.route?.redirect !== undefined
+  const reply = except([redirects ? 'location' : 'content-type'])
+  return {
+    usesVariables: [...ofRequest, ...ofResponse].some(({ variables }) => variables === true),
+    ...(ofRequest.length > 0 && { onRequestHead: ({ variables }, head) => request.addTo(head, variables) }),
+    ...(ofResponse.length > 0 && {
+      onResponseHead: ({ variables }, head) => response.addTo(head, variables),
+      onLocalReply: ({ variables }, head, failed) => (failed ? error : reply).addTo(head, variables),
+    }),
+  }
+}
+
+/** Removes the fields that arrived under a name that is removed or set. */
+export const removeHeaders: FilterFactory = (context) => {
+  const { remove: ofRequest } = editsOf(context, 'Request')
+  const { remove: ofResponse } = editsOf(context, 'Response')
+  return {
+    ...(ofRequest.length > 0 && { onRequestHead: (_exchange, head) => removeFields(head, ofRequest) }),
+    ...(ofResponse.length > 0 && { onResponseHead: (_exchange, head) => removeFields(head, ofResponse) }),
+  }
+}
+
+/** The edits of the listener and the route. Where both name a field, the route's holds. */
+function editsOf({ listener, route }: FilterContext, side: 'Request' | 'Response'): { set: Field[]; remove: Buffer[] } {
+  const [outer, inner] = [listener.plan.headerEdits, route?.headerEdits].map((edits) => {
+    const set: readonly Field[] = edits?.[`set${side}`] ?? []
+    const names = [...set.map(({ name }) => name), ...(edits?.[`remove${side}`] ?? [])]
+    return { set, names: names.map((name) => name.toLowerCase()) }
+  })
+  return {
+    set: [...outer!.set.filter(({ name }) => !inner!.names.includes(name.toLowerCase())), ...inner!.set],
+    remove: [...new Set([...outer!.names, ...inner!.names])].map(ascii),
+  }
+}
+
+/** Fields for framing and routing are never removed. @param names in lower case */
+function removeFields(head: Head, names: readonly Buffer[]): number {
+  const { buffer, kinds, fields, count } = head
+  for (let i = 0; i < count; i++) {
+    if (kinds[i] !== FieldKind.keep && kinds[i] !== FieldKind.forwardedOther && kinds[i] !== FieldKind.via) continue
+    for (let j = 0; j < names.length; j++)
+      if (soundsLike(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, names[j]!)) head.remove(i)
+  }
+  return Verdict.continue
+}
+
+class AddedFields {
+  readonly #lines: Buffer
+  /** The lines that have variables. */
+  readonly #templates: readonly ByteTemplate[]
+
+  constructor(set: readonly Field[]) {
+    const fixed = set.filter(({ variables }) => variables !== true)
+    this.#lines = ascii(fixed.map(({ name, value }) => `${name}: ${value}\r\n`).join(''))
     // A field name can have a dollar sign.
-    const templates = set
+    this.#templates = set
       .filter(({ variables }) => variables === true)
       .map(({ name, value }) => new ByteTemplate(`${name.replaceAll('$', () => '$$')}: ${value}\r\n`))
-    this.#templates = templates.length === 0 ? undefined : templates
-    this.size = templates.reduce((sum, { maxBytes }) => sum + maxBytes, this.#adds.length)
   }
 
-  get usesVariables(): boolean {
-    return this.#templates !== undefined
-  }
-
-  /** Takes what is removed or set out of a parsed head, before it is written. Framing and routing are never marked. */
-  drop(head: Head, buffer: Buffer): void {
-    const { kinds, fields, count } = head
-    for (let i = 0; i < count; i++) {
-      if (kinds[i] !== FieldKind.keep && kinds[i] !== FieldKind.forwardedOther && kinds[i] !== FieldKind.via) continue
-      const start = fields[i * fieldStride]!
-      const end = fields[i * fieldStride + 1]!
-      for (let j = 0; j < this.#drops.length; j++) {
-        if (!soundsLike(buffer, start, end, this.#drops[j]!)) continue
-        kinds[i] = FieldKind.hopByHop
-        break
-      }
+  addTo(head: Head, variables: RequestVariables | undefined): number {
+    head.addLines(this.#lines)
+    for (let i = 0; i < this.#templates.length; i++) {
+      const template = this.#templates[i]!
+      head.addedLength = template.write(head.reserve(template.maxBytes), head.addedLength, variables!)
     }
+    return Verdict.continue
   }
-
-  /**
-   * Adds what is set to a written head, `target[0, length)`, before its empty line.
-   * @param variables needed only if `usesVariables`
-   * @returns the new length
-   */
-  append(target: Buffer, length: number, variables: RequestVariables | undefined): number {
-    if (this.size === 0) return length
-    let end = length - 2 + this.#adds.copy(target, length - 2)
-    if (this.#templates !== undefined)
-      for (const template of this.#templates) end = template.write(target, end, variables!)
-    target[end] = 0x0d
-    target[end + 1] = 0x0a
-    return end + 2
-  }
-}
-
-/** Edits of a listener and then of a route; undefined: there are none. What the route says of a name holds. */
-export function mergedEdits(listener: EditLists | undefined, route: EditLists | undefined): HeaderEdits | undefined {
-  const set = mergedSet(listener, route)
-  const remove = [...(listener?.remove ?? []), ...(route?.remove ?? [])]
-  return set.length + remove.length === 0 ? undefined : new HeaderEdits(set, remove)
-}
-
-/**
- * What answers of Haechi's own get of these edits; undefined: nothing.
- * @param said names in lower case of what such an answer says itself: that holds
- */
-export function ownAnswerEdits(
-  listener: EditLists | undefined,
-  route: EditLists | undefined,
-  said: readonly string[],
-): HeaderEdits | undefined {
-  const set = mergedSet(listener, route).filter(({ name }) => !said.includes(name.toLowerCase()))
-  return set.length === 0 ? undefined : new HeaderEdits(set, [])
-}
-
-function mergedSet(listener: EditLists | undefined, route: EditLists | undefined): Field[] {
-  const own = new Set(
-    [...(route?.set ?? []).map(({ name }) => name), ...(route?.remove ?? [])].map((name) => name.toLowerCase()),
-  )
-  return [...(listener?.set ?? []).filter(({ name }) => !own.has(name.toLowerCase())), ...(route?.set ?? [])]
-}
-
-interface EditLists {
-  readonly set: readonly Field[]
-  readonly remove: readonly string[]
 }

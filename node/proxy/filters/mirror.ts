@@ -1,210 +1,136 @@
 /**
- * Copies of requests to a shadow pool: sent and forgotten. Nothing of the client waits for them: their answers are read to their
- * end and thrown away, and when too many are under way a copy is not made. To the shadow pool they are traffic like any other: its
- * maintenance and circuit breaker hold for them, and what becomes of them counts for the health of its members.
+ * Mirrors requests to a shadow pool. The client never waits for a mirrored request: its response is read and discarded, and
+ * none is sent while too many are under way. The shadow pool's maintenance, circuit breaker and passive health apply.
  */
-import { MemberField } from '../shared/memory.ts'
+import type { FilterFactory } from '../http/filter.ts'
+import type { Head } from '../http/message/head.ts'
+import type { Peer, Upstream, UpstreamOwner, Upstreams } from '../http/stream.ts'
+import { Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
-import { noEntry, Roster } from '../shared/linked-list.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
-import { proxyHeader } from '../transport/proxy-protocol.ts'
-import { ResponseReader } from '../http1/response-reader.ts'
-import { Body, Framing, responseFraming, isKept } from '../http1/body.ts'
-import { Head } from '../http/message/head.ts'
-import type { MemberConnection, MemberPool, MemberUser } from '../http1/member.ts'
+import { noEntry } from '../shared/linked-list.ts'
+import { ListenerField, type ErrorCode } from '../shared/memory.ts'
 
-/** Copies under way at once on one worker. */
-export const maxCopies = 64
+/** Mirrored requests under way at once on one worker. */
+const maxMirrored = 64
+const underWay = new WeakMap<Runtime, { count: number }>()
 
-/** Limits for answers that nobody reads. */
-const maxHeadBytes = 65_536
-const maxHeaders = 1000
-
-export class Mirrors implements Timed {
-  readonly runtime: Runtime
-  readonly members: MemberPool
-  readonly #copies = new Roster<Copy>()
-  readonly head = new Head()
-
-  constructor(runtime: Runtime, members: MemberPool) {
-    this.runtime = runtime
-    this.members = members
-    runtime.timed.add(this)
-  }
-
-  /**
-   * Sends a copy, if there is room for one and a member for it.
-   * @param method of `Method`. @param request head and body, whole; it belongs to the copy from here on
-   * @param clientPort the port that the client connected to
-   * @returns false: it was left out
-   */
-  send(pool: PoolRuntime, method: number, request: Buffer, clientPort: number): boolean {
-    if (this.#copies.size >= maxCopies) return false
-    if (pool.health.gated && pool.health.refuses() !== '') return false
-    // The key of the request is gone: a hash would send all copies to one member.
-    const index = pool.pick([], (Math.random() * 2 ** 32) >>> 0)
-    if (index < 0) return false
-    const copy = new Copy(this, pool, index, method, request)
-    copy.entry = this.#copies.add(copy)
-    copy.begin(clientPort)
-    return true
-  }
-
-  sweep(nowMs: number): void {
-    for (const copy of this.#copies) copy.sweep(nowMs)
+export const mirror: FilterFactory = ({ runtime, listener, upstreams, route }) => {
+  const pool = route?.mirror === undefined ? undefined : listener.pools[route.mirror.pool]
+  if (route?.mirror === undefined || pool === undefined) return undefined
+  const { percent, maxBodyBytes } = route.mirror
+  const { slot } = listener.plan
+  const active = underWay.get(runtime) ?? { count: 0 }
+  underWay.set(runtime, active)
+  /** Each request adds its share; one is mirrored when the sum reaches 100. */
+  let credit = 0
+  return {
+    onForwarded({ client }, head, body) {
+      if (head.upgrade || body === undefined || body.length > maxBodyBytes || (credit += percent) < 100) return
+      credit -= 100
+      // NTLM credentials would sign in a connection that others share.
+      const sent =
+        !head.signsIn &&
+        active.count < maxMirrored &&
+        new MirroredRequest(runtime, upstreams, client, active).send(pool, head, body)
+      runtime.shared.addListener(slot, sent ? ListenerField.copies : ListenerField.copiesSkipped, 1)
+    },
   }
 }
 
-class Copy implements MemberUser {
-  entry = noEntry
-  readonly #mirrors: Mirrors
-  readonly #pool: PoolRuntime
-  readonly #index: number
-  readonly #method: number
-  #request: Buffer
-  #member: MemberConnection | undefined
-  readonly #reader = new ResponseReader()
-  readonly #body = new Body(true)
+class MirroredRequest implements UpstreamOwner, Timed {
+  readonly maxHeadBytes = 65_536
+  readonly maxHeaders = 1000
+  readonly #runtime: Runtime
+  readonly #attempts: Attempts
+  readonly #upstream: Upstream
+  readonly #active: { count: number }
+  #timed = noEntry
+  #body: Buffer | undefined
   #connected = false
-  #answered = false
-  #keeps = false
-  #idleSeconds = -1
-  #over = false
   #activeMs: number
-  /** Only where the pool measures. */
-  #sentMs = 0
 
-  constructor(mirrors: Mirrors, pool: PoolRuntime, index: number, method: number, request: Buffer) {
-    this.#mirrors = mirrors
-    this.#pool = pool
-    this.#index = index
-    this.#method = method
-    this.#request = request
-    this.#activeMs = mirrors.runtime.nowMs
+  constructor(runtime: Runtime, upstreams: Upstreams, client: Peer, active: { count: number }) {
+    this.#runtime = runtime
+    this.#attempts = new Attempts(runtime)
+    this.#upstream = upstreams.create(this, this.#attempts, client, true)
+    this.#active = active
+    this.#activeMs = runtime.nowMs
   }
 
-  begin(clientPort: number): void {
-    const { members } = this.#mirrors
-    const plan = this.#pool.plan.members[this.#index]!
-    const { proxyVersion } = this.#pool.plan
-    if (proxyVersion !== 0) {
-      // It is Haechi's own: nobody is behind it.
-      this.#member = members.connect(plan, clientPort, this, proxyHeader(proxyVersion, undefined))
-      return
-    }
-    this.#member = members.take(plan, clientPort, this)
-    if (this.#member === undefined) this.#member = members.connect(plan, clientPort, this)
-    else this.memberConnected()
+  /** @returns false: the pool has no member for it */
+  send(pool: PoolRuntime, head: Head, body: Buffer): boolean {
+    const attempts = this.#attempts
+    attempts.begin(pool)
+    // Without a key, hash balancing would send everything to one member.
+    attempts.key = (Math.random() * 2 ** 32) >>> 0
+    if (attempts.admit() !== '' || !attempts.pick()) return false
+    this.#active.count++
+    this.#timed = this.#runtime.timed.add(this)
+    if (head.chunked || body.length > 0) this.#body = Buffer.from(body)
+    this.#upstream.head(head, this.#body === undefined)
+    if (this.#upstream.open(true)) this.#upstream.start()
+    return true
   }
 
-  memberConnected(): void {
+  onConnected(): void {
     this.#connected = true
-    this.#activeMs = this.#mirrors.runtime.nowMs
-    this.#count(MemberField.requests)
-    if (this.#pool.measures) this.#sentMs = performance.now()
-    this.#member!.connection.write(this.#request)
-    this.#request = Buffer.alloc(0)
+    this.onProgress()
+    this.#attempts.connected()
+    this.#attempts.startClock()
+    if (this.#body !== undefined) this.#upstream.data(this.#body, 0, this.#body.length, true)
+    this.#body = undefined
   }
 
-  memberDrained(): void {
-    this.#activeMs = this.#mirrors.runtime.nowMs
+  onProgress(): void {
+    this.#activeMs = this.#runtime.nowMs
   }
 
-  memberReceived(buffer: Buffer, start: number, end: number): void {
-    this.#activeMs = this.#mirrors.runtime.nowMs
-    if (this.#answered) return this.#skip(buffer, start, end)
-    const reader = this.#reader
-    const { head } = this.#mirrors
-    reader.take(buffer, start, end)
-    for (;;) {
-      const found = reader.next(head, maxHeadBytes, maxHeaders)
-      if (found < 0) return this.#fail(MemberField.errors)
-      if (found === 0) return
-      if (head.status < 200 && head.status !== 101) continue
-      // A copy asks for no upgrade.
-      if (head.status === 101) return this.#fail(MemberField.errors)
-      break
-    }
-    this.#answered = true
-    if (head.status >= 500) this.#count(MemberField.errors)
-    const { health, measures } = this.#pool
-    if (health.counts) health.answered(this.#slot, head.status)
-    if (measures) this.#measured(head.status < 500)
-    const framing = responseFraming(head, this.#method)
-    this.#body.begin(framing, head.contentLength)
-    this.#keeps = isKept(head, framing) && !reader.normalized
-    this.#idleSeconds = head.idleSeconds
-    const rest = reader.start
-    const last = reader.end
-    const from = reader.buffer
-    reader.reset()
-    if (this.#body.done) this.#done(last > rest)
-    else if (last > rest) this.#skip(from, rest, last)
+  onDrained(): void {
+    this.onProgress()
   }
 
-  #skip(buffer: Buffer, start: number, end: number): void {
-    const to = this.#body.read(buffer, start, end)
-    if (to < 0) return this.#fail(MemberField.errors)
-    if (this.#body.repaired(buffer, start, to) !== undefined) this.#keeps = false
-    if (this.#body.done) this.#done(end > to)
+  head(head: Head, last: boolean): void {
+    if (head.status === 101) return this.reset('bad-member-response')
+    if (head.status < 200) return
+    this.#attempts.responded(head.status)
+    this.#attempts.accepted(head.status)
+    // The body is discarded, so it need not be decoded.
+    head.framed = head.chunked
+    if (last) this.#end()
   }
 
-  memberEnded(): void {
-    if (this.#answered && this.#body.framing === Framing.close) this.#done(true)
-    else this.#fail(MemberField.errors)
+  data(_bytes: Buffer, _start: number, _end: number, last: boolean): boolean {
+    if (last) this.#end()
+    return true
   }
 
-  memberClosed(error: string): void {
-    if (this.#over) return
-    if (this.#answered && this.#body.framing === Framing.close) this.#release()
-    // Not the member's fault.
-    else if (error === 'EMFILE' || error === 'ENFILE') this.#release()
-    else this.#fail(this.#connected ? MemberField.errors : MemberField.connectFailures)
+  trailers(): void {
+    this.#end()
+  }
+
+  flush(): void {}
+
+  onUpgrade(): void {}
+
+  reset(code: ErrorCode): void {
+    this.#upstream.reset(code)
+    if (this.#connected) this.#attempts.failed(true)
+    else if (code !== 'descriptor-limit') this.#attempts.connectFailed()
+    this.#end()
   }
 
   sweep(nowMs: number): void {
-    const { connectMs, serverIdleMs } = this.#pool.plan
-    if (nowMs - this.#activeMs >= (this.#connected ? serverIdleMs : connectMs))
-      this.#fail(this.#connected ? MemberField.errors : MemberField.connectFailures)
+    const { connectMs, serverIdleMs } = this.#attempts.pool!.plan
+    if (nowMs - this.#activeMs >= (this.#connected ? serverIdleMs : connectMs)) this.reset('member-timeout')
   }
 
-  #done(excess: boolean): void {
-    const member = this.#member!
-    if (this.#keeps && !excess && this.#pool.plan.proxyVersion === 0 && member.usable && member.connection.flushed)
-      this.#mirrors.members.give(member, this.#pool.plan, this.#idleSeconds)
-    else member.discard()
-    this.#release()
-  }
-
-  #fail(field: number): void {
-    this.#count(field)
-    const { health, measures } = this.#pool
-    if (health.counts) health.failed(this.#slot)
-    if (measures) this.#measured(false)
-    this.#member?.discard()
-    this.#release()
-  }
-
-  #count(field: number): void {
-    this.#mirrors.runtime.shared.addMember(this.#slot, field, 1)
-  }
-
-  get #slot(): number {
-    return this.#pool.plan.members[this.#index]!.slot
-  }
-
-  /** Tells the balancing how long the member took, or that it failed. */
-  #measured(success: boolean): void {
-    const { shared } = this.#mirrors.runtime
-    if (success) shared.recordLatency(this.#slot, Math.round((performance.now() - this.#sentMs) * 1000))
-    else shared.recordFailure(this.#slot)
-  }
-
-  #release(): void {
-    if (this.#over) return
-    this.#over = true
-    this.#pool.release(this.#index)
-    this.#member = undefined
-    this.entry.remove()
+  #end(): void {
+    this.#upstream.release()
+    this.#upstream.rest()
+    this.#upstream.close()
+    this.#attempts.release()
+    this.#timed.remove()
+    this.#active.count--
   }
 }

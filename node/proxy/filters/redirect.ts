@@ -1,15 +1,50 @@
-/** Answers that a route gives itself: redirects (RFC 9110 §15.4), whose place depends on the request, and fixed responses. */
+/** Routes that reply themselves: redirects (RFC 9110 §15.4) and fixed responses. */
+import { Verdict, type FilterFactory } from '../http/filter.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { localReply } from '../http/message/errors.ts'
+import type { Head } from '../http/message/head.ts'
 import { nameEnd, type Matcher } from '../route/matcher.ts'
 import { pathEndOf } from '../route/path.ts'
-import type { RedirectPlan, RespondPlan } from '../route/plan.ts'
-import { ascii } from '../http/message/bytes.ts'
-import type { Answer } from '../http/message/errors.ts'
-import type { Head } from '../http/message/head.ts'
-import { reasonPhrase } from '../http/message/reason-phrases.ts'
+import type { RedirectPlan, RoutePlan } from '../route/plan.ts'
+import type { ListenerPlan } from '../route/table.ts'
 
 const slash = 0x2f
 
-/** A redirect in force. */
+export const redirect: FilterFactory = ({ listener: { plan, matcher }, route }) => {
+  const redirection = redirectionOf(plan, route)
+  if (redirection === undefined) return undefined
+  const reply = localReply(redirection.status, '', '')
+  return {
+    onRequestHead(exchange, head) {
+      const fields = ascii(`Location: ${redirection.location(head, matcher)}\r\nContent-Length: 0\r\n`)
+      exchange.reply({ ...reply, fields })
+      return Verdict.replied
+    },
+  }
+}
+
+export const respond: FilterFactory = ({ route }) => {
+  if (route?.respond === undefined) return undefined
+  const { status, contentType, body } = route.respond
+  const reply = localReply(status, body === '' ? '' : contentType, body)
+  return {
+    onRequestHead(exchange) {
+      exchange.reply(reply)
+      return Verdict.replied
+    },
+  }
+}
+
+/** The listener's `redirectToHttps`, else the route's redirect. */
+export function redirectionOf(listener: ListenerPlan, route: RoutePlan | undefined): Redirection | undefined {
+  // The protocol of an https listener's plan is `http`.
+  const secure = listener.tls !== undefined
+  const port = listener.redirectToHttps
+  const unchanged = { host: undefined, path: undefined, prefix: undefined, keepQuery: true }
+  if (port > 0) return new Redirection({ ...unchanged, status: 308, scheme: 'https', port }, secure)
+  return route?.redirect === undefined ? undefined : new Redirection(route.redirect, secure)
+}
+
 export class Redirection {
   readonly status: number
   readonly #plan: RedirectPlan
@@ -22,16 +57,9 @@ export class Redirection {
     this.#secure = secure
   }
 
-  /** The whole answer to a request, which is nothing but a head. `matcher` has just matched it. */
-  answer(head: Head, buffer: Buffer, matcher: Matcher, close: boolean): Buffer {
-    const reason = reasonPhrase(this.status)
-    const location = this.#location(head, buffer, matcher)
-    return ascii(
-      `HTTP/1.1 ${this.status} ${reason}\r\nLocation: ${location}\r\nContent-Length: 0\r\n${close ? 'Connection: close\r\n' : ''}\r\n`,
-    )
-  }
-
-  #location(head: Head, buffer: Buffer, matcher: Matcher): string {
+  /** The Location for a request that `matcher` has just matched. */
+  location(head: Head, matcher: Matcher): string {
+    const { buffer } = head
     const { scheme, host, port, path, prefix, keepQuery } = this.#plan
     const pathEnd = pathEndOf(buffer, head.targetStart, head.targetEnd)
     let newPath = path ?? buffer.toString('latin1', head.targetStart, pathEnd)
@@ -60,26 +88,4 @@ export class Redirection {
 
 function latin1(bytes: Uint8Array, start: number, end: number): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1')
-}
-
-/** A fixed response, whole. */
-export function fixedAnswer({ status, contentType, body }: RespondPlan): Answer {
-  const content = Buffer.from(body, 'utf8')
-  // Those have no body, and no length of one (RFC 9110 §8.6).
-  const bodiless = status === 204 || status === 304
-  const make = (connection: string, withBody: boolean): Buffer => {
-    const type = content.length === 0 ? '' : `Content-Type: ${contentType}\r\n`
-    const head = ascii(
-      `HTTP/1.1 ${status} ${reasonPhrase(status)}\r\n${bodiless ? '' : `${type}Content-Length: ${content.length}\r\n`}${connection}\r\n`,
-    )
-    return withBody && !bodiless ? Buffer.concat([head, content]) : head
-  }
-  const close = 'Connection: close\r\n'
-  return {
-    status,
-    keep: make('', true),
-    close: make(close, true),
-    keepHead: make('', false),
-    closeHead: make(close, false),
-  }
 }

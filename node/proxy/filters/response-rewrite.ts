@@ -1,9 +1,10 @@
 /**
  * Rewrites the redirects and cookies of a member's response, as nginx's `proxy_redirect` and `proxy_cookie_*` do. The
- * affected fields are marked as dropped in the parsed head and appended in their new form.
+ * affected fields are removed and added again in their new form.
  */
 import type { RewriteResponse } from '../../config/schema/http.ts'
-import { ascii, copy, equalsIgnoreCase, find, put } from '../http/message/bytes.ts'
+import type { FilterFactory } from '../http/filter.ts'
+import { ascii, copy, equalsIgnoreCase, find } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { ByteTemplate, type RequestVariables } from '../http/variables.ts'
 
@@ -47,7 +48,14 @@ function add(bytes: Buffer): void {
   addRange(bytes, 0, bytes.length)
 }
 
-export class ResponseRewriting {
+export const rewriteResponse: FilterFactory = ({ listener, route }) => {
+  const settings = route?.rewriteResponse ?? listener.plan.rewriteResponse
+  if (settings === undefined) return undefined
+  const rewriting = new ResponseRewriting(settings)
+  return { usesVariables: true, onResponseHead: ({ variables }, head) => rewriting.rewrite(head, variables!) }
+}
+
+class ResponseRewriting {
   readonly #locations: readonly Replacement<ByteTemplate>[]
   readonly #domains: readonly Replacement<Buffer>[]
   readonly #paths: readonly Replacement<Buffer>[]
@@ -77,9 +85,8 @@ export class ResponseRewriting {
     this.#changesCookies = cookieDomain.length + cookiePath.length + this.#removed.length > 0
   }
 
-  /** Rewrites the fields of a parsed head, before it is written. @returns how many bytes `append` will add */
-  rewrite(head: Head, buffer: Buffer, variables: RequestVariables): number {
-    const { fields, kinds, count } = head
+  rewrite(head: Head, variables: RequestVariables): void {
+    const { buffer, fields, kinds, count } = head
     length = 0
     for (let i = 0; i < count; i++) {
       if (kinds[i] !== FieldKind.keep) continue
@@ -94,14 +101,9 @@ export class ResponseRewriting {
       if (isCookie) this.#cookie(buffer, start, end)
       else this.#url(buffer, url, end, variables)
       add(crlf)
-      kinds[i] = FieldKind.hopByHop
+      head.remove(i)
     }
-    return length
-  }
-
-  /** Adds the rewritten fields to a written head, `target[0, headLength)`, before its empty line. @returns the new length */
-  append(target: Buffer, headLength: number): number {
-    return put(target, copy(target, headLength - 2, lines, 0, length), crlf)
+    head.addedLength = copy(head.reserve(length), head.addedLength, lines, 0, length)
   }
 
   #url(buffer: Buffer, start: number, end: number, variables: RequestVariables): void {

@@ -1,5 +1,6 @@
-/** The target of a request as a route changes it: another prefix, or what a regular expression finds replaced. */
+/** Rewrites the target of a request (a prefix, a regular expression, or the normal form of its path) and its Host. */
 import { regexOf, type Regex } from '../../config/values/regex.ts'
+import { Verdict, type FilterFactory } from '../http/filter.ts'
 import type { Matcher } from '../route/matcher.ts'
 import type { RewritePlan } from '../route/plan.ts'
 import { ascii } from '../http/message/bytes.ts'
@@ -9,6 +10,30 @@ const slash = 0x2f
 
 /** A piece of a replacement: text, or the number of a group. */
 type Piece = Uint8Array | number
+
+export const rewrite: FilterFactory = ({ listener, route }) => {
+  const { matcher } = listener
+  const plan = route?.rewrite
+  const rewriting =
+    plan !== undefined && (plan.prefix !== undefined || plan.regex !== '') ? new Rewriting(plan) : undefined
+  const normalizes = listener.plan.normalizePath === 'forward'
+  const host = ascii(plan?.host ?? '')
+  if (rewriting === undefined && !normalizes && host.length === 0) return undefined
+  return {
+    onRequestHead(exchange, head) {
+      if (rewriting !== undefined) {
+        const target = rewriting.target(head, head.buffer, matcher)
+        if (target === null) {
+          exchange.fail('target-too-long')
+          return Verdict.replied
+        }
+        head.target = target
+      } else if (normalizes && matcher.pathChanged) head.target = normalTarget(head, head.buffer, matcher)
+      if (host.length > 0) head.replaceHost(host)
+      return Verdict.continue
+    },
+  }
+}
 
 /** What a route makes of targets. One at a time: `target` is valid until the next. */
 export class Rewriting {
@@ -50,14 +75,14 @@ export class Rewriting {
       const groups = this.#groups
       groups.fill(-1)
       if (!this.#regex.exec(path, pathStart, pathEnd, groups))
-        return matcher.pathChanged ? this.#whole(head, buffer, matcher) : undefined
+        return matcher.pathChanged ? normalTarget(head, buffer, matcher) : undefined
       put(path, pathStart, groups[0]!)
       for (const piece of this.#pieces) {
         if (typeof piece !== 'number') put(piece, 0, piece.length)
         else if (groups[2 * piece]! >= 0) put(path, groups[2 * piece]!, groups[2 * piece + 1]!)
       }
       put(path, groups[1]!, pathEnd)
-    } else return matcher.pathChanged ? this.#whole(head, buffer, matcher) : undefined
+    } else return matcher.pathChanged ? normalTarget(head, buffer, matcher) : undefined
     if (at === 0 || out[0] !== slash) {
       out.copyWithin(1, 0, Math.min(at, room - 1))
       out[0] = slash
@@ -65,10 +90,6 @@ export class Rewriting {
     }
     put(buffer, queryStart, head.targetEnd)
     return at > maxTargetBytes ? null : out.subarray(0, at)
-  }
-
-  #whole(head: Head, buffer: Buffer, matcher: Matcher): Buffer {
-    return normalTarget(head, buffer, matcher)
   }
 }
 

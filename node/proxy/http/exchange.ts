@@ -1,437 +1,606 @@
 /**
- * One request and its answer, as far as the member is concerned: choose one → connect or take a kept connection → pass the head
- * and the body on (`exchange-request.ts`) → read the answer strictly → pass it back with backpressure, or try another member. Belongs
- * to one client's connection, which uses it for one request after the other.
+ * One request and its response, whatever the HTTP version: route, request filters, attempts, response filters, finish.
+ * A client codec owns it and uses it for one request after the other. As a `Stream` it receives the member's response.
  */
+import type { RequestNote } from '../../observe/access-line.ts'
 import { statusClass } from '../../observe/traffic.ts'
-import { ListenerField, MemberField, type ErrorCode } from '../shared/memory.ts'
-import { SlowPeer } from '../transport/slow-peer.ts'
+import { Attempts, type QueueOwner } from '../pool/attempts.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import { refusedPath } from '../route/matcher.ts'
+import type { SourceKey } from '../runtime/admission.ts'
+import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
+import { ListenerField, type ErrorCode } from '../shared/memory.ts'
+import type { Finished, Observer } from '../telemetry/observer.ts'
+import { noteRequest, releaseNote } from '../telemetry/request-note.ts'
 import type { Connection } from '../transport/transport.ts'
-import { Body, Framing, responseFraming, isKept } from '../http1/body.ts'
+import type { Action } from './action.ts'
+import { BodyChain, Verdict } from './filter.ts'
+import { asksForMember, nameMember } from './member-question.ts'
 import { ascii } from './message/bytes.ts'
-import { Phase } from './exchange-client.ts'
-import { ExchangeRequest } from './exchange-request.ts'
+import type { LocalReply } from './message/errors.ts'
 import { isIdempotent, type Head } from './message/head.ts'
-import { nameMember } from './member-question.ts'
-import { writeResponseHead } from '../http1/write-head.ts'
+import { RequestBody } from './request-body.ts'
+import type { Router } from './router.ts'
+import type { BodyStream, Downstream, Upstream, UpstreamOwner } from './stream.ts'
+import { RequestVariables } from './variables.ts'
 
-const maxInterimResponses = 16
+/**
+ * `none`: between exchanges. `paused`: by a request filter. `connecting`: includes the queue. `awaited`: the request is
+ * being sent and the response has not begun. `flushing`: the member is done, but a body filter is not.
+ */
+export const Phase = { none: 0, paused: 1, connecting: 2, awaited: 3, body: 4, flushing: 5 } as const
 
-/** For what the proxy itself adds to the head of an answer: its own fields, a cookie, a request id. */
-const answerRoomBytes = 8 * 1024
+const nothing = Buffer.alloc(0)
 
-const continueLine = ascii('HTTP/1.1 100 Continue\r\n\r\n')
-
-export class Exchange extends ExchangeRequest {
-  readonly #body = new Body(true)
-  #memberKeeps = false
-  /** As `Head.idleSeconds`. */
-  #memberIdleSeconds = -1
-  #chunksToClient = true
-  /** The response had to be normalized. */
-  #sloppy = false
+export class Exchange implements UpstreamOwner, QueueOwner, Finished {
+  readonly client: Downstream
+  readonly attempts: Attempts
+  phase: number = Phase.none
+  /** Counts the requests of this object, and so tells one from the next. */
+  id = 0
+  /** From the table that the request began with. */
+  action: Action
+  /** Set where a filter of the route uses variables. */
+  variables: RequestVariables | undefined = undefined
+  /** The client's key in rate limits, computed once. */
+  source: SourceKey | undefined = undefined
+  /** The response waits until the client has taken what was written. */
+  responsePaused = false
   /** The response is complete, and the rest of the request still goes to the member. */
   awaitsRequest = false
-  /** A member that had not taken all of a request at a sweep. */
-  #slow: { readonly connection: Connection; readonly peer: SlowPeer } | undefined
 
-  // — from the member —
+  // What is counted and logged at the end: see `Finished`.
+  route = -1
+  status = 0
+  member = -1
+  arrivedMs = 0
+  chosenMs = 0
+  connectedMs = 0
+  answeredMs = 0
+  bytesIn = 0
+  bytesOut = 0
+  note: RequestNote | undefined = undefined
 
-  memberReceived(buffer: Buffer, start: number, end: number): void {
-    this.client.activeMs = this.runtime.nowMs
-    if (this.phase === Phase.awaited) this.#readHead(buffer, start, end)
-    else if (this.phase === Phase.body) this.#passBody(buffer, start, end)
-    else this.abandon()
+  readonly #router: Router
+  readonly #runtime: Runtime
+  readonly #listener: ListenerRuntime
+  readonly #upstream: Upstream
+  #observer: Observer
+  /** `#finish` is still due. */
+  #open = false
+  /** The end of the route's request timeout; Infinity: it has none. */
+  #deadlineMs = Infinity
+  /** A copy of the request head; only while a filter has paused it, or for `onForwarded`. */
+  #retained: Head | undefined
+  #nextFilter = 0
+  #hasBody = false
+  #idempotent = false
+  #upgrade = false
+  /** The client waits for `100 Continue` before it sends the body. */
+  #expectsContinue = false
+  /** The response names the member (`member-question.ts`). */
+  #namesMember = false
+  /** Data that a body without Content-Length may still have, in bytes. */
+  #bodyAllowance = Infinity
+  #body: RequestBody | undefined
+  #requestChain: BodyChain | undefined
+  #responseChain: BodyChain | undefined
+  /** The body filters have passed the end of the response on. */
+  #delivered = false
+
+  constructor(router: Router, client: Downstream) {
+    this.#router = router
+    this.#runtime = router.runtime
+    this.#listener = router.listener
+    this.#observer = router.listener.observer
+    this.client = client
+    this.action = router.actionOf(-1)
+    this.attempts = new Attempts(router.runtime)
+    this.#upstream = router.upstreams.create(this, this.attempts, client, false)
   }
 
-  #readHead(piece: Buffer, pieceStart: number, pieceEnd: number): void {
-    const { plan } = this.listener
-    const reader = this.reader
-    const head = this.runtime.responseHead
-    reader.take(piece, pieceStart, pieceEnd)
-    for (;;) {
-      const found = reader.next(head, plan.maxHeadBytes, plan.maxHeaders)
-      if (found < 0) return this.#badResponse(reader.fault)
-      if (found === 0) return
-      const { buffer, start, end } = reader
-      if (head.status >= 200 || head.status === 101) {
-        this.#sloppy = reader.normalized
-        reader.reset()
-        const { health } = this.pool!
-        if (health.counts) health.answered(this.slot(), head.status)
-        if (head.status === 101) this.#switchProtocols(head, buffer, start, end)
-        else if (!this.action.retriesStatus(head.status) || !this.#repeat(MemberField.errors))
-          this.#beginAnswer(head, buffer, start, end)
-        return
-      }
-      if (++this.interims > maxInterimResponses) return this.#badResponse('too many interim responses')
-      if (this.minor === 1) this.#passInterim(head, buffer)
+  get pool(): PoolRuntime | undefined {
+    return this.attempts.pool
+  }
+  get maxHeadBytes(): number {
+    return this.#listener.plan.maxHeadBytes
+  }
+  get maxHeaders(): number {
+    return this.#listener.plan.maxHeaders
+  }
+  get retries(): number {
+    return Math.max(0, this.attempts.count - 1)
+  }
+
+  // — the request, from the client's codec —
+
+  /** Begins an exchange. The codec then sends the body to `requestBody`, once the phase is `awaited` or later. */
+  begin(head: Head, last: boolean): void {
+    const route = this.#listener.matcher.match(head, head.buffer, this.client.address)
+    this.#hasBody = !last
+    this.#arrive(route < 0 ? -1 : route, head)
+    if (route === refusedPath) this.fail('bad-request')
+    else this.#filterRequest(head, 0)
+  }
+
+  /** Begins and fails an exchange whose head could not be parsed. */
+  refuse(code: ErrorCode): void {
+    this.#arrive(-1, undefined)
+    this.fail(code)
+  }
+
+  #arrive(route: number, head: Head | undefined): void {
+    const action = (this.action = this.#router.actionOf(route))
+    const observer = (this.#observer = this.#listener.observer)
+    this.id++
+    this.#open = true
+    this.route = route
+    this.status = 0
+    this.member = -1
+    this.chosenMs = this.arrivedMs = performance.now()
+    this.connectedMs = 0
+    this.answeredMs = 0
+    this.bytesIn = head === undefined ? 0 : head.end - head.start
+    this.bytesOut = 0
+    this.#deadlineMs = action.requestMs === 0 ? Infinity : this.#runtime.nowMs + action.requestMs
+    if (head !== undefined && observer.notes) this.note = noteRequest(head, observer.sampled())
+    const { usesVariables, onArrival } = action.filters
+    if (usesVariables) (this.variables ??= new RequestVariables(this.client)).capture(head)
+    for (let i = 0; i < onArrival.length; i++) onArrival[i]!(this, head)
+  }
+
+  #filterRequest(head: Head, from: number): void {
+    const hooks = this.action.filters.onRequestHead
+    for (let i = from; i < hooks.length; i++) {
+      const verdict = hooks[i]!(this, head)
+      if (verdict === Verdict.continue) continue
+      if (verdict === Verdict.replied) return
+      this.#retained ??= head.retain()
+      this.#nextFilter = i + 1
+      this.phase = Phase.paused
+      this.client.activeMs = this.#runtime.nowMs
+      return this.client.pauseRequest()
     }
+    this.#forward(head)
   }
 
-  #passInterim(head: Head, buffer: Buffer): void {
-    if (head.status === 100) this.expectsContinue = false
-    if (head.status === 100 && head.count === 0) {
-      if (!this.client.connection.write(continueLine)) this.client.congested = true
-      return
-    }
-    this.#write(
-      writeResponseHead(this.runtime.scratch, 0, head, buffer, {
-        via: this.via(head),
-        connection: '',
-        chunked: false,
-        dropLength: true,
-      }),
-    )
+  /** The head of the request with this `id` while it is paused; undefined: that exchange has ended or gone on. */
+  pausedHead(id: number): Head | undefined {
+    return this.phase === Phase.paused && id === this.id ? this.#retained : undefined
   }
 
-  #beginAnswer(head: Head, buffer: Buffer, bodyStart: number, end: number): void {
-    const { status } = head
-    const client = this.client
-    const framing = responseFraming(head, this.method)
-    const body = this.#body
-    body.begin(framing, head.contentLength)
-    this.#memberKeeps = isKept(head, framing)
-    this.#memberIdleSeconds = head.idleSeconds
-    this.#chunksToClient = this.minor === 1
-    // Without a length that the client can read, the connection's end is the body's end.
-    if (framing === Framing.close || (framing === Framing.chunked && this.minor === 0)) client.lastExchange = true
-    // An answer before the request's end: what the client still sends would be taken for a next request.
-    // An NTLM challenge often comes that early, and the handshake needs both connections: there the body goes on to its end.
-    if (!client.requestComplete && !(this.connected!.signedIn && this.#memberKeeps && !this.expectsContinue))
-      client.lastExchange = true
-    this.started = true
-    this.status = status
-    this.answeredMs = performance.now()
-    this.phase = Phase.body
-    const { shared } = this.runtime
-    shared.addListener(this.listener.plan.slot, ListenerField.status1 + statusClass(status), 1)
-    if (status >= 500) shared.addMember(this.slot(), MemberField.errors, 1)
-    if (this.pool!.measures) this.measured(status < 500)
-    const connection = client.lastExchange ? 'close' : this.minor === 0 ? 'keep-alive' : ''
-    let length = this.#writeHead(
-      head,
-      buffer,
-      connection,
-      head.chunked && status !== 204 && this.minor === 1,
-      status === 204,
-    )
-    const { scratch } = this.runtime
-    // The head and what is there of the body in one write, if they fit; a read of the transport does.
-    let from = bodyStart
-    if (framing === Framing.length && end > bodyStart && length + end - bodyStart <= scratch.length) {
-      from = body.read(buffer, bodyStart, end)
-      buffer.copy(scratch, length, bodyStart, from)
-      length += from - bodyStart
-    }
-    const ok = this.#write(length)
-    if (body.done) return this.#done(end > from)
-    if (!ok) this.#pauseMember()
-    if (end > from) this.#passBody(buffer, from, end)
+  /** Continues with the next filter, in a later turn than the pause. Does nothing if that exchange has ended. */
+  resume(id: number): void {
+    const head = this.pausedHead(id)
+    if (head === undefined) return
+    // The matcher holds the path of the latest request, and later filters read it.
+    this.action.matcher.match(head, head.buffer, this.client.address)
+    this.#filterRequest(head, this.#nextFilter)
   }
 
-  /** Makes the head for the client in the scratch buffer, with all that route and listener change in it. @returns its length */
-  #writeHead(
-    head: Head,
-    buffer: Buffer,
-    connection: '' | 'close' | 'keep-alive',
-    chunked: boolean,
-    dropLength: boolean,
-  ): number {
-    const { marks } = this.observer
-    if (marks.responds) marks.dropFromAnswer(head, buffer)
-    const { responseEdits, responseRewriting } = this.action
-    responseEdits?.drop(head, buffer)
-    const rewrittenBytes =
-      responseRewriting === undefined ? 0 : responseRewriting.rewrite(head, buffer, this.variables!)
-    const scratch = this.runtime.scratchFor(
-      head.end - head.start + (responseEdits?.size ?? 0) + rewrittenBytes + answerRoomBytes,
-    )
-    let length = writeResponseHead(scratch, 0, head, buffer, { via: this.via(head), connection, chunked, dropLength })
-    if (rewrittenBytes > 0) length = responseRewriting!.append(scratch, length)
-    if (responseEdits !== undefined) length = responseEdits.append(scratch, length, this.variables)
-    length = this.stickTo(head, buffer, length)
-    if (this.namesMember)
-      length = nameMember(scratch, length, this.pool!.plan.name, this.pool!.plan.members[this.index]!.name)
-    return marks.responds && this.note !== undefined ? marks.appendToAnswer(scratch, length, this.note) : length
+  #forward(head: Head): void {
+    const { action, attempts, client } = this
+    const upstream = this.#upstream
+    const limit = action.maxRequestBodyBytes
+    if (limit > 0 && head.contentLength > limit) return this.fail('body-too-large')
+    const pool = action.choose(client.address, upstream)
+    if (pool === undefined) return this.fail('no-route')
+    attempts.begin(pool, action)
+    const refusal = attempts.admit()
+    if (refusal !== '') return this.fail(refusal)
+    attempts.identifyRequest(head, client.address)
+    attempts.preferred = upstream.pinnedMember(pool)
+    const acquired = attempts.acquire()
+    if (!acquired && !attempts.mayQueue) return this.fail('no-member-available')
+    this.#idempotent = isIdempotent(head.method)
+    this.#upgrade = head.upgrade
+    this.#expectsContinue = head.expectContinue
+    this.#namesMember = head.question >= 0 && asksForMember(head, this.#runtime.memberQuestion)
+    if (head.hostField < 0) head.host ??= this.#memberHost(pool)
+    if (this.#listener.plan.via) head.via = this.#runtime.viaFor(head)
+    if (this.#hasBody) this.#beginBody(head)
+    if (action.filters.onForwarded.length > 0) this.#retained ??= head.retain()
+    upstream.head(head, !this.#hasBody)
+    action.budget?.request(this.#runtime.nowMs)
+    if (acquired) return this.#firstAttempt()
+    this.phase = Phase.connecting
+    client.pauseRequest()
+    attempts.enqueue(this, action.priority, head)
   }
 
-  /** Writes `[0, length)` of the scratch buffer to the client. */
-  #write(length: number): boolean {
-    this.runtime.shared.addListener(this.listener.plan.slot, ListenerField.bytesOut, length)
-    this.bytesOut += length
-    const ok = this.runtime.writeScratch(this.client.connection, length)
-    if (!ok) this.client.congested = true
-    return ok
+  /** For a request without Host. One that is queued has no member yet, and gets the first one's. */
+  #memberHost(pool: PoolRuntime): Uint8Array {
+    const { address, port: own } = pool.plan.members[Math.max(0, this.attempts.index)]!
+    const port = own === 0 ? this.client.port : own
+    return ascii(address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`)
   }
 
-  #passBody(buffer: Buffer, start: number, end: number): void {
-    const body = this.#body
-    const { connection } = this.client
-    const to = body.read(buffer, start, end)
-    if (to < 0) return this.#badResponse('invalid chunked encoding')
-    const repaired = body.repaired(buffer, start, to)
-    if (repaired !== undefined) this.#sloppy = true
-    let ok = true
-    if (body.framing === Framing.chunked && !this.#chunksToClient) {
-      const { spans } = body
-      for (let i = 0; i < spans.length; i += 2) ok = this.runtime.forward(connection, buffer, spans[i]!, spans[i + 1]!)
-    } else if (repaired === undefined) ok = this.runtime.forward(connection, buffer, start, to)
-    else ok = this.runtime.forward(connection, repaired, 0, repaired.length)
-    this.runtime.shared.addListener(this.listener.plan.slot, ListenerField.bytesOut, to - start)
-    this.bytesOut += to - start
-    if (!ok) this.client.congested = true
-    if (body.done) this.#done(end > to)
-    else if (!ok) this.#pauseMember()
+  #beginBody(head: Head): void {
+    const { filters, replayBytes, maxRequestBodyBytes } = this.action
+    const body = (this.#body ??= this.#newBody())
+    body.begin(replayBytes)
+    this.#bodyAllowance = maxRequestBodyBytes > 0 ? maxRequestBodyBytes : Infinity
+    if (filters.requestBody.length > 0) this.#requestChain = BodyChain.of(filters.requestBody, this, head, body)
+    head.framed = head.chunked && this.#requestChain === undefined && this.relaysRequestChunks
   }
 
-  #pauseMember(): void {
-    if (this.memberPaused || this.connected === undefined) return
-    this.memberPaused = true
-    this.connected.connection.pause()
+  #newBody(): RequestBody {
+    return new RequestBody(this.#upstream, () => this.#forwarded())
   }
 
-  /** The client has taken everything. */
-  resumeMember(): void {
-    if (!this.memberPaused) return
-    this.memberPaused = false
-    this.connected?.connection.resume()
+  /** Whether the codec is to deliver a chunked request body with its framing. */
+  get relaysRequestChunks(): boolean {
+    return this.#requestChain === undefined && this.client.relaysChunks && this.#upstream.relaysChunks
   }
 
-  #switchProtocols(head: Head, buffer: Buffer, bodyStart: number, end: number): void {
-    if (!this.upgrade || !head.upgrade) return this.#badResponse('status 101 without an agreed upgrade')
-    const member = this.connected!
-    const slot = this.slot()
-    const { index, pool } = this
-    const { shared } = this.runtime
-    shared.addListener(this.listener.plan.slot, ListenerField.status1, 1)
-    if (this.pool!.measures) this.measured(true)
-    this.status = 101
-    this.answeredMs = performance.now()
-    this.#write(this.#writeHead(head, buffer, '', false, true))
-    if (end > bodyStart) {
-      shared.addListener(this.listener.plan.slot, ListenerField.bytesOut, end - bodyStart)
-      this.runtime.forward(this.client.connection, buffer, bodyStart, end)
-    }
-    member.user = undefined
-    // The member's place is taken until the tunnel ends.
-    this.index = -1
-    this.release()
-    this.phase = Phase.none
-    this.client.exchangeSwitched(member.connection, slot, () => pool!.release(index))
+  /** Where the codec writes the request body. */
+  get requestBody(): BodyStream {
+    return this.#requestChain?.first ?? this.#body!
   }
 
-  override sendBody(buffer: Buffer, start: number, end: number): boolean {
-    const ok = super.sendBody(buffer, start, end)
-    if (!this.awaitsRequest || !this.client.requestComplete) return ok
-    this.#done(false)
-    return true
-  }
-
-  // — ends —
-
-  memberEnded(): void {
-    if (this.phase === Phase.body && (this.#body.framing === Framing.close || this.awaitsRequest)) {
-      this.#memberKeeps = false
-      return this.#done(false)
-    }
-    this.#memberFailed('')
-  }
-
-  memberClosed(error: string): void {
-    if (this.phase === Phase.connecting) {
-      if (error !== 'EMFILE' && error !== 'ENFILE')
-        return this.#connectFailed(error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed', error)
-      // Not the member's fault, and another one would not help.
-      this.abandon()
-      return this.client.exchangeFailed('descriptor-limit')
-    }
-    if (this.phase === Phase.body && ((this.#body.framing === Framing.close && error === '') || this.awaitsRequest)) {
-      this.#memberKeeps = false
-      return this.#done(false)
-    }
-    this.#memberFailed(error)
-  }
-
-  /** The connection to the chosen member could not be made: nothing was sent, so another may be tried. */
-  #connectFailed(code: ErrorCode, cause: string): void {
-    const pool = this.pool!
-    this.runtime.shared.addMember(this.slot(), MemberField.connectFailures, 1)
-    if (pool.measures) this.measured(false)
-    if (pool.health.counts) pool.health.failed(this.slot())
-    this.abandon()
-    const { retries } = this.action
-    const again =
-      retries === undefined
-        ? this.tried.length <= pool.plan.retries
-        : retries.onConnectFailure && this.tried.length <= retries.attempts && this.#mayRetry()
-    if (again) {
-      this.index = this.choose(pool)
-      if (this.index >= 0) {
-        this.member = this.index
-        this.chosenMs = performance.now()
-        this.#count(ListenerField.retries)
-        return this.reach(true)
-      }
-    }
-    this.#logFailure(code, cause)
-    this.client.exchangeFailed(code)
-  }
-
-  /** The member broke off. @param error of its connection; empty: it was closed in order */
-  #memberFailed(error: string): void {
-    const member = this.connected
-    const kept = member !== undefined && member.uses > 1
-    const isStale = kept && this.phase === Phase.awaited && this.interims === 0 && this.reader.empty
-    if (isStale && this.retryable) {
-      // A kept connection that the member was closing just then: nothing was answered, so the request goes out again.
-      member.discard()
-      this.connected = undefined
-      this.tried.pop()
-      return this.reach(false)
-    }
-    if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#repeatFailed()) return
-    const when = isStale
-      ? 'as a request was sent on an idle connection'
-      : this.started
-        ? 'during the response'
-        : 'before a complete response head'
-    const cause = `${error === '' ? 'closed' : error} ${when}`
-    if (isStale && this.requests > 1 && this.pool!.plan.connectionReuse !== 'always') {
-      this.#giveUp('member-closed', cause, false)
-      return this.client.exchangeDropped('member-closed')
-    }
-    // A connection that it was about to close, or a client that never sent the rest, says nothing of the member's health.
-    this.#fail('member-closed', cause, !isStale && this.client.requestComplete)
-  }
-
-  /**
-   * Sends the request to another member, if its route wants that, the budget allows it, and a repetition is safe (RFC 9110 §9.2.2): an
-   * idempotent method, and a body that is here whole as far as it came.
-   * @param field what counts at the member that is given up
-   * @returns false: all is as before
-   */
-  #repeat(field: number): boolean {
-    const { retries } = this.action
-    const pool = this.pool!
-    if (retries === undefined || this.tried.length > retries.attempts || this.upgrade || !isIdempotent(this.method))
-      return false
-    if (this.hasBody && this.keptBody?.isWithin(retries.maxBodyBytes) !== true) return false
-    if (!this.#mayRetry()) return false
-    const next = this.choose(pool)
-    if (next < 0) return false
-    this.runtime.shared.addMember(this.slot(), field, 1)
-    if (pool.measures) this.measured(false)
-    this.abandon()
-    this.index = next
-    this.member = next
-    this.chosenMs = performance.now()
-    this.#count(ListenerField.retries)
-    this.reach(true)
-    return true
-  }
-
-  /** Whether the budget of the route allows another retry. */
-  #mayRetry(): boolean {
-    if (this.action.budget!.take(this.runtime.nowMs)) return true
-    this.#count(ListenerField.retriesRefused)
+  /** To be called before a piece of the body is written. @returns false: the body is too large, and the exchange has failed */
+  admitBody(dataBytes: number): boolean {
+    this.attempts.startClock()
+    if ((this.#bodyAllowance -= dataBytes) >= 0) return true
+    this.client.lastExchange = true
+    this.fail('body-too-large')
     return false
   }
 
-  #count(field: number): void {
-    this.runtime.shared.addListener(this.listener.plan.slot, field, 1)
+  /** To be called after the last piece of the body was written. */
+  requestEnded(): void {
+    if (this.awaitsRequest) this.#responseEnded()
   }
 
-  #badResponse(cause: string): void {
-    this.#fail('bad-member-response', cause)
+  #forwarded(): void {
+    const hooks = this.action.filters.onForwarded
+    if (hooks.length === 0) return
+    const body = !this.#hasBody ? nothing : this.#body!.copy.whole ? this.#body!.copy.bytes : undefined
+    for (const hook of hooks) hook(this, this.#retained!, body)
   }
 
-  #fail(code: ErrorCode, cause: string, isFailure = true): void {
-    this.#giveUp(code, cause, isFailure)
-    this.client.exchangeFailed(code)
+  // — attempts —
+
+  onDequeued(): void {
+    this.chosenMs = performance.now()
+    this.#firstAttempt()
   }
 
-  /** @param isFailure it counts against the member's health */
-  #giveUp(code: ErrorCode, cause: string, isFailure: boolean): void {
-    this.runtime.shared.addMember(this.slot(), MemberField.errors, 1)
-    const pool = this.pool!
-    if (pool.measures) this.measured(false)
-    if (isFailure && pool.health.counts) pool.health.failed(this.slot())
+  onQueueFailure(code: ErrorCode): void {
+    this.fail(code)
+  }
+
+  #firstAttempt(): void {
+    if (!this.#hasBody) this.#forwarded()
+    this.#attempt()
+  }
+
+  #attempt(): void {
+    this.member = this.attempts.index
+    if (!this.#upstream.open(this.#mayReuse())) return this.#awaitConnection()
+    this.phase = Phase.awaited
+    this.#upstream.start()
+  }
+
+  #awaitConnection(): void {
+    this.phase = Phase.connecting
+    this.client.activeMs = this.#runtime.nowMs
+    this.client.pauseRequest()
+  }
+
+  /** The request can be sent again if a pooled connection turns out to be closed (RFC 9112 §9.3.1). */
+  get #retryable(): boolean {
+    return !this.#hasBody && this.#idempotent
+  }
+
+  /**
+   * A member may close an idle connection while a request is on its way. A request that cannot be retried here is safe only
+   * on a client connection that was idle itself: its client must be ready for the same race, and retries.
+   */
+  #mayReuse(): boolean {
+    const policy = this.pool!.plan.connectionReuse
+    if (policy === 'safe') return this.id > 1 || this.#retryable
+    return policy === 'always' || (policy === 'retryable' && this.#retryable)
+  }
+
+  onConnected(): void {
+    this.attempts.connected()
+    this.attempts.startClock()
+    this.connectedMs = this.phase === Phase.connecting ? performance.now() : this.chosenMs
+    this.phase = Phase.awaited
+    this.client.activeMs = this.#runtime.nowMs
+    if (this.#hasBody && this.attempts.count > 1 && !this.#body!.replay()) return this.fail('member-closed')
+    this.onDrained()
+  }
+
+  onProgress(): void {
+    this.client.activeMs = this.#runtime.nowMs
+  }
+
+  /** Also for a request body filter that returned false on its own account, and takes data again. */
+  onDrained(): void {
+    this.client.activeMs = this.#runtime.nowMs
+    if (this.#requestChain?.drained() !== false) this.client.resumeRequest()
+  }
+
+  /** Sends the request to another member if that is safe (RFC 9110 §9.2.2) and allowed. @returns whether it has */
+  #retry(unhealthy: boolean): boolean {
+    if (this.#upgrade || !this.#idempotent) return false
+    if (this.#hasBody && !this.#body!.copy.isWithin(this.action.retries!.maxBodyBytes)) return false
+    if (!this.attempts.retry(unhealthy)) return false
+    this.#upstream.reset('member-closed')
+    this.chosenMs = performance.now()
+    this.#attempt()
+    return true
+  }
+
+  #connectFailed(code: ErrorCode, cause: string): void {
+    this.#upstream.reset(code)
+    this.attempts.connectFailed()
+    if (!this.attempts.reconnect()) {
+      this.#logFailure(code, cause)
+      return this.fail(code)
+    }
+    this.chosenMs = performance.now()
+    this.#attempt()
+  }
+
+  /** The member's codec has given up. */
+  reset(code: ErrorCode): void {
+    const upstream = this.#upstream
+    if (this.awaitsRequest) return this.#responseEnded()
+    if (code === 'descriptor-limit') return this.fail(code)
+    if (this.phase === Phase.connecting) return this.#connectFailed(code, upstream.cause)
+    if (code !== 'member-closed') return this.#memberFailed(code, upstream.cause, true)
+    const { stale, cause } = upstream
+    if (stale && this.#retryable) {
+      this.#awaitConnection()
+      return upstream.reopen()
+    }
+    if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#retry(true)) return
+    // A connection that the member was about to close, or an unfinished request, says nothing about the member's health.
+    if (!stale || this.id === 1 || this.pool!.plan.connectionReuse === 'always')
+      return this.#memberFailed(code, cause, !stale && this.client.requestComplete)
+    this.attempts.failed(false)
     this.#logFailure(code, cause)
-    this.abandon()
+    this.#drop(code)
+  }
+
+  #memberFailed(code: ErrorCode, cause: string, unhealthy: boolean): void {
+    this.attempts.failed(unhealthy)
+    this.#logFailure(code, cause)
+    this.fail(code)
   }
 
   #logFailure(code: ErrorCode, cause: string): void {
     const { name, members } = this.pool!.plan
-    this.runtime.failures.add(
-      `${code} on listener ${this.listener.plan.name}, member ${name}/${members[this.member]!.name}: ${cause}`,
+    this.#runtime.failures.add(
+      `${code} on listener ${this.#listener.plan.name}, member ${name}/${members[this.member]!.name}: ${cause}`,
     )
   }
 
-  /** The response is complete. `excess`: the member sent more than that, so its connection cannot be trusted. */
-  #done(excess: boolean): void {
-    const member = this.connected
-    const { client } = this
-    const keeps =
-      member !== undefined && this.#memberKeeps && !excess && member.usable && (!this.#sloppy || member.signedIn)
-    this.awaitsRequest = keeps && !client.requestComplete && !client.lastExchange
-    if (this.awaitsRequest) return
-    // What the kernel has not taken yet may be in this exchange's buffer, which the next request overwrites.
-    if (keeps && client.requestComplete && (member.connection.flushed || member.signedIn)) {
-      if (member.signedIn && !member.connection.flushed) this.head.disown()
-      if (this.memberPaused) member.connection.resume()
-      this.keep(member, this.#memberIdleSeconds)
-    } else member?.discard()
-    this.release()
-    this.phase = Phase.none
-    this.finish('')
-    this.client.exchangeDone()
-  }
+  // — the response, from the member's codec —
 
-  /** The member's deadlines. `silentMs`: for so long nothing has moved. */
-  sweep(silentMs: number, nowMs: number): void {
-    const pool = this.pool!.plan
-    if (this.ticket !== undefined) return
-    if (this.phase === Phase.connecting) {
-      if (silentMs >= pool.connectMs)
-        this.#connectFailed('member-connect-timeout', `no connection within ${pool.connectMs} ms`)
-    } else if (
-      this.#isMemberSilent(
-        silentMs,
-        nowMs,
-        this.action.serverIdleMs === 0 ? pool.serverIdleMs : this.action.serverIdleMs,
-      )
-    ) {
-      if (this.phase === Phase.awaited && this.action.retries?.onTimeout === true && this.#repeatFailed()) return
-      this.#fail('member-timeout', this.started ? 'silent during the response' : 'no response')
+  head(head: Head, last: boolean): void {
+    const { status } = head
+    const { action, attempts, client } = this
+    if (this.#listener.plan.via || this.#namesMember) head.via = this.#runtime.viaFor(head)
+    if (status < 200 && status !== 101) {
+      if (status === 100) this.#expectsContinue = false
+      return client.head(head, false)
     }
+    attempts.responded(status)
+    if (status === 101 && !(this.#upgrade && head.upgrade))
+      return this.#memberFailed('bad-member-response', 'status 101 without an agreed upgrade', true)
+    if (action.retriesStatus(status) && this.#retry(false)) return
+    attempts.accepted(status)
+    // After an early response, the rest of the request body would be read as the next request. But an NTLM challenge often
+    // comes that early, and the handshake needs both connections: there the body goes on to its end.
+    if (!client.requestComplete && !(this.#upstream.isPrivate && this.#upstream.reusable && !this.#expectsContinue))
+      client.lastExchange = true
+    this.phase = Phase.body
+    this.answeredMs = performance.now()
+    this.#respond(status)
+    const { onResponseHead, responseBody } = action.filters
+    for (let i = 0; i < onResponseHead.length; i++) onResponseHead[i]!(this, head)
+    if (this.#namesMember) nameMember(head, attempts.pool!.plan.name, attempts.member.name)
+    if (responseBody.length > 0 && !last && status !== 101) this.#filterResponseBody(head)
+    head.framed =
+      head.chunked && this.#responseChain === undefined && client.relaysChunks && this.#upstream.relaysChunks
+    client.head(head, last)
+    if (last) this.#responseEnded()
+    else if (this.#responseChain !== undefined) this.flush()
   }
 
-  /** One that takes a request slowly, but takes it, is not. */
-  #isMemberSilent(silentMs: number, nowMs: number, idleMs: number): boolean {
-    const connection = this.connected?.connection
-    const isKnown = this.#slow !== undefined && this.#slow.connection === connection
-    if (connection === undefined || (connection.flushed && !isKnown)) return silentMs >= idleMs
-    if (!isKnown) this.#slow = { connection, peer: new SlowPeer() }
-    return this.#slow!.peer.isIdle(connection, nowMs - silentMs, nowMs, idleMs)
+  #respond(status: number): void {
+    this.status = status
+    this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.status1 + statusClass(status), 1)
   }
 
-  /** `repeat` after a failure that no answer has told: it counts against the member all the same. */
-  #repeatFailed(): boolean {
-    const { health } = this.pool!
-    const slot = this.slot()
-    if (!this.#repeat(MemberField.errors)) return false
-    if (health.counts) health.failed(slot)
+  #filterResponseBody(head: Head): void {
+    const { client } = this
+    const delivered = (): void => {
+      this.#delivered = true
+      if (this.phase === Phase.flushing) this.#complete()
+    }
+    this.#delivered = false
+    this.#responseChain = BodyChain.of(this.action.filters.responseBody, this, head, {
+      data: (bytes, start, end, last) => {
+        client.activeMs = this.#runtime.nowMs
+        const ok = client.data(bytes, start, end, last)
+        if (last) delivered()
+        else if (!ok) this.#pauseResponse()
+        return ok
+      },
+      trailers: (fields) => {
+        client.trailers(fields)
+        delivered()
+      },
+    })
+  }
+
+  flush(): void {
+    if (!this.client.flush()) this.#pauseResponse()
+  }
+
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    // A body filter may fail the exchange, here or with an earlier piece of the same read.
+    if (this.phase !== Phase.body) return false
+    const chain = this.#responseChain
+    const ok =
+      chain === undefined ? this.client.data(bytes, start, end, last) : chain.first.data(bytes, start, end, last)
+    if (this.phase !== Phase.body) return false
+    if (last) this.#responseEnded()
+    else if (!ok) this.#pauseResponse()
+    return ok
+  }
+
+  trailers(fields: Buffer): void {
+    const next = this.#responseChain?.first ?? this.client
+    if (this.phase === Phase.body) next.trailers(fields)
+    if (this.phase === Phase.body) this.#responseEnded()
+  }
+
+  #pauseResponse(): void {
+    if (this.responsePaused) return
+    this.responsePaused = true
+    this.#upstream.pause()
+  }
+
+  /** The client has taken everything; or a body filter that returned false on its own account takes data again. */
+  resumeResponse(): void {
+    if (!this.responsePaused || this.#responseChain?.drained() === false) return
+    this.responsePaused = false
+    this.#upstream.resume()
+  }
+
+  onUpgrade(connection: Connection, bytes: Buffer, start: number, end: number): void {
+    if (end > start) this.client.data(bytes, start, end, false)
+    this.phase = Phase.none
+    // The connection slot is held until the tunnel ends.
+    this.client.tunnel(connection, this.attempts.member.slot, (code) => {
+      if (code !== '') this.#runtime.error(this.#listener, code)
+      this.attempts.release()
+      this.#finish(code)
+    })
+  }
+
+  /** The longest silence of a tunnel, milliseconds. */
+  get tunnelMs(): number {
+    return this.action.tunnelMs === 0 ? this.#listener.plan.tunnelMs : this.action.tunnelMs
+  }
+
+  // — ends —
+
+  #responseEnded(): void {
+    const { client } = this
+    this.awaitsRequest = !client.requestComplete && !client.lastExchange && this.#upstream.reusable
+    if (this.awaitsRequest) return
+    this.#upstream.release()
+    this.attempts.release()
+    if (this.#responseChain === undefined || this.#delivered) this.#complete()
+    else this.phase = Phase.flushing
+  }
+
+  #complete(): void {
+    this.#finish('')
+    this.client.done()
+  }
+
+  /** Ends the exchange with a local reply. @param code empty if the reply is no error */
+  reply(reply: LocalReply, code: ErrorCode | '' = ''): void {
+    const head = this.#runtime.replyHead
+    head.clear()
+    head.status = reply.status
+    const hooks = this.action.filters.onLocalReply
+    for (let i = 0; i < hooks.length; i++) hooks[i]!(this, head, code !== '')
+    this.#respond(reply.status)
+    this.client.reply(reply, head)
+    this.abort(code)
+    this.client.done()
+  }
+
+  /** Ends the exchange with the error response for a code or, once a response has begun, with a reset. */
+  fail(code: ErrorCode): void {
+    // The whole response has been written, and must not be lost to a reset.
+    if (this.awaitsRequest) return this.#drop(code)
+    const reply =
+      this.status === 0 ? (this.pool?.health.replyFor(code) ?? this.#listener.errorPages.responseFor(code)) : undefined
+    if (reply !== undefined) return this.reply(reply, code)
+    this.abort(code)
+    this.client.reset(code)
+  }
+
+  /** Closes the connection without a response, as an idle one may be closed at any time: the client then retries. */
+  #drop(code: ErrorCode): void {
+    this.abort(code)
+    this.client.lastExchange = true
+    this.client.done()
+  }
+
+  /** Ends the exchange without telling the client's codec. The member sees the request break off. */
+  abort(code: ErrorCode | ''): void {
+    if (code !== '') this.#runtime.error(this.#listener, code)
+    this.#upstream.reset(code === '' ? 'client-closed' : code)
+    this.attempts.release()
+    this.#finish(code)
+  }
+
+  /** Counts and logs the exchange exactly once, then lets go of its table and buffers. */
+  #finish(code: ErrorCode | ''): void {
+    if (!this.#open) return
+    this.#open = false
+    this.phase = Phase.none
+    this.responsePaused = false
+    this.awaitsRequest = false
+    this.#requestChain?.close()
+    this.#responseChain?.close()
+    const hooks = this.action.filters.onFinish
+    for (let i = 0; i < hooks.length; i++) hooks[i]!(this, code)
+    this.#observer.finished(this, code, this.client.connection, this.client.address, performance.now())
+    if (this.note !== undefined) releaseNote(this.note)
+    this.#retained?.release()
+    this.note = this.#retained = this.#requestChain = this.#responseChain = undefined
+    this.action = this.#router.actionOf(-1)
+    this.#body?.copy.rest()
+    this.attempts.rest()
+    this.#upstream.rest()
+  }
+
+  /** No exchange will follow. */
+  close(): void {
+    this.#upstream.close()
+  }
+
+  // — deadlines —
+
+  /** Ends the exchange if the route's time is over, or its member is drained or down. @returns whether it has */
+  expire(nowMs: number): boolean {
+    const { shared } = this.#runtime
+    const { attempts } = this
+    if (attempts.index >= 0 && shared.isCut(attempts.member.slot)) {
+      this.client.lastExchange = true
+      this.fail(shared.cutReason(attempts.member.slot))
+    } else if (nowMs >= this.#deadlineMs) this.fail('route-timeout')
+    else return false
     return true
   }
 
-  /** Between exchanges: keeps no table, and no large buffer. */
-  rest(): void {
-    this.#slow = undefined
-    this.awaitsRequest = false
-    this.pool = undefined
-    this.action = this.listener.actions.at(-1)!
-    this.keptBody?.rest()
-    this.head.rest()
+  /** The idle timeouts while the exchange waits for a member or a filter. */
+  sweep(nowMs: number): void {
+    const { activeMs } = this.client
+    if (this.attempts.queued) return
+    if (this.phase === Phase.paused || this.phase === Phase.flushing) {
+      if (nowMs - activeMs >= this.#listener.plan.clientIdleMs) this.fail('route-timeout')
+      return
+    }
+    const { connectMs, serverIdleMs } = this.pool!.plan
+    if (this.phase === Phase.connecting) {
+      if (nowMs - activeMs >= connectMs)
+        this.#connectFailed('member-connect-timeout', `no connection within ${connectMs} ms`)
+    } else if (this.#upstream.isIdle(activeMs, nowMs, this.action.serverIdleMs || serverIdleMs)) {
+      if (this.phase === Phase.awaited && this.action.retries?.onTimeout === true && this.#retry(true)) return
+      this.#memberFailed('member-timeout', this.status === 0 ? 'no response' : 'silent during the response', true)
+    }
   }
 }

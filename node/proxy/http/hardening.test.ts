@@ -2,8 +2,7 @@
 import test from 'ava'
 import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
 import { ListenerField } from '../shared/memory.ts'
-import { Redirection } from '../filters/redirect.ts'
-import { Action } from './action.ts'
+import { Redirection, redirectionOf } from '../filters/redirect.ts'
 
 const request = (path: string, more = '', method = 'GET'): string =>
   `${method} ${path} HTTP/1.1\r\nHost: a.example\r\n${more}\r\n`
@@ -101,7 +100,7 @@ test('bug: redirects of an https listener led to http', (t) => {
       },
     ],
   })
-  const action = new Action(proxy.table.listeners[0]!, proxy.table.listeners[0]!.routes[0], [], undefined, 0)
+  const action = { redirection: redirectionOf(proxy.table.listeners[0]!, proxy.table.listeners[0]!.routes[0]) }
   t.true(action.redirection instanceof Redirection)
   const client = proxy.client()
   client.receives(request('/old'))

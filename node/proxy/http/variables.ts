@@ -1,10 +1,9 @@
 /** The values of a request's variables (`../../config/values/variables.ts`), and templates that write them as bytes. */
 import { parseTemplate, type VariableName } from '../../config/values/variables.ts'
-import type { RequestMarks } from '../filters/request-id.ts'
 import { nameEnd } from '../route/matcher.ts'
 import { ascii, copy, put } from './message/bytes.ts'
-import type { ExchangeClient } from './exchange-client.ts'
 import type { Head } from './message/head.ts'
+import type { Peer } from './stream.ts'
 
 /** No value is longer: a DNS name with a trailing dot and a port. A longer Host counts as empty. */
 const maxValueBytes = 260
@@ -20,7 +19,7 @@ interface Ends {
 
 /** One for each client connection that needs it. It outlives the request's head, because responses use it too. */
 export class RequestVariables {
-  readonly #client: ExchangeClient
+  readonly #client: Peer
   /** The Host, then the request id. */
   readonly #bytes = Buffer.allocUnsafe(2 * maxValueBytes)
   #nameEnd = 0
@@ -29,21 +28,19 @@ export class RequestVariables {
   /** Read on first use: it costs system calls. */
   #ends: Ends | undefined
 
-  constructor(client: ExchangeClient) {
+  constructor(client: Peer) {
     this.#client = client
   }
 
-  /** Takes the values of the request that `marks` has just read. */
-  capture(head: Head, buffer: Buffer, marks: RequestMarks): void {
-    this.#hostEnd =
-      head.hostEnd - head.hostStart > maxValueBytes ? 0 : copy(this.#bytes, 0, buffer, head.hostStart, head.hostEnd)
+  /** Takes the values of a new request. @param head undefined: it could not be parsed */
+  capture(head: Head | undefined): void {
+    const isKept = head !== undefined && head.hostEnd - head.hostStart <= maxValueBytes
+    this.#idEnd = this.#hostEnd = isKept ? copy(this.#bytes, 0, head.buffer, head.hostStart, head.hostEnd) : 0
     this.#nameEnd = nameEnd(this.#bytes, 0, this.#hostEnd)
-    this.#idEnd = marks.writeId(this.#bytes, this.#hostEnd)
   }
 
-  /** For a request whose head could not be read. */
-  clear(): void {
-    this.#nameEnd = this.#hostEnd = this.#idEnd = 0
+  setRequestId(id: Buffer, length: number): void {
+    this.#idEnd = copy(this.#bytes, this.#hostEnd, id, 0, length)
   }
 
   /** @returns the position after the value */

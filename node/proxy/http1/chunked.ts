@@ -65,6 +65,20 @@ const forbiddenTrailers = [
 ].map(ascii)
 const longestForbidden = 25
 
+const crlf = ascii('\r\n')
+const lastChunk = ascii('0\r\n')
+
+/** Data as one chunk, in a buffer of its own. @param last the body ends behind it */
+export function chunkOf(bytes: Buffer, start: number, end: number, last: boolean): Buffer {
+  const chunk = end > start ? [ascii(`${(end - start).toString(16)}\r\n`), bytes.subarray(start, end), crlf] : []
+  return Buffer.concat(last ? [...chunk, lastChunk, crlf] : chunk)
+}
+
+/** The end of a body with trailer fields. */
+export function lastChunkOf(trailers: Buffer): Buffer {
+  return Buffer.concat([lastChunk, trailers, crlf])
+}
+
 export class ChunkedReader {
   #state: number = State.sizeStart
   #digits = 0
@@ -76,6 +90,8 @@ export class ChunkedReader {
   #nameLength = 0
   /** Data ranges of the last `read`: pairs of start and end, for receivers that do not take chunks. */
   readonly spans: number[] = []
+  /** Where the trailer section begins or goes on in the last `read`; -1: it has not begun. */
+  trailersAt = -1
   /** Positions in the last `read` of padding and of bare LFs. */
   readonly repairs: number[] = []
   readonly #lenient: boolean
@@ -109,6 +125,7 @@ export class ChunkedReader {
   read(buffer: Buffer, start: number, end: number): number {
     this.spans.length = 0
     if (this.repairs.length > 0) this.repairs.length = 0
+    this.trailersAt = this.#state >= State.trailerStart && this.#state <= State.endLf ? start : -1
     let at = start
     while (at < end) {
       const byte = buffer[at]!
@@ -152,7 +169,10 @@ export class ChunkedReader {
           if (byte !== LF) return -1
           at++
           if (this.#remaining > 0) this.#state = State.data
-          else this.#state = State.trailerStart
+          else {
+            this.#state = State.trailerStart
+            this.trailersAt = at
+          }
           break
         case State.data: {
           const take = Math.min(this.#remaining, end - at)

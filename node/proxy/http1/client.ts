@@ -1,43 +1,40 @@
 /**
- * A client's HTTP/1.1 connection: reads one request after the other, strictly, and gives each to its exchange (`../http/exchange.ts`);
- * answers itself what cannot go on; ends so that nothing is lost. The object lives as long as the connection; nothing is
- * allocated per request but what the kernel did not take.
+ * The client side of HTTP/1.x: reads one request after the other, strictly, gives each to the exchange, writes the
+ * responses, and closes without losing any. The object lives as long as the connection.
  */
-import { ListenerField, type ErrorCode } from '../shared/memory.ts'
-import { noEntry } from '../shared/linked-list.ts'
+import { Exchange, Phase } from '../http/exchange.ts'
+import { ascii, find } from '../http/message/bytes.ts'
+import { codeOfFault, type LocalReply } from '../http/message/errors.ts'
+import { HeadScanner, Method, type Head } from '../http/message/head.ts'
+import type { Router } from '../http/router.ts'
+import type { Downstream } from '../http/stream.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
-import { SlowPeer } from '../transport/slow-peer.ts'
+import { noEntry } from '../shared/linked-list.ts'
+import { ListenerField, type ErrorCode } from '../shared/memory.ts'
 import { Tunnel } from '../tcp/tunnel.ts'
 import { certificateFields } from '../tls/client-certificate.ts'
+import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
-import { Body, Framing } from './body.ts'
-import { ascii, find } from '../http/message/bytes.ts'
-import type { Action } from '../http/action.ts'
-import type { SourceKey } from '../runtime/admission.ts'
-import { type Answer, codeOfFault } from '../http/message/errors.ts'
-import { Exchange } from '../http/exchange.ts'
-import { Phase, type ExchangeClient } from '../http/exchange-client.ts'
-import { refusedPath } from '../route/matcher.ts'
-import { HeadScanner, Method, type Head } from '../http/message/head.ts'
-import type { MemberPool } from './member.ts'
+import { Body, Framing, responseFraming } from './body.ts'
 import { PendingBytes } from './pending.ts'
+import { ResponseWriter } from './response-writer.ts'
 
 /** Where the request is. */
 const Request = { idle: 0, head: 1, body: 2, complete: 3 } as const
 
 /** Pipelined bytes kept while an exchange goes on; more waits in the kernel. */
 const maxPendingBytes = 64 * 1024
-/** After an early answer: how long the rest of a request is read and thrown away, so that the answer is not lost to a reset. */
+/** After an early response: how long the rest of a request is read and thrown away, so that the response is not lost to a reset. */
 const lingerMs = 2000
 
-/** What a client has sent is here by then. */
+/** Grace period for a request already in flight. */
 const betweenRequestsMs = 10
-/** What has taken so long already is not over in a moment. */
+/** A handover does not wait for a request that has been silent this long. */
 const longRequestMs = 1000
 
 const crlfcrlf = ascii('\r\n\r\n')
 
-export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
+export class HttpClient implements ConnectionOwner, Downstream, Timed {
   #timed = noEntry
   readonly connection: Connection
   readonly address: Uint8Array
@@ -45,19 +42,17 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   readonly secure: boolean
   readonly certificateFields: Uint8Array | undefined
   lastExchange = false
-  congested = false
   activeMs: number
 
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
   readonly #gone: () => void
   readonly #exchange: Exchange
+  readonly #writer: ResponseWriter
 
   #request: number = Request.idle
   readonly #body = new Body()
-  /** Bytes of data that a chunked body may still have; -1: it has no limit. */
-  #bodyAllowance = -1
-  /** Of the request, for answers of Haechi's own. */
+  /** The request's method and version, for its response. */
   #method = 0
   #minor = 1
 
@@ -67,9 +62,9 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   #paused = false
   /** The client has sent its last byte. */
   #clientEnded = false
-  /** It has said that its last request is the last one, which has no body, and nothing came behind it: nothing more will. */
+  /** The client announced its last request, which has no body and nothing behind it, so no more bytes will come. */
   #silent = false
-  /** The one empty line that is ignored before a request has been. */
+  /** The one empty line that may precede a request has been skipped. */
   #emptyLine = false
 
   #headSinceMs: number
@@ -79,19 +74,11 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   #dismissed = false
   #tunnel: Tunnel | undefined
   #finished = false
-  /** Bytes are being used that are in no other place: more requests may be among them. */
+  /** A buffer is being processed, and may hold more requests. */
   #isUsing = false
-  /** Whom it counts for in rate limits, once one has asked. */
-  #source: SourceKey | undefined
 
-  constructor(
-    runtime: Runtime,
-    listener: ListenerRuntime,
-    members: MemberPool,
-    connection: Connection,
-    port: number,
-    gone: () => void,
-  ) {
+  constructor(router: Router, connection: Connection, port: number, gone: () => void) {
+    const { runtime, listener } = router
     this.#runtime = runtime
     this.#listener = listener
     this.connection = connection
@@ -104,7 +91,8 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
       tls !== undefined && listener.plan.tls?.forwardHeaders === true ? certificateFields(tls) : undefined
     this.activeMs = runtime.nowMs
     this.#headSinceMs = runtime.nowMs
-    this.#exchange = new Exchange(runtime, listener, members, this)
+    this.#exchange = new Exchange(router, this)
+    this.#writer = new ResponseWriter(runtime, connection, this)
     connection.owner = this
     this.#timed = runtime.timed.add(this)
   }
@@ -117,7 +105,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
 
   /**
    * The VIP goes to another node in a moment; this was first said `sinceMs` ago. The next request of a client that has just connected, or had its
-   * last answer, may be on its way. @returns whether it is worth waiting for this client
+   * last response, may be on its way. @returns whether it is worth waiting for this client
    */
   finish(sinceMs: number): boolean {
     if (this.#tunnel !== undefined || this.#finished || this.#dismissed) return false
@@ -128,11 +116,11 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
       this.#end()
       return false
     }
-    // One that lingers may still be taking its answer.
+    // One that lingers may still be taking its response.
     return isIdle || this.#runtime.nowMs - this.activeMs < longRequestMs
   }
 
-  /** A shutdown that has waited long enough. */
+  /** Closes at once, when the drain timeout has passed. */
   close(): void {
     this.#tunnel?.close()
     this.connection.close()
@@ -141,23 +129,24 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   // — bytes of the client —
 
   connected(): void {
-    // Accepted connections are.
+    // Only outgoing connections get this event.
   }
 
   received(_connection: Connection, buffer: Buffer, start: number, end: number): void {
-    // What comes behind a whole request says nothing of its member.
+    // Pipelined bytes must not extend the member's idle timeout.
     if (this.#request !== Request.complete) this.activeMs = this.#runtime.nowMs
     this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.bytesIn, end - start)
     if (this.#lingering) return
     const { phase } = this.#exchange
     if (
       this.#pending.length > 0 ||
+      phase === Phase.paused ||
       phase === Phase.connecting ||
       this.#request === Request.complete ||
-      (this.congested && phase === Phase.none)
+      (this.#writer.congested && phase === Phase.none)
     ) {
       this.#stash(buffer, start, end)
-      if (phase === Phase.none && !this.congested) this.#usePending()
+      if (phase === Phase.none && !this.#writer.congested) this.#usePending()
     } else {
       this.#use(buffer, start, end)
     }
@@ -181,7 +170,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
       } else if (
         this.#request <= Request.head &&
         exchange.phase === Phase.none &&
-        !this.congested &&
+        !this.#writer.congested &&
         !this.#lingering &&
         !this.#finished
       ) {
@@ -217,7 +206,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#paused = true
     this.connection.pause()
   }
-  /** Whoever sends requests without end waits for their answers. */
+  /** A client that keeps pipelining stays paused until its responses are written. */
   #resumeIfRoom(): void {
     if (this.#request !== Request.complete || this.#pending.length < maxPendingBytes) this.#resume()
   }
@@ -266,7 +255,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     const fault = head.parseRequest(buffer, from, from + length, plan.maxHeaders)
     this.#runtime.shared.addListener(plan.slot, ListenerField.requests, 1)
     if (fault !== 0) return this.#refuse(codeOfFault(fault))
-    this.#begin(head, buffer, from + length === end)
+    this.#begin(head, from + length === end)
     if (this.#lingering || this.#finished) return -1
     return from + length
   }
@@ -280,22 +269,19 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
   }
 
   #refuse(code: ErrorCode): number {
-    // There is no method: an earlier HEAD must not take this answer's body away.
+    // There is no method: an earlier HEAD must not take this response's body away.
     this.#method = Method.other
     this.lastExchange = true
-    this.#exchange.arrive(-1)
-    this.#exchange.observeUnread()
-    this.#answer(code)
+    this.#exchange.refuse(code)
     return -1
   }
 
   /** @param alone nothing has come behind its head */
-  #begin(head: Head, buffer: Buffer, alone: boolean): void {
-    const { matcher, admission, closing } = this.#listener
+  #begin(head: Head, alone: boolean): void {
     this.#method = head.method
     this.#minor = head.minor
     const last = head.close || (head.minor === 0 && !head.keepAlive)
-    this.lastExchange = this.lastExchange || closing || last
+    this.lastExchange = this.lastExchange || this.#listener.closing || last
     this.#emptyLine = false
     this.#body.begin(
       head.chunked ? Framing.chunked : head.contentLength > 0 ? Framing.length : Framing.none,
@@ -304,28 +290,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#request = this.#body.done ? Request.complete : Request.body
     // Other methods may have a body that their client has not announced.
     this.#silent = last && alone && this.#body.done && (head.method === Method.get || head.method === Method.head)
-    const route = matcher.match(head, buffer, this.address)
-    this.#exchange.arrive(route < 0 ? -1 : route)
-    this.#exchange.observe(head, buffer)
-    if (route === refusedPath) return this.#answer('bad-request')
-    if (admission.atRequest) {
-      const waitMs = admission.refuse(
-        route,
-        head,
-        buffer,
-        (this.#source ??= admission.sourceOf(this.connection.remoteAddress)),
-        this.#exchange.arrivedMs,
-      )
-      if (waitMs > 0) return this.#answer('rate-limited', this.#listener.errorPages.rateLimited(waitMs))
-    }
-    const { action } = this.#exchange
-    if (action.answers) return this.#answerByRoute(action, head, buffer)
-    const limit = action.maxRequestBodyBytes
-    if (limit > 0 && head.contentLength > limit) return this.#answer('body-too-large')
-    this.#bodyAllowance = limit > 0 && head.chunked ? limit : -1
-    const pool = action.choose(this.address, this.#exchange.signedIn)
-    if (pool === undefined) this.#answer('no-route')
-    else this.#exchange.begin(pool, head, buffer)
+    this.#exchange.begin(head, this.#body.done)
   }
 
   /**
@@ -333,62 +298,93 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
    * @returns the position after what belongs to this request, or -1 when it was malformed
    */
   #sendBody(buffer: Buffer, start: number, end: number): number {
-    const to = this.#body.read(buffer, start, end)
-    const isTooLarge = this.#bodyAllowance >= 0 && (this.#bodyAllowance -= this.#body.dataBytes) < 0
-    if (to < 0 || isTooLarge) {
-      // What went on so far has no end: the member must see it break off.
-      this.#exchange.abandon()
+    const body = this.#body
+    const exchange = this.#exchange
+    const to = body.read(buffer, start, end)
+    if (to < 0) {
       this.lastExchange = true
-      this.exchangeFailed(to < 0 ? 'body-malformed' : 'body-too-large')
+      exchange.fail('body-malformed')
       return -1
     }
-    if (this.#body.done) this.#request = Request.complete
-    if (!this.#exchange.sendBody(buffer, start, to)) this.#pause()
+    if (!exchange.admitBody(body.dataBytes)) return -1
+    exchange.bytesIn += to - start
+    if (body.done) this.#request = Request.complete
+    const ok = body.deliver(buffer, start, to, exchange.requestBody, exchange.relaysRequestChunks)
+    if (body.done && exchange.awaitsRequest) exchange.requestEnded()
+    else if (!ok && exchange.phase !== Phase.none) this.#pause()
     return to
   }
 
-  // — what the exchange says —
+  // — the response, from the exchange (`Downstream`) —
 
   get requestComplete(): boolean {
     return this.#request === Request.complete
   }
+  get relaysChunks(): boolean {
+    return this.#minor === 1
+  }
+  get replaceForwarded(): boolean {
+    return this.#listener.plan.replaceForwarded
+  }
 
-  memberAwaited(): void {
+  pauseRequest(): void {
     if (this.#request === Request.body) this.#pause()
   }
 
-  memberReady(): void {
+  resumeRequest(): void {
     this.#resumeIfRoom()
     if (this.#request === Request.body) this.#usePending()
   }
 
-  memberDrained(): void {
-    this.#resumeIfRoom()
+  head(head: Head, last: boolean): void {
+    const { status } = head
+    const writer = this.#writer
+    const isOld = this.#minor === 0
+    if (status === 101) writer.head(head, '', false)
+    else if (status < 200) return isOld ? undefined : writer.interim(head)
+    else {
+      const framing = responseFraming(head, this.#method)
+      // Without a length that the client can read, the end of the connection ends the body.
+      if (framing === Framing.close || (framing === Framing.chunked && isOld)) this.lastExchange = true
+      writer.head(
+        head,
+        this.lastExchange ? 'close' : isOld ? 'keep-alive' : '',
+        head.chunked && status !== 204 && !isOld,
+      )
+    }
+    if (last || status === 101) writer.flush()
   }
 
-  exchangeDone(): void {
-    this.#next()
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    return this.#writer.data(bytes, start, end, last)
   }
 
-  exchangeFailed(code: ErrorCode): void {
-    if (!this.#exchange.started) return this.#answer(code)
-    // The whole response is out, and must not be lost to a reset.
-    if (this.#exchange.awaitsRequest) return this.exchangeDropped(code)
-    // Part of an answer is out: only a failure of the connection tells the client that it is not whole.
-    this.#runtime.error(this.#listener, code)
-    this.#exchange.finish(code)
-    this.#breakOff()
+  trailers(fields: Buffer): void {
+    this.#writer.trailers(fields)
+  }
+
+  flush(): boolean {
+    return this.#writer.flush()
+  }
+
+  /** Only a failed connection tells the client that the response is incomplete. */
+  reset(): void {
+    this.#writer.flush()
+    this.#lingering = true
     this.connection.abort()
   }
 
-  exchangeDropped(code: ErrorCode): void {
-    this.#runtime.error(this.#listener, code)
-    this.#exchange.finish(code)
-    this.lastExchange = true
-    this.#next()
+  reply(reply: LocalReply, head: Head): void {
+    if (this.#request !== Request.complete || this.#minor === 0) this.lastExchange = true
+    this.#writer.reply(reply, head, this.lastExchange, this.#method !== Method.head)
   }
 
-  exchangeSwitched(member: Connection, slot: number, over: () => void): void {
+  written(bytes: number): void {
+    this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.bytesOut, bytes)
+    this.#exchange.bytesOut += bytes
+  }
+
+  tunnel(member: Connection, slot: number, over: (code: ErrorCode | '') => void): void {
     this.#timed.remove()
     const { length } = this.#pending
     const pending = this.#pending.take()
@@ -399,78 +395,32 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
       member,
       slot,
       (error) => {
-        if (error !== '') this.#runtime.error(this.#listener, error)
         this.#exchange.bytesIn += this.#tunnel!.bytesIn
         this.#exchange.bytesOut += this.#tunnel!.bytesOut
-        this.#exchange.finish(error)
-        over()
+        over(error)
         this.#finish()
       },
       this.#exchange.tunnelMs,
     )
-    // That has been counted when it came.
+    // The listener has counted these bytes already.
     if (length > 0) this.#tunnel.sendEarly(pending, length)
     if (this.#clientEnded) this.#tunnel.ended(this.connection)
   }
 
-  /** Everything that was written to the client has been taken by the kernel. */
+  /** The kernel has taken everything that was written to the client. */
   drained(): void {
     this.activeMs = this.#runtime.nowMs
-    this.congested = false
+    this.#writer.congested = false
     if (this.#lingering) this.#headSinceMs = this.#runtime.nowMs
-    else if (this.#exchange.memberPaused) this.#exchange.resumeMember()
+    else if (this.#exchange.responsePaused) this.#exchange.resumeResponse()
     else if (this.#exchange.phase === Phase.none && !this.#finished) this.#proceed()
-  }
-
-  // — answers of Haechi's own —
-
-  #answer(
-    code: ErrorCode,
-    answer = this.#exchange.pool?.health.answerFor(code) ?? this.#listener.errorPages.responseFor(code),
-  ): void {
-    this.#runtime.error(this.#listener, code)
-    if (answer === undefined) {
-      this.#exchange.finish(code)
-      return this.connection.close()
-    }
-    if (this.#request !== Request.complete || this.#minor === 0) this.lastExchange = true
-    this.#send(answer, code)
-  }
-
-  /** A route answers itself: a redirect or a fixed response. */
-  #answerByRoute(action: Action, head: Head, buffer: Buffer): void {
-    if (this.#request !== Request.complete || this.#minor === 0) this.lastExchange = true
-    const { redirection } = action
-    if (redirection === undefined) return this.#send(action.answer!, '')
-    const bytes = redirection.answer(head, buffer, this.#listener.matcher, this.lastExchange)
-    this.#sendBytes(redirection.status, bytes, bytes.length, '')
-  }
-
-  #send(answer: Answer, code: ErrorCode | ''): void {
-    const withoutBody = this.#method === Method.head
-    const bytes = this.lastExchange
-      ? withoutBody
-        ? answer.closeHead
-        : answer.close
-      : withoutBody
-        ? answer.keepHead
-        : answer.keep
-    this.#sendBytes(answer.status, bytes, (this.lastExchange ? answer.closeHead : answer.keepHead).length, code)
-  }
-
-  #sendBytes(status: number, bytes: Buffer, headLength: number, code: ErrorCode | ''): void {
-    this.#exchange.answerItself(status, bytes, headLength, code !== '')
-    this.#exchange.finish(code)
-    this.#method = Method.other
-    this.#next()
   }
 
   // — from one exchange to the next, and ends —
 
   /** Begins the next exchange, or ends the connection. */
-  #next(): void {
+  done(): void {
     const complete = this.#request === Request.complete
-    this.#exchange.rest()
     if (this.lastExchange || !complete) {
       if (complete && this.#pending.length === 0) this.#end()
       else this.#linger()
@@ -478,7 +428,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     }
     this.#request = Request.idle
     this.#headSinceMs = this.#runtime.nowMs
-    if (!this.congested) this.#proceed()
+    if (!this.#writer.congested) this.#proceed()
   }
 
   /** Goes on to what the client has sent meanwhile. */
@@ -488,9 +438,10 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     if (this.#clientEnded && !this.#isUsing) this.#endIfDone()
   }
 
-  /** The client has ended, and everything it asked for has been answered. */
+  /** The client has ended, and all its requests have their responses. */
   #endIfDone(): void {
-    if (this.#exchange.phase === Phase.none && !this.#lingering && !this.#finished && !this.congested) this.#end()
+    if (this.#exchange.phase === Phase.none && !this.#lingering && !this.#finished && !this.#writer.congested)
+      this.#end()
   }
 
   /** Sends everything, then closes. */
@@ -502,7 +453,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
       else this.#linger()
       return
     }
-    // With nothing to come there is no reset that could overtake the answer (RFC 9112 §9.6), so the kernel can do the rest alone.
+    // With nothing to come there is no reset that could overtake the response (RFC 9112 §9.6), so the kernel can do the rest alone.
     if (this.#silent && this.connection.flushed && !this.secure) this.connection.close()
     else this.#linger()
   }
@@ -518,12 +469,6 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#resume()
   }
 
-  /** No exchange any more: what the connection's end brings is not counted as another error. */
-  #breakOff(): void {
-    this.#exchange.abandon()
-    this.#lingering = true
-  }
-
   ended(): void {
     this.#clientEnded = true
     if (this.#lingering) {
@@ -532,10 +477,10 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
       return
     }
     if (this.#exchange.phase === Phase.none && this.#request <= Request.head) {
-      // Between requests that is how a client says goodbye; within a head it is a truncated request.
+      // Between requests this is a normal close; within a head it is a truncated request.
       if (this.#request === Request.head) this.#runtime.error(this.#listener, 'client-closed')
-      // Requests that wait until an answer has been taken are still served.
-      if (!this.congested) this.#end()
+      // Requests that wait until a response has been taken are still served.
+      if (!this.#writer.congested) this.#end()
       return
     }
     this.#bodyCutShort()
@@ -546,22 +491,16 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     if (this.#request !== Request.body || this.#pending.length > 0 || this.#lingering || this.#finished) return
     if (this.#exchange.awaitsRequest) {
       // A client may stop its upload when it has the response (RFC 9112 §9.5).
-      this.#exchange.abandon()
-      this.#exchange.finish('')
-      return this.#next()
+      this.#exchange.abort('')
+      return this.done()
     }
-    this.#runtime.error(this.#listener, 'client-closed')
-    this.#exchange.finish('client-closed')
-    this.#breakOff()
+    this.#exchange.abort('client-closed')
+    this.#lingering = true
     this.connection.close()
   }
 
   closed(): void {
-    if (this.#exchange.phase !== Phase.none) {
-      this.#runtime.error(this.#listener, 'client-closed')
-      this.#exchange.finish('client-closed')
-      this.#exchange.abandon()
-    }
+    if (this.#exchange.phase !== Phase.none) this.#exchange.abort('client-closed')
     this.#finish()
   }
 
@@ -570,7 +509,7 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
     this.#finished = true
     this.#timed.remove()
     this.#runtime.shared.closeConnection(this.#listener.plan.slot)
-    this.#exchange.clientGone()
+    this.#exchange.close()
     this.#pending.clear()
     this.#gone()
   }
@@ -588,30 +527,25 @@ export class HttpClient implements ConnectionOwner, ExchangeClient, Timed {
         this.connection.close()
       return
     }
-    const silentMs = nowMs - this.activeMs
     if (exchange.phase === Phase.none) {
-      if (this.congested || !this.connection.flushed) {
+      if (this.#writer.congested || !this.connection.flushed) {
         if (!this.#isSilent(this.activeMs, nowMs)) return
         this.#runtime.error(this.#listener, 'client-timeout')
-        this.#breakOff()
-        this.connection.abort()
+        this.reset()
       } else if (this.#request === Request.idle) {
         if (nowMs - this.#headSinceMs >= plan.keepAliveMs) this.connection.close()
       } else if (this.#request === Request.head && nowMs - this.#headSinceMs >= plan.requestHeadMs)
         this.#refuse('request-timeout')
       return
     }
-    if (exchange.endIfDrained()) return
-    if (nowMs >= exchange.deadlineMs) return exchange.expire()
-    // The client does not send the rest of its request, or does not read its answer.
+    if (exchange.expire(nowMs)) return
+    // The client does not send the rest of its request, or does not read its response.
     const waitsForClient =
-      exchange.phase !== Phase.connecting &&
-      ((this.#request === Request.body && !this.#paused) || exchange.memberPaused)
-    if (!waitsForClient) return exchange.sweep(silentMs, nowMs)
+      exchange.phase >= Phase.awaited && ((this.#request === Request.body && !this.#paused) || exchange.responsePaused)
+    if (!waitsForClient) return exchange.sweep(nowMs)
     if (!this.#isSilent(this.activeMs, nowMs)) return
-    exchange.abandon()
     this.lastExchange = true
-    this.exchangeFailed('client-timeout')
+    exchange.fail('client-timeout')
   }
 
   /** Whether the client was silent since then for its idle timeout. A slow one is not cut off as long as it takes what was written. */

@@ -1,14 +1,17 @@
-/** A connection to a member: for one exchange at a time, kept for the next. And the idle ones of a worker. */
+/** HTTP/1.1 connections to members, each for one exchange at a time, and a worker's pool of idle ones. */
+import type { Peer, Upstream, UpstreamOwner, Upstreams } from '../http/stream.ts'
+import type { Attempts } from '../pool/attempts.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
 import { maxMembers } from '../shared/memory.ts'
-import { Mirrors } from '../filters/mirror.ts'
 import type { ClientTls, Connection, ConnectionOwner } from '../transport/transport.ts'
+import { MemberStream } from './member-stream.ts'
 
-/** What an exchange wants to hear of its member connection. */
+/** The events of a member connection. */
 export interface MemberUser {
-  memberConnected(): void
+  /** The connection is established. */
+  start(): void
   memberReceived(buffer: Buffer, start: number, end: number): void
   memberEnded(): void
   memberDrained(): void
@@ -20,7 +23,7 @@ export class MemberConnection implements ConnectionOwner {
   /** The member's, or for a member without one the port that the client connected to. */
   readonly port: number
   readonly connection: Connection
-  /** How it was secured; another one since then, and it is not used again. */
+  /** The TLS settings that it was made with; it is not reused after they have changed. */
   readonly tls: ClientTls | undefined
   readonly #pool: MemberPool
   user: MemberUser | undefined
@@ -33,19 +36,19 @@ export class MemberConnection implements ConnectionOwner {
   idleUntilMs = Infinity
 
   constructor(
-    plan: MemberPlan,
+    attempts: Attempts,
     port: number,
     pool: MemberPool,
     user: MemberUser,
-    runtime: Runtime,
-    first: Buffer | undefined,
+    tls: ClientTls | undefined,
+    client: Connection | undefined,
   ) {
-    this.plan = plan
+    this.plan = attempts.member
     this.port = port
     this.#pool = pool
     this.user = user
-    this.tls = runtime.memberTls(plan)
-    this.connection = runtime.transport.connect(plan.address, port, this, this.tls, first)
+    this.tls = tls
+    this.connection = attempts.connect(this, port, client)
   }
 
   get usable(): boolean {
@@ -54,10 +57,10 @@ export class MemberConnection implements ConnectionOwner {
 
   connected(): void {
     this.established = true
-    this.user?.memberConnected()
+    this.user?.start()
   }
   received(_connection: Connection, buffer: Buffer, start: number, end: number): void {
-    // Bytes that nobody asked for: what follows could not be told from an answer.
+    // Unsolicited bytes would be mistaken for the next response.
     if (this.user === undefined) this.discard()
     else this.user.memberReceived(buffer, start, end)
   }
@@ -86,7 +89,7 @@ export class MemberConnection implements ConnectionOwner {
   }
 }
 
-/** So much sooner than the member says an idle connection is given up: a request could meet its end on the way. Milliseconds. */
+/** An idle connection is closed this much before the member's own timeout, so that no request races with it. */
 const idleMarginMs = 1000
 
 /** A member without a port has a list of idle connections for each port that clients use. */
@@ -95,17 +98,18 @@ function idleKey({ slot, port }: MemberPlan, clientPort: number): number {
 }
 
 /** Idle connections by member. The one used last is used next: the others can run out. */
-export class MemberPool implements Timed {
+export class MemberPool implements Upstreams, Timed {
   #timed = noEntry
   readonly #runtime: Runtime
   readonly #idle = new Map<number, MemberConnection[]>()
-  /** Copies of requests that nobody waits for. */
-  readonly mirrors: Mirrors
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime
-    this.mirrors = new Mirrors(runtime, this)
     this.#timed = runtime.timed.add(this)
+  }
+
+  create(owner: UpstreamOwner, attempts: Attempts, client: Peer, anonymous: boolean): Upstream {
+    return new MemberStream(this.#runtime, this, owner, attempts, client, anonymous)
   }
 
   /** An idle connection to this member, if there is one. @param clientPort the port that the client connected to */
@@ -132,9 +136,11 @@ export class MemberPool implements Timed {
     }
   }
 
-  /** @param first sent before everything else */
-  connect(member: MemberPlan, clientPort: number, user: MemberUser, first?: Buffer): MemberConnection {
-    return new MemberConnection(member, member.port === 0 ? clientPort : member.port, this, user, this.#runtime, first)
+  /** Connects to the member that the attempts have picked. @param client as in `Attempts.connect` */
+  connect(attempts: Attempts, clientPort: number, user: MemberUser, client: Connection | undefined): MemberConnection {
+    const { member } = attempts
+    const port = member.port === 0 ? clientPort : member.port
+    return new MemberConnection(attempts, port, this, user, this.#runtime.memberTls(member), client)
   }
 
   /** Takes a connection back after an exchange that ended in order. @param idleSeconds as `Head.idleSeconds` */

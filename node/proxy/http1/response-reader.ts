@@ -1,4 +1,4 @@
-/** Reads the heads of a member's answers as their bytes arrive: interim ones and the final one, however they are split. */
+/** Reads the heads of a member's responses as their bytes arrive: interim ones and the final one, however they are split. */
 import { ascii, find } from '../http/message/bytes.ts'
 import { Fault, HeadScanner, responseFaultText, type Head } from '../http/message/head.ts'
 import { findLenientHeadEnd, normalizeResponseHead } from './normalize-response.ts'
@@ -111,7 +111,7 @@ export class ResponseReader {
     this.buffer = nothing
   }
 
-  /** Forgets everything: the next piece begins an answer. */
+  /** Forgets everything: the next piece begins a response. */
   reset(): void {
     this.buffer = nothing
     this.#keptLength = 0

@@ -1,9 +1,11 @@
 /**
- * Message heads as they go on: the start line, the fields that pass (copied in runs), and what a proxy adds or takes away
- * (RFC 9110 §7.6: Connection and what it names, Via). Everything is written into a buffer that has room for it.
+ * Writes heads as HTTP/1.1: the start line, the fields that pass (copied in runs), what a proxy adds or removes
+ * (RFC 9110 §7.6), and the overlay. The target must have room for `Head.size` and `headRoomBytes`.
  */
 import { ascii, copy, put } from '../http/message/bytes.ts'
+import type { LocalReply } from '../http/message/errors.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
+import type { Peer } from '../http/stream.ts'
 
 const crlf = ascii('\r\n')
 const http11 = ascii(' HTTP/1.1\r\n')
@@ -85,22 +87,6 @@ function connectionNames(head: Head, source: Buffer): boolean {
   return false
 }
 
-export interface RequestRewrite {
-  /** Textual address of the client, as bytes. */
-  readonly client: Uint8Array
-  /** This node's entry in Via; undefined: the field passes as it came. */
-  readonly via: Uint8Array | undefined
-  /** For a request without Host, or whose Host was taken away: the member's own name, or what the route wants. */
-  readonly defaultHost: Uint8Array
-  readonly replaceForwarded: boolean
-  /** The client's connection is inside TLS. */
-  readonly secure: boolean
-  /** Lines about the client's certificate; undefined: none. */
-  readonly certificateFields: Uint8Array | undefined
-  /** In place of the target that came. */
-  readonly target: Uint8Array | undefined
-}
-
 const always =
   (1 << FieldKind.keepAlive) |
   (1 << FieldKind.connection) |
@@ -115,10 +101,12 @@ const forwardedOtherBit = 1 << FieldKind.forwardedOther
 const upgradeBit = 1 << FieldKind.upgrade
 
 /** Writes a request head for a member. @returns its length */
-export function writeRequestHead(target: Buffer, head: Head, source: Buffer, with_: RequestRewrite): number {
+export function writeRequestHead(target: Buffer, head: Head, client: Peer): number {
+  const { buffer: source, via } = head
+  const { replaceForwarded } = client
   let at = copy(target, 0, source, head.start, head.methodEnd)
   target[at++] = 0x20
-  if (with_.target !== undefined) at = put(target, at, with_.target)
+  if (head.target !== undefined) at = put(target, at, head.target)
   else {
     if (head.targetEmpty) at = put(target, at, slash)
     at = copy(target, at, source, head.targetStart, head.targetEnd)
@@ -129,68 +117,77 @@ export function writeRequestHead(target: Buffer, head: Head, source: Buffer, wit
     at =
       head.hostEnd > head.hostStart
         ? copy(target, at, source, head.hostStart, head.hostEnd)
-        : put(target, at, with_.defaultHost)
+        : put(target, at, head.host!)
     at = put(target, at, crlf)
   }
   let drops = requestDrops
-  if (with_.via !== undefined) drops |= 1 << FieldKind.via
+  if (via !== undefined) drops |= 1 << FieldKind.via
   if (head.upgrade) drops &= ~upgradeBit
   // An HTTP/1.0 client does not understand 100-continue.
   if (head.expectContinue && head.minor === 0) drops |= 1 << FieldKind.expect
-  // What a proxy in front of this one has seen of the client's protocol counts, when its word does.
-  const keepsProto = !with_.replaceForwarded && anyOf(head, FieldKind.forwardedProto)
+  // A trusted proxy in front knows the client's protocol better.
+  const keepsProto = !replaceForwarded && anyOf(head, FieldKind.forwardedProto)
   if (keepsProto) drops &= ~forwardedProtoBit
   // Members believe these as they believe X-Forwarded-For.
-  if (with_.replaceForwarded) drops |= forwardedOtherBit
+  if (replaceForwarded) drops |= forwardedOtherBit
   // Only a proxy in front that is trusted may say what certificate its client had.
-  if (with_.secure || with_.replaceForwarded) drops |= certificateBit
+  if (client.secure || replaceForwarded) drops |= certificateBit
   at = copyFields(target, at, head, source, drops, connectionNames(head, source))
   if (head.chunked) at = put(target, at, transferChunked)
   if (head.upgrade) at = put(target, at, connectionUpgrade)
-  if (with_.replaceForwarded) {
+  if (replaceForwarded) {
     at = put(target, at, forwardedFor)
-    at = put(target, at, with_.client)
+    at = put(target, at, client.address)
     at = put(target, at, crlf)
-  } else at = appendList(target, at, forwardedFor, head, source, FieldKind.forwardedFor, with_.client)
-  if (!keepsProto) at = put(target, at, with_.secure ? forwardedProtoHttps : forwardedProtoHttp)
-  if (with_.certificateFields !== undefined) at = put(target, at, with_.certificateFields)
-  if (with_.via !== undefined) at = appendList(target, at, viaName, head, source, FieldKind.via, with_.via)
-  return put(target, at, crlf)
+  } else at = appendList(target, at, forwardedFor, head, source, FieldKind.forwardedFor, client.address)
+  if (!keepsProto) at = put(target, at, client.secure ? forwardedProtoHttps : forwardedProtoHttp)
+  if (client.certificateFields !== undefined) at = put(target, at, client.certificateFields)
+  if (via !== undefined) at = appendList(target, at, viaName, head, source, FieldKind.via, via)
+  return endHead(target, at, head)
 }
 
-export interface ResponseRewrite {
-  readonly via: Uint8Array | undefined
-  /** `close`, `keep-alive` (for an HTTP/1.0 client) or nothing. */
-  readonly connection: '' | 'close' | 'keep-alive'
-  /** The body goes on with chunks. */
-  readonly chunked: boolean
-  /** Leave Content-Length out: there is no body, and the status forbids one. */
-  readonly dropLength: boolean
-}
+/** `keep-alive` is for HTTP/1.0 clients. */
+export type ConnectionOption = '' | 'close' | 'keep-alive'
 
-/** Writes a response head for the client. @returns the position after it */
-export function writeResponseHead(
-  target: Buffer,
-  from: number,
-  head: Head,
-  source: Buffer,
-  with_: ResponseRewrite,
-): number {
-  let at = put(target, from, statusStart)
-  at = copy(target, at, source, head.start + 9, head.start + 12)
-  target[at++] = 0x20
-  at = copy(target, at, source, head.reasonStart, head.reasonEnd)
-  at = put(target, at, crlf)
+/** Writes a response head for the client. @param chunked the body is sent in chunks. @returns its length */
+export function writeResponseHead(target: Buffer, head: Head, option: ConnectionOption, chunked: boolean): number {
+  const { buffer: source, via, status } = head
+  let at = writeStatusLine(target, status, source, head.reasonStart, head.reasonEnd)
   let drops = always
-  if (with_.via !== undefined) drops |= 1 << FieldKind.via
-  if (with_.dropLength) drops |= 1 << FieldKind.contentLength
-  const switching = head.status === 101
+  if (via !== undefined) drops |= 1 << FieldKind.via
+  if (status < 200 || status === 204) drops |= 1 << FieldKind.contentLength
+  const switching = status === 101
   if (switching) drops &= ~upgradeBit
   at = copyFields(target, at, head, source, drops, connectionNames(head, source))
-  if (with_.chunked) at = put(target, at, transferChunked)
+  if (chunked) at = put(target, at, transferChunked)
   if (switching) at = put(target, at, connectionUpgrade)
-  else if (with_.connection === 'close') at = put(target, at, connectionClose)
-  else if (with_.connection === 'keep-alive') at = put(target, at, connectionKeepAlive)
-  if (with_.via !== undefined) at = appendList(target, at, viaName, head, source, FieldKind.via, with_.via)
-  return put(target, at, crlf)
+  else if (option === 'close') at = put(target, at, connectionClose)
+  else if (option === 'keep-alive') at = put(target, at, connectionKeepAlive)
+  if (via !== undefined) at = appendList(target, at, viaName, head, source, FieldKind.via, via)
+  return endHead(target, at, head)
+}
+
+/** Writes the head of a local reply. @param head holds the added fields. @returns its length */
+export function writeReplyHead(
+  target: Buffer,
+  { status, reason, fields }: LocalReply,
+  head: Head,
+  close: boolean,
+): number {
+  const at = put(target, writeStatusLine(target, status, reason, 0, reason.length), fields)
+  return endHead(target, close ? put(target, at, connectionClose) : at, head)
+}
+
+function writeStatusLine(target: Buffer, status: number, reason: Buffer, start: number, end: number): number {
+  let at = put(target, 0, statusStart)
+  target[at++] = 0x30 + ((status / 100) | 0)
+  target[at++] = 0x30 + (((status / 10) | 0) % 10)
+  target[at++] = 0x30 + (status % 10)
+  target[at++] = 0x20
+  return put(target, copy(target, at, reason, start, end), crlf)
+}
+
+/** The added fields and the empty line. */
+function endHead(target: Buffer, at: number, head: Head): number {
+  return put(target, copy(target, at, head.added, 0, head.addedLength), crlf)
 }

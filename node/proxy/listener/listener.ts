@@ -5,8 +5,10 @@
 import { inAddressSet } from '../shared/address-set.ts'
 import { parseAddress } from '../shared/address.ts'
 import { uncounted } from '../runtime/admission.ts'
+import { filters } from '../filters/chain.ts'
+import { Router } from '../http/router.ts'
 import { HttpClient } from '../http1/client.ts'
-import type { MemberPool } from '../http1/member.ts'
+import { MemberPool } from '../http1/member.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { noEntry, Roster } from '../shared/linked-list.ts'
 import { ListenerRuntime, type Runtime } from '../runtime/runtime.ts'
@@ -19,6 +21,9 @@ import { Passthrough } from '../tcp/passthrough.ts'
 import type { DatagramTransport } from '../transport/datagrams.ts'
 import type { Acceptor, Connection } from '../transport/transport.ts'
 import { UdpPort } from '../udp/port.ts'
+
+// Workers get their member connections from here: no folder above this one names a codec.
+export { MemberPool }
 
 const backlog = 4096
 /** Ports named in a message. */
@@ -36,7 +41,7 @@ interface Client {
 export class Listening {
   readonly runtime: ListenerRuntime
   readonly #worker: Runtime
-  readonly #members: MemberPool
+  readonly #router: Router
   readonly #datagrams: DatagramTransport
   readonly #ports = new Map<number, Acceptor>()
   readonly #clients = new Roster<Client>()
@@ -53,7 +58,7 @@ export class Listening {
   ) {
     this.runtime = new ListenerRuntime(plan, pools, worker)
     this.#worker = worker
-    this.#members = members
+    this.#router = new Router(worker, this.runtime, members, filters)
     this.#datagrams = datagrams
   }
 
@@ -234,7 +239,7 @@ export class Listening {
     }
     const client: Client =
       runtime.plan.protocol === 'http'
-        ? new HttpClient(this.#worker, runtime, this.#members, connection, port, gone)
+        ? new HttpClient(this.#router, connection, port, gone)
         : runtime.plan.protocol === 'tls-passthrough'
           ? new Passthrough(this.#worker, runtime, connection, port, gone)
           : new TcpSession(this.#worker, runtime, connection, port, gone)

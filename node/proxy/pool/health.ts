@@ -1,13 +1,13 @@
 /**
  * The health of a pool as a worker sees it: counts how its members do with live traffic, asks the circuit breaker, and holds the
- * pool's own answers. What the counts mean is decided by the main thread (`../control/member-watch.ts`).
+ * pool's local replies. What the counts mean is decided by the main thread (`../control/member-watch.ts`).
  */
 import { Circuit, circuitCells } from '../../health/circuit.ts'
-import { maintenanceAnswer, type Answer } from '../http/message/errors.ts'
+import { maintenanceReply, type LocalReply } from '../http/message/errors.ts'
 import type { PoolPlan } from '../route/table.ts'
 import type { ErrorCode, Shared } from '../shared/memory.ts'
 
-/** Failures for which a pool may have an answer of its own: no member got the request. */
+/** Failures for which a pool may have a reply of its own: no member got the request. */
 const ownCodes: readonly ErrorCode[] = [
   'maintenance',
   'no-member-available',
@@ -26,8 +26,8 @@ export class PoolHealth {
   readonly #failing: readonly number[]
   readonly #circuit: Circuit | undefined
   readonly #closed: boolean
-  /** The pool's answers in place of the plain ones. */
-  readonly #answers: ReadonlyMap<ErrorCode, Answer> | undefined
+  /** The pool's replies in place of the plain ones. */
+  readonly #replies: ReadonlyMap<ErrorCode, LocalReply> | undefined
 
   constructor({ health, slot }: PoolPlan, shared: Shared) {
     const { circuit, maintenance } = health
@@ -38,15 +38,15 @@ export class PoolHealth {
     this.#closed = maintenance?.enabled === true
     this.counts = this.#ejects || circuit !== undefined
     this.gated = this.#closed || circuit !== undefined
-    this.#answers =
+    this.#replies =
       maintenance === undefined
         ? undefined
-        : new Map(ownCodes.map((code) => [code, maintenanceAnswer(maintenance, code)]))
+        : new Map(ownCodes.map((code) => [code, maintenanceReply(maintenance, code)]))
   }
 
-  /** The pool's own answer to a failure, if it has one. */
-  answerFor(code: ErrorCode): Answer | undefined {
-    return this.#answers?.get(code)
+  /** The pool's own reply to a failure, if it has one. */
+  replyFor(code: ErrorCode): LocalReply | undefined {
+    return this.#replies?.get(code)
   }
 
   /** Why a request gets no member, or empty. Asked once for each, because a circuit that is half-open counts. */
@@ -55,7 +55,7 @@ export class PoolHealth {
     return this.#circuit === undefined || this.#circuit.admits() ? '' : 'circuit-open'
   }
 
-  /** The answer of a member began. `slot`: the member's. */
+  /** The response of a member has begun. `slot`: the member's. */
   answered(slot: number, sent: number): void {
     // A status above 599 counts as a server error (RFC 9110 §15).
     const status = sent > 599 ? 500 : sent

@@ -9,7 +9,7 @@ import { SessionTable, ticksPerSecond } from '../../sessions/table.ts'
 import { maxTextBytes, SessionUpdates, wasNone, wasTold } from '../../sessions/updates.ts'
 import { parseAddress } from '../shared/address.ts'
 import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
-import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
+import { fieldStride, type Head } from '../http/message/head.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { PoolPlan } from '../route/table.ts'
 
@@ -58,59 +58,8 @@ export interface PoolPersistence {
   readAddress(stick: Stick, address: Uint8Array): void
   /** A member was chosen. Called at each choice, so that the client's next connection finds it at once. */
   chosen(stick: Stick, index: number): void
-  /**
-   * The member's answer is written to the client: `target[0, length)` is its head, which may get one more field.
-   * @param head of the answer, in `buffer`. @param secure the client speaks TLS
-   * @returns the new length
-   */
-  answered(
-    stick: Stick,
-    index: number,
-    head: Head,
-    buffer: Buffer,
-    target: Buffer,
-    length: number,
-    secure: boolean,
-  ): number
-}
-
-/**
- * Chooses a member of the pool for who was `read` into the stick: the one that the client belongs to, else by the balance.
- * @returns as `PoolRuntime.pick`
- */
-export function choose(
-  persistence: PoolPersistence,
-  stick: Stick,
-  pool: PoolRuntime,
-  tried: readonly number[],
-  key: number,
-): number {
-  const { named } = stick
-  if (named >= 0 && !tried.includes(named)) {
-    if (pool.take(named)) {
-      persistence.chosen(stick, named)
-      return named
-    }
-    stick.stays = pool.keeps(named)
-  } else stick.stays = false
-  const index = pool.pick(tried, key)
-  if (index >= 0 && !stick.stays) persistence.chosen(stick, index)
-  return index
-}
-
-/** The same for a connection. `stick`: undefined at the first choice. `address`: of the client, as text. */
-export function chooseFor(
-  address: string,
-  stick: Stick | undefined,
-  pool: PoolRuntime,
-  tried: readonly number[],
-  key: number,
-): [number, Stick | undefined] {
-  const { persistence } = pool
-  if (persistence === undefined) return [pool.pick(tried, key), undefined]
-  const used = stick ?? new Stick()
-  if (stick === undefined) persistence.readAddress(used, ascii(address))
-  return [choose(persistence, used, pool, tried, key), used]
+  /** The member's response has arrived: may add a cookie, or learn one. @param secure the client uses TLS */
+  onResponse(stick: Stick, index: number, head: Head, secure: boolean): void
 }
 
 /** What all pools of a worker share. */
@@ -279,7 +228,7 @@ class InsertedCookie implements PoolPersistence {
           to--
       buffer.fill(SPACE, to, valueEnd)
       fields[base + 3] = to
-      if (to === valueStart) head.kinds[field] = FieldKind.hopByHop
+      if (to === valueStart) head.remove(field)
     }
   }
 
@@ -296,27 +245,13 @@ class InsertedCookie implements PoolPersistence {
   }
 
   chosen(): void {
-    // The answer says it.
+    // The response's cookie names the member.
   }
 
-  answered(
-    stick: Stick,
-    index: number,
-    _head: Head,
-    _buffer: Buffer,
-    target: Buffer,
-    length: number,
-    secure: boolean,
-  ): number {
-    if (index === stick.named || stick.stays || index < 0) return length
-    const line =
-      this.#secure === 'always' || (this.#secure === 'auto' && secure) ? this.#secureLines[index]! : this.#lines[index]!
-    // In front of the empty line that ends the head.
-    const at = length - 2
-    target.set(line, at)
-    target[at + line.length] = 0x0d
-    target[at + line.length + 1] = 0x0a
-    return length + line.length
+  onResponse(stick: Stick, index: number, head: Head, secure: boolean): void {
+    if (index === stick.named || stick.stays) return
+    const isSecure = this.#secure === 'always' || (this.#secure === 'auto' && secure)
+    head.addLines(isSecure ? this.#secureLines[index]! : this.#lines[index]!)
   }
 
   #memberOf(buffer: Buffer): number {
@@ -433,9 +368,9 @@ class Entries implements PoolPersistence {
     stick.stale = false
   }
 
-  answered(_stick: Stick, index: number, head: Head, buffer: Buffer, _target: Buffer, length: number): number {
-    if (this.#type !== 'app-cookie' || index < 0) return length
-    const { fields, count } = head
+  onResponse(_stick: Stick, index: number, head: Head): void {
+    if (this.#type !== 'app-cookie') return
+    const { buffer, fields, count } = head
     for (let base = 0; base < count * fieldStride; base += fieldStride) {
       if (
         fields[base + 1]! - fields[base]! !== 10 ||
@@ -448,7 +383,6 @@ class Entries implements PoolPersistence {
       if (startsWithPair(buffer, start, end, this.#name))
         this.#learn(buffer, start + this.#name.length + 1, end, this.#slots[index]!)
     }
-    return length
   }
 
   /** A member has given its client this value. An empty one takes it back. */

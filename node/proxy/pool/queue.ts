@@ -4,23 +4,21 @@
  * of `wait-queue.ts`; between workers there is none.
  */
 import type { ErrorCode, Shared } from '../shared/memory.ts'
-import { fieldNamed } from '../runtime/admission.ts'
 import { Priority, type QueuePlan } from '../route/filter-plan.ts'
 import { ascii } from '../http/message/bytes.ts'
-import { fieldStride, type Head } from '../http/message/head.ts'
-import type { Runtime } from '../runtime/runtime.ts'
+import type { Head } from '../http/message/head.ts'
 import { WaitQueue, type Ticket } from './wait-queue.ts'
 
 const classes = 3
 
-/** Who waits for a place. */
+/** A request or connection in a queue. */
 export interface Waiter {
-  /** Tries to get a place and goes on with it. @returns false: there is none yet */
-  takePlace(): boolean
-  /** It waits no longer, in vain. */
-  waitedInVain(code: ErrorCode): void
-  /** No member is left that a place could become free at. */
-  readonly hopeless: boolean
+  /** Tries to get a connection slot, and goes on with it. @returns false: there is none yet */
+  takeSlot(): boolean
+  /** It has left the queue without a slot. */
+  onQueueFailure(code: ErrorCode): void
+  /** No member is left at which a slot could become free. */
+  readonly noEligibleMembers: boolean
 }
 
 /** The queue of a pool as one table has it: its plan, and who began with that table and waits. */
@@ -46,30 +44,12 @@ export class PoolQueue {
     return this.#shared.waiting(this.slot) > 0
   }
 
-  /** `priority`: of the request's route. `head`: of the request, where there is one. @returns undefined: the queue is full */
-  join(
-    waiter: Waiter,
-    priority: number | undefined,
-    head: Head | undefined,
-    buffer: Buffer | undefined,
-    runtime: Runtime,
-  ): Ticket<Waiter> | undefined {
-    let own = priority ?? Priority.normal
-    if (this.#header.length > 0 && head !== undefined && buffer !== undefined) own = this.#named(head, buffer) ?? own
-    return runtime.queues.join(this, waiter, own, runtime.nowMs)
-  }
-
-  #named(head: Head, buffer: Buffer): number | undefined {
-    const field = fieldNamed(head, buffer, this.#header)
-    if (field < 0) return undefined
-    const value = buffer
-      .toString('latin1', head.fields[field * fieldStride + 2]!, head.fields[field * fieldStride + 3]!)
-      .toLowerCase()
-    return value === 'high' || value === 'normal' || value === 'low' ? Priority[value] : undefined
-  }
-
-  leave(ticket: Ticket<Waiter>, runtime: Runtime): void {
-    runtime.queues.leave(this, ticket)
+  /** The class of a waiter: from the request's priority header if it has a valid one, else its route's. */
+  priorityOf(ofRoute: number | undefined, head: Head | undefined): number {
+    const field = this.#header.length === 0 || head === undefined ? -1 : head.find(this.#header)
+    const value =
+      field < 0 ? '' : head!.buffer.toString('latin1', head!.valueStart(field), head!.valueEnd(field)).toLowerCase()
+    return value === 'high' || value === 'normal' || value === 'low' ? Priority[value] : (ofRoute ?? Priority.normal)
   }
 }
 
@@ -155,7 +135,7 @@ export class Queues {
     for (const pools of this.#queues.values()) {
       for (let pool = nextOf(pools); pool !== undefined; pool = nextOf(pools)) {
         const ticket = pool.line.first()!
-        if (ticket.item.takePlace()) this.leave(pool, ticket)
+        if (ticket.item.takeSlot()) this.leave(pool, ticket)
         else pool.passed = true
       }
       for (const pool of pools) pool.passed = false
@@ -183,11 +163,15 @@ export class Queues {
       for (const pool of pools) {
         for (const waiter of pool.line.expire(nowMs)) {
           this.#left(pool.slot)
-          waiter.waitedInVain('queue-timeout')
+          waiter.onQueueFailure('queue-timeout')
         }
-        for (let ticket = pool.line.first(); ticket !== undefined && ticket.item.hopeless; ticket = pool.line.first()) {
+        for (
+          let ticket = pool.line.first();
+          ticket !== undefined && ticket.item.noEligibleMembers;
+          ticket = pool.line.first()
+        ) {
           this.leave(pool, ticket)
-          ticket.item.waitedInVain('no-member-available')
+          ticket.item.onQueueFailure('no-member-available')
         }
       }
     }

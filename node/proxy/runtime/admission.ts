@@ -4,8 +4,7 @@
  */
 import { inAddressSet, type AddressSetData } from '../shared/address-set.ts'
 import { parseAddress } from '../shared/address.ts'
-import { equalsIgnoreCase } from '../http/message/bytes.ts'
-import { fieldStride, type Head } from '../http/message/head.ts'
+import type { Head } from '../http/message/head.ts'
 import type { ErrorCode } from '../shared/memory.ts'
 import type { FiltersPlan, RateLimitPlan } from '../route/filter-plan.ts'
 import { RateTable, type KeyHash } from '../shared/rate-table.ts'
@@ -17,7 +16,7 @@ const Kind = { source: 1, header: 2, listener: 3 } as const
 /** A connection that is not counted by its address. */
 export const uncounted = -2
 
-interface Limit {
+export interface Limit {
   readonly plan: RateLimitPlan
   readonly table: RateTable
   readonly header: Uint8Array
@@ -39,8 +38,6 @@ export interface SourceKey {
 export class Admission {
   /** Whether `enter` has to be asked about a connection. */
   readonly atAccept: boolean
-  /** Whether `refuse` has to be asked about a request. */
-  readonly atRequest: boolean
   readonly #plan: FiltersPlan
   readonly #slot: number
   readonly #around: AdmissionContext
@@ -61,7 +58,6 @@ export class Admission {
     this.#routeRates = plan.routeRates.map(limitOf)
     this.#rateAtAccept = this.#rate !== undefined && !requests
     this.atAccept = plan.allow.length > 0 || plan.deny.length > 0 || plan.maxPerSource > 0 || this.#rateAtAccept
-    this.atRequest = requests && (this.#rate !== undefined || this.#routeRates.length > 0)
   }
 
   /**
@@ -122,7 +118,7 @@ export class Admission {
     return plain
   }
 
-  /** For `refuse`. */
+  /** For `take`. */
   sourceOf(address: string): SourceKey {
     this.#hashSource(this.#read(address))
     const { high, low } = this.#around.hash
@@ -137,27 +133,22 @@ export class Admission {
     hash.end()
   }
 
+  /** The limits that a request counts against: that of its route (-1: none) first, then that of the listener. */
+  requestLimits(route: number): Limit[] {
+    return [this.#routeRates[route], this.#rate].filter((limit) => limit !== undefined)
+  }
+
   /**
-   * Whether a rate limit refuses a request: that of its route first, then that of the listener.
-   * @param route index of the route, -1: none
+   * Counts a request against a limit.
    * @param nowMs `performance.now()`
    * @returns 0, or the time after which it would be let through, milliseconds
    */
-  refuse(route: number, head: Head, buffer: Buffer, source: SourceKey, nowMs: number): number {
-    const own = route >= 0 && route < this.#routeRates.length ? this.#routeRates[route] : undefined
-    if (own !== undefined) {
-      const waitMs = this.#take(own, head, buffer, source, nowMs)
-      if (waitMs > 0) return waitMs
-    }
-    return this.#rate === undefined ? 0 : this.#take(this.#rate, head, buffer, source, nowMs)
-  }
-
-  #take(limit: Limit, head: Head, buffer: Buffer, source: SourceKey, nowMs: number): number {
+  take(limit: Limit, head: Head, source: SourceKey, nowMs: number): number {
     const { hash, zeroMs } = this.#around
-    const field = limit.header.length === 0 ? -1 : fieldNamed(head, buffer, limit.header)
+    const field = limit.header.length === 0 ? -1 : head.find(limit.header)
     if (field < 0) return limit.table.take(limit.plan.rate, source.high, source.low, zeroMs + nowMs)
     hash.begin(Kind.header)
-    hash.bytes(buffer, head.fields[field * fieldStride + 2]!, head.fields[field * fieldStride + 3]!)
+    hash.bytes(head.buffer, head.valueStart(field), head.valueEnd(field))
     hash.end()
     return limit.table.take(limit.plan.rate, hash.high, hash.low, zeroMs + nowMs)
   }
@@ -167,13 +158,4 @@ function limitOf(plan: RateLimitPlan | undefined): Limit | undefined {
   return plan === undefined
     ? undefined
     : { plan, table: new RateTable(plan.table), header: Buffer.from(plan.header, 'latin1') }
-}
-
-/** The first field of that name from a certain one on, or -1. @param name in lower case */
-export function fieldNamed(head: Head, buffer: Buffer, name: Uint8Array, from = 0): number {
-  const { fields, count } = head
-  for (let i = from; i < count; i++) {
-    if (equalsIgnoreCase(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, name)) return i
-  }
-  return -1
 }

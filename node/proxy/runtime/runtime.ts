@@ -4,7 +4,6 @@
  */
 import { Admission, type AdmissionContext } from './admission.ts'
 import { Observer, ObserverWorker } from '../telemetry/observer.ts'
-import { actionsOf, type Action } from '../http/action.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { ErrorPages } from '../http/message/errors.ts'
 import { FailureLog } from '../telemetry/failure-log.ts'
@@ -17,7 +16,6 @@ import { ServerNames } from '../route/server-names.ts'
 import type { ListenerPlan, MemberPlan } from '../route/table.ts'
 import type { ErrorCode, Shared } from '../shared/memory.ts'
 import { TlsContexts } from '../tls/contexts.ts'
-import type { TlsHandshake } from '../listener/handshake.ts'
 import type { ClientTls, Connection, ServerTls, Transport } from '../transport/transport.ts'
 
 /** Largest piece that is copied and written at once: a read of the transport and a head. */
@@ -45,9 +43,7 @@ export class ListenerRuntime {
   /** Of a tls-passthrough listener, in place of `matcher`. */
   serverNames: ServerNames | undefined
   pools: readonly PoolRuntime[]
-  /** What each route does, by its index; the last one is for what no route takes. */
-  actions: readonly Action[]
-  /** What its connections and requests pass through, and what is written down of them; they follow the table too. */
+  /** Access lists and limits, and what is counted and logged; they follow the table too. */
   admission: Admission
   observer: Observer
   errorPages: ErrorPages
@@ -57,9 +53,11 @@ export class ListenerRuntime {
   /** Why the TLS of the newest plan is not in force; empty: it is. What was there before stays. */
   tlsError = ''
   /** Handshakes that go on, the oldest first. */
-  readonly handshakes = new Roster<Pick<TlsHandshake, 'giveWay'>>()
+  readonly handshakes = new Roster<{ giveWay(nowMs: number): boolean }>()
   /** Removed: connections end after what they are doing. */
   closing = false
+  /** Called after each `update`. */
+  onUpdate: (() => void) | undefined
 
   constructor(plan: ListenerPlan, pools: readonly PoolRuntime[], runtime: Runtime) {
     this.#runtime = runtime
@@ -70,7 +68,6 @@ export class ListenerRuntime {
     this.pools = pools
     this.matcher = new Matcher(plan, ascii)
     this.serverNames = serverNamesOf(plan)
-    this.actions = actionsOf(plan, pools, [], runtime.randomOffset())
     this.#prepareTls()
   }
 
@@ -82,7 +79,7 @@ export class ListenerRuntime {
     this.pools = pools
     this.matcher = new Matcher(plan, ascii)
     this.serverNames = serverNamesOf(plan)
-    this.actions = actionsOf(plan, pools, this.actions, this.#runtime.randomOffset())
+    this.onUpdate?.()
     this.#prepareTls()
   }
 
@@ -109,6 +106,8 @@ export class Runtime {
   readonly tls = new TlsContexts()
   readonly requestHead = new Head()
   readonly responseHead = new Head()
+  /** Holds the fields that filters add to a local reply. */
+  readonly replyHead = new Head(0)
   readonly failures = new FailureLog()
   readonly observers: ObserverWorker
   readonly queues: Queues

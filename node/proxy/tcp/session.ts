@@ -1,15 +1,12 @@
 /** One client of a TCP listener: choose a member, connect (others if it fails), then tunnel. */
-import { MemberField, ListenerField, type ErrorCode } from '../shared/memory.ts'
+import { ListenerField, type ErrorCode } from '../shared/memory.ts'
 import { ascii } from '../http/message/bytes.ts'
-import { chooseFor, type Stick } from '../pool/persistence.ts'
+import { Attempts, connectErrorCode, type QueueOwner } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import { SessionFacts } from '../telemetry/observer.ts'
-import type { PoolQueue, Waiter } from '../pool/queue.ts'
-import type { Ticket } from '../pool/wait-queue.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
-import { proxyHeader } from '../transport/proxy-protocol.ts'
 import { Tunnel } from './tunnel.ts'
 
 const nothing = Buffer.alloc(0)
@@ -25,33 +22,21 @@ export interface NamedRoute {
   readonly serverName: string
 }
 
-export class TcpSession implements ConnectionOwner, Timed, Waiter {
+export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
   #timed = noEntry
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
   readonly #client: Connection
-  readonly #pool: PoolRuntime | undefined
+  readonly #attempts: Attempts
   readonly #port: number
-  /** Of the route, where there is one. */
-  readonly #priority: number | undefined
   readonly #tunnelMs: number
   /** A TLS client has spoken, and the member owes it an answer within this time, milliseconds; 0: nobody knows whether there will be one. */
   readonly #answerMs: number
   readonly #gone: () => void
-  readonly #tried: number[] = []
-  #stick: Stick | undefined
-  #index = -1
-  readonly #key: number
   readonly #address: Uint8Array
   readonly #facts: SessionFacts
-  /** Its place in the queue of the pool, while it waits there. */
-  #ticket: Ticket<Waiter> | undefined
   #member: Connection | undefined
   #deadlineMs = Infinity
-  /** Of the member tried last. */
-  #failure: ErrorCode = 'member-connect-failed'
-  /** When connecting began; only where the pool measures. */
-  #connectMs = 0
   #clientEnded = false
   #early: Buffer = nothing
   #tunnel: Tunnel | undefined
@@ -73,9 +58,8 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     this.#client = client
     this.#port = port
     this.#gone = gone
-    this.#pool = named === undefined ? listener.pools[listener.plan.pool] : named.pool
+    const pool = named === undefined ? listener.pools[listener.plan.pool] : named.pool
     const route = named === undefined ? undefined : listener.plan.routes[named.route]
-    this.#priority = route?.priority
     this.#tunnelMs = route === undefined || route.tunnelMs === 0 ? listener.plan.tunnelMs : route.tunnelMs
     this.#answerMs =
       named === undefined
@@ -84,95 +68,67 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
           ? named.pool.plan.serverIdleMs
           : route.serverIdleMs
     this.#address = ascii(client.remoteAddress)
-    this.#facts = new SessionFacts(this.#pool, listener.observer, named?.route, named?.serverName)
-    this.#key = this.#pool?.keyOfAddress(this.#address) ?? 0
+    this.#facts = new SessionFacts(pool, listener.observer, named?.route, named?.serverName)
+    const attempts = (this.#attempts = new Attempts(runtime))
     client.owner = this
     client.pause()
     this.#timed = runtime.timed.add(this)
     runtime.shared.addListener(listener.plan.slot, ListenerField.requests, 1)
-    const refusal = this.#pool?.health.gated === true ? this.#pool.health.refuses() : ''
-    if (refusal === '') this.#connect()
-    else this.#fail(refusal)
+    if (pool === undefined) this.#fail('no-member-available')
+    else {
+      attempts.begin(pool)
+      attempts.identifyAddress(this.#address)
+      const refusal = attempts.admit()
+      if (refusal !== '') this.#fail(refusal)
+      else if (attempts.acquire()) this.#connect()
+      else if (attempts.mayQueue) attempts.enqueue(this, route?.priority)
+      else this.#fail('no-member-available')
+    }
   }
 
-  /** A shutdown that has waited long enough. */
+  /** Closes at once, when the drain timeout has passed. */
   close(): void {
     this.#tunnel?.close()
     if (this.#tunnel === undefined) this.#fail('client-closed')
   }
 
   #connect(): void {
-    const pool = this.#pool
-    this.#index = -1
-    // Nobody overtakes those who wait already.
-    if (pool?.queue?.waits === true && this.#tried.length === 0) return this.#wait(pool.queue)
-    if (pool !== undefined)
-      [this.#index, this.#stick] = chooseFor(this.#client.remoteAddress, this.#stick, pool, this.#tried, this.#key)
-    if (this.#index < 0 && pool?.queue !== undefined && pool.full && this.#tried.length === 0)
-      return this.#wait(pool.queue)
-    if (pool === undefined || this.#index < 0)
-      return this.#fail(this.#tried.length === 0 ? 'no-member-available' : this.#failure)
-    this.#reach(pool)
-  }
-
-  #reach(pool: PoolRuntime): void {
-    const member = pool.plan.members[this.#index]!
-    this.#facts.chosen(this.#index)
-    this.#tried.push(this.#index)
-    this.#deadlineMs = this.#runtime.nowMs + pool.plan.connectMs
-    if (pool.measures) this.#connectMs = performance.now()
-    const { proxyVersion } = pool.plan
-    const header = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, this.#client.endpoints)
-    this.#member = this.#runtime.transport.connect(
-      member.address,
-      this.#listener.plan.layer4.samePort || member.port === 0 ? this.#port : member.port,
+    const attempts = this.#attempts
+    const { port } = attempts.member
+    this.#facts.chosen(attempts.index)
+    this.#deadlineMs = this.#runtime.nowMs + attempts.pool!.plan.connectMs
+    attempts.startClock()
+    this.#member = attempts.connect(
       this,
-      this.#runtime.memberTls(member),
-      header,
+      this.#listener.plan.layer4.samePort || port === 0 ? this.#port : port,
+      this.#client,
     )
   }
 
-  // — in the queue of the pool, while all members are at their limits —
-
-  #wait(queue: PoolQueue): void {
-    this.#ticket = queue.join(this, this.#priority, undefined, undefined, this.#runtime)
-    if (this.#ticket === undefined) this.#fail('queue-full')
+  onDequeued(): void {
+    this.#connect()
   }
 
-  takePlace(): boolean {
-    const pool = this.#pool!
-    ;[this.#index, this.#stick] = chooseFor(this.#client.remoteAddress, this.#stick, pool, this.#tried, this.#key)
-    if (this.#index < 0) return false
-    this.#ticket = undefined
-    this.#reach(pool)
-    return true
-  }
-
-  waitedInVain(code: ErrorCode): void {
+  onQueueFailure(code: ErrorCode): void {
     this.#fail(code)
   }
 
-  get hopeless(): boolean {
-    return !this.#pool!.full
-  }
-
   connected(connection: Connection): void {
-    if (connection !== this.#member || this.#pool === undefined) return
-    const { slot } = this.#pool.plan.members[this.#index]!
+    if (connection !== this.#member) return
+    const attempts = this.#attempts
     this.#facts.connectedMs = performance.now()
-    this.#runtime.shared.addMember(slot, MemberField.requests, 1)
-    if (this.#pool.measures)
-      this.#runtime.shared.recordLatency(slot, Math.round((performance.now() - this.#connectMs) * 1000))
+    attempts.connected()
+    attempts.recordLatency()
     this.#deadlineMs = this.#runtime.nowMs + (this.#answerMs > 0 ? this.#answerMs : provenMs)
-    // Whether it does what it should is asked at the end, too; only health wants to know it sooner.
-    if (this.#answerMs === 0 && !this.#pool.health.counts) this.#timed.remove()
+    // The member is judged at the end in any case; only passive health needs the verdict sooner.
+    if (this.#answerMs === 0 && !attempts.pool!.health.counts) this.#timed.remove()
     const ended = this.#clientEnded
     this.#tunnel = new Tunnel(
       this.#runtime,
       this.#listener,
       this.#client,
       connection,
-      slot,
+      attempts.member.slot,
       (error) => {
         const code = this.#proven ? error : this.#judge(error)
         if (code !== '') this.#runtime.error(this.#listener, code)
@@ -207,9 +163,9 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
       return this.#finish()
     }
     if (connection !== this.#member) return
-    // Not the member's fault, and another one would not help.
-    if (error === 'EMFILE' || error === 'ENFILE') this.#fail('descriptor-limit')
-    else this.#failed(error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed')
+    const code = connectErrorCode(error)
+    if (code === 'descriptor-limit') this.#fail(code)
+    else this.#failed(code)
   }
 
   sweep(nowMs: number): void {
@@ -230,8 +186,7 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
   #prove(): void {
     this.#proven = true
     this.#timed.remove()
-    const { health, plan } = this.#pool!
-    if (health.counts) health.succeeded(plan.members[this.#index]!.slot)
+    this.#attempts.succeeded()
   }
 
   /**
@@ -249,26 +204,15 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
       if (!owes || bytesOut > 0) this.#prove()
       return error
     }
-    const { health, plan, measures } = this.#pool!
-    const { slot } = plan.members[this.#index]!
-    this.#runtime.shared.addMember(slot, MemberField.errors, 1)
-    if (health.counts) health.failed(slot)
-    if (measures) this.#runtime.shared.recordFailure(slot)
+    this.#attempts.failed(true)
     return error === '' ? 'member-closed' : error
   }
 
   #failed(code: ErrorCode): void {
-    const pool = this.#pool!
-    const { slot } = pool.plan.members[this.#index]!
-    pool.release(this.#index)
-    this.#runtime.shared.addMember(slot, MemberField.connectFailures, 1)
-    if (pool.health.counts) pool.health.failed(slot)
-    if (pool.measures) this.#runtime.shared.recordFailure(slot)
     this.#member = undefined
-    this.#index = -1
-    this.#failure = code
-    if (this.#tried.length > pool.plan.retries) return this.#fail(code)
-    this.#connect()
+    this.#attempts.connectFailed()
+    if (this.#attempts.reconnect()) this.#connect()
+    else this.#fail(code)
   }
 
   #fail(code: ErrorCode): void {
@@ -285,13 +229,12 @@ export class TcpSession implements ConnectionOwner, Timed, Waiter {
     if (this.#finished) return
     this.#finished = true
     this.#timed.remove()
-    if (this.#ticket !== undefined) this.#pool!.queue!.leave(this.#ticket, this.#runtime)
     if (this.#tunnel !== undefined) {
       this.#facts.bytesIn = this.#tunnel.bytesIn
       this.#facts.bytesOut = this.#tunnel.bytesOut
     }
     this.#facts.finish(this.#client, this.#address)
-    if (this.#index >= 0) this.#pool!.release(this.#index)
+    this.#attempts.release()
     this.#runtime.shared.closeConnection(this.#listener.plan.slot)
     this.#gone()
   }

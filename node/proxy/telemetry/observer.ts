@@ -11,7 +11,7 @@ import type { PoolRuntime } from '../pool/pool.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { errorCodes, type ErrorCode } from '../shared/memory.ts'
 import type { Connection } from '../transport/transport.ts'
-import { RandomWords, RequestMarks } from '../filters/request-id.ts'
+import { RandomWords } from './random-words.ts'
 
 /** A request or session that is over. Times are `performance.now()` of this worker, milliseconds; 0: it did not come to that. */
 export interface Finished {
@@ -161,7 +161,6 @@ export class ObserverWorker {
 }
 
 export class Observer {
-  readonly marks: RequestMarks
   /** Whether a request has to be noted (`note`) when its head is there. */
   readonly notes: boolean
   readonly #worker: ObserverWorker
@@ -176,8 +175,7 @@ export class Observer {
   constructor(plan: ListenerPlan, worker: ObserverWorker) {
     this.#plan = plan
     this.#worker = worker
-    this.marks = new RequestMarks(plan.filters, worker.random)
-    this.notes = plan.filters.accessLog !== undefined || this.marks.responds
+    this.notes = plan.filters.accessLog !== undefined || plan.filters.requestId?.respond === true
     this.#name = ascii(plan.name)
     this.#routeNames = plan.routes.map((route) => ascii(route.name))
     this.#row = worker.traffic.row('listeners', plan.slot)

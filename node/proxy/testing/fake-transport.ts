@@ -3,6 +3,9 @@
  * so that it can reach states that real sockets reach only by luck.
  */
 import { validateDocument } from '../../config/validate.ts'
+import { filters } from '../filters/chain.ts'
+import type { FilterFactory } from '../http/filter.ts'
+import { Router } from '../http/router.ts'
 import { HttpClient } from '../http1/client.ts'
 import { MemberPool } from '../http1/member.ts'
 import { KeptFilterMemory } from '../control/filter-memory.ts'
@@ -114,10 +117,11 @@ export class FakeProxy {
   readonly shared: Shared
   readonly runtime: Runtime
   readonly listener: ListenerRuntime
-  readonly members: MemberPool
+  readonly router: Router
   readonly table: RouteTable
 
-  constructor(input: unknown) {
+  /** @param extraFilters run before the product's */
+  constructor(input: unknown, extraFilters: readonly FilterFactory[] = []) {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
     let next = 0
@@ -147,34 +151,42 @@ export class FakeProxy {
     }
     this.runtime = new Runtime(transport, this.shared, 'test', 0, 'which-member')
     this.listener = new ListenerRuntime(table.listeners[0]!, poolsOf(table, this.shared), this.runtime)
-    this.members = new MemberPool(this.runtime)
+    this.router = new Router(this.runtime, this.listener, new MemberPool(this.runtime), [...extraFilters, ...filters])
   }
 
   /** A document with one listener `web` and one pool of so many members. */
-  static with(members: number, listener: object = {}, pool: object = {}): FakeProxy {
-    return new FakeProxy({
-      haechi: 1,
-      pools: [
-        {
-          name: 'web',
-          healthCheck: { type: 'none' },
-          members: Array.from({ length: members }, (_, i) => ({
-            name: `m${i}`,
-            address: `192.0.2.${10 + i}`,
-            port: 80,
-          })),
-          ...pool,
-        },
-      ],
-      listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web', ...listener }],
-    })
+  static with(
+    members: number,
+    listener: object = {},
+    pool: object = {},
+    extraFilters: readonly FilterFactory[] = [],
+  ): FakeProxy {
+    return new FakeProxy(
+      {
+        haechi: 1,
+        pools: [
+          {
+            name: 'web',
+            healthCheck: { type: 'none' },
+            members: Array.from({ length: members }, (_, i) => ({
+              name: `m${i}`,
+              address: `192.0.2.${10 + i}`,
+              port: 80,
+            })),
+            ...pool,
+          },
+        ],
+        listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web', ...listener }],
+      },
+      extraFilters,
+    )
   }
 
   /** A fresh HTTP client of the listener. */
   client(port = this.listener.plan.port): FakeConnection {
     const connection = new FakeConnection()
     this.shared.openConnection(0, 1000)
-    void new HttpClient(this.runtime, this.listener, this.members, connection, port, () => undefined)
+    void new HttpClient(this.router, connection, port, () => undefined)
     return connection
   }
 

@@ -1,10 +1,9 @@
 /** One client address and port of a UDP listener: its datagrams go to one member, whose answers go back. */
 import { ascii } from '../http/message/bytes.ts'
-import { chooseFor, type Stick } from '../pool/persistence.ts'
+import { Attempts, connectErrorCode } from '../pool/attempts.ts'
 import { SessionFacts } from '../telemetry/observer.ts'
-import type { PoolRuntime } from '../pool/pool.ts'
 import type { MemberPlan } from '../route/table.ts'
-import { MemberField } from '../shared/memory.ts'
+import type { ErrorCode } from '../shared/memory.ts'
 import { isDropped, type DatagramOwner, type DatagramPeer, type DatagramSocket } from '../transport/datagrams.ts'
 import type { UdpPort } from './port.ts'
 
@@ -19,14 +18,10 @@ export class UdpSession implements DatagramOwner {
   activeMs: number
   readonly #owner: UdpPort
   readonly #client: DatagramPeer
-  /** Its IPv4 address if it has one. */
-  readonly #plain: string
-  readonly #pool: PoolRuntime | undefined
-  readonly #hash: number
+  /** The client's address as text, in bytes; IPv4 if it has one. */
+  readonly #address: Uint8Array
+  readonly #attempts: Attempts
   readonly #facts: SessionFacts
-  readonly #tried: number[] = []
-  #stick: Stick | undefined
-  #index = -1
   #socket: DatagramSocket | undefined
   /** Datagrams of the client, and answers, since the session began. */
   #datagrams = 0
@@ -43,16 +38,19 @@ export class UdpSession implements DatagramOwner {
     this.key = key
     this.place = place
     this.#client = client
-    this.#plain = plain
+    this.#address = ascii(plain)
     this.activeMs = runtime.nowMs
-    this.#pool = listener.pools[listener.plan.pool]
-    this.#facts = new SessionFacts(this.#pool, listener.observer)
-    this.#hash = this.#pool?.keyOfAddress(ascii(plain)) ?? 0
+    const pool = listener.pools[listener.plan.pool]
+    this.#facts = new SessionFacts(pool, listener.observer)
+    this.#attempts = new Attempts(runtime)
+    if (pool === undefined) return
+    this.#attempts.begin(pool)
+    this.#attempts.identifyAddress(this.#address)
   }
 
   /** Where its datagrams go; undefined while there is none. */
   get member(): MemberPlan | undefined {
-    return this.#index < 0 ? undefined : this.#pool!.plan.members[this.#index]
+    return this.#attempts.index < 0 ? undefined : this.#attempts.member
   }
 
   /** A datagram of the client. */
@@ -69,14 +67,12 @@ export class UdpSession implements DatagramOwner {
   /** @returns false: there is no member, and the session has ended */
   #connect(): boolean {
     const { runtime, listener, datagrams, port } = this.#owner
-    const pool = this.#pool
-    const refusal = pool?.health.gated === true ? pool.health.refuses() : ''
-    if (refusal !== '' || pool === undefined) return this.#refuse(refusal === '' ? 'no-member-available' : refusal)
+    const attempts = this.#attempts
+    const refusal = attempts.pool === undefined ? 'no-member-available' : attempts.admit()
+    if (refusal !== '') return this.#refuse(refusal)
     for (;;) {
-      ;[this.#index, this.#stick] = chooseFor(this.#plain, this.#stick, pool, this.#tried, this.#hash)
-      if (this.#index < 0)
-        return this.#refuse(this.#tried.length === 0 ? 'no-member-available' : 'member-connect-failed')
-      const member = pool.plan.members[this.#index]!
+      if (!attempts.pick()) return this.#refuse(attempts.count === 0 ? 'no-member-available' : 'member-connect-failed')
+      const { member } = attempts
       try {
         this.#socket = datagrams.connect(
           member.address,
@@ -84,26 +80,26 @@ export class UdpSession implements DatagramOwner {
           this,
         )
       } catch (error) {
-        const { code } = error as NodeJS.ErrnoException
-        if (code === 'EMFILE' || code === 'ENFILE') {
-          this.#leaveMember()
+        if (connectErrorCode((error as NodeJS.ErrnoException).code ?? '') === 'descriptor-limit') {
+          attempts.release()
           return this.#refuse('descriptor-limit')
         }
-        // No route to it, say.
-        this.#memberFailed()
-        if (this.#tried.length > pool.plan.retries) return this.#refuse('member-connect-failed')
+        // For example, there is no route to the member.
+        attempts.connectFailed()
+        if (!attempts.mayReconnect()) return this.#refuse('member-connect-failed')
         continue
       }
-      this.#facts.chosen(this.#index)
+      this.#facts.chosen(attempts.index)
       this.#chosenMs = runtime.nowMs
       this.#proven = false
       runtime.shared.countDescriptors(1)
-      runtime.shared.addMember(member.slot, MemberField.requests, 1)
+      attempts.connected()
+      attempts.startClock()
       return true
     }
   }
 
-  #refuse(code: Parameters<UdpPort['runtime']['error']>[1]): false {
+  #refuse(code: ErrorCode): false {
     this.#owner.runtime.error(this.#owner.listener, code)
     this.#facts.code = code
     this.end()
@@ -116,9 +112,7 @@ export class UdpSession implements DatagramOwner {
     const { runtime, listener } = this.#owner
     this.activeMs = runtime.nowMs
     if (!this.#proven) this.#prove()
-    if (this.#answers === 0 && this.#pool?.measures === true) {
-      runtime.shared.recordLatency(this.member!.slot, Math.round((performance.now() - this.#facts.chosenMs) * 1000))
-    }
+    if (this.#answers === 0) this.#attempts.recordLatency()
     this.#answers++
     this.#facts.bytesOut += data.length
     this.#owner.answer(data, this.#client)
@@ -133,37 +127,23 @@ export class UdpSession implements DatagramOwner {
 
   #prove(): void {
     this.#proven = true
-    const { health, plan } = this.#pool!
-    if (health.counts) health.succeeded(plan.members[this.#index]!.slot)
+    this.#attempts.succeeded()
   }
 
   /** The member's host says that nobody listens there: what the client sends next goes to another one. */
   failed(error: string): void {
-    if (this.#ended || this.#index < 0) return
+    if (this.#ended || this.#attempts.index < 0) return
     if (isDropped(error)) return this.#owner.runtime.error(this.#owner.listener, 'udp-dropped')
-    this.#memberFailed()
-    if (this.#tried.length > this.#pool!.plan.retries) this.#refuse('member-connect-failed')
+    this.#closeSocket()
+    this.#attempts.connectFailed()
+    if (!this.#attempts.mayReconnect()) this.#refuse('member-connect-failed')
   }
 
-  #memberFailed(): void {
-    const pool = this.#pool!
-    const { slot } = pool.plan.members[this.#index]!
-    this.#owner.runtime.shared.addMember(slot, MemberField.connectFailures, 1)
-    if (pool.health.counts) pool.health.failed(slot)
-    if (pool.measures) this.#owner.runtime.shared.recordFailure(slot)
-    this.#tried.push(this.#index)
-    this.#leaveMember()
-  }
-
-  #leaveMember(): void {
-    const { shared } = this.#owner.runtime
-    if (this.#socket !== undefined) {
-      this.#socket.close()
-      this.#socket = undefined
-      shared.countDescriptors(-1)
-    }
-    if (this.#index >= 0) this.#pool!.release(this.#index)
-    this.#index = -1
+  #closeSocket(): void {
+    if (this.#socket === undefined) return
+    this.#socket.close()
+    this.#socket = undefined
+    this.#owner.runtime.shared.countDescriptors(-1)
   }
 
   end(): void {
@@ -172,8 +152,9 @@ export class UdpSession implements DatagramOwner {
     // One that was taken away from it is not judged.
     if (!this.#proven && this.member !== undefined && this.#owner.runtime.shared.keepsClients(this.member.slot))
       this.#judgeSilence()
-    this.#leaveMember()
-    this.#facts.finish(undefined, ascii(this.#plain))
+    this.#closeSocket()
+    this.#attempts.release()
+    this.#facts.finish(undefined, this.#address)
     this.#owner.forget(this)
   }
 }

@@ -1,4 +1,4 @@
-/** What a client gets when Haechi itself answers. The codes are stable: operators and scripts match on them. */
+/** Local replies: the responses that Haechi makes itself. The codes are stable: operators and scripts match on them. */
 import type { ErrorPage } from '../../../config/schema/http.ts'
 import type { Maintenance } from '../../../config/schema/document.ts'
 import type { ErrorCode } from '../../shared/memory.ts'
@@ -6,7 +6,7 @@ import { ascii } from './bytes.ts'
 import { Fault } from './head.ts'
 import { reasonPhrase } from './reason-phrases.ts'
 
-/** Status per code; codes without one end the connection without an answer. */
+/** Status per code; codes without one end the connection without a response. */
 const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'bad-request': [400, 'Bad Request'],
   'body-malformed': [400, 'Bad Request'],
@@ -36,25 +36,28 @@ const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'version-not-supported': [505, 'HTTP Version Not Supported'],
 }
 
-export interface Answer {
+export interface LocalReply {
   readonly status: number
-  /** Whole answers, with and without body, that keep or close the connection. */
-  readonly keep: Buffer
-  readonly close: Buffer
-  readonly keepHead: Buffer
-  readonly closeHead: Buffer
+  readonly reason: Buffer
+  /** Lines of `name: value` and CRLF, Content-Length included. */
+  readonly fields: Buffer
+  readonly body: Buffer
 }
 
-/** A response in its four forms. @param fields lines that follow Content-Type and Content-Length */
-function prepare(status: number, reason: string, contentType: string, content: Buffer, fields: string): Answer {
-  // Those have no body, and no length of one (RFC 9110 §8.6).
+/** @param contentType empty: none. @param fields lines that follow Content-Type and Content-Length */
+export function localReply(
+  status: number,
+  contentType: string,
+  body: string,
+  fields = '',
+  reason = reasonPhrase(status),
+): LocalReply {
+  // These have neither a body nor a length (RFC 9110 §8.6).
   const bodiless = status === 204 || status === 304
-  const framing = bodiless ? '' : `Content-Type: ${contentType}\r\nContent-Length: ${content.length}\r\n`
-  const [keepHead, closeHead] = ['', 'Connection: close\r\n'].map((connection) =>
-    ascii(`HTTP/1.1 ${status} ${reason}\r\n${framing}${fields}${connection}\r\n`),
-  ) as [Buffer, Buffer]
-  const withBody = (head: Buffer): Buffer => (bodiless ? head : Buffer.concat([head, content]))
-  return { status, keep: withBody(keepHead), close: withBody(closeHead), keepHead, closeHead }
+  const content = Buffer.from(bodiless ? '' : body, 'utf8')
+  const type = contentType === '' ? '' : `Content-Type: ${contentType}\r\n`
+  const framing = bodiless ? '' : `${type}Content-Length: ${content.length}\r\n`
+  return { status, reason: ascii(reason), fields: ascii(framing + fields), body: content }
 }
 
 const maxRetryAfterS = 3600
@@ -64,16 +67,16 @@ const maxRateLimited = 128
 /** The error responses of one listener: its custom pages, else one line of text. Each is prepared on first use. */
 export class ErrorPages {
   readonly #pages: readonly ErrorPage[]
-  readonly #byCode = new Map<ErrorCode, Answer>()
+  readonly #byCode = new Map<ErrorCode, LocalReply>()
   /** By the seconds in Retry-After: a flood is refused without allocating. */
-  readonly #rateLimited = new Map<number, Answer>()
+  readonly #rateLimited = new Map<number, LocalReply>()
 
   constructor(pages: readonly ErrorPage[]) {
     this.#pages = pages
   }
 
   /** The response for a code; undefined when the connection ends without one. */
-  responseFor(code: ErrorCode): Answer | undefined {
+  responseFor(code: ErrorCode): LocalReply | undefined {
     if (statuses[code] === undefined) return undefined
     let response = this.#byCode.get(code)
     if (response === undefined) this.#byCode.set(code, (response = this.#prepare(code, '')))
@@ -81,7 +84,7 @@ export class ErrorPages {
   }
 
   /** The response to a request that a rate limit refused, with Retry-After (RFC 6585 §4) in whole seconds. */
-  rateLimited(waitMs: number): Answer {
+  rateLimited(waitMs: number): LocalReply {
     const seconds = Math.min(maxRetryAfterS, Math.max(1, Math.ceil(waitMs / 1000)))
     let response = this.#rateLimited.get(seconds)
     if (response === undefined) {
@@ -91,26 +94,26 @@ export class ErrorPages {
     return response
   }
 
-  #prepare(code: ErrorCode, more: string): Answer {
+  #prepare(code: ErrorCode, more: string): LocalReply {
     const [status, reason] = statuses[code]!
     const { contentType, body } = this.#pages.find((page) => page.statuses.includes(status)) ?? {
       contentType: 'text/plain',
       body: `${status} ${reason}: ${code}\n`,
     }
-    return prepare(
+    return localReply(
       status,
-      reason,
       contentType,
-      Buffer.from(body, 'utf8'),
+      body,
       `X-Haechi-Error: ${code}\r\nCache-Control: no-store\r\n${more}`,
+      reason,
     )
   }
 }
 
 /** A pool's maintenance page, under this code. */
-export function maintenanceAnswer({ status, contentType, body, retryAfter }: Maintenance, code: ErrorCode): Answer {
+export function maintenanceReply({ status, contentType, body, retryAfter }: Maintenance, code: ErrorCode): LocalReply {
   const fields = `X-Haechi-Error: ${code}\r\n${retryAfter === 0 ? '' : `Retry-After: ${retryAfter}\r\n`}Cache-Control: no-store\r\n`
-  return prepare(status, reasonPhrase(status), contentType, Buffer.from(body, 'utf8'), fields)
+  return localReply(status, contentType, body, fields)
 }
 
 /** The code for a request head that was refused. */

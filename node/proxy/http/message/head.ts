@@ -1,8 +1,20 @@
 /**
- * Strict parser of HTTP/1.1 message heads, in place: nothing is allocated per message or per field, the fields are ranges of
- * the buffer. What is ambiguous is an error (RFC 9112 §2.2, §3, §5.1, §5.2, §6.1, §6.3, §11.2).
+ * The head of a message: fields as ranges of the buffer that they arrived in, and an overlay of changes that a codec
+ * applies when it writes the head. The parser is strict and allocates nothing: what is ambiguous is an error
+ * (RFC 9112 §2.2, §3, §5.1, §5.2, §6.1, §6.3, §11.2).
  */
-import { ascii, equalsIgnoreCase, find, isFieldValue, isHost, isTarget, isToken, soundsLike } from './bytes.ts'
+import {
+  ascii,
+  copy,
+  equalsIgnoreCase,
+  find,
+  isFieldValue,
+  isHost,
+  isTarget,
+  isToken,
+  put,
+  soundsLike,
+} from './bytes.ts'
 
 const CR = 0x0d
 const LF = 0x0a
@@ -150,11 +162,21 @@ const slash = 0x2f
 /** Integers per field in `Head.fields`. */
 export const fieldStride = 4
 
-/** One parsed head. Reused: valid until the next parse, and only with the buffer that was parsed. */
+const nothing = Buffer.alloc(0)
+
+/** Released copies of `Head.retain`, of the usual size. */
+const spareCopies: Head[] = []
+const maxSpareCopies = 256
+const usualFields = 48
+const usualBytes = 2048
+
+/** One head. A worker reuses it: it is valid until the next parse, and as long as its buffer is. See `retain`. */
 export class Head {
   /** Per field: start of the line, end of the name, start and end of the value (trimmed). */
-  readonly fields = new Int32Array(maxFields * fieldStride)
-  readonly kinds = new Uint8Array(maxFields)
+  fields: Int32Array
+  kinds: Uint8Array
+  /** What all positions refer to. */
+  buffer: Buffer = nothing
   count = 0
   /** First byte after the head's empty line. */
   end = 0
@@ -188,10 +210,23 @@ export class Head {
   expectContinue = false
   /** The request has credentials that sign in the member connection it is sent on. */
   signsIn = false
-  /** Of an answer: how long its member keeps an idle connection, seconds (`Keep-Alive: timeout=5`); -1: it does not say. */
+  /** Of a response: how long its member keeps an idle connection, seconds (`Keep-Alive: timeout=5`); -1: it does not say. */
   idleSeconds = -1
-  /** The field that asks which member answers (`../member-question.ts`); -1: there is none. */
+  /** The field that asks which member responds (`../member-question.ts`); -1: there is none. */
   question = -1
+
+  // The overlay.
+  /** `[0, addedLength)`: added fields, as lines of `name: value` and CRLF. `find` does not see them. */
+  added: Buffer = nothing
+  addedLength = 0
+  /** Replaces the target. */
+  target: Uint8Array | undefined = undefined
+  /** The Host of a request that has none, or whose own was replaced. */
+  host: Uint8Array | undefined = undefined
+  /** This node's entry in Via; undefined: the field passes unchanged. */
+  via: Uint8Array | undefined = undefined
+  /** Both sides speak HTTP/1.1 and no filter reads the body, so its data keeps the chunk framing. */
+  framed = false
 
   #transferEncodings = 0
   #upgradeField = false
@@ -201,7 +236,113 @@ export class Head {
   /** Length of all Connection fields together. */
   #optionBytes = 0
 
-  #reset(): void {
+  /** @param capacity the most fields that it can hold */
+  constructor(capacity = maxFields) {
+    this.fields = new Int32Array(capacity * fieldStride)
+    this.kinds = new Uint8Array(capacity)
+  }
+
+  /** The first field of that name from `from` on, even a removed one; -1: none. @param name in lower case */
+  find(name: Uint8Array, from = 0): number {
+    const { buffer, fields, count } = this
+    for (let i = from; i < count; i++)
+      if (equalsIgnoreCase(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, name)) return i
+    return -1
+  }
+
+  valueStart(field: number): number {
+    return this.fields[field * fieldStride + 2]!
+  }
+
+  valueEnd(field: number): number {
+    return this.fields[field * fieldStride + 3]!
+  }
+
+  /** The field is not passed on. */
+  remove(field: number): void {
+    this.kinds[field] = FieldKind.hopByHop
+  }
+
+  /** @param name in lower case */
+  removeAll(name: Uint8Array): void {
+    for (let field = this.find(name); field >= 0; field = this.find(name, field + 1)) this.remove(field)
+  }
+
+  /** The length of the body is going to change: it is sent as a stream of unknown length. */
+  removeLength(): void {
+    for (let i = 0; i < this.count; i++) if (this.kinds[i] === FieldKind.contentLength) this.remove(i)
+    this.contentLength = -1
+    this.chunked = true
+  }
+
+  /** Adds a field. The caller makes sure that name and value are valid. */
+  add(name: Uint8Array, value: Buffer, start = 0, end = value.length): void {
+    const added = this.reserve(name.length + end - start + 4)
+    let at = put(added, this.addedLength, name)
+    added[at++] = COLON
+    added[at++] = SP
+    at = copy(added, at, value, start, end)
+    added[at++] = CR
+    added[at++] = LF
+    this.addedLength = at
+  }
+
+  /** Adds fields that were prepared as whole lines. */
+  addLines(lines: Uint8Array): void {
+    this.addedLength = put(this.reserve(lines.length), this.addedLength, lines)
+  }
+
+  /** For writing lines in place. @returns `added`, with room for so many more bytes */
+  reserve(bytes: number): Buffer {
+    const needed = this.addedLength + bytes
+    if (needed > this.added.length) this.added = Buffer.concat([this.added.subarray(0, this.addedLength)], 2 * needed)
+    return this.added
+  }
+
+  /** Neither the request's Host field nor the host of an absolute target is passed on. */
+  replaceHost(host: Uint8Array): void {
+    if (this.hostField >= 0) this.remove(this.hostField)
+    this.hostField = -1
+    this.hostEnd = this.hostStart
+    this.host = host
+  }
+
+  /** Bytes of the head and its overlay. */
+  get size(): number {
+    return this.end - this.start + this.addedLength + (this.target?.length ?? 0) + (this.host?.length ?? 0)
+  }
+
+  /** A compact copy of a request head that stays valid until its `release`. Only for a request that has to wait. */
+  retain(): Head {
+    const { start, end, count } = this
+    const kept = count > usualFields ? new Head(count) : (spareCopies.pop() ?? new Head(usualFields))
+    const { fields, kinds, added } = kept
+    const buffer =
+      kept.buffer.length < end - start ? Buffer.allocUnsafeSlow(Math.max(usualBytes, end - start)) : kept.buffer
+    const target = this.target === undefined ? undefined : Buffer.from(this.target)
+    Object.assign(kept, this, { fields, kinds, added, buffer, target, addedLength: 0 })
+    this.buffer.copy(buffer, 0, start, end)
+    for (let i = 0; i < count * fieldStride; i++) fields[i] = this.fields[i]! - start
+    kinds.set(this.kinds.subarray(0, count))
+    for (const position of ['start', 'end', 'methodEnd', 'targetStart', 'targetEnd', 'hostStart', 'hostEnd'] as const)
+      kept[position] = Math.max(0, this[position] - start)
+    kept.addLines(this.added.subarray(0, this.addedLength))
+    return kept
+  }
+
+  /** Gives a copy of `retain` back. */
+  release(): void {
+    const isUsual = this.kinds.length === usualFields && this.buffer.length === usualBytes
+    if (isUsual && this.added.length <= usualBytes && spareCopies.length < maxSpareCopies) spareCopies.push(this)
+  }
+
+  /** No fields and no overlay. */
+  clear(): void {
+    this.addedLength = 0
+    this.target = undefined
+    this.host = undefined
+    this.via = undefined
+    this.framed = false
     this.count = 0
     this.contentLength = -1
     this.chunked = false
@@ -228,7 +369,8 @@ export class Head {
    * @returns 0, or one of `Fault`
    */
   parseRequest(buffer: Buffer, start: number, end: number, maxHeaders: number): number {
-    this.#reset()
+    this.clear()
+    this.buffer = buffer
     this.start = start
     this.end = end
     let at = start
@@ -258,7 +400,8 @@ export class Head {
 
   /** Parses a response head in `[start, end)`. @returns 0, or one of `Fault` */
   parseResponse(buffer: Buffer, start: number, end: number, maxHeaders: number): number {
-    this.#reset()
+    this.clear()
+    this.buffer = buffer
     this.start = start
     this.end = end
     const version = versionAt(buffer, start)
@@ -426,13 +569,6 @@ export class Head {
       }
     }
     return false
-  }
-
-  /** The request's host is going to be another one: neither its field nor that of an absolute target goes on. */
-  replaceHost(): void {
-    if (this.hostField >= 0) this.kinds[this.hostField] = FieldKind.hopByHop
-    this.hostField = -1
-    this.hostEnd = this.hostStart
   }
 
   #target(buffer: Buffer, start: number, end: number): number {

@@ -1,0 +1,12 @@
+/** Sets the persistence cookie on a response, or learns the application's own. Attempts read the cookie of a request. */
+import type { FilterFactory } from '../http/filter.ts'
+
+export const stickyCookie: FilterFactory = ({ pools }) => {
+  if (!pools.some(({ plan }) => plan.persistence?.type === 'cookie' || plan.persistence?.type === 'app-cookie'))
+    return undefined
+  return {
+    onResponseHead({ attempts, client }, head) {
+      attempts.pool!.persistence?.onResponse(attempts.stick!, attempts.index, head, client.secure)
+    },
+  }
+}

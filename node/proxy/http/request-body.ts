@@ -1,0 +1,46 @@
+/** A request body on its way from the filters to a member, with a copy up to a limit for retries and mirrors. */
+import { ReplayBuffer } from './replay-buffer.ts'
+import type { BodyStream, Upstream } from './stream.ts'
+
+export class RequestBody implements BodyStream {
+  readonly copy = new ReplayBuffer()
+  readonly #upstream: Upstream
+  readonly #onEnd: () => void
+  #ended = false
+  #trailers: Buffer | undefined
+
+  /** @param onEnd called when the last piece is in the copy, before it is sent */
+  constructor(upstream: Upstream, onEnd: () => void) {
+    this.#upstream = upstream
+    this.#onEnd = onEnd
+  }
+
+  /** @param limit bytes that are kept */
+  begin(limit: number): void {
+    this.copy.begin(limit)
+    this.#ended = false
+    this.#trailers = undefined
+  }
+
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    this.copy.add(bytes, start, end)
+    this.#ended = last
+    if (last) this.#onEnd()
+    return this.#upstream.data(bytes, start, end, last)
+  }
+
+  trailers(fields: Buffer): void {
+    this.#trailers = Buffer.from(fields)
+    this.#onEnd()
+    this.#upstream.trailers(fields)
+  }
+
+  /** Sends a new connection what earlier ones have had. @returns false: that is no longer here */
+  replay(): boolean {
+    if (!this.copy.whole) return false
+    const { bytes } = this.copy
+    if (bytes.length > 0 || this.#ended) this.#upstream.data(bytes, 0, bytes.length, this.#ended)
+    if (this.#trailers !== undefined) this.#upstream.trailers(this.#trailers)
+    return true
+  }
+}

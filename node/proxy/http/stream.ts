@@ -1,0 +1,125 @@
+/**
+ * The seam between an exchange and the codecs of the HTTP versions. `../testing/stream-contract.ts` is the suite that
+ * every codec passes, on the client side and on the member side.
+ */
+import type { Attempts } from '../pool/attempts.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import type { ErrorCode } from '../shared/memory.ts'
+import type { Connection } from '../transport/transport.ts'
+import type { LocalReply } from './message/errors.ts'
+import type { Head } from './message/head.ts'
+
+/** The body of one message, without transfer framing. Buffers are valid only during the call. */
+export interface BodyStream {
+  /** @returns false: the bytes were taken, but the sender must stop until the receiver has drained */
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean
+  /** Ends the body in place of a last `data`. @param fields lines of `name: value` and CRLF */
+  trailers(fields: Buffer): void
+}
+
+/** One direction of one exchange. */
+export interface Stream extends BodyStream {
+  /** @param head valid only during the call. A response may have interim heads (1xx) first. @param last no body follows */
+  head(head: Head, last: boolean): void
+  /** Aborts the message. The receiver must not mistake what it has for a complete one. */
+  reset(code: ErrorCode): void
+}
+
+/** What members are told about a client. */
+export interface Peer {
+  readonly connection: Connection
+  /** The client's address as text, in bytes. */
+  readonly address: Uint8Array
+  /** The listener port that the client connected to. */
+  readonly port: number
+  /** The connection uses TLS. */
+  readonly secure: boolean
+  /** Field lines about the client's certificate; undefined: none. */
+  readonly certificateFields: Uint8Array | undefined
+  /** The client's own X-Forwarded-* fields are not trusted. */
+  readonly replaceForwarded: boolean
+}
+
+/** The client side of an exchange: a codec that delivers the request and writes the response. */
+export interface Downstream extends Stream, Peer {
+  /** The codec accepts a body that still has its HTTP/1.1 chunk framing (`Head.framed`). */
+  readonly relaysChunks: boolean
+  /** The codec has delivered the whole request. */
+  readonly requestComplete: boolean
+  /** Set to end the connection after this exchange. */
+  lastExchange: boolean
+  /** Coarse time of the last progress, for idle timeouts. */
+  activeMs: number
+  /** Writes a head that was held back to share a write with the first body bytes. @returns as `data` */
+  flush(): boolean
+  /** Writes a whole local reply. @param head holds only the fields that filters have added */
+  reply(reply: LocalReply, head: Head): void
+  /** The request body has to wait: there is no member connection yet. */
+  pauseRequest(): void
+  /** The request body may go on. */
+  resumeRequest(): void
+  /** The exchange is over, and the next one may begin. */
+  done(): void
+  /** Turns both connections into a tunnel. @param slot of the member. @param over called when the tunnel ends */
+  tunnel(member: Connection, slot: number, over: (code: ErrorCode | '') => void): void
+}
+
+/** Receives the response of an `Upstream`. After `reset`, `Upstream.cause` says what happened. */
+export interface UpstreamOwner extends Stream {
+  /** Limits of a response head. */
+  readonly maxHeadBytes: number
+  readonly maxHeaders: number
+  /** The request head is on its way to the member; the body may follow. */
+  onConnected(): void
+  /** Bytes have arrived from the member. */
+  onProgress(): void
+  /** The member takes more of the request body. */
+  onDrained(): void
+  /** No body bytes arrived together with the head. */
+  flush(): void
+  /** After status 101: the connection is the owner's now. `[start, end)` arrived behind the head. */
+  onUpgrade(connection: Connection, bytes: Buffer, start: number, end: number): void
+}
+
+/** The member side of an exchange. `head` only encodes the request; each `open` sends it to another connection. */
+export interface Upstream extends Stream {
+  /** As `Downstream.relaysChunks`. */
+  readonly relaysChunks: boolean
+  /** Why the response was reset, for the log. */
+  readonly cause: string
+  /** The response was reset because a pooled connection closed before any byte of it arrived. */
+  readonly stale: boolean
+  /** The connection can carry another request after this response. */
+  readonly reusable: boolean
+  /** The connection belongs to this client alone (NTLM, Negotiate). */
+  readonly isPrivate: boolean
+  /**
+   * Gets a connection to the member that the attempts have picked. A new one starts by itself when it is established.
+   * @param reuse a pooled connection may be taken
+   * @returns true: one was taken, and the owner calls `start`
+   */
+  open(reuse: boolean): boolean
+  /** Sends the request head, and calls `onConnected`. */
+  start(): void
+  /** Replaces a `stale` connection with a new one. */
+  reopen(): void
+  /** The index of the member at which the client has a private connection; -1: none. */
+  pinnedMember(pool: PoolRuntime | undefined): number
+  /** Stops and continues the delivery of the response. */
+  pause(): void
+  resume(): void
+  /** Whether the member was silent for `idleMs`. One that still takes the request slowly is not. */
+  isIdle(sinceMs: number, nowMs: number, idleMs: number): boolean
+  /** After a complete response: pools the connection, or closes it. */
+  release(): void
+  /** Between exchanges: frees the encoded request. */
+  rest(): void
+  /** No exchange will follow: closes the client's private connections. */
+  close(): void
+}
+
+/** A worker's connections to members. */
+export interface Upstreams {
+  /** @param anonymous a PROXY header does not name the client */
+  create(owner: UpstreamOwner, attempts: Attempts, client: Peer, anonymous: boolean): Upstream
+}

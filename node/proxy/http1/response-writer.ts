@@ -1,0 +1,84 @@
+/** Writes responses to an HTTP/1.x client. A head waits in the worker's scratch buffer for the first body bytes. */
+import { ascii, put } from '../http/message/bytes.ts'
+import type { LocalReply } from '../http/message/errors.ts'
+import type { Head } from '../http/message/head.ts'
+import type { Runtime } from '../runtime/runtime.ts'
+import type { Connection } from '../transport/transport.ts'
+import { chunkOf, lastChunkOf } from './chunked.ts'
+import { headRoomBytes, writeReplyHead, writeResponseHead, type ConnectionOption } from './write-head.ts'
+
+const continueLine = ascii('HTTP/1.1 100 Continue\r\n\r\n')
+
+export class ResponseWriter {
+  /** The kernel did not take a write. No next exchange begins before it has, or unread responses would pile up. */
+  congested = false
+  readonly #runtime: Runtime
+  readonly #connection: Connection
+  readonly #counter: { written(bytes: number): void }
+  /** Bytes in the scratch buffer that are not written yet; 0 whenever the event loop runs. */
+  #held = 0
+  #addsChunks = false
+
+  constructor(runtime: Runtime, connection: Connection, counter: { written(bytes: number): void }) {
+    this.#runtime = runtime
+    this.#connection = connection
+    this.#counter = counter
+  }
+
+  /** @param chunked the body is sent in chunks */
+  head(head: Head, option: ConnectionOption, chunked: boolean): void {
+    this.#addsChunks = chunked && !head.framed
+    this.#held = writeResponseHead(this.#runtime.scratchFor(head.size + headRoomBytes), head, option, chunked)
+  }
+
+  interim(head: Head): void {
+    if (head.status === 100 && head.count === 0) this.#taken(this.#connection.write(continueLine))
+    else {
+      this.head(head, '', false)
+      this.flush()
+    }
+  }
+
+  reply(reply: LocalReply, head: Head, close: boolean, withBody: boolean): void {
+    const scratch = this.#runtime.scratchFor(reply.fields.length + head.size + headRoomBytes + reply.body.length)
+    const length = writeReplyHead(scratch, reply, head, close)
+    this.#held = withBody ? put(scratch, length, reply.body) : length
+    this.flush()
+  }
+
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    if (this.#addsChunks && (end > start || last)) return this.#write(chunkOf(bytes, start, end, last))
+    const { scratch } = this.#runtime
+    if (end === start || (this.#held > 0 && this.#held + end - start <= scratch.length)) {
+      this.#held += bytes.copy(scratch, this.#held, start, end)
+      return this.flush()
+    }
+    this.flush()
+    this.#counter.written(end - start)
+    return this.#taken(this.#runtime.forward(this.#connection, bytes, start, end))
+  }
+
+  /** Without chunks there is no place for trailers, and they are dropped. */
+  trailers(fields: Buffer): void {
+    if (this.#addsChunks) this.#write(lastChunkOf(fields))
+  }
+
+  flush(): boolean {
+    const length = this.#held
+    if (length === 0) return !this.congested
+    this.#held = 0
+    this.#counter.written(length)
+    return this.#taken(this.#runtime.writeScratch(this.#connection, length))
+  }
+
+  #write(bytes: Buffer): boolean {
+    this.flush()
+    this.#counter.written(bytes.length)
+    return this.#taken(this.#connection.write(bytes))
+  }
+
+  #taken(ok: boolean): boolean {
+    if (!ok) this.congested = true
+    return ok
+  }
+}

@@ -1,0 +1,293 @@
+/**
+ * The attempts of one request, connection or UDP session to get a member of a pool: circuit breaker, persistence, queue,
+ * pick, connect, retry and passive health. The owner speaks the protocol and reports what happened. Reusable.
+ */
+import type { Head } from '../http/message/head.ts'
+import type { RetriesPlan } from '../route/plan.ts'
+import type { RetryBudget } from '../route/retry-budget.ts'
+import type { MemberPlan } from '../route/table.ts'
+import { ListenerField, MemberField, type ErrorCode, type Shared } from '../shared/memory.ts'
+import { proxyHeader } from '../transport/proxy-protocol.ts'
+import type { ClientTls, Connection, ConnectionOwner, Transport } from '../transport/transport.ts'
+import { Stick } from './persistence.ts'
+import type { PoolRuntime } from './pool.ts'
+import type { Queues, Waiter } from './queue.ts'
+import type { Ticket } from './wait-queue.ts'
+
+/** What attempts need of their worker. */
+export interface AttemptsHost {
+  readonly shared: Shared
+  readonly queues: Queues
+  readonly transport: Transport
+  readonly nowMs: number
+  memberTls(member: MemberPlan): ClientTls | undefined
+}
+
+/** Is told how a wait in the pool's queue ends. */
+export interface QueueOwner {
+  /** A member has been picked. */
+  onDequeued(): void
+  onQueueFailure(code: ErrorCode): void
+}
+
+/** The retry settings of an HTTP route. */
+export interface RetryPolicy {
+  /** Undefined: the pool's `retries` apply, to failed connections only. */
+  readonly retries: RetriesPlan | undefined
+  readonly budget: RetryBudget | undefined
+  /** Where retries are counted. */
+  readonly listenerSlot: number
+}
+
+/** The code for the error of a connection that could not be made. `descriptor-limit` is not the member's fault. */
+export function connectErrorCode(error: string): ErrorCode {
+  if (error === 'EMFILE' || error === 'ENFILE') return 'descriptor-limit'
+  return error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed'
+}
+
+export class Attempts implements Waiter {
+  pool: PoolRuntime | undefined = undefined
+  /** The member at which a connection slot is held: an index into the pool's members; -1: none. */
+  index = -1
+  /** The input of hash balancing. */
+  key = 0
+  /** A member that the first pick takes if it can; -1: none. */
+  preferred = -1
+  /** The client's persistence state; only where the pool has persistence. */
+  stick: Stick | undefined = undefined
+  readonly #host: AttemptsHost
+  readonly #tried: number[] = []
+  #policy: RetryPolicy | undefined
+  /** A client address whose persistence entry is looked up at the next pick. */
+  #address: Uint8Array | undefined
+  #persistent = false
+  #ticket: Ticket<Waiter> | undefined
+  #owner: QueueOwner | undefined
+  /** Where the member's latency counts from; only where the pool measures. */
+  #startedMs = 0
+
+  constructor(host: AttemptsHost) {
+    this.#host = host
+  }
+
+  /** How many members have been picked. */
+  get count(): number {
+    return this.#tried.length
+  }
+  /** The member at `index`. */
+  get member(): MemberPlan {
+    return this.pool!.plan.members[this.index]!
+  }
+  get queued(): boolean {
+    return this.#ticket !== undefined
+  }
+
+  begin(pool: PoolRuntime, policy?: RetryPolicy): void {
+    this.pool = pool
+    this.#policy = policy
+    this.#persistent = false
+  }
+
+  /** Asks maintenance and the circuit breaker, which counts the call while it is half-open. @returns why not, or empty */
+  admit(): ErrorCode | '' {
+    const { health } = this.pool!
+    return health.gated ? health.refuses() : ''
+  }
+
+  /** Reads what the pick depends on from a request. Persistence may remove its cookie from the head. */
+  identifyRequest(head: Head, address: Uint8Array): void {
+    const pool = this.pool!
+    this.key = pool.keyOf(head, head.buffer, address)
+    this.#persistent = pool.persistence !== undefined
+    pool.persistence?.read((this.stick ??= new Stick()), head, head.buffer, address)
+  }
+
+  /** The same for a client of which only the address is known (as text, in bytes). */
+  identifyAddress(address: Uint8Array): void {
+    this.key = this.pool!.keyOfAddress(address)
+    this.#persistent = this.pool!.persistence !== undefined
+    this.#address = address
+  }
+
+  /** Takes a connection slot at a member that has not been tried. @returns false: there is none; `index` is unchanged */
+  pick(): boolean {
+    const pool = this.pool!
+    let index = this.preferred
+    if (index < 0 || this.#tried.length > 0 || !pool.take(index))
+      index = this.#persistent ? this.#pickPersistent(pool) : pool.pick(this.#tried, this.key)
+    if (index < 0) return false
+    this.index = index
+    this.#tried.push(index)
+    return true
+  }
+
+  #pickPersistent(pool: PoolRuntime): number {
+    const persistence = pool.persistence!
+    const stick = (this.stick ??= new Stick())
+    if (this.#address !== undefined) persistence.readAddress(stick, this.#address)
+    this.#address = undefined
+    const { named } = stick
+    if (named >= 0 && !this.#tried.includes(named)) {
+      if (pool.take(named)) {
+        persistence.chosen(stick, named)
+        return named
+      }
+      stick.stays = pool.keeps(named)
+    } else stick.stays = false
+    const index = pool.pick(this.#tried, this.key)
+    if (index >= 0 && !stick.stays) persistence.chosen(stick, index)
+    return index
+  }
+
+  // — the queue, while all members are at their limits —
+
+  /** The first pick. It fails while others are queued, so that nobody overtakes them. */
+  acquire(): boolean {
+    return this.pool!.queue?.waits !== true && this.pick()
+  }
+
+  /** After `acquire` has failed: whether waiting can help. */
+  get mayQueue(): boolean {
+    return this.pool!.queue !== undefined && this.pool!.full
+  }
+
+  /** Joins the queue. @param priority of the route. @param head of a request, for the priority header */
+  enqueue(owner: QueueOwner, priority: number | undefined, head?: Head): void {
+    const queue = this.pool!.queue!
+    this.#owner = owner
+    this.#ticket = this.#host.queues.join(queue, this, queue.priorityOf(priority, head), this.#host.nowMs)
+    if (this.#ticket === undefined) owner.onQueueFailure('queue-full')
+  }
+
+  takeSlot(): boolean {
+    if (!this.pick()) return false
+    this.#ticket = undefined
+    this.#owner!.onDequeued()
+    return true
+  }
+
+  onQueueFailure(code: ErrorCode): void {
+    this.#owner!.onQueueFailure(code)
+  }
+
+  get noEligibleMembers(): boolean {
+    return !this.pool!.full
+  }
+
+  // — one attempt —
+
+  /** Connects to the member, with the pool's TLS and PROXY header. @param client whom that header names, if anybody */
+  connect(owner: ConnectionOwner, port: number, client: Connection | undefined): Connection {
+    const { member } = this
+    const { proxyVersion } = this.pool!.plan
+    const header = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, client?.endpoints)
+    return this.#host.transport.connect(member.address, port, owner, this.#host.memberTls(member), header)
+  }
+
+  /** The member has got the request, connection or session. */
+  connected(): void {
+    this.#host.shared.addMember(this.member.slot, MemberField.requests, 1)
+  }
+
+  /** The member's latency counts from now. */
+  startClock(): void {
+    if (this.pool!.measures) this.#startedMs = performance.now()
+  }
+
+  recordLatency(): void {
+    if (this.pool!.measures)
+      this.#host.shared.recordLatency(this.member.slot, Math.round((performance.now() - this.#startedMs) * 1000))
+  }
+
+  /** Passive health: the member works. */
+  succeeded(): void {
+    const { health } = this.pool!
+    if (health.counts) health.succeeded(this.member.slot)
+  }
+
+  /** Passive health: the member has sent a response with this status. */
+  responded(status: number): void {
+    const { health } = this.pool!
+    if (health.counts) health.answered(this.member.slot, status)
+  }
+
+  /** The response is not retried: counts it for the member's errors or latency. */
+  accepted(status: number): void {
+    if (status >= 500) this.failed(false)
+    else this.recordLatency()
+  }
+
+  /** The member has failed after it was connected. @param unhealthy it counts for passive health, too */
+  failed(unhealthy: boolean): void {
+    this.#countFailure(this.member.slot, MemberField.errors, unhealthy)
+  }
+
+  #countFailure(slot: number, field: number, unhealthy: boolean): void {
+    const { shared } = this.#host
+    const { health, measures } = this.pool!
+    shared.addMember(slot, field, 1)
+    if (measures) shared.recordFailure(slot)
+    if (unhealthy && health.counts) health.failed(slot)
+  }
+
+  /** No connection could be made. Releases the slot. */
+  connectFailed(): void {
+    this.#countFailure(this.member.slot, MemberField.connectFailures, true)
+    this.release()
+  }
+
+  // — retries —
+
+  /** After `connectFailed`: whether another member may be tried. Nothing was sent, so that is always safe. */
+  mayReconnect(): boolean {
+    const retries = this.#policy?.retries
+    if (retries === undefined) return this.count <= this.pool!.plan.retries
+    return retries.onConnectFailure && this.count <= retries.attempts && this.#takeBudget()
+  }
+
+  /** After `connectFailed`: picks another member, if that is allowed. */
+  reconnect(): boolean {
+    if (!this.mayReconnect() || !this.pick()) return false
+    this.#countRetry(ListenerField.retries)
+    return true
+  }
+
+  /**
+   * Moves a request that is safe to send again to another member, if the route's limits allow it.
+   * @param unhealthy as in `failed`, for the member that is given up
+   * @returns false: nothing has changed
+   */
+  retry(unhealthy: boolean): boolean {
+    const { index, member } = this
+    if (this.count > this.#policy!.retries!.attempts || !this.#takeBudget() || !this.pick()) return false
+    this.#countFailure(member.slot, MemberField.errors, unhealthy)
+    this.pool!.release(index)
+    this.#countRetry(ListenerField.retries)
+    return true
+  }
+
+  #takeBudget(): boolean {
+    if (this.#policy!.budget!.take(this.#host.nowMs)) return true
+    this.#countRetry(ListenerField.retriesRefused)
+    return false
+  }
+
+  #countRetry(field: number): void {
+    if (this.#policy !== undefined) this.#host.shared.addListener(this.#policy.listenerSlot, field, 1)
+  }
+
+  /** Gives the connection slot back, or leaves the queue. */
+  release(): void {
+    if (this.#ticket !== undefined) this.#host.queues.leave(this.pool!.queue!, this.#ticket)
+    this.#ticket = undefined
+    if (this.index >= 0) this.pool!.release(this.index)
+    this.index = -1
+  }
+
+  /** Between requests: keeps nothing of a table. */
+  rest(): void {
+    this.pool = undefined
+    this.#policy = undefined
+    this.#tried.length = 0
+  }
+}

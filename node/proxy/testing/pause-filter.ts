@@ -1,0 +1,23 @@
+/** For tests, and as an example: a filter that pauses every request for 50 ms. */
+import type { Exchange } from '../http/exchange.ts'
+import { Verdict, type FilterFactory } from '../http/filter.ts'
+
+export const pauseMs = 50
+
+export const pauseFilter: FilterFactory = () => {
+  const timers = new Map<Exchange, NodeJS.Timeout>()
+  return {
+    onRequestHead(exchange) {
+      const { id } = exchange
+      timers.set(
+        exchange,
+        setTimeout(() => exchange.resume(id), pauseMs),
+      )
+      return Verdict.pause
+    },
+    onFinish(exchange) {
+      clearTimeout(timers.get(exchange))
+      timers.delete(exchange)
+    },
+  }
+}
