@@ -1,6 +1,7 @@
 /**
  * CPU per request or message beside HAProxy and nginx, one worker against one thread, in turn, over several rounds: the proxy on
  * core 0, load and servers on core 1; user and system time of the proxy's process from /proc. And the latency that it adds.
+ * For Haechi also the bytes that its worker allocates on the JavaScript heap per request, in a round of their own.
  * All of them run throughout a case and take short turns: a shared machine's speed changes by a third within seconds.
  *
  * `npm run bench -- proxy [--case NAME[,NAME…]] [--runs N] [--seconds S] [--features all|few] [--baseline COMMIT] [--json FILE]`
@@ -10,6 +11,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { cpus, loadavg, release, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { parseArgs } from 'node:util'
 import { checkOut } from '../release/checkout.ts'
 import { addedLatency, atRate, cases, cpuUs, onCore, saturated, type Case, type Load } from './proxy/loads.ts'
@@ -111,8 +113,17 @@ interface Figure extends Load {
   readonly totalUs: number
 }
 
-/** Of each system, one figure for each round. */
-async function measure(some: readonly System[], what: Case): Promise<Map<string, Figure[]>> {
+/** Heap bytes per request. */
+async function allocation(probe: string, load: () => Promise<Load>): Promise<number> {
+  const socket = connect(probe)
+  const bytes = text(socket)
+  const { done } = await load()
+  socket.end()
+  return Number(await bytes) / done
+}
+
+/** Of each system, one figure for each round; and of each Haechi, the bytes allocated per request. */
+async function measure(some: readonly System[], what: Case): Promise<[Map<string, Figure[]>, Map<string, number>]> {
   const running = some.map(({ name, argv }) => ({ name, proxy: start(0, argv), figures: [] as Figure[] }))
   for (const { name } of running) await ready(hosts[name], ports.http, name)
   for (const { name } of running) await what.load(hosts[name], warmUpSeconds)
@@ -126,11 +137,14 @@ async function measure(some: readonly System[], what: Case): Promise<Map<string,
       figures.push({ ...load, userUs, systemUs, totalUs: userUs + systemUs })
     }
   }
+  const allocated = new Map<string, number>()
+  for (const { name, probe } of some)
+    if (probe !== undefined) allocated.set(name, await allocation(probe, () => what.load(hosts[name], seconds)))
   for (const { name, proxy } of running) {
     await stop(proxy)
     await free(hosts[name], ports.http)
   }
-  return new Map(running.map(({ name, figures }) => [name, figures]))
+  return [new Map(running.map(({ name, figures }) => [name, figures])), allocated]
 }
 
 function median(numbers: readonly number[]): number {
@@ -165,7 +179,7 @@ console.log(
 )
 for (const what of cases.filter(({ name }) => only === undefined || only.includes(name))) {
   console.log(`${what.name}: ${what.text}`)
-  const figures = await measure(
+  const [figures, allocated] = await measure(
     compared.filter(({ name }) => name !== 'nginx' || what.nginx),
     what,
   )
@@ -176,8 +190,9 @@ for (const what of cases.filter(({ name }) => only === undefined || only.include
     const rate = median(list.map((one) => one.perSecond))
       .toFixed(0)
       .padStart(7)
+    const bytes = allocated.has(name) ? `   ${allocated.get(name)!.toFixed(0)} bytes allocated` : ''
     console.log(
-      `  ${name.padEnd(8)} ${of((f) => f.userUs)} + ${of((f) => f.systemUs)} = ${of((f) => f.totalUs)}   ${rate} /s   p99 ${of((f) => f.p99Ms)} ms   failed ${failed}`,
+      `  ${name.padEnd(8)} ${of((f) => f.userUs)} + ${of((f) => f.systemUs)} = ${of((f) => f.totalUs)}   ${rate} /s   p99 ${of((f) => f.p99Ms)} ms   failed ${failed}${bytes}`,
     )
   }
   const toBaseline = figures.get('baseline')?.map((one, i) => figures.get('haechi')![i]!.totalUs / one.totalUs)
@@ -191,7 +206,14 @@ for (const what of cases.filter(({ name }) => only === undefined || only.include
   console.log(
     `  Haechi ÷ HAProxy ${ratio.toFixed(2)} (${spread}), wanted ${limit}: ${ratio <= limit ? 'met' : 'NOT MET'}\n`,
   )
-  results.push({ case: what.name, ratio, ratios, limit, figures: Object.fromEntries(figures) })
+  results.push({
+    case: what.name,
+    ratio,
+    ratios,
+    limit,
+    figures: Object.fromEntries(figures),
+    allocatedBytes: Object.fromEntries(allocated),
+  })
 }
 if (only === undefined || only.includes('latency')) {
   const added: number[] = []

@@ -7,6 +7,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 
 const root = join(import.meta.dirname, '..', '..', '..')
 
@@ -26,6 +27,8 @@ export const largeBytes = 100_000
 export interface System {
   readonly name: keyof typeof hosts
   readonly argv: readonly string[]
+  /** The socket of `allocation-probe.ts`; only Haechi has one. */
+  readonly probe?: string
 }
 
 /** A self-signed P-256 certificate: `site.pem` (chain and key), `site.crt`, `site.key`. */
@@ -319,9 +322,14 @@ ${routes}
     pool: plain${connections}
 `,
   )
+  // An abstract socket leaves no file behind when the process is killed.
+  const probe = `\0${join(folder, name)}`
+  const preload = pathToFileURL(join(import.meta.dirname, 'allocation-probe.ts'))
+  preload.searchParams.set('socket', probe)
   const argv = [
     process.execPath,
     '--disable-warning=ExperimentalWarning',
+    `--import=${preload.href}`,
     join(source, 'node/cli/main.ts'),
     'run',
     '--config',
@@ -333,5 +341,5 @@ ${routes}
     '--certificates',
     join(folder, 'certificates'),
   ]
-  return { name, argv }
+  return { name, argv, probe }
 }
