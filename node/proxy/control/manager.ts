@@ -18,7 +18,7 @@ import { lookEveryMs, MemberWatch } from './member-watch.ts'
 import type { SessionKeeper } from '../../sessions/keeper.ts'
 import { KeptSessions } from './session-table.ts'
 import type { ApplyReport, Proxy, ProxyOptions } from './proxy.ts'
-import { rehearsalTable } from './warm-up-table.ts'
+import { warmUpTable } from './warm-up-table.ts'
 import { compileTable, type RouteTable } from '../route/table.ts'
 import {
   allocate,
@@ -214,7 +214,7 @@ class Manager implements Proxy {
     )
     worker.on('exit', (code) => this.#exited(thread, code))
     worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
-    worker.postMessage({ type: 'rehearse', table: rehearsalTable() } satisfies ToWorker)
+    worker.postMessage({ type: 'warm-up', table: warmUpTable() } satisfies ToWorker)
     return thread
   }
 

@@ -4,7 +4,7 @@ import { KeptFilterMemory } from './filter-memory.ts'
 import { compileTable, type RouteTable } from '../route/table.ts'
 
 /** One listener and one member on loopback. Ports are put in when it is played. */
-export function rehearsalTable(): RouteTable {
+export function warmUpTable(): RouteTable {
   const address = '127.0.0.1'
   const checked = validateDocument({
     haechi: 1,

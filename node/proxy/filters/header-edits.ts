@@ -1,6 +1,6 @@
 /** Sets and removes the header fields that a listener or route names. What is set is prepared when the table is applied. */
 import { Verdict, type FilterContext, type FilterFactory } from '../http/filter.ts'
-import { ascii, soundsLike } from '../http/message/bytes.ts'
+import { ascii, headerNameMatches } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { ByteTemplate, type RequestVariables } from '../http/variables.ts'
 
@@ -63,7 +63,7 @@ function removeFields(head: Head, names: readonly Buffer[]): number {
   for (let i = 0; i < count; i++) {
     if (kinds[i] !== FieldKind.keep && kinds[i] !== FieldKind.forwardedOther && kinds[i] !== FieldKind.via) continue
     for (let j = 0; j < names.length; j++)
-      if (soundsLike(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, names[j]!)) head.remove(i)
+      if (headerNameMatches(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, names[j]!)) head.remove(i)
   }
   return Verdict.continue
 }

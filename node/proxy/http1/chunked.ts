@@ -3,7 +3,7 @@
  * extensions of printable characters up to a limit, trailer fields with valid names that cannot change framing or routing.
  * For responses it also accepts padded sizes and bare LFs, and says where they are, so that the client gets the strict form.
  */
-import { ascii, hexValue, isFieldValue, isToken, soundsLike } from '../http/message/bytes.ts'
+import { ascii, hexValue, isFieldValue, isToken, headerNameMatches } from '../http/message/bytes.ts'
 
 const CR = 0x0d
 const LF = 0x0a
@@ -260,6 +260,6 @@ export class ChunkedReader {
 
   #forbidden(): boolean {
     const length = Math.min(this.#nameLength, longestForbidden + 1)
-    return forbiddenTrailers.some((name) => soundsLike(this.#name, 0, length, name))
+    return forbiddenTrailers.some((name) => headerNameMatches(this.#name, 0, length, name))
   }
 }

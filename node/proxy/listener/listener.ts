@@ -10,7 +10,7 @@ import { Router } from '../http/router.ts'
 import { HttpClient } from '../http1/client.ts'
 import { MemberPool } from '../http1/member.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
-import { noEntry, Roster } from '../shared/linked-list.ts'
+import { noEntry, LinkedList } from '../shared/linked-list.ts'
 import { ListenerRuntime, type Runtime } from '../runtime/runtime.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { ListenerField } from '../shared/memory.ts'
@@ -44,7 +44,7 @@ export class Listening {
   readonly #router: Router
   readonly #datagrams: DatagramTransport
   readonly #ports = new Map<number, Acceptor>()
-  readonly #clients = new Roster<Client>()
+  readonly #clients = new LinkedList<Client>()
   /** Of one that is removed: when what is left is closed. */
   #deadlineMs = Infinity
   readonly #words = new Uint32Array(4)

@@ -10,7 +10,7 @@ import { FailureLog } from '../telemetry/failure-log.ts'
 import { Head } from '../http/message/head.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { Queues } from '../pool/queue.ts'
-import { Roster } from '../shared/linked-list.ts'
+import { LinkedList } from '../shared/linked-list.ts'
 import { Matcher } from '../route/matcher.ts'
 import { ServerNames } from '../route/server-names.ts'
 import type { ListenerPlan, MemberPlan } from '../route/table.ts'
@@ -53,7 +53,7 @@ export class ListenerRuntime {
   /** Why the TLS of the newest plan is not in force; empty: it is. What was there before stays. */
   tlsError = ''
   /** Handshakes that go on, the oldest first. */
-  readonly handshakes = new Roster<{ giveWay(nowMs: number): boolean }>()
+  readonly handshakes = new LinkedList<{ giveWay(nowMs: number): boolean }>()
   /** Removed: connections end after what they are doing. */
   closing = false
   /** Called after each `update`. */
@@ -102,7 +102,7 @@ export class Runtime {
   readonly #via10: Buffer
   /** Coarse: milliseconds, moved on by every sweep. */
   nowMs: number
-  readonly timed = new Roster<Timed>()
+  readonly timed = new LinkedList<Timed>()
   readonly tls = new TlsContexts()
   readonly requestHead = new Head()
   readonly responseHead = new Head()

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import test from 'ava'
 import * as fc from 'fast-check'
-import { Roster, type Entry } from './linked-list.ts'
+import { LinkedList, type Entry } from './linked-list.ts'
 
 const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Date.now() % 1_000_000)
 
@@ -10,7 +10,7 @@ test('whatever is added and removed during two walks, they see what those of a S
   const step = fc.tuple(fc.constantFrom('add', 'add', 'remove', 'walk', 'walk', 'begin anew'), fc.nat({ max: 11 }))
   fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
-      const [roster, set] = [new Roster<object>(), new Set<object>()]
+      const [roster, set] = [new LinkedList<object>(), new Set<object>()]
       const added: [object, Entry][] = []
       const begin = () => [roster[Symbol.iterator](), set.values()] as const
       const walks = [begin(), begin()]
@@ -47,9 +47,9 @@ test('bug: connections that were over were moved to the old generation, and a wo
       '--eval',
       `
     import { getHeapSpaceStatistics } from 'node:v8'
-    import { Roster } from '${new URL('linked-list.ts', import.meta.url).href}'
+    import { LinkedList } from '${new URL('linked-list.ts', import.meta.url).href}'
     const old = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'old_space').space_used_size
-    const roster = new Roster()
+    const roster = new LinkedList()
     const open = Array.from({ length: 64 }, () => roster.add({}))
     gc()
     gc()
@@ -68,7 +68,7 @@ test('bug: connections that were over were moved to the old generation, and a wo
 })
 
 test('bug: each step of a walk was garbage, and a worker with idle connections grew by 6 MB a second', (t) => {
-  const roster = new Roster<object>()
+  const roster = new LinkedList<object>()
   for (let i = 0; i < 2; i++) roster.add({})
   const walk = roster[Symbol.iterator]()
   t.is(walk.next(), walk.next())

@@ -16,13 +16,13 @@ export interface Entry {
 export const noEntry: Entry = { remove: () => undefined }
 
 class Link<T extends object> implements Entry {
-  readonly roster: Roster<T>
+  readonly roster: LinkedList<T>
   /** Undefined: removed, or the head of the ring. */
   item: T | undefined
   previous: Link<T> = this
   next: Link<T> = this
 
-  constructor(roster: Roster<T>, item: T | undefined) {
+  constructor(roster: LinkedList<T>, item: T | undefined) {
     this.roster = roster
     this.item = item
   }
@@ -31,7 +31,7 @@ class Link<T extends object> implements Entry {
   }
 }
 
-export class Roster<T extends object> {
+export class LinkedList<T extends object> {
   readonly #head = new Link<T>(this, undefined)
   /** Under way. */
   readonly #walks: Walk<T>[] = []

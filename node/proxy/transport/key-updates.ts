@@ -7,7 +7,7 @@
  */
 import type { TLSSocket } from 'node:tls'
 import { takeToken, type Rate } from '../shared/token-bucket.ts'
-import { Roster } from '../shared/linked-list.ts'
+import { LinkedList } from '../shared/linked-list.ts'
 
 /** Of a connection, the peer's and our answers together. */
 const keyUpdates: Rate = { burst: 32, intervalMs: 1000 }
@@ -23,7 +23,7 @@ interface Reader {
 const readerOf = (socket: TLSSocket): Reader | null => (socket as unknown as { _handle: Reader | null })._handle
 
 /** All of this thread, also in their handshakes: updates may come together with the end of one. */
-const sockets = new Roster<TLSSocket>()
+const sockets = new LinkedList<TLSSocket>()
 let offenders = 0
 
 function nextTurn(): void {

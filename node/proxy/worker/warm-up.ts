@@ -19,7 +19,7 @@ const single = 10
 const limitMs = 200
 
 /** @returns how many requests were answered; 30 if all went well. Never rejects: without a rehearsal nothing is wrong */
-export async function rehearse(table: RouteTable, transport: TransportName): Promise<number> {
+export async function warmUp(table: RouteTable, transport: TransportName): Promise<number> {
   try {
     return await play(table, transport)
   } catch {

@@ -7,7 +7,7 @@ import { poolsOf, type PoolRuntime } from '../pool/pool.ts'
 import { Listening, MemberPool } from '../listener/listener.ts'
 import { Runtime, sameMember, sweepEveryMs, sweepPauseMs, sweepTurnMs } from '../runtime/runtime.ts'
 import { WorkerPersistence } from '../pool/persistence.ts'
-import { rehearse } from './warm-up.ts'
+import { warmUp } from './warm-up.ts'
 import type { ListenerPlan, MemberPlan, RouteTable } from '../route/table.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import { Shared, type SharedBuffers } from '../shared/memory.ts'
@@ -47,7 +47,7 @@ export type ToWorker =
       readonly addresses: readonly string[] | undefined
     }
   /** Plays requests by this table, so that the first clients find everything compiled. */
-  | { readonly type: 'rehearse'; readonly table: RouteTable }
+  | { readonly type: 'warm-up'; readonly table: RouteTable }
   | { readonly type: 'stop'; readonly drainMs: number }
 /** From the worker. */
 export type FromWorker =
@@ -107,8 +107,8 @@ class ProxyWorker {
   }
 
   /** Comes before the first table: its ports could be wanted by a listener. */
-  rehearse(table: RouteTable): void {
-    this.#applying = this.#applying.then(() => rehearse(table, this.#transport)).then(raiseThisThread)
+  warmUp(table: RouteTable): void {
+    this.#applying = this.#applying.then(() => warmUp(table, this.#transport)).then(raiseThisThread)
   }
 
   /** In force with the next table. */
@@ -264,7 +264,7 @@ parentPort?.on('message', (message: ToWorker) => {
   if (message.type === 'apply') worker.apply(message.id, message.table, message.held)
   else if (message.type === 'sessions') worker.useSessions(message.buffer)
   else if (message.type === 'tls') worker.setTlsMaterial(message.material)
-  else if (message.type === 'rehearse') worker.rehearse(message.table)
+  else if (message.type === 'warm-up') worker.warmUp(message.table)
   else if (message.type === 'finish') void worker.finish(message.id, message.limitMs, message.addresses)
   else void worker.stop(message.drainMs)
 })

@@ -84,7 +84,7 @@ export function equalsIgnoreCase(buffer: Buffer, start: number, end: number, low
  * Like `equalsIgnoreCase`, for names that a client must not be able to say: `_` is taken for `-` too, as by servers that make
  * variables of field names (RFC 3875 §4.1.18).
  */
-export function soundsLike(buffer: Buffer, start: number, end: number, lower: Uint8Array): boolean {
+export function headerNameMatches(buffer: Buffer, start: number, end: number, lower: Uint8Array): boolean {
   if (end - start !== lower.length) return false
   for (let i = 0; i < lower.length; i++) {
     let byte = buffer[start + i]!

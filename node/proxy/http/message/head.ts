@@ -13,7 +13,7 @@ import {
   isTarget,
   isToken,
   put,
-  soundsLike,
+  headerNameMatches,
 } from './bytes.ts'
 
 const CR = 0x0d
@@ -683,7 +683,7 @@ function kindOf(buffer: Buffer, start: number, end: number, disguises: boolean):
     const candidate = candidates[i]!
     const kind = candidate[1]
     if (equalsIgnoreCase(buffer, start, end, candidate[0])) return kind
-    if (disguises && isOwn(kind) && soundsLike(buffer, start, end, candidate[0])) return FieldKind.hopByHop
+    if (disguises && isOwn(kind) && headerNameMatches(buffer, start, end, candidate[0])) return FieldKind.hopByHop
   }
   return FieldKind.keep
 }
