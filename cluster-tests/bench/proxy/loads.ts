@@ -25,7 +25,7 @@ export interface Case {
   load(host: string, seconds: number): Promise<Load>
 }
 
-const connections = 64
+const connections = Number(process.env['HAECHI_BENCH_CONNECTIONS'] ?? 64)
 
 /** User and system time of a process with all its threads, microseconds. */
 export function cpuUs(pid: number): { user: number; system: number } {
