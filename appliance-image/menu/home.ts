@@ -2,8 +2,8 @@
 import { isCondition } from '../../node/alarms/catalogue.ts'
 import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, plainText, span, type Span, wrapped } from './canvas.ts'
+import type { CardFacts } from '../agent/card-facts.ts'
 import {
-  type CardFacts,
   isCarrier,
   type Alarm,
   consoleUrls,

@@ -112,7 +112,7 @@ function send(
 ): Promise<IncomingMessage> {
   const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body))
   const host = peer.apiAddress.slice(0, peer.apiAddress.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1')
-  // As the node serves it (`node/main.ts`).
+  // As the node serves it (`../child/api-listener.ts`).
   const isPlain = host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'))
   const options = {
     method,

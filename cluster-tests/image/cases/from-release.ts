@@ -14,7 +14,7 @@ const hourMs = 3_600_000
 /** The release does not know `via`. */
 const releasedDocument = {
   ...servedDocument,
-  listeners: servedDocument.listeners.map(({ via: _, ...listener }) => listener),
+  listeners: servedDocument.listeners.map(({ via: _via, ...listener }) => listener),
 }
 
 /** What must be the same in both releases. */

@@ -1,4 +1,4 @@
-/** What the API needs from the node; `node/main.ts` implements it. */
+/** What the API needs from the node; `node/child/api-context.ts` implements it. */
 import type { ProposeResult } from '../../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
 import type { Member, Pool } from '../../config/schema/document.ts'
