@@ -1,0 +1,43 @@
+/** Modules that must stay out of the memory of the heart, a witness and the proxy workers. */
+import test from 'ava'
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+
+/** Node erases `import type`, but it still loads the module of `import { type A }`. */
+const staticImport = /^(?:import|export) (?!type\b)(?:[^'=]*? from )?'([^']+)'/gm
+const dynamicImport = /(?<!typeof )import\('([^']+)'\)/g
+
+/** The files and packages that `entry` loads, each with the chain of imports that leads to it. */
+function loadedBy(entry: string, patterns: readonly RegExp[]): Map<string, string> {
+  const chains = new Map([[entry, entry]])
+  for (const [file, chain] of chains) {
+    if (!file.endsWith('.ts')) continue
+    const source = readFileSync(root + file, 'utf8')
+    for (const [, specifier] of patterns.flatMap((pattern) => [...source.matchAll(pattern)])) {
+      const target = specifier!.startsWith('.') ? join(dirname(file), specifier!) : specifier!
+      if (!chains.has(target)) chains.set(target, `${chain} → ${target}`)
+    }
+  }
+  return chains
+}
+
+const chainsTo = (loaded: Map<string, string>, target: RegExp): string[] =>
+  [...loaded].filter(([name]) => target.test(name)).map(([, chain]) => chain)
+
+for (const entry of ['node/heart-process.ts', 'node/proxy/worker/worker.ts']) {
+  test(`${entry} never loads typebox`, (t) => {
+    t.deepEqual(chainsTo(loadedBy(entry, [staticImport, dynamicImport]), /typebox/), [])
+  })
+}
+
+test('the heart loads vip/ only on demand, so that a witness does not', (t) => {
+  t.deepEqual(chainsTo(loadedBy('node/heart.ts', [staticImport]), /^vip\//), [])
+})
+
+test('the search finds static and dynamic imports', (t) => {
+  t.notDeepEqual(chainsTo(loadedBy('node/main.ts', [staticImport]), /typebox/), [])
+  t.true(loadedBy('node/heart-process.ts', [staticImport, dynamicImport]).has('vip/manager.ts'))
+})
