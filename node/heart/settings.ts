@@ -1,4 +1,4 @@
-/** What V8 and the allocator of a heart are told before it starts, so that it stays small. Choices and figures: README.md. */
+/** What V8 and the allocator of a heart are told before it starts, so that it stays small. Reasons: README.md. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { supervisionVariables } from './systemd.ts'
