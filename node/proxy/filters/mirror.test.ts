@@ -105,3 +105,13 @@ test('a request that waits for a place is copied when it has one, and one that g
   t.deepEqual(counted(proxy), [2, 0])
   t.is(waiting.sent, '')
 })
+
+test('a reset that ends a shadow response without a length is no failure of the member', (t) => {
+  const proxy = proxyWith({ passiveHealth: {} })
+  ask(proxy)
+  const shadow = to(proxy, 30).at(-1)!
+  shadow.connects()
+  shadow.receives('HTTP/1.1 200 OK\r\n\r\nbody')
+  shadow.breaks('ECONNRESET')
+  t.is(proxy.shared.failures[proxy.table.pools[1]!.members[0]!.slot], 0)
+})

@@ -48,6 +48,8 @@ class MirroredRequest implements UpstreamOwner, Timed {
   #timed = noEntry
   #body: Buffer | undefined
   #connected = false
+  /** The response ends with the connection, so a reset is no failure. */
+  #untilClose = false
   #activeMs: number
 
   constructor(runtime: Runtime, upstreams: Upstreams, client: Peer, active: { count: number }) {
@@ -97,6 +99,7 @@ class MirroredRequest implements UpstreamOwner, Timed {
     this.#attempts.accepted(head.status)
     // The body is discarded, so it need not be decoded.
     head.framed = head.chunked
+    this.#untilClose = !head.chunked && head.contentLength < 0
     if (last) this.#end()
   }
 
@@ -115,6 +118,7 @@ class MirroredRequest implements UpstreamOwner, Timed {
 
   reset(code: ErrorCode): void {
     this.#upstream.reset(code)
+    if (this.#untilClose && code === 'member-closed') return this.#end()
     if (this.#connected) this.#attempts.failed(true)
     else if (code !== 'descriptor-limit') this.#attempts.connectFailed()
     this.#end()

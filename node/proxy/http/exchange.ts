@@ -189,7 +189,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     const refusal = attempts.admit()
     if (refusal !== '') return this.fail(refusal)
     attempts.identifyRequest(head, client.address)
-    attempts.preferred = upstream.pinnedMember(pool)
+    attempts.preferred = upstream
     const acquired = attempts.acquire()
     if (!acquired && !attempts.mayQueue) return this.fail('no-member-available')
     this.#idempotent = isIdempotent(head.method)

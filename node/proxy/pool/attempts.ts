@@ -51,8 +51,8 @@ export class Attempts implements Waiter {
   index = -1
   /** The input of hash balancing. */
   key = 0
-  /** A member that the first pick takes if it can; -1: none. */
-  preferred = -1
+  /** Names a member that the first pick takes if it can. It is asked at the pick, which may follow a wait in the queue. */
+  preferred: { pinnedMember(pool: PoolRuntime): number } | undefined = undefined
   /** The client's persistence state; only where the pool has persistence. */
   stick: Stick | undefined = undefined
   readonly #host: AttemptsHost
@@ -112,7 +112,7 @@ export class Attempts implements Waiter {
   /** Takes a connection slot at a member that has not been tried. @returns false: there is none; `index` is unchanged */
   pick(): boolean {
     const pool = this.pool!
-    let index = this.preferred
+    let index = this.preferred?.pinnedMember(pool) ?? -1
     if (index < 0 || this.#tried.length > 0 || !pool.take(index))
       index = this.#persistent ? this.#pickPersistent(pool) : pool.pick(this.#tried, this.key)
     if (index < 0) return false

@@ -117,6 +117,7 @@ export class FakeProxy {
   readonly shared: Shared
   readonly runtime: Runtime
   readonly listener: ListenerRuntime
+  readonly members: MemberPool
   readonly router: Router
   readonly table: RouteTable
 
@@ -151,7 +152,8 @@ export class FakeProxy {
     }
     this.runtime = new Runtime(transport, this.shared, 'test', 0, 'which-member')
     this.listener = new ListenerRuntime(table.listeners[0]!, poolsOf(table, this.shared), this.runtime)
-    this.router = new Router(this.runtime, this.listener, new MemberPool(this.runtime), [...extraFilters, ...filters])
+    this.members = new MemberPool(this.runtime)
+    this.router = new Router(this.runtime, this.listener, this.members, [...extraFilters, ...filters])
   }
 
   /** A document with one listener `web` and one pool of so many members. */
