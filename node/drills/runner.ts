@@ -2,6 +2,7 @@
  * Plays this node's part in the cluster's drills, as the log calls for it: the observer measures, the holder strikes itself. Both act on entries
  * only when they are news: what is replayed after a start has been done already, by a process that may not have survived it.
  */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Submission, SubmitResult } from '../state/types.ts'
 import type { DrillKind, DrillReport } from './schemas.ts'
 import type { Log } from '../observe/log.ts'
@@ -35,6 +36,8 @@ export class DrillRunner {
   readonly #context: DrillContext
   readonly #log: Log
   readonly #record = new DrillRecord()
+  /** The last drill whose strike is in the log. */
+  #struckId = ''
 
   constructor(context: DrillContext, log: Log) {
     this.#context = context
@@ -48,6 +51,7 @@ export class DrillRunner {
     const over = new Set(news.flatMap((item) => (item.type === 'ended' ? [item.id] : [])))
     for (const item of news) {
       if (item.type === 'ended' || over.has(item.drill.id)) continue
+      if (item.type === 'strike') this.#struckId = item.drill.id
       const lateMs = Math.abs(Date.now() - item.atEpochMs)
       const part = item.type === 'began' ? item.drill.observer : item.drill.holder
       if (part !== this.#context.selfId) continue
@@ -91,7 +95,7 @@ export class DrillRunner {
   async #figures(drill: RunningDrill): Promise<{ readonly figures: Figures; readonly problem: string }> {
     const context = this.#context
     const begin = async (to: string): Promise<void> => {
-      if (to === '') await this.#write(strike, `${drill.drill} on ${drill.holder}`, { id: drill.id })
+      if (to === '') await this.#orderStrike(drill)
       if (drill.drill !== 'hand-over') return
       // Those that move together, where they do.
       const { group } = context.state().document.vips.find(({ name }) => name === drill.vip) ?? {}
@@ -102,6 +106,17 @@ export class DrillRunner {
       return { figures: await observe({ context, drill, strike: begin }), problem: '' }
     } catch (error) {
       return { figures: nothing, problem: (error as Error).message.slice(0, 500) }
+    }
+  }
+
+  /** The holder is usually the leader, and may strike itself before it has confirmed the entry. Then the log tells. */
+  async #orderStrike({ id, drill, holder }: RunningDrill): Promise<void> {
+    try {
+      await this.#write(strike, `${drill} on ${holder}`, { id })
+    } catch (error) {
+      const deadlineMs = performance.now() + freshMs
+      while (this.#struckId !== id && performance.now() < deadlineMs) await delay(20)
+      if (this.#struckId !== id) throw error
     }
   }
 
