@@ -25,11 +25,11 @@ export interface CertificateAuthority {
   readonly keyPem: string
 }
 
-x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0])
+x509.cryptoProvider.set(crypto)
 
 /** A new self-signed CA for one cluster. */
 export async function createAuthority(clusterId: string): Promise<CertificateAuthority> {
-  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
+  const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
   const nowMs = Date.now()
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
@@ -49,7 +49,7 @@ export async function createAuthority(clusterId: string): Promise<CertificateAut
 
 /** A new key and a signing request for it. The names in the request are for people only; the signer ignores them. */
 export async function createRequest(id: string): Promise<{ readonly csrPem: string; readonly keyPem: string }> {
-  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
+  const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
   const csr = await x509.Pkcs10CertificateRequestGenerator.create({
     name: [{ CN: [id] }],
     keys,
@@ -82,7 +82,7 @@ export async function issue(authority: CertificateAuthority, csrPem: string, pee
   const publicKey = await csr.publicKey.export()
   const ca = new x509.X509Certificate(authority.certificatePem)
   const pkcs8 = createPrivateKey(authority.keyPem).export({ type: 'pkcs8', format: 'der' })
-  const signingKey = await webcrypto.subtle.importKey('pkcs8', pkcs8, algorithm, false, ['sign'])
+  const signingKey = await crypto.subtle.importKey('pkcs8', pkcs8, algorithm, false, ['sign'])
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     subject: [{ CN: [peer.id] }, { O: ['Haechi'] }],

@@ -1,9 +1,9 @@
 /** For tests: chains of certificates of any key type, as the authorities of the world make them. */
 import 'reflect-metadata'
-import { KeyObject, randomBytes, webcrypto } from 'node:crypto'
+import { KeyObject, randomBytes } from 'node:crypto'
 import * as x509 from '@peculiar/x509'
 
-x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0])
+x509.cryptoProvider.set(crypto)
 
 const algorithms = {
   ec: { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' },
@@ -19,9 +19,12 @@ const algorithms = {
 export type KeyType = keyof typeof algorithms
 export const dayMs = 86_400_000
 
+/** `CryptoKeyPair` of the global `crypto`, whose type depends on whether the DOM's types are loaded. */
+type KeyPair = Record<'publicKey' | 'privateKey', Awaited<ReturnType<typeof crypto.subtle.importKey>>>
+
 export interface MadeCertificate {
   readonly certificate: x509.X509Certificate
-  readonly keys: webcrypto.CryptoKeyPair
+  readonly keys: KeyPair
   readonly type: KeyType
   /** PEM, with a line end. */
   readonly pem: string
@@ -45,10 +48,7 @@ export interface MakeOptions {
 
 export async function makeCertificate(commonName: string, options: MakeOptions = {}): Promise<MadeCertificate> {
   const type = options.type ?? 'ec'
-  const keys = (await webcrypto.subtle.generateKey(algorithms[type], true, [
-    'sign',
-    'verify',
-  ])) as webcrypto.CryptoKeyPair
+  const keys = (await crypto.subtle.generateKey(algorithms[type], true, ['sign', 'verify'])) as KeyPair
   const { issuer, ca = false, names = [] } = options
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: `40${randomBytes(10).toString('hex')}`,
