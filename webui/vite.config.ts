@@ -43,7 +43,7 @@ export default defineConfig(({ command }) => {
     server: {
       host: '127.0.0.1',
       port: 5173,
-      proxy: { '/api': { target: api, ws: true, secure: false, changeOrigin: true } },
+      proxy: { '/api': { target: api, ws: true, secure: false } },
     },
   }
 })
