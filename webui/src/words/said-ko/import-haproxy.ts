@@ -1,4 +1,4 @@
-/** haproxy.cfg를 가져올 때의 참고 사항: node/cli/import/haproxy*.ts. */
+/** haproxy.cfg를 가져올 때의 참고 사항: node/import/haproxy. */
 import type { Templates } from './translator.ts'
 
 export const importHaproxy: Templates = {

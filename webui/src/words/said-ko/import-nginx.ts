@@ -1,4 +1,4 @@
-/** nginx.conf를 가져올 때의 참고 사항: node/cli/import/nginx*.ts. */
+/** nginx.conf를 가져올 때의 참고 사항: node/import/nginx. */
 import type { Templates } from './translator.ts'
 
 export const nginxImportNotes: Templates = {
