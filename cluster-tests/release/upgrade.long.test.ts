@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
+import type { UpgradeView } from '../../node/api/contract/types.ts'
+import { commandLevel } from '../../node/state/level.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { runDrill } from '../drills/run.ts'
 import { describe, seedDocument } from '../lab/cluster.ts'
@@ -42,6 +44,18 @@ onLab('a rolling upgrade from the release loses no request and never has two hol
           await node.stop()
           node.checkout = currentCheckout
           node.start()
+          // For a moment the others still take its earlier process for a sign of life.
+          await waitFor(
+            `${node.name} with this version`,
+            async () => {
+              const { nodes: members } = await (node === holder ? standby : holder).get<UpgradeView>('/upgrade')
+              return (
+                members.some((member) => member.id === node.name && member.commandLevel === commandLevel) ||
+                describe(members)
+              )
+            },
+            { timeoutMs: 60_000, everyMs: 200 },
+          )
           await lab.waitHealthy(60_000)
         }
         await waitFor(
