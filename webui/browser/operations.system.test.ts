@@ -407,3 +407,16 @@ withBrowser(
     })
   },
 )
+
+withBrowser('a drain is shown beside the holder until it ends', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    fixture.draining = [{ node: 'haechi-2', connections: 20, remainingMs: 24_300 }]
+    await page.goto('/vips')
+    const drain = page.getByTestId('vip-draining').first()
+    t.is(await drain.textContent(), 'haechi-2 draining: 20 open, 25 s left')
+    await screenshot(page, 'draining-en-light')
+    fixture.draining = undefined
+    await drain.waitFor({ state: 'detached' })
+    t.deepEqual(errors, [])
+  })
+})
