@@ -6,7 +6,7 @@ import type { DrillKind } from './schemas.ts'
 export const drills: Readonly<Record<DrillKind, { readonly what: string; readonly traffic: string }>> = {
   'hand-over': {
     what: 'Another node takes over as planned, and hands back.',
-    traffic: 'Twice some 10 ms without an answer. Connections through the VIP end twice.',
+    traffic: 'Expect two interruptions of about 20 ms. Open connections drain.',
   },
   'data-plane-kill': {
     what: 'The data plane of the node that holds the VIP is killed; its heart hands over and starts it again.',

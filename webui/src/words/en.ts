@@ -894,7 +894,7 @@ export const en = {
         'All processes of the node that holds the VIP are killed. Its lease runs out, another node takes over, and the service manager starts the killed one again.',
     },
     notice: {
-      'hand-over': 'Twice some 10 ms without an answer. Connections end twice.',
+      'hand-over': 'Expect two interruptions of about 20 ms. Open connections drain.',
       'data-plane-kill': 'Requests under way are lost and connections end. New ones are answered after some 50 ms.',
       'data-plane-freeze': 'No answer for some 3 s. Requests under way are lost and connections end.',
       'service-kill': 'Requests under way are lost and connections end. New ones are answered after some 300 ms.',
