@@ -38,13 +38,13 @@ const rules: IFlattenedRuleSet = {
     {
       name: 'the console imports from node/api only',
       severity: 'error',
-      from: { path: '^webui/', pathNot: '^webui/(fixture|browser)/' },
+      from: { path: '^webui/' },
       to: { path: '^(node|consensus|vip|cluster-tests)/', pathNot: '^node/api/' },
     },
     {
       name: 'the console imports types only',
       severity: 'error',
-      from: { path: '^webui/', pathNot: '^webui/(fixture|browser)/' },
+      from: { path: '^webui/' },
       to: { path: '^node/api/', dependencyTypesNot: ['type-only'] },
     },
     {

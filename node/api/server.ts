@@ -14,12 +14,7 @@ import fastifySwagger from '@fastify/swagger'
 import fastifySwaggerUi from '@fastify/swagger-ui'
 import fastifyWebsocket from '@fastify/websocket'
 import { Ajv, type ValidateFunction } from 'ajv'
-import fastify, {
-  type FastifyContextConfig,
-  type FastifyInstance,
-  type FastifyReply,
-  type RouteOptions as Route,
-} from 'fastify'
+import fastify, { type FastifyContextConfig, type FastifyInstance, type FastifyReply } from 'fastify'
 import ipaddr from 'ipaddr.js'
 import { hostNamesOf } from '../certificates/facts.ts'
 import { covers } from '../certificates/hosts.ts'
@@ -39,7 +34,7 @@ import type { ApiListenOptions, NodeContext } from './core/context.ts'
 import { drillRoutes } from './routes/cluster/drills.ts'
 import { type EventLimits, eventLimits, eventRoutes } from './live/events.ts'
 import { addDiskGate } from './core/disk-gate.ts'
-import { actorName, addGuard } from './auth/guard.ts'
+import { type Access, actorName, addGuard } from './auth/guard.ts'
 import { handOverRoutes } from './routes/cluster/hand-over.ts'
 import { historyRoutes } from './routes/cluster/history.ts'
 import { addIdempotency } from './core/idempotency.ts'
@@ -155,12 +150,19 @@ export async function createApi(
   }
 }
 
-/** One instance with all routes, not listening yet. `onRoute` is Fastify's hook, for every guarded route. */
+/** A route and who may use it. */
+export interface RouteAccess {
+  readonly method: string
+  readonly url: string
+  readonly access: Access
+}
+
+/** One instance with all routes, not listening yet. `seen` is told every route that the guard guards. */
 export async function build(
   options: RouteOptions,
   listen: Pick<ApiListenOptions, 'tls' | 'consoleDirectory'>,
   limits: ApiLimits,
-  onRoute?: (route: Route) => void,
+  seen?: (route: RouteAccess) => void,
 ): Promise<FastifyInstance> {
   const app = fastify({
     logger: false,
@@ -229,7 +231,10 @@ export async function build(
   await app.register(async (guarded) => {
     addGuard(guarded, options)
     addIdempotency(guarded, options.context)
-    if (onRoute !== undefined) guarded.addHook('onRoute', onRoute)
+    guarded.addHook('onRoute', (route) => {
+      if (route.method !== 'HEAD')
+        seen?.({ method: String(route.method), url: route.url, access: route.config?.access ?? 'public' })
+    })
     guarded.addHook('onSend', async (_request, reply) => {
       if (!reply.hasHeader('cache-control')) void reply.header('cache-control', 'no-store')
     })
