@@ -518,10 +518,11 @@ test.serial('what goes through a node is in its metrics, its overview and its ac
   t.regex(metrics, /haechi_route_responses_total\{listener="front",route="api",class="2xx"\} [1-9]/)
   t.regex(metrics, /haechi_pool_first_byte_seconds_bucket\{pool="p",le="\+Inf"\} [1-9]/)
   t.regex(metrics, /haechi_member_duration_seconds_count\{pool="p",member="a"\} [1-9]/)
-  const latency = await until(
-    'the overview has percentiles',
-    async () => (await node.status()).pools[0]?.latency ?? undefined,
-  )
+  // Percentiles come from the difference between two samples, so a request before the first one does not count.
+  const latency = await until('the overview has percentiles', async () => {
+    await (await fetch(`http://127.17.0.4:${port}/api/x`)).text()
+    return (await node.status()).pools[0]?.latency ?? undefined
+  })
   t.true(latency.p50Ms > 0 && latency.p99Ms >= latency.p50Ms)
   const path = join(node.directory, 'access.log')
   const line = await until('the line is there', () =>
