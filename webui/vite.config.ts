@@ -40,10 +40,6 @@ export default defineConfig(({ command }) => {
         },
       },
     },
-    server: {
-      host: '127.0.0.1',
-      port: 5173,
-      proxy: { '/api': { target: api, ws: true, secure: false } },
-    },
+    server: { host: '127.0.0.1', port: 5173, proxy: { '/api': { target: api, ws: true, secure: false } } },
   }
 })
