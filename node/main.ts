@@ -78,6 +78,7 @@ const replica: Replica = new Replica({
   onApplied: (live) => {
     if (live) void plane.certificates.feed(replica.state)
     if (live) acme.challenges.feed()
+    if (live) plane.edge.stateChanged()
     drills.applied(live)
   },
   onOutdated: () => reports.publishChange(),
@@ -136,7 +137,7 @@ function receive(message: ToChild): void {
     case 'gossip': {
       const { from, data } = message
       if (!hasDataPlane(replica.state.membership, from) || plane.forwarding.hear(from, data)) return
-      if (context.requests.hear(from, data)) return
+      if (context.requests.hear(from, data) || plane.peers.hear(from, data)) return
       const { alarms, alarmHistory } = reports.receive(from, data) ?? {}
       if (alarmHistory !== undefined) monitoring.alarms.heardHistory(alarmHistory)
       if (alarms !== undefined) monitoring.alarms.heard(from, alarms)
@@ -171,6 +172,7 @@ function everySecond(): void {
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())
   plane.sessions.everySecond()
+  plane.edge.everySecond()
   if (replica.isCurrent) plane.certificates.tick(replica.state, heart.isLeader)
   acme.tick()
   readiness.checkActiveActive()
@@ -198,7 +200,7 @@ async function stop(): Promise<void> {
   reconciler.watchNames()
   await plane.activeActive.withdraw()
   await Promise.all([api.close?.(), plane.proxy.stop(drainMs), plane.forwarding.stop(), monitoring.history.close()])
-  await plane.activeActive.stop()
+  await Promise.all([plane.activeActive.stop(), plane.edge.stop()])
   plane.health.stop()
   plane.sessions.stop()
   process.exit(0)

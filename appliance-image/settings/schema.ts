@@ -6,7 +6,7 @@
  * Only the keywords that `node/config/schema/complete.ts` reads. What they cannot say is in `rules.ts`.
  */
 import Type, { type Static } from 'typebox'
-import { Address, closed, Name } from '../../node/config/schema/parts.ts'
+import { Address, closed, Name } from '../../node/config/schema/base/parts.ts'
 import { ConfigurationDocument } from '../../node/config/schema/document.ts'
 
 const Text = (maxLength: number, description: string) => Type.String({ maxLength, description })

@@ -7,7 +7,7 @@ import { verbatim } from '../../messages/en/common.ts'
 import { compile, ProblemList, type SchemaNode } from '../../node/config/schema/complete.ts'
 import { readYaml } from '../../node/config/yaml/yaml.ts'
 import { parseDuration } from '../../node/config/values/duration.ts'
-import { closed, Name } from '../../node/config/schema/parts.ts'
+import { closed, Name } from '../../node/config/schema/base/parts.ts'
 import { faults, type FaultKind, type FaultWords } from './faults.ts'
 import type { DrillReport } from './report.ts'
 

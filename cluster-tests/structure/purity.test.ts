@@ -15,7 +15,7 @@ const pure = [
   'consensus/scenarios/harness*.ts',
   'vip/machine.ts',
   'node/failover/{networks,pair}.ts',
-  'node/config/{schema,rules}/*.ts',
+  'node/config/{schema,rules}/**/*.ts',
   'node/config/{validate,values/{duration,host-name,sha256},change/{diff,unified}}.ts',
   'node/state/*.ts',
   'node/health/{transitions,eligible,ejection,slow-start,circuit,answer,probe/payload,status-line}.ts',

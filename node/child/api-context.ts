@@ -28,7 +28,10 @@ import type { Parts } from './parts.ts'
 const accessTailBytes = 256 * 1024
 
 interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'replica' | 'proposals' | 'reports'> {
-  readonly plane: Pick<DataPlane, 'proxy' | 'health' | 'dns' | 'members' | 'sessions' | 'memberQuestion'>
+  readonly plane: Pick<
+    DataPlane,
+    'proxy' | 'health' | 'dns' | 'members' | 'sessions' | 'memberQuestion' | 'edge' | 'peerLink'
+  >
   readonly monitoring: Pick<Monitoring, 'overview' | 'history' | 'alarms'>
   readonly acme: Pick<Acme, 'metrics'>
   readonly recentLog: RecentLog
@@ -84,16 +87,8 @@ export function createContext(options: Options): NodeContext {
       accessTail: () => tailOf(join(directory, 'access.log'), accessTailBytes).text,
       watchAccess: (listener) => proxy.watchAccessLog(listener),
     },
-    requests: new ClusterRequests({
-      nodeId: options.identity.id,
-      feed: proxy.requests,
-      otherNodes: () => {
-        const { voters, learners } = replica.state.membership
-        const nodes = [...voters, ...learners].filter(({ role }) => role === 'node')
-        return nodes.map(({ id }) => id).filter((id) => id !== options.identity.id)
-      },
-      broadcast: (data) => heart.send({ type: 'gossip', data }),
-    }),
+    requests: new ClusterRequests({ nodeId: options.identity.id, feed: proxy.requests, ...plane.peerLink }),
+    edge: plane.edge.services,
     tryMember: (pool, member, limitMs) =>
       tryResolved(dns, replica.state.document, pool, member, (one) => health.tryMember(pool, one, limitMs)),
     memberQuestion: plane.memberQuestion,
@@ -109,6 +104,7 @@ export function createContext(options: Options): NodeContext {
         discovery: plane.members.view(replica.state.document, replica.state.discovery).sources,
         droppedLogLines: droppedLogLines(),
       }) +
+      plane.edge.metrics() +
       options.acme.metrics() +
       kubernetesMetrics(replica.state),
   }

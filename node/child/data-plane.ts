@@ -12,6 +12,8 @@ import { DnsWatcher } from '../discovery/dns-watcher.ts'
 import { sources } from '../discovery/registry.ts'
 import { SourceWatcher } from '../discovery/source-watcher.ts'
 import type { Credentials } from '../discovery/source/connection.ts'
+import { Peers } from '../edge/core/peers.ts'
+import { Edge } from '../edge/edge.ts'
 import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { Forwarding } from '../nat/forwarding.ts'
@@ -53,6 +55,7 @@ export function createDataPlane(options: Options) {
     openTraceHeader: (sealed) => openPassword(sealed, sealer, 'trace-header'),
     replicate: (update) => sessions.replicate(update),
     sessionsWanted: () => sessions.refill(),
+    onDocument: (document) => edge.configure(document),
   })
   const sessions: ClusterSessions = new ClusterSessions({
     keeper: () => proxy.sessions,
@@ -63,6 +66,28 @@ export function createDataPlane(options: Options) {
   })
   sessions.watch(replica.state)
   const sealer = sealerOf(directory)
+  const peerLink = {
+    otherNodes: (): string[] => {
+      const { voters, learners } = replica.state.membership
+      return [...voters, ...learners].filter(({ id, role }) => role === 'node' && id !== nodeId).map(({ id }) => id)
+    },
+    broadcast: (data: Uint8Array): void => heart.send({ type: 'gossip', data }),
+  }
+  const peers = new Peers(peerLink)
+  const edge: Edge = new Edge({
+    nodeId,
+    log,
+    channels: proxy.channels,
+    peers,
+    sealer,
+    secret,
+    cluster: {
+      state: () => replica.state,
+      isLeader: () => heart.isLeader && replica.isCurrent,
+      systemActor: proposals.systemActor,
+      submit: (submission) => proposals.submit(submission),
+    },
+  })
   const health = createHealthMonitor({
     openPassword: (password) => openPassword(password, sealer, 'check-password'),
     log,
@@ -111,7 +136,7 @@ export function createDataPlane(options: Options) {
       },
     },
   })
-  const forwarding = new Forwarding({ log, gossip: (data) => heart.send({ type: 'gossip', data }), changed })
+  const forwarding = new Forwarding({ log, gossip: peerLink.broadcast, changed })
   let keyPairs: TlsMaterial['keyPairs'] = []
   const certificates = new CertificateFeed({
     sealer,
@@ -120,6 +145,7 @@ export function createDataPlane(options: Options) {
     submit: (submission) => proposals.submit(submission),
     use: (material) => {
       health.useCertificates(material)
+      edge.useCertificates(material)
       credentials = { sealer, keyPairs: material.keyPairs, authorities: material.authorities }
       keyPairs = material.keyPairs
       return proxy.setTlsMaterial(material)
@@ -129,5 +155,5 @@ export function createDataPlane(options: Options) {
   const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed })
   const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
   const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
-  return { ...parts, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
+  return { ...parts, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
 }

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { HostPort } from '../../consensus/transport/address.ts'
+import type { Edge } from '../edge/edge.ts'
 import type { Log } from '../observe/log.ts'
 import { metricsContentType, metricsText, type MetricsInput } from '../observe/metrics.ts'
 import type { Proxy } from '../proxy/control/proxy.ts'
@@ -22,6 +23,7 @@ export interface MetricsServerOptions {
   readonly address: HostPort
   readonly nodeId: string
   readonly proxy: Proxy
+  readonly edge: Pick<Edge, 'metrics'>
   readonly state: () => StandaloneState
   readonly log: Log
 }
@@ -55,7 +57,7 @@ function respond(request: IncomingMessage, response: ServerResponse, options: Me
     return send(405, 'text/plain', 'Method not allowed.\n')
   }
   const problems = problemsOf(options)
-  if (path === '/metrics') return send(200, metricsContentType, metricsOf(options, problems))
+  if (path === '/metrics') return send(200, metricsContentType, metricsOf(options, problems) + options.edge.metrics())
   const ok = problems.length === 0
   send(ok ? 200 : 503, 'application/json', `${JSON.stringify(ok ? { ok } : { ok, problems })}\n`)
 }

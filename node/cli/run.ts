@@ -2,6 +2,7 @@
  * `haechi run --config FILE`: one standalone proxy from one file, as one would start any proxy. SIGHUP reads the file again
  * (a faulty one changes nothing), SIGTERM and SIGINT drain, a second one ends at once.
  */
+import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { acmeMessages } from '../../messages/en/acme.ts'
@@ -12,6 +13,8 @@ import { openPassword } from '../certificates/passwords.ts'
 import { pathProblems } from '../config/rules/route-paths.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import { StandaloneDiscovery } from '../discovery/standalone.ts'
+import { Peers } from '../edge/core/peers.ts'
+import { Edge } from '../edge/edge.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../nat/plan.ts'
@@ -118,8 +121,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     hostname()
       .toLowerCase()
       .replace(/[^a-z0-9-]/g, '-') || 'haechi'
+  const sharedSecret = persistenceSecret(secret ?? randomBytes(minSecretBytes), '')
   const proxy = createProxy({
-    ...(secret === undefined ? {} : { persistenceSecret: persistenceSecret(secret, '') }),
+    persistenceSecret: sharedSecret,
+    onDocument: (document) => edge.configure(document),
     ...(options.workers === undefined ? {} : { workers: options.workers }),
     ...(options.accessLogPath === undefined ? {} : { accessLogPath: options.accessLogPath }),
     nodeId,
@@ -130,6 +135,16 @@ export async function runStandalone(options: RunOptions): Promise<void> {
       process.exit(1)
     },
   })
+  const edge: Edge = new Edge({
+    nodeId,
+    log,
+    channels: proxy.channels,
+    peers: new Peers(),
+    cluster: undefined,
+    sealer: undefined,
+    secret: sharedSecret,
+  })
+  setInterval(() => edge.everySecond(), 1000).unref()
   const health = createHealthMonitor({
     log,
     openPassword: (password) => openPassword(password, undefined, 'check-password'),
@@ -154,6 +169,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     for (const warning of warnings) log('warn', warning)
     inUse = material
     health.useCertificates(material)
+    edge.useCertificates(material)
     discovery.useCertificates(material)
     return proxy.setTlsMaterial(material)
   }
@@ -208,6 +224,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     discovery.stop()
     health.stop()
     await proxy.stop(drainMs)
+    await edge.stop()
     process.exit(0)
   }
   process.on('SIGTERM', () => void stop())
@@ -240,7 +257,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     discovery: discovery.sources,
   })
   try {
-    const address = await serveMetrics({ address: options.metricsAddress, nodeId, proxy, state, log })
+    const address = await serveMetrics({ address: options.metricsAddress, nodeId, proxy, edge, state, log })
     log('info', `metrics and health on http://${formatHostPort(address)}`)
   } catch (error) {
     const place = formatHostPort(options.metricsAddress)

@@ -10,7 +10,7 @@ export interface FieldMetadata {
   readonly choices?: readonly (string | number)[]
   /** Filled in when a document omits the field. */
   readonly default?: unknown
-  /** These three are annotations: see schema/parts.ts. */
+  /** These three are annotations: see schema/base/parts.ts. */
   readonly implied?: unknown
   readonly unit?: 'percent' | 'bytes' | 'seconds'
   readonly appliesTo?: readonly string[]
@@ -317,6 +317,20 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/listeners/[]/routes/[]/rewriteResponse/cookieSecure': {"type":"boolean","optional":true},
   '/listeners/[]/routes/[]/rewriteResponse/cookieHttpOnly': {"type":"boolean","optional":true},
   '/listeners/[]/routes/[]/rewriteResponse/cookieSameSite': {"type":"choice","optional":true,"choices":["strict","lax","none"]},
+  '/listeners/[]/routes/[]/cache': {"type":"object","optional":true},
+  '/listeners/[]/routes/[]/cache/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/routes/[]/compression': {"type":"object","optional":true},
+  '/listeners/[]/routes/[]/compression/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/routes/[]/auth': {"type":"object","optional":true},
+  '/listeners/[]/routes/[]/auth/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/routes/[]/cors': {"type":"object","optional":true},
+  '/listeners/[]/routes/[]/cors/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/routes/[]/waf': {"type":"object","optional":true},
+  '/listeners/[]/routes/[]/waf/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/routes/[]/geo': {"type":"object","optional":true},
+  '/listeners/[]/routes/[]/geo/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/routes/[]/challenge': {"type":"object","optional":true},
+  '/listeners/[]/routes/[]/challenge/enabled': {"type":"boolean","optional":true,"implied":true},
   '/listeners/[]/pool': {"type":"text","optional":true},
   '/listeners/[]/requestHeadTimeout': {"type":"duration","min":"1ms","max":"10m","default":"15s"},
   '/listeners/[]/clientKeepAlive': {"type":"duration","min":"1ms","max":"576h","default":"60s","appliesTo":["http","https"]},
@@ -391,6 +405,20 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/listeners/[]/rateLimit/burst': {"type":"integer","optional":true,"min":1,"max":1000000},
   '/listeners/[]/rateLimit/key': {"type":"choice","choices":["source","header"],"default":"source"},
   '/listeners/[]/rateLimit/header': {"type":"text","optional":true},
+  '/listeners/[]/cache': {"type":"object","optional":true,"appliesTo":["http","https"]},
+  '/listeners/[]/cache/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/compression': {"type":"object","optional":true,"appliesTo":["http","https"]},
+  '/listeners/[]/compression/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/auth': {"type":"object","optional":true,"appliesTo":["http","https"]},
+  '/listeners/[]/auth/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/cors': {"type":"object","optional":true,"appliesTo":["http","https"]},
+  '/listeners/[]/cors/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/waf': {"type":"object","optional":true,"appliesTo":["http","https"]},
+  '/listeners/[]/waf/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/geo': {"type":"object","optional":true,"appliesTo":["http","https"]},
+  '/listeners/[]/geo/enabled': {"type":"boolean","optional":true,"implied":true},
+  '/listeners/[]/challenge': {"type":"object","optional":true,"appliesTo":["http","https"]},
+  '/listeners/[]/challenge/enabled': {"type":"boolean","optional":true,"implied":true},
   '/listeners/[]/accessLog': {"type":"object","optional":true},
   '/listeners/[]/accessLog/format': {"type":"choice","choices":["json","common","combined","off"],"default":"json"},
   '/listeners/[]/accessLog/sample': {"type":"integer","min":1,"max":100,"default":100,"unit":"percent"},

@@ -4,7 +4,7 @@
  */
 import { pointerToken } from './schema/complete.ts'
 import { schemaFields } from './fields.ts'
-import { annotationsOf } from './schema/parts.ts'
+import { annotationsOf } from './schema/base/parts.ts'
 import { isHostName } from './values/host-name.ts'
 import { isProtocolCheck } from './schema/protocol-check.ts'
 import type { ConfigurationDocument } from './schema/document.ts'

@@ -7,7 +7,7 @@ import { configMessages } from '../../messages/en/config.ts'
 import { pointerToken, ProblemList, type SchemaNode } from './schema/complete.ts'
 import { HealthCheck } from './schema/health.ts'
 import { limitsOfLimits } from './schema/limits.ts'
-import { durationPattern, statusPattern } from './schema/parts.ts'
+import { durationPattern, statusPattern } from './schema/base/parts.ts'
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
 import { netmaskLength, typedNetworks } from './typed-networks.ts'
 import {

@@ -6,6 +6,7 @@ import { compile, type Known, ProblemList, type SchemaNode } from './schema/comp
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
 import { canonicalText } from './schema/canonical.ts'
 import { same } from './values/same.ts'
+import { checkFilters } from './rules/filters/index.ts'
 import { checkSemantics } from './rules/semantics.ts'
 
 const reader = compile(ConfigurationDocument as unknown as SchemaNode)
@@ -38,6 +39,7 @@ export function checkDocument(value: unknown, known?: ConfigurationDocument): Ch
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   const text = canonicalText(document)
   checkSemantics(document, text, out)
+  checkFilters(document, out)
   return out.problems.length === 0 ? { ok: true, document, text } : { ok: false, problems: out.problems }
 }
 

@@ -8948,6 +8948,41 @@ export interface components {
                     /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
                     cookieSameSite?: "strict" | "lax" | "none";
                 };
+                /** @description cache. */
+                cache?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description compression. */
+                compression?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description auth. */
+                auth?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description cors. */
+                cors?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description waf. */
+                waf?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description geo. */
+                geo?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description challenge. */
+                challenge?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
             }[];
             /** @description Default pool, for traffic that matches no route. Without it, such a request gets 404. */
             pool?: string;
@@ -9136,6 +9171,41 @@ export interface components {
                 key: "source" | "header";
                 /** @description With `key: header`: the name of the header field, such as `X-Api-Key`. */
                 header?: string;
+            };
+            /** @description cache. */
+            cache?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description compression. */
+            compression?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description auth. */
+            auth?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description cors. */
+            cors?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description waf. */
+            waf?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description geo. */
+            geo?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description challenge. */
+            challenge?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
             };
             /** @description Logs one line when a request (tcp, udp: a session) ends. Logging never blocks traffic: if the disk is too slow, lines are dropped and counted. Left out: off. */
             accessLog?: {
@@ -12023,6 +12093,41 @@ export interface components {
                     /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
                     cookieSameSite?: "strict" | "lax" | "none";
                 };
+                /** @description cache. */
+                cache?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description compression. */
+                compression?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description auth. */
+                auth?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description cors. */
+                cors?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description waf. */
+                waf?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description geo. */
+                geo?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
+                /** @description challenge. */
+                challenge?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                };
             }[];
             /** @description Default pool, for traffic that matches no route. Without it, such a request gets 404. */
             pool?: string;
@@ -12211,6 +12316,41 @@ export interface components {
                 key?: "source" | "header";
                 /** @description With `key: header`: the name of the header field, such as `X-Api-Key`. */
                 header?: string;
+            };
+            /** @description cache. */
+            cache?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description compression. */
+            compression?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description auth. */
+            auth?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description cors. */
+            cors?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description waf. */
+            waf?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description geo. */
+            geo?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+            };
+            /** @description challenge. */
+            challenge?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
             };
             /** @description Logs one line when a request (tcp, udp: a session) ends. Logging never blocks traffic: if the disk is too slow, lines are dropped and counted. Left out: off. */
             accessLog?: {

@@ -3,6 +3,7 @@ import type { Message } from '../../../messages/message.ts'
 import type { ProposeResult } from '../../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
 import type { Member, Pool } from '../../config/schema/document.ts'
+import type { EdgeServices } from '../../edge/edge.ts'
 import type { ProbeResult } from '../../health/probes.ts'
 import type { HeartStatus } from '../../ipc/link.ts'
 import type { History } from '../../observe/history.ts'
@@ -69,6 +70,7 @@ export interface NodeContext {
   readonly logs: NodeLogs
   /** The top lists and the live request view of all nodes. */
   readonly requests: ClusterRequests
+  readonly edge: EdgeServices
   /** Probes the member of a pool once as its check would, applied or not. `limitMs`: longest time, milliseconds. */
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
   /** Value of `X-Haechi-Who-Answers` for requests through the cluster's own listeners. */

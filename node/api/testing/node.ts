@@ -17,6 +17,9 @@ import { metricsText } from '../../observe/metrics.ts'
 import type { PoolCircuit } from '../../observe/counters.ts'
 import { buildOverview, Rates } from '../../observe/overview.ts'
 import { ClusterRequests } from '../../observe/requests/cluster.ts'
+import { Peers } from '../../edge/core/peers.ts'
+import { Edge, type EdgeServices } from '../../edge/edge.ts'
+import { ServiceChannels } from '../../proxy/control/channels.ts'
 import { withState } from '../../status/state.ts'
 import { encodeCommand } from '../../state/command.ts'
 import { commandLevel } from '../../state/level.ts'
@@ -361,6 +364,29 @@ export class TestNode implements NodeContext {
   get requests(): ClusterRequests {
     const link = { nodeId: this.selfId, feed: this.requestFeed, otherNodes: () => [] }
     return (this.#requests ??= new ClusterRequests({ ...link, broadcast: () => undefined }))
+  }
+
+  #edge: Edge | undefined
+
+  /** The real services, without workers and without other nodes. */
+  get edge(): EdgeServices {
+    this.#edge ??= new Edge({
+      nodeId: this.selfId,
+      log: () => undefined,
+      channels: new ServiceChannels(0, () => undefined),
+      peers: new Peers(),
+      sealer: undefined,
+      secret: new Uint8Array(32),
+      cluster: {
+        state: () => this.state(),
+        isLeader: () => true,
+        systemActor: { name: 'system', from: this.selfId, node: this.selfId },
+        submit: (submission) => this.submit(submission),
+      },
+    })
+    this.#edge.configure(this.state().document)
+    this.#edge.stateChanged()
+    return this.#edge.services
   }
 
   get logs(): NodeContext['logs'] {

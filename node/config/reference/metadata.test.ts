@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { schemaFields } from '../fields.ts'
 import { compile, ProblemList } from '../schema/complete.ts'
 import { ConfigurationDocument } from '../schema/document.ts'
-import { annotationsOf } from '../schema/parts.ts'
+import { annotationsOf } from '../schema/base/parts.ts'
 import { metadataSource } from './metadata.ts'
 
 const fields = schemaFields()

@@ -2,7 +2,7 @@
 import { schemaFields, type SchemaField } from '../fields.ts'
 import type { SchemaNode } from '../schema/complete.ts'
 import { durationLimits } from '../schema/document.ts'
-import { annotationsOf, durationPattern, namePattern, pathPattern, statusPattern } from '../schema/parts.ts'
+import { annotationsOf, durationPattern, namePattern, pathPattern, statusPattern } from '../schema/base/parts.ts'
 import { formatDuration } from '../values/duration.ts'
 
 /** The patterns that the console has a message for. The node checks the others. */
@@ -20,7 +20,7 @@ export interface FieldMetadata {
   readonly choices?: readonly (string | number)[]
   /** Filled in when a document omits the field. */
   readonly default?: unknown
-  /** These three are annotations: see schema/parts.ts. */
+  /** These three are annotations: see schema/base/parts.ts. */
   readonly implied?: unknown
   readonly unit?: 'percent' | 'bytes' | 'seconds'
   readonly appliesTo?: readonly string[]

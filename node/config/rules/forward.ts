@@ -7,7 +7,7 @@ import type { Message } from '../../../messages/message.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { isHostName } from '../values/host-name.ts'
-import { isGiven } from '../schema/parts.ts'
+import { isGiven } from '../schema/base/parts.ts'
 import { Listener, Pool, type ConfigurationDocument, type Vip } from '../schema/document.ts'
 
 /** Fields of a listener that need somebody who reads what passes, with what to write instead. */

@@ -5,7 +5,7 @@ import { familyOf } from '../values/address.ts'
 import { checkNetwork } from '../values/cidr.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { portLimits } from '../schema/layer4.ts'
-import { isGiven, restrictedFields } from '../schema/parts.ts'
+import { isGiven, restrictedFields } from '../schema/base/parts.ts'
 import { Listener, type Pool } from '../schema/document.ts'
 
 /** The last port of a listener. */

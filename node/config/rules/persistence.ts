@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import { isGiven } from '../schema/parts.ts'
+import { isGiven } from '../schema/base/parts.ts'
 import { InsertedCookie, maxSessionEntries, Persistence } from '../schema/persistence.ts'
 import { poolsOfRoute } from './route.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'

@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox'
 import { acmeMessages } from '../../../messages/en/acme.ts'
 import type { Message } from '../../../messages/message.ts'
 import { Secret } from './alarm.ts'
-import { annotated, closed, durationPattern, Name, namePattern, Port, printablePattern } from './parts.ts'
+import { annotated, closed, durationPattern, Name, namePattern, Port, printablePattern } from './base/parts.ts'
 
 /** Without credentials or a query: everyone who may read the configuration sees these URLs. */
 const urlRest = '://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:[0-9]{1,5})?(/[A-Za-z0-9._~%/:@-]*)?$'

@@ -1,6 +1,6 @@
 /** Thresholds of the error-rate and latency alarms of a pool or listener. */
 import Type, { type Static } from 'typebox'
-import { closed } from './parts.ts'
+import { closed } from './base/parts.ts'
 
 export const thresholdDefaults = { errorRatePercent: 5, minRequests: 20, severity: 'warning' } as const
 export type ThresholdDefaults = typeof thresholdDefaults

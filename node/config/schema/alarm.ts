@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Name, Port } from './parts.ts'
+import { closed, Name, Port } from './base/parts.ts'
 
 /** Without a user name or password: the host is shown to everyone who may read the configuration. */
 const urlPattern =

@@ -7,7 +7,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { annotated, closed } from './parts.ts'
+import { annotated, closed } from './base/parts.ts'
 
 const fieldOrCookiePattern = "^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,128}$"
 

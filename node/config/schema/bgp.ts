@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration, Name, namePattern } from './parts.ts'
+import { closed, Duration, Name, namePattern } from './base/parts.ts'
 
 /** Stricter than the kernel: BIRD takes `*` and `?` for wildcards and `"` for the end of the name. */
 const linkPattern = '^[A-Za-z0-9][A-Za-z0-9._-]*$'

@@ -4,7 +4,7 @@ import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { memberBalanceFields } from './balance.ts'
 import { Override } from './dns.ts'
-import { Address, annotated, closed, Duration, durationPattern, Name, Port, printablePattern } from './parts.ts'
+import { Address, annotated, closed, Duration, durationPattern, Name, Port, printablePattern } from './base/parts.ts'
 
 /** Without credentials or a query: everyone who may read the configuration sees it. */
 const urlPattern = '^https?://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:[0-9]{1,5})?(/[A-Za-z0-9._~/-]*)?$'

@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration } from './parts.ts'
+import { closed, Duration } from './base/parts.ts'
 
 const domainPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$'
 const discoveredNamePattern = '^[a-z0-9-]+@[\\]\\[0-9a-f.:]+$'

@@ -23,6 +23,7 @@ import {
 import { dnsDurationLimits, dnsPatternText, documentDnsFields, MemberAddress, memberDnsFields } from './dns.ts'
 import { failoverGroupFields, vipGroupFields } from './group.ts'
 import { failoverFields, vipFields, failoverPairFields } from './failover.ts'
+import { documentFilterFields, filterDurationLimits, filterPatternText, listenerFilterFields } from './filters/index.ts'
 import { HealthCheck, healthDurationLimits, healthPatternText, poolHealthFields } from './health.ts'
 import { listenerHttpFields, poolHttpFields } from './http.ts'
 import { listenerHttp2Fields, poolHttp2Fields } from './http2.ts'
@@ -54,7 +55,7 @@ import {
   printablePattern,
   statusPattern,
   streamProtocols,
-} from './parts.ts'
+} from './base/parts.ts'
 
 export { durationPattern, Name, namePattern, Route }
 export type { CircuitBreaker, HealthCheck, Maintenance, PassiveHealth } from './health.ts'
@@ -82,6 +83,7 @@ export const patternText: Readonly<Record<string, Message>> = {
   ...discoveryPatternText,
   ...dnsPatternText,
   ...alarmPatternText,
+  ...filterPatternText,
 }
 
 /** Bounds of the duration fields by field name, milliseconds, both inclusive. */
@@ -92,6 +94,7 @@ export interface DurationLimits {
 /** 24 days: what a timer of the platform can hold (2³¹ − 1 ms) and a little less. */
 export const maxDurationMs = 24 * 24 * 3600_000
 export const durationLimits: Readonly<Record<string, DurationLimits>> = {
+  ...filterDurationLimits,
   preemptDelay: { minimumMs: 1000, maximumMs: 24 * 3600_000 },
   connectTimeout: { minimumMs: 1, maximumMs: 600_000 },
   serverIdleTimeout: { minimumMs: 1, maximumMs: maxDurationMs },
@@ -325,6 +328,7 @@ export const Listener = Type.Object(
     ...listenerHttpFields,
     ...listenerHttp2Fields,
     ...listenerLimitFields,
+    ...listenerFilterFields,
     ...listenerObservationFields,
     ...listenerTlsFields,
     ...alarmThresholdFields,
@@ -403,6 +407,7 @@ export const ConfigurationDocument = Type.Object(
     ...documentDiscoveryFields,
     ...documentDnsFields,
     ...documentTracingFields,
+    ...documentFilterFields,
     console: Type.Optional(ConsoleSettings),
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },

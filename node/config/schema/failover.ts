@@ -1,6 +1,6 @@
 /** How a node takes a VIP, and when it gives it up though it could go on. */
 import Type from 'typebox'
-import { annotated, durationPattern } from './parts.ts'
+import { annotated, durationPattern } from './base/parts.ts'
 
 /** Of a VIP. */
 export const vipFields = {

@@ -1,6 +1,6 @@
 /** Groups of VIPs: which move together, and where each should be. */
 import Type, { type Static } from 'typebox'
-import { closed, Duration, Name, namePattern } from './parts.ts'
+import { closed, Duration, Name, namePattern } from './base/parts.ts'
 
 /** Of a VIP. */
 export const vipGroupFields = {

@@ -13,19 +13,19 @@ import {
   closed,
   Duration,
   durationPattern,
+  headerNamePattern,
+  headerValuePattern,
+  methodPattern,
   pathPattern,
   Port,
   printablePattern,
   statusPattern,
-} from './parts.ts'
+} from './base/parts.ts'
 import { bytesPattern, linePattern, protocolCheckFields, protocolCheckTypes } from './protocol-check.ts'
 
 /** A client can bring about 501 and 505 by itself, so they say nothing of the member. */
 export const defaultFailures = '500,502-504'
 
-export const methodPattern = '^[A-Z]{1,20}$'
-export const headerNamePattern = "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"
-export const headerValuePattern = '^([!-~]([ -~]*[!-~])?)?$'
 export { linePattern }
 const scriptPattern = '^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?$'
 export const bodyPattern = '^[\\t\\n\\r -~\\u00a0-\\ud7ff\\ue000-\\ufffd]*$'

@@ -1,7 +1,7 @@
 /** The part of the configuration document about HTTP messages: Via, body limits, error pages, response rewrites, connection reuse. */
 import Type, { type Static } from 'typebox'
-import { bodyPattern, headerValuePattern } from './health.ts'
-import { annotated, closed, httpProtocols, printablePattern } from './parts.ts'
+import { bodyPattern } from './health.ts'
+import { annotated, closed, headerValuePattern, httpProtocols, printablePattern } from './base/parts.ts'
 
 /** Statuses of the errors that Haechi itself responds with. */
 export const errorStatuses = [400, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505] as const

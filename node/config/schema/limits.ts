@@ -7,7 +7,7 @@ import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { prefixPattern } from './layer4.ts'
-import { closed, Duration, managedFields, Name } from './parts.ts'
+import { closed, Duration, managedFields, Name } from './base/parts.ts'
 
 /** A header field's name as operators write it: what no server treats in a special way. */
 export const headerNamePattern = '^[A-Za-z0-9]([A-Za-z0-9_-]{0,62}[A-Za-z0-9])?$'

@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from 'typebox'
 import { headerNamePattern } from './limits.ts'
-import { annotated, closed, httpProtocols } from './parts.ts'
+import { annotated, closed, httpProtocols } from './base/parts.ts'
 
 export const AccessLog = Type.Object(
   {

@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration } from './parts.ts'
+import { closed, Duration } from './base/parts.ts'
 
 /** RFC 6265 §4.1.1 (token of RFC 9110 §5.6.2). */
 const cookieNamePattern = "^[!#$%&'*+.^_`|~A-Za-z0-9-]+$"

@@ -5,11 +5,23 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { bodyPattern, headerNamePattern, headerValuePattern, linePattern, methodPattern } from './health.ts'
+import { bodyPattern, linePattern } from './health.ts'
+import { filterFields } from './filters/index.ts'
 import { routeHttpFields } from './http.ts'
 import { retryGrpcFields } from './http2.ts'
 import { routeLimitFields } from './limits.ts'
-import { annotated, closed, durationPattern, httpProtocols, Name, namePattern, pathPattern } from './parts.ts'
+import {
+  annotated,
+  closed,
+  durationPattern,
+  headerNamePattern,
+  headerValuePattern,
+  httpProtocols,
+  methodPattern,
+  Name,
+  namePattern,
+  pathPattern,
+} from './base/parts.ts'
 import { variableNames } from '../values/variables.ts'
 
 export const hostPattern = '^((\\*\\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'
@@ -385,6 +397,7 @@ export const Route = Type.Object(
     retries: Type.Optional(Retries),
     ...routeLimitFields,
     ...routeHttpFields,
+    ...filterFields,
   },
   { ...closed, description: 'A routing rule. The first matching route is used.' },
 )

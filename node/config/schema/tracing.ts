@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { headerNamePattern } from './limits.ts'
-import { closed } from './parts.ts'
+import { closed } from './base/parts.ts'
 
 /** Without credentials or a query: everyone who may read the configuration sees it. */
 const endpointPattern =

@@ -6,7 +6,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { coded, messageAt, textOf, type Message } from '../../../messages/message.ts'
 import { readAddress } from '../../config/values/address.ts'
 import { framingHeaders, proxyRequestHeaders } from '../../config/rules/route.ts'
-import { headerValuePattern, headerNamePattern } from '../../config/schema/health.ts'
+import { headerValuePattern, headerNamePattern } from '../../config/schema/base/parts.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
 
 /** `skipped`: has no counterpart here. `differs`: taken over, but not the same in every case. `needless`: done by itself here. */

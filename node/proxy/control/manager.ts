@@ -18,6 +18,7 @@ import type {
 } from '../../observe/counters.ts'
 import { AccessLog } from '../../observe/access-log.ts'
 import { AbsentWorkers } from './absent-workers.ts'
+import { ServiceChannels } from './channels.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
@@ -92,6 +93,7 @@ class Manager implements Proxy {
     for (const { worker, dead } of this.#threads)
       if (!dead) worker.postMessage({ type: 'watch', watches } satisfies ToWorker)
   })
+  readonly channels: ServiceChannels
   readonly #options: ProxyOptions
   readonly #transport: TransportName
   readonly #buffers: SharedBuffers
@@ -131,6 +133,10 @@ class Manager implements Proxy {
     const workers = options.workers ?? availableParallelism()
     this.#buffers = allocate(workers, descriptorLimits(softLimit(), workers))
     const shared = new Shared(this.#buffers, 0)
+    this.channels = new ServiceChannels(workers, (index, message, transfer) => {
+      const thread = this.#threads[index]
+      if (thread?.dead === false) thread.worker.postMessage(message, transfer)
+    })
     this.#accessLog = new AccessLog({
       file: this.#buffers.logToFile,
       stdout: this.#buffers.logToStdout,
@@ -165,7 +171,7 @@ class Manager implements Proxy {
 
   async start(): Promise<void> {
     for (let index = 0; index < this.#buffers.workers; index++)
-      this.#threads.push(this.#spawn(index, index === 0 ? this.#options.sentinelDescriptor : undefined))
+      this.#spawn(index, index === 0 ? this.#options.sentinelDescriptor : undefined)
     await Promise.all(this.#threads.map((thread) => this.#tell(thread)))
     this.#watch = setInterval(() => {
       this.#watchWorkers()
@@ -226,7 +232,9 @@ class Manager implements Proxy {
     }
     const worker = new Worker(new URL('../worker/worker.ts', import.meta.url), { workerData, name: `proxy-${index}` })
     const thread: Thread = { worker, index, waiting: new Map(), turns: -1, silence: 0, dead: false }
+    this.#threads[index] = thread
     worker.on('message', (message: FromWorker) => {
+      if (message.type === 'channel') this.channels.get(message.name).onMessage?.(index, message.message)
       if (message.type === 'session-updates') this.#sessions.keeper?.receive(index, message.batch)
       if (message.type === 'failure') this.#options.log('warn', message.line.text, { requests: message.line.count })
       if (message.type === 'requests') this.requests.receive(message.batch)
@@ -242,6 +250,7 @@ class Manager implements Proxy {
     worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
     worker.postMessage({ type: 'challenges', id: 0, challenges: this.#challenges } satisfies ToWorker)
     worker.postMessage({ type: 'watch', watches: this.requests.watches } satisfies ToWorker)
+    this.channels.workerStarted(index)
     worker.postMessage({ type: 'warm-up', table: warmUpTable() } satisfies ToWorker)
     return thread
   }
@@ -267,6 +276,7 @@ class Manager implements Proxy {
   #exited(thread: Thread, code: number): void {
     thread.dead = true
     this.#shared.giveBack(thread.index)
+    this.channels.workerEnded(thread.index)
     for (const done of thread.waiting.values()) done([])
     thread.waiting.clear()
     if (this.#stopping) return
@@ -280,7 +290,6 @@ class Manager implements Proxy {
       return
     }
     const fresh = this.#spawn(thread.index)
-    this.#threads[thread.index] = fresh
     this.#absent.ended(thread.index, now)
     void this.#tell(fresh).then(() => {
       if (!fresh.dead) this.#absent.serves(thread.index)
@@ -332,6 +341,7 @@ class Manager implements Proxy {
     this.#document = document
     this.#table = this.#traceExport.configure(document.tracing, this.#table)
     this.#slots.settle()
+    this.#options.onDocument?.(document)
     this.#configureSessions()
     this.#memberWatch.configure(this.#table, performance.now())
     this.#filterMemory.settle()

@@ -15,6 +15,7 @@ import type {
 import type { RequestFeed } from '../../observe/requests/feed.ts'
 import type { TransportName } from '../transport/names.ts'
 import type { Challenges } from '../runtime/challenges.ts'
+import type { ServiceChannels } from './channels.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import type { SessionKeeper, SessionUpdate } from '../../sessions/keeper.ts'
 
@@ -32,6 +33,8 @@ export interface ProxyOptions {
   readonly openTraceHeader?: (secret: string) => string | undefined
   /** A worker died and did not come back within its restart budget: the node is not fit. */
   readonly failed: (reason: string, reasonCoded: Message) => void
+  /** A document has been compiled, and its table is about to go to the workers. */
+  readonly onDocument?: (document: ConfigurationDocument) => void
   /** A worker has ended or serves again: `absence` may say something else. */
   readonly workersChanged?: () => void
   /** Secret of the cluster for persistence (`sessions/keys.ts`); default: a random one. */
@@ -51,6 +54,8 @@ export interface ApplyReport {
 }
 
 export interface Proxy {
+  /** For the services of edge filters (`node/edge`). */
+  readonly channels: ServiceChannels
   start(): Promise<void>
   /** Builds the RouteTable, swaps it on every worker, binds and closes listeners. Never cuts a connection of a listener
    *  that stays. Resolves when every worker has it in force. Calls are serialised; only the newest waiting one runs. */

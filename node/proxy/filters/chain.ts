@@ -1,5 +1,13 @@
 /** The filters, in the order in which a request passes them. A response passes them in reverse. */
 import type { FilterFactory } from '../http/filter.ts'
+import { ban } from './abuse/ban.ts'
+import { challenge } from './abuse/challenge.ts'
+import { auth } from './auth/auth.ts'
+import { cors } from './auth/cors.ts'
+import { cache } from './cache/cache.ts'
+import { compression } from './compression/compression.ts'
+import { geo } from './geo/geo.ts'
+import { waf } from './waf/waf.ts'
 import { removeHeaders, setHeaders } from './header-edits.ts'
 import { mirror } from './mirror.ts'
 import { rateLimit } from './rate-limit.ts'
@@ -12,15 +20,23 @@ import { stickyCookie } from './sticky-cookie.ts'
 
 export const filters: readonly FilterFactory[] = [
   requestId,
+  ban,
+  geo,
   rateLimit,
   redirect,
+  cors,
+  challenge,
+  auth,
+  waf,
   respond,
+  compression,
   stickyCookie,
   setHeaders,
   rewrite,
   rewriteResponse,
   // First for a response, so that `rewriteResponse` does not bring a removed field back.
   removeHeaders,
+  cache,
   mirror,
   // Last, so that it sees the path that the member gets.
   spans,

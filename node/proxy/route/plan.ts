@@ -4,6 +4,7 @@ import { Priority } from './filter-plan.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { grpcStatusNames } from '../../config/values/grpc.ts'
 import type { RewriteResponse } from '../../config/schema/http.ts'
+import { filterSettingsOf } from '../../config/schema/filter-settings.ts'
 import { withoutSlash } from '../../config/rules/redirect.ts'
 import type { HeaderEdits, Redirect, Route, ValueRule } from '../../config/schema/route.ts'
 
@@ -47,6 +48,8 @@ export interface RoutePlan {
   readonly serverIdleMs: number
   readonly tunnelMs: number
   readonly retries: RetriesPlan | undefined
+  /** Of edge filters, as in the document. Filters read them with `settingsOf`. */
+  readonly settings: ReturnType<typeof filterSettingsOf>
 }
 export interface ValueRulePlan {
   /** Of headers in lower case. */
@@ -134,6 +137,7 @@ export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<s
       mirror === undefined
         ? undefined
         : { pool: indexOf(mirror.pool), percent: mirror.percent, maxBodyBytes: mirror.maxBodyBytes },
+    settings: filterSettingsOf(route),
     requestMs: msOf(timeouts?.request),
     serverIdleMs: msOf(timeouts?.serverIdle),
     tunnelMs: msOf(timeouts?.tunnel),

@@ -4,6 +4,7 @@
  */
 import type { Balance, HashOn } from '../../config/schema/balance.ts'
 import type { ConfigurationDocument, ExpandedMember, Pool } from '../../config/schema/document.ts'
+import { filterSettingsOf } from '../../config/schema/filter-settings.ts'
 import type { ErrorPage, RewriteResponse } from '../../config/schema/http.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { healthPlan, type HealthPlan } from './health-plan.ts'
@@ -58,6 +59,8 @@ export interface ListenerPlan {
   readonly http2: { readonly cleartext: boolean; readonly maxStreams: number }
   readonly layer4: Layer4Plan
   readonly filters: FiltersPlan
+  /** For routes that have none of their own, and for requests that match no route. */
+  readonly settings: RoutePlan['settings']
 }
 export interface PoolPlan {
   readonly name: string
@@ -200,6 +203,7 @@ export function compileTable(
       },
       layer4: layer4Of(listener),
       filters: filtersOf(listener, document, memory),
+      settings: filterSettingsOf(listener),
     })),
   }
 }

@@ -6,6 +6,7 @@ import type { Message } from '../../../messages/message.ts'
 import { Admission, type AdmissionContext } from './admission.ts'
 import { alpnChallengeResponses, HttpChallengeResponses } from './challenge-responses.ts'
 import type { Challenges } from './challenges.ts'
+import { WorkerChannels } from './channels.ts'
 import { Observer, ObserverWorker } from '../telemetry/observer.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { ErrorPages } from '../http/message/errors.ts'
@@ -114,6 +115,7 @@ export class Runtime {
   nowMs: number
   readonly timed = new LinkedList<Timed>()
   readonly tls = new TlsContexts()
+  readonly channels = new WorkerChannels()
   /** Undefined while no ACME challenge of that type is pending. */
   httpChallenges: HttpChallengeResponses | undefined = undefined
   alpnChallenges: ReadonlyMap<string, ServerTls> | undefined = undefined

@@ -11,6 +11,7 @@ import { Listening } from '../listener/listener.ts'
 import { MemberPool } from '../listener/upstreams.ts'
 import { Runtime, sameMember, sweepEveryMs, sweepPauseMs, sweepTurnMs } from '../runtime/runtime.ts'
 import type { Challenges } from '../runtime/challenges.ts'
+import type { WorkerChannels } from '../runtime/channels.ts'
 import { WorkerPersistence } from '../pool/persistence.ts'
 import { warmUp } from './warm-up.ts'
 import { departedMembers, editedPool, type MemberEdit } from '../route/member-edits.ts'
@@ -50,6 +51,8 @@ export type ToWorker =
   | { readonly type: 'challenges'; readonly id: number; readonly challenges: Challenges }
   /** The session table has been made; comes before the first table that needs it. */
   | { readonly type: 'sessions'; readonly buffer: SharedArrayBuffer }
+  | { readonly type: 'channel-state'; readonly name: string; readonly state: unknown }
+  | { readonly type: 'channel'; readonly name: string; readonly message: unknown }
   /** The filters of the live request view. */
   | { readonly type: 'watch'; readonly watches: readonly Watch[] }
   | {
@@ -74,6 +77,7 @@ export type FromWorker =
   /** Why members failed requests, for the log. */
   | { readonly type: 'failure'; readonly line: FailureLine }
   | { readonly type: 'requests'; readonly batch: TapBatch }
+  | { readonly type: 'channel'; readonly name: string; readonly message: unknown }
   | { readonly type: 'stopped' }
 
 class ProxyWorker {
@@ -105,12 +109,17 @@ class ProxyWorker {
       performance.now(),
       memberQuestion(data.persistenceSecret),
     )
+    this.channels.post = (name, message) => post({ type: 'channel', name, message })
     this.#members = new MemberPool(this.#runtime)
     this.#persistence = new WorkerPersistence(data.persistenceSecret, data.worker, (batch) =>
       post({ type: 'session-updates', batch }),
     )
     if (data.sessions !== undefined) this.#persistence.useTable(data.sessions)
     this.#timer = setInterval(() => this.#sweep(performance.now()), sweepEveryMs)
+  }
+
+  get channels(): WorkerChannels {
+    return this.#runtime.channels
   }
 
   useSessions(buffer: SharedArrayBuffer): void {
@@ -311,6 +320,8 @@ parentPort?.on('message', (message: ToWorker) => {
   if (message.type === 'apply') worker.apply(message.id, message.table, message.held)
   else if (message.type === 'members') worker.editMembers(message.id, message.edits)
   else if (message.type === 'sessions') worker.useSessions(message.buffer)
+  else if (message.type === 'channel') worker.channels.get(message.name).onMessage?.(message.message)
+  else if (message.type === 'channel-state') worker.channels.setState(message.name, message.state)
   else if (message.type === 'watch') worker.watch(message.watches)
   else if (message.type === 'tls') worker.setTlsMaterial(message.material)
   else if (message.type === 'challenges') worker.setChallenges(message.id, message.challenges)

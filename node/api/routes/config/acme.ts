@@ -9,7 +9,6 @@ import { AcmeRecords } from '../../../acme/records.ts'
 import { ManagedCertificate } from '../../../acme/schemas.ts'
 import { statusOf, statusOfAll } from '../../../acme/status.ts'
 import { sealerOf } from '../../../certificates/seal.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { recordsLevel } from '../../../state/records.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
@@ -19,12 +18,6 @@ import { submitAsCaller } from '../../core/change.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
 
 const tags = ['certificates']
-
-/** Which CAs and DNS providers the cluster calls, and with which secrets: for administrators alone. */
-export function changesAcmeAccess(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
-  const textOf = ({ acme }: ConfigurationDocument) => JSON.stringify([acme?.accounts ?? [], acme?.dnsProviders ?? []])
-  return textOf(before) !== textOf(after)
-}
 
 export function acmeRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const openRecords = (): AcmeRecords | undefined => {

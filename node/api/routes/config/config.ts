@@ -4,7 +4,6 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
-import { acmeMessages } from '../../../../messages/en/acme.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { fieldProblem, problemText } from '../../contract/coded.ts'
@@ -19,7 +18,7 @@ import { toYaml } from '../../../config/yaml/yaml.ts'
 import type { ClusterState } from '../../../state/state.ts'
 import type { Revision } from '../../../state/types.ts'
 import { withSealedPasswords } from '../../../certificates/passwords.ts'
-import { changesAcmeAccess } from './acme.ts'
+import { forbiddenSection } from './administrator-sections.ts'
 import { unknownCertificates } from './certificates.ts'
 import { precondition, submitAsCaller } from '../../core/change.ts'
 import type { NodeContext, ReadBarrier } from '../../core/context.ts'
@@ -353,21 +352,6 @@ function unreadableUrls({ alarms }: ConfigurationDocument): Problem[] {
   )
 }
 
-/** Whom nodes tell of alarms: for administrators alone. */
-export function changesAlarms(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
-  return JSON.stringify(before.alarms) !== JSON.stringify(after.alarms)
-}
-
-/** Where the leader sends the tokens of discovery: for administrators alone. */
-export function changesDiscovery(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
-  return JSON.stringify(before.discovery) !== JSON.stringify(after.discovery)
-}
-
-/** Where nodes send traces, and with which secrets: for administrators alone. */
-export function changesTracing(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
-  return JSON.stringify(before.tracing) !== JSON.stringify(after.tracing)
-}
-
 /** Submits a valid document as the successor of revision `expected` and answers; of a dry run (`ChangeQuery`) with the plan. */
 export async function applyDocument(
   request: FastifyRequest,
@@ -377,17 +361,9 @@ export async function applyDocument(
   document: ConfigurationDocument,
 ): Promise<FastifyReply> {
   const { context } = options
-  // Whom a node calls and with which secrets. As it was sent, sealed: if what is in clear were compared, a guess that changes nothing would be a right one.
   // Rolling back stays open to operators: an administrator has wanted what was there once.
-  if (identityOfRequest(request).role !== 'administrator' && changesAlarms(context.state().document, document)) {
-    return problem(reply, 'forbidden', apiMessages.alarmsForbidden())
-  }
-  if (identityOfRequest(request).role !== 'administrator' && changesAcmeAccess(context.state().document, document))
-    return problem(reply, 'forbidden', acmeMessages.forbidden())
-  if (identityOfRequest(request).role !== 'administrator' && changesDiscovery(context.state().document, document))
-    return problem(reply, 'forbidden', apiMessages.discoveryForbidden())
-  if (identityOfRequest(request).role !== 'administrator' && changesTracing(context.state().document, document))
-    return problem(reply, 'forbidden', apiMessages.tracingForbidden())
+  const section = forbiddenSection(identityOfRequest(request).role, context.state().document, document)
+  if (section !== undefined) return problem(reply, 'forbidden', section.forbidden)
   const { comment = '', dryRun = false } = request.query as Static<typeof ChangeQuery>
   // As in POST /config/validate: a dry run leaves no trace, and must not tell who is no administrator whether a guess is right.
   const known = dryRun && identityOfRequest(request).role !== 'administrator' ? emptyDocument : context.state().document

@@ -2,7 +2,6 @@
  * Applies scheduled changes when their time has come, on the node that leads: its clock counts, and the log makes sure that each is applied
  * once. What somebody has changed since is kept; where both have touched the same object the change is refused, and stays with the reason.
  */
-import { acmeMessages } from '../../../../messages/en/acme.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { type Message, coded, messageAt } from '../../../../messages/message.ts'
 import { problemText } from '../../contract/coded.ts'
@@ -12,8 +11,8 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { Log } from '../../../observe/log.ts'
 import { scheduleLevel } from '../../../state/schedules.ts'
 import type { Schedule } from '../../../state/types.ts'
-import { changesAcmeAccess } from './acme.ts'
-import { changesAlarms, changesDiscovery, changesTracing, unfitHere } from './config.ts'
+import { forbiddenSection } from './administrator-sections.ts'
+import { unfitHere } from './config.ts'
 import type { NodeContext, Submission } from '../../core/context.ts'
 
 /** A change that is later than this is not applied. */
@@ -85,14 +84,8 @@ export function endOf(schedule: Schedule, context: NodeContext, nowEpochMs: numb
   if (role === undefined || role === 'viewer') return { reason: apiMessages.scheduleNotAllowed({ name: actor.name }) }
   const carried = currentOf(schedule, context)
   if ('reason' in carried) return carried
-  if (role !== 'administrator' && changesAlarms(state.document, carried.document))
-    return { reason: apiMessages.scheduleAlarms() }
-  if (role !== 'administrator' && changesAcmeAccess(state.document, carried.document))
-    return { reason: acmeMessages.scheduleForbidden() }
-  if (role !== 'administrator' && changesDiscovery(state.document, carried.document))
-    return { reason: apiMessages.scheduleDiscovery() }
-  if (role !== 'administrator' && changesTracing(state.document, carried.document))
-    return { reason: apiMessages.scheduleTracing() }
+  const section = forbiddenSection(role, state.document, carried.document)
+  if (section !== undefined) return { reason: section.skipped }
   const [unfit] = unfitHere(carried.document, context)
   return unfit === undefined ? carried : { reason: problemText(unfit, '') }
 }

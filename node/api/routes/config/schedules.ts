@@ -2,7 +2,6 @@
 import { randomBytes } from 'node:crypto'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { type Static, Type } from 'typebox'
-import { acmeMessages } from '../../../../messages/en/acme.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { coded } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
@@ -13,17 +12,8 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { scheduleLevel } from '../../../state/schedules.ts'
 import type { Schedule } from '../../../state/types.ts'
 import { precondition, submitAsCaller } from '../../core/change.ts'
-import { changesAcmeAccess } from './acme.ts'
-import {
-  changeHeaders,
-  changesAlarms,
-  changesDiscovery,
-  changesTracing,
-  emptyDocument,
-  invalid,
-  maxDocumentBytes,
-  submissionProblems,
-} from './config.ts'
+import { forbiddenSection } from './administrator-sections.ts'
+import { changeHeaders, emptyDocument, invalid, maxDocumentBytes, submissionProblems } from './config.ts'
 import { readDocument } from '../../core/document.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
@@ -148,16 +138,8 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const written = await readDocument(request.body)
       const read = written.ok ? protectManaged(written.document, state().document) : written
       if (!read.ok) return invalid(reply, read.problems)
-      // As it was sent, sealed: see `applyDocument`.
-      if (identityOfRequest(request).role !== 'administrator' && changesAlarms(state().document, read.document)) {
-        return problem(reply, 'forbidden', apiMessages.alarmsForbidden())
-      }
-      if (identityOfRequest(request).role !== 'administrator' && changesAcmeAccess(state().document, read.document))
-        return problem(reply, 'forbidden', acmeMessages.forbidden())
-      if (identityOfRequest(request).role !== 'administrator' && changesDiscovery(state().document, read.document))
-        return problem(reply, 'forbidden', apiMessages.discoveryForbidden())
-      if (identityOfRequest(request).role !== 'administrator' && changesTracing(state().document, read.document))
-        return problem(reply, 'forbidden', apiMessages.tracingForbidden())
+      const section = forbiddenSection(identityOfRequest(request).role, state().document, read.document)
+      if (section !== undefined) return problem(reply, 'forbidden', section.forbidden)
       // `it would change nothing` must not tell who is no administrator that a guessed password is right.
       const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
       const document = withSealedPasswords(read.document, known, context.directory)

@@ -12,6 +12,14 @@ import { common } from './common.ts'
 import { config } from './config.ts'
 import { discovery } from './discovery.ts'
 import { drills } from './drills.ts'
+import { abuse } from './filters/abuse.ts'
+import { auth } from './filters/auth.ts'
+import { cache } from './filters/cache.ts'
+import { compression } from './filters/compression.ts'
+import { files } from './filters/files.ts'
+import { geo } from './filters/geo.ts'
+import { login } from './filters/login.ts'
+import { waf } from './filters/waf.ts'
 import { haproxy } from './haproxy.ts'
 import { health } from './health.ts'
 import { imports } from './imports.ts'
@@ -49,4 +57,12 @@ export const serverKo = {
   rules,
   updates,
   users,
+  abuse,
+  auth,
+  cache,
+  compression,
+  files,
+  geo,
+  login,
+  waf,
 }

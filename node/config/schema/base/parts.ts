@@ -1,6 +1,6 @@
 /**
  * What the fields of the configuration document are made of: names, durations, ports, addresses and the patterns of texts.
- * The objects are in `document.ts` and, by topic, beside it.
+ * The objects are in `../document.ts` and, by topic, beside it.
  */
 import Type, { type Static, type TSchema } from 'typebox'
 
@@ -10,6 +10,9 @@ export const namePattern = '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'
 export const durationPattern = '^(0|[1-9][0-9]{0,8})(ms|s|m|h)$'
 export const pathPattern = '^/[!-~]*$'
 export const printablePattern = '^[!-~]*$'
+export const methodPattern = '^[A-Z]{1,20}$'
+export const headerNamePattern = "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"
+export const headerValuePattern = '^([!-~]([ -~]*[!-~])?)?$'
 export const statusPattern = '^[1-5][0-9]{2}(-[1-5][0-9]{2})?(,[1-5][0-9]{2}(-[1-5][0-9]{2})?)*$'
 
 /** The name by which other parts of the document refer to an object. */
@@ -31,7 +34,7 @@ export const Address = Type.String({
   description: 'IPv4 or IPv6 address.',
 })
 
-/** What JSON Schema has no keyword for. The rules, `../levels.ts` and the console (`../field-metadata.ts`) read it. */
+/** What JSON Schema has no keyword for. The rules, `../../levels.ts` and the console (`../../field-metadata.ts`) read it. */
 export interface Annotations<Value = unknown> {
   /** Unit of a number. */
   readonly unit?: 'percent' | 'bytes' | 'seconds'

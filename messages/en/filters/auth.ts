@@ -1,0 +1,4 @@
+/** Messages of auth. */
+import { defineMessages } from '../../message.ts'
+
+export const authMessages = defineMessages('auth', {})

@@ -1,0 +1,4 @@
+/** Messages of cache. */
+import { defineMessages } from '../../message.ts'
+
+export const cacheMessages = defineMessages('cache', {})

@@ -1,0 +1,4 @@
+/** Messages of files. */
+import { defineMessages } from '../../message.ts'
+
+export const filesMessages = defineMessages('files', {})

@@ -1,0 +1,4 @@
+/** Messages of geo. */
+import { defineMessages } from '../../message.ts'
+
+export const geoMessages = defineMessages('geo', {})

@@ -1,0 +1,4 @@
+/** Messages of login. */
+import { defineMessages } from '../../message.ts'
+
+export const loginMessages = defineMessages('login', {})

@@ -1,0 +1,41 @@
+/** The sections of the document that say whom nodes call, and with which secrets. Only administrators may change them. */
+import { acmeMessages } from '../../../../messages/en/acme.ts'
+import { apiMessages } from '../../../../messages/en/api.ts'
+import type { Message } from '../../../../messages/message.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+
+interface Section {
+  of(document: ConfigurationDocument): unknown
+  /** Why a request is refused. */
+  readonly forbidden: Message
+  /** Why a scheduled change is not applied. */
+  readonly skipped: Message
+}
+
+const sections: readonly Section[] = [
+  { of: ({ alarms }) => alarms, forbidden: apiMessages.alarmsForbidden(), skipped: apiMessages.scheduleAlarms() },
+  {
+    of: ({ acme }) => [acme?.accounts ?? [], acme?.dnsProviders ?? []],
+    forbidden: acmeMessages.forbidden(),
+    skipped: acmeMessages.scheduleForbidden(),
+  },
+  {
+    of: ({ discovery }) => discovery,
+    forbidden: apiMessages.discoveryForbidden(),
+    skipped: apiMessages.scheduleDiscovery(),
+  },
+  { of: ({ tracing }) => tracing, forbidden: apiMessages.tracingForbidden(), skipped: apiMessages.scheduleTracing() },
+]
+
+/**
+ * The first section that `role` may not change and that differs. Secrets are compared as they were sent, sealed: comparing
+ * them in clear would confirm a guess.
+ */
+export function forbiddenSection(
+  role: string,
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+): Section | undefined {
+  if (role === 'administrator') return undefined
+  return sections.find(({ of }) => JSON.stringify(of(before)) !== JSON.stringify(of(after)))
+}

@@ -1,0 +1,9 @@
+/** The cache service. */
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EdgeContext, EdgeService } from '../core/context.ts'
+
+export class CacheService implements EdgeService {
+  constructor(_context: EdgeContext) {}
+
+  configure(_document: ConfigurationDocument): void {}
+}

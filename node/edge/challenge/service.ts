@@ -1,0 +1,9 @@
+/** The challenge service. */
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EdgeContext, EdgeService } from '../core/context.ts'
+
+export class ChallengeService implements EdgeService {
+  constructor(_context: EdgeContext) {}
+
+  configure(_document: ConfigurationDocument): void {}
+}

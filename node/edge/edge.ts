@@ -1,0 +1,78 @@
+/** Creates the services of all edge filters, and passes the node's events on to them. */
+import { hkdfSync } from 'node:crypto'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { Page } from '../observe/metrics.ts'
+import type { TlsMaterial } from '../proxy/tls/material.ts'
+import { AuthService } from './auth/service.ts'
+import { BanService } from './bans/service.ts'
+import { CacheService } from './cache/service.ts'
+import { ChallengeService } from './challenge/service.ts'
+import { CompressionService } from './compression/service.ts'
+import { FileService } from './files/service.ts'
+import { GeoService } from './geo/service.ts'
+import { LoginService } from './login/service.ts'
+import { RateService } from './rates/service.ts'
+import { WafService } from './waf/service.ts'
+import type { EdgeContext, EdgeService } from './core/context.ts'
+
+export interface EdgeOptions extends Omit<EdgeContext, 'key'> {
+  /** The secret of the cluster, from which the keys of the filters are derived. */
+  readonly secret: Uint8Array
+}
+
+function createServices(context: EdgeContext) {
+  const files = new FileService(context)
+  return {
+    files,
+    cache: new CacheService(context),
+    compression: new CompressionService(context),
+    auth: new AuthService(context),
+    login: new LoginService(context),
+    waf: new WafService(context, files),
+    geo: new GeoService(context, files),
+    bans: new BanService(context),
+    challenge: new ChallengeService(context),
+    rates: new RateService(context),
+  }
+}
+
+export type EdgeServices = Readonly<ReturnType<typeof createServices>>
+
+export class Edge {
+  readonly services: EdgeServices
+  readonly #all: readonly EdgeService[]
+
+  constructor({ secret, ...options }: EdgeOptions) {
+    const key = (purpose: string): Uint8Array =>
+      new Uint8Array(hkdfSync('sha256', secret, '', `haechi edge ${purpose}`, 32))
+    this.services = createServices({ ...options, key })
+    this.#all = Object.values(this.services)
+  }
+
+  configure(document: ConfigurationDocument): void {
+    for (const service of this.#all) service.configure(document)
+  }
+
+  useCertificates(material: TlsMaterial): void {
+    for (const service of this.#all) service.useCertificates?.(material)
+  }
+
+  stateChanged(): void {
+    for (const service of this.#all) service.stateChanged?.()
+  }
+
+  everySecond(): void {
+    for (const service of this.#all) service.everySecond?.()
+  }
+
+  /** In the Prometheus text format; empty if no filter is in use. */
+  metrics(): string {
+    const page = new Page()
+    for (const service of this.#all) service.metrics?.(page)
+    return page.text().trimStart()
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#all.map(async (service) => service.stop?.()))
+  }
+}

@@ -1,0 +1,10 @@
+/** The geo service. */
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { EdgeContext, EdgeService } from '../core/context.ts'
+import type { EdgeFiles } from '../core/files.ts'
+
+export class GeoService implements EdgeService {
+  constructor(_context: EdgeContext, _files: EdgeFiles) {}
+
+  configure(_document: ConfigurationDocument): void {}
+}

@@ -1,0 +1,4 @@
+/** The challenge filter. */
+import type { FilterFactory } from '../../http/filter.ts'
+
+export const challenge: FilterFactory = () => undefined

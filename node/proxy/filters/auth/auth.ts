@@ -1,0 +1,4 @@
+/** The auth filter. */
+import type { FilterFactory } from '../../http/filter.ts'
+
+export const auth: FilterFactory = () => undefined
