@@ -14,6 +14,14 @@ if (words.length === 1 && words[0] === '--version') {
   // What the completion scripts ask for. Somebody waits with a finger on Tab: without the rest of the program it takes a third of the time.
   const { printNames } = await import('./completion/names.ts')
   await printNames(words.slice(2), processTerminal())
+} else if (words[0] === 'start' || words[0] === 'witness' || words[0] === 'run') {
+  // A node is out of service until it has started, so the other commands are not loaded.
+  const { rootCommand, runProgram } = await import('./core/root-command.ts')
+  const { addRunCommands } = await import('./start.ts')
+  const terminal = processTerminal()
+  const { program, context } = rootCommand(terminal)
+  addRunCommands(program, context)
+  process.exitCode = await runProgram(program, words, terminal)
 } else {
   const { runCli } = await import('./program.ts')
   process.exitCode = await runCli(words, processTerminal())

@@ -1,6 +1,5 @@
-/** The `haechi` command: what there is, and how failures end. Each command lives in the file of its topic. */
-import { Command, CommanderError, Option } from 'commander'
-import { version } from '../support/version.ts'
+/** The `haechi` command: all of its subcommands. Each command lives in the file of its topic. */
+import type { Command } from 'commander'
 import { addAccessListCommands } from './commands/config/access-lists.ts'
 import { addAlarmCommands } from './commands/cluster/alarms.ts'
 import { addAuditCommand } from './commands/cluster/audit.ts'
@@ -8,8 +7,7 @@ import { addBackupCommands } from './commands/config/backup.ts'
 import { addCertificateCommands } from './commands/config/certificates.ts'
 import { addCompletionCommand } from './completion/completion.ts'
 import { addConfigCommands } from './commands/config/config.ts'
-import { connection } from './core/connection.ts'
-import type { CommandContext, GlobalOptions } from './core/context.ts'
+import { rootCommand, runProgram } from './core/root-command.ts'
 import { addAcmeCommands } from './commands/config/acme.ts'
 import { addDrillCommands } from './commands/cluster/drills.ts'
 import { addImportCommand } from './commands/config/import.ts'
@@ -26,7 +24,7 @@ import { addRunCommands } from './start.ts'
 import { addScheduleCommands } from './commands/config/schedule.ts'
 import { addSessionCommands } from './commands/config/sessions.ts'
 import { addStatusCommands } from './commands/cluster/status.ts'
-import { exit, Failure, paint, type Terminal } from './core/terminal.ts'
+import type { Terminal } from './core/terminal.ts'
 import { addTokenCommands } from './commands/cluster/tokens.ts'
 import { addTopCommand } from './top/top.ts'
 import { addSupportCommand } from './commands/cluster/support.ts'
@@ -37,60 +35,12 @@ import { addUserCommands } from './commands/cluster/users.ts'
 
 /** Runs one command line (without `node` and the script) and returns its exit code. Never throws for what a user can
  *  cause. */
-export async function runCli(argv: readonly string[], terminal: Terminal): Promise<number> {
-  const program = makeProgram(terminal)
-  try {
-    await program.parseAsync([...argv], { from: 'user' })
-    return exit.ok
-  } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? exit.ok : exit.usage
-    if (error instanceof Failure) {
-      if (error.message !== '') terminal.err(`${paint(terminal, 'red', 'error:')} ${error.message}\n`)
-      if (error.hint !== '') terminal.err(`${error.hint}\n`)
-      return error.exitCode
-    }
-    throw error
-  }
+export function runCli(argv: readonly string[], terminal: Terminal): Promise<number> {
+  return runProgram(makeProgram(terminal), argv, terminal)
 }
 
 export function makeProgram(terminal: Terminal): Command {
-  const program = new Command('haechi')
-  program
-    .description('A high-availability cluster of load balancers.')
-    .version(version, '-V, --version')
-    .exitOverride()
-    .showSuggestionAfterError()
-    .showHelpAfterError('Add --help to see what it takes.')
-    .configureOutput({
-      writeOut: (text) => terminal.out(text),
-      writeErr: (text) => terminal.err(text),
-      outputError: (text, write) => write(text),
-      getOutHasColors: () => terminal.colour,
-      getErrHasColors: () => terminal.colour,
-    })
-    .addOption(
-      new Option(
-        '--server <url>',
-        'node to talk to, such as https://192.0.2.1:8443 (HAECHI_SERVER; token: HAECHI_TOKEN)',
-      ),
-    )
-    .addOption(new Option('--ca <file>', 'PEM certificate of the CA to trust'))
-    .addOption(new Option('--dir <directory>', 'data directory of a node on this machine (HAECHI_DIR)'))
-    .option('--json', 'print JSON')
-    .addHelpText(
-      'after',
-      '\nWithout --server or --dir, the CLI connects to the server of the last login, or else to the node on this machine.' +
-        '\nExit codes: 0 success, 1 error, 2 usage error, 3 configuration changed by someone else, 4 differences found (--exit-code).',
-    )
-  const context: CommandContext = {
-    terminal,
-    connect: (command) => connection(command.optsWithGlobals<GlobalOptions>(), terminal),
-    print: (command, value, text) => {
-      terminal.out(
-        command.optsWithGlobals<GlobalOptions>().json === true ? `${JSON.stringify(value, null, 2)}\n` : text(value),
-      )
-    },
-  }
+  const { program, context } = rootCommand(terminal)
   addStatusCommands(program, context)
   addTopCommand(program, context)
   addAuditCommand(program, context)

@@ -1,4 +1,5 @@
 /** Replaces the process with `../heart-process.ts`: used by `haechi start`, and by a heart that restarts itself. */
+import { flushCompileCache } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { heartEnvironment, heartFlags, type HeartOptions } from './settings.ts'
 
@@ -7,6 +8,8 @@ type Role = keyof typeof heartFlags
 /** Replaces this process by the heart of `options.directory`, an absolute path. Does not return. */
 export function becomeHeart(options: HeartOptions, role: Role = 'node'): never {
   const { directory, listen, api, workers, stopOnStdinEnd } = options
+  // Node writes its compile cache at exit, which this process never reaches.
+  flushCompileCache()
   return run(role, heartEnvironment(directory), [
     '--dir',
     directory,

@@ -6,7 +6,6 @@ import { coded } from '../../../../messages/message.ts'
 import { generatePassword, hashPassword } from '../../../api/auth/password.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { joinSecretBegins, keepJoinKey } from '../../../membership/join-secret.ts'
-import { encodeCommand } from '../../../state/command.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { version } from '../../../support/version.ts'
 import { exit, Failure } from '../../core/terminal.ts'
@@ -40,6 +39,7 @@ const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], l
 export async function initNode(options: InitOptions): Promise<{ readonly password: string }> {
   // Loaded when needed: the database and the certificates are large, and most commands are only requests.
   const { initCluster, newClusterId } = await import('../../../../consensus/identity/identity.ts')
+  const { encodeCommand } = await import('../../../state/command.ts')
   const password = options.password ?? generatePassword()
   const passwordHash = await hashPassword(password)
   const clusterId = newClusterId()

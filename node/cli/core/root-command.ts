@@ -1,0 +1,64 @@
+/** The `haechi` command without subcommands: its global options, and how failures end. */
+import { Command, CommanderError, Option } from 'commander'
+import { version } from '../../support/version.ts'
+import { connection } from './connection.ts'
+import type { CommandContext, GlobalOptions } from './context.ts'
+import { exit, Failure, paint, type Terminal } from './terminal.ts'
+
+/** Runs one command line and returns its exit code. Never throws for what a user can cause. */
+export async function runProgram(program: Command, argv: readonly string[], terminal: Terminal): Promise<number> {
+  try {
+    await program.parseAsync([...argv], { from: 'user' })
+    return exit.ok
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? exit.ok : exit.usage
+    if (error instanceof Failure) {
+      if (error.message !== '') terminal.err(`${paint(terminal, 'red', 'error:')} ${error.message}\n`)
+      if (error.hint !== '') terminal.err(`${error.hint}\n`)
+      return error.exitCode
+    }
+    throw error
+  }
+}
+
+/** The command to add subcommands to, and the context that they need. */
+export function rootCommand(terminal: Terminal): { readonly program: Command; readonly context: CommandContext } {
+  const program = new Command('haechi')
+  program
+    .description('A high-availability cluster of load balancers.')
+    .version(version, '-V, --version')
+    .exitOverride()
+    .showSuggestionAfterError()
+    .showHelpAfterError('Add --help to see what it takes.')
+    .configureOutput({
+      writeOut: (text) => terminal.out(text),
+      writeErr: (text) => terminal.err(text),
+      outputError: (text, write) => write(text),
+      getOutHasColors: () => terminal.colour,
+      getErrHasColors: () => terminal.colour,
+    })
+    .addOption(
+      new Option(
+        '--server <url>',
+        'node to talk to, such as https://192.0.2.1:8443 (HAECHI_SERVER; token: HAECHI_TOKEN)',
+      ),
+    )
+    .addOption(new Option('--ca <file>', 'PEM certificate of the CA to trust'))
+    .addOption(new Option('--dir <directory>', 'data directory of a node on this machine (HAECHI_DIR)'))
+    .option('--json', 'print JSON')
+    .addHelpText(
+      'after',
+      '\nWithout --server or --dir, the CLI connects to the server of the last login, or else to the node on this machine.' +
+        '\nExit codes: 0 success, 1 error, 2 usage error, 3 configuration changed by someone else, 4 differences found (--exit-code).',
+    )
+  const context: CommandContext = {
+    terminal,
+    connect: (command) => connection(command.optsWithGlobals<GlobalOptions>(), terminal),
+    print: (command, value, text) => {
+      terminal.out(
+        command.optsWithGlobals<GlobalOptions>().json === true ? `${JSON.stringify(value, null, 2)}\n` : text(value),
+      )
+    },
+  }
+  return { program, context }
+}
