@@ -330,11 +330,14 @@ function limitBodies(app: FastifyInstance): void {
   })
 }
 
+// One pair for all servers of the process: each instance compiles the meta-schema before its first check.
+const ajvOptions = { allErrors: true, useDefaults: true, strict: false, addUsedSchema: false } as const
+const strict = new Ajv(ajvOptions)
+const lenient = new Ajv({ ...ajvOptions, coerceTypes: true })
+
 /** Query and path parameters are text and are turned into what the schema says; JSON bodies have to be right as they are.
  *  Bodies that are (parts of) the configuration document are left to node/config, which names fields and lines. */
 function validatorCompiler() {
-  const strict = new Ajv({ allErrors: true, useDefaults: true, strict: false })
-  const lenient = new Ajv({ allErrors: true, useDefaults: true, coerceTypes: true, strict: false })
   return ({ schema, httpPart }: { schema: unknown; httpPart?: string }) => {
     if (httpPart === 'body' && typeof schema === 'object' && schema !== null && '$ref' in schema) return () => true
     return whenAsked(() => (httpPart === 'body' ? strict : lenient).compile(schema as object))

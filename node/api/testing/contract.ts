@@ -17,7 +17,14 @@ export interface Operation {
 export class Contract {
   readonly operations: readonly Operation[]
   readonly #document: Described
-  readonly #ajv = new Ajv2020({ strict: false, validateFormats: false, allErrors: false })
+  readonly #ajv = new Ajv2020({
+    strict: false,
+    validateFormats: false,
+    allErrors: false,
+    // Each check runs a few times only, so the time to compile it is what counts.
+    inlineRefs: false,
+    code: { optimize: false },
+  })
   readonly #compiled = new Map<string, ValidateFunction>()
 
   /** @param document what `/api/docs/json` gives */
