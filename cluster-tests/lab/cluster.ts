@@ -80,9 +80,12 @@ export class LabNode {
   /** Starts `haechi start`; nothing when it runs. Does not wait until it serves. */
   start(): void {
     if (this.heartPid() !== undefined) return
+    const hardware = hardwareEnvironment(this.#lab, this.name)
+    // With simulated storage faults the compile cache stays in the data directory, where they reach it as in production.
+    const cache = Object.keys(hardware).length === 0 ? sharedCompileCache() : {}
     this.host.spawn(this.command('start', '--dir', this.directory), {
       daemon: this.name,
-      env: { ...serviceEnvironment(), ...hardwareEnvironment(this.#lab, this.name) },
+      env: { ...serviceEnvironment(), ...hardware, ...cache },
     })
   }
 
@@ -185,6 +188,12 @@ export function serviceEnvironment(): NodeJS.ProcessEnv {
     HOME: '/root',
     ...(transport === undefined ? {} : { HAECHI_TRANSPORT: transport }),
   }
+}
+
+/** The test runner's compile cache, if there is one. Without it every new node compiles the whole product. */
+function sharedCompileCache(): NodeJS.ProcessEnv {
+  const { NODE_COMPILE_CACHE } = process.env
+  return NODE_COMPILE_CACHE === undefined ? {} : { NODE_COMPILE_CACHE }
 }
 
 /** An answer's body in one line. */

@@ -136,10 +136,10 @@ export class Machine {
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('HAECHI_'))
     const parent = dirname(this.directory)
     return {
+      NODE_COMPILE_CACHE: join(parent, 'compile-cache'),
       ...Object.fromEntries(inherited),
       HAECHI_LOG: 'plain',
       HAECHI_AGENT: join(parent, 'no-agent.sock'),
-      NODE_COMPILE_CACHE: join(parent, 'compile-cache'),
     }
   }
 }
