@@ -215,6 +215,9 @@ test('bug: a machine without network cards complained about a directory', async 
 
 test('bug: anybody in its network could give a machine with fixed addresses another router', async (t) => {
   await using fake = await machine([{ name: 'eth0', mac: '52:54:00:00:00:01', device: virtio('02') }])
+  // A start waits until udev has finished with the known cards.
+  await mkdir(join(fake.root, 'run/udev/data'), { recursive: true })
+  await writeFile(join(fake.root, 'run/udev/data/n1'), '')
   for (const [card, accepts] of [
     ['addresses: [10.0.0.11/24]', 'no'],
     ['addresses: [10.0.0.11/24], slaac: true', 'yes'],
