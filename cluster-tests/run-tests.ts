@@ -8,7 +8,7 @@
  */
 import { randomInt } from 'node:crypto'
 import { Report } from './runner/report.ts'
-import { runStep, type Step } from './runner/steps.ts'
+import { runSteps, type Step } from './runner/steps.ts'
 import { checks, stepsOf, tiers, type Tier } from './runner/tiers.ts'
 
 const args = process.argv.slice(2)
@@ -36,11 +36,9 @@ const secondsSince = (beganMs: number): string => `${Math.round((performance.now
 async function run(name: string, steps: readonly Step[], seed = 1): Promise<void> {
   process.env['HAECHI_SEED'] = givenSeed ?? String(seed)
   const beganMs = performance.now()
-  for (const step of steps) {
-    const stepBeganMs = performance.now()
-    await runStep(step, report)
-    if (steps !== checks) console.log(`time     ${step.name}: ${secondsSince(stepBeganMs)}`)
-  }
+  await runSteps(steps, report, (step, stepBeganMs) => {
+    if (steps !== checks) console.log(`time     ${step}: ${secondsSince(stepBeganMs)}`)
+  })
   console.log(
     `time     ${name}: ${secondsSince(beganMs)}${steps === checks ? '' : `, HAECHI_SEED=${process.env['HAECHI_SEED']}`}`,
   )

@@ -1,6 +1,7 @@
-/** The two kinds of step in a tier: a command that counts as one test, and a set of ava test files. */
+/** The kinds of step in a tier: a command that counts as one test, a set of ava test files, and steps that run in parallel. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { constants, setPriority } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { linesOfFailure, type Report } from './report.ts'
@@ -13,6 +14,8 @@ export const bin = (name: string): string => join(root, 'node_modules/.bin', nam
 export interface CommandStep {
   readonly name: string
   readonly argv: readonly string[]
+  /** Runs at the lowest priority, so that it takes only the CPU time that parallel steps leave. */
+  readonly isBackground?: boolean
   /** What this machine lacks to run it; empty or absent: nothing. */
   readonly needs?: string
 }
@@ -28,16 +31,35 @@ export interface FilesStep {
   readonly needs?: string
 }
 
-export type Step = CommandStep | FilesStep
-
-/** Runs one step and adds its results to the report. */
-export async function runStep(step: Step, report: Report): Promise<void> {
-  if (step.needs !== undefined && step.needs !== '') report.skip(`${step.name} (needs ${step.needs})`)
-  else await ('argv' in step ? runCommand(step, report) : runFiles(step, report))
+export interface ParallelStep {
+  /** The lanes run at the same time; the steps of one lane run in order. */
+  readonly lanes: readonly (readonly Step[])[]
 }
 
-async function runCommand({ name, argv: [command = '', ...args] }: CommandStep, report: Report): Promise<void> {
+export type Step = CommandStep | FilesStep | ParallelStep
+
+/** Runs steps in order and adds their results to the report. `onEnd` gets each step's name and when it began. */
+export async function runSteps(
+  steps: readonly Step[],
+  report: Report,
+  onEnd: (name: string, beganMs: number) => void,
+): Promise<void> {
+  for (const step of steps) {
+    if ('lanes' in step) {
+      await Promise.all(step.lanes.map((lane) => runSteps(lane, report, onEnd)))
+      continue
+    }
+    const beganMs = performance.now()
+    if (step.needs !== undefined && step.needs !== '') report.skip(`${step.name} (needs ${step.needs})`)
+    else await ('argv' in step ? runCommand(step, report) : runFiles(step, report))
+    onEnd(step.name, beganMs)
+  }
+}
+
+async function runCommand({ name, argv, isBackground }: CommandStep, report: Report): Promise<void> {
+  const [command = '', ...args] = argv
   const child = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] })
+  if (isBackground === true && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW)
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
   const [code] = await once(child, 'close').catch((error: Error) => [(output += error.message)])
@@ -60,7 +82,7 @@ async function runFiles({ name, files, concurrency, transport }: FilesStep, repo
       ...(transport === undefined ? {} : { HAECHI_TRANSPORT: transport }),
     },
   })
-  const failuresBefore = report.failures
+  let hasFailed = false
   let failure: string[] | undefined
   let results = 0
   createInterface({ input: child.stdout }).on('line', (line) => {
@@ -76,9 +98,10 @@ async function runFiles({ name, files, concurrency, transport }: FilesStep, repo
     if (/# (SKIP|TODO)\b/.test(title)) report.skip(prefix + title.replace(/ # (SKIP|TODO).*/, ''))
     else if (not === undefined) report.pass(prefix + title)
     else failure = report.fail(prefix + title)
+    hasFailed ||= failure !== undefined
   })
   const [code] = await once(child, 'close')
   // A file that crashed or timed out without a failing test must not pass.
-  if (code !== 0 && report.failures === failuresBefore) report.fail(`${name}: ava ended with exit code ${code}`)
+  if (code !== 0 && !hasFailed) report.fail(`${name}: ava ended with exit code ${code}`)
   if (results === 0) report.fail(`${name}: no test ran`)
 }

@@ -28,8 +28,16 @@ const systemFiles: readonly string[] = [
   'cluster-tests/{e2e,examples,import,interop}/**',
   'appliance-image/{firewall,build/bundle,first-boot/cluster}.test.ts',
   'node/{node,api/routes/users/provider}.test.ts',
+  'consensus/recovery/{recovery,repair}.test.ts',
+  'appliance-image/menu/main.test.ts',
   ...leaseFiles,
 ]
+
+/** The console's tests. They keep both cores busy, while the other system tests mostly wait. */
+const browserFiles = 'webui/**'
+
+/** Files that the fast tier runs at once. The long ones wait about half of their time, so four fill two cores. */
+const fastConcurrency = 4
 
 /** The fast tier's one cluster start. */
 const clusterStart = 'cluster-tests/e2e/start.test.ts'
@@ -68,6 +76,9 @@ const sim = (name: string, ...args: string[]): CommandStep => script(`sim: ${nam
 const image = (name: string, ...args: string[]): CommandStep =>
   script(`image: ${name}`, 'appliance-image/main.ts', args, imageNeeds())
 
+const inBackground = (step: CommandStep): CommandStep => ({ ...step, isBackground: true })
+const inParallel = (...lanes: readonly (readonly Step[])[]): Step => ({ lanes })
+
 function imageNeeds(more: readonly string[] = []): string {
   if (process.getuid?.() !== 0) return 'root'
   const programs = ['mmdebstrap', 'qemu-system-x86_64', 'grub-mkimage', 'veritysetup', 'genisoimage', 'c++', ...more]
@@ -91,19 +102,39 @@ export function stepsOf(tier: Tier): readonly Step[] {
     const proxy = files.filter((file) => matchesGlob(file, proxyFiles))
     return [
       ...checks,
-      { name: 'unit and property tests', files, concurrency: 3, transport: 'net' },
-      { name: 'the data plane on io_uring', files: proxy, concurrency: 3, transport: 'io_uring', needs: ringNeeds() },
-      sim('seeds 1 to 2000', '--seeds', '1..2000'),
+      inParallel(
+        [
+          { name: 'unit and property tests', files, concurrency: fastConcurrency, transport: 'net' },
+          {
+            name: 'the data plane on io_uring',
+            files: proxy,
+            concurrency: fastConcurrency,
+            transport: 'io_uring',
+            needs: ringNeeds(),
+          },
+        ],
+        [inBackground(sim('seeds 1 to 2000', '--seeds', '1..2000'))],
+      ),
     ]
   }
   if (tier === 'system') {
     const holdsLeases = (file: string): boolean => leaseFiles.some((pattern) => matchesGlob(file, pattern))
+    const browser = files.filter((file) => matchesGlob(file, browserFiles))
+    const others = files.filter((file) => !holdsLeases(file) && !browser.includes(file))
     return [
       { name: 'lab and kernel tests', files: files.filter(holdsLeases), concurrency: 2 },
-      { name: 'other system tests', files: files.filter((file) => !holdsLeases(file)), concurrency: 2 },
-      image('build', 'build', '--any-packages'),
-      image('a first start, until the API responds', 'boot'),
-      image('the Debian package builds', 'deb'),
+      inParallel(
+        [{ name: 'other system tests', files: others, concurrency: 2 }],
+        // The virtual machine has one processor. It keeps the normal priority, because its watchdogs run in real time.
+        [
+          inBackground(image('build', 'build', '--any-packages')),
+          image('a first start, until the API responds', 'boot'),
+        ],
+      ),
+      inParallel(
+        [{ name: 'browser tests', files: browser, concurrency: 2 }],
+        [inBackground(image('the Debian package builds', 'deb'))],
+      ),
     ]
   }
   return [
