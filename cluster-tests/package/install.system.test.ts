@@ -1,10 +1,10 @@
-/** The npm package, installed from the tarball and from a git URL. */
+/** The npm package, installed from the tarball. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { scratchDirectory } from '../interop/programs.ts'
-import { addonLoads, assertServes, gitUrl, hasAddon, npm, onPath, root, withTools } from './installation.ts'
+import { addonLoads, assertServes, hasAddon, npm, onPath, root, withTools } from './installation.ts'
 
 const packed = mkdtempSync(join(tmpdir(), 'haechi-pack-'))
 test.after.always(() => rmSync(packed, { recursive: true, force: true }))
@@ -49,12 +49,4 @@ withTools('a local installation from the tarball serves on a machine without a c
     join(project, 'node_modules/.bin/haechi'),
     /uses node:net, not io_uring: the native addon is not built/,
   )
-})
-
-withTools('a local installation from a git URL serves', async (t) => {
-  const project = scratchDirectory(t)
-  writeFileSync(join(project, 'package.json'), '{}')
-  await npm(project, ['install', await gitUrl(t)])
-  t.true(hasAddon(project))
-  await assertServes(t, project, join(project, 'node_modules/.bin/haechi'), addonLoads)
 })

@@ -1,4 +1,5 @@
-/** `npm install --global git+…`, which needs the repair in appliance-image/npm/prepare.cjs. */
+/** `npm install git+…`. With `--global` it needs the repair in appliance-image/npm/prepare.cjs. */
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { scratchDirectory } from '../interop/programs.ts'
 import { addonLoads, assertServes, gitUrl, hasAddon, npm, withTools } from './installation.ts'
@@ -8,4 +9,12 @@ withTools('a global installation from a git URL serves', async (t) => {
   await npm(prefix, ['install', '--global', '--prefix', prefix, await gitUrl(t)])
   t.true(hasAddon(join(prefix, 'lib')))
   await assertServes(t, prefix, join(prefix, 'bin/haechi'), addonLoads)
+})
+
+withTools('a local installation from a git URL serves', async (t) => {
+  const project = scratchDirectory(t)
+  writeFileSync(join(project, 'package.json'), '{}')
+  await npm(project, ['install', await gitUrl(t)])
+  t.true(hasAddon(project))
+  await assertServes(t, project, join(project, 'node_modules/.bin/haechi'), addonLoads)
 })
