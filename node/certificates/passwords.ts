@@ -11,6 +11,7 @@ const prefix = 'sealed:'
 /** What a secret is for: one cannot be put in the place of the other. */
 type Purpose =
   | 'acme-secret'
+  | 'auth-secret'
   | 'bgp-password'
   | 'alarm-secret'
   | 'webhook-path'
@@ -100,12 +101,25 @@ function withPath(url: string, change: (path: string) => string): string {
   return start === 0 || start === url.length ? url : url.slice(0, start) + change(url.slice(start))
 }
 
+const authSecretFields: ReadonlySet<string> = new Set(['secret', 'clientSecret', 'password', 'passwordHash'])
+
+/** Authentication providers of all types have their secrets under the same few names, at any depth. */
+function withAuthSecrets<T>(value: T, change: (secret: string) => string): T {
+  if (Array.isArray(value)) return value.map((item: unknown) => withAuthSecrets(item, change)) as T
+  if (typeof value !== 'object' || value === null) return value
+  const entries = Object.entries(value).map(([name, item]: [string, unknown]) => [
+    name,
+    typeof item === 'string' && authSecretFields.has(name) ? change(item) : withAuthSecrets(item, change),
+  ])
+  return Object.fromEntries(entries) as T
+}
+
 /** The document with each secret replaced by what `change` makes of it. The one list of such fields. */
 function withSecrets(
   document: ConfigurationDocument,
   change: (secret: string, purpose: Purpose) => string,
 ): ConfigurationDocument {
-  const { acme, bgp, alarms, discovery, tracing } = document
+  const { acme, authProviders, bgp, alarms, discovery, tracing } = document
   const of = <K extends string, T extends { readonly [Key in K]?: string }>(item: T, key: K, purpose: Purpose): T => {
     const secret = item[key]
     return secret === undefined ? item : { ...item, [key]: change(secret, purpose) }
@@ -129,6 +143,9 @@ function withSecrets(
             dnsProviders: acme.dnsProviders.map((provider) => of(provider, 'secret', 'acme-secret')),
           },
         }),
+    ...(authProviders === undefined
+      ? {}
+      : { authProviders: withAuthSecrets(authProviders, (secret) => change(secret, 'auth-secret')) }),
     ...(discovery === undefined
       ? {}
       : {

@@ -11,7 +11,16 @@ const shortestSecret = 6
 const shortestPart = 12
 
 /** Fields that are secret by themselves. */
-const secretFields: ReadonlySet<string> = new Set(['hmacKey', 'password', 'secret', 'routingKey', 'token', 'send'])
+const secretFields: ReadonlySet<string> = new Set([
+  'clientSecret',
+  'hmacKey',
+  'password',
+  'passwordHash',
+  'secret',
+  'routingKey',
+  'token',
+  'send',
+])
 /** Lists of header fields, cookies and parameters: what they are called is of use, their values may be keys. */
 const valueLists: ReadonlySet<string> = new Set(['headers', 'setRequest', 'cookies', 'query'])
 /** Texts for clients, which may be long. */

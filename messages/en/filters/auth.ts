@@ -1,4 +1,30 @@
-/** Messages of auth. */
+/** Messages of authentication and CORS. */
 import { defineMessages } from '../../message.ts'
 
-export const authMessages = defineMessages('auth', {})
+export const authMessages = defineMessages('auth', {
+  // These complete “expected …”.
+  secretText: 'a secret of 1 to 512 characters without control characters',
+  urlText: 'a URL such as "https://login.example.com/keys", without credentials or a fragment',
+  realmText: 'up to 100 printable ASCII characters without quotation marks or backslashes',
+  userText: 'a user name of 1 to 128 characters without a colon',
+  originText: 'an origin in lower case without a path, such as "https://app.example.com" or "https://*.example.com"',
+
+  provider: 'authentication provider',
+  providerRequired: 'is required unless `enabled` is false',
+  oneOf: 'needs exactly one of: {{names}}',
+  emptyList: 'needs at least one entry',
+  secretTooShort: 'must have at least {{bytes}} bytes',
+  needsHttps: 'has no effect without an https URL',
+  notPublicKey: 'expected one public key as PEM, beginning with "-----BEGIN PUBLIC KEY-----"',
+  algorithmMismatch: '{{algorithm}} does not fit the keys: HS algorithms need `secret`, and all others public keys',
+  unknownHash:
+    'expected a hash of bcrypt (cost up to 14), apr1, MD5-crypt, SHA-crypt (fewer than a million rounds) or yescrypt (cost up to 7); `htpasswd -nB USER` creates one',
+  basicClaims: 'Basic authentication has only the claims `sub` and `groups`',
+  noClaims: 'a provider of type {{type}} has no claims',
+  wildcardCredentials: '"*" cannot be combined with `credentials`',
+  defaultPort: 'browsers omit the default port from an origin; remove it',
+
+  forbidden:
+    'Only administrators can change `authProviders`. Send it as GET /api/v1/config returns it, with its secrets still encrypted.',
+  scheduleForbidden: 'only administrators can change `authProviders`',
+})

@@ -1,5 +1,6 @@
 /** Where a configuration document names certificates of the store. The one list of such fields; pure. */
 import type { ConfigurationDocument } from './document.ts'
+import { providersOf } from './filters/auth-providers.ts'
 
 export interface CertificateName {
   /** JSON pointer of the field. */
@@ -13,7 +14,7 @@ export interface CertificateName {
 export function certificateNamesOf(
   document: Pick<
     ConfigurationDocument,
-    'acme' | 'listeners' | 'pools' | 'discovery' | 'alarms' | 'console' | 'tracing'
+    'acme' | 'authProviders' | 'listeners' | 'pools' | 'discovery' | 'alarms' | 'console' | 'tracing'
   >,
 ): CertificateName[] {
   const found: CertificateName[] = []
@@ -45,6 +46,8 @@ export function certificateNamesOf(
     for (const [at, { authority }] of (document.acme?.[list] ?? []).entries())
       add(`/acme/${list}/${at}/authority`, authority, 'authority')
   }
+  for (const { provider, field } of providersOf(document))
+    if ('authority' in provider) add(`${field}/authority`, provider.authority, 'authority')
   add('/console/certificate', document.console?.certificate, 'key-pair')
   add('/tracing/authority', document.tracing?.authority, 'authority')
   add('/tracing/certificate', document.tracing?.certificate, 'key-pair')

@@ -155,6 +155,9 @@ function wrong(out: ProblemList, field: string, expected: Message | string, valu
 function mayBeSecret(field: string, found: unknown): boolean {
   if (/^\/discovery\/\w+\/\d+\/token$/.test(field)) return true
   if (/^\/discovery\/\w+(\/\d+(\/url)?)?$/.test(field)) return typeof found === 'string' && /[@?]/.test(found)
+  if (/^\/authProviders\/.*(\/(passwordHash|clientSecret)|\/(users|keys)(\/\d+)?|\/users\/\d+\/name)$/.test(field))
+    return true
+  if (/^\/authProviders\/.*(url|issuer)$/i.test(field)) return typeof found === 'string' && /[@?]/.test(found)
   if (field === '/tracing/endpoint') return typeof found === 'string' && /[@?]/.test(found)
   if (/^\/acme\/.*\/(url|directory)$/.test(field)) return typeof found === 'string' && /[@?]/.test(found)
   if (/\/externalAccount(\/hmacKey)?$/.test(field)) return true

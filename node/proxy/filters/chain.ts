@@ -4,6 +4,7 @@ import { ban } from './abuse/ban.ts'
 import { challenge } from './abuse/challenge.ts'
 import { auth } from './auth/auth.ts'
 import { cors } from './auth/cors.ts'
+import { identityHeaders } from './auth/identity-headers.ts'
 import { cache } from './cache/cache.ts'
 import { compression } from './compression/compression.ts'
 import { geo } from './geo/geo.ts'
@@ -26,6 +27,7 @@ export const filters: readonly FilterFactory[] = [
   redirect,
   cors,
   challenge,
+  identityHeaders,
   auth,
   waf,
   respond,

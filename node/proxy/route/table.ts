@@ -7,6 +7,7 @@ import type { ConfigurationDocument, ExpandedMember, Pool } from '../../config/s
 import { filterSettingsOf } from '../../config/schema/filter-settings.ts'
 import type { ErrorPage, RewriteResponse } from '../../config/schema/http.ts'
 import { durationMs } from '../../config/values/duration.ts'
+import { authPlanOf, type AuthPlan } from './auth-plan.ts'
 import { healthPlan, type HealthPlan } from './health-plan.ts'
 import { MemberProtocol } from './member-protocol.ts'
 import { persistencePlan, type PersistencePlan } from './persistence-plan.ts'
@@ -59,6 +60,7 @@ export interface ListenerPlan {
   readonly http2: { readonly cleartext: boolean; readonly maxStreams: number }
   readonly layer4: Layer4Plan
   readonly filters: FiltersPlan
+  readonly auth: AuthPlan | undefined
   /** For routes that have none of their own, and for requests that match no route. */
   readonly settings: RoutePlan['settings']
 }
@@ -203,6 +205,7 @@ export function compileTable(
       },
       layer4: layer4Of(listener),
       filters: filtersOf(listener, document, memory),
+      auth: authPlanOf(listener, document),
       settings: filterSettingsOf(listener),
     })),
   }

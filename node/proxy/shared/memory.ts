@@ -89,6 +89,9 @@ export const errorCodes = [
   'http1-required',
   'misdirected-request',
   'grpc-timeout',
+  'auth-required',
+  'auth-forbidden',
+  'auth-unavailable',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

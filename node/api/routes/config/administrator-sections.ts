@@ -1,6 +1,7 @@
 /** The sections of the document that say whom nodes call, and with which secrets. Only administrators may change them. */
 import { acmeMessages } from '../../../../messages/en/acme.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
+import { authMessages } from '../../../../messages/en/filters/auth.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 
@@ -23,6 +24,11 @@ const sections: readonly Section[] = [
     of: ({ discovery }) => discovery,
     forbidden: apiMessages.discoveryForbidden(),
     skipped: apiMessages.scheduleDiscovery(),
+  },
+  {
+    of: ({ authProviders }) => authProviders,
+    forbidden: authMessages.forbidden(),
+    skipped: authMessages.scheduleForbidden(),
   },
   { of: ({ tracing }) => tracing, forbidden: apiMessages.tracingForbidden(), skipped: apiMessages.scheduleTracing() },
 ]

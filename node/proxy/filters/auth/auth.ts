@@ -1,4 +1,17 @@
-/** The auth filter. */
+/** Passes the requests of a route to the guard of its authentication provider. */
+import type { ProviderType } from '../../../config/schema/filters/auth-providers.ts'
 import type { FilterFactory } from '../../http/filter.ts'
+import { settingsOf } from '../core/settings.ts'
+import { loginGuards } from '../login/guards.ts'
+import { Gate, type GuardFactory } from './core/gate.ts'
 
-export const auth: FilterFactory = () => undefined
+const guards: Readonly<Partial<Record<ProviderType, GuardFactory>>> = { ...loginGuards }
+
+export const auth: FilterFactory = (context) => {
+  const settings = settingsOf(context, 'auth')
+  if (settings === undefined) return undefined
+  const gate = new Gate(context, settings.provider ?? '', settings.claims)
+  const provider = context.listener.plan.auth?.providers.find(({ name }) => name === gate.provider)
+  const guard = provider === undefined ? undefined : guards[provider.type]
+  return guard?.(context, gate) ?? { onRequestHead: (exchange) => gate.deny(exchange, 'unavailable') }
+}

@@ -10,6 +10,9 @@ import { reasonPhrase } from './reason-phrases.ts'
 const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'bad-request': [400, 'Bad Request'],
   'body-malformed': [400, 'Bad Request'],
+  'auth-required': [401, 'Unauthorized'],
+  'auth-forbidden': [403, 'Forbidden'],
+  'auth-unavailable': [503, 'Service Unavailable'],
   'no-route': [404, 'Not Found'],
   'request-timeout': [408, 'Request Timeout'],
   'client-timeout': [408, 'Request Timeout'],

@@ -1,0 +1,23 @@
+/** What a listener needs to know of the authentication providers that it and its routes name. Pure. */
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import {
+  identityHeadersOf,
+  normalHeaderName,
+  providersOf,
+  type ProviderType,
+} from '../../config/schema/filters/auth-providers.ts'
+
+export interface AuthPlan {
+  readonly providers: readonly { readonly name: string; readonly type: ProviderType }[]
+  /** In lower case, with hyphens for underscores. */
+  readonly identityHeaders: readonly string[]
+}
+
+/** A provider counts even where `auth` is turned off: members may still trust its headers. */
+export function authPlanOf(listener: Listener, document: ConfigurationDocument): AuthPlan | undefined {
+  if (document.authProviders === undefined) return undefined
+  const named = new Set([listener, ...listener.routes].map(({ auth }) => auth?.provider))
+  const providers = providersOf(document).filter(({ name }) => named.has(name))
+  const headers = providers.flatMap(identityHeadersOf).map(({ name }) => normalHeaderName(name))
+  return { providers: providers.map(({ name, type }) => ({ name, type })), identityHeaders: [...new Set(headers)] }
+}
