@@ -20,6 +20,7 @@ export type SealedFor =
   | { readonly secondFactor: string }
   | { readonly acmeRecord: string }
   | 'acme-secret'
+  | 'auth-secret'
   | 'bgp-password'
   | 'alarm-secret'
   | 'check-password'
