@@ -5,8 +5,8 @@ export const stickyCookie: FilterFactory = ({ pools }) => {
   if (!pools.some(({ plan }) => plan.persistence?.type === 'cookie' || plan.persistence?.type === 'app-cookie'))
     return undefined
   return {
-    onResponseHead({ attempts, client }, head) {
-      attempts.pool!.persistence?.onResponse(attempts.stick!, attempts.index, head, client.secure)
+    onResponseHead({ attempts, client, served }, head) {
+      if (!served) attempts.pool!.persistence?.onResponse(attempts.stick!, attempts.index, head, client.secure)
     },
   }
 }

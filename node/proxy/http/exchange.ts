@@ -16,25 +16,29 @@ import type { Finished, Observer } from '../telemetry/observer.ts'
 import { noteRequest, releaseNote } from '../telemetry/request-note.ts'
 import type { Connection } from '../transport/transport.ts'
 import type { Action } from './action.ts'
-import { BodyChain, Verdict } from './filter.ts'
+import { CollectedBody, sendContinue, type BodyCallback } from './collected-body.ts'
+import { BodyChain, Verdict, type EntryPoint } from './filter.ts'
+import { memberHost } from './forwarding.ts'
 import { grpcStatusInHead, grpcStatusInTrailers, grpcStatusOf, grpcTimeoutMs, httpStatusOfGrpc } from './grpc.ts'
 import { asksForMember, nameMember } from './member-question.ts'
-import { ascii } from './message/bytes.ts'
 import type { LocalReply } from './message/errors.ts'
-import { isIdempotent, type Head } from './message/head.ts'
+import { isIdempotent, Method, type Head } from './message/head.ts'
 import { RequestBody } from './request-body.ts'
 import type { RequestTrace } from './request-trace.ts'
 import type { Router } from './router.ts'
+import { Serving, type ServedResponse } from './serving.ts'
 import type { BodyStream, Downstream, Upstream, UpstreamOwner } from './stream.ts'
 import { RequestVariables } from './variables.ts'
 
 /**
  * `none`: between exchanges. `paused`: by a request filter. `connecting`: includes the queue. `awaited`: the request is
  * being sent and the response has not begun. `flushing`: the member is done, but a body filter is not.
+ * `collecting`: paused, but the request body is read. From `awaited` on, the client's codec delivers that body.
  */
-export const Phase = { none: 0, paused: 1, connecting: 2, awaited: 3, body: 4, flushing: 5 } as const
+export const Phase = { none: 0, paused: 1, connecting: 2, awaited: 3, body: 4, flushing: 5, collecting: 6 } as const
 
 const nothing = Buffer.alloc(0)
+const discard: BodyStream = { data: () => true, trailers: () => undefined }
 
 /** So much of a request body is kept in case an HTTP/2 member refuses the stream. */
 const refusableBytes = 65_536
@@ -55,7 +59,15 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   responsePaused = false
   /** The response is complete, and the rest of the request still goes to the member. */
   awaitsRequest = false
+  /** One of `Method`. */
+  method: number = Method.other
+  /** The request has a body. */
+  hasBody = false
   isGrpc = false
+  /** The response comes from a filter, and no member is held. */
+  served = false
+  /** For `ExchangeSlot`. */
+  slots: unknown[] | undefined = undefined
   /** Set while the request is recorded for export as spans. */
   trace: RequestTrace | undefined = undefined
 
@@ -89,8 +101,6 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   /** A copy of the request head; only while a filter has paused it, or for `onForwarded`. */
   #retained: Head | undefined
   #nextFilter = 0
-  #hasBody = false
-  #idempotent = false
   #upgrade = false
   /** The client waits for `100 Continue` before it sends the body. */
   #expectsContinue = false
@@ -101,6 +111,9 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #body: RequestBody | undefined
   #requestChain: BodyChain | undefined
   #responseChain: BodyChain | undefined
+  #responseSink: BodyStream | undefined
+  #collected: CollectedBody | undefined
+  #serving: Serving | undefined
   /** The body filters have passed the end of the response on. */
   #delivered = false
 
@@ -125,6 +138,10 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   get maxHeaders(): number {
     return this.#listener.plan.maxHeaders
   }
+  /** The worker's coarse clock. */
+  get nowMs(): number {
+    return this.#runtime.nowMs
+  }
   get retries(): number {
     return Math.max(0, this.attempts.count - 1)
   }
@@ -134,7 +151,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   /** Begins an exchange. The codec then sends the body to `requestBody`, once the phase is `awaited` or later. */
   begin(head: Head, last: boolean): void {
     const route = this.#listener.matcher.match(head, head.buffer, this.client.address)
-    this.#hasBody = !last
+    this.hasBody = !last
     const challenge = this.#runtime.httpChallenges?.responseFor(head)
     if (challenge !== undefined) {
       this.#arrive(-1, head)
@@ -165,6 +182,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     this.bytesIn = head === undefined ? 0 : head.end - head.start
     this.bytesOut = 0
     this.#deadlineMs = action.requestMs === 0 ? Infinity : this.#runtime.nowMs + action.requestMs
+    this.method = head === undefined ? Method.other : head.method
     this.isGrpc = head?.grpc === true
     this.grpcStatus = -1
     if (this.isGrpc) this.#grpcDeadlineMs = this.arrivedMs + grpcTimeoutMs(head!)
@@ -180,30 +198,62 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #filterRequest(head: Head, from: number): void {
     const hooks = this.action.filters.onRequestHead
     for (let i = from; i < hooks.length; i++) {
+      this.#nextFilter = i + 1
       const verdict = hooks[i]!(this, head)
       if (verdict === Verdict.continue) continue
       if (verdict === Verdict.replied) return
       this.#retained ??= head.retain()
-      this.#nextFilter = i + 1
       this.phase = Phase.paused
       this.client.activeMs = this.#runtime.nowMs
-      return this.client.pauseRequest()
+      return this.#collected?.isWanted === true ? this.#collect() : this.client.pauseRequest()
     }
     this.#forward(head)
   }
 
   /** The head of the request with this `id` while it is paused; undefined: that exchange has ended or gone on. */
   pausedHead(id: number): Head | undefined {
-    return this.phase === Phase.paused && id === this.id ? this.#retained : undefined
+    return (this.phase === Phase.paused || this.phase === Phase.collecting) && id === this.id
+      ? this.#retained
+      : undefined
   }
 
   /** Continues with the next filter, in a later turn than the pause. Does nothing if that exchange has ended. */
   resume(id: number): void {
     const head = this.pausedHead(id)
     if (head === undefined) return
+    this.#collected?.want(0, undefined)
+    // Until the next verdict, `collectBody` must not take the exchange for paused.
+    this.phase = Phase.connecting
     // The matcher holds the path of the latest request, and later filters read it.
     this.action.matcher.match(head, head.buffer, this.client.address)
     this.#filterRequest(head, this.#nextFilter)
+  }
+
+  /**
+   * Reads the request body until it ends or exceeds `limit` bytes, and then calls back once, with the exchange paused.
+   * Call it while paused, or in `onRequestHead` before returning `Verdict.pause`. No callback comes if the exchange ends.
+   */
+  collectBody(limit: number, callback: BodyCallback): void {
+    if (this.#collected === undefined) {
+      this.#bodyAllowance = this.action.maxRequestBodyBytes || Infinity
+      this.#collected = new CollectedBody(this.hasBody, () => {
+        this.phase = Phase.paused
+        this.client.pauseRequest()
+      })
+    }
+    this.#collected.want(limit, callback)
+    if (this.phase === Phase.paused) this.#collect()
+  }
+
+  #collect(): void {
+    const head = this.#retained!
+    const limit = this.action.maxRequestBodyBytes
+    if (limit > 0 && head.contentLength > limit) return this.fail('body-too-large')
+    if (this.#collected!.check()) return
+    sendContinue(this.client, head)
+    this.phase = Phase.collecting
+    this.client.activeMs = this.#runtime.nowMs
+    this.client.resumeRequest()
   }
 
   #forward(head: Head): void {
@@ -220,15 +270,15 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     attempts.preferred = upstream
     const acquired = attempts.acquire()
     if (!acquired && !attempts.mayQueue) return this.fail('no-member-available')
-    this.#idempotent = isIdempotent(head.method)
     this.#upgrade = head.upgrade
     this.#expectsContinue = head.expectContinue
     this.#namesMember = head.question >= 0 && asksForMember(head, this.#runtime.memberQuestion)
-    if (head.hostField < 0) head.host ??= this.#memberHost(pool)
+    // A request that is queued has no member yet, and gets the first one's address.
+    if (head.hostField < 0) head.host ??= memberHost(pool.plan.members[Math.max(0, attempts.index)]!, client)
     if (this.#listener.plan.via) head.via = this.#runtime.viaFor(head)
-    if (this.#hasBody) this.#beginBody(head)
+    if (this.hasBody) this.#beginBody(head)
     if (action.filters.onForwarded.length > 0) this.#retained ??= head.retain()
-    upstream.head(head, !this.#hasBody)
+    upstream.head(head, !this.hasBody)
     action.budget?.request(this.#runtime.nowMs)
     if (acquired) return this.#firstAttempt()
     this.phase = Phase.connecting
@@ -257,20 +307,14 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     return this.#upstreams[protocol]?.pinnedMember(pool) ?? -1
   }
 
-  /** For a request without Host. One that is queued has no member yet, and gets the first one's. */
-  #memberHost(pool: PoolRuntime): Uint8Array {
-    const { address, port: own } = pool.plan.members[Math.max(0, this.attempts.index)]!
-    const port = own === 0 ? this.client.port : own
-    return ascii(address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`)
-  }
-
   #beginBody(head: Head): void {
     const { filters, replayBytes, maxRequestBodyBytes } = this.action
     const body = (this.#body ??= this.#newBody())
     const isRefusable = this.pool!.plan.protocol !== MemberProtocol.http1
     body.begin(this.#upstream, isRefusable ? refusableBytes : replayBytes, isRefusable)
-    this.#bodyAllowance = maxRequestBodyBytes > 0 ? maxRequestBodyBytes : Infinity
-    if (filters.requestBody.length > 0) this.#requestChain = BodyChain.of(filters.requestBody, this, head, body)
+    if (this.#collected === undefined) this.#bodyAllowance = maxRequestBodyBytes || Infinity
+    const hooks = filters.requestBody
+    if (hooks.length > 0) this.#requestChain = BodyChain.of(hooks, hooks.length, this, head, body)
     head.framed = head.chunked && this.#requestChain === undefined && this.relaysRequestChunks
   }
 
@@ -282,6 +326,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   get relaysRequestChunks(): boolean {
     return (
       this.#requestChain === undefined &&
+      this.#collected === undefined &&
       this.client.relaysChunks &&
       this.#upstream.relaysChunks &&
       this.action.relaysChunks
@@ -290,12 +335,13 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
 
   /** Where the codec writes the request body. */
   get requestBody(): BodyStream {
-    return this.#requestChain?.first ?? this.#body!
+    return this.served ? discard : (this.#collected ?? this.#requestChain?.first ?? this.#body!)
   }
 
   /** To be called before a piece of the body is written. @returns false: the body is too large, and the exchange has failed */
   admitBody(dataBytes: number): boolean {
-    this.attempts.startClock()
+    if (this.served) return true
+    if (this.pool !== undefined) this.attempts.startClock()
     if ((this.#bodyAllowance -= dataBytes) >= 0) return true
     this.client.lastExchange = true
     this.fail('body-too-large')
@@ -310,7 +356,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #forwarded(): void {
     const hooks = this.action.filters.onForwarded
     if (hooks.length === 0) return
-    const body = !this.#hasBody ? nothing : this.#body!.copy.whole ? this.#body!.copy.bytes : undefined
+    const body = !this.hasBody ? nothing : this.#body!.copy.whole ? this.#body!.copy.bytes : undefined
     for (const hook of hooks) hook(this, this.#retained!, body)
   }
 
@@ -326,7 +372,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   }
 
   #firstAttempt(): void {
-    if (!this.#hasBody) this.#forwarded()
+    if (!this.hasBody) this.#forwarded()
     this.#attempt()
   }
 
@@ -346,7 +392,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
 
   /** The request can be sent again if a pooled connection turns out to be closed (RFC 9112 §9.3.1). */
   get #retryable(): boolean {
-    return !this.#hasBody && this.#idempotent
+    return !this.hasBody && isIdempotent(this.method)
   }
 
   /**
@@ -366,7 +412,9 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     this.phase = Phase.awaited
     this.client.activeMs = this.#runtime.nowMs
     if (!this.#replayable) return this.fail('member-closed')
-    if (!this.#hasBody || this.#body!.replay()) this.onDrained()
+    if (!this.hasBody) return this.onDrained()
+    const flows = this.#body!.replay()
+    if (this.#collected?.passTo(this.#requestChain?.first ?? this.#body!) !== false && flows) this.onDrained()
   }
 
   onProgress(): void {
@@ -381,14 +429,14 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
 
   /** Sends the request to another member if that is safe (RFC 9110 §9.2.2) and allowed. @returns whether it has */
   #retry(unhealthy: boolean): boolean {
-    if (this.#upgrade || !this.#idempotent) return false
-    if (this.#hasBody && !this.#body!.copy.isWithin(this.action.retries!.maxBodyBytes)) return false
+    if (this.#upgrade || !isIdempotent(this.method)) return false
+    if (this.hasBody && !this.#body!.copy.isWithin(this.action.retries!.maxBodyBytes)) return false
     return this.#tryAnother(unhealthy)
   }
 
   /** All of the request that has been sent is still here. */
   get #replayable(): boolean {
-    return !this.#hasBody || this.#body!.copy.whole
+    return !this.hasBody || this.#body!.copy.whole
   }
 
   #tryAnother(unhealthy: boolean): boolean {
@@ -472,12 +520,13 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     if (
       grpcStatus > 0 &&
       action.retries?.grpcStatuses.includes(grpcStatus) &&
-      (!this.#hasBody || this.#body!.copy.isWithin(refusableBytes)) &&
+      (!this.hasBody || this.#body!.copy.isWithin(refusableBytes)) &&
       this.#tryAnother(false)
     )
       return
     attempts.accepted(outcome)
     if (status === 401 && client.needsHttp1?.(head) === true) return this.fail('http1-required')
+    if (action.filters.replaceResponse.length > 0 && status !== 101 && this.#replaceResponse(head, last)) return
     this.grpcStatus = grpcStatus
     // After an early response, the rest of the request body would be read as the next request. But an NTLM challenge often
     // comes that early, and the handshake needs both connections: there the body goes on to its end.
@@ -489,12 +538,12 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     const { onResponseHead, responseBody } = action.filters
     for (let i = 0; i < onResponseHead.length; i++) onResponseHead[i]!(this, head)
     if (this.#namesMember) nameMember(head, attempts.pool!.plan.name, attempts.member.name)
-    if (responseBody.length > 0 && !last && status !== 101) this.#filterResponseBody(head)
+    if (responseBody.length > 0 && !last && status !== 101) this.#filterResponseBody(head, responseBody.length)
     head.framed =
       head.chunked && this.#responseChain === undefined && client.relaysChunks && this.#upstream.relaysChunks
     client.head(head, last)
     if (last) this.#responseEnded()
-    else if (this.#responseChain !== undefined) this.flush()
+    else if (this.#responseChain?.sharesHeadWrite === false) this.flush()
   }
 
   #respond(status: number): void {
@@ -502,14 +551,20 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.status1 + statusClass(status), 1)
   }
 
-  #filterResponseBody(head: Head): void {
+  /** @param count how many of the `responseBody` hooks apply */
+  #filterResponseBody(head: Head, count: number): void {
+    this.#delivered = false
+    this.#responseSink ??= this.#newResponseSink()
+    this.#responseChain = BodyChain.of(this.action.filters.responseBody, count, this, head, this.#responseSink)
+  }
+
+  #newResponseSink(): BodyStream {
     const { client } = this
     const delivered = (): void => {
       this.#delivered = true
       if (this.phase === Phase.flushing) this.#complete()
     }
-    this.#delivered = false
-    this.#responseChain = BodyChain.of(this.action.filters.responseBody, this, head, {
+    return {
       data: (bytes, start, end, last) => {
         client.activeMs = this.#runtime.nowMs
         const ok = client.data(bytes, start, end, last)
@@ -521,7 +576,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
         client.trailers(fields)
         delivered()
       },
-    })
+    }
   }
 
   flush(): void {
@@ -535,6 +590,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     const ok =
       chain === undefined ? this.client.data(bytes, start, end, last) : chain.first.data(bytes, start, end, last)
     if (this.phase !== Phase.body) return false
+    // The head is still held if the stages have written nothing.
+    if (chain !== undefined && !this.#delivered) this.flush()
     if (last) this.#responseEnded()
     else if (!ok) this.#pauseResponse()
     return ok
@@ -562,7 +619,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   resumeResponse(): void {
     if (!this.responsePaused || this.#responseChain?.drained() === false) return
     this.responsePaused = false
-    this.#upstream.resume()
+    if (this.served) this.#serving!.pump()
+    else this.#upstream.resume()
   }
 
   onUpgrade(connection: Connection, bytes: Buffer, start: number, end: number): void {
@@ -579,6 +637,69 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   /** The longest silence of a tunnel, milliseconds. */
   get tunnelMs(): number {
     return this.action.tunnelMs === 0 ? this.#listener.plan.tunnelMs : this.action.tunnelMs
+  }
+
+  // — a response from a filter —
+
+  /** Serves a response in place of a member: from `onRequestHead`, which then returns `Verdict.replied`, or while paused. */
+  serve(response: ServedResponse): void {
+    this.#serve(response, this.action.filters.onRequestHeadEntries[this.#nextFilter - 1]!)
+  }
+
+  /** After `ServedResponse.read` has returned false. Does nothing if that exchange has ended. */
+  continueServing(id: number): void {
+    if (this.served && id === this.id) this.#serving!.pump()
+  }
+
+  #replaceResponse(head: Head, last: boolean): boolean {
+    const { replaceResponse: hooks, replaceResponseEntries: entries } = this.action.filters
+    for (let i = 0; i < hooks.length; i++) {
+      const response = hooks[i]!(this, head)
+      if (response === undefined) continue
+      // Waiting for the member's body would delay the response, so only a connection without one is pooled.
+      if (last) this.#upstream.release()
+      else this.#upstream.reset('client-closed')
+      this.attempts.release()
+      this.#serve(response, entries[i]!)
+      return true
+    }
+    return false
+  }
+
+  #replaceFailure(code: ErrorCode): boolean {
+    const { replaceFailure: hooks, replaceFailureEntries: entries } = this.action.filters
+    for (let i = 0; i < hooks.length; i++) {
+      const response = hooks[i]!(this, code)
+      if (response === undefined) continue
+      this.#upstream.reset(code)
+      this.attempts.release()
+      this.#deadlineMs = Infinity
+      this.#serve(response, entries[i]!)
+      return true
+    }
+    return false
+  }
+
+  #serve(response: ServedResponse, { headFrom, bodyTo }: EntryPoint): void {
+    const { client, id } = this
+    const serving = (this.#serving ??= new Serving(this))
+    const head = serving.begin(response)
+    const last = !serving.hasMore
+    this.served = true
+    this.phase = Phase.body
+    this.answeredMs = performance.now()
+    if (!client.requestComplete) client.lastExchange = true
+    if (this.#listener.plan.via) head.via = this.#runtime.viaFor(head)
+    this.#respond(head.status)
+    const hooks = this.action.filters.onResponseHead
+    for (let i = headFrom; i < hooks.length; i++) hooks[i]!(this, head)
+    if (bodyTo > 0 && !last) this.#filterResponseBody(head, bodyTo)
+    client.head(head, last)
+    if (last) return this.#complete()
+    if (this.#responseChain?.sharesHeadWrite === false) this.flush()
+    serving.pump()
+    // A client may read only after it has sent its body, which is discarded.
+    if (this.served && id === this.id && !client.requestComplete) client.resumeRequest()
   }
 
   // — ends —
@@ -598,11 +719,16 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     this.client.done()
   }
 
-  /** Ends the exchange with a local reply. @param code empty if the reply is no error */
-  reply(reply: LocalReply, code: ErrorCode | '' = ''): void {
+  /**
+   * Ends the exchange with a local reply.
+   * @param code empty if the reply is no error
+   * @param lines fields for this request alone, as valid lines of `name: value` and CRLF
+   */
+  reply(reply: LocalReply, code: ErrorCode | '' = '', lines?: Uint8Array): void {
     const head = this.#runtime.replyHead
     head.clear()
     head.status = reply.status
+    if (lines !== undefined) head.addLines(lines)
     const hooks = this.action.filters.onLocalReply
     for (let i = 0; i < hooks.length; i++) hooks[i]!(this, head, code !== '')
     this.#respond(reply.status)
@@ -618,7 +744,10 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     if (this.awaitsRequest) return this.#drop(code)
     const reply =
       this.status === 0 ? (this.pool?.health.replyFor(code) ?? this.#listener.errorPages.responseFor(code)) : undefined
-    if (reply !== undefined) return this.reply(reply, code)
+    if (reply !== undefined) {
+      if (reply.status >= 500 && this.pool !== undefined && this.#replaceFailure(code)) return
+      return this.reply(reply, code)
+    }
     this.abort(code)
     this.client.reset(code)
   }
@@ -648,12 +777,16 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     this.awaitsRequest = false
     this.#requestChain?.close()
     this.#responseChain?.close()
+    if (this.served) this.#serving!.end()
+    this.#collected?.want(0, undefined)
     const hooks = this.action.filters.onFinish
     for (let i = 0; i < hooks.length; i++) hooks[i]!(this, code)
     this.#observer.finished(this, code, this.client.connection, this.client.address, performance.now())
     if (this.note !== undefined) releaseNote(this.note)
     this.#retained?.release()
-    this.note = this.#retained = this.#requestChain = this.#responseChain = undefined
+    this.note = this.#retained = this.#requestChain = this.#responseChain = this.#collected = undefined
+    this.served = false
+    if (this.slots !== undefined) for (let i = 0; i < this.slots.length; i++) this.slots[i] = undefined
     this.action = this.#router.actionOf(-1)
     this.#body?.copy.rest()
     this.attempts.rest()
@@ -684,7 +817,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   sweep(nowMs: number): void {
     const { activeMs } = this.client
     if (this.attempts.queued) return
-    if (this.phase === Phase.paused || this.phase === Phase.flushing) {
+    if (this.phase === Phase.paused || this.phase >= Phase.flushing || this.served) {
       if (nowMs - activeMs >= this.#listener.plan.clientIdleMs) this.fail('route-timeout')
       return
     }

@@ -5,13 +5,18 @@ import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/memory.ts'
 import type { Exchange } from './exchange.ts'
 import type { Head } from './message/head.ts'
+import type { ServedResponse } from './serving.ts'
 import type { BodyStream, Upstreams } from './stream.ts'
 
-/** `pause`: the filter calls `Exchange.resume` later. `replied`: it has called `Exchange.reply` or `Exchange.fail`. */
+/** `pause`: the filter calls `Exchange.resume` later. `replied`: it has called `Exchange.reply`, `serve` or `fail`. */
 export const Verdict = { continue: 0, pause: 1, replied: 2 } as const
 
 /** A filter's stage in a body. */
 export interface BodyFilter extends BodyStream {
+  /** The head's length stays true: the stage only observes, or its filter has called `Head.setLength`. */
+  readonly keepsLength?: boolean
+  /** `data` never causes a write to another connection, so the response head may wait and share a write with its output. */
+  readonly sharesHeadWrite?: boolean
   /** The next stage takes data again. Only for a stage that holds output back. @returns false: it is still blocked */
   drained?(): boolean
 }
@@ -28,7 +33,11 @@ export interface Filter {
   readonly requestBody?: (exchange: Exchange, head: Head, next: BodyStream) => BodyFilter | undefined
   /** The request has a member, and its body is complete. @param body undefined: it exceeded the replay buffer */
   readonly onForwarded?: (exchange: Exchange, head: Head, body: Buffer | undefined) => void
-  /** The final response of a member. Responses that lead to a retry never get here. */
+  /** Sees a member's final response (not 101) before every `onResponseHead`. @returns a response to serve in its place */
+  readonly replaceResponse?: (exchange: Exchange, head: Head) => ServedResponse | undefined
+  /** The pool has failed before a response began, and a 5xx reply is due. @returns a response to serve in its place */
+  readonly replaceFailure?: (exchange: Exchange, code: ErrorCode) => ServedResponse | undefined
+  /** The final response of a member, or one that a later filter serves. Responses that lead to a retry never get here. */
   readonly onResponseHead?: (exchange: Exchange, head: Head) => void
   /** Wraps the response body, or declines. */
   readonly responseBody?: (exchange: Exchange, head: Head, next: BodyStream) => BodyFilter | undefined
@@ -53,13 +62,35 @@ export interface FilterContext {
 export type FilterFactory = (context: FilterContext) => Filter | undefined
 
 type Hook = Exclude<keyof Filter, 'usesVariables'>
-export type FilterChain = { readonly [H in Hook]: readonly NonNullable<Filter[H]>[] } & { usesVariables: boolean }
+type ServingHook = 'onRequestHead' | 'replaceResponse' | 'replaceFailure'
+
+/** Where a served response enters the chain: it passes `onResponseHead` from one index on, and `responseBody` up to another. */
+export interface EntryPoint {
+  readonly headFrom: number
+  readonly bodyTo: number
+}
+
+export type FilterChain = { readonly [H in Hook]: readonly NonNullable<Filter[H]>[] } & {
+  /** One for each hook of that name. */
+  readonly [H in ServingHook as `${H}Entries`]: readonly EntryPoint[]
+} & { usesVariables: boolean }
 
 /** Requests pass the filters in their order, responses in reverse. Arrays of functions keep property lookups out of the loops. */
 export function compileFilters(factories: readonly FilterFactory[], context: FilterContext): FilterChain {
   const filters = factories.flatMap((factory) => factory(context) ?? [])
   const hooks = <H extends Hook>(hook: H): NonNullable<Filter[H]>[] =>
     filters.map((filter) => filter[hook]).filter((one): one is NonNullable<Filter[H]> => one !== undefined)
+  const entries = (hook: ServingHook): EntryPoint[] => {
+    const points: EntryPoint[] = []
+    let headFrom = hooks('onResponseHead').length
+    let bodyTo = 0
+    for (const filter of filters) {
+      if (filter[hook] !== undefined) points.push({ headFrom, bodyTo })
+      if (filter.onResponseHead !== undefined) headFrom--
+      if (filter.responseBody !== undefined) bodyTo++
+    }
+    return points
+  }
   return {
     usesVariables: filters.some((filter) => filter.usesVariables === true),
     onArrival: hooks('onArrival'),
@@ -67,6 +98,11 @@ export function compileFilters(factories: readonly FilterFactory[], context: Fil
     // Body stages are built from the receiver back to the sender.
     requestBody: hooks('requestBody').reverse(),
     onForwarded: hooks('onForwarded'),
+    onRequestHeadEntries: entries('onRequestHead'),
+    replaceResponse: hooks('replaceResponse').reverse(),
+    replaceResponseEntries: entries('replaceResponse').reverse(),
+    replaceFailure: hooks('replaceFailure').reverse(),
+    replaceFailureEntries: entries('replaceFailure').reverse(),
     onResponseHead: hooks('onResponseHead').reverse(),
     responseBody: hooks('responseBody'),
     onLocalReply: hooks('onLocalReply').reverse(),
@@ -76,26 +112,39 @@ export function compileFilters(factories: readonly FilterFactory[], context: Fil
 
 /** The filter stages of one body. Once closed, it drops whatever a stage still writes. */
 export class BodyChain implements BodyStream {
+  /** Left from a body that no filter wanted. */
+  static #unused: BodyChain | undefined
   /** Where the sender writes. */
   first: BodyStream = this
+  /** True of every stage: see `BodyFilter`. */
+  sharesHeadWrite = true
   readonly #stages: BodyFilter[] = []
   #sink: BodyStream | undefined
 
-  /** @returns undefined: every filter has declined. Otherwise the head no longer states a length. */
+  /**
+   * Asks the first `count` hooks for stages. Unless all of them keep the length, the head no longer states one.
+   * @returns undefined: every filter has declined
+   */
   static of(
     hooks: FilterChain['responseBody'],
+    count: number,
     exchange: Exchange,
     head: Head,
     sink: BodyStream,
   ): BodyChain | undefined {
-    const chain = new BodyChain()
-    for (const hook of hooks) {
-      const stage = hook(exchange, head, chain.first)
-      if (stage !== undefined) chain.#stages.push((chain.first = stage))
+    const chain = BodyChain.#unused ?? new BodyChain()
+    BodyChain.#unused = undefined
+    let keepsLength = true
+    for (let i = 0; i < count; i++) {
+      const stage = hooks[i]!(exchange, head, chain.first)
+      if (stage === undefined) continue
+      chain.#stages.push((chain.first = stage))
+      if (stage.keepsLength !== true) keepsLength = false
+      if (stage.sharesHeadWrite !== true) chain.sharesHeadWrite = false
     }
-    if (chain.#stages.length === 0) return undefined
+    if (chain.#stages.length === 0) return void (BodyChain.#unused = chain)
     chain.#sink = sink
-    head.removeLength()
+    if (!keepsLength) head.removeLength()
     return chain
   }
 

@@ -92,6 +92,12 @@ export function writeForwarded(target: Buffer, from: number, head: Head, client:
   return writeVia(target, at, head)
 }
 
+/** The Host for a request that has none. */
+export function memberHost({ address, port: own }: { address: string; port: number }, client: Peer): Uint8Array {
+  const port = own === 0 ? client.port : own
+  return ascii(address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`)
+}
+
 /** Writes the Via line, if this node adds itself to it. @returns its end */
 export function writeVia(target: Buffer, at: number, head: Head): number {
   return head.via === undefined ? at : appendList(target, at, viaName, head, FieldKind.via, head.via)

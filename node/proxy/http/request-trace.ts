@@ -25,7 +25,7 @@ export class RequestTrace {
   readonly request: RequestRecord[2]
   readonly attempts: AttemptRecord[] = []
   queuedMs = -1
-  readonly #exchange: Finished
+  readonly #exchange: Finished & { readonly served: boolean }
   readonly #random: RandomWords
   /** The parent id in the request to the member: the span of the current attempt, or of the first one to come. */
   #spanId: string
@@ -37,7 +37,13 @@ export class RequestTrace {
    * @param traceparent 55 valid bytes
    * @param continued it is the client's, so its parent id names a span
    */
-  constructor(exchange: Finished, head: Head, traceparent: Buffer, continued: boolean, random: RandomWords) {
+  constructor(
+    exchange: Finished & { readonly served: boolean },
+    head: Head,
+    traceparent: Buffer,
+    continued: boolean,
+    random: RandomWords,
+  ) {
     this.#exchange = exchange
     this.#random = random
     const text = traceparent.toString('latin1')
@@ -117,6 +123,8 @@ export class RequestTrace {
     const attempt = this.attempts.at(-1)
     if (attempt === undefined) return
     this.#endAttempt()
+    // A served response may stand in for a failed attempt.
+    if (this.#exchange.served) return
     attempt[At.error] = code
     if (code === '') attempt[At.grpcStatus] = this.#exchange.grpcStatus
   }

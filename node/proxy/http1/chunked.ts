@@ -3,7 +3,7 @@
  * extensions of printable characters up to a limit, trailer fields with valid names that cannot change framing or routing.
  * For responses it also accepts padded sizes and bare LFs, and says where they are, so that the client gets the strict form.
  */
-import { ascii, hexValue, isFieldValue, isToken } from '../http/message/bytes.ts'
+import { ascii, copy, put, hexValue, isFieldValue, isToken } from '../http/message/bytes.ts'
 import { isForbiddenTrailer, longestForbidden } from '../http/message/trailers.ts'
 
 const CR = 0x0d
@@ -49,6 +49,29 @@ const lastChunk = ascii('0\r\n')
 export function chunkOf(bytes: Buffer, start: number, end: number, last: boolean): Buffer {
   const chunk = end > start ? [ascii(`${(end - start).toString(16)}\r\n`), bytes.subarray(start, end), crlf] : []
   return Buffer.concat(last ? [...chunk, lastChunk, crlf] : chunk)
+}
+
+/** The most that `writeChunk` adds to the data. */
+export const chunkFramingBytes = 17
+
+/** As `chunkOf`, into `target` at `from`. @returns the position after it */
+export function writeChunk(
+  target: Buffer,
+  from: number,
+  bytes: Buffer,
+  start: number,
+  end: number,
+  last: boolean,
+): number {
+  let at = from
+  if (end > start) {
+    for (let shift = (31 - Math.clz32(end - start)) & ~3; shift >= 0; shift -= 4) {
+      const digit = ((end - start) >>> shift) & 15
+      target[at++] = digit + (digit < 10 ? 0x30 : 0x57)
+    }
+    at = put(target, copy(target, put(target, at, crlf), bytes, start, end), crlf)
+  }
+  return last ? put(target, put(target, at, lastChunk), crlf) : at
 }
 
 /** The end of a body with trailer fields. */

@@ -5,7 +5,7 @@ import type { LocalReply } from '../http/message/errors.ts'
 import type { Head } from '../http/message/head.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import type { Connection } from '../transport/transport.ts'
-import { chunkOf, lastChunkOf } from './chunked.ts'
+import { chunkFramingBytes, chunkOf, lastChunkOf, writeChunk } from './chunked.ts'
 import { writeReplyHead, writeResponseHead, type ConnectionOption } from './write-head.ts'
 
 const continueLine = ascii('HTTP/1.1 100 Continue\r\n\r\n')
@@ -48,8 +48,13 @@ export class ResponseWriter {
   }
 
   data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
-    if (this.#addsChunks && (end > start || last)) return this.#write(chunkOf(bytes, start, end, last))
     const { scratch } = this.#runtime
+    if (this.#addsChunks && (end > start || last)) {
+      if (this.#held + end - start + chunkFramingBytes > scratch.length)
+        return this.#write(chunkOf(bytes, start, end, last))
+      this.#held = writeChunk(scratch, this.#held, bytes, start, end, last)
+      return this.flush()
+    }
     if (end === start || (this.#held > 0 && this.#held + end - start <= scratch.length)) {
       this.#held += bytes.copy(scratch, this.#held, start, end)
       return this.flush()

@@ -68,8 +68,11 @@ export type ConnectionOption = '' | 'close' | 'keep-alive'
 
 /** Writes a response head for the client. @param chunked the body is sent in chunks. @returns its length */
 export function writeResponseHead(target: Buffer, head: Head, option: ConnectionOption, chunked: boolean): number {
-  const { buffer: source, status } = head
-  let at = writeStatusLine(target, status, source, head.reasonStart, head.reasonEnd)
+  const { buffer: source, status, reason } = head
+  let at =
+    reason === undefined
+      ? writeStatusLine(target, status, source, head.reasonStart, head.reasonEnd)
+      : writeStatusLine(target, status, reason, 0, reason.length)
   at = copyFields(target, at, head, source, responseDrops(head), connectionNames(head))
   if (chunked) at = put(target, at, transferChunked)
   if (status === 101) at = put(target, at, connectionUpgrade)

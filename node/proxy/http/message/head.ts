@@ -15,6 +15,7 @@ import {
   put,
   headerNameMatches,
 } from './bytes.ts'
+import { reasonPhrase } from './reason-phrases.ts'
 
 const CR = 0x0d
 const LF = 0x0a
@@ -161,6 +162,7 @@ const tlsName = ascii('tls')
 /** How the names of the schemes begin that sign in a connection: NTLM, Negotiate, Nego2, Kerberos. */
 const connectionSchemes = ['ntlm', 'nego', 'kerberos'].map(ascii)
 const slash = 0x2f
+const lengthName = ascii('content-length')
 
 /** Integers per field in `Head.fields`. */
 export const fieldStride = 4
@@ -228,6 +230,8 @@ export class Head {
   addedLength = 0
   /** Replaces the target. */
   target: Uint8Array | undefined = undefined
+  /** Replaces the reason phrase. */
+  reason: Buffer | undefined = undefined
   /** The Host of a request that has none, or whose own was replaced. */
   host: Uint8Array | undefined = undefined
   /** This node's entry in Via; undefined: the field passes unchanged. */
@@ -278,8 +282,47 @@ export class Head {
   /** The length of the body is going to change: it is sent as a stream of unknown length. */
   removeLength(): void {
     for (let i = 0; i < this.count; i++) if (this.kinds[i] === FieldKind.contentLength) this.remove(i)
+    this.removeAdded(lengthName)
     this.contentLength = -1
     this.chunked = true
+  }
+
+  /** States another length of the body, in bytes. */
+  setLength(length: number): void {
+    this.removeLength()
+    this.add(lengthName, ascii(String(length)))
+    this.contentLength = length
+    this.chunked = false
+  }
+
+  /** Replaces the status and the reason phrase of a response. */
+  setStatus(status: number): void {
+    this.status = status
+    this.reason = ascii(reasonPhrase(status))
+  }
+
+  /** Where the first line of that name from `from` on begins in `added`; -1: nowhere. @param name in lower case */
+  findAdded(name: Uint8Array, from = 0): number {
+    const { added, addedLength } = this
+    for (let at = from; at + name.length < addedLength; at = this.addedLineEnd(at))
+      if (added[at + name.length] === COLON && equalsIgnoreCase(added, at, at + name.length, name)) return at
+    return -1
+  }
+
+  /** The position after the CRLF of the added line that begins at `at`. */
+  addedLineEnd(at: number): number {
+    let end = at
+    while (end < this.addedLength && this.added[end] !== LF) end++
+    return end + 1
+  }
+
+  /** Takes added fields back. @param name in lower case */
+  removeAdded(name: Uint8Array): void {
+    for (let at = this.findAdded(name); at >= 0; at = this.findAdded(name, at)) {
+      const end = this.addedLineEnd(at)
+      this.added.copyWithin(at, end, this.addedLength)
+      this.addedLength -= end - at
+    }
   }
 
   /** Adds a field. The caller makes sure that name and value are valid. */
@@ -347,6 +390,7 @@ export class Head {
   clear(): void {
     this.addedLength = 0
     this.target = undefined
+    this.reason = undefined
     this.host = undefined
     this.via = undefined
     this.framed = false

@@ -1,0 +1,94 @@
+/** A response that a filter serves in place of a member's, and the loop that pulls its body. */
+import type { Exchange } from './exchange.ts'
+import { Head, Method } from './message/head.ts'
+
+/** `[start, end)` of `bytes`, which may be shared memory. It has been copied or sent before the next `read` or `release`. */
+export interface BodyPiece {
+  bytes: Buffer
+  start: number
+  end: number
+  last: boolean
+}
+
+export interface ServedResponse {
+  /**
+   * Fills in the head, with `parseResponse` or `unpackHead` and then the overlay (`setStatus`, `setLength`, `add`).
+   * It is called once, at once. Without a Content-Length, the body is sent as a stream of unknown length.
+   */
+  fillHead(head: Head): void
+  /**
+   * Sets every field of `piece` to the next part of the body, at most about 64 KiB. It is called only while the client
+   * takes data, and never for HEAD, 204, 304 or a length of 0.
+   * @returns false: nothing is available yet; the filter calls `Exchange.continueServing` or `Exchange.fail` later
+   */
+  read(piece: BodyPiece): boolean
+  /** Called exactly once, however the exchange ends, before the `onFinish` hooks. */
+  release(): void
+}
+
+/** After so many bytes in one go, the worker's other connections get a turn. */
+const turnBytes = 1024 * 1024
+
+const nothing = Buffer.alloc(0)
+const servedHead = new Head()
+const piece: BodyPiece = { bytes: nothing, start: 0, end: 0, last: false }
+
+/** Belongs to one `Exchange`, and is reused with it. */
+export class Serving {
+  /** The response has body bytes that have not been read. */
+  hasMore = false
+  readonly #exchange: Exchange
+  #response: ServedResponse | undefined
+  /** The exchange id for which `pump` is running or scheduled; 0: none. */
+  #pumping = 0
+
+  constructor(exchange: Exchange) {
+    this.#exchange = exchange
+  }
+
+  /** @returns the head, valid until the worker serves another response */
+  begin(response: ServedResponse): Head {
+    const head = servedHead
+    this.#response = response
+    response.fillHead(head)
+    const { status, contentLength } = head
+    const isBodiless = status === 204 || status === 304
+    head.chunked = contentLength < 0 && !isBodiless
+    this.hasMore = !isBodiless && contentLength !== 0 && this.#exchange.method !== Method.head
+    return head
+  }
+
+  /** Passes pieces on until the body ends, the client is full or the filter has nothing more. */
+  pump(): void {
+    const exchange = this.#exchange
+    const { id } = exchange
+    if (this.#pumping === id) return
+    this.#pumping = id
+    for (let sent = 0; exchange.id === id && this.hasMore && !exchange.responsePaused;) {
+      if (sent >= turnBytes) return void setImmediate(() => this.#nextTurn(id))
+      if (!this.#response!.read(piece)) {
+        if (exchange.id === id && this.hasMore) exchange.flush()
+        break
+      }
+      const { bytes, start, end, last } = piece
+      piece.bytes = nothing
+      sent += end - start
+      this.hasMore = !last
+      exchange.client.activeMs = exchange.nowMs
+      exchange.data(bytes, start, end, last)
+    }
+    if (this.#pumping === id) this.#pumping = 0
+  }
+
+  #nextTurn(id: number): void {
+    if (this.#pumping === id) this.#pumping = 0
+    if (this.#exchange.id === id) this.pump()
+  }
+
+  end(): void {
+    const response = this.#response
+    this.#response = undefined
+    this.hasMore = false
+    response?.release()
+  }
+}

@@ -1,0 +1,197 @@
+/**
+ * One request of a filter to a pool: a mirrored request, an authorization check, a revalidation. The pool's maintenance,
+ * circuit breaker and passive health apply. It never waits in the pool's queue, and may outlive the client's exchange.
+ */
+import { Attempts } from '../pool/attempts.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import type { Runtime, Timed } from '../runtime/runtime.ts'
+import { noEntry } from '../shared/linked-list.ts'
+import type { ErrorCode } from '../shared/memory.ts'
+import { memberHost } from './forwarding.ts'
+import { isIdempotent, type Head } from './message/head.ts'
+import type { Peer, Upstream, UpstreamOwner, Upstreams } from './stream.ts'
+
+/** Heads and bytes are valid only during the call. Every method may call `Subrequest.cancel`. */
+export interface SubrequestHandler {
+  /** The final response. @param last no body follows */
+  onHead?(head: Head, last: boolean): void
+  /** A piece of the body, without framing. There is no backpressure. Absent: the body is discarded. */
+  onData?(bytes: Buffer, start: number, end: number): void
+  /** Exactly once after a successful `send`, unless it was cancelled. @param code empty: the response is complete */
+  onEnd(code: ErrorCode | ''): void
+}
+
+export interface SubrequestOptions {
+  /** For the whole subrequest; it then ends with `member-timeout`. The pool's own timeouts always apply. */
+  readonly timeoutMs?: number
+  /** The whole body, which is copied. The head must state its length, or be `chunked`. */
+  readonly body?: Buffer
+  /** Not even a failed connection or a closed pooled one leads to another attempt. */
+  readonly singleAttempt?: boolean
+  /** The input of hash balancing, in place of what the pool takes from the head. */
+  readonly key?: number
+}
+
+export class Subrequest implements UpstreamOwner, Timed {
+  readonly maxHeadBytes = 65_536
+  readonly maxHeaders = 1000
+  readonly #runtime: Runtime
+  readonly #upstreams: Upstreams
+  readonly #client: Peer
+  readonly #handler: SubrequestHandler
+  readonly #attempts: Attempts
+  #upstream!: Upstream
+  #timed = noEntry
+  #open = false
+  #body: Buffer | undefined
+  #mayRetry = false
+  #idempotent = false
+  #connected = false
+  /** A discarded body ends with the connection, so a reset is no failure. */
+  #untilClose = false
+  #activeMs = 0
+  #deadlineMs = Infinity
+
+  /** @param client whom X-Forwarded-For names: `Exchange.client` */
+  constructor(
+    { runtime, upstreams }: { runtime: Runtime; upstreams: Upstreams },
+    client: Peer,
+    handler: SubrequestHandler,
+  ) {
+    this.#runtime = runtime
+    this.#upstreams = upstreams
+    this.#client = client
+    this.#handler = handler
+    this.#attempts = new Attempts(runtime)
+  }
+
+  /**
+   * Sends the request; once per object. The handler is called in later turns only.
+   * @param head a request that is no upgrade; it is encoded during the call
+   * @returns why the pool does not take it, or empty
+   */
+  send(pool: PoolRuntime, head: Head, options: SubrequestOptions = {}): ErrorCode | '' {
+    const { timeoutMs = Infinity, body } = options
+    const attempts = this.#attempts
+    const client = this.#client
+    attempts.begin(pool)
+    attempts.key = options.key ?? pool.keyOf(head, head.buffer, client.address)
+    const refusal = attempts.admit()
+    if (refusal !== '') return refusal
+    if (!attempts.pick()) return 'no-member-available'
+    this.#open = true
+    this.#mayRetry = options.singleAttempt !== true
+    this.#idempotent = isIdempotent(head.method)
+    this.#deadlineMs = this.#runtime.nowMs + timeoutMs
+    this.#timed = this.#runtime.timed.add(this)
+    if (body !== undefined && (head.chunked || body.length > 0)) this.#body = Buffer.from(body)
+    const { host } = head
+    if (head.hostField < 0) head.host ??= memberHost(attempts.member, client)
+    this.#upstream = this.#upstreams.create(pool.plan.protocol, this, attempts, client, true)
+    this.#upstream.head(head, this.#body === undefined)
+    head.host = host
+    this.#attempt()
+    return ''
+  }
+
+  /** Stops the subrequest without calling the handler. It does nothing after the end. */
+  cancel(): void {
+    if (!this.#open) return
+    this.#upstream.reset('client-closed')
+    this.#close()
+  }
+
+  #attempt(): void {
+    this.onProgress()
+    if (this.#upstream.open(true)) this.#upstream.start()
+  }
+
+  onConnected(): void {
+    const body = this.#body
+    this.#connected = true
+    this.onProgress()
+    this.#attempts.connected()
+    this.#attempts.startClock()
+    if (!this.#mayRetry) this.#body = undefined
+    if (body !== undefined) this.#upstream.data(body, 0, body.length, true)
+  }
+
+  onProgress(): void {
+    this.#activeMs = this.#runtime.nowMs
+  }
+
+  onDrained(): void {
+    this.onProgress()
+  }
+
+  head(head: Head, last: boolean): void {
+    if (head.status === 101) return this.#fail('bad-member-response')
+    if (head.status < 200) return
+    this.#attempts.responded(head.status)
+    this.#attempts.accepted(head.status)
+    const discards = this.#handler.onData === undefined
+    // A body that is discarded need not be decoded.
+    head.framed = discards && head.chunked
+    this.#untilClose = discards && head.major === 1 && !head.chunked && head.contentLength < 0
+    this.#handler.onHead?.(head, last)
+    if (last) this.#end('')
+  }
+
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    if (this.#open && end > start) this.#handler.onData?.(bytes, start, end)
+    if (last) this.#end('')
+    return true
+  }
+
+  trailers(): void {
+    this.#end('')
+  }
+
+  flush(): void {}
+
+  onUpgrade(): void {}
+
+  reset(code: ErrorCode): void {
+    const { stale, refused } = this.#upstream
+    if (code !== 'member-closed' || !this.#mayRetry || !stale || !(refused || this.#idempotent)) return this.#fail(code)
+    this.#connected = false
+    this.onProgress()
+    this.#upstream.reopen()
+  }
+
+  #fail(code: ErrorCode): void {
+    const attempts = this.#attempts
+    this.#upstream.reset(code)
+    if (this.#untilClose && code === 'member-closed') return this.#end('')
+    if (this.#connected) attempts.failed(true)
+    else if (code !== 'descriptor-limit') {
+      attempts.connectFailed()
+      if (this.#mayRetry && attempts.reconnect()) return this.#attempt()
+    }
+    this.#end(code)
+  }
+
+  sweep(nowMs: number): void {
+    const { connectMs, serverIdleMs } = this.#attempts.pool!.plan
+    if (nowMs >= this.#deadlineMs) {
+      this.#mayRetry = false
+      this.#fail('member-timeout')
+    } else if (nowMs - this.#activeMs >= (this.#connected ? serverIdleMs : connectMs))
+      this.#fail(this.#connected ? 'member-timeout' : 'member-connect-timeout')
+  }
+
+  #end(code: ErrorCode | ''): void {
+    if (!this.#open) return
+    this.#upstream.release()
+    this.#close()
+    this.#handler.onEnd(code)
+  }
+
+  #close(): void {
+    this.#open = false
+    this.#upstream.rest()
+    this.#upstream.close()
+    this.#attempts.release()
+    this.#timed.remove()
+  }
+}
