@@ -4,6 +4,7 @@ import { request as requestHttps } from 'node:https'
 import * as oidc from 'openid-client'
 import { usersMessages } from '../../../messages/en/users.ts'
 import { MessageError } from '../../../messages/message.ts'
+import { secretAuthentication } from '../../http-client/client-secret.ts'
 import { isComplete, isRoleClaimOmitted, userNameOf } from './provider-claims.ts'
 import type { ProviderSettings } from '../contract/types.ts'
 
@@ -111,16 +112,6 @@ async function discover({ settings, secret, authorities }: Access): Promise<oidc
       execute: issuer.protocol === 'http:' ? [oidc.allowInsecureRequests] : [],
     },
   )
-}
-
-/** HTTP Basic, the default of OpenID Connect Discovery §3, unless the provider takes the secret only in the form. */
-function secretAuthentication(secret: string): oidc.ClientAuth {
-  return (server, ...request) => {
-    const methods = server.token_endpoint_auth_methods_supported
-    const offers = (method: string): boolean => Array.isArray(methods) && methods.includes(method)
-    const inForm = offers('client_secret_post') && !offers('client_secret_basic')
-    return (inForm ? oidc.ClientSecretPost(secret) : oidc.ClientSecretBasic(secret))(server, ...request)
-  }
 }
 
 /** Whether it can be an issuer: https, or http on this machine. */

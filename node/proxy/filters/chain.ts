@@ -8,6 +8,7 @@ import { identityHeaders } from './auth/identity-headers.ts'
 import { cache } from './cache/cache.ts'
 import { compression } from './compression/compression.ts'
 import { geo } from './geo/geo.ts'
+import { loginEndpoints } from './login/endpoints.ts'
 import { waf } from './waf/waf.ts'
 import { removeHeaders, setHeaders } from './header-edits.ts'
 import { mirror } from './mirror.ts'
@@ -24,6 +25,7 @@ export const filters: readonly FilterFactory[] = [
   ban,
   geo,
   rateLimit,
+  loginEndpoints,
   redirect,
   cors,
   challenge,

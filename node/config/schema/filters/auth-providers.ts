@@ -26,6 +26,8 @@ export function identityHeadersOf({ provider, field }: ProviderEntry): { name: s
       name: header,
       field: `${field}/claimHeaders/${at}/header`,
     }))
+  if ('identityHeaders' in provider)
+    return provider.identityHeaders.map((name, at) => ({ name, field: `${field}/identityHeaders/${at}` }))
   return []
 }
 

@@ -1,0 +1,91 @@
+/** An OIDC login in Chromium on a real cluster: the session, and a login in progress, survive the death of the VIP's holder. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import test from 'ava'
+import type { Page } from 'playwright-core'
+import { startTestProvider, testClient } from '../../node/api/testing/provider.ts'
+import { makeCertificate } from '../../node/certificates/testing/chain.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { launchBrowser, whyNoBrowser } from './browser.ts'
+import { DevCluster, until } from './dev-cluster.ts'
+
+const vip = '127.29.32.1'
+const port = 18_443
+const origin = `https://${vip}:${port}`
+
+interface Config {
+  readonly revision: number
+  readonly document: { readonly vips: readonly { readonly name: string }[] }
+}
+
+async function configure(cluster: DevCluster, issuer: string, memberPort: number): Promise<void> {
+  const { pem, keyPem } = await makeCertificate('web', { names: ['app.example.org'] })
+  await until('the certificate is stored', async () => {
+    const { status } = await cluster.api('node1', 'PUT', '/certificates/web', { certificate: pem, key: keyPem })
+    return status < 300
+  })
+  const client = { clientId: testClient.id, clientSecret: testClient.secret }
+  const claimHeaders = [{ claim: 'preferred_username', header: 'X-User' }]
+  const members = [{ name: 'app', address: '127.0.0.1', port: memberPort }]
+  const listener = { name: 'app', port, protocol: 'https', pool: 'app', tls: { certificates: ['web'] } }
+  await until('the configuration is stored', async () => {
+    const { revision, document } = (await cluster.api<Config>('node1', 'GET', '/config')).body
+    const next = {
+      haechi: 1,
+      vips: document.vips,
+      authProviders: { oidc: [{ name: 'sso', issuer, ...client, claimHeaders }] },
+      pools: [{ name: 'app', members, healthCheck: { type: 'none' } }],
+      listeners: [{ ...listener, vip: document.vips[0]!.name, auth: { provider: 'sso' } }],
+    }
+    const { status, body } = await cluster.api('node1', 'PUT', '/config', next, { 'if-match': `"${revision}"` })
+    if (status !== 200) throw new Error(JSON.stringify(body))
+    return true
+  })
+}
+
+const run = skipIf(test.serial, whyNoBrowser())
+run('a session and a login in progress survive a failover', async (t) => {
+  t.timeout(240_000)
+  const provider = await startTestProvider([`${origin}/.haechi/callback`])
+  t.teardown(() => provider.close())
+  const member = createServer(({ url, headers }, response) => {
+    response.setHeader('content-type', 'text/plain').end(`${headers['x-user']} at ${url}, cookies: ${headers.cookie}`)
+  })
+  await once(member.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void member.close().closeAllConnections())
+  const cluster = new DevCluster({ vip: `${vip}:18432`, basePort: 18_320 })
+  t.teardown(() => cluster.destroy())
+  await cluster.ready()
+  await configure(cluster, provider.issuer, (member.address() as AddressInfo).port)
+  t.false(JSON.stringify((await cluster.api('node1', 'GET', '/config')).body).includes(testClient.secret))
+
+  const browser = await launchBrowser()
+  t.teardown(() => browser.close())
+  const kim = await browser.newPage({ ignoreHTTPSErrors: true })
+  const lee = await browser.newPage({ ignoreHTTPSErrors: true })
+  const open = async (page: Page, url: string): Promise<string> => (await page.goto(url))!.text()
+  const refuses = async (): Promise<boolean> => (await lee.request.get(origin, { timeout: 5000 })).status() === 401
+  const holderBy = async (id: string): Promise<string> =>
+    (await cluster.api<{ vips: { holder: string }[] }>(id, 'GET', '/status')).body.vips[0]!.holder
+  await until('the listener serves', refuses)
+
+  provider.next = { sub: 'u1', claims: { preferred_username: 'kim' } }
+  t.is(await open(kim, `${origin}/page?a=1`), 'kim at /page?a=1, cookies: undefined')
+  t.like((await kim.context().cookies(origin))[0], { name: '__Host-haechi-oidc.sso', secure: true, httpOnly: true })
+  // This request shares the page's cookies, and stops before the provider.
+  const begun = await lee.request.get(`${origin}/later`, { headers: { accept: 'text/html' }, maxRedirects: 0 })
+
+  const before = await until('a node holds the VIP', async () => (await holderBy('node1')) || undefined)
+  const other = before === 'node1' ? 'node2' : 'node1'
+  process.kill(cluster.heartPid(before), 'SIGKILL')
+  await until('the other node serves', async () => (await holderBy(other)) === other && (await refuses()))
+
+  const given = provider.given.length
+  t.is(await open(kim, `${origin}/next`), 'kim at /next, cookies: undefined')
+  t.is(provider.given.length, given)
+  provider.next = { sub: 'u2', claims: { preferred_username: 'lee' } }
+  t.is(await open(lee, begun.headers()['location']!), 'lee at /later, cookies: undefined')
+  t.regex(await open(kim, `${origin}/.haechi/logout`), /sign.out/i)
+  t.deepEqual(await kim.context().cookies(origin), [])
+})

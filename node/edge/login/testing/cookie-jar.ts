@@ -1,0 +1,18 @@
+/** For tests: the cookies that a browser keeps for one host, the oldest first. */
+export class CookieJar {
+  readonly cookies = new Map<string, string>()
+
+  /** The value of the Cookie header. */
+  get header(): string {
+    return [...this.cookies].map(([name, value]) => `${name}=${value}`).join('; ')
+  }
+
+  /** @param lines values of Set-Cookie. An empty cookie value deletes the cookie. */
+  store(lines: readonly string[]): void {
+    for (const line of lines) {
+      const [, name = '', value = ''] = /^([^=]+)=([^;]*)/.exec(line) ?? []
+      if (value === '') this.cookies.delete(name)
+      else this.cookies.set(name, value)
+    }
+  }
+}

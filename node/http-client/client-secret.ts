@@ -1,0 +1,12 @@
+/** How an OpenID Connect client presents its secret at the token endpoint. */
+import * as oidc from 'openid-client'
+
+/** HTTP Basic, the default of OpenID Connect Discovery §3, unless the provider takes the secret only in the form. */
+export function secretAuthentication(secret: string): oidc.ClientAuth {
+  return (server, ...request) => {
+    const methods = server.token_endpoint_auth_methods_supported
+    const offers = (method: string): boolean => Array.isArray(methods) && methods.includes(method)
+    const inForm = offers('client_secret_post') && !offers('client_secret_basic')
+    return (inForm ? oidc.ClientSecretPost(secret) : oidc.ClientSecretBasic(secret))(server, ...request)
+  }
+}
