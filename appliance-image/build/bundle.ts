@@ -21,6 +21,7 @@ export const nodePrograms: readonly string[] = [
   'node/api/routes/config/import-worker.ts',
   'node/certificates/import-worker.ts',
   'node/drills/claims.ts',
+  'node/edge/auth/hash-thread.ts',
   'node/tracing/export-thread.ts',
 ]
 

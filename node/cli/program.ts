@@ -25,6 +25,7 @@ import { addRouteCommands } from './commands/config/routes.ts'
 import { addRunCommands } from './start.ts'
 import { addScheduleCommands } from './commands/config/schedule.ts'
 import { addSessionCommands } from './commands/config/sessions.ts'
+import { addSignUrlCommand } from './commands/edge/auth.ts'
 import { addStatusCommands } from './commands/cluster/status.ts'
 import { exit, Failure, paint, type Terminal } from './core/terminal.ts'
 import { addTokenCommands } from './commands/cluster/tokens.ts'
@@ -113,6 +114,7 @@ export function makeProgram(terminal: Terminal): Command {
   addNetworkCommands(program, context)
   addUpgradeCommands(program, context)
   addSessionCommands(program, context)
+  addSignUrlCommand(program, context)
   addUserCommands(program, context)
   addTokenCommands(program, context)
   addBackupCommands(program, context)

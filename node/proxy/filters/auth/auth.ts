@@ -3,9 +3,17 @@ import type { ProviderType } from '../../../config/schema/filters/auth-providers
 import type { FilterFactory } from '../../http/filter.ts'
 import { settingsOf } from '../core/settings.ts'
 import { loginGuards } from '../login/guards.ts'
-import { Gate, type GuardFactory } from './core/gate.ts'
+import { basicGuard } from './basic.ts'
+import { Gate, unavailableGuard, type GuardFactory } from './core/gate.ts'
+import { jwtGuard } from './jwt.ts'
+import { signedUrlGuard } from './signed-url.ts'
 
-const guards: Readonly<Partial<Record<ProviderType, GuardFactory>>> = { ...loginGuards }
+const guards: Readonly<Partial<Record<ProviderType, GuardFactory>>> = {
+  jwt: jwtGuard,
+  basic: basicGuard,
+  signedUrl: signedUrlGuard,
+  ...loginGuards,
+}
 
 export const auth: FilterFactory = (context) => {
   const settings = settingsOf(context, 'auth')
@@ -13,5 +21,5 @@ export const auth: FilterFactory = (context) => {
   const gate = new Gate(context, settings.provider ?? '', settings.claims)
   const provider = context.listener.plan.auth?.providers.find(({ name }) => name === gate.provider)
   const guard = provider === undefined ? undefined : guards[provider.type]
-  return guard?.(context, gate) ?? { onRequestHead: (exchange) => gate.deny(exchange, 'unavailable') }
+  return guard?.(context, gate) ?? unavailableGuard(gate)
 }

@@ -15,6 +15,11 @@ import { results, resultsChannel, type Result, type ResultsChannel } from './res
  */
 export type GuardFactory = (context: FilterContext, gate: Gate) => Filter
 
+/** For a provider whose state is missing. */
+export const unavailableGuard = (gate: Gate): Filter => ({
+  onRequestHead: (exchange) => gate.deny(exchange, 'unavailable'),
+})
+
 /** An authenticated user. A guard may cache it. */
 export interface Identity {
   readonly claims: Claims
