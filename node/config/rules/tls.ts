@@ -3,6 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { poolsOfRoute } from './route.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../schema/document.ts'
+import { filterFields } from '../schema/filters/index.ts'
 
 /** @param pools by name */
 export function checkListenerTls(
@@ -74,6 +75,7 @@ function checkPassthrough(listener: Listener, field: string, out: ProblemList): 
       'pools',
       'maxRequestBodyBytes',
       'rewriteResponse',
+      ...(Object.keys(filterFields) as (keyof typeof filterFields)[]),
     ] as const) {
       const value = route[key]
       if (value !== undefined && !(Array.isArray(value) && value.length === 0)) {

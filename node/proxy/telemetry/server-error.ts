@@ -20,6 +20,7 @@ const serverCodes: ReadonlySet<ErrorCode> = new Set([
   'maintenance',
   'route-timeout',
   'grpc-timeout',
+  'compression-failed',
   'descriptor-limit',
 ])
 

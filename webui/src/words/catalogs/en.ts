@@ -1617,6 +1617,7 @@ export const en = {
     'http1-required': 'NTLM or Negotiate needs HTTP/1.1',
     'misdirected-request': 'Misdirected request: wrong host for this connection',
     'grpc-timeout': 'The gRPC deadline passed',
+    'compression-failed': 'Compression failed',
     'no-member-available': 'All members are down or at their limit',
     'queue-full': 'The queue was full',
     'queue-timeout': 'Queue timeout',

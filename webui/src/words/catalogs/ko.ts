@@ -1597,6 +1597,7 @@ export const ko: Translation = {
     'http1-required': 'NTLM 또는 Negotiate에는 HTTP/1.1이 필요함',
     'misdirected-request': '호스트가 연결과 맞지 않음',
     'grpc-timeout': 'gRPC 기한이 지남',
+    'compression-failed': '압축 실패',
     'no-member-available': '정상이거나 여유 있는 멤버가 없음',
     'queue-full': '대기열이 가득 참',
     'queue-timeout': '대기열에서 시간 초과',
