@@ -92,6 +92,7 @@ export const errorCodes = [
   'auth-required',
   'auth-forbidden',
   'auth-unavailable',
+  'compression-failed',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {
