@@ -13,7 +13,7 @@ import type { Identity } from './core/gate.ts'
 import { FailureBudget } from './failure-budget.ts'
 import { KeyRefetches } from './key-refetches.ts'
 import { PasswordChecks } from './password-checks.ts'
-import { VerdictCache } from './verdict-cache.ts'
+import { VerdictCache } from './core/verdict-cache.ts'
 
 /** The newest version of a provider. That of a removed provider keeps its last value for requests of the previous table. */
 export interface Slot<Provider> {
