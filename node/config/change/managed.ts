@@ -2,6 +2,7 @@
  * Objects with `managedBy` belong to a Kubernetes controller. They come last in their lists, and a change by a user neither
  * edits nor removes them. Pure.
  */
+import { loginMessages } from '../../../messages/en/filters/login.ts'
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { poolsOfRoute } from '../rules/route.ts'
@@ -115,6 +116,11 @@ export function protectManaged(next: ConfigurationDocument, current: Configurati
     ].find((object) => object !== undefined)
     if (used !== undefined)
       add(`/listeners/${index}`, kubernetesMessages.managedReference({ name: used.name, owner: used.managedBy! }))
+  }
+  for (const [index, { pool }] of (next.authProviders?.forward ?? []).entries()) {
+    const owner = known.pools.get(pool)?.managedBy
+    if (owner !== undefined)
+      add(`/authProviders/forward/${index}/pool`, loginMessages.managedPool({ name: pool, owner }))
   }
   return problems.length > 0
     ? { ok: false, problems: problems.slice(0, ProblemList.limit) }

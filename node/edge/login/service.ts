@@ -155,27 +155,36 @@ export class LoginService implements EdgeService {
       await provider.connection.discover()
       return provider.connection.isUp ? { result: 'allowed', session: '' } : { result: 'unavailable' }
     }
-    const outcome = await this.#logIn(provider, callback)
+    // Claims that are nested deeply enough overflow the stack.
+    const outcome = await this.#logIn(provider, callback).catch((error: unknown) =>
+      this.#refuse(name, 'invalid', String(error)),
+    )
     provider.logins[outcome.result]++
     return outcome
   }
 
+  #refuse(name: string, result: Exclude<Outcome['result'], 'allowed'>, cause: string): Outcome {
+    this.#failures.add(`login at OIDC provider ${name} failed: ${cause}`)
+    return { result }
+  }
+
   async #logIn({ settings: { name }, policy, connection }: Provider, callback: Callback): Promise<Outcome> {
-    const refuse = (result: Exclude<Outcome['result'], 'allowed'>, cause: string): Outcome => {
-      this.#failures.add(`login at OIDC provider ${name} failed: ${cause}`)
-      return { result }
-    }
     const redeemed = await connection.redeem(callback, claimNamesOf(policy))
-    if (redeemed.result !== 'allowed') return refuse(redeemed.result, redeemed.cause)
+    if (redeemed.result !== 'allowed') return this.#refuse(name, redeemed.result, redeemed.cause)
     // Workers seal with the newest key, which must not vouch for a login under older rules.
     const current = this.#oidc.get(name)
     if (current?.connection !== connection || JSON.stringify(current.policy) !== JSON.stringify(policy))
-      return refuse('invalid', 'the settings changed during the token exchange')
+      return this.#refuse(name, 'invalid', 'the settings changed during the token exchange')
     const unmet = policy.required.find((rule) => !satisfies(redeemed.claims, [rule]))
-    if (unmet !== undefined) return refuse('forbidden', `the claim ${unmet.name} is missing or has no allowed value`)
+    if (unmet !== undefined)
+      return this.#refuse(name, 'forbidden', `the claim ${unmet.name} is missing or has no allowed value`)
     const session = JSON.stringify(sessionOf(redeemed.claims, policy))
     if (Buffer.byteLength(session) > maxSessionBytes)
-      return refuse('forbidden', `the claims exceed the ${maxSessionBytes} bytes of a session; shorten claimHeaders`)
+      return this.#refuse(
+        name,
+        'forbidden',
+        `the claims exceed the ${maxSessionBytes} bytes of a session; shorten claimHeaders`,
+      )
     return { result: 'allowed', session }
   }
 }

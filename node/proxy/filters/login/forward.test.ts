@@ -1,5 +1,6 @@
 /** Forward auth, on fake connections. The interop test with oauth2-proxy is `cluster-tests/examples/login.test.ts`. */
 import test from 'ava'
+import { protectManaged } from '../../../config/change/managed.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { flushAll } from '../../http2/frame-writer.ts'
 import { Frame } from '../../http2/frames.ts'
@@ -213,4 +214,12 @@ test('settings that cannot work are refused', (t) => {
   t.deepEqual(fieldsOf({ identityHeaders: ['Content-Length', 'Cookie'] }), ['identityHeaders/0', 'identityHeaders/1'])
   for (const signInUrl of ['//other', '/\\other', 'ftp://a', 'https://a/#b', 'https://a:99999/'])
     t.deepEqual(fieldsOf({ signInUrl }), ['signInUrl'])
+})
+
+test('a pool that a Kubernetes controller must be able to remove cannot be the service', (t) => {
+  const checked = validateDocument(documentOf({}))
+  if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+  const [web, sso] = checked.document.pools
+  const document = { ...checked.document, pools: [web!, { ...sso!, managedBy: 'kubernetes/a/Service/b/c' }] }
+  t.like(protectManaged(document, document), { problems: [{ field: '/authProviders/forward/0/pool' }] })
 })

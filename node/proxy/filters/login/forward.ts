@@ -11,7 +11,7 @@ import { reasonPhrase } from '../../http/message/reason-phrases.ts'
 import { Subrequest, type SubrequestHandler } from '../../http/subrequest.ts'
 import type { Runtime } from '../../runtime/runtime.ts'
 import type { ErrorCode } from '../../shared/memory.ts'
-import type { Gate, GuardFactory } from '../auth/core/gate.ts'
+import { unavailableGuard, type Gate, type GuardFactory } from '../auth/core/gate.ts'
 import { isNavigation, originOf, redirectTo, returnTargetOf } from './browser.ts'
 import { loginChannel, type LoginChannel } from './channel.ts'
 import { startOf, subrequestHead } from './forward-request.ts'
@@ -56,8 +56,7 @@ export const forwardGuard: GuardFactory = (context, gate) => {
   const { runtime, listener } = context
   const provider = runtime.channels.get<LoginChannel>(loginChannel).state?.forward.get(gate.provider)
   const pool = listener.pools.find(({ plan }) => plan.name === provider?.pool)
-  if (provider === undefined || pool === undefined)
-    return { onRequestHead: (exchange) => gate.deny(exchange, 'unavailable') }
+  if (provider === undefined || pool === undefined) return unavailableGuard(gate)
   const identityNames = provider.identityHeaders.map((name) => ascii(name.toLowerCase()))
   const guard: Guard = { context, gate, provider, identityNames, load: loadOf(runtime, provider.name) }
   const start = startOf(provider)

@@ -2,7 +2,7 @@
 import type { Exchange } from '../../http/exchange.ts'
 import type { LocalReply } from '../../http/message/errors.ts'
 import type { Head } from '../../http/message/head.ts'
-import type { Gate, GuardFactory } from '../auth/core/gate.ts'
+import { unavailableGuard, type Gate, type GuardFactory } from '../auth/core/gate.ts'
 import { isNavigation, originOf, redirectTo, returnTargetOf, usesHttps } from './browser.ts'
 import type { OidcPlan } from './channel.ts'
 import { removeLoginCookies } from './cookies.ts'
@@ -17,7 +17,7 @@ export function unauthorized(gate: Gate, fields = ''): LocalReply {
 export const oidcGuard: GuardFactory = ({ runtime }, gate) => {
   const providers = Providers.of(runtime)
   const provider = providers.get(gate.provider)
-  if (provider === undefined) return { onRequestHead: (exchange) => gate.deny(exchange, 'unavailable') }
+  if (provider === undefined) return unavailableGuard(gate)
   let refusal: LocalReply | undefined
 
   // Apart from the hook, whose requests would otherwise each allocate the context of this closure.

@@ -3,15 +3,15 @@ import { ascii, equalsIgnoreCase } from '../../http/message/bytes.ts'
 import type { Head } from '../../http/message/head.ts'
 import { nameEnd } from '../../route/matcher.ts'
 import type { Identity } from '../auth/core/gate.ts'
+import { VerdictCache } from '../auth/core/verdict-cache.ts'
 import type { SessionContent } from './channel.ts'
 import { CookieCursor, cookieName, deleteCookie, setCookie } from './cookies.ts'
 import { hostOf, seal, unseal } from './seal.ts'
 
 /** Over http, other hosts of a domain can set cookies of the same name. Each costs a decryption. */
 const maxCandidates = 3
-/** Approximate memory of the cache. When it is full, it is emptied. */
-const maxCacheBytes = 8 * 1024 * 1024
-const entryBytes = 512
+/** A cookie ends with its authentication tag, which tells it from all others. */
+const hashedBytes = 16
 
 interface Session extends Identity {
   readonly host: Uint8Array
@@ -28,8 +28,7 @@ export class Sessions {
   readonly #secureStart: Uint8Array
   readonly #cursor = new CookieCursor()
   /** By the whole cookie, with its name. Only valid sessions get here. */
-  readonly #cache = new Map<string, Session>()
-  #cacheBytes = 0
+  readonly #cache = new VerdictCache<Session>(hashedBytes)
 
   constructor(provider: string, key: Uint8Array) {
     this.key = key
@@ -45,8 +44,7 @@ export class Sessions {
     const start = secure ? this.#secureStart : this.#plainStart
     cursor.rewind()
     for (let i = 0; i < maxCandidates && cursor.next(head, start); i++) {
-      const cookie = buffer.toString('latin1', cursor.start, cursor.end)
-      const session = this.#cache.get(cookie) ?? this.#open(cookie, start.length, hostOf(head))
+      const session = this.#cache.get(buffer, cursor.start, cursor.end) ?? this.#open(head, start.length)
       if (session === undefined || nowEpochMs >= session.loginEpochMs + lifetimeMs) continue
       if (equalsIgnoreCase(buffer, hostStart, nameEnd(buffer, hostStart, head.hostEnd), session.host)) return session
     }
@@ -64,18 +62,17 @@ export class Sessions {
     return deleteCookie(cookieName(this.#provider, secure))
   }
 
-  #open(cookie: string, valueStart: number, host: string): Session | undefined {
+  /** Decrypts the cookie at the cursor. */
+  #open(head: Head, valueStart: number): Session | undefined {
+    const { start, end } = this.#cursor
+    const cookie = head.buffer.toString('latin1', start, end)
+    const host = hostOf(head)
     const unsealed = unseal(this.key, { name: cookie.slice(0, valueStart - 1), host }, cookie.slice(valueStart))
     if (unsealed === undefined) return undefined
     const { lines, claims } = JSON.parse(unsealed.content) as SessionContent
     const session = { claims, lines: ownBytes(lines), host: ownBytes(host), loginEpochMs: unsealed.sealedEpochMs }
-    const bytes = entryBytes + 2 * cookie.length
-    if (this.#cacheBytes + bytes > maxCacheBytes) {
-      this.#cache.clear()
-      this.#cacheBytes = 0
-    }
-    this.#cacheBytes += bytes
-    this.#cache.set(cookie, session)
+    // `find` checks the lifetime, which may change.
+    this.#cache.set(head.buffer, start, end, session, Infinity)
     return session
   }
 }
