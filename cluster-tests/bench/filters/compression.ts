@@ -1,0 +1,122 @@
+/** `npm run bench -- compression [--rounds N] [--seconds N]`: CPU per compressed response, against nginx at the same gzip level. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { get } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { parseArgs } from 'node:util'
+import { gunzipSync } from 'node:zlib'
+import { median, verdict } from '../proxy/figures.ts'
+import { cpuUs, wrk } from '../proxy/loads.ts'
+import { killAll, ready, start } from '../proxy/processes.ts'
+import { haechiCommand } from '../proxy/systems.ts'
+
+const limit = 1.15
+const port = 21_180
+const hosts = { member: '127.0.0.41', haechi: '127.0.0.42', nginx: '127.0.0.43' } as const
+const cases = [
+  { bytes: 2000, level: 4 },
+  { bytes: 20_000, level: 1 },
+  { bytes: 20_000, level: 4 },
+  { bytes: 20_000, level: 6 },
+  { bytes: 200_000, level: 4 },
+].map((one) => ({ ...one, path: `/${one.level}/${one.bytes}` }))
+const levels = [...new Set(cases.map(({ level }) => level))]
+
+const { values } = parseArgs({
+  options: { rounds: { type: 'string', default: '5' }, seconds: { type: 'string', default: '2' } },
+})
+const folder = mkdtempSync(join(tmpdir(), 'haechi-bench-'))
+/** Real text, so that the encoders have usual work. */
+const text = Buffer.concat(
+  ['docs/reference/configuration.md', 'package-lock.json'].map((file) =>
+    readFileSync(join(import.meta.dirname, '../../..', file)),
+  ),
+)
+
+function startNginx(name: 'member' | 'nginx', core: number, http: string): number {
+  const file = join(folder, `${name}.conf`)
+  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (use) => `${use}_temp_path ${join(folder, use)};`,
+  )
+  writeFileSync(
+    file,
+    `daemon off; master_process off; pid ${join(folder, `${name}.pid`)}; error_log stderr error;
+events { worker_connections 1000; }
+http { access_log off; keepalive_requests 100000000; ${paths.join(' ')} ${http} }`,
+  )
+  return start(core, ['nginx', '-c', file]).pid!
+}
+
+function startHaechi(): number {
+  const file = join(folder, 'haechi.json')
+  const routes = levels.map((level) => ({
+    name: `level-${level}`,
+    paths: [`/${level}`],
+    pool: 'web',
+    // Backing off would make responses cheaper under this load.
+    compression: { gzipLevel: level, backOff: false },
+  }))
+  const pools = [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'a', address: hosts.member, port }] }]
+  const listeners = [{ name: 'web', address: hosts.haechi, port, routes }]
+  writeFileSync(file, JSON.stringify({ haechi: 1, pools, listeners }))
+  mkdirSync(join(folder, 'certificates'))
+  return start(0, haechiCommand('haechi', folder, file).argv).pid!
+}
+
+/** @returns the size of the compressed body, after checking that it decodes to the original */
+async function compressedBytes(host: string, path: string, bytes: number): Promise<number> {
+  const body = await new Promise<Buffer>((resolve, reject) => {
+    const options = { host, port, path, agent: false, headers: { 'Accept-Encoding': 'gzip' } }
+    get(options, (response) => resolve(buffer(response))).on('error', reject)
+  })
+  if (!gunzipSync(body).equals(text.subarray(0, bytes))) throw new Error(`${host} sends another body for ${path}`)
+  return body.length
+}
+
+async function usPerRequest(pid: number, host: string, path: string): Promise<number> {
+  const before = cpuUs(pid)
+  const load = await wrk(`http://${host}:${port}${path}`, Number(values.seconds), ['-H', 'Accept-Encoding: gzip'])
+  const after = cpuUs(pid)
+  if (load.failed > 0) throw new Error(`${load.failed} requests to ${host} failed`)
+  return (after.user + after.system - before.user - before.system) / load.done
+}
+
+try {
+  for (const { bytes, level, path } of cases) {
+    mkdirSync(join(folder, String(level)), { recursive: true })
+    writeFileSync(join(folder, path), text.subarray(0, bytes))
+  }
+  startNginx('member', 1, `server { listen ${hosts.member}:${port}; root ${folder}; default_type text/html; }`)
+  // Buffers that hold the largest body keep nginx from writing it to a file.
+  const nginx = startNginx(
+    'nginx',
+    0,
+    `gzip on; gzip_vary on; proxy_http_version 1.1; proxy_set_header Connection ""; proxy_buffer_size 64k; proxy_buffers 8 64k;
+upstream web { server ${hosts.member}:${port}; keepalive 128; keepalive_requests 100000000; }
+server { listen ${hosts.nginx}:${port};
+${levels.map((level) => `location /${level} { gzip_comp_level ${level}; proxy_pass http://web; }`).join('\n')} }`,
+  )
+  const haechi = startHaechi()
+  for (const [name, host] of Object.entries(hosts)) await ready(host, port, name)
+  await usPerRequest(haechi, hosts.haechi, cases[0]!.path)
+  for (const { bytes, level, path } of cases) {
+    const ours: number[] = []
+    const theirs: number[] = []
+    for (let round = 0; round < Number(values.rounds); round++) {
+      ours.push(await usPerRequest(haechi, hosts.haechi, path))
+      theirs.push(await usPerRequest(nginx, hosts.nginx, path))
+    }
+    const ratio = median(ours.map((us, round) => us / theirs[round]!))
+    const side = async (host: string, us: number[]): Promise<string> =>
+      `${median(us).toFixed(0)} µs, ${await compressedBytes(host, path, bytes)} bytes`
+    console.log(
+      `${bytes} bytes, level ${level}: Haechi ${await side(hosts.haechi, ours)}; nginx ${await side(hosts.nginx, theirs)}; ` +
+        `${ratio.toFixed(2)} × (at most ${limit}: ${verdict(ratio <= limit)})`,
+    )
+    if (ratio > limit) process.exitCode = 1
+  }
+} finally {
+  killAll()
+  rmSync(folder, { recursive: true, force: true })
+}
