@@ -1,4 +1,4 @@
-/** `npm run bench -- compression [--rounds N] [--seconds N]`: CPU per compressed response, against nginx at the same gzip level. */
+/** `npm run bench -- compression [--rounds N]`: CPU per compressed response, against nginx at the same gzip level. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { tmpdir } from 'node:os'
@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers'
 import { parseArgs } from 'node:util'
 import { gunzipSync } from 'node:zlib'
 import { median, verdict } from '../proxy/figures.ts'
-import { cpuUs, wrk } from '../proxy/loads.ts'
+import { cpuUs, onCore, output } from '../proxy/loads.ts'
 import { killAll, ready, start } from '../proxy/processes.ts'
 import { haechiCommand } from '../proxy/systems.ts'
 
@@ -15,17 +15,15 @@ const limit = 1.15
 const port = 21_180
 const hosts = { member: '127.0.0.41', haechi: '127.0.0.42', nginx: '127.0.0.43' } as const
 const cases = [
-  { bytes: 2000, level: 4 },
-  { bytes: 20_000, level: 1 },
-  { bytes: 20_000, level: 4 },
-  { bytes: 20_000, level: 6 },
-  { bytes: 200_000, level: 4 },
+  { bytes: 2000, level: 4, requests: 8000 },
+  { bytes: 20_000, level: 1, requests: 2500 },
+  { bytes: 20_000, level: 4, requests: 1500 },
+  { bytes: 20_000, level: 6, requests: 1000 },
+  { bytes: 200_000, level: 4, requests: 160 },
 ].map((one) => ({ ...one, path: `/${one.level}/${one.bytes}` }))
 const levels = [...new Set(cases.map(({ level }) => level))]
 
-const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '5' }, seconds: { type: 'string', default: '2' } },
-})
+const { values } = parseArgs({ options: { rounds: { type: 'string', default: '5' } } })
 const folder = mkdtempSync(join(tmpdir(), 'haechi-bench-'))
 /** Real text, so that the encoders have usual work. */
 const text = Buffer.concat(
@@ -74,12 +72,14 @@ async function compressedBytes(host: string, path: string, bytes: number): Promi
   return body.length
 }
 
-async function usPerRequest(pid: number, host: string, path: string): Promise<number> {
+/** A fixed number of requests: a load that stops by time would leave much work unfinished and uncounted. */
+async function usPerRequest(pid: number, host: string, path: string, requests: number): Promise<number> {
   const before = cpuUs(pid)
-  const load = await wrk(`http://${host}:${port}${path}`, Number(values.seconds), ['-H', 'Accept-Encoding: gzip'])
+  const options = ['--h1', '-c', '32', '-n', String(requests), '-H', 'Accept-Encoding: gzip']
+  const report = await output(onCore(1, ['h2load', ...options, `http://${host}:${port}${path}`], 'read'))
   const after = cpuUs(pid)
-  if (load.failed > 0) throw new Error(`${load.failed} requests to ${host} failed`)
-  return (after.user + after.system - before.user - before.system) / load.done
+  if (!report.includes(`status codes: ${requests} 2xx`)) throw new Error(`requests to ${host} failed:\n${report}`)
+  return (after.user + after.system - before.user - before.system) / requests
 }
 
 try {
@@ -99,13 +99,15 @@ ${levels.map((level) => `location /${level} { gzip_comp_level ${level}; proxy_pa
   )
   const haechi = startHaechi()
   for (const [name, host] of Object.entries(hosts)) await ready(host, port, name)
-  await usPerRequest(haechi, hosts.haechi, cases[0]!.path)
-  for (const { bytes, level, path } of cases) {
+  // Until the code is compiled.
+  for (const { path, requests } of [cases.at(-1)!, cases[0]!])
+    await usPerRequest(haechi, hosts.haechi, path, 4 * requests)
+  for (const { bytes, level, path, requests } of cases) {
     const ours: number[] = []
     const theirs: number[] = []
     for (let round = 0; round < Number(values.rounds); round++) {
-      ours.push(await usPerRequest(haechi, hosts.haechi, path))
-      theirs.push(await usPerRequest(nginx, hosts.nginx, path))
+      ours.push(await usPerRequest(haechi, hosts.haechi, path, requests))
+      theirs.push(await usPerRequest(nginx, hosts.nginx, path, requests))
     }
     const ratio = median(ours.map((us, round) => us / theirs[round]!))
     const side = async (host: string, us: number[]): Promise<string> =>

@@ -40,8 +40,11 @@ const chunkSize = constants.Z_MIN_CHUNK
 const output = Buffer.allocUnsafeSlow(72 * 1024)
 
 /** Idle gzip encoders by level. The other two cannot be reused, because their `reset` builds a new context. */
-const idleGzip: Encoder[][] = []
-const maxIdleGzip = 8
+const idleGzip: (Encoder[] | undefined)[] = []
+/** After a burst, all but a few idle encoders of each level are freed. */
+const trimAfterMs = 10_000
+const keptIdle = 4
+let trimTimer: NodeJS.Timeout | undefined
 
 export class Encoder {
   readonly #encoding: Encoding
@@ -82,9 +85,14 @@ export class Encoder {
 
   release(): void {
     const idle = this.#encoding === 'gzip' && !this.failed ? (idleGzip[this.#level] ??= []) : undefined
-    if (idle === undefined || idle.length >= maxIdleGzip) return void this.#stream.destroy()
+    if (idle === undefined) return void this.#stream.destroy()
     this.#stream.reset()
-    idle.push(this)
+    if (idle.push(this) > keptIdle) trimTimer ??= setTimeout(() => Encoder.#trim(), trimAfterMs).unref()
+  }
+
+  static #trim(): void {
+    trimTimer = undefined
+    for (const idle of idleGzip) for (const encoder of idle?.splice(keptIdle) ?? []) encoder.#stream.destroy()
   }
 }
 
