@@ -580,7 +580,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   }
 
   flush(): void {
-    if (!this.client.flush()) this.#pauseResponse()
+    if (this.#responseChain?.sharesHeadWrite === true) this.client.flushSoon?.()
+    else if (!this.client.flush()) this.#pauseResponse()
   }
 
   data(bytes: Buffer, start: number, end: number, last: boolean): boolean {

@@ -61,6 +61,8 @@ export interface Downstream extends Stream, Peer {
   needsHttp1?(challenge: Head): boolean
   /** Writes a head that was held back to share a write with the first body bytes. @returns as `data` */
   flush(): boolean
+  /** As `flush`, but the head may wait for body bytes until the end of this turn. Absent: the codec does so anyway. */
+  flushSoon?(): void
   /** Writes a whole local reply. @param head holds only the fields that filters have added. @param code empty if it is no error */
   reply(reply: LocalReply, head: Head, code: ErrorCode | ''): void
   /** The request body has to wait: there is no member connection yet. */

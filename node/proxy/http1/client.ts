@@ -131,6 +131,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   /** Closes at once, when the drain timeout has passed. */
   close(): void {
     this.#tunnel?.close()
+    this.#writer.close()
     this.connection.close()
   }
 
@@ -390,6 +391,10 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     return this.#writer.flush()
   }
 
+  flushSoon(): void {
+    this.#writer.flushSoon()
+  }
+
   /** Only a failed connection tells the client that the response is incomplete. */
   reset(): void {
     this.#writer.flush()
@@ -518,6 +523,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
       return this.done()
     }
     this.#exchange.abort('client-closed')
+    this.#writer.close()
     this.#lingering = true
     this.connection.close()
   }
@@ -533,6 +539,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     this.#timed.remove()
     this.#runtime.shared.closeConnection(this.#listener.plan.slot)
     this.#exchange.close()
+    this.#writer.close()
     this.#pending.clear()
     this.#gone()
   }

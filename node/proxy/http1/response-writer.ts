@@ -19,6 +19,8 @@ export class ResponseWriter {
   /** Bytes in the scratch buffer that are not written yet; 0 whenever the event loop runs. */
   #held = 0
   #addsChunks = false
+  /** A head that waits outside the scratch buffer, until the end of this turn at the latest. */
+  #deferred: { readonly head: Buffer; readonly timer: NodeJS.Immediate } | undefined
 
   constructor(runtime: Runtime, connection: Connection, counter: { written(bytes: number): void }) {
     this.#runtime = runtime
@@ -48,6 +50,7 @@ export class ResponseWriter {
   }
 
   data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    if (this.#deferred !== undefined) this.#takeDeferred()
     const { scratch } = this.#runtime
     if (this.#addsChunks && (end > start || last)) {
       if (this.#held + end - start + chunkFramingBytes > scratch.length)
@@ -69,7 +72,27 @@ export class ResponseWriter {
     if (this.#addsChunks) this.#write(lastChunkOf(fields))
   }
 
+  flushSoon(): void {
+    if (this.#held === 0) return
+    const head = Buffer.from(this.#runtime.scratch.subarray(0, this.#held))
+    this.#held = 0
+    this.#deferred = { head, timer: setImmediate(() => this.flush()) }
+  }
+
+  #takeDeferred(): void {
+    const { head } = this.#deferred!
+    this.close()
+    this.#held = put(this.#runtime.scratchFor(head.length), 0, head)
+  }
+
+  /** Drops a head that still waits. */
+  close(): void {
+    if (this.#deferred !== undefined) clearImmediate(this.#deferred.timer)
+    this.#deferred = undefined
+  }
+
   flush(): boolean {
+    if (this.#deferred !== undefined) this.#takeDeferred()
     const length = this.#held
     if (length === 0) return !this.congested
     this.#held = 0

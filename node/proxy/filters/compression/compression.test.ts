@@ -87,16 +87,26 @@ test('the encoding is the one that the client rates highest, and the first offer
   t.is(encodingOf(ask(proxyWith({ encodings: ['gzip', 'br'] }), 'Accept-Encoding: *\r\n', response())), 'gzip')
 })
 
-test('a small body is compressed at once, and shares one write with its head', (t) => {
-  const proxy = proxyWith()
-  const client = proxy.client()
-  const writes: Buffer[] = []
-  client.write = (data) => writes.push(data) > 0
-  client.receives(`GET / HTTP/1.1\r\nHost: a\r\n${gzipOnly}\r\n`)
-  proxy.last.connects()
-  proxy.last.receives(response())
-  t.is(writes.length, 1)
-  t.true(writes[0]!.toString('latin1').endsWith('\r\n0\r\n\r\n'))
+test('a small body shares one write with its head, even if it arrives in pieces', (t) => {
+  const streamed = [streamHead('text/html'), chunk(page), '0\r\n\r\n']
+  for (const pieces of [[response()], [response().slice(0, 2000), response().slice(2000)], streamed]) {
+    const proxy = proxyWith()
+    const client = proxy.client()
+    const writes: string[] = []
+    client.write = (data) => writes.push((client.sent += data.toString('latin1'))) > 0
+    client.receives(`GET / HTTP/1.1\r\nHost: a\r\n${gzipOnly}\r\n`)
+    proxy.last.connects()
+    for (const piece of pieces) proxy.last.receives(piece)
+    t.is(writes.length, 1)
+    t.is(bodyOf(client), page)
+  }
+})
+
+test('a head that waits for its body is not sent to a client that has left', async (t) => {
+  const client = ask(proxyWith(), gzipOnly, streamHead('text/html') + chunk('a'))
+  client.breaks('ECONNRESET')
+  await peer.turn()
+  t.is(client.sent, '')
 })
 
 test('responses that must not or need not be compressed pass unchanged', (t) => {
@@ -164,6 +174,7 @@ for (const encoding of encodings) {
   test(`${encoding}: each event can be decoded before the next arrives, and trailers follow the body`, async (t) => {
     const proxy = proxyWith()
     const client = ask(proxy, accept, streamHead('text/event-stream'))
+    await peer.turn()
     t.is(encodingOf(client), encoding)
     let events = ''
     for (const event of ['data: 1\n\n', 'data: 2\n\n']) {
@@ -222,16 +233,19 @@ test('HTTP/2 on both sides: a body is compressed, and an empty one and a gRPC ca
   t.is(decode('br', frames(Frame.data)[0]!.payload), page)
 })
 
-test('open streams are limited, event streams more so, and a client that leaves frees its stream', (t) => {
+test('open streams are limited, event streams more so, and a client that leaves frees its stream', async (t) => {
   const proxy = proxyWith()
-  const open = (count: number, type: string): FakeConnection[] =>
-    Array.from({ length: count }, () => ask(proxy, gzipOnly, streamHead(type))).filter((one) => encodingOf(one) !== '')
-  const events = open(maxEventStreams + 1, 'text/event-stream')
-  const others = open(maxStreams - maxEventStreams + 1, 'text/plain')
+  const open = async (count: number, type: string): Promise<FakeConnection[]> => {
+    const clients = Array.from({ length: count }, () => ask(proxy, gzipOnly, streamHead(type)))
+    await peer.turn()
+    return clients.filter((one) => encodingOf(one) !== '')
+  }
+  const events = await open(maxEventStreams + 1, 'text/event-stream')
+  const others = await open(maxStreams - maxEventStreams + 1, 'text/plain')
   t.deepEqual([events.length, others.length], [maxEventStreams, maxStreams - maxEventStreams])
   t.is(Capacity.of(proxy.runtime).counters[Counter.skippedStreams], 2)
   for (const client of [...events, ...others]) client.breaks('ECONNRESET')
-  t.is(open(1, 'text/event-stream').length, 1)
+  t.is((await open(1, 'text/event-stream')).length, 1)
   t.is(bodyOf(ask(proxy, gzipOnly, response())), page)
 })
 

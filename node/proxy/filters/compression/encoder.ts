@@ -4,6 +4,7 @@
  * functions do. The handle is not a public interface: Node.js is pinned, and `compression.test.ts` fails if it changes.
  */
 import { constants, createBrotliCompress, createGzip, createZstdCompress, type Gzip } from 'node:zlib'
+import { copy } from '../../http/message/bytes.ts'
 import type { Encoding } from './counters.ts'
 
 /** `flush`: the client can decode everything so far. */
@@ -49,6 +50,9 @@ let trimTimer: NodeJS.Timeout | undefined
 export class Encoder {
   readonly #encoding: Encoding
   readonly #level: number
+  /** Output that is not worth a write of its own, such as the gzip header: `[0, #heldLength)`. */
+  readonly #held = Buffer.alloc(16)
+  #heldLength = 0
   readonly #stream: Gzip & NativeStream
 
   static take(encoding: Encoding, level: number): Encoder {
@@ -73,13 +77,16 @@ export class Encoder {
     const { _handle: handle, _writeState: state } = this.#stream
     const operation = operations[this.#encoding][step]!
     for (let left = end - start, isDone = false; !isDone && sink.isOpen;) {
-      handle.writeSync(operation, input, end - left, left, output, 0, output.length)
+      const from = copy(output, 0, this.#held, 0, this.#heldLength)
+      this.#heldLength = 0
+      handle.writeSync(operation, input, end - left, left, output, from, output.length - from)
       if (this.failed) return
       const length = output.length - state[0]!
       left = state[1]!
       isDone = length < output.length && left === 0
       const last = isDone && step === Step.finish
-      if (length > 0 || last) sink.onOutput(output, length, last)
+      if (step === Step.more && length <= this.#held.length) this.#heldLength = copy(this.#held, 0, output, 0, length)
+      else if (length > 0 || last) sink.onOutput(output, length, last)
     }
   }
 
@@ -87,6 +94,7 @@ export class Encoder {
     const idle = this.#encoding === 'gzip' && !this.failed ? (idleGzip[this.#level] ??= []) : undefined
     if (idle === undefined) return void this.#stream.destroy()
     this.#stream.reset()
+    this.#heldLength = 0
     if (idle.push(this) > keptIdle) trimTimer ??= setTimeout(() => Encoder.#trim(), trimAfterMs).unref()
   }
 
