@@ -31,6 +31,7 @@ interface NativeStream {
   }
   /** After a write: the room left in the output, and the input left. */
   readonly _writeState: Uint32Array
+  reset(): void
 }
 
 /** A window of 256 KiB bounds the memory of a stream here and in its client. */
