@@ -4,9 +4,11 @@ import { ban } from './abuse/ban.ts'
 import { challenge } from './abuse/challenge.ts'
 import { auth } from './auth/auth.ts'
 import { cors } from './auth/cors.ts'
+import { identityHeaders } from './auth/identity-headers.ts'
 import { cache } from './cache/cache.ts'
 import { compression } from './compression/compression.ts'
 import { geo } from './geo/geo.ts'
+import { loginEndpoints } from './login/endpoints.ts'
 import { waf } from './waf/waf.ts'
 import { removeHeaders, setHeaders } from './header-edits.ts'
 import { mirror } from './mirror.ts'
@@ -23,9 +25,11 @@ export const filters: readonly FilterFactory[] = [
   ban,
   geo,
   rateLimit,
+  loginEndpoints,
   redirect,
   cors,
   challenge,
+  identityHeaders,
   auth,
   waf,
   respond,

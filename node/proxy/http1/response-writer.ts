@@ -5,7 +5,7 @@ import type { LocalReply } from '../http/message/errors.ts'
 import type { Head } from '../http/message/head.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import type { Connection } from '../transport/transport.ts'
-import { chunkOf, lastChunkOf } from './chunked.ts'
+import { chunkFramingBytes, chunkOf, lastChunkOf, writeChunk } from './chunked.ts'
 import { writeReplyHead, writeResponseHead, type ConnectionOption } from './write-head.ts'
 
 const continueLine = ascii('HTTP/1.1 100 Continue\r\n\r\n')
@@ -19,6 +19,8 @@ export class ResponseWriter {
   /** Bytes in the scratch buffer that are not written yet; 0 whenever the event loop runs. */
   #held = 0
   #addsChunks = false
+  /** A head that waits outside the scratch buffer, until the end of this turn at the latest. */
+  #deferred: { readonly head: Buffer; readonly timer: NodeJS.Immediate } | undefined
 
   constructor(runtime: Runtime, connection: Connection, counter: { written(bytes: number): void }) {
     this.#runtime = runtime
@@ -48,8 +50,14 @@ export class ResponseWriter {
   }
 
   data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
-    if (this.#addsChunks && (end > start || last)) return this.#write(chunkOf(bytes, start, end, last))
+    if (this.#deferred !== undefined) this.#takeDeferred()
     const { scratch } = this.#runtime
+    if (this.#addsChunks && (end > start || last)) {
+      if (this.#held + end - start + chunkFramingBytes > scratch.length)
+        return this.#write(chunkOf(bytes, start, end, last))
+      this.#held = writeChunk(scratch, this.#held, bytes, start, end, last)
+      return this.flush()
+    }
     if (end === start || (this.#held > 0 && this.#held + end - start <= scratch.length)) {
       this.#held += bytes.copy(scratch, this.#held, start, end)
       return this.flush()
@@ -64,7 +72,27 @@ export class ResponseWriter {
     if (this.#addsChunks) this.#write(lastChunkOf(fields))
   }
 
+  flushSoon(): void {
+    if (this.#held === 0) return
+    const head = Buffer.from(this.#runtime.scratch.subarray(0, this.#held))
+    this.#held = 0
+    this.#deferred = { head, timer: setImmediate(() => this.flush()) }
+  }
+
+  #takeDeferred(): void {
+    const { head } = this.#deferred!
+    this.close()
+    this.#held = put(this.#runtime.scratchFor(head.length), 0, head)
+  }
+
+  /** Drops a head that still waits. */
+  close(): void {
+    if (this.#deferred !== undefined) clearImmediate(this.#deferred.timer)
+    this.#deferred = undefined
+  }
+
   flush(): boolean {
+    if (this.#deferred !== undefined) this.#takeDeferred()
     const length = this.#held
     if (length === 0) return !this.congested
     this.#held = 0

@@ -89,6 +89,10 @@ export const errorCodes = [
   'http1-required',
   'misdirected-request',
   'grpc-timeout',
+  'auth-required',
+  'auth-forbidden',
+  'auth-unavailable',
+  'compression-failed',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {
