@@ -45,8 +45,8 @@ export function whyNoBrowser(): string {
 }
 
 /** Starts a headless Chromium. The caller closes it. */
-export function launchBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath, args: [...args] })
+export function launchBrowser(moreArgs: readonly string[] = []): Promise<Browser> {
+  return chromium.launch({ executablePath, args: [...args, ...moreArgs] })
 }
 
 /** Opens a page in a new context. Animations are off, because every click waits for them to end. */

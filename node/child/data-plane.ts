@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Message } from '../../messages/message.ts'
 import { parseHostPort } from '../../consensus/transport/address.ts'
+import { tableExists } from '../../vip/fence/exists.ts'
 import { CertificateFeed } from '../certificates/feed.ts'
 import { openPassword } from '../certificates/passwords.ts'
 import { sealerOf } from '../certificates/seal.ts'
@@ -17,6 +18,7 @@ import { Edge } from '../edge/edge.ts'
 import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { Forwarding } from '../nat/forwarding.ts'
+import { commit } from '../nat/kernel.ts'
 import { createProxy } from '../proxy/control/manager.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import { ClusterSessions } from '../sessions/cluster.ts'
@@ -81,6 +83,7 @@ export function createDataPlane(options: Options) {
     peers,
     sealer,
     secret,
+    nftables: { commit, tableExists: (name) => tableExists('inet', name) },
     cluster: {
       state: () => replica.state,
       isLeader: () => heart.isLeader && replica.isCurrent,

@@ -20,7 +20,7 @@ export function pageOf<T>(
 }
 
 /** Names the next page: the same request with another cursor. */
-export function linkNext(name: string, value: number, request: FastifyRequest, reply: FastifyReply): void {
+export function linkNext(name: string, value: number | string, request: FastifyRequest, reply: FastifyReply): void {
   const { pathname, searchParams } = new URL(request.url, 'http://node')
   searchParams.set(name, String(value))
   void reply.header('link', `<${pathname}?${searchParams}>; rel="next"`)

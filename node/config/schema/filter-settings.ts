@@ -10,8 +10,8 @@ export type SettingsOf<Name extends FilterName> = NonNullable<FilterSettings[Nam
 export function filterSettingsOf(owner: FilterSettings): {
   readonly [Name in FilterName]: FilterSettings[Name] | undefined
 } {
-  const { auth, cache, challenge, compression, cors, geo, waf } = owner
-  return { auth, cache, challenge, compression, cors, geo, waf }
+  const { auth, ban, cache, challenge, compression, cors, geo, waf } = owner
+  return { auth, ban, cache, challenge, compression, cors, geo, waf }
 }
 
 export interface FilterUse<Name extends FilterName> {

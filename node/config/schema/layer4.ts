@@ -6,10 +6,7 @@
 import Type from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { annotated, durationPattern, streamProtocols } from './base/parts.ts'
-
-/** An address or a prefix; `checkNetwork` in cidr.ts says the rest. */
-export const prefixPattern = '^[0-9A-Fa-f:.]{2,45}(/(0|[1-9][0-9]{0,2}))?$'
+import { annotated, durationPattern, prefixPattern, streamProtocols } from './base/parts.ts'
 
 export const layer4PatternText: Readonly<Record<string, Message>> = {
   [prefixPattern]: configMessages.addressOrPrefix(),

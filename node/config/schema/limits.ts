@@ -6,8 +6,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { prefixPattern } from './layer4.ts'
-import { closed, Duration, managedFields, Name } from './base/parts.ts'
+import { annotated, closed, Duration, managedFields, Name, prefixPattern } from './base/parts.ts'
 
 /** A header field's name as operators write it: what no server treats in a special way. */
 export const headerNamePattern = '^[A-Za-z0-9]([A-Za-z0-9_-]{0,62}[A-Za-z0-9])?$'
@@ -67,6 +66,15 @@ export const RateLimit = Type.Object(
         maxLength: 64,
         description: 'With `key: header`: the name of the header field, such as `X-Api-Key`.',
       }),
+    ),
+    scope: annotated(
+      Type.Optional(
+        Type.Union([Type.Literal('node'), Type.Literal('cluster')], {
+          description:
+            'node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node.',
+        }),
+      ),
+      { implied: 'node', level: 5 },
     ),
   },
   {

@@ -1,4 +1,5 @@
 /** What the services of edge filters get from their node, and what the node calls on them. */
+import type { Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Log } from '../../observe/log.ts'
 import type { Page } from '../../observe/metrics.ts'
@@ -17,6 +18,13 @@ export interface EdgeCluster {
   submit(submission: Submission): Promise<SubmitResult>
 }
 
+export interface Nftables {
+  /** Runs a script as one transaction. @returns why it was refused, if it was */
+  commit(script: string): Promise<Message | undefined>
+  /** Of the family `inet`. */
+  tableExists(name: string): boolean
+}
+
 export interface EdgeContext {
   readonly nodeId: string
   readonly log: Log
@@ -27,6 +35,8 @@ export interface EdgeContext {
   readonly cluster: EdgeCluster | undefined
   /** For `openPassword`; undefined in `haechi run`, whose secrets are in clear. */
   readonly sealer: Sealer | undefined
+  /** Only a cluster node changes the kernel's rules. */
+  readonly nftables?: Nftables
   /** 32 secret bytes for one purpose, the same on all nodes of a cluster. */
   key(purpose: string): Uint8Array
 }

@@ -21,6 +21,7 @@ import { AbsentWorkers } from './absent-workers.ts'
 import { ServiceChannels } from './channels.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
+import { withHashSeeds } from './hash-seeds.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
 import { DynamicWeights } from './dynamic-weights.ts'
@@ -131,7 +132,7 @@ class Manager implements Proxy {
     this.#options = options
     this.#transport = options.transport ?? transportWanted(process.env, (fault) => options.log('error', fault))
     const workers = options.workers ?? availableParallelism()
-    this.#buffers = allocate(workers, descriptorLimits(softLimit(), workers))
+    this.#buffers = withHashSeeds(allocate(workers, descriptorLimits(softLimit(), workers)), options.persistenceSecret)
     const shared = new Shared(this.#buffers, 0)
     this.channels = new ServiceChannels(workers, (index, message, transfer) => {
       const thread = this.#threads[index]

@@ -70,6 +70,8 @@ const byCode: Partial<Record<ErrorCode | '', number>> = {
   'route-timeout': numberOf('deadline-exceeded'),
   'client-closed': numberOf('cancelled'),
   'client-timeout': numberOf('cancelled'),
+  'client-banned': numberOf('permission-denied'),
+  'challenge-required': numberOf('permission-denied'),
   'rate-limited': numberOf('resource-exhausted'),
   'body-too-large': numberOf('resource-exhausted'),
   'no-route': numberOf('unimplemented'),

@@ -8,6 +8,7 @@ import type { Message } from '../../../messages/message.ts'
 import { inAddressSet } from '../shared/address-set.ts'
 import { parseAddress } from '../shared/address.ts'
 import { uncounted } from '../runtime/admission.ts'
+import { banListOf, hasBans } from '../filters/abuse/ban-list.ts'
 import { filters } from '../filters/chain.ts'
 import { Router } from '../http/router.ts'
 import { HttpClient, type PrefaceHandler } from '../http1/client.ts'
@@ -176,6 +177,7 @@ export class Listening {
   /** A proxy in front says whose connection this is. */
   #readHeader(port: number, connection: Connection): void {
     const { slot } = this.runtime.plan
+    const proxyAddress = connection.remoteAddress
     let entry = noEntry
     const reader = new ProxyHeaderReader(
       this.#worker,
@@ -183,6 +185,8 @@ export class Listening {
       connection,
       (rest) => {
         entry.remove()
+        if (connection.remoteAddress === proxyAddress && hasBans(this.runtime.plan))
+          banListOf(this.#worker).noteProxy(proxyAddress)
         const place = this.#enter(connection)
         if (place === refused) this.#worker.shared.closeConnection(slot)
         else this.#serve(port, connection, place, rest)
@@ -195,11 +199,12 @@ export class Listening {
     entry = this.#clients.add(reader)
   }
 
-  /** Access lists and limits by address, once it is known whose connection this is. @returns what is given back at its end, or `refused` */
+  /** Bans, access lists and limits by address, once it is known whose connection this is. @returns what is given back at its end, or `refused` */
   #enter(connection: Connection): number {
-    const { admission } = this.runtime
-    if (!admission.atAccept) return uncounted
-    const refusal = admission.enter(connection.remoteAddress)
+    const { admission, plan } = this.runtime
+    const isBanned = hasBans(plan) && banListOf(this.#worker).refuses(plan, connection.remoteAddress)
+    if (!isBanned && !admission.atAccept) return uncounted
+    const refusal = isBanned ? 'client-banned' : admission.enter(connection.remoteAddress)
     if (refusal === '') return admission.place
     this.#worker.error(this.runtime, refusal)
     connection.abort()

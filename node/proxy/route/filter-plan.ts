@@ -5,7 +5,9 @@ import type { AccessLog } from '../../config/schema/observation.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
 import type { SpanQueue, TraceOrigin } from '../../observe/span-queue.ts'
 import type { AddressSetData } from '../shared/address-set.ts'
-import { rateOf, type Rate } from '../shared/token-bucket.ts'
+import { limitIdOf } from '../shared/rate-usage.ts'
+import { rateOf, withDebt, type Rate } from '../shared/token-bucket.ts'
+import { abusePlanOf, type AbusePlan } from './abuse-plan.ts'
 
 export interface RateLimitPlan {
   readonly rate: Rate
@@ -13,6 +15,8 @@ export interface RateLimitPlan {
   readonly header: string
   /** `RateTable`. */
   readonly table: SharedArrayBuffer
+  /** With `scope: cluster`: the number by which all nodes know this limit. */
+  readonly clusterId?: number
 }
 
 export interface FiltersPlan {
@@ -23,6 +27,7 @@ export interface FiltersPlan {
   readonly rate: RateLimitPlan | undefined
   /** By route; empty: no route has one. */
   readonly routeRates: readonly (RateLimitPlan | undefined)[]
+  readonly abuse?: AbusePlan | undefined
   readonly accessLog:
     | {
         readonly format: 'json' | 'common' | 'combined'
@@ -69,6 +74,7 @@ export function filtersOf(listener: Listener, document: ConfigurationDocument, m
     routeRates: limited
       ? listener.routes.map((route) => rateLimitOf(route.rateLimit, `${listener.name}/${route.name}`, memory))
       : [],
+    abuse: abusePlanOf(listener, memory),
     accessLog:
       accessLog === undefined || accessLog.format === 'off'
         ? undefined
@@ -83,8 +89,9 @@ export function filtersOf(listener: Listener, document: ConfigurationDocument, m
 
 function rateLimitOf(limit: RateLimit | undefined, name: string, memory: FilterMemory): RateLimitPlan | undefined {
   if (limit === undefined) return undefined
+  const rate = rateOf(limit.requests, durationMs(limit.per), limit.burst ?? limit.requests)
   return {
-    rate: rateOf(limit.requests, durationMs(limit.per), limit.burst ?? limit.requests),
+    ...(limit.scope === 'cluster' ? { rate: withDebt(rate), clusterId: limitIdOf(name) } : { rate }),
     header: limit.key === 'header' ? (limit.header ?? '').toLowerCase() : '',
     table: memory.rateTable(name),
   }

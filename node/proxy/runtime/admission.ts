@@ -9,6 +9,7 @@ import type { ErrorCode } from '../shared/memory.ts'
 import type { FiltersPlan, RateLimitPlan } from '../route/filter-plan.ts'
 import { RateTable, type KeyHash } from '../shared/rate-table.ts'
 import type { SourceConnections } from '../shared/source-connections.ts'
+import type { ClusterRates } from './cluster-rates.ts'
 
 /** Kinds of keys, so that an address and a header value of the same bytes are not one key. */
 const Kind = { source: 1, header: 2, listener: 3 } as const
@@ -27,6 +28,7 @@ export interface AdmissionContext {
   readonly sources: SourceConnections
   /** What makes `performance.now()` of this worker a clock that all workers share, milliseconds: to be added. */
   readonly zeroMs: number
+  readonly clusterRates?: Pick<ClusterRates, 'taken'>
 }
 
 /** Whom a client's address counts for in rate limits: kept with its connection, as each request asks for it. */
@@ -67,14 +69,13 @@ export class Admission {
   enter(address: string): ErrorCode | '' {
     this.place = uncounted
     const { allow, deny, maxPerSource } = this.#plan
-    const { hash, sources, zeroMs } = this.#around
+    const { hash, sources } = this.#around
     const family = this.#read(address)
     if (deny.length > 0 && (family === 0 || this.#inAny(deny, family))) return 'address-denied'
     if (allow.length > 0 && (family === 0 || !this.#inAny(allow, family))) return 'address-denied'
     if (this.#rateAtAccept) {
       this.#hashSource(family)
-      if (this.#rate!.table.take(this.#rate!.plan.rate, hash.high, hash.low, zeroMs + performance.now()) > 0)
-        return 'rate-limited'
+      if (this.#take(this.#rate!, hash, performance.now()) > 0) return 'rate-limited'
     }
     if (maxPerSource > 0) {
       hash.begin(Kind.listener)
@@ -93,8 +94,7 @@ export class Admission {
     const limit = route >= 0 && route < this.#routeRates.length ? this.#routeRates[route] : undefined
     if (limit === undefined) return false
     this.#hashSource(this.#read(address))
-    const { hash, zeroMs } = this.#around
-    return limit.table.take(limit.plan.rate, hash.high, hash.low, zeroMs + performance.now()) > 0
+    return this.#take(limit, this.#around.hash, performance.now()) > 0
   }
 
   #inAny(sets: readonly AddressSetData[], family: 4 | 6): boolean {
@@ -144,13 +144,19 @@ export class Admission {
    * @returns 0, or the time after which it would be let through, milliseconds
    */
   take(limit: Limit, head: Head, source: SourceKey, nowMs: number): number {
-    const { hash, zeroMs } = this.#around
+    const { hash } = this.#around
     const field = limit.header.length === 0 ? -1 : head.find(limit.header)
-    if (field < 0) return limit.table.take(limit.plan.rate, source.high, source.low, zeroMs + nowMs)
+    if (field < 0) return this.#take(limit, source, nowMs)
     hash.begin(Kind.header)
     hash.bytes(head.buffer, head.valueStart(field), head.valueEnd(field))
     hash.end()
-    return limit.table.take(limit.plan.rate, hash.high, hash.low, zeroMs + nowMs)
+    return this.#take(limit, hash, nowMs)
+  }
+
+  #take({ plan, table }: Limit, { high, low }: SourceKey, nowMs: number): number {
+    const waitMs = table.take(plan.rate, high, low, this.#around.zeroMs + nowMs)
+    if (plan.clusterId !== undefined && waitMs === 0) this.#around.clusterRates?.taken(plan.clusterId, high, low)
+    return waitMs
   }
 }
 

@@ -7,6 +7,8 @@ import { Admission, type AdmissionContext } from './admission.ts'
 import { alpnChallengeResponses, HttpChallengeResponses } from './challenge-responses.ts'
 import type { Challenges } from './challenges.ts'
 import { WorkerChannels } from './channels.ts'
+import { ClusterRates } from './cluster-rates.ts'
+import { sharedClockMs } from '../shared/clock.ts'
 import { Observer, ObserverWorker } from '../telemetry/observer.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { ErrorPages } from '../http/message/errors.ts'
@@ -116,6 +118,7 @@ export class Runtime {
   readonly timed = new LinkedList<Timed>()
   readonly tls = new TlsContexts()
   readonly channels = new WorkerChannels()
+  readonly clusterRates = new ClusterRates(this.channels)
   /** Undefined while no ACME challenge of that type is pending. */
   httpChallenges: HttpChallengeResponses | undefined = undefined
   alpnChallenges: ReadonlyMap<string, ServerTls> | undefined = undefined
@@ -145,9 +148,8 @@ export class Runtime {
     this.queues = new Queues(shared)
     const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))
     this.observers = new ObserverWorker(shared.traffic, shared.logRings, [a!, b!, c!, d! | 1])
-    // The zero of `performance.now()` is another one in each worker.
-    const zeroMs = Number(process.hrtime.bigint()) / 1e6 - performance.now()
-    this.#filtering = { hash: shared.keyHash, sources: shared.sources, zeroMs }
+    const { clusterRates } = this
+    this.#filtering = { hash: shared.keyHash, sources: shared.sources, zeroMs: sharedClockMs(0), clusterRates }
   }
 
   setChallenges({ http, alpn }: Challenges): void {

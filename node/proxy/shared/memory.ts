@@ -89,6 +89,8 @@ export const errorCodes = [
   'http1-required',
   'misdirected-request',
   'grpc-timeout',
+  'client-banned',
+  'challenge-required',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

@@ -4,7 +4,8 @@ import { Worker } from 'node:worker_threads'
 import test from 'ava'
 import fc from 'fast-check'
 import { allocateRateTable, KeyHash, RateTable, rateTableKeys } from './rate-table.ts'
-import { rateOf, takeToken } from './token-bucket.ts'
+import { maxBatchKeys, RateUsage } from './rate-usage.ts'
+import { withDebt, rateOf, takeToken } from './token-bucket.ts'
 
 test('a bucket lets through what a counter of tokens lets through', (t) => {
   fc.assert(
@@ -172,4 +173,36 @@ test('a lock whose owner is gone is taken over', (t) => {
   new Int32Array(buffer, 0, 8192).fill(1)
   t.is(table.take(rateOf(1, 1000, 1), 1, 2, 1000), 0)
   t.is(table.take(rateOf(1, 1000, 1), 1, 2, 1000), 1000)
+})
+
+test('nodes that charge each other late still admit the configured rate together', (t) => {
+  const rate = withDebt(rateOf(100, 1000, 100))
+  const nodes = [1, 2, 3].map(() => ({ table: new RateTable(allocateRateTable()), taken: 0 }))
+  let admitted = 0
+  for (let nowMs = 1000; nowMs < 61_000; nowMs++) {
+    for (const node of nodes) if (node.table.take(rate, 1, 2, nowMs) === 0) node.taken++
+    if (nowMs % 200 !== 199) continue
+    for (const node of nodes) {
+      for (const other of nodes) if (other !== node) other.table.charge(rate, 1, 2, node.taken, nowMs - 200)
+      admitted += node.taken
+      node.taken = 0
+    }
+  }
+  t.true(admitted >= 6000 && admitted <= 6000 + 3 * (100 + 20), String(admitted))
+})
+
+test('the debt of a bucket is bounded', (t) => {
+  const rate = withDebt(rateOf(1, 1000, 1))
+  const table = new RateTable(allocateRateTable())
+  table.charge(rate, 1, 2, 1_000_000, 1000)
+  t.is(table.take(rate, 1, 2, 1000), 11_000)
+})
+
+test('usage is summed by limit and key, and a full batch keeps the keys with the most tokens', (t) => {
+  const usage = new RateUsage(maxBatchKeys + 2)
+  for (const limit of [1, 2, 1]) usage.add(limit, 5, 6, 1)
+  t.deepEqual([...usage.drain().batch], [1, 5, 6, 2, 2, 5, 6, 1])
+  for (let key = 0; key < maxBatchKeys + 5; key++) usage.add(1, 0, key, key === maxBatchKeys + 1 ? 9 : 1)
+  const { batch, droppedTokens } = usage.drain()
+  t.deepEqual([batch.length / 4, droppedTokens, ...batch.subarray(2, 4)], [maxBatchKeys, 5, maxBatchKeys + 1, 9])
 })

@@ -25,6 +25,10 @@ export function allocateRateTable(): SharedArrayBuffer {
   return new SharedArrayBuffer(tableBytes)
 }
 
+function longestRefillMs({ burst, intervalMs, maxDebtMs = 0 }: Rate): number {
+  return burst * intervalMs + maxDebtMs
+}
+
 export class RateTable {
   readonly #locks: Int32Array
   readonly #keys: Int32Array
@@ -45,28 +49,47 @@ export class RateTable {
   take(rate: Rate, high: number, low: number, nowMs: number): number {
     const set = low & (sets - 1)
     lock(this.#locks, set, held)
+    const at = this.#bucketOf(set, high, low)
+    // A bucket that filled more slowly under an earlier limit would otherwise stay empty for long.
+    const fullAtMs = Math.min(this.#times[at]!, nowMs + longestRefillMs(rate))
+    const next = takeToken(rate, fullAtMs, nowMs)
+    this.#times[at] = next >= 0 ? next : fullAtMs
+    unlock(this.#locks, set, held)
+    return next >= 0 ? 0 : -next
+  }
+
+  /** Removes tokens that another node has taken at `takenMs`, even if the bucket goes into debt. */
+  charge(rate: Rate, high: number, low: number, tokens: number, takenMs: number): void {
+    const set = low & (sets - 1)
+    lock(this.#locks, set, held)
+    const at = this.#bucketOf(set, high, low)
+    const fullAtMs = Math.max(this.#times[at]!, takenMs) + tokens * rate.intervalMs
+    this.#times[at] = Math.min(fullAtMs, takenMs + longestRefillMs(rate))
+    unlock(this.#locks, set, held)
+  }
+
+  /** Makes the key's bucket full. */
+  refill(high: number, low: number): void {
+    const set = low & (sets - 1)
+    lock(this.#locks, set, held)
+    this.#times[this.#bucketOf(set, high, low)] = 0
+    unlock(this.#locks, set, held)
+  }
+
+  /** The place of the key's bucket; a new key gets a full one. The caller holds the set's lock. */
+  #bucketOf(set: number, high: number, low: number): number {
     const first = set * ways
     const keys = this.#keys
     const times = this.#times
-    let at = first
     let fullest = first
-    for (; at < first + ways; at++) {
-      if (keys[2 * at] === high && keys[2 * at + 1] === low) break
+    for (let at = first; at < first + ways; at++) {
+      if (keys[2 * at] === high && keys[2 * at + 1] === low) return at
       if (times[at]! < times[fullest]!) fullest = at
     }
-    let fullAtMs = 0
-    if (at === first + ways) {
-      at = fullest
-      keys[2 * at] = high
-      keys[2 * at + 1] = low
-    } else {
-      // No bucket is emptier than empty: one that filled more slowly until now, under an earlier limit, would stay so for long.
-      fullAtMs = Math.min(times[at]!, nowMs + rate.burst * rate.intervalMs)
-    }
-    const next = takeToken(rate, fullAtMs, nowMs)
-    times[at] = next >= 0 ? next : fullAtMs
-    unlock(this.#locks, set, held)
-    return next >= 0 ? 0 : -next
+    keys[2 * fullest] = high
+    keys[2 * fullest + 1] = low
+    times[fullest] = 0
+    return fullest
   }
 }
 

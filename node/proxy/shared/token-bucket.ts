@@ -9,11 +9,21 @@ export interface Rate {
   readonly intervalMs: number
   /** Tokens that a full bucket holds; at least 1. */
   readonly burst: number
+  /** How far below empty other nodes can charge a bucket, as the time to refill that, milliseconds. */
+  readonly maxDebtMs?: number
 }
 
 /** `requests` in each `perMs` milliseconds, at most `burst` at once. */
 export function rateOf(requests: number, perMs: number, burst: number): Rate {
   return { intervalMs: perMs / requests, burst: Math.max(1, burst) }
+}
+
+/**
+ * The rate for a bucket that each node of a cluster has a copy of. Nodes can take the same token before they hear of each other,
+ * and only a debt makes up for that. The bound covers a burst and 250 ms of tokens on each of eight other nodes.
+ */
+export function withDebt(rate: Rate): Rate {
+  return { ...rate, maxDebtMs: 8 * (rate.burst * rate.intervalMs + 250) }
 }
 
 /**

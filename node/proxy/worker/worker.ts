@@ -177,6 +177,7 @@ class ProxyWorker {
     const pools = poolsOf(table, this.#runtime.shared, this.#pools)
     this.#pools = pools
     this.#persistence.equip(pools)
+    this.#runtime.clusterRates.configure(table.listeners)
     const failures: ListenerFailure[] = []
     const isHeld = (plan: ListenerPlan): boolean => !plan.vip || held === undefined || held.includes(plan.address)
     const wanted = new Map<string, ListenerPlan>()

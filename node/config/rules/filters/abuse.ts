@@ -1,5 +1,22 @@
-/** Rules of abuse. */
+/** What bans and challenges must fulfil beyond their shape. */
+import { abuseMessages } from '../../../../messages/en/filters/abuse.ts'
 import type { ProblemList } from '../../schema/complete.ts'
 import type { ConfigurationDocument } from '../../schema/document.ts'
+import { usesOf } from '../../schema/filter-settings.ts'
+import { maxAbuseSettings } from '../../schema/filters/abuse.ts'
+import { checkNetwork } from '../../values/cidr.ts'
 
-export function checkAbuse(_document: ConfigurationDocument, _out: ProblemList): void {}
+export function checkAbuse(document: ConfigurationDocument, out: ProblemList): void {
+  const bans = usesOf(document, 'ban')
+  for (const { settings, field } of bans) {
+    if (settings.errors !== undefined && settings.errorStatuses.length === 0)
+      out.add(`${field}/errorStatuses`, abuseMessages.noErrorStatuses())
+  }
+  const uses = [...bans, ...usesOf(document, 'challenge')]
+  for (const { settings, listener, route, field } of uses) {
+    if (route !== undefined && listener.protocol === 'tls-passthrough') out.add(field, abuseMessages.needsHttp())
+    for (const [i, network] of settings.exempt.entries()) checkNetwork(network, `${field}/exempt/${i}`, out)
+  }
+  if (uses.length > maxAbuseSettings)
+    out.add('/listeners', abuseMessages.tooManySettings({ max: maxAbuseSettings, count: uses.length }))
+}

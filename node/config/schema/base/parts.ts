@@ -13,6 +13,8 @@ export const printablePattern = '^[!-~]*$'
 export const methodPattern = '^[A-Z]{1,20}$'
 export const headerNamePattern = "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"
 export const headerValuePattern = '^([!-~]([ -~]*[!-~])?)?$'
+/** An address or a prefix; `checkNetwork` in cidr.ts says the rest. */
+export const prefixPattern = '^[0-9A-Fa-f:.]{2,45}(/(0|[1-9][0-9]{0,2}))?$'
 export const statusPattern = '^[1-5][0-9]{2}(-[1-5][0-9]{2})?(,[1-5][0-9]{2}(-[1-5][0-9]{2})?)*$'
 
 /** The name by which other parts of the document refer to an object. */

@@ -10,6 +10,8 @@ import { reasonPhrase } from './reason-phrases.ts'
 const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'bad-request': [400, 'Bad Request'],
   'body-malformed': [400, 'Bad Request'],
+  'client-banned': [403, 'Forbidden'],
+  'challenge-required': [403, 'Forbidden'],
   'no-route': [404, 'Not Found'],
   'request-timeout': [408, 'Request Timeout'],
   'client-timeout': [408, 'Request Timeout'],

@@ -1,0 +1,129 @@
+/** Bans, clearance cookies and cluster-wide rate limits on a real cluster whose two nodes both serve one listener. */
+import { Agent, request, type IncomingHttpHeaders } from 'node:http'
+import { hash } from 'node:crypto'
+import { text } from 'node:stream/consumers'
+import test from 'ava'
+import type { BansView } from '../../node/api/contract/schemas/bans.ts'
+import type { ConfigView } from '../../node/api/contract/types.ts'
+import { Backend } from '../../node/proxy/testing/proxy.ts'
+import { apiRequest } from '../lab/api.ts'
+import { until } from './dev-cluster.ts'
+import { LoopbackCluster } from './loopback-cluster.ts'
+
+const host = '127.43.3.2'
+const port = 8080
+const cluster = new LoopbackCluster('127.43.3.1')
+let member: Backend
+
+interface Response {
+  readonly status: number
+  readonly headers: IncomingHttpHeaders
+  readonly body: string
+}
+type Get = (path: string, headers?: Record<string, string>) => Promise<Response>
+
+/** One persistent connection. A request that gets no response has the status 0. */
+function connectionFrom(localAddress: string): Get {
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 })
+  return (path, headers = {}) =>
+    new Promise((resolve) => {
+      request({ host, port, path, headers, agent, localAddress }, (response) => {
+        void text(response).then((body) => resolve({ status: response.statusCode!, headers: response.headers, body }))
+      })
+        .on('error', () => resolve({ status: 0, headers: {}, body: '' }))
+        .end()
+    })
+}
+
+/** The kernel spreads connections over the nodes, and Via tells which one has got it. */
+function connectionTo(node: string, from: string): Promise<Get> {
+  return until(`a connection to ${node}`, async () => {
+    const get = connectionFrom(from)
+    return (await get('/')).headers.via === `1.1 ${node}` && get
+  })
+}
+
+async function admitted(get: Get, path: string, count: number): Promise<number> {
+  let total = 0
+  for (let i = 0; i < count; i++) total += Number((await get(path)).status === 200)
+  return total
+}
+
+const bansOn = async (node: string): Promise<string> =>
+  ((await cluster.api(node, 'GET', '/bans')).body as BansView).bans.map(({ client }) => client).join()
+
+test.before(async () => {
+  member = await Backend.answering('ok')
+  await cluster.create()
+  const route = (name: string, more: object) => ({ name, paths: [`/${name}`], pool: 'web', ...more })
+  const rateLimit = { requests: 10, per: '24h' }
+  const routes = [
+    route('shared', { rateLimit: { ...rateLimit, scope: 'cluster' } }),
+    route('local', { rateLimit }),
+    route('login', { ban: { requests: 2, per: '24h', banTime: '1h' } }),
+    route('search', { challenge: { difficulty: 8 } }),
+  ]
+  const members = [{ name: 'm', address: '127.0.0.1', port: member.port }]
+  const pools = [{ name: 'web', healthCheck: { type: 'none' }, members }]
+  const listeners = [{ name: 'web', address: host, port, pool: 'web', via: true, clientKeepAlive: '10m', routes }]
+  await until('the configuration is accepted', async () => {
+    const { revision, document } = (await cluster.api('node1', 'GET', '/config')).body as ConfigView
+    const options = { headers: { 'if-match': `"${revision}"` } }
+    const socket = `${cluster.directory}/node1/api.sock`
+    return (await apiRequest(socket, 'PUT', '/config', { ...document, pools, listeners }, options)).status === 200
+  })
+})
+test.after.always(() => Promise.all([cluster.destroy(), member.close()]))
+
+test.serial('a limit with scope cluster counts the requests of both nodes, and the default does not', async (t) => {
+  const [one, two] = [await connectionTo('node1', '127.43.4.1'), await connectionTo('node2', '127.43.4.1')]
+  t.deepEqual([await admitted(one, '/local', 7), await admitted(one, '/shared', 7)], [7, 7])
+  await until('node2 has the usage', async () =>
+    String((await cluster.api('node2', 'GET', '/metrics')).body).includes('sync_tokens_total{result="received"} 7'),
+  )
+  t.deepEqual([await admitted(two, '/local', 7), await admitted(two, '/shared', 7)], [7, 3])
+})
+
+test.serial('a puzzle of one node clears the client on the other', async (t) => {
+  const [one, two] = [await connectionTo('node1', '127.43.4.2'), await connectionTo('node2', '127.43.4.2')]
+  const puzzle = /data-puzzle="([^"]+)"/.exec((await one('/search', { accept: 'text/html' })).body)![1]
+  let nonce = 0
+  while (!hash('sha256', `${puzzle}.${nonce}`).startsWith('00')) nonce++
+  t.is((await two('/search', { cookie: `haechi_clearance=${puzzle}.${nonce}` })).status, 200)
+})
+
+test.serial(
+  'a ban reaches the other node, survives the loss of its origin, returns to it, and is lifted on both',
+  async (t) => {
+    const client = '127.43.4.3'
+    const [one, two] = [await connectionTo('node1', client), await connectionTo('node2', client)]
+    t.is(await admitted(one, '/login', 3), 2)
+    await until('node2 refuses the client', async () => (await two('/')).headers['x-haechi-error'] === 'client-banned')
+
+    await cluster.kill('node1')
+    t.is((await connectionFrom(client)('/')).status, 0)
+    t.is(
+      await admitted(await connectionTo('node2', '127.43.4.4'), '/shared', 12),
+      10,
+      'a node alone applies the whole limit',
+    )
+    cluster.start('node1')
+    await until('node1 has the ban again', async () => (await bansOn('node1')) === client)
+    await connectionTo('node1', '127.43.4.4')
+    for (let i = 0; i < 20; i++) t.is((await connectionFrom(client)('/')).status, 0)
+
+    t.regex(
+      (await cluster.haechi('node1', 'bans', 'list')).output,
+      /127\.43\.4\.3 +web +login +requests +node1 +3\d{3} s/,
+    )
+    t.regex(
+      (await cluster.haechi('node1', 'bans', 'status')).output,
+      /node1 +web +proxy +the listener has a loopback address/,
+    )
+    await until('the ban is lifted', async () => (await cluster.haechi('node1', 'bans', 'lift', client)).code === 0)
+    for (const node of ['node1', 'node2']) await connectionTo(node, client)
+    await until('a ban is added', async () => (await cluster.haechi('node2', 'bans', 'add', '192.0.2.7')).code === 0)
+    await until('node1 has it', async () => (await bansOn('node1')) === '192.0.2.7')
+    t.like(await cluster.haechi('node1', 'bans', 'add', '127.43.3.1'), { code: 1 }, 'a node cannot be banned')
+  },
+)

@@ -1,0 +1,81 @@
+/** The bans and challenges of a listener, as the workers need them. Pure. */
+import type { Listener } from '../../config/schema/document.ts'
+import type { FilterSettings } from '../../config/schema/filter-settings.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import type { AddressSetData } from '../shared/address-set.ts'
+import { rateOf, type Rate } from '../shared/token-bucket.ts'
+
+/** A token bucket per client. */
+export interface Threshold {
+  readonly rate: Rate
+  /** `RateTable`. */
+  readonly table: SharedArrayBuffer
+}
+
+export interface BanRule {
+  readonly requests: Threshold | undefined
+  readonly errors: Threshold | undefined
+  readonly errorStatuses: readonly number[]
+  readonly banMs: number
+  readonly exempt: AddressSetData
+}
+
+export interface ChallengeRule {
+  /** Undefined: every client is challenged. */
+  readonly requests: Threshold | undefined
+  readonly difficulty: number
+  readonly clearanceS: number
+  readonly exempt: AddressSetData
+}
+
+/** Rules are by the name of the route that has them; '' is the listener. */
+export interface AbusePlan {
+  readonly bans: ReadonlyMap<string, BanRule>
+  readonly challenges: ReadonlyMap<string, ChallengeRule>
+  readonly neverBanned: AddressSetData
+}
+
+interface Memory {
+  rateTable(name: string): SharedArrayBuffer
+  addressSet(name: string, prefixes: readonly string[]): AddressSetData
+}
+
+/** The listener's exempt networks and its trusted proxies. */
+export function neverBannedOf({ ban, trustedSources = [] }: Listener): string[] {
+  return [...(ban?.exempt ?? []), ...trustedSources]
+}
+
+/** Undefined: the listener has neither bans nor challenges. */
+export function abusePlanOf(listener: Listener, memory: Memory): AbusePlan | undefined {
+  const bans = new Map<string, BanRule>()
+  const challenges = new Map<string, ChallengeRule>()
+  const add = (route: string, { ban, challenge }: FilterSettings): void => {
+    // Names in the document have no spaces, so these collide with no rate limit and no access list.
+    const nameOf = (purpose: string): string => `${listener.name}/${route} ${purpose}`
+    const threshold = (purpose: string, count: number | undefined, per: string): Threshold | undefined =>
+      count === undefined
+        ? undefined
+        : { rate: rateOf(count, durationMs(per), count), table: memory.rateTable(nameOf(purpose)) }
+    if (ban !== undefined && ban.enabled !== false) {
+      bans.set(route, {
+        requests: threshold('ban requests', ban.requests, ban.per),
+        errors: threshold('ban errors', ban.errors, ban.per),
+        errorStatuses: ban.errorStatuses,
+        banMs: durationMs(ban.banTime),
+        exempt: memory.addressSet(nameOf('ban'), ban.exempt),
+      })
+    }
+    if (challenge !== undefined && challenge.enabled !== false) {
+      challenges.set(route, {
+        requests: threshold('challenge', challenge.requests, challenge.per),
+        difficulty: challenge.difficulty,
+        clearanceS: Math.floor(durationMs(challenge.clearanceTime) / 1000),
+        exempt: memory.addressSet(nameOf('challenge'), challenge.exempt),
+      })
+    }
+  }
+  add('', listener)
+  for (const route of listener.routes) add(route.name, route)
+  if (bans.size + challenges.size === 0) return undefined
+  return { bans, challenges, neverBanned: memory.addressSet(`${listener.name} never banned`, neverBannedOf(listener)) }
+}

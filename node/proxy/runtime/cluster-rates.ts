@@ -1,0 +1,56 @@
+/**
+ * A worker's part in rate limits with `scope: cluster`: it reports the tokens that it takes, and charges those that other nodes
+ * have taken to this node's buckets. `node/edge/rates` carries the batches. No request waits for any of it.
+ */
+import type { FiltersPlan } from '../route/filter-plan.ts'
+import { sharedClockMs } from '../shared/clock.ts'
+import { RateTable } from '../shared/rate-table.ts'
+import { maxBatchKeys, RateUsage, usageEveryMs, usageWords, type RateChannel } from '../shared/rate-usage.ts'
+import type { Rate } from '../shared/token-bucket.ts'
+import type { WorkerChannel, WorkerChannels } from './channels.ts'
+
+/** Usage waits on a worker, then on the main thread. Buckets have been refilling since, so the charge is dated back. */
+const usageAgeMs = 2 * usageEveryMs
+
+export class ClusterRates {
+  readonly #channel: WorkerChannel<RateChannel>
+  readonly #limits = new Map<number, { readonly rate: Rate; readonly table: RateTable }>()
+  #usage: RateUsage | undefined
+  #isReportDue = false
+
+  constructor(channels: WorkerChannels) {
+    this.#channel = channels.get<RateChannel>('rates')
+    this.#channel.onMessage = (batch) => this.#charge(batch)
+  }
+
+  /** @param listeners all of the table, so that a standby's buckets are current when it takes over */
+  configure(listeners: readonly { readonly filters: FiltersPlan }[]): void {
+    this.#limits.clear()
+    for (const limit of listeners.flatMap(({ filters }) => [filters.rate, ...filters.routeRates])) {
+      if (limit?.clusterId !== undefined)
+        this.#limits.set(limit.clusterId, { rate: limit.rate, table: new RateTable(limit.table) })
+    }
+  }
+
+  /** Notes one token that this worker has taken. */
+  taken(limit: number, high: number, low: number): void {
+    this.#usage ??= new RateUsage(2 * maxBatchKeys)
+    this.#usage.add(limit, high, low, 1)
+    if (!this.#isReportDue) setTimeout(this.#report, usageEveryMs).unref()
+    this.#isReportDue = true
+  }
+
+  readonly #report = (): void => {
+    this.#isReportDue = false
+    this.#channel.post(this.#usage!.drain())
+  }
+
+  #charge(batch: Int32Array): void {
+    const takenMs = sharedClockMs(performance.now()) - usageAgeMs
+    for (let at = 0; at < batch.length; at += usageWords) {
+      const limit = this.#limits.get(batch[at]!)
+      const tokens = batch[at + 3]!
+      if (tokens > 0) limit?.table.charge(limit.rate, batch[at + 1]!, batch[at + 2]!, tokens, takenMs)
+    }
+  }
+}
