@@ -22,6 +22,7 @@ import { addRecoverCommand } from './commands/cluster/recover.ts'
 import { addRouteCommands } from './commands/config/routes.ts'
 import { addRunCommands } from './start.ts'
 import { addScheduleCommands } from './commands/config/schedule.ts'
+import { addBanCommands } from './commands/edge/bans.ts'
 import { addSessionCommands } from './commands/config/sessions.ts'
 import { addSignUrlCommand } from './commands/edge/auth.ts'
 import { addStatusCommands } from './commands/cluster/status.ts'
@@ -65,6 +66,7 @@ export function makeProgram(terminal: Terminal): Command {
   addUpgradeCommands(program, context)
   addSessionCommands(program, context)
   addSignUrlCommand(program, context)
+  addBanCommands(program, context)
   addUserCommands(program, context)
   addTokenCommands(program, context)
   addBackupCommands(program, context)

@@ -93,6 +93,8 @@ export const errorCodes = [
   'auth-forbidden',
   'auth-unavailable',
   'compression-failed',
+  'client-banned',
+  'challenge-required',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

@@ -13,6 +13,8 @@ const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'auth-required': [401, 'Unauthorized'],
   'auth-forbidden': [403, 'Forbidden'],
   'auth-unavailable': [503, 'Service Unavailable'],
+  'client-banned': [403, 'Forbidden'],
+  'challenge-required': [403, 'Forbidden'],
   'no-route': [404, 'Not Found'],
   'request-timeout': [408, 'Request Timeout'],
   'client-timeout': [408, 'Request Timeout'],
