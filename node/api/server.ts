@@ -63,6 +63,7 @@ import { sessionRoutes } from './routes/users/session.ts'
 import { importRoutes } from './routes/config/import.ts'
 import { routeTestRoutes } from './routes/config/route-test.ts'
 import { scheduleRoutes } from './routes/config/schedules.ts'
+import { cacheRoutes } from './routes/edge/cache.ts'
 import { sessionTableRoutes } from './routes/cluster/session-table.ts'
 import { tryRoutes } from './routes/config/try.ts'
 import { SessionRecord } from './auth/session-record.ts'
@@ -261,6 +262,7 @@ export async function build(
       certificateRoutes,
       acmeRoutes,
       sessionTableRoutes,
+      cacheRoutes,
       configRoutes,
       scheduleRoutes,
       partRoutes,

@@ -24,6 +24,7 @@ import { addRecoverCommand } from './commands/cluster/recover.ts'
 import { addRouteCommands } from './commands/config/routes.ts'
 import { addRunCommands } from './start.ts'
 import { addScheduleCommands } from './commands/config/schedule.ts'
+import { addCacheCommands } from './commands/edge/cache.ts'
 import { addSessionCommands } from './commands/config/sessions.ts'
 import { addStatusCommands } from './commands/cluster/status.ts'
 import { exit, Failure, paint, type Terminal } from './core/terminal.ts'
@@ -113,6 +114,7 @@ export function makeProgram(terminal: Terminal): Command {
   addNetworkCommands(program, context)
   addUpgradeCommands(program, context)
   addSessionCommands(program, context)
+  addCacheCommands(program, context)
   addUserCommands(program, context)
   addTokenCommands(program, context)
   addBackupCommands(program, context)

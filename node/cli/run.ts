@@ -13,6 +13,7 @@ import { openPassword } from '../certificates/passwords.ts'
 import { pathProblems } from '../config/rules/route-paths.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import { StandaloneDiscovery } from '../discovery/standalone.ts'
+import { purgeEverything } from '../edge/cache/purge-log.ts'
 import { Peers } from '../edge/core/peers.ts'
 import { Edge } from '../edge/edge.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
@@ -229,6 +230,9 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   }
   process.on('SIGTERM', () => void stop())
   process.on('SIGINT', () => void stop())
+  process.on('SIGUSR2', () => {
+    void edge.services.cache.purgeLocally(purgeEverything).then(() => log('info', 'cache emptied'))
+  })
   process.on('SIGHUP', () => {
     const fresh = options.certificates === undefined ? undefined : readCertificates(options.certificates)
     if (fresh !== undefined && 'error' in fresh) log('error', `${fresh.error}; the certificates before stay in force`)

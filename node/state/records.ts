@@ -18,7 +18,7 @@ export const recordLimits = {
   table: 16 * 1024 * 1024,
 } as const
 
-export const recordTables = ['acme', 'registrations', 'kubernetes'] as const
+export const recordTables = ['acme', 'registrations', 'kubernetes', 'cache-purges'] as const
 export type RecordTable = (typeof recordTables)[number]
 
 export interface StoredRecord {
@@ -76,7 +76,12 @@ export class RecordStore implements Records {
 }
 
 export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
-  return { acme: new RecordStore(), registrations: new RecordStore(), kubernetes: new RecordStore() }
+  return {
+    acme: new RecordStore(),
+    registrations: new RecordStore(),
+    kubernetes: new RecordStore(),
+    'cache-purges': new RecordStore(),
+  }
 }
 
 /** From a command or a snapshot. Throws `FormatError`. */

@@ -116,6 +116,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #serving: Serving | undefined
   /** The body filters have passed the end of the response on. */
   #delivered = false
+  #readsAhead = false
 
   constructor(router: Router, client: Downstream) {
     this.#router = router
@@ -612,7 +613,13 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #pauseResponse(): void {
     if (this.responsePaused) return
     this.responsePaused = true
-    this.#upstream.pause()
+    if (!this.#readsAhead) this.#upstream.pause()
+  }
+
+  /** While it is on, the member is read even if the client is full: the first body stage keeps what it cannot pass on. */
+  readAhead(on: boolean): void {
+    if (this.#readsAhead && !on && this.responsePaused) this.#upstream.pause()
+    this.#readsAhead = on
   }
 
   /** The client has taken everything; or a body filter that returned false on its own account takes data again. */
@@ -785,7 +792,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     if (this.note !== undefined) releaseNote(this.note)
     this.#retained?.release()
     this.note = this.#retained = this.#requestChain = this.#responseChain = this.#collected = undefined
-    this.served = false
+    this.served = this.#readsAhead = false
     if (this.slots !== undefined) for (let i = 0; i < this.slots.length; i++) this.slots[i] = undefined
     this.action = this.#router.actionOf(-1)
     this.#body?.copy.rest()

@@ -18,7 +18,7 @@ export interface SubrequestHandler {
   /** A piece of the body, without framing. There is no backpressure. Absent: the body is discarded. */
   onData?(bytes: Buffer, start: number, end: number): void
   /** Exactly once after a successful `send`, unless it was cancelled. @param code empty: the response is complete */
-  onEnd(code: ErrorCode | ''): void
+  onEnd(code: ErrorCode | '', hadTrailers?: boolean): void
 }
 
 export interface SubrequestOptions {
@@ -144,7 +144,7 @@ export class Subrequest implements UpstreamOwner, Timed {
   }
 
   trailers(): void {
-    this.#end('')
+    this.#end('', true)
   }
 
   flush(): void {}
@@ -180,11 +180,11 @@ export class Subrequest implements UpstreamOwner, Timed {
       this.#fail(this.#connected ? 'member-timeout' : 'member-connect-timeout')
   }
 
-  #end(code: ErrorCode | ''): void {
+  #end(code: ErrorCode | '', hadTrailers = false): void {
     if (!this.#open) return
     this.#upstream.release()
     this.#close()
-    this.#handler.onEnd(code)
+    this.#handler.onEnd(code, hadTrailers)
   }
 
   #close(): void {

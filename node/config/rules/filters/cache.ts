@@ -1,5 +1,23 @@
-/** Rules of cache. */
+/** Rules of the cache. */
+import { cacheMessages } from '../../../../messages/en/filters/cache.ts'
 import type { ProblemList } from '../../schema/complete.ts'
 import type { ConfigurationDocument } from '../../schema/document.ts'
+import { usesOf } from '../../schema/filter-settings.ts'
+import { cacheLimitsOf, maxObjectShare } from '../../values/cache.ts'
 
-export function checkCache(_document: ConfigurationDocument, _out: ProblemList): void {}
+export function checkCache(document: ConfigurationDocument, out: ProblemList): void {
+  const { maxBytes, maxObjectBytes } = cacheLimitsOf(document.cacheStore)
+  const limit = Math.floor(maxBytes * maxObjectShare)
+  if (maxObjectBytes > limit) out.add('/cacheStore/maxObjectBytes', cacheMessages.objectTooLarge({ limit }))
+  for (const { settings, listener, route, field } of usesOf(document, 'cache')) {
+    const hasNoResponses =
+      listener.protocol === 'tls-passthrough' || route?.redirect !== undefined || route?.respond !== undefined
+    if (route !== undefined && hasNoResponses) out.add(field, cacheMessages.nothingToCache())
+    if (settings.key?.query !== undefined && settings.key.ignoreQuery !== undefined)
+      out.add(`${field}/key/ignoreQuery`, cacheMessages.bothQueryLists())
+    for (const [i, { statuses }] of (settings.ttl ?? []).entries()) {
+      const range = statuses.split(',').find((text) => text.slice(0, 3) > text.slice(-3))
+      if (range !== undefined) out.add(`${field}/ttl/${i}/statuses`, cacheMessages.reversedRange({ range }))
+    }
+  }
+}

@@ -1870,6 +1870,7 @@ export const en = {
     'session_sign-in-failed': 'Sign-in failed',
     'cluster_hand-over': 'Handed over',
     cluster_init: 'Cluster set up',
+    cache_purge: 'Cache purged',
     sessions_purge: 'Sticky sessions cleared',
     'session_sign-out': 'Signed out',
     'api-token_create': 'API token created',

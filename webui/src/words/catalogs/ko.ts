@@ -1840,6 +1840,7 @@ export const ko: Translation = {
     'session_sign-in-failed': '로그인 실패',
     'cluster_hand-over': '절체',
     cluster_init: '클러스터 설치',
+    cache_purge: '캐시 삭제',
     sessions_purge: '세션 항목 삭제',
     'session_sign-out': '로그아웃',
     'api-token_create': 'API 토큰 생성',

@@ -1,0 +1,54 @@
+/** The state of the cache, and purges. */
+import Type, { type Static } from 'typebox'
+
+const closed = { additionalProperties: false } as const
+const Count = (description: string) => Type.Integer({ minimum: 0, description })
+const Nodes = (description: string) => Type.Array(Type.String(), { description })
+const Targets = (description: string) =>
+  Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 1024 }), { maxItems: 50, description }))
+
+export const CacheView = Type.Object(
+  {
+    nodes: Type.Array(
+      Type.Object(
+        {
+          node: Type.String(),
+          maxBytes: Count('The size limit; 0 while no route uses the cache.'),
+          usedBytes: Count('Memory that entries occupy.'),
+          entries: Count('Stored responses.'),
+          hits: Count('Fresh responses served. All counts begin when the node starts.'),
+          stale: Count('Expired responses served during a refresh or in place of an error.'),
+          revalidated: Count('Expired responses served after a member confirmed them.'),
+          misses: Count('Requests that got the response of a member.'),
+          bypasses: Count('Requests that cannot use the cache, such as POST or authenticated requests.'),
+          collapsed: Count('Hits that waited for the response to another request.'),
+          evictions: Count('Responses removed to make room.'),
+        },
+        closed,
+      ),
+    ),
+    missing: Nodes('Nodes that did not respond.'),
+  },
+  closed,
+)
+export type CacheView = Static<typeof CacheView>
+
+export const CachePurgeBody = Type.Object(
+  {
+    urls: Targets('URLs, with all their variants. Scheme and port are ignored.'),
+    prefixes: Targets('Beginnings of URLs, such as `https://shop.example.com/images/`.'),
+    tags: Targets('Tags from the `Cache-Tag` or `Surrogate-Key` header of responses.'),
+    all: Type.Optional(Type.Boolean({ description: 'true: everything. It excludes the other fields.' })),
+  },
+  closed,
+)
+export type CachePurgeBody = Static<typeof CachePurgeBody>
+
+export const CachePurgeView = Type.Object(
+  {
+    purged: Nodes('Nodes that have confirmed the purge.'),
+    pending: Nodes('Nodes that have not confirmed it yet. They apply it as soon as they reach the cluster.'),
+  },
+  closed,
+)
+export type CachePurgeView = Static<typeof CachePurgeView>

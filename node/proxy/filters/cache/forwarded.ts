@@ -1,0 +1,107 @@
+/** The part of the cache in an exchange that goes to a member. */
+import type { Exchange } from '../../http/exchange.ts'
+import type { BodyFilter } from '../../http/filter.ts'
+import type { Head } from '../../http/message/head.ts'
+import type { ServedResponse } from '../../http/serving.ts'
+import type { BodyStream } from '../../http/stream.ts'
+import type { ErrorCode } from '../../shared/memory.ts'
+import { forwardedStatus, servedStatus } from './cache-status.ts'
+import { Fill } from './fill.ts'
+import { fieldsOf, valueOf } from './policy/fields.ts'
+import { isServerFailure } from './policy/freshness.ts'
+import { refresh } from './refresh.ts'
+import { Counter } from './store/blocks.ts'
+import { State, Time } from './store/entries.ts'
+import type { StoredResponse } from './stored-response.ts'
+import { StoringStage } from './storing-stage.ts'
+
+/** The hooks of the filter, for one exchange. */
+export interface Participation {
+  replaceResponse?(head: Head): ServedResponse | undefined
+  replaceFailure?(): ServedResponse | undefined
+  onResponseHead?(head: Head): void
+  responseBody?(next: BodyStream): BodyFilter | undefined
+  onFinish?(code: ErrorCode | ''): void
+}
+
+/** A request that the cache had no fresh response for. */
+export class Miss implements Participation {
+  readonly #exchange: Exchange
+  readonly #fill: Fill
+  /** One of `Counter`. */
+  #result: number = Counter.misses
+  #hasBody = false
+
+  constructor(exchange: Exchange, fill: Fill) {
+    this.#exchange = exchange
+    this.#fill = fill
+  }
+
+  replaceResponse(head: Head): ServedResponse | undefined {
+    const fill = this.#fill
+    if (isServerFailure(head.status)) return this.#staleOnError()
+    if (head.status !== 304 || !fill.revalidates) return undefined
+    const { head: packed, lifetime } = fill.renew(head)
+    const response = this.#openStale(Counter.revalidated, servedStatus.revalidated)
+    const nowMs = Date.now()
+    response.head = packed
+    response.ageSeconds = Math.max(0, Math.floor((nowMs - (lifetime?.born ?? nowMs)) / 1000))
+    response.ttlSeconds = Math.floor(((lifetime?.freshUntil ?? nowMs) - nowMs) / 1000)
+    return response
+  }
+
+  replaceFailure(): ServedResponse | undefined {
+    this.#fill.pass(true)
+    return this.#staleOnError()
+  }
+
+  #staleOnError(): ServedResponse | undefined {
+    const { stale, origin } = this.#fill
+    const { entries } = origin.cache.store
+    // An entry that was purged meanwhile is not served.
+    if (stale === 0 || entries.state(stale) !== State.ready || Date.now() >= entries.time(stale, Time.errorUntil))
+      return undefined
+    this.#fill.pass(true)
+    return this.#openStale(Counter.stale, servedStatus.onError)
+  }
+
+  #openStale(result: number, cacheStatus: Buffer): StoredResponse {
+    const fill = this.#fill
+    const response = fill.origin.cache.responses.open(fill.stale, fill.request, cacheStatus, Date.now())
+    fill.stale = 0
+    this.#result = result
+    return response
+  }
+
+  onResponseHead(head: Head): void {
+    const fill = this.#fill
+    if (head.status === 206 && fill.claim !== 0) this.#fetchWhole(head)
+    else fill.begin(head)
+    if (fill.stale === 0) head.addLines(fill.isStoring ? forwardedStatus.missStored : forwardedStatus.miss)
+    else head.addLines(fill.isStoring ? forwardedStatus.staleStored : forwardedStatus.stale)
+  }
+
+  /** Parts are not stored. If the whole response could be, it is fetched in the background. */
+  #fetchWhole(part: Head): void {
+    const fill = this.#fill
+    const fields = fieldsOf(part)
+    const length = Number(/\/(\d+)$/.exec(valueOf(fields, 'content-range') ?? '')?.[1])
+    if (!(length <= fill.origin.cache.maxObjectBytes) || fill.lifetimeOf(200, fields) === undefined)
+      return fill.pass(false)
+    const whole = new Fill(fill.origin, fill.request, 0, fill.claim)
+    fill.claim = 0
+    refresh(this.#exchange, whole)
+  }
+
+  responseBody(next: BodyStream): BodyFilter | undefined {
+    this.#hasBody = true
+    return this.#fill.isStoring ? new StoringStage(this.#exchange, this.#fill, next) : undefined
+  }
+
+  onFinish(code: ErrorCode | ''): void {
+    const fill = this.#fill
+    if (!this.#hasBody && code === '') fill.commit()
+    fill.origin.cache.store.blocks.count(this.#result)
+    fill.close()
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * The entries of the cache: their layout, their hash chains, pins and eviction. An entry is named by its first block, and
+ * holds a header, its key, its variant, its tags, the response head and the body, in that order.
+ *
+ * Eviction is SIEVE: a hand moves from old entries to new ones, and spares those that had a hit since it last passed.
+ * Methods that change something need the lock.
+ */
+import { Blocks, Control, Counter, type Cursor, type CacheMemory } from './blocks.ts'
+
+/**
+ * `fetching`: a placeholder for a request that is on its way to a member. `writing`: a response that is not complete yet.
+ * `pass`: a hit-for-pass marker. `removed`: unlinked, and freed with its last pin.
+ */
+export const State = { removed: 0, fetching: 1, writing: 2, ready: 3, pass: 4 } as const
+
+/** The first doubles of the header, in milliseconds since the epoch. `born`: when the age of the response was 0. */
+export const Time = { born: 0, freshUntil: 1, revalidateUntil: 2, errorUntil: 3 } as const
+
+/** The words of the header. Each worker's own share of `pins` follows them. */
+export const Field = {
+  urlHash: 8,
+  chain: 9,
+  newer: 10,
+  older: 11,
+  state: 12,
+  visited: 13,
+  pins: 14,
+  lastBlock: 15,
+  blocks: 16,
+  /** The key begins with the URL. */
+  urlBytes: 17,
+  keyBytes: 18,
+  /** The variant begins with the names of the Vary field. */
+  namesBytes: 19,
+  variantBytes: 20,
+  tagsBytes: 21,
+  headBytes: 22,
+  bodyBytes: 23,
+  /** The worker that has made the entry. */
+  owner: 24,
+} as const
+const sharesAt = 25
+
+export class Entries {
+  readonly blocks: Blocks
+  readonly headerBytes: number
+  readonly #words: Int32Array
+  readonly #thread: number
+
+  constructor(memory: CacheMemory, thread: number) {
+    this.blocks = new Blocks(memory, thread)
+    this.#words = this.blocks.words
+    this.#thread = thread
+    this.headerBytes = 4 * (sharesAt + memory.workers)
+  }
+
+  get(entry: number, field: number): number {
+    return this.#words[this.blocks.wordOf(entry) + field]!
+  }
+
+  set(entry: number, field: number, value: number): void {
+    this.#words[this.blocks.wordOf(entry) + field] = value
+  }
+
+  time(entry: number, which: number): number {
+    return this.blocks.doubles[this.blocks.wordOf(entry) / 2 + which]!
+  }
+
+  setTime(entry: number, which: number, epochMs: number): void {
+    this.blocks.doubles[this.blocks.wordOf(entry) / 2 + which] = epochMs
+  }
+
+  /** Needs no lock for a pinned entry. */
+  state(entry: number): number {
+    return Atomics.load(this.#words, this.blocks.wordOf(entry) + Field.state)
+  }
+
+  /** @param offset from the start of the key */
+  seek(cursor: Cursor, entry: number, offset: number): Cursor {
+    cursor.block = entry
+    cursor.offset = 0
+    this.blocks.skip(cursor, this.headerBytes + offset)
+    return cursor
+  }
+
+  tagsOffset(entry: number): number {
+    return this.get(entry, Field.keyBytes) + this.get(entry, Field.variantBytes)
+  }
+
+  headOffset(entry: number): number {
+    return this.tagsOffset(entry) + this.get(entry, Field.tagsBytes)
+  }
+
+  bodyOffset(entry: number): number {
+    return this.headOffset(entry) + this.get(entry, Field.headBytes)
+  }
+
+  /** The newest entry of the bucket; `Field.chain` leads to the others. */
+  first(urlHash: number): number {
+    const { buckets } = this.blocks
+    return buckets[urlHash & (buckets.length - 1)]!
+  }
+
+  /** A linked and pinned entry with room for so many bytes after its header. @returns 0: there is no room */
+  create(urlHash: number, state: number, bytes: number): number {
+    const { blocks } = this
+    const words = this.#words
+    if (!this.#makeRoom(Math.ceil((this.headerBytes + bytes) / this.blocks.blockBytes))) return 0
+    const entry = blocks.take(0)
+    words.fill(0, blocks.wordOf(entry), blocks.wordOf(entry) + this.headerBytes / 4)
+    this.set(entry, Field.urlHash, urlHash)
+    this.set(entry, Field.state, state)
+    this.set(entry, Field.owner, this.#thread)
+    this.set(entry, Field.lastBlock, entry)
+    this.set(entry, Field.blocks, 1)
+    this.set(entry, Field.chain, this.first(urlHash))
+    blocks.buckets[urlHash & (blocks.buckets.length - 1)] = entry
+    const newest = words[Control.newest]!
+    this.set(entry, Field.older, newest)
+    if (newest === 0) words[Control.oldest] = entry
+    else this.set(newest, Field.newer, entry)
+    words[Control.newest] = entry
+    this.pin(entry)
+    this.grow(entry, bytes)
+    return entry
+  }
+
+  /** Extends a pinned entry to so many bytes after its header. @returns false: there is no room */
+  grow(entry: number, bytes: number): boolean {
+    const missing = Math.ceil((this.headerBytes + bytes) / this.blocks.blockBytes) - this.get(entry, Field.blocks)
+    if (missing <= 0) return true
+    if (!this.#makeRoom(missing)) return false
+    let last = this.get(entry, Field.lastBlock)
+    for (let i = 0; i < missing; i++) last = this.blocks.take(last)
+    this.set(entry, Field.lastBlock, last)
+    this.set(entry, Field.blocks, this.get(entry, Field.blocks) + missing)
+    return true
+  }
+
+  markReady(entry: number): void {
+    this.set(entry, Field.state, State.ready)
+    this.#words[Control.entries]!++
+  }
+
+  /** The blocks of a pinned entry are not reused, even if it is removed. */
+  pin(entry: number): void {
+    const at = this.blocks.wordOf(entry)
+    this.#words[at + Field.pins]!++
+    this.#words[at + sharesAt + this.#thread]!++
+  }
+
+  unpin(entry: number, count = 1): void {
+    const at = this.blocks.wordOf(entry)
+    this.#words[at + sharesAt + this.#thread]! -= count
+    if ((this.#words[at + Field.pins]! -= count) === 0 && this.#words[at + Field.state] === State.removed)
+      this.#free(entry)
+  }
+
+  /** Lookups no longer find the entry. It stays in the list by age while it is pinned, where `releaseThread` finds it. */
+  remove(entry: number): void {
+    const state = this.get(entry, Field.state)
+    if (state === State.removed) return
+    if (state === State.ready) this.#words[Control.entries]!--
+    this.set(entry, Field.state, State.removed)
+    const { buckets } = this.blocks
+    const bucket = this.get(entry, Field.urlHash) & (buckets.length - 1)
+    let before = buckets[bucket]!
+    if (before === entry) buckets[bucket] = this.get(entry, Field.chain)
+    else {
+      while (this.get(before, Field.chain) !== entry) before = this.get(before, Field.chain)
+      this.set(before, Field.chain, this.get(entry, Field.chain))
+    }
+    if (this.get(entry, Field.pins) === 0) this.#free(entry)
+  }
+
+  /** Gives back the pins and unfinished entries of an earlier worker with this thread's index. */
+  releaseThread(): void {
+    for (let entry = this.#words[Control.oldest]!, next; entry !== 0; entry = next) {
+      next = this.get(entry, Field.newer)
+      const pins = this.get(entry, sharesAt + this.#thread)
+      if (pins === 0) continue
+      const state = this.get(entry, Field.state)
+      if ((state === State.fetching || state === State.writing) && this.get(entry, Field.owner) === this.#thread)
+        this.remove(entry)
+      this.unpin(entry, pins)
+    }
+  }
+
+  #free(entry: number): void {
+    const words = this.#words
+    const newer = this.get(entry, Field.newer)
+    const older = this.get(entry, Field.older)
+    if (newer === 0) words[Control.newest] = older
+    else this.set(newer, Field.older, older)
+    if (older === 0) words[Control.oldest] = newer
+    else this.set(older, Field.newer, newer)
+    if (words[Control.hand] === entry) words[Control.hand] = newer
+    this.blocks.free(entry, this.get(entry, Field.lastBlock), this.get(entry, Field.blocks))
+  }
+
+  #makeRoom(wanted: number): boolean {
+    const words = this.#words
+    // After two full rounds, all that is left is pinned.
+    for (let rounds = 0; this.blocks.freeBlocks < wanted;) {
+      let entry = words[Control.hand]!
+      if (entry === 0) entry = words[Control.oldest]!
+      if (entry === 0 || (words[Control.hand] === 0 && ++rounds > 2)) return false
+      words[Control.hand] = this.get(entry, Field.newer)
+      if (this.get(entry, Field.pins) > 0) continue
+      if (this.get(entry, Field.visited) === 1) this.set(entry, Field.visited, 0)
+      else {
+        if (this.get(entry, Field.state) === State.ready) this.blocks.count(Counter.evictions)
+        this.remove(entry)
+      }
+    }
+    return true
+  }
+}
