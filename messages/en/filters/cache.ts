@@ -11,6 +11,7 @@ export const cacheMessages = defineMessages('cache', {
   invalidUrl: 'must be an http or https URL without a fragment, such as https://shop.example.com/a',
   invalidTag: 'a tag consists of visible ASCII characters other than the comma',
   tooManyPurges: 'Too many purges are pending. Try again in a few seconds.',
+  needsUpgrade: 'The cluster has no cache until `haechi upgrade finish` has run.',
   purgedAll: 'everything',
   purged: '{{count}} in all: {{targets}}',
 })

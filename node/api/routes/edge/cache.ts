@@ -4,12 +4,13 @@ import type { FastifyInstance } from 'fastify'
 import { cacheMessages } from '../../../../messages/en/filters/cache.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import { cacheUrlOf } from '../../../edge/cache/purge-log.ts'
+import { recordsLevel } from '../../../state/records.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import { problem } from '../../contract/problems.ts'
 import { refused } from '../../contract/refusal.ts'
 import { CachePurgeBody, CachePurgeView, CacheView } from '../../contract/schemas/cache.ts'
-import { submit } from '../../core/change.ts'
+
 import type { RouteOptions } from '../../core/route-kit.ts'
 
 const maxAuditedCharacters = 300
@@ -43,12 +44,13 @@ export function cacheRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     async (request, reply) => {
       const problems = problemsOf(request.body)
       if (problems.length > 0) return problem(reply, 'invalid-request', cacheMessages.invalidPurge(), { problems })
+      if (context.state().level < recordsLevel) return problem(reply, 'not-supported', cacheMessages.needsUpgrade())
       const { all = false, urls = [], prefixes = [], tags = [] } = request.body
       const actor = actorOf(request, context)
       const detail = coded('detail', describe(request.body))
-      // First, so that nothing is purged without an audit entry.
-      if ((await submit(context, { kind: 'audit', actor, action: 'cache.purge', ...detail }, reply)) === undefined)
-        return reply
+      // First, so that nothing is purged without an audit entry. It has no idempotency key: a retry must purge again.
+      const audited = await context.submit({ kind: 'audit', actor, action: 'cache.purge', ...detail })
+      if (!audited.ok) return refused(reply, audited.refusal)
       const { cache } = context.edge
       const id = randomUUID()
       const inCache = (list: readonly string[]): string[] => list.map((url) => cacheUrlOf(url)!)

@@ -7,6 +7,7 @@ import { ascii } from '../../http/message/bytes.ts'
 import { Method, type Head } from '../../http/message/head.ts'
 import { settingsOf } from '../core/settings.ts'
 import { forwardedStatus, servedStatus } from './cache-status.ts'
+import { chooseEncoded } from './compressed-variants.ts'
 import { Fill, type Origin } from './fill.ts'
 import { Miss, type Participation } from './forwarded.ts'
 import { Invalidation, isUnsafe, urlFormsOf } from './invalidation.ts'
@@ -90,8 +91,11 @@ function lookUp(exchange: Exchange, head: Head, cache: WorkerCache, rules: Cache
   if (!store.lookup(key, nowMs, head.method === Method.get)) return onMiss(exchange, head, cache, rules, waitingSinceMs)
   store.blocks.count(Counter.hits)
   if (waitingSinceMs > 0) store.blocks.count(Counter.collapsed)
+  const { compressor } = rules
+  const entry =
+    compressor === undefined ? store.stored : chooseEncoded(exchange, cache, compressor, store.stored, nowMs)
   exchange.serve(
-    cache.responses.open(store.stored, head, waitingSinceMs > 0 ? servedStatus.collapsed : servedStatus.hit, nowMs),
+    cache.responses.open(entry, head, waitingSinceMs > 0 ? servedStatus.collapsed : servedStatus.hit, nowMs),
   )
   return Verdict.replied
 }
@@ -103,8 +107,7 @@ function onMiss(exchange: Exchange, head: Head, cache: WorkerCache, rules: Cache
   const nowMs = Date.now()
   let { claim } = store
   if (claim !== 0 && forbidsStoring(head)) {
-    store.remove(claim)
-    store.release(claim)
+    store.discard(claim)
     claim = 0
   }
   const origin: Origin = {

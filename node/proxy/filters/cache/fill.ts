@@ -199,8 +199,7 @@ export class Fill {
   }
 
   #dropClaim(): void {
-    this.#store.remove(this.claim)
-    this.#store.release(this.claim)
+    this.#store.discard(this.claim)
     this.claim = 0
   }
 

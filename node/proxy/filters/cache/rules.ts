@@ -4,6 +4,7 @@ import type { SettingsOf } from '../../../config/schema/filter-settings.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import type { FilterContext } from '../../http/filter.ts'
 import { ascii } from '../../http/message/bytes.ts'
+import { Compressor } from '../compression/compressor.ts'
 import { settingsOf } from '../core/settings.ts'
 import type { FreshnessRules } from './policy/freshness.ts'
 import type { KeyRules } from './policy/key.ts'
@@ -12,6 +13,8 @@ import { QueryFilter } from './policy/query.ts'
 export interface CacheRules extends KeyRules, FreshnessRules {
   readonly context: FilterContext
   readonly lockMs: number
+  /** Undefined: no compressed forms are stored. */
+  readonly compressor: Compressor | undefined
   /** The route has the `auth` filter, so every request that gets here is authenticated. */
   readonly authenticates: boolean
   readonly allowAuthenticated: boolean
@@ -44,11 +47,13 @@ export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): 
     route?.rewrite,
     route?.headerEdits,
     settings,
+    settingsOf(context, 'compression'),
     authenticates,
     pools.map((pool) => pool.plan.name),
   ]
   return {
     context,
+    compressor: Compressor.forStoredVariants(context),
     scope: hash('sha256', JSON.stringify(scope), 'buffer').subarray(0, 12),
     query: QueryFilter.of(settings.key),
     headers: lower(settings.key?.headers),

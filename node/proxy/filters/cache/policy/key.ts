@@ -59,7 +59,7 @@ function originalHost(head: Head): number {
 
 /** One per worker. It is valid until the next `build` or `use`. */
 export class RequestKey implements Lookup {
-  readonly key = Buffer.alloc(maxTargetBytes + 4 * maxHostBytes + maxValueBytes)
+  readonly key = Buffer.alloc(maxTargetBytes + 5 * maxHostBytes + maxValueBytes)
   readonly variant = Buffer.alloc(maxValueBytes)
   urlBytes = 0
   keyBytes = 0

@@ -4,7 +4,17 @@
  */
 
 /** Words at the start of the memory. */
-export const Control = { lock: 0, freeList: 1, touched: 2, used: 3, entries: 4, newest: 5, oldest: 6, hand: 7 } as const
+export const Control = {
+  lock: 0,
+  freeList: 1,
+  touched: 2,
+  used: 3,
+  entries: 4,
+  newest: 5,
+  oldest: 6,
+  hand: 7,
+  serial: 8,
+} as const
 
 /** Counted per worker. */
 export const counterNames = ['hits', 'stale', 'revalidated', 'misses', 'bypasses', 'collapsed', 'evictions'] as const

@@ -38,8 +38,10 @@ export const Field = {
   bodyBytes: 23,
   /** The worker that has made the entry. */
   owner: 24,
+  /** Counts the responses. A compressed form has the number of its source. */
+  serial: 25,
 } as const
-const sharesAt = 25
+const sharesAt = 26
 
 export class Entries {
   readonly blocks: Blocks

@@ -1,6 +1,6 @@
 /** A worker's operations on the cache. Each takes the lock once. Hashes only choose a bucket: keys are compared in full. */
 import { KeyHash } from '../../../shared/rate-table.ts'
-import { Cursor, type Blocks, type CacheMemory } from './blocks.ts'
+import { Control, Cursor, type Blocks, type CacheMemory } from './blocks.ts'
 import { Entries, Field, State, Time } from './entries.ts'
 
 /** Responses and markers of one URL, over all listeners, routes, keys and variants. It bounds the length of a hash chain. */
@@ -30,6 +30,8 @@ export interface Metadata {
   /** From `packHead`, without the length of the body. */
   readonly head: Buffer
   readonly lifetime: Lifetime
+  /** See `Field.serial`; a new one by default. */
+  readonly serial?: number
 }
 
 function hashUrl(hash: KeyHash, key: Uint8Array, urlBytes: number): number {
@@ -156,7 +158,7 @@ export class Store {
    * @param cursor is set to where the body begins
    * @returns the new entry, pinned; 0: the claim was purged, or there is no room
    */
-  begin(claim: number, { namesBytes, variant, tags, head, lifetime }: Metadata, cursor: Cursor): number {
+  begin(claim: number, { namesBytes, variant, tags, head, lifetime, serial }: Metadata, cursor: Cursor): number {
     const { entries } = this
     const keyBytes = entries.get(claim, Field.keyBytes)
     const bytes = Buffer.concat([this.copyOf(claim, 0, keyBytes), variant, tags, head])
@@ -168,6 +170,7 @@ export class Store {
       entries.set(entry, Field.keyBytes, keyBytes)
       entries.set(entry, Field.namesBytes, namesBytes)
       entries.set(entry, Field.variantBytes, variant.length)
+      entries.set(entry, Field.serial, serial ?? ++this.blocks.words[Control.serial]!)
       entries.set(entry, Field.tagsBytes, tags.length)
       entries.set(entry, Field.headBytes, head.length)
       entries.setTime(entry, Time.born, lifetime.born)
@@ -261,6 +264,14 @@ export class Store {
   remove(entry: number): void {
     if (!this.blocks.lock()) return
     this.entries.remove(entry)
+    this.blocks.unlock()
+  }
+
+  /** Removes an entry and gives its pin back. @param entry 0: does nothing */
+  discard(entry: number): void {
+    if (entry === 0 || !this.blocks.lock()) return
+    this.entries.remove(entry)
+    this.entries.unpin(entry)
     this.blocks.unlock()
   }
 

@@ -12,6 +12,7 @@ export const cache: Translation<typeof cacheMessages> = {
   invalidUrl: 'https://shop.example.com/a처럼 프래그먼트가 없는 http 또는 https URL이어야 합니다',
   invalidTag: '태그에는 쉼표와 공백을 제외한 ASCII 문자만 쓸 수 있습니다',
   tooManyPurges: '대기 중인 캐시 삭제가 너무 많습니다. 몇 초 후에 다시 시도하세요.',
+  needsUpgrade: '`haechi upgrade finish`를 실행하기 전에는 클러스터에 캐시가 없습니다.',
   purgedAll: '전체',
   purged: '총 {{count}}개: {{targets}}',
 }
