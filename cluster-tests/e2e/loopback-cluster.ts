@@ -80,6 +80,13 @@ export class LoopbackCluster {
     await once(child, 'exit')
   }
 
+  /** Stops all processes of a member, which keeps its memory but hears nothing. @returns what lets it run again */
+  freeze(id: string): () => void {
+    const group = -this.#running.get(id)!.pid!
+    process.kill(group, 'SIGSTOP')
+    return () => void process.kill(group, 'SIGCONT')
+  }
+
   /** A clean stop. */
   async stop(id: string): Promise<void> {
     const child = this.#running.get(id)!

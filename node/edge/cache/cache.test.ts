@@ -1,0 +1,479 @@
+/** The cache filter with its service, on fake connections. An Age field makes a response stale, so no test waits for that. */
+import { gunzipSync } from 'node:zlib'
+import test from 'ava'
+import { validateDocument } from '../../config/validate.ts'
+import { ServiceChannels } from '../../proxy/control/channels.ts'
+import { cache as cacheFilter } from '../../proxy/filters/cache/cache.ts'
+import type { CacheChannel } from '../../proxy/filters/cache/channel.ts'
+import { Blocks } from '../../proxy/filters/cache/store/blocks.ts'
+import type { FilterContext, FilterFactory } from '../../proxy/http/filter.ts'
+import { FakeProxy, type FakeConnection } from '../../proxy/testing/fake-transport.ts'
+import { until } from '../../proxy/testing/proxy.ts'
+import { RecordStore } from '../../state/records.ts'
+import { Peers } from '../core/peers.ts'
+import { cacheUrlOf, PurgeLog, purgeEverything, trimWrites, type Purge } from './purge-log.ts'
+import { CacheService } from './service.ts'
+
+const fresh = 'Cache-Control: max-age=600'
+const expired = ['Cache-Control: max-age=10', 'Age: 20', 'ETag: "v1"']
+const mebibyte = 1024 * 1024
+
+function documentOf(listener: object, more: object = {}): object {
+  const members = [{ name: 'a', address: '192.0.2.10', port: 80 }]
+  return {
+    haechi: 1,
+    cacheStore: { maxBytes: mebibyte },
+    pools: [{ name: 'web', healthCheck: { type: 'none' }, members }],
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web', cache: {}, ...listener }],
+    ...more,
+  }
+}
+
+const bodyOf = ({ sent }: FakeConnection): string => sent.slice(sent.indexOf('\r\n\r\n') + 4)
+const statusOf = ({ sent }: FakeConnection): number => Number(sent.slice(9, 12))
+const fieldOf = ({ sent }: FakeConnection, name: string): string | undefined =>
+  new RegExp(`^${name}: (.*)\r$`, 'im').exec(sent)?.[1]
+const headOf = (fields: readonly string[], status = 200): string =>
+  [`HTTP/1.1 ${status} X`, 'Connection: close', ...fields, '\r\n'].join('\r\n')
+
+/** Every request to the member has a connection of its own. */
+class Site {
+  readonly proxy: FakeProxy
+  readonly service: CacheService
+  readonly channels = new ServiceChannels(1, (_worker, message) => {
+    if (message.type === 'channel-state') this.proxy.runtime.channels.setState(message.name, message.state)
+  })
+
+  /** @param filter takes the place of the product's cache filter */
+  constructor(listener: object = {}, filter?: FilterFactory) {
+    const input = documentOf(listener)
+    const checked = validateDocument(input)
+    if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+    this.proxy =
+      filter === undefined ? new FakeProxy(input) : new FakeProxy(documentOf({ cache: { enabled: false } }), [filter])
+    const absent = { cluster: undefined, sealer: undefined, key: () => new Uint8Array(32), log: () => undefined }
+    this.service = new CacheService({ nodeId: 'test', channels: this.channels, peers: new Peers(), ...absent })
+    this.service.configure(checked.document)
+  }
+
+  get forwarded(): number {
+    return this.proxy.connections.length
+  }
+
+  send(line: string, ...fields: string[]): FakeConnection {
+    const client = this.proxy.client()
+    const host = fields.some((field) => field.startsWith('Host:')) ? [] : ['Host: shop.test']
+    client.receives([`${line.startsWith('/') ? 'GET ' : ''}${line} HTTP/1.1`, ...host, ...fields, '\r\n'].join('\r\n'))
+    return client
+  }
+
+  /** The newest member connection, established. */
+  member(): FakeConnection {
+    this.proxy.last.connects()
+    return this.proxy.last
+  }
+
+  /** @returns the request that the member got */
+  respond(fields: readonly string[], body = 'body', status = 200): string {
+    const member = this.member()
+    member.receives(
+      status === 304 ? headOf(fields, status) : headOf([...fields, `Content-Length: ${body.length}`], status) + body,
+    )
+    return member.sent
+  }
+
+  fill(target: string, fields: readonly string[] = [fresh], body = 'body', ...request: string[]): FakeConnection {
+    const client = this.send(target, ...request)
+    this.respond(fields, body)
+    return client
+  }
+
+  /** Whether the request is served at once. If not, its client leaves. */
+  hits(line: string, ...fields: string[]): boolean {
+    const client = this.send(line, ...fields)
+    const isHit = fieldOf(client, 'cache-status')?.includes('; hit') === true
+    client.breaks('ECONNRESET')
+    return isHit
+  }
+
+  purge(purge: Partial<Purge>): Promise<void> {
+    return this.service.purgeLocally({ ...purgeEverything, all: false, ...purge })
+  }
+}
+
+test('a hit has the stored fields and body, with Age and Cache-Status', (t) => {
+  const site = new Site()
+  const body = '0123456789'.repeat(15_000)
+  t.is(fieldOf(site.fill('/a', [fresh, 'Age: 100', 'X-A: 1'], body), 'cache-status'), 'Haechi; fwd=miss; stored')
+  const hit = site.send('/a')
+  t.is(bodyOf(hit), body)
+  t.regex(fieldOf(hit, 'cache-status')!, /^Haechi; hit; ttl=(4\d\d|500)$/)
+  t.regex(fieldOf(hit, 'age')!, /^1\d\d$/)
+  t.is(fieldOf(hit, 'x-a'), '1')
+  const head = site.send('HEAD /a')
+  t.deepEqual([fieldOf(head, 'content-length'), bodyOf(head), site.forwarded], ['150000', '', 1])
+  t.like(site.service.status(), { entries: 1, hits: 2, misses: 1 })
+})
+
+test('conditions and ranges are evaluated against the stored response', (t) => {
+  const site = new Site()
+  site.fill('/a', [fresh, 'ETag: "a,b"', 'Last-Modified: Sun, 06 Nov 1994 08:49:37 GMT'], '0123456789')
+  const cases: [string[], number, string, string?][] = [
+    [['If-None-Match: "x", W/"a,b"'], 304, ''],
+    [['If-None-Match: "x"', 'If-Modified-Since: Sun, 06 Nov 1994 08:49:37 GMT'], 200, '0123456789'],
+    [['If-Modified-Since: Sunday, 06-Nov-94 08:49:37 GMT'], 304, ''],
+    [['If-Modified-Since: Sun Nov  6 08:49:37 1994'], 304, ''],
+    [['If-Modified-Since: Sun Nov  6 08:49:36 1994'], 200, '0123456789'],
+    [['If-Modified-Since: 2030'], 200, '0123456789'],
+    [['Range: bytes=2-4'], 206, '234', 'bytes 2-4/10'],
+    [['Range: bytes=8-', 'If-Range: "a,b"'], 206, '89', 'bytes 8-9/10'],
+    [['Range: bytes=-3'], 206, '789', 'bytes 7-9/10'],
+    [['Range: bytes=9-99999999999999999999'], 206, '9', 'bytes 9-9/10'],
+    [['Range: bytes=10-'], 416, '', 'bytes */10'],
+    [['Range: bytes=-0'], 416, '', 'bytes */10'],
+    [['Range: bytes=2-4', 'If-Range: W/"a,b"'], 200, '0123456789'],
+    ...['bytes=4-2', 'bytes=0-1,3-4', 'bytes=-', 'bytes=5', 'items=0-1'].map((range): [string[], number, string] => [
+      [`Range: ${range}`],
+      200,
+      '0123456789',
+    ]),
+  ]
+  for (const [fields, status, body, range] of cases) {
+    const client = site.send('/a', ...fields)
+    t.deepEqual(
+      [statusOf(client), bodyOf(client), fieldOf(client, 'content-range')],
+      [status, body, range],
+      fields.join(),
+    )
+  }
+})
+
+test('a range that misses is forwarded, and the whole response is fetched in the background', (t) => {
+  const site = new Site()
+  const client = site.send('/a', 'Range: bytes=0-1')
+  t.regex(site.respond([fresh, 'Content-Range: bytes 0-1/4'], 'bo', 206), /Range: bytes=0-1/)
+  t.is(bodyOf(client), 'bo')
+  t.notRegex(site.respond([fresh]), /Range/)
+  t.is(bodyOf(site.send('/a', 'Range: bytes=2-')), 'dy')
+})
+
+test('private, authenticated and cookie-setting responses are not stored, even with a TTL rule', (t) => {
+  const site = new Site({ cache: { ttl: [{ freshFor: '1h', override: true }] } })
+  const refused = [
+    'Cache-Control: private',
+    'Cache-Control: No-Store',
+    'Set-Cookie: a=1',
+    'Vary: a, *',
+    'CDN-Cache-Control: private',
+    'Content-Type: text/event-stream',
+  ]
+  for (const [i, field] of refused.entries()) {
+    site.fill(`/${i}`, [fresh, field])
+    t.false(site.hits(`/${i}`), field)
+  }
+  for (const field of ['Authorization: Bearer a', 'Cache-Control: no-store', 'X-HTTP-Method-Override: DELETE']) {
+    site.fill('/b', ['Cache-Control: public, max-age=600'], 'body', field)
+    t.false(site.hits('/b'), field)
+  }
+  site.fill('/c', ['Cache-Control: max-age=0'])
+  t.deepEqual([site.hits('/c'), site.hits('/c', 'Authorization: Bearer a')], [true, false])
+})
+
+test('allowAuthenticated stores only what the member marks as shared', (t) => {
+  const site = new Site({ cache: { allowAuthenticated: true } })
+  site.fill('/own', [fresh], 'body', 'Authorization: Bearer a')
+  site.fill('/shared', ['Cache-Control: public, max-age=600'], 'body', 'Authorization: Bearer a')
+  t.deepEqual(
+    [site.hits('/own', 'Authorization: Bearer b'), site.hits('/shared', 'Authorization: Bearer b')],
+    [false, true],
+  )
+})
+
+test('a route with the auth filter stores nothing, although a login cookie is no Authorization', (t) => {
+  for (const auth of [undefined, {}]) {
+    // Only the cache sees `auth`, as if a provider had accepted the request.
+    const site = new Site({}, (context) => {
+      const { plan } = context.listener
+      const settings = { auth, cache: { ...plan.settings.cache, enabled: true } }
+      return cacheFilter({ ...context, listener: { plan: { ...plan, settings } } } as unknown as FilterContext)
+    })
+    site.fill('/a', ['Cache-Control: public, max-age=600'], 'body', 'Cookie: session=1')
+    t.is(site.hits('/a', 'Cookie: session=2'), auth === undefined)
+  }
+})
+
+test('a request id that the member echoes is not replayed', (t) => {
+  const site = new Site({ requestId: { respond: false } })
+  site.fill('/a', [fresh, 'X-Request-Id: echoed'])
+  const hit = site.send('/a')
+  t.deepEqual([bodyOf(hit), fieldOf(hit, 'x-request-id')], ['body', undefined])
+})
+
+test('the key has the host and target before a rewrite, and the chosen parameters, headers and cookies', (t) => {
+  const cache = { key: { ignoreQuery: ['utm_*'], headers: ['X-Tenant'], cookies: ['lang'] } }
+  const site = new Site({
+    routes: [{ name: 'r', paths: ['/a', '/b'], pool: 'web', rewrite: { prefix: '/x', host: 'inner' }, cache }],
+  })
+  const own = ['X-Tenant: 1', 'Cookie: id=1; lang=ko']
+  site.fill('/a?id=1&utm_source=x', [fresh], 'body', ...own)
+  t.true(site.hits('/a?%75tm_x&id=1', 'X-Tenant: 1', 'Cookie: lang=ko', 'Cookie: id=2'))
+  for (const target of ['/b?id=1', '/a?id=2', '/a?id=1&id=2', '/a?id=1&utm_x=1;id=2'])
+    t.false(site.hits(target, ...own), target)
+  for (const field of [
+    'Host: other.test',
+    'Host: SHOP.test',
+    'Host: shop.test:81',
+    'X-Tenant: 2',
+    'X_Tenant: 2',
+    'Cookie: lang=en',
+    'Connection: x-tenant',
+    'Connection: cookie',
+  ])
+    t.false(site.hits('/a?id=1', ...own, field), field)
+})
+
+test('Vary compares what the member saw', (t) => {
+  const site = new Site({ headers: { setRequest: [{ name: 'X-Set', value: 'same' }] } })
+  const varies = [fresh, 'Vary: Accept-Language, X-Set']
+  site.fill('/a', varies, 'korean', 'Accept-Language: ko', 'X-Set: 1')
+  site.fill('/a', varies, 'default', 'Accept-Language: en', 'Connection: accept-language')
+  t.is(bodyOf(site.send('/a', 'Accept-Language: ko', 'X-Set: 2')), 'korean')
+  t.is(bodyOf(site.send('/a')), 'default')
+  t.deepEqual([site.hits('/a', 'Accept-Language: en'), site.hits('/a', 'Accept-Language:')], [false, false])
+  for (let i = 0; i < 100; i++) site.fill('/a', varies, 'body', `Accept-Language: ${i}`)
+  t.is(site.service.status().entries, 64)
+})
+
+test('a GET with a body, a truncated body and a body that ends with its connection are not stored', (t) => {
+  const site = new Site()
+  site.send('/fat', 'Content-Length: 1').receives('x')
+  site.respond([fresh])
+  for (const [target, framing, body] of [
+    ['/length', ['Content-Length: 9'], 'part'],
+    ['/chunks', ['Transfer-Encoding: chunked'], '4\r\npart\r\n'],
+    ['/close', [], 'part'],
+  ] as const) {
+    site.send(target)
+    site.member().receives(headOf([fresh, ...framing]) + body)
+    site.proxy.last.peerEnds()
+  }
+  t.is(site.service.status().entries, 0)
+})
+
+test('an expired response is revalidated, and a cookie of the 304 goes to its client alone', (t) => {
+  const site = new Site()
+  site.fill('/a', [...expired, 'X-Old: 1'])
+  const client = site.send('/a', 'If-None-Match: "other"')
+  const request = site.respond([fresh, 'X-New: 2'], '', 304)
+  t.deepEqual(request.match(/If-None-Match: .*/g), ['If-None-Match: "v1"'])
+  for (const one of [client, site.send('/a')])
+    t.deepEqual([bodyOf(one), fieldOf(one, 'x-old'), fieldOf(one, 'x-new')], ['body', '1', '2'])
+  site.fill('/b', expired)
+  const own = site.send('/b')
+  site.respond([fresh, 'Set-Cookie: a=1'], '', 304)
+  t.deepEqual([bodyOf(own), fieldOf(own, 'set-cookie'), site.hits('/b')], ['body', 'a=1', false])
+})
+
+test('stale-while-revalidate serves at once and refreshes once', (t) => {
+  const site = new Site()
+  site.fill('/a', [...expired, 'Cache-Control: stale-while-revalidate=600'], 'old')
+  t.deepEqual([bodyOf(site.send('/a')), bodyOf(site.send('/a')), site.forwarded], ['old', 'old', 2])
+  site.respond([fresh], 'new')
+  t.is(bodyOf(site.send('/a')), 'new')
+})
+
+test('stale-if-error covers a 503 and a failure, but not must-revalidate', (t) => {
+  const site = new Site({ cache: { staleIfError: '1h' } })
+  site.fill('/a', expired, 'old')
+  site.fill('/b', [...expired, 'Cache-Control: must-revalidate'], 'old')
+  for (const [target, statuses] of [
+    ['/a', [200, 200]],
+    ['/b', [503, 502]],
+  ] as const) {
+    const first = site.send(target)
+    site.respond([], 'error', 503)
+    const second = site.send(target)
+    site.member().peerEnds()
+    t.deepEqual([statusOf(first), statusOf(second)], [...statuses])
+  }
+})
+
+test('a successful unsafe request invalidates its URL, also from a route without a cache', (t) => {
+  const site = new Site({
+    routes: [{ name: 'w', match: { methods: ['POST'] }, pool: 'web', cache: { enabled: false } }],
+  })
+  site.fill('/a')
+  for (const status of [403, 200]) {
+    site.send('POST /a', 'Content-Length: 0')
+    site.respond([], 'done', status)
+    t.is(site.hits('/a'), status === 403)
+  }
+})
+
+test('waiters are not held up by a slow first client, who still gets the whole body', async (t) => {
+  const site = new Site({ cache: { lockTimeout: '1m' } })
+  const pieces = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(50_000))
+  const slow = site.send('/a')
+  const waiter = site.send('/a')
+  slow.stuck = true
+  const member = site.member()
+  member.receives(headOf([fresh, 'Content-Length: 200000']))
+  for (const piece of pieces) {
+    t.false(member.paused)
+    member.receives(piece)
+  }
+  await until('the waiter is served', () => waiter.sent !== '')
+  t.deepEqual([bodyOf(waiter) === pieces.join(''), site.forwarded], [true, 1])
+  t.true(bodyOf(slow).length <= 50_000)
+  await site.purge({ all: true })
+  slow.drains()
+  t.true(bodyOf(slow) === pieces.join(''))
+  t.is(site.service.status().usedBytes, 0)
+})
+
+test('a body that outgrows the limit is paused for a slow client, and reaches it whole', (t) => {
+  const site = new Site()
+  const slow = site.send('/a')
+  slow.stuck = true
+  const member = site.member()
+  member.receives(headOf([fresh, 'Transfer-Encoding: chunked']))
+  const pieces = [...'ghijkl'].map((letter) => letter.repeat(0xc000))
+  for (const piece of pieces) member.receives(`c000\r\n${piece}\r\n`)
+  t.true(member.paused)
+  slow.drains()
+  t.false(member.paused)
+  member.receives('0\r\n\r\n')
+  t.true(bodyOf(slow).replaceAll(/[\da-f]+\r\n|\r\n/g, '') === pieces.join(''))
+  t.is(site.service.status().entries, 0)
+})
+
+test('waiters go on together after an uncacheable response, and later requests do not wait', async (t) => {
+  const site = new Site({ cache: { lockTimeout: '1m' } })
+  for (let i = 0; i < 4; i++) site.send('/a')
+  t.is(site.forwarded, 1)
+  site.respond(['Cache-Control: private'])
+  await until('the waiters are forwarded', () => site.forwarded > 1)
+  t.is(site.forwarded, 4)
+  site.send('/a')
+  t.is(site.forwarded, 5)
+})
+
+test('one waiter takes over from a client that leaves; all go on at the timeout', async (t) => {
+  const site = new Site({ cache: { lockTimeout: '1m' } })
+  const [first, ...others] = [1, 2, 3].map(() => site.send('/a'))
+  first!.breaks('ECONNRESET')
+  await until('a waiter is forwarded', () => site.forwarded === 2)
+  site.respond([fresh])
+  await until('both are served', () => others.every((client) => bodyOf(client) === 'body'))
+  t.is(site.forwarded, 2)
+  const impatient = new Site({ cache: { lockTimeout: '20ms' } })
+  for (let i = 0; i < 3; i++) impatient.send('/a')
+  await until('all are forwarded', () => impatient.forwarded === 3)
+})
+
+test('compressed forms are stored, and never outlive their source', async (t) => {
+  const site = new Site({ compression: { backOff: false } })
+  const gzipped = (): FakeConnection => site.send('/a', 'Accept-Encoding: gzip')
+  for (const text of ['old ', 'new '].map((word) => word.repeat(1000))) {
+    site.fill('/a', [fresh, 'Content-Type: text/html', 'ETag: "1"', 'Cache-Tag: page'], text)
+    gzipped()
+    const hit = gzipped()
+    t.is(site.service.status().entries, 2)
+    t.is(gunzipSync(Buffer.from(bodyOf(hit), 'latin1')).toString(), text)
+    t.deepEqual([fieldOf(hit, 'etag'), fieldOf(hit, 'vary')], ['W/"1"', 'Accept-Encoding'])
+    t.is(bodyOf(site.send('/a')), text)
+    await site.purge({ tags: ['page'] })
+    t.is(site.service.status().usedBytes, 0)
+  }
+})
+
+test('ten times as much content stays within the limit, and keeps the hot objects', (t) => {
+  const site = new Site()
+  const contentOf = (i: number): string => `${i},`.repeat(1 + ((i * 7919) % 20_000))
+  for (let i = 0; i < 5; i++) site.fill(`/${i}`, [fresh], contentOf(i))
+  for (let i = 5, bytes = 0; bytes < 10 * mebibyte; bytes += contentOf(i++).length) {
+    for (let hot = 0; hot < 5; hot++) if (!site.hits(`HEAD /${hot}`)) return t.fail(`${hot} was evicted`)
+    site.fill(`/${i}`, [fresh], contentOf(i))
+    if (i % 3 === 0 && bodyOf(site.send(`/${i}`)) !== contentOf(i)) return t.fail(`${i} is damaged`)
+  }
+  const { usedBytes, evictions } = site.service.status()
+  t.true(usedBytes <= mebibyte && usedBytes > mebibyte / 2 && evictions > 100)
+  for (let i = 0; i < 5; i++) t.true(bodyOf(site.send(`/${i}`)) === contentOf(i))
+})
+
+test('purges by URL, prefix and tag remove only what they name', async (t) => {
+  const site = new Site({ cache: { key: { query: ['id'] } } })
+  const tags = {
+    '/a?id=1': 'x',
+    '/a?id=2': 'x',
+    '/img/1': 'x',
+    '/b': 'Cache-Tag: one,two',
+    '/c': 'Surrogate-Key: two three',
+    '/d': 'Cache-Tag: twofold',
+  }
+  for (const [target, tag] of Object.entries(tags)) site.fill(target, tag === 'x' ? [fresh] : [fresh, tag])
+  await site.purge({
+    urls: [cacheUrlOf('HTTPS://Shop.test:8443/a?from=mail&id=1')!],
+    prefixes: ['shop.test/img/'],
+    tags: ['two'],
+  })
+  t.deepEqual(
+    Object.keys(tags).filter((target) => site.hits(target)),
+    ['/a?id=2', '/d'],
+  )
+})
+
+test('a fill that began before a purge is not stored', async (t) => {
+  for (const purge of [{ all: true }, { urls: ['shop.test/a'] }, { tags: ['x'] }]) {
+    for (const hasBegun of [false, true]) {
+      const site = new Site()
+      const response = headOf([fresh, 'Cache-Tag: x', 'Content-Length: 50']) + 'b'.repeat(50)
+      const client = site.send('/a')
+      const member = site.member()
+      if (hasBegun) member.receives(response.slice(0, -10))
+      await site.purge(purge)
+      member.receives(hasBegun ? response.slice(-10) : response)
+      t.deepEqual([bodyOf(client).length, site.hits('/a')], [50, false])
+    }
+  }
+})
+
+test('the memory is replaced only if a worker ends while it has the lock', (t) => {
+  const site = new Site()
+  site.fill('/a')
+  site.channels.workerEnded(0)
+  t.true(site.hits('/a'))
+  new Blocks(site.proxy.runtime.channels.get<CacheChannel>('cache').state!.memory, 0).lock()
+  site.channels.workerEnded(0)
+  t.false(site.hits('/a'))
+  site.fill('/a')
+  t.true(site.hits('/a'))
+})
+
+test('a node sees each purge once, and purges everything if it has missed removed ones', (t) => {
+  const records = new RecordStore()
+  const [current, cutOff] = [new PurgeLog(), new PurgeLog()]
+  const purge = { all: false, urls: [], prefixes: [], tags: ['a'] }
+  for (let i = 1; i <= 1010; i++) records.write([{ key: `p${i}`, value: JSON.stringify(purge) }], i)
+  t.deepEqual(current.news(records).at(-1), ['p1010', purge])
+  t.is(records.write(trimWrites(records), 1011).code, 'ok')
+  t.deepEqual(
+    [records.entries.has('p10'), records.entries.has('p11'), trimWrites(records), current.news(records)],
+    [false, true, [], []],
+  )
+  t.true(cutOff.news(records).some(([, { all }]) => all))
+})
+
+test('settings that cannot work are refused', (t) => {
+  const cache = { key: { query: [], ignoreQuery: ['a'] }, ttl: [{ statuses: '200,404-400', freshFor: '1s' }] }
+  const routes = [{ name: 'r', respond: { status: 200 }, cache: {} }]
+  const checked = validateDocument(
+    documentOf({ cache, routes }, { cacheStore: { maxBytes: mebibyte, maxObjectBytes: mebibyte } }),
+  )
+  t.deepEqual(checked.ok ? [] : checked.problems.map(({ field }) => field), [
+    '/cacheStore/maxObjectBytes',
+    '/listeners/0/cache/key/ignoreQuery',
+    '/listeners/0/cache/ttl/0/statuses',
+    '/listeners/0/routes/0/cache',
+  ])
+})
