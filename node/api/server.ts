@@ -64,6 +64,7 @@ import { importRoutes } from './routes/config/import.ts'
 import { routeTestRoutes } from './routes/config/route-test.ts'
 import { scheduleRoutes } from './routes/config/schedules.ts'
 import { banRoutes } from './routes/edge/bans.ts'
+import { cacheRoutes } from './routes/edge/cache.ts'
 import { sessionTableRoutes } from './routes/cluster/session-table.ts'
 import { tryRoutes } from './routes/config/try.ts'
 import { SessionRecord } from './auth/session-record.ts'
@@ -263,6 +264,7 @@ export async function build(
       acmeRoutes,
       sessionTableRoutes,
       banRoutes,
+      cacheRoutes,
       configRoutes,
       scheduleRoutes,
       partRoutes,

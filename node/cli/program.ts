@@ -23,6 +23,7 @@ import { addRouteCommands } from './commands/config/routes.ts'
 import { addRunCommands } from './start.ts'
 import { addScheduleCommands } from './commands/config/schedule.ts'
 import { addBanCommands } from './commands/edge/bans.ts'
+import { addCacheCommands } from './commands/edge/cache.ts'
 import { addSessionCommands } from './commands/config/sessions.ts'
 import { addSignUrlCommand } from './commands/edge/auth.ts'
 import { addStatusCommands } from './commands/cluster/status.ts'
@@ -67,6 +68,7 @@ export function makeProgram(terminal: Terminal): Command {
   addSessionCommands(program, context)
   addSignUrlCommand(program, context)
   addBanCommands(program, context)
+  addCacheCommands(program, context)
   addUserCommands(program, context)
   addTokenCommands(program, context)
   addBackupCommands(program, context)

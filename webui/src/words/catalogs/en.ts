@@ -1878,6 +1878,7 @@ export const en = {
     cluster_init: 'Cluster set up',
     bans_add: 'Client banned',
     bans_lift: 'Ban lifted',
+    cache_purge: 'Cache purged',
     sessions_purge: 'Sticky sessions cleared',
     'session_sign-out': 'Signed out',
     'api-token_create': 'API token created',

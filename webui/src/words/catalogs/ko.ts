@@ -1848,6 +1848,7 @@ export const ko: Translation = {
     cluster_init: '클러스터 설치',
     bans_add: '클라이언트 차단',
     bans_lift: '차단 해제',
+    cache_purge: '캐시 삭제',
     sessions_purge: '세션 항목 삭제',
     'session_sign-out': '로그아웃',
     'api-token_create': 'API 토큰 생성',
