@@ -15,6 +15,7 @@ import type { ConfigurationDocument, Problem } from '../config/schema/document.t
 import { StandaloneDiscovery } from '../discovery/standalone.ts'
 import { Peers } from '../edge/core/peers.ts'
 import { Edge } from '../edge/edge.ts'
+import { readFileDirectory } from '../edge/files/directory.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../nat/plan.ts'
@@ -37,6 +38,8 @@ export interface RunOptions {
   readonly checksDirectory?: string
   /** Directory of certificates (`commands/config/certificate-directory.ts`); without it there are none. */
   readonly certificates?: string
+  /** Directory of MMDB databases and WAF rule sets (`../edge/files/directory.ts`). */
+  readonly files?: string
   /** Where `/metrics` and `/health` are served; without it they are not. */
   readonly metricsAddress?: HostPort
   readonly log?: Log
@@ -104,6 +107,11 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     process.stderr.write(`${certificates.error}\n`)
     process.exit(1)
   }
+  const files = await readFileDirectory(options.files)
+  if ('error' in files) {
+    process.stderr.write(`${files.error}\n`)
+    process.exit(1)
+  }
   let secret: Buffer | undefined
   try {
     secret = options.secretFile === undefined ? undefined : readFileSync(options.secretFile)
@@ -144,6 +152,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     sealer: undefined,
     secret: sharedSecret,
   })
+  edge.services.files.use(files.files)
   setInterval(() => edge.everySecond(), 1000).unref()
   const health = createHealthMonitor({
     log,
@@ -235,7 +244,12 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     else if (fresh !== undefined) void useCertificates(fresh).then(() => log('info', 'certificates read again'))
     // One after the other: a long file must not come into force after a shorter one that was written later.
     reading = reading
-      .then(() => readConfiguration(options.file))
+      .then(async () => {
+        const again = await readFileDirectory(options.files)
+        if ('error' in again) log('error', `${again.error}; the previous files stay active`)
+        else edge.services.files.use(again.files)
+        return readConfiguration(options.file)
+      })
       .then(async (again) => {
         if ('error' in again) {
           const message = `${options.file} was not loaded; the previous configuration stays active`

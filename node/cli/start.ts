@@ -82,6 +82,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .addOption(transportOption())
     .option('--access-log <file>', 'file of the access log (default: access.log)')
     .option('--certificates <directory>', 'certificates and keys: NAME.pem, NAME.ca.pem, NAME.ocsp, ticket.key')
+    .option('--files <directory>', 'MMDB databases and WAF rule sets: NAME.mmdb, NAME.mmdb.gz, NAME.tar.gz, NAME.conf')
     .option('--checks <directory>', 'programs that health checks of type script may run')
     .option(
       '--secret <file>',
@@ -97,6 +98,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
         checks?: string
         secret?: string
         certificates?: string
+        files?: string
         accessLog?: string
       }) => {
         useTransport(options.transport)
@@ -108,6 +110,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
           ...(options.metrics === undefined ? {} : { metricsAddress: await parseMetricsAddress(options.metrics) }),
           ...(options.secret === undefined ? {} : { secretFile: resolve(terminal.cwd, options.secret) }),
           ...(options.certificates === undefined ? {} : { certificates: resolve(terminal.cwd, options.certificates) }),
+          ...(options.files === undefined ? {} : { files: resolve(terminal.cwd, options.files) }),
           ...(options.checks === undefined ? {} : { checksDirectory: resolve(terminal.cwd, options.checks) }),
         })
       },
