@@ -17,7 +17,7 @@ const pure = [
   'node/failover/{networks,pair}.ts',
   'node/config/{schema,rules}/**/*.ts',
   'node/config/{validate,values/{duration,host-name,sha256},change/{diff,unified}}.ts',
-  'node/state/*.ts',
+  'node/state/**/*.ts',
   'node/health/{transitions,eligible,ejection,slow-start,circuit,answer,probe/payload,status-line}.ts',
   'node/discovery/{dns-message,expand,loops,members,overlap,source-update}.ts',
   'node/nat/{plan,ruleset,flow,flow-table,replication}.ts',

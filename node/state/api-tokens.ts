@@ -9,7 +9,7 @@ import { discoveryMessages } from '../../messages/en/discovery.ts'
 import type { Message } from '../../messages/message.ts'
 import { done, verdict } from './audit-content.ts'
 import { stateLimits } from './bounded.ts'
-import { Fields } from './fields.ts'
+import { Fields } from './codec/fields.ts'
 import type { Command, StoredApiToken, StoredUser, UserRole, Applied } from './types.ts'
 
 /** Level of commands from which on there are API tokens. */

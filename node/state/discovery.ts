@@ -5,8 +5,8 @@
 import type { Message } from '../../messages/message.ts'
 import { readAddress } from '../config/values/address.ts'
 import { sourceLimits } from '../config/schema/discovery.ts'
-import { Fields } from './fields.ts'
-import { FormatError } from './msgpack.ts'
+import { Fields } from './codec/fields.ts'
+import { FormatError } from './codec/msgpack.ts'
 
 /** Level of commands from which on there are discovery results. */
 export const discoveryLevel = 5

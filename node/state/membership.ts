@@ -5,8 +5,8 @@ import type { Message } from '../../messages/message.ts'
 import type { Membership, Peer } from '../../consensus/core/types.ts'
 import type { AuditReader } from './audit-follower.ts'
 import { readPeer } from './command.ts'
-import { Fields } from './fields.ts'
-import { FormatError } from './msgpack.ts'
+import { Fields } from './codec/fields.ts'
+import { FormatError } from './codec/msgpack.ts'
 
 const maxPeers = 1000
 /** The end of `auditMessages.learnerAdded`. Entries of older versions have only their text. */

@@ -4,7 +4,7 @@
  */
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import { coded } from '../../messages/message.ts'
-import { Fields } from './fields.ts'
+import { Fields } from './codec/fields.ts'
 import type { Verdict } from './types.ts'
 
 export const recordsLevel = 5

@@ -5,8 +5,8 @@
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import type { Message } from '../../messages/message.ts'
 import { stateLimits } from './bounded.ts'
-import type { Fields } from './fields.ts'
-import { FormatError } from './msgpack.ts'
+import type { Fields } from './codec/fields.ts'
+import { FormatError } from './codec/msgpack.ts'
 import type { Actor, Schedule } from './types.ts'
 
 /** Level of commands from which on there are schedules. */

@@ -4,7 +4,7 @@
  */
 import { auditMessages } from '../../messages/en/audit.ts'
 import { clusterMessages } from '../../messages/en/cluster.ts'
-import { Fields } from './fields.ts'
+import { Fields } from './codec/fields.ts'
 import type { Command, StoredSecondFactor, StoredUser, Applied } from './types.ts'
 import { done, verdict } from './audit-content.ts'
 

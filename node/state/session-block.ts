@@ -6,7 +6,7 @@
  *
  * All numbers are varints (seven bits a byte, least significant first). The same updates give the same bytes. Pure.
  */
-import { FormatError } from './msgpack.ts'
+import { FormatError } from './codec/msgpack.ts'
 import type { SessionUpdate } from './types.ts'
 
 export interface SessionBlockLimits {

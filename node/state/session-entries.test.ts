@@ -2,7 +2,7 @@
 import test from 'ava'
 import * as fc from 'fast-check'
 import { randomness } from '../config/fixture/documents.ts'
-import { FormatError } from './msgpack.ts'
+import { FormatError } from './codec/msgpack.ts'
 import { decodeSessions, encodeSessions } from './session-block.ts'
 import { SessionEntries } from './session-entries.ts'
 import type { SessionUpdate } from './types.ts'

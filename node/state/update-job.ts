@@ -5,7 +5,7 @@
 import { storedAt } from './audit-content.ts'
 import { auditMessages } from '../../messages/en/audit.ts'
 import { coded, type Coded, textOf, type Message } from '../../messages/message.ts'
-import { Fields } from './fields.ts'
+import { Fields } from './codec/fields.ts'
 import type { ReadCommand } from './command.ts'
 import type { Actor, OutcomeCode } from './types.ts'
 

@@ -1,6 +1,6 @@
 /** Typed access to what came out of the log or a snapshot: everything that is kept has the type and size that it should have. */
-import type { Message } from '../../messages/message.ts'
-import { isMessage } from '../../messages/received.ts'
+import type { Message } from '../../../messages/message.ts'
+import { isMessage } from '../../../messages/received.ts'
 import { FormatError } from './msgpack.ts'
 
 /** Longest text for people, UTF-16 code units. */
