@@ -33,6 +33,8 @@ import { acmeRoutes } from './routes/config/acme.ts'
 import { alarmRoutes } from './routes/cluster/alarms.ts'
 import { auditRoutes } from './routes/cluster/audit.ts'
 import { backupRoutes } from './routes/config/backup.ts'
+import { fileRoutes } from './routes/edge/files.ts'
+import { geoRoutes } from './routes/edge/geo.ts'
 import { certificateRoutes } from './routes/config/certificates.ts'
 import { clusterRoutes, metricsRoute } from './routes/cluster/cluster.ts'
 import { configRoutes } from './routes/config/config.ts'
@@ -259,6 +261,8 @@ export async function build(
       userRoutes,
       apiTokenRoutes,
       certificateRoutes,
+      fileRoutes,
+      geoRoutes,
       acmeRoutes,
       sessionTableRoutes,
       configRoutes,

@@ -7,6 +7,8 @@ import { gunzip, gzip } from 'node:zlib'
 import { describe } from '../certificates/describe.ts'
 import { withOpenedPasswords } from '../certificates/passwords.ts'
 import type { Sealer } from '../certificates/seal.ts'
+import { chunksOf, type PackedFile } from '../edge/files/upload.ts'
+import { fileLimits, readFileDescription } from '../state/files.ts'
 import { readCertificate } from '../state/certificates.ts'
 import { readProvider, readUser } from '../state/command.ts'
 import { Fields } from '../state/codec/fields.ts'
@@ -21,6 +23,8 @@ export interface BackupContent {
   readonly document: unknown
   /** Keys encrypted for this cluster. */
   readonly certificates: readonly CertificateContent[]
+  /** Backups of older versions have none. */
+  readonly files: readonly PackedFile[]
   readonly users: readonly StoredUser[]
   readonly secondFactors: readonly StoredSecondFactor[]
   /** `null`: there was none. */
@@ -28,7 +32,7 @@ export interface BackupContent {
 }
 
 /** Far more than the state can hold. */
-const maxContentBytes = 96 * 1024 * 1024
+const maxContentBytes = 128 * 1024 * 1024
 
 function providerFrom(fields: Fields, sealer: Sealer): StoredProvider {
   const secret = Buffer.from(fields.text('secret', 32_768), 'base64')
@@ -69,6 +73,10 @@ export async function contentOf(
   const text = JSON.stringify({
     document,
     certificates,
+    files: state.files.list.map(({ chunks, atEpochMs: _at, ...file }) => ({
+      ...file,
+      gzip: Buffer.concat(chunks).toString('base64'),
+    })),
     users: state.users,
     secondFactors,
     provider: providerOf(state, sealer),
@@ -120,9 +128,15 @@ export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<Ba
     return readSecondFactor(new Fields({ ...(item as object), sealedSecret }, 'secondFactor'))
   })
   const users = fields.list('users', 100_000).map((item) => readUser(new Fields(item, 'user'), commandLevel))
+  const files = (fields.any('files') === undefined ? [] : fields.list('files', fileLimits.files)).map((item) => {
+    const one = new Fields(item, 'file')
+    const compressed = Buffer.from(one.text('gzip', 2 * fileLimits.storedBytes, 4), 'base64')
+    return { ...readFileDescription(one), chunks: chunksOf(compressed) }
+  })
   return {
     document: fields.any('document'),
     certificates,
+    files,
     users,
     secondFactors,
     provider: fields.any('provider') === null ? null : providerFrom(fields.fields('provider'), sealer),

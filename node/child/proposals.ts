@@ -42,7 +42,10 @@ export class Proposals {
       }, applyWaitMs)
       this.#waiters.set(id, { resolve, timer })
     })
-    const replied = this.#propose(command, submission.kind === 'sessions' ? 'bulk' : 'normal').then((result) =>
+    const replied = this.#propose(
+      command,
+      submission.kind === 'sessions' || submission.kind === 'file-chunk' ? 'bulk' : 'normal',
+    ).then((result) =>
       result.ok || this.#takeWaiter(id) === undefined ? applied : ({ ok: false, refusal: result } as const),
     )
     if (command.kind === 'config-edit' && submission.kind === 'config-apply')

@@ -12,6 +12,8 @@ import { connection } from './core/connection.ts'
 import type { CommandContext, GlobalOptions } from './core/context.ts'
 import { addAcmeCommands } from './commands/config/acme.ts'
 import { addDrillCommands } from './commands/cluster/drills.ts'
+import { addFileCommands } from './commands/edge/files.ts'
+import { addGeoCommands } from './commands/edge/geo.ts'
 import { addImportCommand } from './commands/config/import.ts'
 import { addKubernetesCommands } from './commands/cluster/kubernetes.ts'
 import { addLoginCommands } from './commands/cluster/login.ts'
@@ -104,6 +106,8 @@ export function makeProgram(terminal: Terminal): Command {
   addRouteCommands(program, context)
   addCertificateCommands(program, context)
   addAcmeCommands(program, context)
+  addFileCommands(program, context)
+  addGeoCommands(program, context)
   addAccessListCommands(program, context)
   addNodeCommands(program, context)
   addDrillCommands(program, context)

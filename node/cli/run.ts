@@ -16,6 +16,8 @@ import { StandaloneDiscovery } from '../discovery/standalone.ts'
 import { Peers } from '../edge/core/peers.ts'
 import { Edge } from '../edge/edge.ts'
 import { readFileDirectory } from '../edge/files/directory.ts'
+import { unknownFiles } from '../edge/files/references.ts'
+import type { FileDescription } from '../state/files.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../nat/plan.ts'
@@ -78,6 +80,7 @@ function controllerProblems({ discovery }: ConfigurationDocument): Problem[] {
 /** Large files are parsed in a thread of their own: health checks go on meanwhile. */
 export async function readConfiguration(
   file: string,
+  files?: readonly FileDescription[],
 ): Promise<{ readonly document: ConfigurationDocument } | { readonly error: string }> {
   let text: YamlText
   try {
@@ -90,14 +93,23 @@ export async function readConfiguration(
   if (result.document.acme !== undefined)
     return { error: describe(file, withLines(text, [{ field: '/acme', message: acmeMessages.needsCluster().text }])) }
   const problems = [...pathProblems(result.document), ...controllerProblems(result.document)]
+  if (files !== undefined) problems.push(...unknownFiles(result.document, files))
   return problems.length === 0 ? { document: result.document } : { error: describe(file, withLines(text, problems)) }
+}
+
+/** The document and the files that it names are loaded together or not at all. */
+async function readWithFiles(options: RunOptions) {
+  const directory = await readFileDirectory(options.files)
+  if ('error' in directory) return directory
+  const read = await readConfiguration(options.file, directory.files)
+  return 'error' in read ? read : { ...read, ...directory }
 }
 
 /** Resolves when it serves; then runs until a signal ends it. A file that is not valid ends the process with code 1. */
 export async function runStandalone(options: RunOptions): Promise<void> {
   raiseThisThread()
   const log = options.log ?? createLog('haechi')
-  const first = await readConfiguration(options.file)
+  const first = await readWithFiles(options)
   if ('error' in first) {
     process.stderr.write(`${first.error}\n`)
     process.exit(1)
@@ -105,11 +117,6 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   const certificates = options.certificates === undefined ? undefined : readCertificates(options.certificates)
   if (certificates !== undefined && 'error' in certificates) {
     process.stderr.write(`${certificates.error}\n`)
-    process.exit(1)
-  }
-  const files = await readFileDirectory(options.files)
-  if ('error' in files) {
-    process.stderr.write(`${files.error}\n`)
     process.exit(1)
   }
   let secret: Buffer | undefined
@@ -152,7 +159,8 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     sealer: undefined,
     secret: sharedSecret,
   })
-  edge.services.files.use(files.files)
+  let { files } = first
+  edge.services.files.use(files)
   setInterval(() => edge.everySecond(), 1000).unref()
   const health = createHealthMonitor({
     log,
@@ -244,18 +252,16 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     else if (fresh !== undefined) void useCertificates(fresh).then(() => log('info', 'certificates read again'))
     // One after the other: a long file must not come into force after a shorter one that was written later.
     reading = reading
-      .then(async () => {
-        const again = await readFileDirectory(options.files)
-        if ('error' in again) log('error', `${again.error}; the previous files stay active`)
-        else edge.services.files.use(again.files)
-        return readConfiguration(options.file)
-      })
+      .then(() => readWithFiles(options))
       .then(async (again) => {
         if ('error' in again) {
           const message = `${options.file} was not loaded; the previous configuration stays active`
           return log('error', message, { problems: again.error })
         }
+        // Files that are gone stay until the previous rules, which may need them, are replaced.
+        edge.services.files.use([...again.files, ...files])
         const { failed } = await apply(again.document)
+        edge.services.files.use((files = again.files))
         if (failed === 0) log('info', `configuration reloaded from ${options.file}`, { revision })
         else log('warn', `configuration partly reloaded from ${options.file}: listeners failed`, { revision, failed })
       })

@@ -4,6 +4,7 @@ import { apiTokenLevel, poolTokenLevel, readApiToken } from './api-tokens.ts'
 import { certificateLevel, readCertificate, readExpectation, readSealed, replacedLevel } from './certificates.ts'
 import { Fields, maxProse, withPackedMessages } from './codec/fields.ts'
 import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
+import { fileLimits, filesLevel, readFileCommand, readFinishedUpload } from './files.ts'
 import { readRecordWrite, recordLimits, recordsLevel, recordTables } from './records.ts'
 import { readSecondFactor, readSecondFactorUse, secondFactorLevel } from './second-factors.ts'
 import { decodeSessions, encodeSessions, type SessionBlockLimits } from './session-block.ts'
@@ -222,6 +223,12 @@ function readCommand(fields: Fields, level: number): ReadCommand {
         table: fields.choice('table', recordTables),
         writes: fields.list('writes', recordLimits.writes).map(readRecordWrite),
       }
+    case 'file-chunk':
+    case 'file-abort':
+    case 'file-put':
+    case 'file-remove':
+      needs(level, filesLevel)
+      return { ...base, ...readFileCommand(kind, fields) }
     case 'certificate-put':
       needs(level, certificateLevel)
       return {
@@ -343,6 +350,11 @@ function readCommand(fields: Fields, level: number): ReadCommand {
         secondFactors: fields
           .list('secondFactors', stateLimits.users)
           .map((item) => readSecondFactor(new Fields(item, 'secondFactor'))),
+        ...(level < filesLevel || fields.any('files') === undefined
+          ? {}
+          : {
+              files: fields.list('files', fileLimits.files).map((item) => readFinishedUpload(new Fields(item, 'file'))),
+            }),
         provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
         summary: fields.prose('summary'),
         ...fields.message('summaryCoded'),

@@ -11,6 +11,7 @@ import { CertificateStore, readStoredCertificate, readStoredTicketKeys } from '.
 import { encode, readActor, readPeer, readProvider, readSecrets, readUser, sessionLimits } from './command.ts'
 import { readDiscoveryUpdate, type DiscoveryResult, type DiscoveryResults } from './discovery.ts'
 import { Fields, withPackedMessages } from './codec/fields.ts'
+import { FileStore } from './files.ts'
 import { DocumentHistory, type RevisionGroup, type Splice } from './history.ts'
 import { commandLevel, LevelError } from './level.ts'
 import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
@@ -86,6 +87,7 @@ export interface Parts {
   /** The one under way, else the last one. */
   update: UpdateJob | undefined
   discovery: DiscoveryResults
+  readonly files: FileStore
   readonly records: Readonly<Record<RecordTable, RecordStore>>
 }
 
@@ -115,6 +117,7 @@ export function emptyParts(): Parts {
     schedules: new Schedules(),
     update: undefined,
     discovery: new Map(),
+    files: new FileStore(),
     records: emptyRecords(),
   }
 }
@@ -153,6 +156,7 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
   const apiTokens = parts.apiTokens.list
   const secondFactors = [...parts.secondFactors.values()]
   const schedules = parts.schedules.list
+  const files = parts.files.records()
   const tables = recordTables.map((table) => [table, [...parts.records[table].entries]] as const)
 
   function* records(): Generator<unknown[]> {
@@ -180,6 +184,7 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
     if (update !== undefined) yield ['update', { ...update, machines: update.machines.map(withPackedMessages) }]
     for (const [key, result] of discovery) yield ['discovery', withPackedMessages({ key, ...result })]
     for (const [table, stored] of tables) for (const [key, one] of stored) yield ['record', { table, key, ...one }]
+    yield* files
     for (const [index, json] of messages) yield ['audit-message', index, json]
   }
   return { [Symbol.iterator]: () => chunks(records()) }
@@ -384,6 +389,10 @@ class Restorer {
           [readRecordWrite(record[1])],
           fields().number('version'),
         )
+        break
+      case 'file':
+      case 'file-chunk':
+        parts.files.restore(tag, fields())
         break
       case 'end':
         if (record[1] !== this.#records)

@@ -5,6 +5,7 @@
 import { auditMessages, lines, roleName } from '../../messages/en/audit.ts'
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import { about, clauses, verbatim } from '../../messages/en/common.ts'
+import { filesMessages } from '../../messages/en/filters/files.ts'
 import { coded, messageAt, textOf, type Message, type Parameter } from '../../messages/message.ts'
 import { canonicalText } from '../config/schema/canonical.ts'
 import { diffDocuments } from '../config/change/diff.ts'
@@ -23,6 +24,7 @@ import { decodeCommand, type DecodeResult, type ReadCommand, atLevel } from './c
 import { withUpdates, type DiscoveryResults } from './discovery.ts'
 import type { Records, RecordTable } from './records.ts'
 import { edited, editLevel, editOf } from './edit.ts'
+import type { FileStore } from './files.ts'
 import type { Splice } from './history.ts'
 import { commandLevel, lacking, LevelError, messageLevel, supportText } from './level.ts'
 import { membershipChange, readMembership } from './membership.ts'
@@ -375,6 +377,10 @@ export class ClusterState {
     return this.#parts.update
   }
 
+  get files(): Readonly<Pick<FileStore, 'list' | 'get' | 'uploads' | 'refusal'>> {
+    return this.#parts.files
+  }
+
   records(table: RecordTable): Records {
     return this.#parts.records[table]
   }
@@ -489,7 +495,10 @@ export class ClusterState {
     const { command } = decoded
     // Frequent automatic commands must not push the ids of users' commands out of their window.
     const ids =
-      command.kind === 'sessions' || command.kind === 'discovery' || command.kind === 'records'
+      command.kind === 'sessions' ||
+      command.kind === 'discovery' ||
+      command.kind === 'records' ||
+      command.kind === 'file-chunk'
         ? this.#parts.sessionCommandIds
         : this.#parts.commandIds
     const before = ids.get(command.id)
@@ -545,6 +554,11 @@ export class ClusterState {
         return ok
       case 'records':
         return this.#parts.records[command.table].write(command.writes, index)
+      case 'file-chunk':
+      case 'file-abort':
+      case 'file-put':
+      case 'file-remove':
+        return this.#audited(command, index, this.#parts.files.apply(command, command.atEpochMs))
       case 'schedule-put':
         return this.#schedulePut(command, index)
       case 'schedule-apply':
@@ -729,11 +743,15 @@ export class ClusterState {
     )
     if (parts.users.size + users.length > stateLimits.users)
       return verdict('invalid', clusterMessages.userLimit({ max: stateLimits.users }))
+    const { files = [] } = command
+    const unfit = parts.files.refusalOfUploads(files)
+    if (unfit !== undefined) return verdict('invalid', unfit)
     const changes = changesOf(this.#document, result.document)
-    if (changes.length + users.length + command.certificates.length === 0 && command.provider === null)
+    if (changes.length + files.length + users.length + command.certificates.length === 0 && command.provider === null)
       return verdict('ok', clusterMessages.restoreIdentical())
     // From here on nothing is refused any more.
     parts.certificates = certificates
+    for (const upload of files) parts.files.finish(upload, command.atEpochMs)
     for (const user of users)
       parts.users.set(user.name, { ...user, generation: Math.max(user.generation, this.#lowestGenerationOfNew) })
     for (const factor of command.secondFactors)
@@ -744,6 +762,10 @@ export class ClusterState {
       storedAt(command, 'summary'),
       command.comment === '' ? '' : `“${command.comment}”`,
       ...listed(auditMessages.certificates, command.certificates),
+      ...listed(
+        filesMessages.restored,
+        files.map(({ file }) => file),
+      ),
       ...listed(auditMessages.users, users),
       command.provider === null ? '' : auditMessages.provider(),
       ...changes,

@@ -8,6 +8,7 @@ import type { ProposeResult } from '../../consensus/contract/consensus.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { NodeId, Peer } from '../../consensus/core/types.ts'
 import type { DiscoveryUpdate } from './discovery.ts'
+import type { FileCommand, FinishedUpload } from './files.ts'
 import type { RecordTable, RecordWrite } from './records.ts'
 import type { Splice } from './history.ts'
 import type { Support } from './level.ts'
@@ -93,6 +94,8 @@ export type Command = Base &
     | { readonly kind: 'sessions'; readonly entries: readonly SessionUpdate[] }
     /** Working data of automation (`records.ts`). No revision, and not in the audit log. Level 5. */
     | { readonly kind: 'records'; readonly table: RecordTable; readonly writes: readonly RecordWrite[] }
+    /** Uploaded files (`files.ts`). Level 5. */
+    | FileCommand
     /** Changed results of service discovery (`discovery.ts`). No revision, and not in the audit log. Level 5. */
     | { readonly kind: 'discovery'; readonly updates: readonly DiscoveryUpdate[] }
     /** Adds or replaces. `expect`: index of the entry that it replaces, 0: there is none yet; absent: whatever is there.
@@ -201,6 +204,8 @@ export type Command = Base &
         readonly users: readonly StoredUser[]
         /** Of the users above; those of users who are there already change nothing. */
         readonly secondFactors: readonly StoredSecondFactor[]
+        /** Level 5. */
+        readonly files?: readonly FinishedUpload[]
         /** `null`: the one that is there stays, if any. */
         readonly provider: StoredProvider | null
         readonly summary: string

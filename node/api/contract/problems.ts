@@ -55,6 +55,7 @@ export const problemCodes = {
   'idempotency-key-reused': [422, 'The Idempotency-Key was used before'],
   'invalid-release': [422, 'The release is not valid'],
   'invalid-certificate': [422, 'The certificate is not usable'],
+  'invalid-file': [422, 'The file is not usable'],
   'upgrade-required': [426, 'A WebSocket upgrade is required'],
   'invalid-backup': [422, 'The backup cannot be used'],
   'wrong-passphrase': [422, 'The passphrase is wrong'],

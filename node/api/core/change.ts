@@ -117,7 +117,9 @@ export async function submit(
       problem(reply, 'last-administrator', cause)
       return undefined
     case 'invalid':
-      problem(reply, submission.kind.startsWith('certificate-') ? 'invalid-certificate' : 'invalid-document', cause)
+      if (submission.kind === 'file-put') problem(reply, 'invalid-file', cause)
+      else
+        problem(reply, submission.kind.startsWith('certificate-') ? 'invalid-certificate' : 'invalid-document', cause)
       return undefined
     case 'certificate-changed':
     case 'provider-changed':

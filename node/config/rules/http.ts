@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { errorStatuses, maxErrorPageBytes, type ErrorPage } from '../schema/http.ts'
 import type { Listener, Route } from '../schema/document.ts'
-import { parseTemplate } from '../values/variables.ts'
+import { headerVariableNames, parseTemplate, variableNames } from '../values/variables.ts'
 
 /** Adds a problem for every rule that the listener or one of its routes breaks. */
 export function checkHttp(listener: Listener, field: string, out: ProblemList): void {
@@ -20,8 +20,8 @@ function checkRewrites(
   hasRequestIds: boolean,
   out: ProblemList,
 ): void {
-  const checkTemplate = (value: string, at: string): void => {
-    const template = parseTemplate(value)
+  const checkTemplate = (value: string, at: string, names: readonly string[] = variableNames): void => {
+    const template = parseTemplate(value, names)
     if (!template.ok) out.add(at, template.errorCoded)
     else if (!hasRequestIds && template.parts.some((part) => 'variable' in part && part.variable === 'request_id')) {
       out.add(at, rulesMessages.requestIdVariable())
@@ -29,7 +29,7 @@ function checkRewrites(
   }
   for (const list of ['setRequest', 'setResponse'] as const) {
     for (const [index, { value, variables }] of (headers?.[list] ?? []).entries()) {
-      if (variables === true) checkTemplate(value, `${field}/headers/${list}/${index}/value`)
+      if (variables === true) checkTemplate(value, `${field}/headers/${list}/${index}/value`, headerVariableNames)
     }
   }
   if (rewriteResponse === undefined) return

@@ -6,6 +6,7 @@ import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { bodyPattern, linePattern } from './health.ts'
+import { geoMatchFields } from './filters/geo.ts'
 import { filterFields } from './filters/index.ts'
 import { routeHttpFields } from './http.ts'
 import { retryGrpcFields } from './http2.ts'
@@ -22,7 +23,7 @@ import {
   namePattern,
   pathPattern,
 } from './base/parts.ts'
-import { variableNames } from '../values/variables.ts'
+import { headerVariableNames } from '../values/variables.ts'
 
 export const hostPattern = '^((\\*\\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'
 const oneHostPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?(:[1-9][0-9]{0,4})?$'
@@ -131,6 +132,7 @@ const Match = Type.Object(
       default: [],
       description: 'Client addresses or networks (CIDR) to match. Empty: every client.',
     }),
+    ...geoMatchFields,
   },
   { ...closed, description: 'Additional conditions: a request must match `hosts`, `paths` and all of these.' },
 )
@@ -274,7 +276,7 @@ const SetHeader = Type.Object(
     value: FieldValue('Header value.'),
     variables: Type.Optional(
       Type.Boolean({
-        description: `true: the value can have the variables ${variableNames.map((name) => `\`$${name}\``).join(', ')}. Left out: the value is literal text.`,
+        description: `true: the value can have the variables ${headerVariableNames.map((name) => `\`$${name}\``).join(', ')}. Left out: the value is literal text.`,
       }),
     ),
   },

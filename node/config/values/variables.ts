@@ -15,24 +15,31 @@ export const variableNames = [
 ] as const
 export type VariableName = (typeof variableNames)[number]
 
+const geoVariableNames = ['geo_country', 'geo_asn'] as const
+export type GeoVariableName = (typeof geoVariableNames)[number]
+/** The variables of `headers.setRequest` and `headers.setResponse`. */
+export const headerVariableNames = [...variableNames, ...geoVariableNames] as const
+
 export const maxVariablesPerValue = 8
 
-export type TemplatePart = { readonly text: string } | { readonly variable: VariableName }
+export type TemplatePart<Name = VariableName> = { readonly text: string } | { readonly variable: Name }
 
-export type Template =
-  | { readonly ok: true; readonly parts: readonly TemplatePart[] }
+export type Template<Name = VariableName> =
+  | { readonly ok: true; readonly parts: readonly TemplatePart<Name>[] }
   | { readonly ok: false; readonly error: string; readonly errorCoded: Message }
 
 /** Splits a value into literal text and variables. */
-export function parseTemplate(value: string): Template {
-  const parts: TemplatePart[] = []
+export function parseTemplate(value: string): Template
+export function parseTemplate<Name extends string>(value: string, names: readonly Name[]): Template<Name>
+export function parseTemplate(value: string, names: readonly string[] = variableNames): Template<string> {
+  const parts: TemplatePart<string>[] = []
   let variables = 0
   for (const [whole, braced, bare] of value.matchAll(/\$\$|\$\{(\w*)\}|\$(\w*)|[^$]+/g)) {
     const name = braced ?? bare
-    const variable = variableNames.find((known) => known === name)
+    const variable = names.find((known) => known === name)
     if (name === undefined) parts.push({ text: whole === '$$' ? '$' : whole })
     else if (variable === undefined) {
-      return invalid(configMessages.unknownVariable({ name: JSON.stringify(whole), names: variableNames }))
+      return invalid(configMessages.unknownVariable({ name: JSON.stringify(whole), names }))
     } else if (++variables > maxVariablesPerValue)
       return invalid(configMessages.tooManyVariables({ max: maxVariablesPerValue }))
     else parts.push({ variable })

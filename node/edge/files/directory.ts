@@ -1,14 +1,16 @@
 /** The files of `haechi run --files DIR`. */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { EdgeFile } from '../core/files.ts'
+import type { FileDescription } from '../../state/files.ts'
+import { inspect } from './inspect.ts'
+import type { NodeFile } from './service.ts'
 import { unpack } from './unpack.ts'
 
 /** Other files, such as licences, are ignored. */
 const extensions = /\.(mmdb(\.gz)?|tar(\.gz)?|tgz|conf)$/i
 
 /** The name that a document uses: `GeoLite2-Country.mmdb.gz` is `geolite2-country`. */
-export function nameOfFile(fileName: string): string {
+function nameOfFile(fileName: string): string {
   return fileName
     .replace(extensions, '')
     .toLowerCase()
@@ -18,8 +20,8 @@ export function nameOfFile(fileName: string): string {
 /** All files or none: a reload must not lose a file because it is being written. */
 export async function readFileDirectory(
   directory: string | undefined,
-): Promise<{ readonly files: readonly EdgeFile[] } | { readonly error: string }> {
-  const files: EdgeFile[] = []
+): Promise<{ readonly files: readonly (NodeFile & FileDescription)[] } | { readonly error: string }> {
+  const files: (NodeFile & FileDescription)[] = []
   if (directory === undefined) return { files }
   let path = directory
   try {
@@ -28,9 +30,9 @@ export async function readFileDirectory(
       if (entry.startsWith('.') || !extensions.test(entry) || !(await stat(path)).isFile()) continue
       const name = nameOfFile(entry)
       if (files.some((file) => file.name === name)) return { error: `${path}: another file has the name ${name}` }
-      const { kind, bytes } = await unpack(await readFile(path))
-      const sha256 = Buffer.from(await crypto.subtle.digest('SHA-256', bytes as Buffer<ArrayBuffer>)).toString('hex')
-      files.push({ name, kind, sha256, read: () => Promise.resolve(bytes) })
+      const content = await unpack(await readFile(path))
+      const readSync = (): Buffer => content.bytes
+      files.push({ ...(await inspect(name, content)), readSync, read: () => Promise.resolve(content.bytes) })
     }
   } catch (error) {
     return { error: `${path} cannot be read: ${(error as Error).message}` }

@@ -3,44 +3,40 @@ import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import { filesMessages } from '../../../messages/en/filters/files.ts'
 import { MessageError } from '../../../messages/message.ts'
+import { metadataStart } from '../../proxy/geo/database.ts'
+import { fileLimits } from '../../state/files.ts'
 import type { FileKind } from '../core/files.ts'
-
-/** Of one file after unpacking. */
-export const maxFileBytes = 32 * 1024 * 1024
 
 export interface FileContent {
   readonly kind: FileKind
   readonly bytes: Buffer
 }
 
-/** Precedes the metadata, which is within the last 128 KiB of a database (MaxMind DB File Format 2.0). */
-const metadataMarker = Buffer.from('\xab\xcd\xefMaxMind.com', 'latin1')
-const maxMetadataBytes = 128 * 1024
 const tarBlock = 512
 
 /** A database comes out of its archive. Anything else is taken for a rule set, and stays as it is. Throws `MessageError`. */
 export async function unpack(bytes: Buffer): Promise<FileContent> {
   if (bytes.length === 0) throw new MessageError(filesMessages.empty())
-  if (bytes.length > maxFileBytes) throw tooLarge()
+  if (bytes.length > fileLimits.fileBytes) throw tooLarge()
   if (bytes.toString('latin1', 0, 4) === 'PK\x03\x04') throw new MessageError(filesMessages.zip())
   const plain = bytes[0] === 0x1f && bytes[1] === 0x8b ? await decompress(bytes) : bytes
   if (plain.toString('latin1', 257, 262) === 'ustar') {
     const databases = databasesIn(plain)
     if (databases.length > 1) throw new MessageError(filesMessages.severalDatabases({ count: databases.length }))
     if (databases[0] !== undefined) return { kind: 'mmdb', bytes: databases[0] }
-  } else if (plain.subarray(-maxMetadataBytes).includes(metadataMarker)) return { kind: 'mmdb', bytes: plain }
+  } else if (metadataStart(plain) >= 0) return { kind: 'mmdb', bytes: plain }
   // A database has NUL bytes from its first nodes on, and the text of rules has none.
   else if (plain.subarray(0, tarBlock).includes(0)) throw new MessageError(filesMessages.unknownFormat())
   return { kind: 'waf-rules', bytes }
 }
 
 function tooLarge(): MessageError {
-  return new MessageError(filesMessages.tooLarge({ maxMiB: maxFileBytes / 2 ** 20 }))
+  return new MessageError(filesMessages.tooLarge({ maxMiB: fileLimits.fileBytes / 2 ** 20 }))
 }
 
 async function decompress(bytes: Buffer): Promise<Buffer> {
   try {
-    return await promisify(gunzip)(bytes, { maxOutputLength: maxFileBytes })
+    return await promisify(gunzip)(bytes, { maxOutputLength: fileLimits.fileBytes })
   } catch (error) {
     if (error instanceof RangeError) throw tooLarge()
     throw new MessageError(filesMessages.damagedArchive({ cause: (error as Error).message }))

@@ -39,14 +39,15 @@ export function explainRoute(
   const poolIndex = new Map(document.pools.map((pool, index) => [pool.name, index]))
   const plans = listener.routes.map((route) => routePlanOf(route, 0, poolIndex))
   const normalizePath = listener.normalizePath ?? 'match'
+  const locator = { ofClient: () => ({ country: question.country?.toUpperCase() ?? '', asn: question.asn ?? 0 }) }
   const takes = (plan: RoutePlan): boolean =>
-    new Matcher({ routes: [plan], normalizePath }, ascii).match(head, buffer, source) === 0
+    new Matcher({ routes: [plan], normalizePath }, ascii, locator).match(head, buffer, source) === 0
   const routes = plans.map((plan) => ({
     name: plan.name,
     matches: takes(plan),
     fails: kinds.filter((kind) => !takes(only(plan, kind))),
   }))
-  const matcher = new Matcher({ routes: plans, normalizePath }, ascii)
+  const matcher = new Matcher({ routes: plans, normalizePath }, ascii, locator)
   const index = matcher.match(head, buffer, source)
   if (index === refusedPath) return { ...nothing, outcome: 'refused', routes }
   const secure = listener.protocol !== 'http'
@@ -145,7 +146,17 @@ function serverNameOf(host: string): string | undefined {
   return /^[a-z0-9._-]{1,253}$/.test(name) ? name : undefined
 }
 
-const kinds: readonly RouteRuleKind[] = ['hosts', 'paths', 'methods', 'headers', 'cookies', 'query', 'sources']
+const kinds: readonly RouteRuleKind[] = [
+  'hosts',
+  'paths',
+  'methods',
+  'headers',
+  'cookies',
+  'query',
+  'sources',
+  'countries',
+  'asns',
+]
 
 /** The route with its rules of one kind alone. */
 function only(plan: RoutePlan, kind: RouteRuleKind): RoutePlan {
@@ -162,6 +173,8 @@ function only(plan: RoutePlan, kind: RouteRuleKind): RoutePlan {
     cookies: [],
     query: [],
     sources: [],
+    countries: [],
+    asns: [],
   }
   if (kind === 'hosts')
     return { ...none, exactHosts: plan.exactHosts, hostSuffixes: plan.hostSuffixes, hostRegex: plan.hostRegex }

@@ -9,10 +9,22 @@ export interface RouteQuestion {
   readonly headers: readonly { readonly name: string; readonly value: string }[]
   /** Address of the client. */
   readonly source: string
+  /** Of the client; left out: unknown. */
+  readonly country?: string | undefined
+  readonly asn?: number | undefined
 }
 
 /** A kind of rule that a request does not fulfil. */
-export type RouteRuleKind = 'hosts' | 'paths' | 'methods' | 'headers' | 'cookies' | 'query' | 'sources'
+export type RouteRuleKind =
+  | 'hosts'
+  | 'paths'
+  | 'methods'
+  | 'headers'
+  | 'cookies'
+  | 'query'
+  | 'sources'
+  | 'countries'
+  | 'asns'
 
 export interface RouteExplanation {
   /**

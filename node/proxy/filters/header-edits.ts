@@ -1,8 +1,10 @@
 /** Sets and removes the header fields that a listener or route names. What is set is prepared when the table is applied. */
+import type { Locator } from '../geo/locator.ts'
+import type { Exchange } from '../http/exchange.ts'
 import { Verdict, type FilterContext, type FilterFactory } from '../http/filter.ts'
 import { ascii, headerNameMatches } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
-import { ByteTemplate, type RequestVariables } from '../http/variables.ts'
+import { HeaderTemplate } from './geo/header-template.ts'
 
 interface Field {
   readonly name: string
@@ -17,19 +19,23 @@ export const setHeaders: FilterFactory = (context) => {
   const { set: ofRequest } = editsOf(context, 'Request')
   const { set: ofResponse } = editsOf(context, 'Response')
   if (ofRequest.length + ofResponse.length === 0) return undefined
+  const { locator } = context.runtime
   const except = (names: readonly string[]) =>
-    new AddedFields(ofResponse.filter(({ name }) => !names.includes(name.toLowerCase())))
-  const request = new AddedFields(ofRequest)
-  const response = new AddedFields(ofResponse)
+    new AddedFields(
+      ofResponse.filter(({ name }) => !names.includes(name.toLowerCase())),
+      locator,
+    )
+  const request = new AddedFields(ofRequest, locator)
+  const response = new AddedFields(ofResponse, locator)
   const error = except(errorFields)
   const redirects = context.listener.plan.redirectToHttps > 0 || context.route?.redirect !== undefined
   const reply = except([redirects ? 'location' : 'content-type'])
   return {
     usesVariables: [...ofRequest, ...ofResponse].some(({ variables }) => variables === true),
-    ...(ofRequest.length > 0 && { onRequestHead: ({ variables }, head) => request.addTo(head, variables) }),
+    ...(ofRequest.length > 0 && { onRequestHead: (exchange, head) => request.addTo(head, exchange) }),
     ...(ofResponse.length > 0 && {
-      onResponseHead: ({ variables }, head) => response.addTo(head, variables),
-      onLocalReply: ({ variables }, head, failed) => (failed ? error : reply).addTo(head, variables),
+      onResponseHead: (exchange, head) => response.addTo(head, exchange),
+      onLocalReply: (exchange, head, failed) => (failed ? error : reply).addTo(head, exchange),
     }),
   }
 }
@@ -71,22 +77,22 @@ function removeFields(head: Head, names: readonly Buffer[]): number {
 class AddedFields {
   readonly #lines: Buffer
   /** The lines that have variables. */
-  readonly #templates: readonly ByteTemplate[]
+  readonly #templates: readonly HeaderTemplate[]
 
-  constructor(set: readonly Field[]) {
+  constructor(set: readonly Field[], locator: Locator) {
     const fixed = set.filter(({ variables }) => variables !== true)
     this.#lines = ascii(fixed.map(({ name, value }) => `${name}: ${value}\r\n`).join(''))
     // A field name can have a dollar sign.
     this.#templates = set
       .filter(({ variables }) => variables === true)
-      .map(({ name, value }) => new ByteTemplate(`${name.replaceAll('$', () => '$$')}: ${value}\r\n`))
+      .map(({ name, value }) => new HeaderTemplate(`${name.replaceAll('$', () => '$$')}: ${value}\r\n`, locator))
   }
 
-  addTo(head: Head, variables: RequestVariables | undefined): number {
+  addTo(head: Head, exchange: Exchange): number {
     head.addLines(this.#lines)
     for (let i = 0; i < this.#templates.length; i++) {
       const template = this.#templates[i]!
-      head.addedLength = template.write(head.reserve(template.maxBytes), head.addedLength, variables!)
+      head.addedLength = template.write(head.reserve(template.maxBytes), head.addedLength, exchange)
     }
     return Verdict.continue
   }

@@ -9,6 +9,12 @@ import type { ListenerPlan } from './table.ts'
 
 type Bytes = (text: string) => Uint8Array
 
+/** Knows the country and the ASN of a client; empty and 0 if they are unknown. */
+export interface ClientLocator {
+  ofClient(address: Uint8Array): { readonly country: string; readonly asn: number }
+}
+const noLocator: ClientLocator = { ofClient: () => ({ country: '', asn: 0 }) }
+
 /** What `match` returns when no route takes a request, and when its path must not be passed on. */
 export const noRoute = -1
 export const refusedPath = -2
@@ -31,6 +37,8 @@ class Rules {
   readonly cookies: ValueRules | undefined
   readonly query: ValueRules | undefined
   readonly sources: readonly Network[]
+  readonly countries: ReadonlySet<string> | undefined
+  readonly asns: ReadonlySet<number> | undefined
 
   constructor(route: RoutePlan, bytes: Bytes) {
     this.suffixes = route.hostSuffixes
@@ -50,9 +58,11 @@ class Rules {
     this.cookies = route.cookies.length === 0 ? undefined : new ValueRules(route.cookies, bytes)
     this.query = route.query.length === 0 ? undefined : new ValueRules(route.query, bytes)
     this.sources = route.sources
+    this.countries = route.countries.length === 0 ? undefined : new Set(route.countries)
+    this.asns = route.asns.length === 0 ? undefined : new Set(route.asns)
     this.more =
       this.methods !== 0 ||
-      route.sources.length > 0 ||
+      route.sources.length + route.countries.length + route.asns.length > 0 ||
       route.headers.length + route.cookies.length + route.query.length > 0
   }
 }
@@ -72,6 +82,7 @@ export class Matcher {
   readonly #needsHost: boolean
   readonly #needsPath: boolean
   readonly #mode: PathMode
+  readonly #locator: ClientLocator
   #scratch: Uint8Array = new Uint8Array(0)
   #source: Uint8Array | undefined
   #sourceBytes: readonly number[] = []
@@ -91,7 +102,8 @@ export class Matcher {
   /** The path that members get is not the one that came. */
   pathChanged = false
 
-  constructor(listener: Pick<ListenerPlan, 'routes' | 'normalizePath'>, bytes: Bytes) {
+  constructor(listener: Pick<ListenerPlan, 'routes' | 'normalizePath'>, bytes: Bytes, locator = noLocator) {
+    this.#locator = locator
     this.#rules = listener.routes.map((route) => new Rules(route, bytes))
     this.#mode = listener.normalizePath
     const any: number[] = []
@@ -233,6 +245,8 @@ export class Matcher {
       const start = pathEndOf(buffer, head.targetStart, head.targetEnd) + 1
       if (!rules.query.query(buffer, Math.min(start, head.targetEnd), head.targetEnd)) return false
     }
+    if (rules.countries?.has(this.#locator.ofClient(source).country) === false) return false
+    if (rules.asns?.has(this.#locator.ofClient(source).asn) === false) return false
     return rules.sources.length === 0 || this.#isFrom(rules.sources, source)
   }
 

@@ -29,6 +29,9 @@ export interface RoutePlan {
   readonly cookies: readonly ValueRulePlan[]
   readonly query: readonly ValueRulePlan[]
   readonly sources: readonly Network[]
+  /** In upper case. */
+  readonly countries: readonly string[]
+  readonly asns: readonly number[]
   /** Index into the table's pools; -1: the route answers itself, or has `pools`. */
   readonly pool: number
   /** Several pools, by weight; empty: there is one. */
@@ -112,6 +115,8 @@ export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<s
     headers: (match?.headers ?? []).map((rule) => valueRuleOf(rule, rule.name.toLowerCase())),
     cookies: (match?.cookies ?? []).map((rule) => valueRuleOf(rule, rule.name)),
     query: (match?.query ?? []).map((rule) => valueRuleOf(rule, rule.name)),
+    countries: (match?.countries ?? []).map((code) => code.toUpperCase()),
+    asns: match?.asns ?? [],
     sources: (match?.sources ?? []).flatMap((source) => {
       const read = readNetwork(source)
       return read.ok ? [read.network] : []

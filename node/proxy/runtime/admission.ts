@@ -4,6 +4,7 @@
  */
 import { inAddressSet, type AddressSetData } from '../shared/address-set.ts'
 import { parseAddress } from '../shared/address.ts'
+import type { GeoAccess } from '../geo/access.ts'
 import type { Head } from '../http/message/head.ts'
 import type { ErrorCode } from '../shared/memory.ts'
 import type { FiltersPlan, RateLimitPlan } from '../route/filter-plan.ts'
@@ -45,19 +46,23 @@ export class Admission {
   readonly #routeRates: readonly (Limit | undefined)[]
   /** A connection counts for the rate limit, where there are no requests. */
   readonly #rateAtAccept: boolean
+  /** Of a listener without HTTP. With HTTP, routes can differ, so a filter decides. */
+  readonly #geo: GeoAccess | undefined
   readonly #words = new Uint32Array(4)
   /** Of the connection that was let in last: for `SourceConnections.close`; `uncounted`: nothing to close. */
   place: number = uncounted
 
   /** @param requests the listener's rate limit counts requests, not connections */
-  constructor(plan: FiltersPlan, slot: number, requests: boolean, around: AdmissionContext) {
+  constructor(plan: FiltersPlan, slot: number, requests: boolean, around: AdmissionContext, geo?: GeoAccess) {
+    this.#geo = geo
     this.#plan = plan
     this.#slot = slot
     this.#around = around
     this.#rate = limitOf(plan.rate)
     this.#routeRates = plan.routeRates.map(limitOf)
     this.#rateAtAccept = this.#rate !== undefined && !requests
-    this.atAccept = plan.allow.length > 0 || plan.deny.length > 0 || plan.maxPerSource > 0 || this.#rateAtAccept
+    this.atAccept =
+      plan.allow.length > 0 || plan.deny.length > 0 || plan.maxPerSource > 0 || this.#rateAtAccept || geo !== undefined
   }
 
   /**
@@ -71,6 +76,7 @@ export class Admission {
     const family = this.#read(address)
     if (deny.length > 0 && (family === 0 || this.#inAny(deny, family))) return 'address-denied'
     if (allow.length > 0 && (family === 0 || !this.#inAny(allow, family))) return 'address-denied'
+    if (this.#geo?.admitsAddress(address) === false) return 'geo-denied'
     if (this.#rateAtAccept) {
       this.#hashSource(family)
       if (this.#rate!.table.take(this.#rate!.plan.rate, hash.high, hash.low, zeroMs + performance.now()) > 0)

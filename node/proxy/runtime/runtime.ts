@@ -3,6 +3,8 @@
  * everything that has a deadline.
  */
 import type { Message } from '../../../messages/message.ts'
+import { GeoAccess } from '../geo/access.ts'
+import { Locator, type GeoChannel } from '../geo/locator.ts'
 import { Admission, type AdmissionContext } from './admission.ts'
 import { alpnChallengeResponses, HttpChallengeResponses } from './challenge-responses.ts'
 import type { Challenges } from './challenges.ts'
@@ -70,7 +72,7 @@ export class ListenerRuntime {
     this.errorPages = new ErrorPages(plan.errorPages)
     this.plan = plan
     this.pools = pools
-    this.matcher = new Matcher(plan, ascii)
+    this.matcher = new Matcher(plan, ascii, runtime.locator)
     this.serverNames = serverNamesOf(plan)
     this.#prepareTls()
   }
@@ -81,7 +83,7 @@ export class ListenerRuntime {
     this.errorPages = new ErrorPages(plan.errorPages)
     this.plan = plan
     this.pools = pools
-    this.matcher = new Matcher(plan, ascii)
+    this.matcher = new Matcher(plan, ascii, this.#runtime.locator)
     this.serverNames = serverNamesOf(plan)
     this.onUpdate?.()
     this.#prepareTls()
@@ -116,6 +118,7 @@ export class Runtime {
   readonly timed = new LinkedList<Timed>()
   readonly tls = new TlsContexts()
   readonly channels = new WorkerChannels()
+  readonly locator = new Locator(this.channels.get<GeoChannel>('geo'))
   /** Undefined while no ACME challenge of that type is pending. */
   httpChallenges: HttpChallengeResponses | undefined = undefined
   alpnChallenges: ReadonlyMap<string, ServerTls> | undefined = undefined
@@ -169,7 +172,11 @@ export class Runtime {
   }
 
   admissionOf(plan: ListenerPlan): Admission {
-    return new Admission(plan.filters, plan.slot, plan.protocol === 'http', this.#filtering)
+    const isHttp = plan.protocol === 'http'
+    const { geo } = plan.settings
+    const geoAccess =
+      isHttp || geo === undefined || geo.enabled === false ? undefined : new GeoAccess(geo, this.locator)
+    return new Admission(plan.filters, plan.slot, isHttp, this.#filtering, geoAccess)
   }
 
   /** How connections to a member are secured; undefined: they are plain. */

@@ -89,6 +89,7 @@ export const errorCodes = [
   'http1-required',
   'misdirected-request',
   'grpc-timeout',
+  'geo-denied',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

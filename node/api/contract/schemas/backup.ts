@@ -50,6 +50,8 @@ export const RestoreView = Type.Object({
       notAfterEpochMs: EpochMs,
     }),
   ),
+  /** Absent if the backup has none. A file that exists already stays. */
+  files: Type.Optional(List(Type.Object({ name: Type.String(), action: restoreAction }))),
   users: List(Type.Object({ name: Type.String(), role: UserRole, action: restoreAction })),
   /** How users sign in through an identity provider; null: the backup has none. */
   provider: Nullable(OneOf(['added', 'kept', 'same'])),

@@ -20,13 +20,33 @@ export const RouteTestBody = Type.Object(
     source: Type.Optional(
       Type.String({ maxLength: 45, description: 'Address of the client. Default: 192.0.2.1, which is nobody.' }),
     ),
+    country: Type.Optional(
+      Type.String({ pattern: '^[A-Za-z]{2}$', description: 'Default: that of `source` in the active database.' }),
+    ),
+    asn: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 2 ** 32 - 1,
+        description: 'Default: that of `source` in the active database.',
+      }),
+    ),
     document: Type.Optional(
       Type.Unknown({ description: 'A configuration document that is not applied yet. Default: the one in force.' }),
     ),
   },
   closed,
 )
-const RouteRuleKind = OneOf(['hosts', 'paths', 'methods', 'headers', 'cookies', 'query', 'sources'])
+const RouteRuleKind = OneOf([
+  'hosts',
+  'paths',
+  'methods',
+  'headers',
+  'cookies',
+  'query',
+  'sources',
+  'countries',
+  'asns',
+])
 export const RouteTestView = Type.Object({
   outcome: OneOf(['route', 'default', 'none', 'refused', 'malformed'], {
     description:

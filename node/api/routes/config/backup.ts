@@ -16,8 +16,10 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { keepManaged } from '../../../config/change/managed.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { certificateLevel } from '../../../state/certificates.ts'
+import { filesLevel } from '../../../state/files.ts'
 import { FormatError } from '../../../state/codec/msgpack.ts'
 import { precondition, submitAsCaller } from '../../core/change.ts'
+import { withUploads } from '../../core/uploads.ts'
 import { changeHeaders, invalid, unfitHere } from './config.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
@@ -25,8 +27,8 @@ import type { RouteOptions } from '../../core/route-kit.ts'
 import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas/backup.ts'
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 
-/** As base64: the largest entry of the log, and what base64 adds. */
-const maxRestoreBytes = 24 * 1024 * 1024
+/** As base64: the largest entry of the log, all uploaded files, and what base64 adds. */
+const maxRestoreBytes = 58 * 1024 * 1024
 const tags = ['backup']
 
 export function backupRoutes(app: FastifyInstance, options: RouteOptions): void {
@@ -52,7 +54,7 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
         tags,
         summary: 'Everything that another cluster can use, as one encrypted file',
         description:
-          'The configuration with its passwords, certificates with their private keys, and users. Without the passphrase nobody can read it, and nobody can recover it. `X-Haechi-Left-Out` names what could not be read.',
+          'The configuration with its passwords, certificates with their private keys, uploaded files, and users. Without the passphrase nobody can read it, and nobody can recover it. `X-Haechi-Left-Out` names what could not be read.',
         body: BackupBody,
         response: { 200: { type: 'string', format: 'binary', description: 'application/octet-stream' } },
       },
@@ -102,13 +104,13 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
     '/restore',
     {
       // It can bring administrators and an identity provider: a token's topics would end there.
-      config: { access: 'administrator', byToken: false },
+      config: { access: 'administrator', byToken: false, takesLong: true },
       bodyLimit: maxRestoreBytes,
       schema: {
         tags,
         summary: 'Bring back what a backup has, as one change',
         description:
-          'With `dryRun` it only says what would change. The configuration becomes a new revision: rolling back to the one before undoes it. Certificates and users that the backup does not have stay; of those that are there already, users stay as they are, and certificates unless `replaceCertificates` is set. If-Match is required unless it is a dry run.',
+          'With `dryRun` it only says what would change. The configuration becomes a new revision: rolling back to the one before undoes it. Certificates, files and users that the backup does not have stay; of those that are there already, files and users stay as they are, and certificates unless `replaceCertificates` is set. If-Match is required unless it is a dry run.',
         querystring: RestoreQuery,
         headers: { type: 'object', properties: { 'if-match': changeHeaders.properties['if-match'] } },
         body: RestoreBody,
@@ -143,12 +145,20 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const document = withSealedPasswords(result.document, state.document, context.directory)
   const plan = planRestore(content.certificates, users ? content.users : [], state, replaceCertificates)
   const brought = plan.certificates.filter(({ action }) => action === 'added' || action === 'replaced')
-  const unfit = unfitHere(document, context, {
-    certificate: (name) => {
-      const found = brought.find(({ certificate }) => certificate.name === name)
-      return found === undefined ? state.certificate(name) : { ...found.certificate, index: 0, atEpochMs: 0 }
+  const newFiles = content.files.filter(({ name }) => state.files.get(name) === undefined)
+  const noRoom = state.files.refusal(newFiles)
+  if (noRoom !== undefined) return problem(reply, 'invalid-backup', apiMessages.unchanged({ cause: noRoom }))
+  const unfit = unfitHere(
+    document,
+    context,
+    {
+      certificate: (name) => {
+        const found = brought.find(({ certificate }) => certificate.name === name)
+        return found === undefined ? state.certificate(name) : { ...found.certificate, index: 0, atEpochMs: 0 }
+      },
     },
-  })
+    [...state.files.list, ...newFiles],
+  )
   if (unfit.length > 0) return invalid(reply, unfit)
   const provider =
     !users || content.provider === null
@@ -158,30 +168,43 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
         : state.provider.settings === content.provider.settings
           ? 'same'
           : 'kept'
-  const view = { ...viewOf(header, document, state.document, plan), provider } as const
+  const files = content.files.map(({ name, sha256 }) => {
+    const known = state.files.get(name)
+    return { name, action: known === undefined ? 'added' : known.sha256 === sha256 ? 'same' : 'kept' } as const
+  })
+  const view = {
+    ...viewOf(header, document, state.document, plan),
+    ...(files.length > 0 && { files }),
+    provider,
+  } as const
   const newUsers = plan.users.filter(({ action }) => action === 'added')
   const newProvider = provider === 'added' ? content.provider : null
-  if (dryRun || (view.changes.length + brought.length + newUsers.length === 0 && newProvider === null))
+  if (
+    dryRun ||
+    (view.changes.length + brought.length + newFiles.length + newUsers.length === 0 && newProvider === null)
+  )
     return reply.send({ ...view, revision: expected, applied: false } satisfies RestoreViewType)
-  const outcome = await submitAsCaller(reply, context, {
-    kind: 'restore',
-    level: certificateLevel,
-    expectRevision: expected,
-    document,
-    comment,
-    certificates: brought.map(({ certificate, expect }) => ({ ...certificate, expect })),
-    users: newUsers.map(({ user }) => user),
-    secondFactors: content.secondFactors.filter((factor) => newUsers.some(({ user }) => user.name === factor.user)),
-    provider: newProvider,
-    ...coded(
-      'summary',
-      auditMessages.backupRestored({
-        id: header.clusterId.slice(0, 8),
-        revision: header.revision,
-        time: new Date(header.atEpochMs).toISOString(),
-      }),
-    ),
-  })
+  const outcome = await withUploads(reply, context, newFiles, (uploads) =>
+    submitAsCaller(reply, context, {
+      kind: 'restore',
+      ...(uploads.length === 0 ? { level: certificateLevel } : { level: filesLevel, files: uploads }),
+      expectRevision: expected,
+      document,
+      comment,
+      certificates: brought.map(({ certificate, expect }) => ({ ...certificate, expect })),
+      users: newUsers.map(({ user }) => user),
+      secondFactors: content.secondFactors.filter((factor) => newUsers.some(({ user }) => user.name === factor.user)),
+      provider: newProvider,
+      ...coded(
+        'summary',
+        auditMessages.backupRestored({
+          id: header.clusterId.slice(0, 8),
+          revision: header.revision,
+          time: new Date(header.atEpochMs).toISOString(),
+        }),
+      ),
+    }),
+  )
   if (outcome === undefined) return reply
   return reply
     .header('etag', `"${outcome.revision}"`)

@@ -19,6 +19,7 @@ import type { ClusterState } from '../../../state/state.ts'
 import type { Revision } from '../../../state/types.ts'
 import { withSealedPasswords } from '../../../certificates/passwords.ts'
 import { forbiddenSection } from './administrator-sections.ts'
+import { unknownFiles } from '../../../edge/files/references.ts'
 import { unknownCertificates } from './certificates.ts'
 import { precondition, submitAsCaller } from '../../core/change.ts'
 import type { NodeContext, ReadBarrier } from '../../core/context.ts'
@@ -324,15 +325,17 @@ export const changeHeaders = {
 
 export const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
 
-/** What is wrong with a valid document in this cluster: certificates that it does not have, fields that it cannot take (yet). */
+/** What is wrong with a valid document in this cluster: certificates and files that it does not have, fields that it cannot take (yet). */
 export function unfitHere(
   document: ConfigurationDocument,
   context: NodeContext,
   store: Parameters<typeof unknownCertificates>[1] = context.state(),
+  files: Parameters<typeof unknownFiles>[1] = context.state().files.list,
 ): Problem[] {
   const membership = context.heart()?.consensus.membership ?? context.state().membership
   return [
     ...unknownCertificates(document, store),
+    ...unknownFiles(document, files),
     ...unreadableUrls(document),
     ...newerThanCluster(document, context),
     ...pairProblems(document, membership),

@@ -46,7 +46,8 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
         return problem(reply, 'invalid-request', apiMessages.invalidClientAddress(), {
           problems: [fieldProblem('/source', apiMessages.expected({ expected: messageAt(address, 'expected') }))],
         })
-      return explainRoute(document, listener, { method, target, host, headers, source: address.address })
+      const { country, asn } = { ...context.edge.geo.locator.locate(address.address), ...request.body }
+      return explainRoute(document, listener, { method, target, host, headers, source: address.address, country, asn })
     },
   )
 }

@@ -112,7 +112,9 @@ async function restore(
   const isNothing =
     plan.changes.length === 0 &&
     plan.provider !== 'added' &&
-    [...plan.certificates, ...plan.users].every(({ action }) => action === 'same' || action === 'kept')
+    [...plan.certificates, ...(plan.files ?? []), ...plan.users].every(
+      ({ action }) => action === 'same' || action === 'kept',
+    )
   if (!isJson) terminal.out(planText(terminal, plan))
   if (options.dryRun === true || isNothing) {
     if (isJson) print(command, plan, () => '')
@@ -136,13 +138,17 @@ async function restore(
   )
 }
 
-function planText(terminal: Terminal, { backup, changes, certificates, users, provider }: RestoreView): string {
+function planText(
+  terminal: Terminal,
+  { backup, changes, certificates, files = [], users, provider }: RestoreView,
+): string {
   const others = [
     ...certificates.map(({ name, action, notAfterEpochMs }) => ({
       action,
       what: `certificate ${name}`,
       more: `, until ${localTime(notAfterEpochMs).slice(0, 10)}`,
     })),
+    ...files.map(({ name, action }) => ({ action, what: `file ${name}`, more: '' })),
     ...users.map(({ name, role, action }) => ({ action, what: `user ${name}`, more: ` (${role})` })),
     ...(provider === null ? [] : [{ action: provider, what: 'identity provider', more: '' }]),
   ]

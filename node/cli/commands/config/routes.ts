@@ -8,6 +8,8 @@ import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, printable, table, type Terminal } from '../../core/terminal.ts'
 
 interface Options {
+  readonly country?: string
+  readonly asn?: number
   readonly listener?: string
   readonly method: string
   readonly header: readonly { readonly name: string; readonly value: string }[]
@@ -30,16 +32,20 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       [],
     )
     .option('--from <address>', 'address of the client', parseAddress, '192.0.2.1')
+    .option('--country <code>', 'country of the client (default: that of --from; with --file: unknown)', parseCountry)
+    .option('--asn <number>', 'ASN of the client (default: that of --from; with --file: unknown)', parseAsn)
     .option('-f, --file <file>', 'use this YAML or JSON file instead of a cluster; - for standard input')
     .action(async (url: string, options: Options, command: Command) => {
       const { host, target } = partsOf(url)
-      const { listener, method, header: headers, from: source, file } = options
+      const { listener, method, header: headers, from: source, country, asn, file } = options
       let view: RouteTestView
       if (file === undefined) {
         if (listener === undefined) throw new Failure('--listener is missing', exit.usage, 'Add --listener.')
         view = await (
           await context.connect(command)
-        ).call<RouteTestView>('POST', '/route-test', { body: { listener, method, target, host, headers, source } })
+        ).call<RouteTestView>('POST', '/route-test', {
+          body: { listener, method, target, host, headers, source, country, asn },
+        })
       } else {
         const result = await readFiles(file, terminal)
         if (!result.ok) throw new Failure(`${file} is not valid; \`haechi config check\` says why`)
@@ -58,7 +64,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
             `There are: ${routed.map(({ name }) => name).join(', ')}`,
           )
         }
-        view = explainRoute(document, found, { method, target, host, headers, source })
+        view = explainRoute(document, found, { method, target, host, headers, source, country, asn })
       }
       context.print(command, view, () => text(terminal, view))
     })
@@ -86,6 +92,17 @@ function parseAddress(address: string): string {
   const read = readAddress(address)
   if (!read.ok) throw new InvalidArgumentError(`expected ${read.expected}.`)
   return read.address
+}
+
+function parseCountry(code: string): string {
+  if (!/^[a-z]{2}$/i.test(code)) throw new InvalidArgumentError('expected a two-letter country code such as KR.')
+  return code
+}
+
+function parseAsn(value: string): number {
+  const asn = Number(/^(?:AS)?(\d+)$/i.exec(value)?.[1])
+  if (!(asn >= 1 && asn < 2 ** 32)) throw new InvalidArgumentError('expected a number such as 13335 or AS13335.')
+  return asn
 }
 
 function text(terminal: Terminal, view: RouteTestView): string {

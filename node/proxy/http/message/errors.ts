@@ -10,6 +10,7 @@ import { reasonPhrase } from './reason-phrases.ts'
 const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'bad-request': [400, 'Bad Request'],
   'body-malformed': [400, 'Bad Request'],
+  'geo-denied': [403, 'Forbidden'],
   'no-route': [404, 'Not Found'],
   'request-timeout': [408, 'Request Timeout'],
   'client-timeout': [408, 'Request Timeout'],

@@ -1590,6 +1590,8 @@ export const en = {
       cookies: 'cookies',
       query: 'query',
       sources: 'client address',
+      countries: 'country',
+      asns: 'ASN',
     },
   },
   trafficError: {
@@ -1631,6 +1633,7 @@ export const en = {
     'drain-timeout': 'Drain timeout of a removed listener expired',
     'connection-limit': 'Too many connections',
     'source-connection-limit': 'Too many connections from one client',
+    'geo-denied': 'Country or ASN denied',
     'address-denied': 'Denied by an access list',
     'descriptor-limit': 'File descriptor limit reached',
     'udp-session-limit': 'Too many UDP sessions',

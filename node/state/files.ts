@@ -1,0 +1,185 @@
+/**
+ * Uploaded files, as gzip streams in chunks. Chunks arrive one command each and belong to an upload, which nobody can read;
+ * `file-put` or `restore` then turns the upload into a file at once. The proposer has checked the content. Bounded; pure.
+ */
+import { filesMessages } from '../../messages/en/filters/files.ts'
+import type { Message } from '../../messages/message.ts'
+import { namePattern } from '../config/schema/base/parts.ts'
+import { done, verdict } from './audit-content.ts'
+import type { Fields } from './codec/fields.ts'
+import { FormatError } from './codec/msgpack.ts'
+import type { Applied, Verdict } from './types.ts'
+
+export const filesLevel = 5
+
+const mebibyte = 1024 * 1024
+export const fileLimits = {
+  files: 32,
+  /** Of one file, unpacked. */
+  fileBytes: 32 * mebibyte,
+  /** Of all files, compressed. Unfinished uploads may take as much again. */
+  storedBytes: 24 * mebibyte,
+  /** Half of the largest bulk entry of the log. */
+  chunkBytes: 128 * 1024,
+  uploads: 64,
+} as const
+
+const maxChunks = fileLimits.storedBytes / fileLimits.chunkBytes
+
+export const fileContents = ['country', 'asn', 'waf-rules'] as const
+export type FileContents = (typeof fileContents)[number]
+
+export interface FileDescription {
+  readonly name: string
+  readonly kind: 'mmdb' | 'waf-rules'
+  /** What a document can use the file for. */
+  readonly contents: readonly FileContents[]
+  /** Of the unpacked content, like `bytes`. Hexadecimal. */
+  readonly sha256: string
+  readonly bytes: number
+  /** From a database's metadata; otherwise empty and 0. */
+  readonly databaseType: string
+  readonly builtEpochMs: number
+}
+
+export interface StoredFile extends FileDescription {
+  readonly chunks: readonly Uint8Array[]
+  readonly atEpochMs: number
+}
+
+/** Makes a file of an upload that has all its chunks. */
+export interface FinishedUpload {
+  readonly upload: string
+  readonly chunkCount: number
+  readonly file: FileDescription
+}
+
+export type FileCommand =
+  | { readonly kind: 'file-chunk'; readonly upload: string; readonly position: number; readonly data: Uint8Array }
+  | { readonly kind: 'file-abort'; readonly upload: string }
+  | ({ readonly kind: 'file-put' } & FinishedUpload)
+  | { readonly kind: 'file-remove'; readonly name: string }
+
+export const sizeOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0)
+
+const ok: Verdict = { code: 'ok', detail: '' }
+
+/** Lists are replaced, never changed in place: a reader may keep them. */
+export class FileStore {
+  /** By name. */
+  list: readonly StoredFile[] = []
+  readonly uploads = new Map<string, readonly Uint8Array[]>()
+
+  get(name: string): StoredFile | undefined {
+    return this.list.find((file) => file.name === name)
+  }
+
+  apply(command: FileCommand, atEpochMs: number): Applied {
+    if (command.kind === 'file-chunk') return this.#addChunk(command)
+    if (command.kind === 'file-abort') {
+      this.uploads.delete(command.upload)
+      return ok
+    }
+    if (command.kind === 'file-remove') {
+      const { name } = command
+      if (this.get(name) === undefined) return verdict('not-found', filesMessages.noFile({ name }))
+      this.list = this.list.filter((file) => file.name !== name)
+      return done('file.remove', filesMessages.removed({ name }))
+    }
+    const refusal = this.refusalOfUploads([command])
+    if (refusal !== undefined) return verdict('invalid', refusal)
+    const { name, bytes, sha256 } = command.file
+    const describe = this.get(name) === undefined ? filesMessages.added : filesMessages.replaced
+    this.finish(command, atEpochMs)
+    return done('file.put', describe({ name, bytes, sha256 }))
+  }
+
+  /** Why these files cannot be added or replaced together; undefined: they can. */
+  refusal(files: readonly Omit<StoredFile, 'atEpochMs'>[]): Message | undefined {
+    const changed = files.find(({ name, kind }) => (this.get(name)?.kind ?? kind) !== kind)
+    if (changed !== undefined) return filesMessages.kindChanged({ name: changed.name })
+    const all = [...new Map([...this.list, ...files].map((file) => [file.name, file])).values()]
+    if (all.length > fileLimits.files) return filesMessages.tooMany({ max: fileLimits.files })
+    if (sizeOf(all.flatMap(({ chunks }) => chunks)) > fileLimits.storedBytes)
+      return filesMessages.storeFull({ maxMiB: fileLimits.storedBytes / mebibyte })
+    return undefined
+  }
+
+  refusalOfUploads(finished: readonly FinishedUpload[]): Message | undefined {
+    const isWhole = finished.every(({ upload, chunkCount }) => this.uploads.get(upload)?.length === chunkCount)
+    if (!isWhole || new Set(finished.map(({ upload }) => upload)).size < finished.length)
+      return filesMessages.interrupted()
+    return this.refusal(finished.map(({ upload, file }) => ({ ...file, chunks: this.uploads.get(upload)! })))
+  }
+
+  /** Only after `refusalOfUploads` has found nothing. */
+  finish({ upload, file }: FinishedUpload, atEpochMs: number): void {
+    this.#put({ ...file, chunks: this.uploads.get(upload)!, atEpochMs })
+    this.uploads.delete(upload)
+  }
+
+  #put(file: StoredFile): void {
+    this.list = [...this.list.filter(({ name }) => name !== file.name), file].sort((a, b) => (a.name < b.name ? -1 : 1))
+  }
+
+  #addChunk({ upload, position, data }: Extract<FileCommand, { kind: 'file-chunk' }>): Verdict {
+    const chunks = this.uploads.get(upload) ?? []
+    // The proposer sends a chunk again when it does not learn the outcome.
+    if (position < chunks.length) return ok
+    if (position > chunks.length || position >= maxChunks) return verdict('invalid', filesMessages.interrupted())
+    const isFull = sizeOf([...this.uploads.values()].flat()) + data.length > fileLimits.storedBytes
+    if (isFull || (position === 0 && this.uploads.size >= fileLimits.uploads))
+      return verdict('invalid', filesMessages.busy())
+    this.uploads.set(upload, [...chunks, data])
+    return ok
+  }
+
+  /** Snapshot records, one per chunk so that none is large. A file is written as the upload that makes it. */
+  records(): unknown[][] {
+    const chunkRecords = (upload: string, chunks: readonly Uint8Array[]): unknown[][] =>
+      chunks.map((data, position) => ['file-chunk', { upload, position, data }])
+    return [
+      ...this.list.flatMap(({ chunks, atEpochMs, ...file }) => [
+        ...chunkRecords(file.name, chunks),
+        ['file', { upload: file.name, chunkCount: chunks.length, file, atEpochMs }],
+      ]),
+      ...[...this.uploads].flatMap(([upload, chunks]) => chunkRecords(upload, chunks)),
+    ]
+  }
+
+  /** Takes one of `records`. Throws `FormatError`. */
+  restore(tag: 'file' | 'file-chunk', fields: Fields): void {
+    const command = readFileCommand(tag === 'file' ? 'file-put' : tag, fields)
+    const { code, detail } = this.apply(command, tag === 'file' ? fields.number('atEpochMs') : 0)
+    if (code !== 'ok') throw new FormatError(`a file of the snapshot: ${detail}`)
+  }
+}
+
+/** Throws `FormatError`, like the readers below. */
+export function readFileCommand(kind: FileCommand['kind'], fields: Fields): FileCommand {
+  if (kind === 'file-remove') return { kind, name: fields.text('name', 63, 1) }
+  if (kind === 'file-put') return { kind, ...readFinishedUpload(fields) }
+  const upload = fields.text('upload', 64, 1)
+  if (kind === 'file-abort') return { kind, upload }
+  return { kind, upload, position: fields.number('position'), data: fields.bytes('data', fileLimits.chunkBytes, 1) }
+}
+
+export function readFinishedUpload(fields: Fields): FinishedUpload {
+  const file = readFileDescription(fields.fields('file'))
+  return { upload: fields.text('upload', 64, 1), chunkCount: fields.number('chunkCount'), file }
+}
+
+export function readFileDescription(fields: Fields): FileDescription {
+  const name = fields.text('name', 63, 1)
+  if (!new RegExp(namePattern).test(name)) throw new FormatError('file: the name is not valid')
+  const contents = fields.list('contents', fileContents.length)
+  return {
+    name,
+    kind: fields.choice('kind', ['mmdb', 'waf-rules']),
+    contents: fileContents.filter((one) => contents.includes(one)),
+    sha256: fields.text('sha256', 64, 64),
+    bytes: fields.number('bytes'),
+    databaseType: fields.text('databaseType', 128),
+    builtEpochMs: fields.number('builtEpochMs'),
+  }
+}
