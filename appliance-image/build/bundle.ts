@@ -21,6 +21,7 @@ export const nodePrograms: readonly string[] = [
   'node/api/routes/config/import-worker.ts',
   'node/certificates/import-worker.ts',
   'node/drills/claims.ts',
+  'node/edge/waf/engine/main.ts',
   'node/tracing/export-thread.ts',
 ]
 

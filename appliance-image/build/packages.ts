@@ -34,6 +34,9 @@ export const wantedPackages: readonly string[] = [
   'openssh-server',
   'systemd-resolved',
   'systemd-timesyncd',
+  // Web application firewall
+  'libmodsecurity3t64',
+  'modsecurity-crs',
   // Updates
   'rauc',
   'grub-common',

@@ -35,6 +35,7 @@ import { auditRoutes } from './routes/cluster/audit.ts'
 import { backupRoutes } from './routes/config/backup.ts'
 import { fileRoutes } from './routes/edge/files.ts'
 import { geoRoutes } from './routes/edge/geo.ts'
+import { wafRoutes } from './routes/edge/waf.ts'
 import { certificateRoutes } from './routes/config/certificates.ts'
 import { clusterRoutes, metricsRoute } from './routes/cluster/cluster.ts'
 import { configRoutes } from './routes/config/config.ts'
@@ -263,6 +264,7 @@ export async function build(
       certificateRoutes,
       fileRoutes,
       geoRoutes,
+      wafRoutes,
       acmeRoutes,
       sessionTableRoutes,
       configRoutes,

@@ -14,6 +14,7 @@ import { addAcmeCommands } from './commands/config/acme.ts'
 import { addDrillCommands } from './commands/cluster/drills.ts'
 import { addFileCommands } from './commands/edge/files.ts'
 import { addGeoCommands } from './commands/edge/geo.ts'
+import { addWafCommands } from './commands/edge/waf.ts'
 import { addImportCommand } from './commands/config/import.ts'
 import { addKubernetesCommands } from './commands/cluster/kubernetes.ts'
 import { addLoginCommands } from './commands/cluster/login.ts'
@@ -108,6 +109,7 @@ export function makeProgram(terminal: Terminal): Command {
   addAcmeCommands(program, context)
   addFileCommands(program, context)
   addGeoCommands(program, context)
+  addWafCommands(program, context)
   addAccessListCommands(program, context)
   addNodeCommands(program, context)
   addDrillCommands(program, context)

@@ -72,6 +72,7 @@ const byCode: Partial<Record<ErrorCode | '', number>> = {
   'client-timeout': numberOf('cancelled'),
   'rate-limited': numberOf('resource-exhausted'),
   'body-too-large': numberOf('resource-exhausted'),
+  'waf-blocked': numberOf('permission-denied'),
   'no-route': numberOf('unimplemented'),
   'http2-protocol-error': numberOf('internal'),
   'bad-request': numberOf('internal'),

@@ -90,6 +90,8 @@ export const errorCodes = [
   'misdirected-request',
   'grpc-timeout',
   'geo-denied',
+  'waf-blocked',
+  'waf-unavailable',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

@@ -21,6 +21,7 @@ const serverCodes: ReadonlySet<ErrorCode> = new Set([
   'route-timeout',
   'grpc-timeout',
   'descriptor-limit',
+  'waf-unavailable',
 ])
 
 const serverGrpcNames = new Set([

@@ -1,5 +1,20 @@
-/** Rules of waf. */
+/** Rules for the settings of the web application firewall. */
+import { wafMessages } from '../../../../messages/en/filters/waf.ts'
 import type { ProblemList } from '../../schema/complete.ts'
 import type { ConfigurationDocument } from '../../schema/document.ts'
+import { usesOf } from '../../schema/filter-settings.ts'
 
-export function checkWaf(_document: ConfigurationDocument, _out: ProblemList): void {}
+/** Each rule set has its own engine processes. */
+const maxRuleSets = 4
+
+export function checkWaf(document: ConfigurationDocument, out: ProblemList): void {
+  const ruleSets = new Set<string | undefined>()
+  for (const { settings, field } of usesOf(document, 'waf')) {
+    if (!ruleSets.has(settings.ruleSet) && ruleSets.add(settings.ruleSet).size > maxRuleSets)
+      out.add(`${field}/ruleSet`, wafMessages.tooManyRuleSets({ limit: maxRuleSets }))
+    for (const [i, { rule, tag, path }] of settings.exclusions.entries()) {
+      if ((rule === undefined) === (tag === undefined)) out.add(`${field}/exclusions/${i}`, wafMessages.ruleOrTag())
+      if (path !== undefined && /[?#]/.test(path)) out.add(`${field}/exclusions/${i}/path`, wafMessages.pathOnly())
+    }
+  }
+}

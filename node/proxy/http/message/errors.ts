@@ -26,6 +26,8 @@ const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'bad-member-response': [502, 'Bad Gateway'],
   'no-member-available': [503, 'Service Unavailable'],
   'member-tls-failed': [502, 'Bad Gateway'],
+  'waf-blocked': [403, 'Forbidden'],
+  'waf-unavailable': [503, 'Service Unavailable'],
   'circuit-open': [503, 'Service Unavailable'],
   'member-drained': [503, 'Service Unavailable'],
   'member-down': [503, 'Service Unavailable'],

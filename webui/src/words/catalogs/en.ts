@@ -1618,6 +1618,8 @@ export const en = {
     'http2-limit': 'The client exceeded an HTTP/2 limit',
     'http1-required': 'NTLM or Negotiate needs HTTP/1.1',
     'misdirected-request': 'Misdirected request: wrong host for this connection',
+    'waf-blocked': 'Blocked by the WAF',
+    'waf-unavailable': 'WAF unavailable',
     'grpc-timeout': 'The gRPC deadline passed',
     'no-member-available': 'All members are down or at their limit',
     'queue-full': 'The queue was full',

@@ -1598,6 +1598,8 @@ export const ko: Translation = {
     'http2-limit': '클라이언트가 HTTP/2 제한을 초과함',
     'http1-required': 'NTLM 또는 Negotiate에는 HTTP/1.1이 필요함',
     'misdirected-request': '호스트가 연결과 맞지 않음',
+    'waf-blocked': 'WAF가 차단함',
+    'waf-unavailable': 'WAF 사용 불가',
     'grpc-timeout': 'gRPC 기한이 지남',
     'no-member-available': '정상이거나 여유 있는 멤버가 없음',
     'queue-full': '대기열이 가득 참',

@@ -1,0 +1,94 @@
+/** The web application firewall: the state of its engines, its events, and adding an exclusion. */
+import { isDeepStrictEqual } from 'node:util'
+import type { FastifyInstance } from 'fastify'
+import { wafMessages } from '../../../../messages/en/filters/waf.ts'
+import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
+import { WafEventFilter } from '../../../edge/waf/views.ts'
+import { fieldProblem } from '../../contract/coded.ts'
+import { problem } from '../../contract/problems.ts'
+import { ApplyResult, ChangeQuery } from '../../contract/schemas/config.ts'
+import { WafEventsView, WafExclusionRequest, WafStatusView } from '../../contract/schemas/waf.ts'
+import { precondition } from '../../core/change.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { appliedBefore, applyDocument, changeHeaders, invalid } from '../config/config.ts'
+
+const tags = ['waf']
+
+export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context } = options
+
+  app.get(
+    '/waf',
+    {
+      config: { access: 'viewer' },
+      schema: { tags, summary: 'The WAF rule sets in use and their engines, on all nodes', response: { 200: WafStatusView } },
+    },
+    async (): Promise<WafStatusView> => {
+      const { items, missing } = await context.edge.waf.status()
+      return { ruleSets: items, missing }
+    },
+  )
+
+  app.get<{ Querystring: WafEventFilter }>(
+    '/waf/events',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags,
+        summary: 'Requests that the WAF blocked or detected on all nodes, newest first',
+        description: 'Each node keeps its last 1,000 events in memory. Each matched rule has the exclusion that would allow it.',
+        querystring: WafEventFilter,
+        response: { 200: WafEventsView },
+      },
+    },
+    async (request): Promise<WafEventsView> => {
+      const { items, missing } = await context.edge.waf.events({ ...request.query })
+      return { events: items, missing }
+    },
+  )
+
+  app.post<{ Body: WafExclusionRequest }>(
+    '/waf/exclusions',
+    {
+      config: { access: 'operator', answerAgain: appliedBefore(context) },
+      schema: {
+        tags,
+        summary: 'Add a WAF exclusion, as a new revision',
+        description: 'It goes to the route if that has its own `waf`, else to the listener. An exclusion that exists changes nothing.',
+        querystring: ChangeQuery,
+        headers: changeHeaders,
+        body: WafExclusionRequest,
+        response: { 200: ApplyResult },
+      },
+    },
+    async (request, reply) => {
+      const expected = await precondition(request, reply, context)
+      if (expected === undefined) return reply
+      const document = withExclusion(context.state().document, request.body)
+      if ('field' in document)
+        return problem(reply, 'invalid-request', document.messageCoded!, { problems: [document] })
+      const checked = context.state().check(document)
+      if (!checked.ok) return invalid(reply, checked.problems)
+      return applyDocument(request, reply, options, expected, checked.document)
+    },
+  )
+}
+
+function withExclusion(original: ConfigurationDocument, wanted: WafExclusionRequest): ConfigurationDocument | Problem {
+  const listener = original.listeners.find(({ name }) => name === wanted.listener)
+  if (listener === undefined) return fieldProblem('/listener', wafMessages.noListener({ name: wanted.listener }))
+  const route = listener.routes.find(({ name }) => name === wanted.route)
+  if (route === undefined && (wanted.route ?? '') !== '')
+    return fieldProblem('/route', wafMessages.noRoute({ name: wanted.route! }))
+  const owner = route?.waf === undefined ? listener : route
+  if (owner.waf === undefined || owner.waf.enabled === false)
+    return fieldProblem(owner === route ? '/route' : '/listener', wafMessages.notEnabled({ name: owner.name }))
+  const exclusion = { ...wanted.exclusion }
+  if (owner.waf.exclusions.some((one) => isDeepStrictEqual({ ...one }, exclusion))) return original
+  const waf = { ...owner.waf, exclusions: [...owner.waf.exclusions, exclusion] }
+  const changed =
+    owner === listener
+      ? { ...listener, waf }
+      : { ...listener, routes: listener.routes.map((one) => (one === route ? { ...one, waf } : one)) }
+  return { ...original, listeners: original.listeners.map((one) => (one === listener ? changed : one)) }
+}

@@ -1,0 +1,9 @@
+/** Constants of the WAF settings. */
+
+
+// These texts end up in generated rules, so they have no character with a meaning in SecLang.
+export const wafTagPattern = '^[A-Za-z0-9_./-]+$'
+export const wafTargetPattern = '^(arg|header|cookie)(:[A-Za-z0-9_.:$\\[\\]-]{1,128})?$'
+
+/** Of `wafEngine`, also for a document without it. */
+export const wafEngineDefaults = { processes: 2, maxQueuedRequests: 1024, maxQueuedBytes: 32 * 1024 * 1024 } as const

@@ -1,0 +1,78 @@
+/** A loaded rule set: takes a request with its route's policy, and gives a finding. */
+import { randomBytes } from 'node:crypto'
+import { closeSync } from 'node:fs'
+import type { EngineRequest, Finding, MatchedRule, Policy } from '../../../proxy/filters/waf/protocol.ts'
+import { compileRules } from '../rules/compile.ts'
+import { appliesTo, exclusionActions, exclusionFor, exclusionKey, targetOf } from '../rules/exclusions.ts'
+import { ownRuleInfo, transactionId, withOwnRules, type Flag } from '../rules/own-rules.ts'
+import { readReport, type RuleInfo } from '../rules/report.ts'
+import type { RuleFiles } from '../rules/source.ts'
+import { forbid, limitCpuTime, memoryFile } from './isolation.ts'
+import { loadModSecurity, type ModSecurity } from './library.ts'
+
+/** Of one finding. */
+const maxMatches = 20
+
+export interface PreparedPolicy extends Policy {
+  readonly keys: readonly { readonly key: string; readonly path: string | undefined }[]
+}
+
+export function preparePolicy(policy: Policy): PreparedPolicy {
+  const keys = policy.exclusions.map((one) => ({ key: exclusionKey(exclusionActions(one)), path: one.path }))
+  return { ...policy, keys }
+}
+
+export class Inspector {
+  readonly version: string
+  readonly #marker = `h${randomBytes(8).toString('hex')}`
+  readonly #library: ModSecurity
+  readonly #info: ReadonlyMap<number, RuleInfo>
+
+  /** Afterwards, this thread can open no file and no connection. @throws MessageError */
+  constructor(files: RuleFiles, exclusions: readonly string[]) {
+    const descriptors: number[] = []
+    const storeData = (content: string): string => {
+      descriptors.push(memoryFile(Buffer.from(content, 'latin1')))
+      return `/proc/self/fd/${descriptors.at(-1)}`
+    }
+    const compiled = compileRules(files, { marker: this.#marker, storeData })
+    this.version = compiled.version
+    this.#info = new Map([...compiled.info, ...ownRuleInfo])
+    this.#library = loadModSecurity()
+    forbid('outside')
+    this.#library.addRules(withOwnRules(compiled, exclusions, this.#marker))
+    for (const descriptor of descriptors) closeSync(descriptor)
+    forbid('files')
+  }
+
+  /** @returns undefined: the request may pass. The process ends if this takes more CPU time than the policy allows. */
+  inspect(request: EngineRequest, policy: PreparedPolicy): Finding | undefined {
+    const path = request.target.split('?', 1)[0]!
+    const flags: Record<Flag, boolean> = { body: request.body.length > 0, partial: request.isPartial, grpc: request.isGrpc }
+    const words = [
+      ...Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? [flag] : [])),
+      ...policy.keys.filter((one) => appliesTo(one.path, path)).map((one) => one.key),
+    ]
+    limitCpuTime(policy.timeoutMs)
+    const { denied, logLines } = this.#library.inspect({ ...request, id: transactionId(policy, words) })
+    limitCpuTime(0)
+    return denied ? this.#finding(logLines, path) : undefined
+  }
+
+  #finding(logLines: readonly string[], path: string): Finding {
+    let score = 0
+    const matches = new Map<string, MatchedRule>()
+    for (const line of logLines) {
+      const { id, values } = readReport(this.#marker, line) ?? { id: 0, values: [] }
+      const info = this.#info.get(id)
+      if (info === undefined) continue
+      if (info.isScore) score = Number(values[0]) || 0
+      else
+        for (const target of values.slice(0, maxMatches).map(targetOf)) {
+          const exclusion = exclusionFor(id, info.isChain ? undefined : target, path)
+          matches.set(`${id} ${target}`, { id, message: info.message, target, exclusion })
+        }
+    }
+    return { score, rules: [...matches.values()].slice(0, maxMatches) }
+  }
+}

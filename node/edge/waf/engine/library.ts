@@ -1,0 +1,103 @@
+/** libmodsecurity's C interface (modsecurity/transaction.h), for the request phases. */
+import koffi from 'koffi'
+import { wafMessages } from '../../../../messages/en/filters/waf.ts'
+import { MessageError } from '../../../../messages/message.ts'
+
+/** Texts are latin1. */
+export interface Transaction {
+  readonly id: string
+  readonly client: string
+  readonly method: string
+  readonly target: string
+  readonly version: string
+  readonly headers: readonly (readonly [string, string])[]
+  readonly body: Buffer
+}
+
+export interface Outcome {
+  readonly denied: boolean
+  /** One for each rule that matched. */
+  readonly logLines: readonly string[]
+}
+
+export interface ModSecurity {
+  /** @throws MessageError */
+  addRules(text: string): void
+  inspect(transaction: Transaction): Outcome
+}
+
+interface Intervention {
+  status: number
+  pause: number
+  url: unknown
+  log: unknown
+  disruptive: number
+}
+
+const cString = (text: string): Buffer => Buffer.from(`${text}\0`, 'latin1')
+
+function open(): koffi.LibraryHandle {
+  try {
+    return koffi.load('libmodsecurity.so.3')
+  } catch (error) {
+    throw new MessageError(wafMessages.libraryMissing({ cause: (error as Error).message }))
+  }
+}
+
+/** Once per process. @throws MessageError if the library is not installed */
+export function loadModSecurity(): ModSecurity {
+  const library = open()
+  koffi.struct('Intervention', { status: 'int', pause: 'int', url: 'void *', log: 'void *', disruptive: 'int' })
+  const logCallback = koffi.pointer(koffi.proto('void LogCallback(void *, const char *)'))
+  const addRules = library.func('int msc_rules_add(void *, const void *, _Out_ const char **)')
+  const begin = library.func('void *msc_new_transaction_with_id(void *, void *, const char *, void *)')
+  const connection = library.func('int msc_process_connection(void *, const char *, int, const char *, int)')
+  const uri = library.func('int msc_process_uri(void *, const void *, const char *, const char *)')
+  const addHeader = library.func('int msc_add_n_request_header(void *, const char *, size_t, const void *, size_t)')
+  const processHeaders = library.func('int msc_process_request_headers(void *)')
+  const appendBody = library.func('int msc_append_request_body(void *, const void *, size_t)')
+  const processBody = library.func('int msc_process_request_body(void *)')
+  const intervention = library.func('int msc_intervention(void *, _Inout_ Intervention *)')
+  const cleanUp = library.func('void msc_transaction_cleanup(void *)')
+
+  const instance: unknown = library.func('void *msc_init()')()
+  const rules: unknown = library.func('void *msc_create_rules_set()')()
+  let logLines: string[] = []
+  const onLog = koffi.register((_data: unknown, line: string) => void logLines.push(line), logCallback)
+  library.func('void msc_set_log_cb(void *, LogCallback *)')(instance, onLog)
+
+  const isDenied = (transaction: unknown): boolean => {
+    const found: Intervention = { status: 200, pause: 0, url: null, log: null, disruptive: 0 }
+    if (intervention(transaction, found) === 0) return false
+    // The caller owns this copy. `url` is set only by `redirect`, which rules cannot use.
+    if (found.log !== null) {
+      logLines.push(koffi.decode(found.log, 'char', -1) as string)
+      koffi.free(found.log)
+    }
+    return true
+  }
+
+  return {
+    addRules(text) {
+      const error: (string | null)[] = [null]
+      if ((addRules(rules, cString(text), error) as number) < 0)
+        throw new MessageError(wafMessages.rulesRefused({ cause: (error[0] ?? '').trim().slice(0, 300) }))
+    },
+    inspect({ id, client, method, target, version, headers, body }) {
+      logLines = []
+      const transaction: unknown = begin(instance, rules, id, null)
+      connection(transaction, client, 0, '', 0)
+      uri(transaction, cString(target), method, version)
+      for (const [name, value] of headers) addHeader(transaction, name, name.length, cString(value), value.length)
+      processHeaders(transaction)
+      let denied = isDenied(transaction)
+      if (!denied) {
+        if (body.length > 0) appendBody(transaction, body, body.length)
+        processBody(transaction)
+        denied = isDenied(transaction)
+      }
+      cleanUp(transaction)
+      return { denied, logLines }
+    },
+  }
+}
