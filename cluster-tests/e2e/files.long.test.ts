@@ -1,13 +1,13 @@
 /** A real database goes through a real cluster: to a node that was down, through a restart, and into another cluster. */
 import { writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { until } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
 
-const database = createRequire(import.meta.url).resolve(
-  '@ip-location-db/geo-whois-asn-country-mmdb/geo-whois-asn-country.mmdb',
+const database = fileURLToPath(
+  import.meta.resolve('@ip-location-db/geo-whois-asn-country-mmdb/geo-whois-asn-country.mmdb'),
 )
 
 test('an uploaded database reaches every node, and a backup brings it to another cluster', async (t) => {

@@ -68,7 +68,7 @@ export class FileService implements EdgeService, EdgeFiles {
     this.#uploadProgress = progress
     if (this.#idleSeconds < abandonedAfterSeconds) return
     this.#idleSeconds = 0
-    for (const upload of [...uploads.keys()])
+    for (const upload of uploads.keys())
       void cluster.submit({ kind: 'file-abort', level: filesLevel, actor: cluster.systemActor, upload })
   }
 

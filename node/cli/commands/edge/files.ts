@@ -57,7 +57,7 @@ export function addFileCommands(program: Command, context: CommandContext): void
     .description('remove a file; refused while the configuration names it')
     .argument('<name>')
     .action(async (name: string, _options: unknown, command: Command) => {
-      await (await context.connect(command)).change('DELETE', `/files/${encodeURIComponent(name)}`, {})
+      await (await context.connect(command)).call('DELETE', `/files/${encodeURIComponent(name)}`)
       context.print(command, { name, removed: true }, () => `${name} is removed.\n`)
     })
 }

@@ -1,7 +1,7 @@
 /** Lookups in the layouts of all publishers and in damaged databases, and the rules that use them. */
 import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
-import { asnDatabase, countryDatabase, makeDatabase, type Value } from '../../../edge/testing/mmdb.ts'
+import { asnDatabase, countryDatabase, makeDatabase, type Value } from '../../testing/mmdb.ts'
 import { GeoDatabase } from '../../geo/database.ts'
 import { Locator, type GeoMemory } from '../../geo/locator.ts'
 import { noRecord } from '../../geo/record.ts'
