@@ -11,7 +11,8 @@ export const wafMessages = defineMessages('waf', {
   noListener: 'there is no listener named "{{name}}"',
   noRoute: 'the listener has no route named "{{name}}"',
   libraryMissing: 'libmodsecurity cannot be loaded; install the package libmodsecurity3 ({{cause}})',
-  rulesMissing: 'the Core Rule Set is not installed; install the package modsecurity-crs, or upload a rule set ({{cause}})',
+  rulesMissing:
+    'the Core Rule Set is not installed; install the package modsecurity-crs, or upload a rule set ({{cause}})',
   uploadMissing: 'there is no uploaded rule set named "{{name}}"',
   badArchive: 'the rule set is not a tar.gz archive of at most {{limit}} MiB unpacked ({{cause}})',
   notRuleSet: 'the archive needs crs-setup.conf or crs-setup.conf.example, and beside it rules/*.conf',

@@ -1,6 +1,5 @@
 /** Constants of the WAF settings. */
 
-
 // These texts end up in generated rules, so they have no character with a meaning in SecLang.
 export const wafTagPattern = '^[A-Za-z0-9_./-]+$'
 export const wafTargetPattern = '^(arg|header|cookie)(:[A-Za-z0-9_.:$\\[\\]-]{1,128})?$'

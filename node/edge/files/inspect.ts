@@ -5,6 +5,7 @@ import { filesMessages } from '../../../messages/en/filters/files.ts'
 import { MessageError } from '../../../messages/message.ts'
 import { GeoDatabase } from '../../proxy/geo/database.ts'
 import { fileContents, type FileContents, type FileDescription } from '../../state/files.ts'
+import { checkRuleSet } from '../waf/rule-set-check.ts'
 import type { FileContent } from './unpack.ts'
 
 const sampledRecords = 1000
@@ -38,6 +39,8 @@ async function inspectDatabase(bytes: Buffer): Promise<Details> {
   return { contents, databaseType: database.type, builtEpochMs: database.builtEpochMs }
 }
 
-async function inspectRuleSet(_bytes: Buffer): Promise<Details> {
+async function inspectRuleSet(bytes: Buffer): Promise<Details> {
+  const problem = await checkRuleSet(bytes)
+  if (problem !== undefined) throw new MessageError(problem)
   return { contents: ['waf-rules'], databaseType: '', builtEpochMs: 0 }
 }

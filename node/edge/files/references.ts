@@ -2,6 +2,7 @@
 import { filesMessages } from '../../../messages/en/filters/files.ts'
 import { coded } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import { usesOf } from '../../config/schema/filter-settings.ts'
 import type { FileContents, FileDescription } from '../../state/files.ts'
 
 export interface FileReference {
@@ -17,6 +18,9 @@ export function fileReferences(document: ConfigurationDocument): FileReference[]
     const name = document.geoDatabases?.[needs]
     if (name !== undefined) references.push({ field: `/geoDatabases/${needs}`, name, needs })
   }
+  for (const { settings, field } of usesOf(document, 'waf'))
+    if (settings.ruleSet !== undefined)
+      references.push({ field: `${field}/ruleSet`, name: settings.ruleSet, needs: 'waf-rules' })
   return references
 }
 

@@ -32,7 +32,8 @@ export class Activity {
     for (const event of events) {
       this.#events.push({ node: this.#node, ...event })
       for (const id of new Set(event.rules.map((rule) => rule.id)))
-        if (this.#byRule.has(id) || this.#byRule.size < maxCountedRules) this.#byRule.set(id, (this.#byRule.get(id) ?? 0) + 1)
+        if (this.#byRule.has(id) || this.#byRule.size < maxCountedRules)
+          this.#byRule.set(id, (this.#byRule.get(id) ?? 0) + 1)
     }
     this.#events.splice(0, this.#events.length - maxEvents)
   }

@@ -29,7 +29,8 @@ export interface PoolStatus {
   readonly problem: Message | undefined
 }
 
-const keyOf = ({ file, exclusions }: Program): string => [typeof file === 'object' ? file.sha256 : file, ...exclusions].join('\n')
+const keyOf = ({ file, exclusions }: Program): string =>
+  [typeof file === 'object' ? file.sha256 : file, ...exclusions].join('\n')
 
 export class EnginePool {
   /** Engines that ended without being asked to. */
@@ -68,7 +69,13 @@ export class EnginePool {
     const serving = this.#serving()
     const isReady = serving.some((engine) => this.#current.has(engine))
     const state = isReady ? 'ready' : this.#problem === undefined ? 'loading' : 'failed'
-    return { name: this.#name, version: serving[0]?.version ?? '', state, engines: serving.length, problem: this.#problem }
+    return {
+      name: this.#name,
+      version: serving[0]?.version ?? '',
+      state,
+      engines: serving.length,
+      problem: this.#problem,
+    }
   }
 
   /** The caller publishes `state` afterwards. */
@@ -127,11 +134,11 @@ export class EnginePool {
     if (file === 'missing') return this.#failed(wafMessages.uploadMissing({ name: this.#name }), true)
     // Starting a program from a stalled disk would block this thread.
     if (isStorageStalled()) return this.#fillAfter(1000)
-    const archive = await file?.read().catch((error: Error) => error)
+    const upload = await file?.read().catch((error: Error) => error)
     if (timer !== this.#timer) return
-    if (archive instanceof Error) return this.#failed(wafMessages.engineEnded({ cause: archive.message }), true)
+    if (upload instanceof Error) return this.#failed(wafMessages.engineEnded({ cause: upload.message }), true)
     const engine = new EngineProcess(
-      { archive, exclusions },
+      { upload, exclusions },
       { onReady: () => this.#ready(engine), onEnd: (_engine, cause) => this.#ended(engine, cause) },
     )
     this.#current.add(engine)

@@ -6,21 +6,22 @@ import { EngineProcess } from './engine-process.ts'
 /** Checks run one after the other, so that uploads cannot fill the node with processes. */
 let previous: Promise<unknown> = Promise.resolve()
 
-/** @returns why the archive cannot be used. On a node without libmodsecurity, only the allow list is checked. */
+/** @returns why the upload cannot be used. What needs a package that this node lacks is checked when an engine loads it. */
 export function checkRuleSet(bytes: Uint8Array): Promise<Message | undefined> {
   const result = previous.then(() => load(bytes))
   previous = result
   return result
 }
 
-function load(archive: Uint8Array): Promise<Message | undefined> {
-  const libraryMissing = wafMessages.libraryMissing({ cause: '' }).code
+function load(upload: Uint8Array): Promise<Message | undefined> {
+  const notInstalled = [wafMessages.libraryMissing({ cause: '' }).code, wafMessages.rulesMissing({ cause: '' }).code]
   return new Promise((resolve) => {
     void new EngineProcess(
-      { archive, exclusions: [] },
+      { upload, exclusions: [] },
       {
         onReady: (engine) => engine.kill(),
-        onEnd: (engine, cause) => resolve(engine.address !== undefined || cause.code === libraryMissing ? undefined : cause),
+        onEnd: (engine, cause) =>
+          resolve(engine.address !== undefined || notInstalled.includes(cause.code) ? undefined : cause),
       },
     )
   })

@@ -97,7 +97,11 @@ export class WafService implements EdgeService {
     const samples = (value: (pool: EnginePool) => number) =>
       pools.map((pool) => [{ rule_set: pool.status.name }, value(pool)] as const)
     this.#activity.metrics(page)
-    page.gauge('haechi_waf_engines', 'WAF engine processes that are ready.', samples((pool) => pool.status.engines))
+    page.gauge(
+      'haechi_waf_engines',
+      'WAF engine processes that are ready.',
+      samples((pool) => pool.status.engines),
+    )
     page.counter(
       'haechi_waf_engine_failures_total',
       'WAF engine processes that crashed, exceeded a time limit or could not load their rules.',
@@ -111,7 +115,7 @@ export class WafService implements EdgeService {
   }
 
   #configurePools(): void {
-    if (this.#isStopped) return
+    if (this.#isStopped || this.#channel.workers === 0) return
     for (const [name, exclusions] of this.#used) {
       const pool = this.#pools.get(name) ?? new EnginePool(name, this.#context.log, () => this.#publish())
       this.#pools.set(name, pool)

@@ -21,7 +21,11 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
     '/waf',
     {
       config: { access: 'viewer' },
-      schema: { tags, summary: 'The WAF rule sets in use and their engines, on all nodes', response: { 200: WafStatusView } },
+      schema: {
+        tags,
+        summary: 'The WAF rule sets in use and their engines, on all nodes',
+        response: { 200: WafStatusView },
+      },
     },
     async (): Promise<WafStatusView> => {
       const { items, missing } = await context.edge.waf.status()
@@ -36,7 +40,8 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       schema: {
         tags,
         summary: 'Requests that the WAF blocked or detected on all nodes, newest first',
-        description: 'Each node keeps its last 1,000 events in memory. Each matched rule has the exclusion that would allow it.',
+        description:
+          'Each node keeps its last 1,000 events in memory. Each matched rule has the exclusion that would allow it.',
         querystring: WafEventFilter,
         response: { 200: WafEventsView },
       },
@@ -54,7 +59,8 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       schema: {
         tags,
         summary: 'Add a WAF exclusion, as a new revision',
-        description: 'It goes to the route if that has its own `waf`, else to the listener. An exclusion that exists changes nothing.',
+        description:
+          'It goes to the route if that has its own `waf`, else to the listener. An exclusion that exists changes nothing.',
         querystring: ChangeQuery,
         headers: changeHeaders,
         body: WafExclusionRequest,

@@ -53,7 +53,11 @@ export function addWafCommands(program: Command, context: CommandContext): void 
       for (const name of ['listener', 'route', 'client', 'rule', 'limit'])
         if (options[name] !== undefined) query.set(name, String(options[name]))
       const view = await api.call<WafEventsView>('GET', `/waf/events?${query.toString()}`)
-      context.print(command, view, ({ events, missing }) => (events.map(eventText).join('') || 'No events.\n') + missingNote(missing))
+      context.print(
+        command,
+        view,
+        ({ events, missing }) => (events.map(eventText).join('') || 'No events.\n') + missingNote(missing),
+      )
     })
 
   waf
@@ -75,7 +79,9 @@ export function addWafCommands(program: Command, context: CommandContext): void 
         headers: { 'if-match': `"${revision}"` },
       })
       context.print(command, result, () =>
-        result.changed ? `Exclusion added (revision ${result.revision}).\n` : 'Nothing to change: the exclusion exists.\n',
+        result.changed
+          ? `Exclusion added (revision ${result.revision}).\n`
+          : 'Nothing to change: the exclusion exists.\n',
       )
     })
 }

@@ -45,7 +45,8 @@ const Waf = FilterField(
       Type.String({
         pattern: namePattern,
         maxLength: 63,
-        description: 'Name of an uploaded Core Rule Set archive. Left out: the rule set installed on the node.',
+        description:
+          'Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. Left out: the rule set installed on the node.',
       }),
     ),
     paranoiaLevel: Type.Integer({
@@ -60,7 +61,11 @@ const Waf = FilterField(
       default: 5,
       description: 'The anomaly score from which a request is an attack. A critical rule adds 5.',
     }),
-    exclusions: Type.Array(WafExclusion, { maxItems: 256, default: [], description: 'Exceptions for false positives.' }),
+    exclusions: Type.Array(WafExclusion, {
+      maxItems: 256,
+      default: [],
+      description: 'Exceptions for false positives.',
+    }),
     maxInspectedBytes: annotated(
       Type.Integer({
         minimum: 1024,

@@ -12,6 +12,8 @@ import { loadModSecurity, type ModSecurity } from './library.ts'
 
 /** Of one finding. */
 const maxMatches = 20
+/** The kernel counts in ticks. A request must be past its time limit when it ends an engine, or the next engine gets it. */
+const cpuMarginMs = 50
 
 export interface PreparedPolicy extends Policy {
   readonly keys: readonly { readonly key: string; readonly path: string | undefined }[]
@@ -48,12 +50,16 @@ export class Inspector {
   /** @returns undefined: the request may pass. The process ends if this takes more CPU time than the policy allows. */
   inspect(request: EngineRequest, policy: PreparedPolicy): Finding | undefined {
     const path = request.target.split('?', 1)[0]!
-    const flags: Record<Flag, boolean> = { body: request.body.length > 0, partial: request.isPartial, grpc: request.isGrpc }
+    const flags: Record<Flag, boolean> = {
+      body: request.body.length > 0,
+      partial: request.isPartial,
+      grpc: request.isGrpc,
+    }
     const words = [
       ...Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? [flag] : [])),
       ...policy.keys.filter((one) => appliesTo(one.path, path)).map((one) => one.key),
     ]
-    limitCpuTime(policy.timeoutMs)
+    limitCpuTime(policy.timeoutMs + cpuMarginMs)
     const { denied, logLines } = this.#library.inspect({ ...request, id: transactionId(policy, words) })
     limitCpuTime(0)
     return denied ? this.#finding(logLines, path) : undefined

@@ -27,7 +27,8 @@ export function dropInheritance(parent: number): void {
   prctl(Prctl.ambientCapabilities, clearAllAmbient, 0, 0, 0)
   prctl(Prctl.noNewPrivileges, 1, 0, 0, 0)
   // LevelDB opens its files without O_CLOEXEC.
-  for (const name of readdirSync('/proc/self/fd')) if (Number(name) > 2) fcntl(Number(name), setDescriptorFlags, closeOnExec)
+  for (const name of readdirSync('/proc/self/fd'))
+    if (Number(name) > 2) fcntl(Number(name), setDescriptorFlags, closeOnExec)
   try {
     writeFileSync('/proc/self/oom_score_adj', '1000')
   } catch {

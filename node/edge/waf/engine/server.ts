@@ -7,12 +7,12 @@ import { deserialize } from 'node:v8'
 import { wafMessages } from '../../../../messages/en/filters/waf.ts'
 import { MessageError, type Message } from '../../../../messages/message.ts'
 import { decodeRequest, frameLength, type EngineAddress, type Policy } from '../../../proxy/filters/waf/protocol.ts'
-import { readArchive, readInstalled } from '../rules/source.ts'
+import { readUpload, readInstalled } from '../rules/source.ts'
 import { Inspector, preparePolicy, type PreparedPolicy } from './inspector.ts'
 
 export interface EngineSetup {
   /** Undefined: the installed rule set. */
-  readonly archive: Uint8Array | undefined
+  readonly upload: Uint8Array | undefined
   /** Of all routes, each as `exclusionActions` gives it. */
   readonly exclusions: readonly string[]
 }
@@ -25,13 +25,13 @@ const tokenTimeoutMs = 60_000
 
 export async function runEngine(): Promise<void> {
   const report = (what: EngineReport): boolean => process.stdout.write(`${JSON.stringify(what)}\n`)
-  const { archive, exclusions } = deserialize(await buffer(process.stdin)) as EngineSetup
+  const { upload, exclusions } = deserialize(await buffer(process.stdin)) as EngineSetup
   // An abstract socket leaves no file behind, but any local process can connect to it: hence the token.
   const address = { path: `\0haechi-waf-${randomBytes(12).toString('hex')}`, token: randomBytes(16).toString('hex') }
   const server = createServer().listen(address.path)
   await once(server, 'listening')
   try {
-    const inspector = new Inspector(archive === undefined ? readInstalled() : await readArchive(archive), exclusions)
+    const inspector = new Inspector(upload === undefined ? readInstalled() : await readUpload(upload), exclusions)
     server.on('connection', (socket) => serve(socket, Buffer.from(address.token), inspector))
     // Workers close their connections when their last request has its verdict.
     process.on('SIGTERM', () => server.close(() => process.exit(0)))

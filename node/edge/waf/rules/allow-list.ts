@@ -31,7 +31,9 @@ const transformations = setOf(`
 
 const bareActions = setOf('allow block capture chain deny log multimatch nolog pass')
 /** Metadata, audit logging, and collections that would grow with the number of clients. */
-const omittedActions = setOf('accuracy auditlog expirevar initcol logdata maturity msg noauditlog rev severity status ver')
+const omittedActions = setOf(
+  'accuracy auditlog expirevar initcol logdata maturity msg noauditlog rev severity status ver',
+)
 
 const actionValues: ReadonlyMap<string, RegExp> = new Map([
   ['id', /^[1-9]\d{0,8}$/],

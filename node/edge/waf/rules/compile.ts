@@ -41,7 +41,8 @@ interface Rule {
   readonly actions: readonly Action[]
 }
 
-const valueOf = ({ actions }: Rule, name: string): string | undefined => actions.findLast((one) => one.name === name)?.value
+const valueOf = ({ actions }: Rule, name: string): string | undefined =>
+  actions.findLast((one) => one.name === name)?.value
 const has = (rule: Rule, name: string): boolean => valueOf(rule, name) !== undefined
 
 class Compiler {

@@ -41,9 +41,18 @@ const contentTypes = listOf([
   'multipart/form-data',
   'text/xml',
   ...['', 'soap+', 'atom+'].map((name) => `application/${name}xml`),
-  ...['', 'merge-patch+', 'json-patch+', 'vnd.api+', 'ld+', 'hal+', 'scim+', 'reports+', 'cloudevents+', 'cloudevents-batch+'].map(
-    (name) => `application/${name}json`,
-  ),
+  ...[
+    '',
+    'merge-patch+',
+    'json-patch+',
+    'vnd.api+',
+    'ld+',
+    'hal+',
+    'scim+',
+    'reports+',
+    'cloudevents+',
+    'cloudevents-batch+',
+  ].map((name) => `application/${name}json`),
 ])
 const grpcTypes = listOf(['application/grpc', 'application/grpc+proto', 'application/grpc+json'])
 
@@ -52,7 +61,11 @@ const checks = [
   { id: 200_007, test: '&ARGS "@gt %{tx.haechi_max_arguments}"', message: 'More arguments than maxArguments' },
   { id: 200_002, test: 'REQBODY_ERROR "!@eq 0"', message: 'The request body cannot be parsed' },
   { id: 200_003, test: 'MULTIPART_STRICT_ERROR "!@eq 0"', message: 'The multipart body is malformed' },
-  { id: 200_004, test: 'MULTIPART_UNMATCHED_BOUNDARY "@eq 1"', message: 'The multipart body has an unmatched boundary' },
+  {
+    id: 200_004,
+    test: 'MULTIPART_UNMATCHED_BOUNDARY "@eq 1"',
+    message: 'The multipart body has an unmatched boundary',
+  },
 ] as const
 
 export const ownRuleInfo: ReadonlyMap<number, RuleInfo> = new Map(
@@ -66,7 +79,8 @@ const firstId = 1_000_000_000
 export function withOwnRules({ setup, rules }: CompiledRules, exclusions: readonly string[], marker: string): string {
   let id = firstId
   const start = (): string => `id:${id++},phase:1,pass,nolog,t:none`
-  const when = (word: string, actions: string): string => `SecRule UNIQUE_ID "@contains _${word}_" "${start()},${actions}"\n`
+  const when = (word: string, actions: string): string =>
+    `SecRule UNIQUE_ID "@contains _${word}_" "${start()},${actions}"\n`
   const parser = (types: string, name: string): string =>
     when('body', 'chain') +
     `SecRule REQUEST_HEADERS:Content-Type "@rx ^${types}" "t:none,t:lowercase,ctl:requestBodyProcessor=${name}"\n`
@@ -89,7 +103,8 @@ export function withOwnRules({ setup, rules }: CompiledRules, exclusions: readon
     when('grpc', `setvar:'tx.allowed_request_content_type=${grpcTypes}'`),
     `SecRule UNIQUE_ID "@rx ^([0-9]+)_([0-9]+)_([0-9]+)" "${start()},capture,${settings.join(',')}"\n`,
     ...checks.map(
-      (check) => `SecRule ${check.test} "id:${check.id},phase:2,deny,t:none,${reportActions(marker, check.id, true).join(',')}"\n`,
+      (check) =>
+        `SecRule ${check.test} "id:${check.id},phase:2,deny,t:none,${reportActions(marker, check.id, true).join(',')}"\n`,
     ),
     rules,
   ].join('')

@@ -27,13 +27,28 @@ export function readInstalled(): RuleFiles {
   }
 }
 
-/** Unpacks a release archive in memory. Links and all other files are skipped. @throws MessageError */
-export async function readArchive(archive: Uint8Array): Promise<RuleFiles> {
+/** An archive is a whole rule set. A text file has rules that run before those of the installed one. @throws MessageError */
+export async function readUpload(upload: Uint8Array): Promise<RuleFiles> {
+  let plain = Buffer.from(upload.buffer, upload.byteOffset, upload.length)
+  try {
+    if (plain[0] === 0x1f && plain[1] === 0x8b) plain = gunzipSync(plain, { maxOutputLength: maxUnpackedMiB * 2 ** 20 })
+  } catch (error) {
+    throw badArchive(error)
+  }
+  if (plain.includes(0)) return readArchive(plain)
+  return new Map(readInstalled()).set('plugins/upload-before.conf', plain.toString('latin1'))
+}
+
+const badArchive = (error: unknown): MessageError =>
+  new MessageError(wafMessages.badArchive({ limit: maxUnpackedMiB, cause: (error as Error).message }))
+
+/** Links and all other files are skipped. */
+async function readArchive(archive: Buffer): Promise<RuleFiles> {
   const { extract } = await import('tar-stream')
   const byRoot = new Map<string, Map<string, string>>()
   try {
     const entries = extract()
-    entries.end(gunzipSync(archive, { maxOutputLength: maxUnpackedMiB * 1024 * 1024 }))
+    entries.end(archive)
     for await (const entry of entries) {
       const chunks: Buffer[] = []
       for await (const chunk of entry) chunks.push(chunk as Buffer)
@@ -42,7 +57,7 @@ export async function readArchive(archive: Uint8Array): Promise<RuleFiles> {
       byRoot.set(root, (byRoot.get(root) ?? new Map()).set(path, Buffer.concat(chunks).toString('latin1')))
     }
   } catch (error) {
-    throw new MessageError(wafMessages.badArchive({ limit: maxUnpackedMiB, cause: (error as Error).message }))
+    throw badArchive(error)
   }
   for (const files of byRoot.values()) {
     const setup = files.get(setupFile) ?? files.get(`${setupFile}.example`)
@@ -55,6 +70,11 @@ export async function readArchive(archive: Uint8Array): Promise<RuleFiles> {
 /** The files that follow the setup file, in the order in which the Core Rule Set includes them. */
 export function ruleFileNames(files: RuleFiles): string[] {
   const names = [...files.keys()].sort()
-  const groups = [/^plugins\/.*-config\.conf$/, /^plugins\/.*-before\.conf$/, /^rules\/.*\.conf$/, /^plugins\/.*-after\.conf$/]
+  const groups = [
+    /^plugins\/.*-config\.conf$/,
+    /^plugins\/.*-before\.conf$/,
+    /^rules\/.*\.conf$/,
+    /^plugins\/.*-after\.conf$/,
+  ]
   return groups.flatMap((group) => names.filter((name) => group.test(name)))
 }

@@ -51,7 +51,10 @@ export function wordsOf(line: string): string[] {
 
 export function actionsOf(text: string): Action[] {
   const pattern = /[ \t]*(\w+)(?::(?:'((?:[^'\\]|\\.)*)'|([^,']*)))?[ \t]*(?:,|$)/gy
-  return split(text, pattern).map((match) => ({ name: match[1]!.toLowerCase(), value: match[2] ?? match[3]?.trim() ?? '' }))
+  return split(text, pattern).map((match) => ({
+    name: match[1]!.toLowerCase(),
+    value: match[2] ?? match[3]?.trim() ?? '',
+  }))
 }
 
 export function variablesOf(text: string): Variable[] {

@@ -91,8 +91,10 @@ export class EngineQueue {
   /** Ends the requests whose time is up. */
   sweep(nowMs: number): void {
     for (const entry of this.#open.values()) {
-      if (this.#state.phase === 'starting' && nowMs - entry.addedMs < startWaitMs) entry.deadlineMs = nowMs + entry.inspection.timeoutMs
-      else if (nowMs >= entry.deadlineMs) this.#finish(entry, this.#state.engines.length === 0 ? 'unavailable' : 'timeout')
+      if (this.#state.phase === 'starting' && nowMs - entry.addedMs < startWaitMs)
+        entry.deadlineMs = nowMs + entry.inspection.timeoutMs
+      else if (nowMs >= entry.deadlineMs)
+        this.#finish(entry, this.#state.engines.length === 0 && this.#waiting.has(entry) ? 'unavailable' : 'timeout')
     }
     for (const link of this.#links.values()) {
       if (link.entry === undefined || nowMs - link.sentMs < link.entry.inspection.timeoutMs + stuckAfterMs) continue

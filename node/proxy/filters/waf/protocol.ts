@@ -83,7 +83,8 @@ export function encodeRequest(head: Head, client: Uint8Array, body: Uint8Array, 
   const headAt = Slot.end + client.length
   const frame = Buffer.allocUnsafe(headAt + end - start + body.length)
   const version = head.major === 2 ? Bit.http2 : head.minor === 0 ? Bit.http10 : 0
-  const flags = version | (isPartial ? Bit.partial : 0) | (head.grpc ? Bit.grpc : 0) | (head.targetEmpty ? Bit.noPath : 0)
+  const flags =
+    version | (isPartial ? Bit.partial : 0) | (head.grpc ? Bit.grpc : 0) | (head.targetEmpty ? Bit.noPath : 0)
   frame.writeUInt32LE(frame.length, Slot.length)
   frame.writeUInt32LE(0, Slot.policy)
   frame.writeUInt32LE(flags, Slot.flags)

@@ -56,7 +56,8 @@ class Guard {
     let code: ErrorCode | '' | undefined
     // A gRPC stream may wait for a response before it ends, and the rules cannot read its messages.
     if (!exchange.hasBody || head.grpc) code = this.#submit(exchange, head, noBody, false)
-    else if (head.contentLength > maxInspectedBytes && this.#rejectsOversized) code = this.#submit(exchange, head, noBody, true)
+    else if (head.contentLength > maxInspectedBytes && this.#rejectsOversized)
+      code = this.#submit(exchange, head, noBody, true)
     else {
       const { id } = exchange
       exchange.collectBody(maxInspectedBytes, (body, complete) => {

@@ -1,0 +1,51 @@
+# A web application firewall in front of a shop. It needs the packages libmodsecurity3 and modsecurity-crs. Try it:
+#   haechi run --config docs/examples/waf.yaml --files docs/examples/waf
+#   curl 'http://127.61.0.1:8080/?q=shoes'
+#   curl 'http://127.61.0.1:8080/?q=<script>alert(1)</script>'
+haechi: 1
+wafEngine:
+  processes: 1
+  maxQueuedRequests: 256
+  maxQueuedBytes: 16777216
+pools:
+  - name: shop
+    members:
+      - { name: shop1, address: 127.61.0.11, port: 9001 }
+    healthCheck:
+      type: none
+listeners:
+  - name: front
+    address: 127.61.0.1
+    port: 8080
+    pool: shop
+    # `waf: {mode: block}` is enough. The rest tunes it.
+    waf:
+      mode: block
+      # waf/shop-rules.conf, in addition to the installed Core Rule Set.
+      ruleSet: shop-rules
+      exclusions:
+        # Editors may write HTML into one field of one form.
+        - { tag: attack-xss, path: /admin/pages, target: 'arg:html' }
+        # Clients may use an IP address as the host.
+        - { rule: 920350 }
+    routes:
+      # A route's settings replace the listener's.
+      - name: uploads
+        paths: [/uploads]
+        pool: shop
+        waf:
+          ruleSet: shop-rules
+          maxInspectedBytes: 65536
+          oversizedBody: partial
+          maxArguments: 50
+          inspectionTimeout: 10s
+          failurePolicy: open
+      # Try a stricter level without refusing anything.
+      - name: api
+        paths: [/api]
+        pool: shop
+        waf: { mode: detect, ruleSet: shop-rules, paranoiaLevel: 2, anomalyThreshold: 10 }
+      - name: static
+        paths: [/static]
+        pool: shop
+        waf: { enabled: false }
