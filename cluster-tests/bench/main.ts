@@ -1,5 +1,5 @@
 /** `npm run bench -- NAME …`: starts a benchmark by its name. */
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
@@ -8,6 +8,8 @@ const folder = fileURLToPath(new URL('.', import.meta.url))
 const names = ['http', 'proxy', 'consensus', 'snapshot', 'sessions', 'fence', 'discovery'].filter((file) =>
   existsSync(`${folder}${file}.ts`),
 )
+const filterNames = readdirSync(`${folder}filters`).map((file) => file.replace(/\.ts$/, ''))
+names.push(...filterNames)
 const [name, ...rest] = process.argv.slice(2)
 
 if (name === undefined || !names.includes(name)) {
@@ -16,7 +18,11 @@ if (name === undefined || !names.includes(name)) {
 } else {
   const result = spawnSync(
     process.execPath,
-    ['--disable-warning=ExperimentalWarning', `${folder}${name}.ts`, ...rest],
+    [
+      '--disable-warning=ExperimentalWarning',
+      `${folder}${filterNames.includes(name) ? 'filters/' : ''}${name}.ts`,
+      ...rest,
+    ],
     { stdio: 'inherit' },
   )
   process.exitCode = result.status ?? 1

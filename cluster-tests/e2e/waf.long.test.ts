@@ -1,8 +1,11 @@
 /** The WAF in a real cluster: events and exclusions through another node, and a VIP that outlasts the engines. */
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
 import type { WafEventsView, WafStatusView } from '../../node/api/contract/schemas/waf.ts'
 import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
 import { wafTest } from '../../node/edge/waf/testing.ts'
@@ -29,7 +32,7 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => member.close().closeAllConnections())
   const cluster = new DevCluster({ vip: `${address}:${port}`, basePort: 17_610 })
-  t.teardown(() => cluster.stop())
+  t.teardown(() => cluster.destroy())
   await cluster.ready()
   const read = async <T>(id: string, path: string): Promise<T> => (await cluster.api<T>(id, 'GET', path)).body
   const change = (id: string, method: string, path: string, body: unknown) =>
@@ -67,6 +70,15 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
   for (const { exclusion } of event.rules)
     await change(other, 'POST', '/waf/exclusions', { listener: 'web', exclusion })
   await until('the exclusions allow it', async () => (await statusOf(attack)) === 200)
+
+  const haechi = async (...args: string[]): Promise<string> => {
+    const env = { ...process.env, HAECHI_DIR: join(cluster.directory, 'data', other), NO_COLOR: '1' }
+    const cli = join(import.meta.dirname, '../../node/cli/main.ts')
+    return (await promisify(execFile)(process.execPath, [cli, 'waf', ...args], { env })).stdout
+  }
+  t.regex(await haechi('status'), /\(installed\) +OWASP_CRS/)
+  t.regex(await haechi('events', '--rule', '941100'), /blocked .* GET .*\/post \(score \d+\)\n {2}941100 arg:text: XSS/)
+  t.regex(await haechi('exclude', 'web', '--tag', 'attack-sqli', '--target', 'cookie:id'), /Exclusion added/)
 
   const body = JSON.stringify(Array.from({ length: 900 }, () => 'some ordinary words '.repeat(6)))
   const state = { isLoading: true, refused: 0 }

@@ -36,7 +36,7 @@ interface Intervention {
 
 const cString = (text: string): Buffer => Buffer.from(`${text}\0`, 'latin1')
 
-function open(): koffi.LibraryHandle {
+function open(): ReturnType<typeof koffi.load> {
   try {
     return koffi.load('libmodsecurity.so.3')
   } catch (error) {

@@ -37,14 +37,15 @@ test('what could run a program, use a file or open a connection is refused with 
   const rule = (variable: string, operator: string, action = 'pass'): string =>
     `SecRule ${variable} "${operator}" "id:1,phase:1,${action}"`
   const notAllowed = [
-    ...[
-      'Include a.conf',
-      'SecRuleScript a.lua',
-      'SecRemoteRules k https://a.example/',
-      'SecAuditLog a',
-      'SecDebugLog a',
-    ],
-    ...['SecXmlExternalEntity On', 'SecUploadDir a', 'SecGeoLookupDb a', 'SecRuleUpdateActionById 1 "exec:a"'],
+    'Include a.conf',
+    'SecRuleScript a.lua',
+    'SecRemoteRules k https://a.example/',
+    'SecAuditLog a',
+    'SecDebugLog a',
+    'SecXmlExternalEntity On',
+    'SecUploadDir a',
+    'SecGeoLookupDb a',
+    'SecRuleUpdateActionById 1 "exec:a"',
     ...['inspectFile', 'fuzzyHash', 'validateSchema', 'validateDTD', 'gsbLookup'].map((name) =>
       rule('ARGS', `@${name} a`),
     ),

@@ -56,7 +56,7 @@ export class EngineQueue {
   }
 
   get isBusy(): boolean {
-    return this.#open.size > 0 || this.#links.values().some((link) => link.entry !== undefined)
+    return this.#open.size > 0 || [...this.#links.values()].some((link) => link.entry !== undefined)
   }
 
   /** @param state undefined: the rule set is no longer used */

@@ -15,8 +15,8 @@ export class WorkerState {
   readonly #queues = new Map<string, EngineQueue>()
   #counts = new Map<string, Partial<Record<Result, number>>>()
   #events: WorkerEvent[] = []
-  /** Runs only while there is something to wait for or to report. */
-  #timer: NodeJS.Timeout | undefined
+  /** Only while there is something to wait for or to report. */
+  #isTicking = false
 
   static of(runtime: Runtime): WorkerState {
     const state = byRuntime.get(runtime) ?? new WorkerState(runtime.channels.get<WafChannel>('waf'))
@@ -61,7 +61,9 @@ export class WorkerState {
   }
 
   #keepTicking(): void {
-    this.#timer ??= setTimeout(() => this.#tick(), tickMs).unref()
+    if (this.#isTicking) return
+    this.#isTicking = true
+    setTimeout(() => this.#tick(), tickMs).unref()
   }
 
   #tick(): void {
@@ -71,7 +73,7 @@ export class WorkerState {
       this.#counts = new Map()
       this.#events = []
     }
-    this.#timer = undefined
-    if (this.#queues.values().some((queue) => queue.isBusy)) this.#keepTicking()
+    this.#isTicking = false
+    if ([...this.#queues.values()].some((queue) => queue.isBusy)) this.#keepTicking()
   }
 }
