@@ -22,6 +22,7 @@ export const nodePrograms: readonly string[] = [
   'node/certificates/import-worker.ts',
   'node/drills/claims.ts',
   'node/edge/auth/hash-thread.ts',
+  'node/edge/waf/engine/main.ts',
   'node/tracing/export-thread.ts',
 ]
 

@@ -33,6 +33,9 @@ import { acmeRoutes } from './routes/config/acme.ts'
 import { alarmRoutes } from './routes/cluster/alarms.ts'
 import { auditRoutes } from './routes/cluster/audit.ts'
 import { backupRoutes } from './routes/config/backup.ts'
+import { fileRoutes } from './routes/edge/files.ts'
+import { geoRoutes } from './routes/edge/geo.ts'
+import { wafRoutes } from './routes/edge/waf.ts'
 import { certificateRoutes } from './routes/config/certificates.ts'
 import { clusterRoutes, metricsRoute } from './routes/cluster/cluster.ts'
 import { configRoutes } from './routes/config/config.ts'
@@ -261,6 +264,9 @@ export async function build(
       userRoutes,
       apiTokenRoutes,
       certificateRoutes,
+      fileRoutes,
+      geoRoutes,
+      wafRoutes,
       acmeRoutes,
       sessionTableRoutes,
       banRoutes,

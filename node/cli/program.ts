@@ -10,6 +10,9 @@ import { addConfigCommands } from './commands/config/config.ts'
 import { rootCommand, runProgram } from './core/root-command.ts'
 import { addAcmeCommands } from './commands/config/acme.ts'
 import { addDrillCommands } from './commands/cluster/drills.ts'
+import { addFileCommands } from './commands/edge/files.ts'
+import { addGeoCommands } from './commands/edge/geo.ts'
+import { addWafCommands } from './commands/edge/waf.ts'
 import { addImportCommand } from './commands/config/import.ts'
 import { addKubernetesCommands } from './commands/cluster/kubernetes.ts'
 import { addLoginCommands } from './commands/cluster/login.ts'
@@ -57,6 +60,9 @@ export function makeProgram(terminal: Terminal): Command {
   addRouteCommands(program, context)
   addCertificateCommands(program, context)
   addAcmeCommands(program, context)
+  addFileCommands(program, context)
+  addGeoCommands(program, context)
+  addWafCommands(program, context)
   addAccessListCommands(program, context)
   addNodeCommands(program, context)
   addDrillCommands(program, context)

@@ -95,6 +95,9 @@ export const errorCodes = [
   'compression-failed',
   'client-banned',
   'challenge-required',
+  'geo-denied',
+  'waf-blocked',
+  'waf-unavailable',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

@@ -22,6 +22,7 @@ const serverCodes: ReadonlySet<ErrorCode> = new Set([
   'grpc-timeout',
   'compression-failed',
   'descriptor-limit',
+  'waf-unavailable',
 ])
 
 const serverGrpcNames = new Set([
