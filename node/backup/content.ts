@@ -8,7 +8,7 @@ import { describe } from '../certificates/describe.ts'
 import { withOpenedPasswords } from '../certificates/passwords.ts'
 import type { Sealer } from '../certificates/seal.ts'
 import { chunksOf, type PackedFile } from '../edge/files/upload.ts'
-import { fileLimits, readFileDescription } from '../state/files.ts'
+import { fileLimits, readFileDescription, sizeOf } from '../state/files.ts'
 import { readCertificate } from '../state/certificates.ts'
 import { readProvider, readUser } from '../state/command.ts'
 import { Fields } from '../state/codec/fields.ts'
@@ -73,15 +73,15 @@ export async function contentOf(
   const text = JSON.stringify({
     document,
     certificates,
-    files: state.files.list.map(({ chunks, atEpochMs: _at, ...file }) => ({
-      ...file,
-      gzip: Buffer.concat(chunks).toString('base64'),
-    })),
+    files: state.files.list.map(({ chunks, atEpochMs: _at, ...file }) => ({ ...file, storedBytes: sizeOf(chunks) })),
     users: state.users,
     secondFactors,
     provider: providerOf(state, sealer),
   })
-  return { bytes: await promisify(gzip)(text), unreadable }
+  // Files follow the JSON and a NUL byte: as base64 inside it, they would block the main thread for too long.
+  const chunks = state.files.list.flatMap((file) => file.chunks)
+  const plain = chunks.length === 0 ? text : Buffer.concat([Buffer.from(`${text}\0`), ...chunks])
+  return { bytes: await promisify(gzip)(plain), unreadable }
 }
 
 function providerOf({ provider }: ClusterState, sealer: Sealer): object | null {
@@ -103,8 +103,12 @@ function checked(certificate: CertificateContent): CertificateContent {
 /** The inverse; private keys are encrypted anew. Throws `FormatError`. */
 export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<BackupContent> {
   let value: unknown
+  let rest: Buffer
   try {
-    value = JSON.parse((await promisify(gunzip)(bytes, { maxOutputLength: maxContentBytes })).toString())
+    const plain = await promisify(gunzip)(bytes, { maxOutputLength: maxContentBytes })
+    const end = plain.includes(0) ? plain.indexOf(0) : plain.length
+    value = JSON.parse(plain.toString('utf8', 0, end))
+    rest = plain.subarray(end + 1)
   } catch (error) {
     throw new FormatError(`the content cannot be read: ${(error as Error).message}`)
   }
@@ -130,7 +134,10 @@ export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<Ba
   const users = fields.list('users', 100_000).map((item) => readUser(new Fields(item, 'user'), commandLevel))
   const files = (fields.any('files') === undefined ? [] : fields.list('files', fileLimits.files)).map((item) => {
     const one = new Fields(item, 'file')
-    const compressed = Buffer.from(one.text('gzip', 2 * fileLimits.storedBytes, 4), 'base64')
+    const length = one.number('storedBytes')
+    if (length === 0 || length > rest.length) throw new FormatError('file: the content is missing')
+    const compressed = rest.subarray(0, length)
+    rest = rest.subarray(length)
     return { ...readFileDescription(one), chunks: chunksOf(compressed) }
   })
   return {
