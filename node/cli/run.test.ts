@@ -124,7 +124,7 @@ test('SIGTERM lets a request finish and takes no new ones; a second signal ends 
       await running.says('draining')
       await until('nothing new is taken', async () => {
         const late = new Client(port)
-        await until('refused or not', () => late.error !== '' || late.socket.readyState === 'open')
+        await until('refused or not', () => late.error !== '' || !late.socket.connecting)
         late.close()
         return late.error === 'ECONNREFUSED'
       })
