@@ -46,7 +46,7 @@ test('no changed byte passes, and none asks for much memory', async (t) => {
 })
 
 test('every part of the state is in a backup, or is left out for a reason', (t) => {
-  const saved = ['history', 'users', 'certificates', 'secondFactors', 'provider']
+  const saved = ['history', 'users', 'certificates', 'files', 'secondFactors', 'provider']
   // Programs get new tokens: one that was revoked must not come back.
   const own = ['apiTokens', 'clusterId', 'secrets', 'membership', 'tokens', 'ticketKeys', 'level', 'update']
   const past = [
