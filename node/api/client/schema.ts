@@ -4315,6 +4315,560 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the uploaded databases and rule sets
+         * @description Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            files: {
+                                name: string;
+                                kind: "mmdb" | "waf-rules";
+                                contents: ("country" | "asn" | "waf-rules")[];
+                                /** @description Of a database: unpacked. */
+                                bytes: number;
+                                /** @description Compressed; this counts for the total limit. */
+                                storedBytes: number;
+                                /** @description Of a database: unpacked. */
+                                sha256: string;
+                                /** @description Such as GeoLite2-Country; empty for a rule set. */
+                                databaseType: string;
+                                builtEpochMs: number | null;
+                                /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
+                                updatedEpochMs: number;
+                                /** @description The fields of the configuration that name it. */
+                                usedBy: string[];
+                            }[];
+                            limits: {
+                                files: number;
+                                fileBytes: number;
+                                storedBytes: number;
+                            };
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/files/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Add or replace a database or a rule set
+         * @description The body is the file, as application/octet-stream: an MMDB database (.mmdb, .mmdb.gz or .tar.gz), or a WAF rule set, which only administrators may upload. Role: operator.
+         */
+        put: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                };
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            name: string;
+                            kind: "mmdb" | "waf-rules";
+                            contents: ("country" | "asn" | "waf-rules")[];
+                            /** @description Of a database: unpacked. */
+                            bytes: number;
+                            /** @description Compressed; this counts for the total limit. */
+                            storedBytes: number;
+                            /** @description Of a database: unpacked. */
+                            sha256: string;
+                            /** @description Such as GeoLite2-Country; empty for a rule set. */
+                            databaseType: string;
+                            builtEpochMs: number | null;
+                            /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
+                            updatedEpochMs: number;
+                            /** @description The fields of the configuration that name it. */
+                            usedBy: string[];
+                        };
+                    };
+                };
+                /** @description Default Response */
+                201: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            name: string;
+                            kind: "mmdb" | "waf-rules";
+                            contents: ("country" | "asn" | "waf-rules")[];
+                            /** @description Of a database: unpacked. */
+                            bytes: number;
+                            /** @description Compressed; this counts for the total limit. */
+                            storedBytes: number;
+                            /** @description Of a database: unpacked. */
+                            sha256: string;
+                            /** @description Such as GeoLite2-Country; empty for a rule set. */
+                            databaseType: string;
+                            builtEpochMs: number | null;
+                            /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
+                            updatedEpochMs: number;
+                            /** @description The fields of the configuration that name it. */
+                            usedBy: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        post?: never;
+        /**
+         * Remove a file
+         * @description Refused while the configuration names it. Only administrators may remove a rule set. Role: operator.
+         */
+        delete: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                };
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                204: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content?: never;
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/geo/lookup": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Look up the country and the autonomous system of an address
+         * @description Role: viewer.
+         */
+        get: {
+            parameters: {
+                query: {
+                    address: string;
+                };
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            address: string;
+                            country: string | null;
+                            continent: string | null;
+                            asn: number | null;
+                            organization: string | null;
+                            /** @description All addresses that share this prefix have the same result. */
+                            prefixLength: number;
+                            /** @description Whether `allowPrivate` admits it. */
+                            isPrivate: boolean;
+                            /** @description Those of `geoDatabases` that this node has loaded. */
+                            databases: ("country" | "asn")[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/waf": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The WAF rule sets in use and their engines, on all nodes
+         * @description Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            ruleSets: {
+                                node: string;
+                                /** @description Empty for the rule set that is installed on the node. */
+                                name: string;
+                                version: string;
+                                /** @description Of the newest rules and exclusions. Unless `ready`, any engines still run the previous ones. */
+                                state: "loading" | "ready" | "failed";
+                                /** @description Processes that inspect requests. */
+                                engines: number;
+                                problem: string;
+                                problemCoded?: components["schemas"]["Message"];
+                            }[];
+                            /** @description Nodes that did not respond. */
+                            missing: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/waf/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Requests that the WAF blocked or detected on all nodes, newest first
+         * @description Each node keeps its last 1,000 events in memory. Each matched rule has the exclusion that would allow it. Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: {
+                    listener?: string;
+                    route?: string;
+                    client?: string;
+                    rule?: number;
+                    limit?: number;
+                };
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            events: {
+                                node: string;
+                                /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
+                                time: number;
+                                client: string;
+                                listener: string;
+                                /** @description Empty if no route matched. */
+                                route: string;
+                                method: string;
+                                host: string;
+                                /** @description Without the query. */
+                                path: string;
+                                action: "blocked" | "detected";
+                                reason: "rules" | "body-too-large";
+                                /** @description The anomaly score; 0 if a limit or a parser refused the request. */
+                                score: number;
+                                rules: {
+                                    id: number;
+                                    message: string;
+                                    /** @description Such as `arg:comment`, or a ModSecurity variable such as `REQUEST_URI`. */
+                                    target: string;
+                                    exclusion: {
+                                        /** @description Id of the rule. */
+                                        rule?: number;
+                                        /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
+                                        tag?: string;
+                                        /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                                        path?: string;
+                                        /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
+                                        target?: string;
+                                    } | null;
+                                }[];
+                            }[];
+                            /** @description Nodes that did not respond. */
+                            missing: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/waf/exclusions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Add a WAF exclusion, as a new revision
+         * @description It goes to the route if that has its own `waf`, else to the listener. An exclusion that exists changes nothing. Role: operator.
+         */
+        post: {
+            parameters: {
+                query?: {
+                    /** @description Why; kept with the revision. */
+                    comment?: string;
+                    /** @description Changes nothing and answers with the plan. If-Match may be left out then: the plan is against the configuration in force. */
+                    dryRun?: boolean;
+                };
+                header?: {
+                    /** @description The ETag of the configuration that you have read, such as "12". Required, except for a dry run. */
+                    "if-match"?: string;
+                    /** @description Your own name for this change, such as a UUID: 1 to 200 visible ASCII characters. Sent again with the same key, also to another node, the change is made once and answered as the first time. Remembered for the last 10,000 changes of the cluster. */
+                    "idempotency-key"?: string;
+                };
+                path?: never;
+                cookie?: never;
+            };
+            requestBody: {
+                content: {
+                    "application/json": {
+                        listener: string;
+                        /** @description Empty or left out: no route. */
+                        route?: string;
+                        /** @description Turns a rule off, or keeps it from inspecting one part of a request. */
+                        exclusion: {
+                            /** @description Id of the rule. */
+                            rule?: number;
+                            /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
+                            tag?: string;
+                            /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                            path?: string;
+                            /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
+                            target?: string;
+                        };
+                    };
+                };
+            };
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": components["schemas"]["ApplyResult"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/acme/certificates": {
         parameters: {
             query?: never;
@@ -4586,6 +5140,413 @@ export interface paths {
                 };
             };
         };
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/bans": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List banned clients
+         * @description A page of the bans that this node knows, ordered by listener and client. Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: {
+                    /** @description An IPv4 address, or an IPv6 address or /64 prefix. An IPv6 address stands for its /64. */
+                    client?: string;
+                    /** @description Left out: all listeners that have `ban`. */
+                    listener?: string;
+                    /** @description `next` of the page before. */
+                    after?: string;
+                    limit?: number;
+                };
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            bans: {
+                                listener: string;
+                                client: string;
+                                reason: "requests" | "errors" | "manual";
+                                route: string;
+                                node: string;
+                                remainingMs: number;
+                            }[];
+                            next: string | null;
+                            total: number;
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        /**
+         * Ban a client
+         * @description Bans the client on all nodes, and replaces its current ban. Listeners that exempt it are skipped. Role: operator.
+         */
+        post: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody: {
+                content: {
+                    "application/json": {
+                        /** @description An IPv4 address, or an IPv6 address or /64 prefix. An IPv6 address stands for its /64. */
+                        client: string;
+                        /** @description Left out: all listeners that have `ban`. */
+                        listener?: string;
+                        /** @description From `1s` to `168h`. */
+                        duration: string;
+                    };
+                };
+            };
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            client: string;
+                            listeners: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        /**
+         * Lift the ban of a client
+         * @description Lifts the ban on all nodes. A client that exceeds a threshold again is banned again. Role: operator.
+         */
+        delete: {
+            parameters: {
+                query: {
+                    /** @description An IPv4 address, or an IPv6 address or /64 prefix. An IPv6 address stands for its /64. */
+                    client: string;
+                    /** @description Left out: all listeners that have `ban`. */
+                    listener?: string;
+                };
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            client: string;
+                            listeners: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/bans/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show where each node enforces bans
+         * @description Per node and listener: in the kernel, or by the proxy alone and why. Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            nodes: {
+                                node: string;
+                                bans: number;
+                                listeners: {
+                                    name: string;
+                                    enforcement: "kernel" | "proxy";
+                                    reason: string;
+                                    reasonCoded?: components["schemas"]["Message"];
+                                }[];
+                            }[];
+                            missing: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/cache": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show the size and the counters of the cache on each node
+         * @description Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            nodes: {
+                                node: string;
+                                /** @description The size limit; 0 while no route uses the cache. */
+                                maxBytes: number;
+                                /** @description Memory that entries occupy. */
+                                usedBytes: number;
+                                /** @description Stored responses. */
+                                entries: number;
+                                /** @description Fresh responses served. All counts begin when the node starts. */
+                                hits: number;
+                                /** @description Expired responses served during a refresh or in place of an error. */
+                                stale: number;
+                                /** @description Expired responses served after a member confirmed them. */
+                                revalidated: number;
+                                /** @description Requests that got the response of a member. */
+                                misses: number;
+                                /** @description Requests that cannot use the cache, such as POST or authenticated requests. */
+                                bypasses: number;
+                                /** @description Hits that waited for the response to another request. */
+                                collapsed: number;
+                                /** @description Responses removed to make room. */
+                                evictions: number;
+                            }[];
+                            /** @description Nodes that did not respond. */
+                            missing: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/cache/purge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Remove responses from the cache on all nodes
+         * @description Waits about 3 seconds at most for the nodes to confirm. It creates no revision. Role: operator.
+         */
+        post: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody: {
+                content: {
+                    "application/json": {
+                        /** @description URLs, with all their variants. Scheme and port are ignored. */
+                        urls?: string[];
+                        /** @description Beginnings of URLs, such as `https://shop.example.com/images/`. */
+                        prefixes?: string[];
+                        /** @description Tags from the `Cache-Tag` or `Surrogate-Key` header of responses. */
+                        tags?: string[];
+                        /** @description true: everything. It excludes the other fields. */
+                        all?: boolean;
+                    };
+                };
+            };
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            /** @description Nodes that have confirmed the purge. */
+                            purged: string[];
+                            /** @description Nodes that have not confirmed it yet. They apply it as soon as they reach the cluster. */
+                            pending: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -6511,6 +7472,10 @@ export interface paths {
                         }[];
                         /** @description Address of the client. Default: 192.0.2.1, which is nobody. */
                         source?: string;
+                        /** @description Default: that of `source` in the active database. */
+                        country?: string;
+                        /** @description Default: that of `source` in the active database. */
+                        asn?: number;
                         /** @description A configuration document that is not applied yet. Default: the one in force. */
                         document?: unknown;
                     };
@@ -7005,7 +7970,7 @@ export interface paths {
         put?: never;
         /**
          * Everything that another cluster can use, as one encrypted file
-         * @description The configuration with its passwords, certificates with their private keys, and users. Without the passphrase nobody can read it, and nobody can recover it. `X-Haechi-Left-Out` names what could not be read. Role: administrator.
+         * @description The configuration with its passwords, certificates with their private keys, uploaded files, and users. Without the passphrase nobody can read it, and nobody can recover it. `X-Haechi-Left-Out` names what could not be read. Role: administrator.
          */
         post: {
             parameters: {
@@ -7069,7 +8034,7 @@ export interface paths {
         put?: never;
         /**
          * Bring back what a backup has, as one change
-         * @description With `dryRun` it only says what would change. The configuration becomes a new revision: rolling back to the one before undoes it. Certificates and users that the backup does not have stay; of those that are there already, users stay as they are, and certificates unless `replaceCertificates` is set. If-Match is required unless it is a dry run. Role: administrator.
+         * @description With `dryRun` it only says what would change. The configuration becomes a new revision: rolling back to the one before undoes it. Certificates, files and users that the backup does not have stay; of those that are there already, files and users stay as they are, and certificates unless `replaceCertificates` is set. If-Match is required unless it is a dry run. Role: administrator.
          */
         post: {
             parameters: {
@@ -7121,6 +8086,10 @@ export interface paths {
                                 action: "added" | "replaced" | "kept" | "same";
                                 /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
                                 notAfterEpochMs: number;
+                            }[];
+                            files?: {
+                                name: string;
+                                action: "added" | "replaced" | "kept" | "same";
                             }[];
                             users: {
                                 name: string;
@@ -8087,6 +9056,267 @@ export interface components {
                 /** @description Maximum number of requests per second and node that are recorded because the client’s `traceparent` has the sampled flag. Left out: 100. */
                 maxClientTracesPerSecond?: number;
             };
+            /** @description Limits of the cache. Its memory is allocated only while a listener or route has `cache`. */
+            cacheStore?: {
+                /** @description Memory of the cache on each node. A change empties the cache. Left out: 256 MiB. */
+                maxBytes?: number;
+                /** @description The largest body that is stored; at most a quarter of `maxBytes`. Left out: 8 MiB, or that quarter if it is less. */
+                maxObjectBytes?: number;
+            };
+            /** @description Providers for the `auth` of listeners and routes, by type. Names are unique across all types. Only administrators can change them. Left out: none. */
+            authProviders?: {
+                /**
+                 * @description JWT providers.
+                 * @default []
+                 */
+                jwt: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description URL of the JSON Web Key Set. Exactly one of `jwksUrl`, `publicKeys` and `secret` is required. */
+                    jwksUrl?: string;
+                    /** @description https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs. */
+                    authority?: string;
+                    /**
+                     * @description How often each node fetches the key set.
+                     * @default 10m
+                     */
+                    jwksRefresh: string;
+                    /**
+                     * @description How long the last keys stay in use after a refresh was due and has not succeeded.
+                     * @default 24h
+                     */
+                    jwksMaxStale: string;
+                    /**
+                     * @description Static public keys.
+                     * @default []
+                     */
+                    publicKeys: {
+                        /** @description The `kid` of the tokens that this key verifies. Left out: any. */
+                        id?: string;
+                        /** @description An RSA, EC or Ed25519 public key, as PEM. */
+                        pem: string;
+                    }[];
+                    /** @description Shared secret for HS256, HS384 and HS512, at least 32 bytes. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                    secret?: string;
+                    /**
+                     * @description Accepted algorithms. Empty: all that fit the type of the key.
+                     * @default []
+                     */
+                    algorithms: ("RS256" | "RS384" | "RS512" | "PS256" | "PS384" | "PS512" | "ES256" | "ES384" | "ES512" | "EdDSA" | "HS256" | "HS384" | "HS512")[];
+                    /** @description Required value of `iss`. Left out: not checked. */
+                    issuer?: string;
+                    /**
+                     * @description `aud` must contain one of these. Empty: not checked.
+                     * @default []
+                     */
+                    audiences: string[];
+                    /**
+                     * @description Tolerance for `exp` and `nbf`.
+                     * @default 30s
+                     */
+                    clockSkew: string;
+                    /**
+                     * @description Claims that every token must have. A token without them gets 403.
+                     * @default []
+                     */
+                    claims: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        name: string;
+                        /**
+                         * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                         * @default []
+                         */
+                        values: string[];
+                    }[];
+                    /**
+                     * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    claimHeaders: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        claim: string;
+                        /** @description Name of the request header. */
+                        header: string;
+                    }[];
+                    /** @description Header that carries the token, with or without `Bearer`. Left out: Authorization, with `Bearer`. */
+                    tokenHeader?: string;
+                    /** @description Cookie that carries the token if the header does not. Left out: none. */
+                    tokenCookie?: string;
+                }[];
+                /**
+                 * @description Basic authentication providers.
+                 * @default []
+                 */
+                basic: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description Realm of the challenge. Left out: the name of the provider. */
+                    realm?: string;
+                    /** @description The users. */
+                    users: {
+                        /** @description User name; the claim `sub`. */
+                        name: string;
+                        /** @description The password. Exactly one of `password` and `passwordHash` is required. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        password?: string;
+                        /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt or yescrypt. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        passwordHash?: string;
+                        /**
+                         * @description The claim `groups`.
+                         * @default []
+                         */
+                        groups: string[];
+                    }[];
+                    /**
+                     * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    claimHeaders: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        claim: string;
+                        /** @description Name of the request header. */
+                        header: string;
+                    }[];
+                }[];
+                /**
+                 * @description Signed URL providers.
+                 * @default []
+                 */
+                signedUrl: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description Accepted keys; several for rotation. */
+                    keys: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Key for HMAC-SHA256, at least 32 bytes. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        secret: string;
+                    }[];
+                }[];
+                /**
+                 * @description Forward auth providers.
+                 * @default []
+                 */
+                forward: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description The pool of the authentication service. */
+                    pool: string;
+                    /**
+                     * @description Path and query of the subrequest.
+                     * @default /
+                     */
+                    path: string;
+                    /** @description Host header of the subrequest. Left out: that of the request. */
+                    host?: string;
+                    /**
+                     * @description Time for the whole subrequest. After it, the request gets 503.
+                     * @default 5s
+                     */
+                    authTimeout: string;
+                    /**
+                     * @description Headers of a 2xx response that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    identityHeaders: string[];
+                    /** @description URL or path to which browsers are redirected instead of getting a 401. Left out: they get the 401. */
+                    signInUrl?: string;
+                    /**
+                     * @description Query parameter that passes the requested URL to `signInUrl`. Empty: none.
+                     * @default rd
+                     */
+                    returnParameter: string;
+                }[];
+                /**
+                 * @description OpenID Connect providers.
+                 * @default []
+                 */
+                oidc: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description Issuer of the OpenID provider: https, or http on a loopback address. */
+                    issuer: string;
+                    /** @description https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs. */
+                    authority?: string;
+                    /** @description Client ID at the provider. */
+                    clientId: string;
+                    /** @description Client secret. Left out: a public client. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                    clientSecret?: string;
+                    /**
+                     * @description Requested scopes. `openid` is always requested.
+                     * @default [
+                     *       "openid",
+                     *       "profile",
+                     *       "email"
+                     *     ]
+                     */
+                    scopes: string[];
+                    /**
+                     * @description Path of the redirect URI, on each host that uses the provider.
+                     * @default /.haechi/callback
+                     */
+                    callbackPath: string;
+                    /**
+                     * @description Path that ends the session, on each host that uses the provider.
+                     * @default /.haechi/logout
+                     */
+                    logoutPath: string;
+                    /** @description Where users go after a logout. Register it at the provider. Left out: a page that confirms the logout. */
+                    postLogoutUrl?: string;
+                    /**
+                     * @description Time from a login until the user is sent to the provider again.
+                     * @default 8h
+                     */
+                    sessionLifetime: string;
+                    /**
+                     * @description Claims that every user must have. A user without them gets 403 and no session.
+                     * @default []
+                     */
+                    claims: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        name: string;
+                        /**
+                         * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                         * @default []
+                         */
+                        values: string[];
+                    }[];
+                    /**
+                     * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    claimHeaders: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        claim: string;
+                        /** @description Name of the request header. */
+                        header: string;
+                    }[];
+                }[];
+            };
+            /** @description The processes that run the web application firewall, and their queue. */
+            wafEngine?: {
+                /**
+                 * @description Engine processes per node and rule set. Each uses at most one core.
+                 * @default 2
+                 */
+                processes: number;
+                /**
+                 * @description Requests that may wait for an engine, per proxy worker and rule set.
+                 * @default 1024
+                 */
+                maxQueuedRequests: number;
+                /**
+                 * @description Total size of those requests.
+                 * @default 33554432
+                 */
+                maxQueuedBytes: number;
+            };
+            /** @description The databases of country and ASN rules. */
+            geoDatabases?: {
+                /** @description Name of an uploaded MMDB file with countries. */
+                country?: string;
+                /** @description Name of an uploaded MMDB file with autonomous systems; it can be the same file. */
+                asn?: string;
+            };
             /** @description Settings of the console and API. */
             console?: {
                 /** @description Name of a certificate with its key in the certificate store, served to clients that open the console or API by host name. Left out, or for access by IP address: a certificate from the cluster CA. */
@@ -8725,6 +9955,10 @@ export interface components {
                      * @default []
                      */
                     sources: string[];
+                    /** @description Countries of the client, as ISO 3166-1 codes such as `KR`. Left out or empty: every client. */
+                    countries?: string[];
+                    /** @description Autonomous system numbers of the client, without `AS`. Left out or empty: every client. */
+                    asns?: number[];
                 };
                 /** @description Name of the pool where matching requests go. A route has exactly one of `pool`, `pools`, `redirect` and `respond`. */
                 pool?: string;
@@ -8803,7 +10037,7 @@ export interface components {
                         name: string;
                         /** @description Header value. */
                         value: string;
-                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                         variables?: boolean;
                     }[];
                     /**
@@ -8820,7 +10054,7 @@ export interface components {
                         name: string;
                         /** @description Header value. */
                         value: string;
-                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                         variables?: boolean;
                     }[];
                     /**
@@ -8904,6 +10138,8 @@ export interface components {
                     key: "source" | "header";
                     /** @description With `key: header`: the name of the header field, such as `X-Api-Key`. */
                     header?: string;
+                    /** @description node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node. */
+                    scope?: "node" | "cluster";
                 };
                 /** @description Priority in the pool’s queue. Requests of equal priority are served in order of arrival. Left out: normal. */
                 priority?: "high" | "normal" | "low";
@@ -8948,40 +10184,328 @@ export interface components {
                     /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
                     cookieSameSite?: "strict" | "lax" | "none";
                 };
-                /** @description cache. */
+                /** @description Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. */
                 cache?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
+                    key?: {
+                        /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                        query?: string[];
+                        /** @description Query parameters that are not part of the key, such as `utm_*`. */
+                        ignoreQuery?: string[];
+                        /** @description Request headers whose values are part of the key. */
+                        headers?: string[];
+                        /** @description Cookies whose values are part of the key. */
+                        cookies?: string[];
+                    };
+                    /** @description Freshness by status, for responses that state none. The first matching rule applies. */
+                    ttl?: {
+                        /**
+                         * @description Status codes and ranges, such as `200,301-308`.
+                         * @default 200
+                         */
+                        statuses: string;
+                        /** @description How long the response is fresh. `0s`: it is not stored. */
+                        freshFor: string;
+                        /**
+                         * @description true: the rule also replaces the `max-age`, `s-maxage` or `Expires` of the member. It never overrides `private`, `no-store` or `no-cache`.
+                         * @default false
+                         */
+                        override: boolean;
+                    }[];
+                    /**
+                     * @description How long an expired response is served while it is refreshed in the background, unless the response has that directive.
+                     * @default 0s
+                     */
+                    staleWhileRevalidate: string;
+                    /**
+                     * @description How long an expired response is served in place of a failure or of status 500, 502, 503 or 504, unless the response has that directive.
+                     * @default 1m
+                     */
+                    staleIfError: string;
+                    /**
+                     * @description How long concurrent misses wait for the first one before they go to a member themselves. `0s`: they do not wait.
+                     * @default 5s
+                     */
+                    lockTimeout: string;
+                    /**
+                     * @description true: authenticated requests use the cache too. Their responses are stored only with `public`, `s-maxage` or `must-revalidate`, and are shared by all users.
+                     * @default false
+                     */
+                    allowAuthenticated: boolean;
                 };
-                /** @description compression. */
+                /** @description Compresses responses with zstd, brotli or gzip. A route’s value replaces the listener’s. Left out: off. */
                 compression?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description The encodings to offer. Among those that a client rates highest, the first is used.
+                     * @default [
+                     *       "zstd",
+                     *       "br",
+                     *       "gzip"
+                     *     ]
+                     */
+                    encodings: ("zstd" | "br" | "gzip")[];
+                    /**
+                     * @description Media types to compress, in lower case. The subtype may contain one `*`.
+                     * @default [
+                     *       "text/*",
+                     *       "application/json",
+                     *       "application/*+json",
+                     *       "application/x-ndjson",
+                     *       "application/javascript",
+                     *       "application/xml",
+                     *       "application/*+xml",
+                     *       "application/wasm",
+                     *       "image/svg+xml",
+                     *       "font/otf",
+                     *       "font/ttf"
+                     *     ]
+                     */
+                    types: string[];
+                    /**
+                     * @description A response with a smaller Content-Length is not compressed.
+                     * @default 1024
+                     */
+                    minBytes: number;
+                    /**
+                     * @description Compression level of gzip.
+                     * @default 4
+                     */
+                    gzipLevel: number;
+                    /**
+                     * @description Compression level of brotli.
+                     * @default 4
+                     */
+                    brotliLevel: number;
+                    /**
+                     * @description Compression level of zstd.
+                     * @default 3
+                     */
+                    zstdLevel: number;
+                    /**
+                     * @description Whether a busy worker sends responses uncompressed to save CPU.
+                     * @default true
+                     */
+                    backOff: boolean;
                 };
-                /** @description auth. */
+                /** @description Requires authentication. Left out: none, or for a route that of the listener. */
                 auth?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /** @description Name of the provider in `authProviders`. Required if enabled. */
+                    provider?: string;
+                    /**
+                     * @description Claims that the user must have. A user without them gets 403.
+                     * @default []
+                     */
+                    claims: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        name: string;
+                        /**
+                         * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                         * @default []
+                         */
+                        values: string[];
+                    }[];
                 };
-                /** @description cors. */
+                /** @description Cross-origin resource sharing. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener. */
                 cors?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description Origins that may read responses. Required if enabled.
+                     * @default []
+                     */
+                    origins: string[];
+                    /**
+                     * @description Methods that a preflight allows.
+                     * @default [
+                     *       "GET",
+                     *       "HEAD",
+                     *       "POST",
+                     *       "PUT",
+                     *       "PATCH",
+                     *       "DELETE"
+                     *     ]
+                     */
+                    methods: string[];
+                    /**
+                     * @description Request headers that a preflight allows.
+                     * @default [
+                     *       "Authorization",
+                     *       "Content-Type"
+                     *     ]
+                     */
+                    allowHeaders: string[];
+                    /**
+                     * @description Response headers that scripts may read, in addition to the safelisted ones.
+                     * @default []
+                     */
+                    exposeHeaders: string[];
+                    /**
+                     * @description Whether requests may carry cookies and HTTP authentication. Not with the origin `*`.
+                     * @default false
+                     */
+                    credentials: boolean;
+                    /**
+                     * @description How long a browser may cache the result of a preflight.
+                     * @default 10m
+                     */
+                    preflightMaxAge: string;
                 };
-                /** @description waf. */
+                /** @description Web application firewall: inspects requests with ModSecurity and the OWASP Core Rule Set. */
                 waf?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description `block`: an attack gets 403. `detect`: it is recorded, and no request is refused.
+                     * @default block
+                     */
+                    mode: "detect" | "block";
+                    /** @description Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. Left out: the rule set installed on the node. */
+                    ruleSet?: string;
+                    /**
+                     * @description A higher level enables more rules, and causes more false positives.
+                     * @default 1
+                     */
+                    paranoiaLevel: number;
+                    /**
+                     * @description The anomaly score from which a request is an attack. A critical rule adds 5.
+                     * @default 5
+                     */
+                    anomalyThreshold: number;
+                    /**
+                     * @description Exceptions for false positives.
+                     * @default []
+                     */
+                    exclusions: {
+                        /** @description Id of the rule. */
+                        rule?: number;
+                        /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
+                        tag?: string;
+                        /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                        path?: string;
+                        /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
+                        target?: string;
+                    }[];
+                    /**
+                     * @description How much of a request body is buffered and inspected.
+                     * @default 131072
+                     */
+                    maxInspectedBytes: number;
+                    /**
+                     * @description For a body larger than `maxInspectedBytes`. `reject`: 413. `partial`: its start is inspected, and the rest passes uninspected.
+                     * @default reject
+                     */
+                    oversizedBody: "reject" | "partial";
+                    /**
+                     * @description A request with more query parameters, form fields and JSON values is treated as an attack.
+                     * @default 1000
+                     */
+                    maxArguments: number;
+                    /**
+                     * @description Longest time for the inspection of a request, including the queue.
+                     * @default 5s
+                     */
+                    inspectionTimeout: string;
+                    /**
+                     * @description For a request that cannot be inspected in `block` mode. `closed`: it gets 503. `open`: it passes uninspected.
+                     * @default closed
+                     */
+                    failurePolicy: "closed" | "open";
                 };
-                /** @description geo. */
+                /** @description Allows and denies clients by country and autonomous system. Needs `geoDatabases`. */
                 geo?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`.
+                     * @default []
+                     */
+                    allowCountries: string[];
+                    /**
+                     * @description Countries that are denied, even if an allow list has the client.
+                     * @default []
+                     */
+                    denyCountries: string[];
+                    /**
+                     * @description Autonomous system numbers, without `AS`.
+                     * @default []
+                     */
+                    allowAsns: number[];
+                    /**
+                     * @description Autonomous systems that are denied, even if an allow list has the client.
+                     * @default []
+                     */
+                    denyAsns: number[];
+                    /**
+                     * @description true: admits private, loopback and link-local addresses, which have no country or ASN.
+                     * @default false
+                     */
+                    allowPrivate: boolean;
                 };
-                /** @description challenge. */
+                /** @description Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. */
+                ban?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                    /** @description A client that sends more requests than this per `per` is banned. Left out: no limit. */
+                    requests?: number;
+                    /** @description A client that gets more responses with `errorStatuses` than this per `per` is banned. Left out: no limit. */
+                    errors?: number;
+                    /**
+                     * @description The statuses that count as errors, whether a member or Haechi responds with them.
+                     * @default [
+                     *       401,
+                     *       403,
+                     *       429
+                     *     ]
+                     */
+                    errorStatuses: number[];
+                    /**
+                     * @description Period to which `requests` and `errors` apply.
+                     * @default 1m
+                     */
+                    per: string;
+                    /**
+                     * @description Duration of a ban.
+                     * @default 10m
+                     */
+                    banTime: string;
+                    /**
+                     * @description Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.
+                     * @default []
+                     */
+                    exempt: string[];
+                };
+                /** @description Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Other clients get 403. */
                 challenge?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /** @description Only a client that sends more requests than this per `per` is challenged. Left out: every client is. */
+                    requests?: number;
+                    /**
+                     * @description Period to which `requests` applies.
+                     * @default 1m
+                     */
+                    per: string;
+                    /**
+                     * @description Leading zero bits of the SHA-256 hash that a browser must find. Each bit doubles the work.
+                     * @default 18
+                     */
+                    difficulty: number;
+                    /**
+                     * @description How long a solved challenge is valid.
+                     * @default 1h
+                     */
+                    clearanceTime: string;
+                    /**
+                     * @description Addresses and prefixes that are never challenged.
+                     * @default []
+                     */
+                    exempt: string[];
                 };
             }[];
             /** @description Default pool, for traffic that matches no route. Without it, such a request gets 404. */
@@ -9057,7 +10581,7 @@ export interface components {
                     name: string;
                     /** @description Header value. */
                     value: string;
-                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                     variables?: boolean;
                 }[];
                 /**
@@ -9074,7 +10598,7 @@ export interface components {
                     name: string;
                     /** @description Header value. */
                     value: string;
-                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                     variables?: boolean;
                 }[];
                 /**
@@ -9171,41 +10695,331 @@ export interface components {
                 key: "source" | "header";
                 /** @description With `key: header`: the name of the header field, such as `X-Api-Key`. */
                 header?: string;
+                /** @description node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node. */
+                scope?: "node" | "cluster";
             };
-            /** @description cache. */
+            /** @description Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. */
             cache?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
+                key?: {
+                    /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                    query?: string[];
+                    /** @description Query parameters that are not part of the key, such as `utm_*`. */
+                    ignoreQuery?: string[];
+                    /** @description Request headers whose values are part of the key. */
+                    headers?: string[];
+                    /** @description Cookies whose values are part of the key. */
+                    cookies?: string[];
+                };
+                /** @description Freshness by status, for responses that state none. The first matching rule applies. */
+                ttl?: {
+                    /**
+                     * @description Status codes and ranges, such as `200,301-308`.
+                     * @default 200
+                     */
+                    statuses: string;
+                    /** @description How long the response is fresh. `0s`: it is not stored. */
+                    freshFor: string;
+                    /**
+                     * @description true: the rule also replaces the `max-age`, `s-maxage` or `Expires` of the member. It never overrides `private`, `no-store` or `no-cache`.
+                     * @default false
+                     */
+                    override: boolean;
+                }[];
+                /**
+                 * @description How long an expired response is served while it is refreshed in the background, unless the response has that directive.
+                 * @default 0s
+                 */
+                staleWhileRevalidate: string;
+                /**
+                 * @description How long an expired response is served in place of a failure or of status 500, 502, 503 or 504, unless the response has that directive.
+                 * @default 1m
+                 */
+                staleIfError: string;
+                /**
+                 * @description How long concurrent misses wait for the first one before they go to a member themselves. `0s`: they do not wait.
+                 * @default 5s
+                 */
+                lockTimeout: string;
+                /**
+                 * @description true: authenticated requests use the cache too. Their responses are stored only with `public`, `s-maxage` or `must-revalidate`, and are shared by all users.
+                 * @default false
+                 */
+                allowAuthenticated: boolean;
             };
-            /** @description compression. */
+            /** @description Compresses responses with zstd, brotli or gzip. A route’s value replaces the listener’s. Left out: off. */
             compression?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description The encodings to offer. Among those that a client rates highest, the first is used.
+                 * @default [
+                 *       "zstd",
+                 *       "br",
+                 *       "gzip"
+                 *     ]
+                 */
+                encodings: ("zstd" | "br" | "gzip")[];
+                /**
+                 * @description Media types to compress, in lower case. The subtype may contain one `*`.
+                 * @default [
+                 *       "text/*",
+                 *       "application/json",
+                 *       "application/*+json",
+                 *       "application/x-ndjson",
+                 *       "application/javascript",
+                 *       "application/xml",
+                 *       "application/*+xml",
+                 *       "application/wasm",
+                 *       "image/svg+xml",
+                 *       "font/otf",
+                 *       "font/ttf"
+                 *     ]
+                 */
+                types: string[];
+                /**
+                 * @description A response with a smaller Content-Length is not compressed.
+                 * @default 1024
+                 */
+                minBytes: number;
+                /**
+                 * @description Compression level of gzip.
+                 * @default 4
+                 */
+                gzipLevel: number;
+                /**
+                 * @description Compression level of brotli.
+                 * @default 4
+                 */
+                brotliLevel: number;
+                /**
+                 * @description Compression level of zstd.
+                 * @default 3
+                 */
+                zstdLevel: number;
+                /**
+                 * @description Whether a busy worker sends responses uncompressed to save CPU.
+                 * @default true
+                 */
+                backOff: boolean;
             };
-            /** @description auth. */
+            /** @description Requires authentication. Left out: none, or for a route that of the listener. */
             auth?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /** @description Name of the provider in `authProviders`. Required if enabled. */
+                provider?: string;
+                /**
+                 * @description Claims that the user must have. A user without them gets 403.
+                 * @default []
+                 */
+                claims: {
+                    /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                    name: string;
+                    /**
+                     * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                     * @default []
+                     */
+                    values: string[];
+                }[];
             };
-            /** @description cors. */
+            /** @description Cross-origin resource sharing. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener. */
             cors?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description Origins that may read responses. Required if enabled.
+                 * @default []
+                 */
+                origins: string[];
+                /**
+                 * @description Methods that a preflight allows.
+                 * @default [
+                 *       "GET",
+                 *       "HEAD",
+                 *       "POST",
+                 *       "PUT",
+                 *       "PATCH",
+                 *       "DELETE"
+                 *     ]
+                 */
+                methods: string[];
+                /**
+                 * @description Request headers that a preflight allows.
+                 * @default [
+                 *       "Authorization",
+                 *       "Content-Type"
+                 *     ]
+                 */
+                allowHeaders: string[];
+                /**
+                 * @description Response headers that scripts may read, in addition to the safelisted ones.
+                 * @default []
+                 */
+                exposeHeaders: string[];
+                /**
+                 * @description Whether requests may carry cookies and HTTP authentication. Not with the origin `*`.
+                 * @default false
+                 */
+                credentials: boolean;
+                /**
+                 * @description How long a browser may cache the result of a preflight.
+                 * @default 10m
+                 */
+                preflightMaxAge: string;
             };
-            /** @description waf. */
+            /** @description Web application firewall: inspects requests with ModSecurity and the OWASP Core Rule Set. */
             waf?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description `block`: an attack gets 403. `detect`: it is recorded, and no request is refused.
+                 * @default block
+                 */
+                mode: "detect" | "block";
+                /** @description Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. Left out: the rule set installed on the node. */
+                ruleSet?: string;
+                /**
+                 * @description A higher level enables more rules, and causes more false positives.
+                 * @default 1
+                 */
+                paranoiaLevel: number;
+                /**
+                 * @description The anomaly score from which a request is an attack. A critical rule adds 5.
+                 * @default 5
+                 */
+                anomalyThreshold: number;
+                /**
+                 * @description Exceptions for false positives.
+                 * @default []
+                 */
+                exclusions: {
+                    /** @description Id of the rule. */
+                    rule?: number;
+                    /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
+                    tag?: string;
+                    /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                    path?: string;
+                    /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
+                    target?: string;
+                }[];
+                /**
+                 * @description How much of a request body is buffered and inspected.
+                 * @default 131072
+                 */
+                maxInspectedBytes: number;
+                /**
+                 * @description For a body larger than `maxInspectedBytes`. `reject`: 413. `partial`: its start is inspected, and the rest passes uninspected.
+                 * @default reject
+                 */
+                oversizedBody: "reject" | "partial";
+                /**
+                 * @description A request with more query parameters, form fields and JSON values is treated as an attack.
+                 * @default 1000
+                 */
+                maxArguments: number;
+                /**
+                 * @description Longest time for the inspection of a request, including the queue.
+                 * @default 5s
+                 */
+                inspectionTimeout: string;
+                /**
+                 * @description For a request that cannot be inspected in `block` mode. `closed`: it gets 503. `open`: it passes uninspected.
+                 * @default closed
+                 */
+                failurePolicy: "closed" | "open";
             };
-            /** @description geo. */
+            /** @description Allows and denies clients by country and autonomous system. Needs `geoDatabases`. */
             geo?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`.
+                 * @default []
+                 */
+                allowCountries: string[];
+                /**
+                 * @description Countries that are denied, even if an allow list has the client.
+                 * @default []
+                 */
+                denyCountries: string[];
+                /**
+                 * @description Autonomous system numbers, without `AS`.
+                 * @default []
+                 */
+                allowAsns: number[];
+                /**
+                 * @description Autonomous systems that are denied, even if an allow list has the client.
+                 * @default []
+                 */
+                denyAsns: number[];
+                /**
+                 * @description true: admits private, loopback and link-local addresses, which have no country or ASN.
+                 * @default false
+                 */
+                allowPrivate: boolean;
             };
-            /** @description challenge. */
+            /** @description Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. */
+            ban?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+                /** @description A client that sends more requests than this per `per` is banned. Left out: no limit. */
+                requests?: number;
+                /** @description A client that gets more responses with `errorStatuses` than this per `per` is banned. Left out: no limit. */
+                errors?: number;
+                /**
+                 * @description The statuses that count as errors, whether a member or Haechi responds with them.
+                 * @default [
+                 *       401,
+                 *       403,
+                 *       429
+                 *     ]
+                 */
+                errorStatuses: number[];
+                /**
+                 * @description Period to which `requests` and `errors` apply.
+                 * @default 1m
+                 */
+                per: string;
+                /**
+                 * @description Duration of a ban.
+                 * @default 10m
+                 */
+                banTime: string;
+                /**
+                 * @description Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.
+                 * @default []
+                 */
+                exempt: string[];
+            };
+            /** @description Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Other clients get 403. */
             challenge?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /** @description Only a client that sends more requests than this per `per` is challenged. Left out: every client is. */
+                requests?: number;
+                /**
+                 * @description Period to which `requests` applies.
+                 * @default 1m
+                 */
+                per: string;
+                /**
+                 * @description Leading zero bits of the SHA-256 hash that a browser must find. Each bit doubles the work.
+                 * @default 18
+                 */
+                difficulty: number;
+                /**
+                 * @description How long a solved challenge is valid.
+                 * @default 1h
+                 */
+                clearanceTime: string;
+                /**
+                 * @description Addresses and prefixes that are never challenged.
+                 * @default []
+                 */
+                exempt: string[];
             };
             /** @description Logs one line when a request (tcp, udp: a session) ends. Logging never blocks traffic: if the disk is too slow, lines are dropped and counted. Left out: off. */
             accessLog?: {
@@ -9842,6 +11656,267 @@ export interface components {
                     /** @description Maximum number of requests per second and node that are recorded because the client’s `traceparent` has the sampled flag. Left out: 100. */
                     maxClientTracesPerSecond?: number;
                 };
+                /** @description Limits of the cache. Its memory is allocated only while a listener or route has `cache`. */
+                cacheStore?: {
+                    /** @description Memory of the cache on each node. A change empties the cache. Left out: 256 MiB. */
+                    maxBytes?: number;
+                    /** @description The largest body that is stored; at most a quarter of `maxBytes`. Left out: 8 MiB, or that quarter if it is less. */
+                    maxObjectBytes?: number;
+                };
+                /** @description Providers for the `auth` of listeners and routes, by type. Names are unique across all types. Only administrators can change them. Left out: none. */
+                authProviders?: {
+                    /**
+                     * @description JWT providers.
+                     * @default []
+                     */
+                    jwt: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description URL of the JSON Web Key Set. Exactly one of `jwksUrl`, `publicKeys` and `secret` is required. */
+                        jwksUrl?: string;
+                        /** @description https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs. */
+                        authority?: string;
+                        /**
+                         * @description How often each node fetches the key set.
+                         * @default 10m
+                         */
+                        jwksRefresh: string;
+                        /**
+                         * @description How long the last keys stay in use after a refresh was due and has not succeeded.
+                         * @default 24h
+                         */
+                        jwksMaxStale: string;
+                        /**
+                         * @description Static public keys.
+                         * @default []
+                         */
+                        publicKeys: {
+                            /** @description The `kid` of the tokens that this key verifies. Left out: any. */
+                            id?: string;
+                            /** @description An RSA, EC or Ed25519 public key, as PEM. */
+                            pem: string;
+                        }[];
+                        /** @description Shared secret for HS256, HS384 and HS512, at least 32 bytes. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        secret?: string;
+                        /**
+                         * @description Accepted algorithms. Empty: all that fit the type of the key.
+                         * @default []
+                         */
+                        algorithms: ("RS256" | "RS384" | "RS512" | "PS256" | "PS384" | "PS512" | "ES256" | "ES384" | "ES512" | "EdDSA" | "HS256" | "HS384" | "HS512")[];
+                        /** @description Required value of `iss`. Left out: not checked. */
+                        issuer?: string;
+                        /**
+                         * @description `aud` must contain one of these. Empty: not checked.
+                         * @default []
+                         */
+                        audiences: string[];
+                        /**
+                         * @description Tolerance for `exp` and `nbf`.
+                         * @default 30s
+                         */
+                        clockSkew: string;
+                        /**
+                         * @description Claims that every token must have. A token without them gets 403.
+                         * @default []
+                         */
+                        claims: {
+                            /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                            name: string;
+                            /**
+                             * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                             * @default []
+                             */
+                            values: string[];
+                        }[];
+                        /**
+                         * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                         * @default []
+                         */
+                        claimHeaders: {
+                            /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                            claim: string;
+                            /** @description Name of the request header. */
+                            header: string;
+                        }[];
+                        /** @description Header that carries the token, with or without `Bearer`. Left out: Authorization, with `Bearer`. */
+                        tokenHeader?: string;
+                        /** @description Cookie that carries the token if the header does not. Left out: none. */
+                        tokenCookie?: string;
+                    }[];
+                    /**
+                     * @description Basic authentication providers.
+                     * @default []
+                     */
+                    basic: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Realm of the challenge. Left out: the name of the provider. */
+                        realm?: string;
+                        /** @description The users. */
+                        users: {
+                            /** @description User name; the claim `sub`. */
+                            name: string;
+                            /** @description The password. Exactly one of `password` and `passwordHash` is required. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                            password?: string;
+                            /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt or yescrypt. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                            passwordHash?: string;
+                            /**
+                             * @description The claim `groups`.
+                             * @default []
+                             */
+                            groups: string[];
+                        }[];
+                        /**
+                         * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                         * @default []
+                         */
+                        claimHeaders: {
+                            /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                            claim: string;
+                            /** @description Name of the request header. */
+                            header: string;
+                        }[];
+                    }[];
+                    /**
+                     * @description Signed URL providers.
+                     * @default []
+                     */
+                    signedUrl: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Accepted keys; several for rotation. */
+                        keys: {
+                            /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                            name: string;
+                            /** @description Key for HMAC-SHA256, at least 32 bytes. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                            secret: string;
+                        }[];
+                    }[];
+                    /**
+                     * @description Forward auth providers.
+                     * @default []
+                     */
+                    forward: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description The pool of the authentication service. */
+                        pool: string;
+                        /**
+                         * @description Path and query of the subrequest.
+                         * @default /
+                         */
+                        path: string;
+                        /** @description Host header of the subrequest. Left out: that of the request. */
+                        host?: string;
+                        /**
+                         * @description Time for the whole subrequest. After it, the request gets 503.
+                         * @default 5s
+                         */
+                        authTimeout: string;
+                        /**
+                         * @description Headers of a 2xx response that members get as request headers. Headers of these names from clients are removed.
+                         * @default []
+                         */
+                        identityHeaders: string[];
+                        /** @description URL or path to which browsers are redirected instead of getting a 401. Left out: they get the 401. */
+                        signInUrl?: string;
+                        /**
+                         * @description Query parameter that passes the requested URL to `signInUrl`. Empty: none.
+                         * @default rd
+                         */
+                        returnParameter: string;
+                    }[];
+                    /**
+                     * @description OpenID Connect providers.
+                     * @default []
+                     */
+                    oidc: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Issuer of the OpenID provider: https, or http on a loopback address. */
+                        issuer: string;
+                        /** @description https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs. */
+                        authority?: string;
+                        /** @description Client ID at the provider. */
+                        clientId: string;
+                        /** @description Client secret. Left out: a public client. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        clientSecret?: string;
+                        /**
+                         * @description Requested scopes. `openid` is always requested.
+                         * @default [
+                         *       "openid",
+                         *       "profile",
+                         *       "email"
+                         *     ]
+                         */
+                        scopes: string[];
+                        /**
+                         * @description Path of the redirect URI, on each host that uses the provider.
+                         * @default /.haechi/callback
+                         */
+                        callbackPath: string;
+                        /**
+                         * @description Path that ends the session, on each host that uses the provider.
+                         * @default /.haechi/logout
+                         */
+                        logoutPath: string;
+                        /** @description Where users go after a logout. Register it at the provider. Left out: a page that confirms the logout. */
+                        postLogoutUrl?: string;
+                        /**
+                         * @description Time from a login until the user is sent to the provider again.
+                         * @default 8h
+                         */
+                        sessionLifetime: string;
+                        /**
+                         * @description Claims that every user must have. A user without them gets 403 and no session.
+                         * @default []
+                         */
+                        claims: {
+                            /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                            name: string;
+                            /**
+                             * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                             * @default []
+                             */
+                            values: string[];
+                        }[];
+                        /**
+                         * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                         * @default []
+                         */
+                        claimHeaders: {
+                            /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                            claim: string;
+                            /** @description Name of the request header. */
+                            header: string;
+                        }[];
+                    }[];
+                };
+                /** @description The processes that run the web application firewall, and their queue. */
+                wafEngine?: {
+                    /**
+                     * @description Engine processes per node and rule set. Each uses at most one core.
+                     * @default 2
+                     */
+                    processes: number;
+                    /**
+                     * @description Requests that may wait for an engine, per proxy worker and rule set.
+                     * @default 1024
+                     */
+                    maxQueuedRequests: number;
+                    /**
+                     * @description Total size of those requests.
+                     * @default 33554432
+                     */
+                    maxQueuedBytes: number;
+                };
+                /** @description The databases of country and ASN rules. */
+                geoDatabases?: {
+                    /** @description Name of an uploaded MMDB file with countries. */
+                    country?: string;
+                    /** @description Name of an uploaded MMDB file with autonomous systems; it can be the same file. */
+                    asn?: string;
+                };
                 /** @description Settings of the console and API. */
                 console?: {
                     /** @description Name of a certificate with its key in the certificate store, served to clients that open the console or API by host name. Left out, or for access by IP address: a certificate from the cluster CA. */
@@ -9884,7 +11959,7 @@ export interface components {
             routes: {
                 name: string;
                 matches: boolean;
-                fails: ("hosts" | "paths" | "methods" | "headers" | "cookies" | "query" | "sources")[];
+                fails: ("hosts" | "paths" | "methods" | "headers" | "cookies" | "query" | "sources" | "countries" | "asns")[];
             }[];
         };
         ImportView: {
@@ -11232,6 +13307,267 @@ export interface components {
                 /** @description Maximum number of requests per second and node that are recorded because the client’s `traceparent` has the sampled flag. Left out: 100. */
                 maxClientTracesPerSecond?: number;
             };
+            /** @description Limits of the cache. Its memory is allocated only while a listener or route has `cache`. */
+            cacheStore?: {
+                /** @description Memory of the cache on each node. A change empties the cache. Left out: 256 MiB. */
+                maxBytes?: number;
+                /** @description The largest body that is stored; at most a quarter of `maxBytes`. Left out: 8 MiB, or that quarter if it is less. */
+                maxObjectBytes?: number;
+            };
+            /** @description Providers for the `auth` of listeners and routes, by type. Names are unique across all types. Only administrators can change them. Left out: none. */
+            authProviders?: {
+                /**
+                 * @description JWT providers.
+                 * @default []
+                 */
+                jwt?: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description URL of the JSON Web Key Set. Exactly one of `jwksUrl`, `publicKeys` and `secret` is required. */
+                    jwksUrl?: string;
+                    /** @description https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs. */
+                    authority?: string;
+                    /**
+                     * @description How often each node fetches the key set.
+                     * @default 10m
+                     */
+                    jwksRefresh?: string;
+                    /**
+                     * @description How long the last keys stay in use after a refresh was due and has not succeeded.
+                     * @default 24h
+                     */
+                    jwksMaxStale?: string;
+                    /**
+                     * @description Static public keys.
+                     * @default []
+                     */
+                    publicKeys?: {
+                        /** @description The `kid` of the tokens that this key verifies. Left out: any. */
+                        id?: string;
+                        /** @description An RSA, EC or Ed25519 public key, as PEM. */
+                        pem: string;
+                    }[];
+                    /** @description Shared secret for HS256, HS384 and HS512, at least 32 bytes. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                    secret?: string;
+                    /**
+                     * @description Accepted algorithms. Empty: all that fit the type of the key.
+                     * @default []
+                     */
+                    algorithms?: ("RS256" | "RS384" | "RS512" | "PS256" | "PS384" | "PS512" | "ES256" | "ES384" | "ES512" | "EdDSA" | "HS256" | "HS384" | "HS512")[];
+                    /** @description Required value of `iss`. Left out: not checked. */
+                    issuer?: string;
+                    /**
+                     * @description `aud` must contain one of these. Empty: not checked.
+                     * @default []
+                     */
+                    audiences?: string[];
+                    /**
+                     * @description Tolerance for `exp` and `nbf`.
+                     * @default 30s
+                     */
+                    clockSkew?: string;
+                    /**
+                     * @description Claims that every token must have. A token without them gets 403.
+                     * @default []
+                     */
+                    claims?: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        name: string;
+                        /**
+                         * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                         * @default []
+                         */
+                        values?: string[];
+                    }[];
+                    /**
+                     * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    claimHeaders?: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        claim: string;
+                        /** @description Name of the request header. */
+                        header: string;
+                    }[];
+                    /** @description Header that carries the token, with or without `Bearer`. Left out: Authorization, with `Bearer`. */
+                    tokenHeader?: string;
+                    /** @description Cookie that carries the token if the header does not. Left out: none. */
+                    tokenCookie?: string;
+                }[];
+                /**
+                 * @description Basic authentication providers.
+                 * @default []
+                 */
+                basic?: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description Realm of the challenge. Left out: the name of the provider. */
+                    realm?: string;
+                    /** @description The users. */
+                    users: {
+                        /** @description User name; the claim `sub`. */
+                        name: string;
+                        /** @description The password. Exactly one of `password` and `passwordHash` is required. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        password?: string;
+                        /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt or yescrypt. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        passwordHash?: string;
+                        /**
+                         * @description The claim `groups`.
+                         * @default []
+                         */
+                        groups?: string[];
+                    }[];
+                    /**
+                     * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    claimHeaders?: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        claim: string;
+                        /** @description Name of the request header. */
+                        header: string;
+                    }[];
+                }[];
+                /**
+                 * @description Signed URL providers.
+                 * @default []
+                 */
+                signedUrl?: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description Accepted keys; several for rotation. */
+                    keys: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /** @description Key for HMAC-SHA256, at least 32 bytes. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        secret: string;
+                    }[];
+                }[];
+                /**
+                 * @description Forward auth providers.
+                 * @default []
+                 */
+                forward?: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description The pool of the authentication service. */
+                    pool: string;
+                    /**
+                     * @description Path and query of the subrequest.
+                     * @default /
+                     */
+                    path?: string;
+                    /** @description Host header of the subrequest. Left out: that of the request. */
+                    host?: string;
+                    /**
+                     * @description Time for the whole subrequest. After it, the request gets 503.
+                     * @default 5s
+                     */
+                    authTimeout?: string;
+                    /**
+                     * @description Headers of a 2xx response that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    identityHeaders?: string[];
+                    /** @description URL or path to which browsers are redirected instead of getting a 401. Left out: they get the 401. */
+                    signInUrl?: string;
+                    /**
+                     * @description Query parameter that passes the requested URL to `signInUrl`. Empty: none.
+                     * @default rd
+                     */
+                    returnParameter?: string;
+                }[];
+                /**
+                 * @description OpenID Connect providers.
+                 * @default []
+                 */
+                oidc?: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /** @description Issuer of the OpenID provider: https, or http on a loopback address. */
+                    issuer: string;
+                    /** @description https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs. */
+                    authority?: string;
+                    /** @description Client ID at the provider. */
+                    clientId: string;
+                    /** @description Client secret. Left out: a public client. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                    clientSecret?: string;
+                    /**
+                     * @description Requested scopes. `openid` is always requested.
+                     * @default [
+                     *       "openid",
+                     *       "profile",
+                     *       "email"
+                     *     ]
+                     */
+                    scopes?: string[];
+                    /**
+                     * @description Path of the redirect URI, on each host that uses the provider.
+                     * @default /.haechi/callback
+                     */
+                    callbackPath?: string;
+                    /**
+                     * @description Path that ends the session, on each host that uses the provider.
+                     * @default /.haechi/logout
+                     */
+                    logoutPath?: string;
+                    /** @description Where users go after a logout. Register it at the provider. Left out: a page that confirms the logout. */
+                    postLogoutUrl?: string;
+                    /**
+                     * @description Time from a login until the user is sent to the provider again.
+                     * @default 8h
+                     */
+                    sessionLifetime?: string;
+                    /**
+                     * @description Claims that every user must have. A user without them gets 403 and no session.
+                     * @default []
+                     */
+                    claims?: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        name: string;
+                        /**
+                         * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                         * @default []
+                         */
+                        values?: string[];
+                    }[];
+                    /**
+                     * @description Claims that members get as request headers. Headers of these names from clients are removed.
+                     * @default []
+                     */
+                    claimHeaders?: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        claim: string;
+                        /** @description Name of the request header. */
+                        header: string;
+                    }[];
+                }[];
+            };
+            /** @description The processes that run the web application firewall, and their queue. */
+            wafEngine?: {
+                /**
+                 * @description Engine processes per node and rule set. Each uses at most one core.
+                 * @default 2
+                 */
+                processes?: number;
+                /**
+                 * @description Requests that may wait for an engine, per proxy worker and rule set.
+                 * @default 1024
+                 */
+                maxQueuedRequests?: number;
+                /**
+                 * @description Total size of those requests.
+                 * @default 33554432
+                 */
+                maxQueuedBytes?: number;
+            };
+            /** @description The databases of country and ASN rules. */
+            geoDatabases?: {
+                /** @description Name of an uploaded MMDB file with countries. */
+                country?: string;
+                /** @description Name of an uploaded MMDB file with autonomous systems; it can be the same file. */
+                asn?: string;
+            };
             /** @description Settings of the console and API. */
             console?: {
                 /** @description Name of a certificate with its key in the certificate store, served to clients that open the console or API by host name. Left out, or for access by IP address: a certificate from the cluster CA. */
@@ -11870,6 +14206,10 @@ export interface components {
                      * @default []
                      */
                     sources?: string[];
+                    /** @description Countries of the client, as ISO 3166-1 codes such as `KR`. Left out or empty: every client. */
+                    countries?: string[];
+                    /** @description Autonomous system numbers of the client, without `AS`. Left out or empty: every client. */
+                    asns?: number[];
                 };
                 /** @description Name of the pool where matching requests go. A route has exactly one of `pool`, `pools`, `redirect` and `respond`. */
                 pool?: string;
@@ -11948,7 +14288,7 @@ export interface components {
                         name: string;
                         /** @description Header value. */
                         value: string;
-                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                         variables?: boolean;
                     }[];
                     /**
@@ -11965,7 +14305,7 @@ export interface components {
                         name: string;
                         /** @description Header value. */
                         value: string;
-                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                        /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                         variables?: boolean;
                     }[];
                     /**
@@ -12049,6 +14389,8 @@ export interface components {
                     key?: "source" | "header";
                     /** @description With `key: header`: the name of the header field, such as `X-Api-Key`. */
                     header?: string;
+                    /** @description node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node. */
+                    scope?: "node" | "cluster";
                 };
                 /** @description Priority in the pool’s queue. Requests of equal priority are served in order of arrival. Left out: normal. */
                 priority?: "high" | "normal" | "low";
@@ -12093,40 +14435,328 @@ export interface components {
                     /** @description Sets the SameSite attribute of every Set-Cookie. Left out: unchanged. */
                     cookieSameSite?: "strict" | "lax" | "none";
                 };
-                /** @description cache. */
+                /** @description Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. */
                 cache?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
+                    key?: {
+                        /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                        query?: string[];
+                        /** @description Query parameters that are not part of the key, such as `utm_*`. */
+                        ignoreQuery?: string[];
+                        /** @description Request headers whose values are part of the key. */
+                        headers?: string[];
+                        /** @description Cookies whose values are part of the key. */
+                        cookies?: string[];
+                    };
+                    /** @description Freshness by status, for responses that state none. The first matching rule applies. */
+                    ttl?: {
+                        /**
+                         * @description Status codes and ranges, such as `200,301-308`.
+                         * @default 200
+                         */
+                        statuses?: string;
+                        /** @description How long the response is fresh. `0s`: it is not stored. */
+                        freshFor: string;
+                        /**
+                         * @description true: the rule also replaces the `max-age`, `s-maxage` or `Expires` of the member. It never overrides `private`, `no-store` or `no-cache`.
+                         * @default false
+                         */
+                        override?: boolean;
+                    }[];
+                    /**
+                     * @description How long an expired response is served while it is refreshed in the background, unless the response has that directive.
+                     * @default 0s
+                     */
+                    staleWhileRevalidate?: string;
+                    /**
+                     * @description How long an expired response is served in place of a failure or of status 500, 502, 503 or 504, unless the response has that directive.
+                     * @default 1m
+                     */
+                    staleIfError?: string;
+                    /**
+                     * @description How long concurrent misses wait for the first one before they go to a member themselves. `0s`: they do not wait.
+                     * @default 5s
+                     */
+                    lockTimeout?: string;
+                    /**
+                     * @description true: authenticated requests use the cache too. Their responses are stored only with `public`, `s-maxage` or `must-revalidate`, and are shared by all users.
+                     * @default false
+                     */
+                    allowAuthenticated?: boolean;
                 };
-                /** @description compression. */
+                /** @description Compresses responses with zstd, brotli or gzip. A route’s value replaces the listener’s. Left out: off. */
                 compression?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description The encodings to offer. Among those that a client rates highest, the first is used.
+                     * @default [
+                     *       "zstd",
+                     *       "br",
+                     *       "gzip"
+                     *     ]
+                     */
+                    encodings?: ("zstd" | "br" | "gzip")[];
+                    /**
+                     * @description Media types to compress, in lower case. The subtype may contain one `*`.
+                     * @default [
+                     *       "text/*",
+                     *       "application/json",
+                     *       "application/*+json",
+                     *       "application/x-ndjson",
+                     *       "application/javascript",
+                     *       "application/xml",
+                     *       "application/*+xml",
+                     *       "application/wasm",
+                     *       "image/svg+xml",
+                     *       "font/otf",
+                     *       "font/ttf"
+                     *     ]
+                     */
+                    types?: string[];
+                    /**
+                     * @description A response with a smaller Content-Length is not compressed.
+                     * @default 1024
+                     */
+                    minBytes?: number;
+                    /**
+                     * @description Compression level of gzip.
+                     * @default 4
+                     */
+                    gzipLevel?: number;
+                    /**
+                     * @description Compression level of brotli.
+                     * @default 4
+                     */
+                    brotliLevel?: number;
+                    /**
+                     * @description Compression level of zstd.
+                     * @default 3
+                     */
+                    zstdLevel?: number;
+                    /**
+                     * @description Whether a busy worker sends responses uncompressed to save CPU.
+                     * @default true
+                     */
+                    backOff?: boolean;
                 };
-                /** @description auth. */
+                /** @description Requires authentication. Left out: none, or for a route that of the listener. */
                 auth?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /** @description Name of the provider in `authProviders`. Required if enabled. */
+                    provider?: string;
+                    /**
+                     * @description Claims that the user must have. A user without them gets 403.
+                     * @default []
+                     */
+                    claims?: {
+                        /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                        name: string;
+                        /**
+                         * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                         * @default []
+                         */
+                        values?: string[];
+                    }[];
                 };
-                /** @description cors. */
+                /** @description Cross-origin resource sharing. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener. */
                 cors?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description Origins that may read responses. Required if enabled.
+                     * @default []
+                     */
+                    origins?: string[];
+                    /**
+                     * @description Methods that a preflight allows.
+                     * @default [
+                     *       "GET",
+                     *       "HEAD",
+                     *       "POST",
+                     *       "PUT",
+                     *       "PATCH",
+                     *       "DELETE"
+                     *     ]
+                     */
+                    methods?: string[];
+                    /**
+                     * @description Request headers that a preflight allows.
+                     * @default [
+                     *       "Authorization",
+                     *       "Content-Type"
+                     *     ]
+                     */
+                    allowHeaders?: string[];
+                    /**
+                     * @description Response headers that scripts may read, in addition to the safelisted ones.
+                     * @default []
+                     */
+                    exposeHeaders?: string[];
+                    /**
+                     * @description Whether requests may carry cookies and HTTP authentication. Not with the origin `*`.
+                     * @default false
+                     */
+                    credentials?: boolean;
+                    /**
+                     * @description How long a browser may cache the result of a preflight.
+                     * @default 10m
+                     */
+                    preflightMaxAge?: string;
                 };
-                /** @description waf. */
+                /** @description Web application firewall: inspects requests with ModSecurity and the OWASP Core Rule Set. */
                 waf?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description `block`: an attack gets 403. `detect`: it is recorded, and no request is refused.
+                     * @default block
+                     */
+                    mode?: "detect" | "block";
+                    /** @description Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. Left out: the rule set installed on the node. */
+                    ruleSet?: string;
+                    /**
+                     * @description A higher level enables more rules, and causes more false positives.
+                     * @default 1
+                     */
+                    paranoiaLevel?: number;
+                    /**
+                     * @description The anomaly score from which a request is an attack. A critical rule adds 5.
+                     * @default 5
+                     */
+                    anomalyThreshold?: number;
+                    /**
+                     * @description Exceptions for false positives.
+                     * @default []
+                     */
+                    exclusions?: {
+                        /** @description Id of the rule. */
+                        rule?: number;
+                        /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
+                        tag?: string;
+                        /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                        path?: string;
+                        /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
+                        target?: string;
+                    }[];
+                    /**
+                     * @description How much of a request body is buffered and inspected.
+                     * @default 131072
+                     */
+                    maxInspectedBytes?: number;
+                    /**
+                     * @description For a body larger than `maxInspectedBytes`. `reject`: 413. `partial`: its start is inspected, and the rest passes uninspected.
+                     * @default reject
+                     */
+                    oversizedBody?: "reject" | "partial";
+                    /**
+                     * @description A request with more query parameters, form fields and JSON values is treated as an attack.
+                     * @default 1000
+                     */
+                    maxArguments?: number;
+                    /**
+                     * @description Longest time for the inspection of a request, including the queue.
+                     * @default 5s
+                     */
+                    inspectionTimeout?: string;
+                    /**
+                     * @description For a request that cannot be inspected in `block` mode. `closed`: it gets 503. `open`: it passes uninspected.
+                     * @default closed
+                     */
+                    failurePolicy?: "closed" | "open";
                 };
-                /** @description geo. */
+                /** @description Allows and denies clients by country and autonomous system. Needs `geoDatabases`. */
                 geo?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /**
+                     * @description ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`.
+                     * @default []
+                     */
+                    allowCountries?: string[];
+                    /**
+                     * @description Countries that are denied, even if an allow list has the client.
+                     * @default []
+                     */
+                    denyCountries?: string[];
+                    /**
+                     * @description Autonomous system numbers, without `AS`.
+                     * @default []
+                     */
+                    allowAsns?: number[];
+                    /**
+                     * @description Autonomous systems that are denied, even if an allow list has the client.
+                     * @default []
+                     */
+                    denyAsns?: number[];
+                    /**
+                     * @description true: admits private, loopback and link-local addresses, which have no country or ASN.
+                     * @default false
+                     */
+                    allowPrivate?: boolean;
                 };
-                /** @description challenge. */
+                /** @description Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. */
+                ban?: {
+                    /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                    enabled?: boolean;
+                    /** @description A client that sends more requests than this per `per` is banned. Left out: no limit. */
+                    requests?: number;
+                    /** @description A client that gets more responses with `errorStatuses` than this per `per` is banned. Left out: no limit. */
+                    errors?: number;
+                    /**
+                     * @description The statuses that count as errors, whether a member or Haechi responds with them.
+                     * @default [
+                     *       401,
+                     *       403,
+                     *       429
+                     *     ]
+                     */
+                    errorStatuses?: number[];
+                    /**
+                     * @description Period to which `requests` and `errors` apply.
+                     * @default 1m
+                     */
+                    per?: string;
+                    /**
+                     * @description Duration of a ban.
+                     * @default 10m
+                     */
+                    banTime?: string;
+                    /**
+                     * @description Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.
+                     * @default []
+                     */
+                    exempt?: string[];
+                };
+                /** @description Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Other clients get 403. */
                 challenge?: {
                     /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                     enabled?: boolean;
+                    /** @description Only a client that sends more requests than this per `per` is challenged. Left out: every client is. */
+                    requests?: number;
+                    /**
+                     * @description Period to which `requests` applies.
+                     * @default 1m
+                     */
+                    per?: string;
+                    /**
+                     * @description Leading zero bits of the SHA-256 hash that a browser must find. Each bit doubles the work.
+                     * @default 18
+                     */
+                    difficulty?: number;
+                    /**
+                     * @description How long a solved challenge is valid.
+                     * @default 1h
+                     */
+                    clearanceTime?: string;
+                    /**
+                     * @description Addresses and prefixes that are never challenged.
+                     * @default []
+                     */
+                    exempt?: string[];
                 };
             }[];
             /** @description Default pool, for traffic that matches no route. Without it, such a request gets 404. */
@@ -12202,7 +14832,7 @@ export interface components {
                     name: string;
                     /** @description Header value. */
                     value: string;
-                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                     variables?: boolean;
                 }[];
                 /**
@@ -12219,7 +14849,7 @@ export interface components {
                     name: string;
                     /** @description Header value. */
                     value: string;
-                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`. Left out: the value is literal text. */
+                    /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                     variables?: boolean;
                 }[];
                 /**
@@ -12316,41 +14946,331 @@ export interface components {
                 key?: "source" | "header";
                 /** @description With `key: header`: the name of the header field, such as `X-Api-Key`. */
                 header?: string;
+                /** @description node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node. */
+                scope?: "node" | "cluster";
             };
-            /** @description cache. */
+            /** @description Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. */
             cache?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
+                key?: {
+                    /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                    query?: string[];
+                    /** @description Query parameters that are not part of the key, such as `utm_*`. */
+                    ignoreQuery?: string[];
+                    /** @description Request headers whose values are part of the key. */
+                    headers?: string[];
+                    /** @description Cookies whose values are part of the key. */
+                    cookies?: string[];
+                };
+                /** @description Freshness by status, for responses that state none. The first matching rule applies. */
+                ttl?: {
+                    /**
+                     * @description Status codes and ranges, such as `200,301-308`.
+                     * @default 200
+                     */
+                    statuses?: string;
+                    /** @description How long the response is fresh. `0s`: it is not stored. */
+                    freshFor: string;
+                    /**
+                     * @description true: the rule also replaces the `max-age`, `s-maxage` or `Expires` of the member. It never overrides `private`, `no-store` or `no-cache`.
+                     * @default false
+                     */
+                    override?: boolean;
+                }[];
+                /**
+                 * @description How long an expired response is served while it is refreshed in the background, unless the response has that directive.
+                 * @default 0s
+                 */
+                staleWhileRevalidate?: string;
+                /**
+                 * @description How long an expired response is served in place of a failure or of status 500, 502, 503 or 504, unless the response has that directive.
+                 * @default 1m
+                 */
+                staleIfError?: string;
+                /**
+                 * @description How long concurrent misses wait for the first one before they go to a member themselves. `0s`: they do not wait.
+                 * @default 5s
+                 */
+                lockTimeout?: string;
+                /**
+                 * @description true: authenticated requests use the cache too. Their responses are stored only with `public`, `s-maxage` or `must-revalidate`, and are shared by all users.
+                 * @default false
+                 */
+                allowAuthenticated?: boolean;
             };
-            /** @description compression. */
+            /** @description Compresses responses with zstd, brotli or gzip. A route’s value replaces the listener’s. Left out: off. */
             compression?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description The encodings to offer. Among those that a client rates highest, the first is used.
+                 * @default [
+                 *       "zstd",
+                 *       "br",
+                 *       "gzip"
+                 *     ]
+                 */
+                encodings?: ("zstd" | "br" | "gzip")[];
+                /**
+                 * @description Media types to compress, in lower case. The subtype may contain one `*`.
+                 * @default [
+                 *       "text/*",
+                 *       "application/json",
+                 *       "application/*+json",
+                 *       "application/x-ndjson",
+                 *       "application/javascript",
+                 *       "application/xml",
+                 *       "application/*+xml",
+                 *       "application/wasm",
+                 *       "image/svg+xml",
+                 *       "font/otf",
+                 *       "font/ttf"
+                 *     ]
+                 */
+                types?: string[];
+                /**
+                 * @description A response with a smaller Content-Length is not compressed.
+                 * @default 1024
+                 */
+                minBytes?: number;
+                /**
+                 * @description Compression level of gzip.
+                 * @default 4
+                 */
+                gzipLevel?: number;
+                /**
+                 * @description Compression level of brotli.
+                 * @default 4
+                 */
+                brotliLevel?: number;
+                /**
+                 * @description Compression level of zstd.
+                 * @default 3
+                 */
+                zstdLevel?: number;
+                /**
+                 * @description Whether a busy worker sends responses uncompressed to save CPU.
+                 * @default true
+                 */
+                backOff?: boolean;
             };
-            /** @description auth. */
+            /** @description Requires authentication. Left out: none, or for a route that of the listener. */
             auth?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /** @description Name of the provider in `authProviders`. Required if enabled. */
+                provider?: string;
+                /**
+                 * @description Claims that the user must have. A user without them gets 403.
+                 * @default []
+                 */
+                claims?: {
+                    /** @description Name of the claim. If no claim has this name, dots select nested claims: `realm_access.roles`. */
+                    name: string;
+                    /**
+                     * @description The claim must equal one of these values, or be a list that contains one. `scope` and `scp` are split at spaces. Empty: the claim must be present.
+                     * @default []
+                     */
+                    values?: string[];
+                }[];
             };
-            /** @description cors. */
+            /** @description Cross-origin resource sharing. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener. */
             cors?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description Origins that may read responses. Required if enabled.
+                 * @default []
+                 */
+                origins?: string[];
+                /**
+                 * @description Methods that a preflight allows.
+                 * @default [
+                 *       "GET",
+                 *       "HEAD",
+                 *       "POST",
+                 *       "PUT",
+                 *       "PATCH",
+                 *       "DELETE"
+                 *     ]
+                 */
+                methods?: string[];
+                /**
+                 * @description Request headers that a preflight allows.
+                 * @default [
+                 *       "Authorization",
+                 *       "Content-Type"
+                 *     ]
+                 */
+                allowHeaders?: string[];
+                /**
+                 * @description Response headers that scripts may read, in addition to the safelisted ones.
+                 * @default []
+                 */
+                exposeHeaders?: string[];
+                /**
+                 * @description Whether requests may carry cookies and HTTP authentication. Not with the origin `*`.
+                 * @default false
+                 */
+                credentials?: boolean;
+                /**
+                 * @description How long a browser may cache the result of a preflight.
+                 * @default 10m
+                 */
+                preflightMaxAge?: string;
             };
-            /** @description waf. */
+            /** @description Web application firewall: inspects requests with ModSecurity and the OWASP Core Rule Set. */
             waf?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description `block`: an attack gets 403. `detect`: it is recorded, and no request is refused.
+                 * @default block
+                 */
+                mode?: "detect" | "block";
+                /** @description Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. Left out: the rule set installed on the node. */
+                ruleSet?: string;
+                /**
+                 * @description A higher level enables more rules, and causes more false positives.
+                 * @default 1
+                 */
+                paranoiaLevel?: number;
+                /**
+                 * @description The anomaly score from which a request is an attack. A critical rule adds 5.
+                 * @default 5
+                 */
+                anomalyThreshold?: number;
+                /**
+                 * @description Exceptions for false positives.
+                 * @default []
+                 */
+                exclusions?: {
+                    /** @description Id of the rule. */
+                    rule?: number;
+                    /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
+                    tag?: string;
+                    /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                    path?: string;
+                    /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
+                    target?: string;
+                }[];
+                /**
+                 * @description How much of a request body is buffered and inspected.
+                 * @default 131072
+                 */
+                maxInspectedBytes?: number;
+                /**
+                 * @description For a body larger than `maxInspectedBytes`. `reject`: 413. `partial`: its start is inspected, and the rest passes uninspected.
+                 * @default reject
+                 */
+                oversizedBody?: "reject" | "partial";
+                /**
+                 * @description A request with more query parameters, form fields and JSON values is treated as an attack.
+                 * @default 1000
+                 */
+                maxArguments?: number;
+                /**
+                 * @description Longest time for the inspection of a request, including the queue.
+                 * @default 5s
+                 */
+                inspectionTimeout?: string;
+                /**
+                 * @description For a request that cannot be inspected in `block` mode. `closed`: it gets 503. `open`: it passes uninspected.
+                 * @default closed
+                 */
+                failurePolicy?: "closed" | "open";
             };
-            /** @description geo. */
+            /** @description Allows and denies clients by country and autonomous system. Needs `geoDatabases`. */
             geo?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /**
+                 * @description ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`.
+                 * @default []
+                 */
+                allowCountries?: string[];
+                /**
+                 * @description Countries that are denied, even if an allow list has the client.
+                 * @default []
+                 */
+                denyCountries?: string[];
+                /**
+                 * @description Autonomous system numbers, without `AS`.
+                 * @default []
+                 */
+                allowAsns?: number[];
+                /**
+                 * @description Autonomous systems that are denied, even if an allow list has the client.
+                 * @default []
+                 */
+                denyAsns?: number[];
+                /**
+                 * @description true: admits private, loopback and link-local addresses, which have no country or ASN.
+                 * @default false
+                 */
+                allowPrivate?: boolean;
             };
-            /** @description challenge. */
+            /** @description Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. */
+            ban?: {
+                /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
+                enabled?: boolean;
+                /** @description A client that sends more requests than this per `per` is banned. Left out: no limit. */
+                requests?: number;
+                /** @description A client that gets more responses with `errorStatuses` than this per `per` is banned. Left out: no limit. */
+                errors?: number;
+                /**
+                 * @description The statuses that count as errors, whether a member or Haechi responds with them.
+                 * @default [
+                 *       401,
+                 *       403,
+                 *       429
+                 *     ]
+                 */
+                errorStatuses?: number[];
+                /**
+                 * @description Period to which `requests` and `errors` apply.
+                 * @default 1m
+                 */
+                per?: string;
+                /**
+                 * @description Duration of a ban.
+                 * @default 10m
+                 */
+                banTime?: string;
+                /**
+                 * @description Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.
+                 * @default []
+                 */
+                exempt?: string[];
+            };
+            /** @description Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Other clients get 403. */
             challenge?: {
                 /** @description false: turns the filter off, such as for one route of a listener. Left out: true. */
                 enabled?: boolean;
+                /** @description Only a client that sends more requests than this per `per` is challenged. Left out: every client is. */
+                requests?: number;
+                /**
+                 * @description Period to which `requests` applies.
+                 * @default 1m
+                 */
+                per?: string;
+                /**
+                 * @description Leading zero bits of the SHA-256 hash that a browser must find. Each bit doubles the work.
+                 * @default 18
+                 */
+                difficulty?: number;
+                /**
+                 * @description How long a solved challenge is valid.
+                 * @default 1h
+                 */
+                clearanceTime?: string;
+                /**
+                 * @description Addresses and prefixes that are never challenged.
+                 * @default []
+                 */
+                exempt?: string[];
             };
             /** @description Logs one line when a request (tcp, udp: a session) ends. Logging never blocks traffic: if the disk is too slow, lines are dropped and counted. Left out: off. */
             accessLog?: {
