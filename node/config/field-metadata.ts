@@ -660,7 +660,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/tracing/maxNewTracesPerSecond': {"type":"integer","optional":true,"min":0,"max":100000},
   '/tracing/maxClientTracesPerSecond': {"type":"integer","optional":true,"min":0,"max":100000},
   '/cacheStore': {"type":"object","optional":true},
-  '/cacheStore/maxBytes': {"type":"integer","optional":true,"min":1048576,"max":8589934592,"implied":268435456,"unit":"bytes"},
+  '/cacheStore/maxBytes': {"type":"integer","optional":true,"min":1048576,"max":2146435072,"implied":268435456,"unit":"bytes"},
   '/cacheStore/maxObjectBytes': {"type":"integer","optional":true,"min":1,"max":268435456,"unit":"bytes"},
   '/console': {"type":"object","optional":true},
   '/console/certificate': {"type":"text","optional":true},

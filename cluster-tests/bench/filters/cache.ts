@@ -13,6 +13,7 @@ import { haechiCommand } from '../proxy/systems.ts'
 const port = 21_181
 const hosts = { member: '127.0.0.44', haechi: '127.0.0.45', nginx: '127.0.0.46' } as const
 const sizes = [1000, 20_000, 200_000]
+const warmUpRequests = 150_000
 const mebibyte = 1024 * 1024
 const maxBytes = 64 * mebibyte
 
@@ -94,6 +95,8 @@ try {
   const nginx = startNginx()
   const haechi = startHaechi()
   for (const [name, host] of Object.entries(hosts)) await ready(host, port, name)
+  // By count, because a busy machine would otherwise charge the compiler's work to the first rounds.
+  for (let done = 0; done < warmUpRequests;) done += (await wrk(`http://${hosts.haechi}:${port}/${sizes[0]}`, 1)).done
   for (const bytes of sizes) {
     const ours: number[] = []
     const theirs: number[] = []

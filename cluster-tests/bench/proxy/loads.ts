@@ -59,7 +59,7 @@ function wrkMs(text: string | undefined): number {
   return Number(match[1]) * { us: 0.001, ms: 1, s: 1000, m: 60_000 }[match[2] as 'us' | 'ms' | 's' | 'm']
 }
 
-async function wrk(url: string, seconds: number, extra: readonly string[] = []): Promise<Load> {
+export async function wrk(url: string, seconds: number, extra: readonly string[] = []): Promise<Load> {
   const text = await output(
     onCore(
       1,

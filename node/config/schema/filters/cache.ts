@@ -88,7 +88,8 @@ const CacheStore = Type.Object(
       Type.Optional(
         Type.Integer({
           minimum: mebibyte,
-          maximum: 8192 * mebibyte,
+          // Native copies and writes take positions of 32 bits with a sign.
+          maximum: 2047 * mebibyte,
           description: 'Memory of the cache on each node. A change empties the cache. Left out: 256 MiB.',
         }),
       ),

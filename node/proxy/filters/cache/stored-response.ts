@@ -106,11 +106,13 @@ export class StoredResponse implements ServedResponse {
   read(piece: BodyPiece): boolean {
     const { store, bodyBuffer } = this.#owner
     const length = Math.min(this.#remaining, pieceBytes)
-    store.blocks.read(this.#cursor, bodyBuffer, 0, length)
+    const { blocks } = store
+    const start = blocks.takeAdjacent(this.#cursor, length)
+    if (start < 0) blocks.read(this.#cursor, bodyBuffer, 0, length)
     this.#remaining -= length
-    piece.bytes = bodyBuffer
-    piece.start = 0
-    piece.end = length
+    piece.bytes = start < 0 ? bodyBuffer : blocks.bytes
+    piece.start = Math.max(0, start)
+    piece.end = piece.start + length
     piece.last = this.#remaining === 0
     return true
   }

@@ -54,7 +54,7 @@ export class Blocks {
   readonly words: Int32Array
   readonly doubles: Float64Array
   readonly buckets: Int32Array
-  readonly #bytes: Buffer
+  readonly bytes: Buffer
   /** The successor of each block in its chain or in the free list. Block 0 is never used and means none. */
   readonly #links: Int32Array
   readonly #blockWords: number
@@ -70,7 +70,7 @@ export class Blocks {
     this.#blockWords = this.blockBytes / 4
     this.words = new Int32Array(buffer)
     this.doubles = new Float64Array(buffer)
-    this.#bytes = Buffer.from(buffer)
+    this.bytes = Buffer.from(buffer)
     this.#workers = workers
     this.#thread = thread
     const total = Math.floor(buffer.byteLength / this.blockBytes)
@@ -160,20 +160,30 @@ export class Blocks {
   read(cursor: Cursor, target: Buffer, start: number, end: number): void {
     for (let at = start; at < end;) {
       const from = this.#position(cursor)
-      at += this.#bytes.copy(target, at, from, from + this.#run(cursor, end - at))
+      at += this.bytes.copy(target, at, from, from + this.#run(cursor, end - at))
     }
   }
 
   write(cursor: Cursor, source: Buffer, start: number, end: number): void {
     for (let at = start; at < end;) {
       const to = this.#position(cursor)
-      at += source.copy(this.#bytes, to, at, at + this.#run(cursor, end - at))
+      at += source.copy(this.bytes, to, at, at + this.#run(cursor, end - at))
     }
+  }
+
+  /** Moves a cursor over bytes that are adjacent in `bytes`. @returns where they begin; -1: they are not, and it stays */
+  takeAdjacent(cursor: Cursor, length: number): number {
+    const start = this.#position(cursor)
+    const { block, offset } = cursor
+    if (this.#run(cursor, length) === length) return start
+    cursor.block = block
+    cursor.offset = offset
+    return -1
   }
 
   /** Compares the next bytes with the first `length` of `other`. */
   equals(cursor: Cursor, other: Buffer, length: number): boolean {
-    const bytes = this.#bytes
+    const bytes = this.bytes
     for (let at = 0; at < length;) {
       let from = this.#position(cursor)
       for (const end = at + this.#run(cursor, length - at); at < end; at++)
