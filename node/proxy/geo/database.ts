@@ -2,10 +2,24 @@
  * Reads an MMDB database in place (MaxMind DB File Format 2.0). It uses the decoder and the tree reader of `mmdb-lib` without
  * its `Reader`, which puts no limit on the time and memory that a damaged record can take.
  */
-import decoderModule from 'mmdb-lib/lib/decoder.js'
-import walkerModule, { type Walker } from 'mmdb-lib/lib/reader/walker.js'
+import { createRequire } from 'node:module'
+import type { Walker } from 'mmdb-lib/lib/reader/walker.js'
 import type { AddressWords } from '../../config/values/address-errors.ts'
 import { noRecord, readRecord, type GeoRecord } from './record.ts'
+
+interface Decoded {
+  readonly value: unknown
+  readonly offset: number
+}
+
+// Node and bundlers read the default export of these CommonJS modules differently, and both check this file's types.
+const require = createRequire(import.meta.url)
+const { default: Decoder } = require('mmdb-lib/lib/decoder.js') as {
+  default: new (bytes: Buffer, base: number) => { decode(offset: number): Decoded }
+}
+const { default: walkerOf } = require('mmdb-lib/lib/reader/walker.js') as {
+  default: (bytes: Buffer, recordBits: number) => Walker
+}
 
 /** Precedes the metadata, which is within the last 128 KiB. */
 const metadataMarker = Buffer.from('\xab\xcd\xefMaxMind.com', 'latin1')
@@ -23,7 +37,7 @@ export function metadataStart(bytes: Buffer): number {
   return at < 0 ? -1 : tail + at + metadataMarker.length
 }
 
-class BoundedDecoder extends decoderModule.default {
+class BoundedDecoder extends Decoder {
   readonly #bytes: Buffer
   #budget = 0
 
@@ -38,7 +52,7 @@ class BoundedDecoder extends decoderModule.default {
   }
 
   /** The library calls this for every nested value and pointer. It allocates by the declared size, so sizes count too. */
-  override decode(offset: number): { value: unknown; offset: number } {
+  override decode(offset: number): Decoded {
     const control = this.#bytes.readUInt8(offset)
     const sizeCode = control >> 5 === 1 ? 0 : control & 0x1f
     // Size code 30 is up to 64 KiB, 31 up to 16 MiB.
@@ -82,7 +96,7 @@ export class GeoDatabase {
     const builtSeconds = Number(metadata['build_epoch'])
     this.builtEpochMs = builtSeconds > 0 && builtSeconds < 2 ** 32 ? Math.floor(builtSeconds) * 1000 : 0
     this.#hasIpv6 = metadata['ip_version'] === 6
-    this.#walker = walkerModule.default(bytes, recordBits)
+    this.#walker = walkerOf(bytes, recordBits)
     this.#decoder = new BoundedDecoder(bytes, dataStart)
     // IPv4 addresses are under ::/96.
     let root = 0
