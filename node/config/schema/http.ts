@@ -4,7 +4,7 @@ import { bodyPattern } from './health.ts'
 import { annotated, closed, headerValuePattern, httpProtocols, printablePattern } from './base/parts.ts'
 
 /** Statuses of the errors that Haechi itself responds with. */
-export const errorStatuses = [400, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505] as const
+export const errorStatuses = [400, 401, 403, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505] as const
 
 export const maxErrorPageBytes = 65_536
 

@@ -6,6 +6,7 @@ import test, { type ExecutionContext } from 'ava'
 import { SignJWT } from 'jose'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
+import { grpcStatusNames } from '../../config/values/grpc.ts'
 import { Page } from '../../observe/metrics.ts'
 import { ServiceChannels } from '../../proxy/control/channels.ts'
 import { claimLines, satisfies } from '../../proxy/filters/auth/core/claims.ts'
@@ -13,6 +14,7 @@ import { verifyToken } from '../../proxy/filters/auth/token.ts'
 import { urlSignature } from '../../proxy/filters/auth/url-signature.ts'
 import { VerdictCache } from '../../proxy/filters/auth/core/verdict-cache.ts'
 import { FairQueue, maxWaiting } from '../../proxy/filters/auth/waiting.ts'
+import { grpcStatusOf } from '../../proxy/http/grpc.ts'
 import { Frame } from '../../proxy/http2/frames.ts'
 import { FakeProxy, type FakeConnection } from '../../proxy/testing/fake-transport.ts'
 import * as h2 from '../../proxy/testing/http2-peer.ts'
@@ -369,7 +371,60 @@ test('a gRPC call without a token ends with the status unauthenticated', async (
   const fields = h2.requestFields([['content-type', 'application/grpc']], { ':method': 'POST' })
   client.receives(h2.clientPreface + h2.headers(1, fields))
   await h2.turn()
-  t.regex(h2.linesOf(h2.framesOf(client).find(({ type }) => type === Frame.headers)!), /grpc-status: 16/)
+  t.regex(
+    h2.linesOf(h2.framesOf(client).find(({ type }) => type === Frame.headers)!),
+    /grpc-status: 16\b[^]*auth-required/,
+  )
+})
+
+test('gRPC calls that access rules refuse get a status that clients do not retry', (t) => {
+  for (const code of ['auth-forbidden', 'geo-denied', 'waf-blocked', 'client-banned', 'challenge-required'] as const)
+    t.is(grpcStatusNames[grpcStatusOf(code, 403)], 'permission-denied', code)
+})
+
+test('error pages replace the bodies of 401 and 403, and the challenge stays', async (t) => {
+  const { send } = start(t, hmacProvider, {
+    auth: { provider: 'p', claims: [{ name: 'admin' }] },
+    errorPages: [{ statuses: [401, 403], body: 'No entry' }],
+  })
+  t.regex((await send(get())).response, /^HTTP\/1.1 401 [^]*WWW-Authenticate: Bearer[^]*\r\n\r\nNo entry$/)
+  t.regex((await send(get(bearer(await sign({}))))).response, /^HTTP\/1.1 403 [^]*\r\n\r\nNo entry$/)
+})
+
+const basicProvider = { basic: [{ name: 'p', users: [{ name: 'u', password: 'right' }], claimHeaders }] }
+
+test('a WebSocket opens with credentials, also after a pause, and not without them', async (t) => {
+  const { open, proxy, status } = start(t, basicProvider)
+  const upgrade = 'Connection: Upgrade\r\nUpgrade: websocket\r\n'
+  t.is(await status(get(upgrade + basic('u:wrong'))), 401)
+  // The first request waits for its password check, and the second finds the verdict.
+  for (const count of [1, 2]) {
+    const client = open(get(upgrade + basic('u:right')))
+    await until('the upgrade is forwarded', () => proxy.connections.length === count)
+    const member = proxy.last
+    member.connects()
+    t.regex(member.sent, /^(?=[^]*X-User: u\r\n)(?=[^]*Upgrade: websocket\r\n)/i)
+    member.receives(`HTTP/1.1 101 Switching Protocols\r\n${upgrade}\r\nhello`)
+    client.receives('frame')
+    t.regex(client.sent, /^HTTP\/1.1 101 [^]*\r\n\r\nhello$/)
+    t.regex(member.sent, /\r\n\r\nframe$/)
+  }
+})
+
+test('Expect: 100-continue gets 100 only with credentials, and a refusal closes the connection', async (t) => {
+  const { open, proxy, send } = start(t, basicProvider)
+  const upload = (fields: string): string => get(`${fields}Expect: 100-continue\r\nContent-Length: 4\r\n`, '/', 'PUT')
+  for (const fields of ['', basic('u:wrong')])
+    t.regex((await send(upload(fields))).response, /^HTTP\/1.1 401 [^]*Connection: close\r\n/i)
+  const client = open(upload(basic('u:right')))
+  await until('the upload is forwarded', () => proxy.connections.length === 1)
+  proxy.last.connects()
+  proxy.last.receives('HTTP/1.1 100 Continue\r\n\r\n')
+  t.is(client.sent, 'HTTP/1.1 100 Continue\r\n\r\n')
+  client.receives('body')
+  t.regex(proxy.last.sent, /X-User: u\r\n[^]*body$/)
+  proxy.last.receives(`${ok}\r\n`)
+  t.regex(client.sent, /HTTP\/1.1 200 /)
 })
 
 test('Basic: one check serves equal requests, survives a client that leaves, and ends with the password', async (t) => {

@@ -245,7 +245,7 @@ function takeErrorFile({ errorPages, isHttp }: Proxy, line: Line, { draft, files
   const [, code, path = ''] = line.words
   const status = Number(code)
   if (!isHttp) return
-  if (![...errorStatuses, 403].includes(status)) {
+  if (!errorStatuses.some((known) => known === status)) {
     return draft.note('needless', line, haproxyMessages.errorStatusUnused({ status: code ?? '' }))
   }
   // An empty file makes HAProxy close the connection without a response.

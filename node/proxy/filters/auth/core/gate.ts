@@ -78,9 +78,7 @@ export class Gate {
   deny(exchange: Exchange, refusal: Refusal, reply = this.#pages.responseFor(codes[refusal])!): number {
     Atomics.add(this.#counters, results.indexOf(refusal), 1)
     const { status } = reply
-    // Without a code, a gRPC call gets the status that corresponds to 401 or 403, and clients do not retry it.
-    const hasCode = status >= (exchange.isGrpc ? 500 : 400)
-    exchange.reply(reply, hasCode ? codes[status === 403 ? 'forbidden' : refusal] : '')
+    exchange.reply(reply, status >= 400 ? codes[status === 403 ? 'forbidden' : refusal] : '')
     return Verdict.replied
   }
 
