@@ -15,6 +15,7 @@ export const authMessages = defineMessages('auth', {
   emptyList: 'needs at least one entry',
   secretTooShort: 'must have at least {{bytes}} bytes',
   needsHttps: 'has no effect without an https URL',
+  unsupportedKey: 'the key is damaged, or is not RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519',
   notPublicKey: 'expected one public key as PEM, beginning with "-----BEGIN PUBLIC KEY-----"',
   algorithmMismatch: '{{algorithm}} does not fit the keys: HS algorithms need `secret`, and all others public keys',
   unknownHash:

@@ -1,5 +1,5 @@
 /** The guards and CORS on a `FakeProxy` that is connected to the real service, and their parts. */
-import { generateKeyPairSync, randomBytes, type KeyObject } from 'node:crypto'
+import { createPublicKey, generateKeyPairSync, randomBytes, type KeyObject } from 'node:crypto'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import test, { type ExecutionContext } from 'ava'
@@ -550,6 +550,26 @@ test('CORS: the headers replace those of the member, and are on 401 and 429', as
     const result = await send(get(origin, '/limited'))
     t.deepEqual([result.response.slice(9, 12), ...corsOf(result)], [status, ...allowed, 'Vary: Origin'])
   }
+})
+
+test('a static key is refused if it is weak, of another type or incomplete', (t) => {
+  const accepts = (pem: string): boolean =>
+    validateDocument(inputOf({ jwt: [{ name: 'p', publicKeys: [{ pem }] }] })).ok
+  const pemOf = (key: KeyObject, type: 'spki' | 'pkcs1' = 'spki'): string => String(key.export({ type, format: 'pem' }))
+  const curve = (namedCurve: string): KeyObject => generateKeyPairSync('ec', { namedCurve }).publicKey
+  const rsa = (bytes: number): KeyObject =>
+    createPublicKey({
+      format: 'jwk',
+      key: { kty: 'RSA', e: 'AQAB', n: Buffer.alloc(bytes, 0xff).toString('base64url') },
+    })
+  const curves = [...['P-256', 'P-384', 'P-521'].map(curve), generateKeyPairSync('ed25519').publicKey]
+  for (const pem of [...[...curves, rsa(256), rsa(1024)].map((key) => pemOf(key)), pemOf(rsa(256), 'pkcs1')]) {
+    t.true(accepts(pem), pem)
+    t.false(accepts(pem.replace(/\n(.{8}).{4}/, '\n$1')), pem)
+  }
+  for (const key of [rsa(255), rsa(1025), curve('secp256k1'), generateKeyPairSync('x25519').publicKey])
+    t.false(accepts(pemOf(key)))
+  t.false(accepts(pemOf(rsa(128), 'pkcs1')))
 })
 
 test('settings that cannot work are refused, without quoting secrets', (t) => {

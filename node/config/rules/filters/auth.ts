@@ -13,6 +13,7 @@ import {
 } from '../../schema/filters/auth-providers.ts'
 import type { BasicProvider, JwtProvider, SignedUrlProvider } from '../../schema/filters/auth.ts'
 import { hashMethodOf } from '../../values/password-hash.ts'
+import { isSupportedPublicKey } from '../../values/public-key.ts'
 import { proxyRequestHeaders } from '../route.ts'
 import { unknownName } from '../wording.ts'
 import { checkLogin } from './login.ts'
@@ -71,8 +72,10 @@ function checkJwt(provider: JwtProvider, field: string, out: ProblemList): void 
     out.add(`${field}/jwksUrl`, rulesMessages.tracingEndpoint())
   if (authority !== undefined && url?.protocol !== 'https:') out.add(`${field}/authority`, authMessages.needsHttps())
   if (secret !== undefined) checkSecret(secret, `${field}/secret`, out)
-  for (const [at, { pem }] of publicKeys.entries())
+  for (const [at, { pem }] of publicKeys.entries()) {
     if (!publicKeyPem.test(pem)) out.add(`${field}/publicKeys/${at}/pem`, authMessages.notPublicKey())
+    else if (!isSupportedPublicKey(pem)) out.add(`${field}/publicKeys/${at}/pem`, authMessages.unsupportedKey())
+  }
   for (const [at, algorithm] of algorithms.entries()) {
     if (algorithm.startsWith('HS') !== (secret !== undefined))
       out.add(`${field}/algorithms/${at}`, authMessages.algorithmMismatch({ algorithm }))

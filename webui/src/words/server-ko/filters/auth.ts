@@ -15,6 +15,7 @@ export const auth: Translation<typeof authMessages> = {
   emptyList: '항목이 하나 이상 필요합니다.',
   secretTooShort: '{{bytes}}바이트 이상이어야 합니다.',
   needsHttps: 'https URL이 없으면 효과가 없습니다.',
+  unsupportedKey: '키가 손상되었거나 RSA(2048~8192비트), P-256, P-384, P-521, Ed25519 키가 아닙니다.',
   notPublicKey: '"-----BEGIN PUBLIC KEY-----"로 시작하는 PEM 공개 키 하나가 필요합니다.',
   algorithmMismatch:
     '{{algorithm}} 알고리즘이 키와 맞지 않습니다. HS 알고리즘에는 `secret`이, 그 외에는 공개 키가 필요합니다.',
