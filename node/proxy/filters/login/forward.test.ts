@@ -117,6 +117,24 @@ test('an upgrade is checked with an ordinary request', (t) => {
   t.regex(client.sent, /^HTTP\/1.1 101/)
 })
 
+test('a connection to the service that Negotiate has signed in is closed after its check', (t) => {
+  const { service } = ask(proxyWith(), request('GET /', 'Authorization: Negotiate YWxpY2U=\r\n'))
+  service.receives(response('200 OK'))
+  t.true(service.isClosed)
+})
+
+test('Expect: 100-continue is for the member, and not for the service', (t) => {
+  const proxy = proxyWith()
+  const { client, service } = ask(proxy, request('PUT /', 'Expect: 100-continue\r\nContent-Length: 2\r\n'))
+  t.notRegex(service.sent, /expect|content-length/i)
+  service.receives(response('200 OK'))
+  proxy.last.connects()
+  proxy.last.receives('HTTP/1.1 100 Continue\r\n\r\n')
+  t.is(client.sent, 'HTTP/1.1 100 Continue\r\n\r\n')
+  client.receives('hi')
+  t.regex(proxy.last.sent, /\r\n\r\nhi$/)
+})
+
 test('401, 403 and redirects reach the client with their bodies, but without other headers', (t) => {
   const more = 'WWW-Authenticate: Basic realm="a"\r\nContent-Type: text/plain\r\nSet-Cookie: s=\r\nX-User: kim\r\n'
   t.is(
