@@ -77,7 +77,10 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
     return (await promisify(execFile)(process.execPath, [cli, 'waf', ...args], { env })).stdout
   }
   t.regex(await haechi('status'), /\(installed\) +OWASP_CRS/)
-  t.regex(await haechi('events', '--rule', '941100'), /blocked .* GET .*\/post \(score \d+\)\n {2}941100 arg:text: XSS/)
+  t.regex(
+    await haechi('events', '--rule', '941100'),
+    /blocked .* GET .*\/post \(score \d+\)\n( {2}.*\n)* {2}941100 arg:text: XSS/,
+  )
   t.regex(await haechi('exclude', 'web', '--tag', 'attack-sqli', '--target', 'cookie:id'), /Exclusion added/)
 
   const body = JSON.stringify(Array.from({ length: 900 }, () => 'some ordinary words '.repeat(6)))

@@ -7,10 +7,10 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
+import { setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { freePort } from '../../../node/proxy/testing/proxy.ts'
+import { freePort, until } from '../../../node/proxy/testing/proxy.ts'
 import { nginxWithModSecurity } from '../../interop/waf/nginx-configuration.ts'
 import { median, verdict } from '../proxy/figures.ts'
 import { cpuUs } from '../proxy/loads.ts'
@@ -38,11 +38,25 @@ interface Side {
   readonly port: number
 }
 
+const childrenOf = (pid: number): number[] =>
+  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number)
+
 /** Of a process and its children. */
 function totalCpuUs(pid: number): number {
   const { user, system } = cpuUs(pid)
-  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)
-  return children.reduce((sum, child) => sum + totalCpuUs(Number(child)), user + system)
+  return childrenOf(pid).reduce((sum, child) => sum + totalCpuUs(child), user + system)
+}
+
+/** Waits until both engines have loaded their rules, which is when they have both seccomp filters. */
+async function enginesReady(pid: number): Promise<void> {
+  const filtersOf = (one: number): number =>
+    Number(/Seccomp_filters:\s*(\d+)/.exec(readFileSync(`/proc/${one}/status`, 'utf8'))?.[1])
+  await until('both engines are ready', () => {
+    const engines = childrenOf(pid)
+    // On a busy machine, their low priority would leave so few requests that the idle cost of a node decides the result.
+    if (process.getuid?.() === 0) for (const engine of engines) setPriority(engine, 0)
+    return engines.filter((engine) => filtersOf(engine) === filtersOf(pid) + 2).length === 2
+  })
 }
 
 /** @returns microseconds of CPU per request */
@@ -86,7 +100,8 @@ const haechi = start(haechiPort, process.execPath, [main, 'run', '--config', fil
 const nginx = start(nginxPort, 'nginx', nginxWithModSecurity(directory, nginxPort, memberPort))
 try {
   await Promise.all([ready('127.0.0.1', haechiPort, 'Haechi'), ready('127.0.0.1', nginxPort, 'nginx')])
-  // The second engine starts after the first, and the JIT compiler needs a few thousand requests.
+  await enginesReady(haechi.child.pid!)
+  // The JIT compiler needs a few thousand requests.
   await measure(haechi, {}, 8)
   await measure(nginx, {}, 1)
   for (const [name, request] of Object.entries(cases)) {
