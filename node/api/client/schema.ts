@@ -10652,7 +10652,7 @@ export interface components {
             };
             /** @description http: custom pages for errors that Haechi generates. Responses from members are not replaced. */
             errorPages?: {
-                /** @description Statuses that get this page: 400, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505. */
+                /** @description Statuses that get this page: 400, 401, 403, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505. */
                 statuses: number[];
                 /**
                  * @description Content-Type of the page.
@@ -14903,7 +14903,7 @@ export interface components {
             };
             /** @description http: custom pages for errors that Haechi generates. Responses from members are not replaced. */
             errorPages?: {
-                /** @description Statuses that get this page: 400, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505. */
+                /** @description Statuses that get this page: 400, 401, 403, 404, 408, 413, 414, 417, 421, 429, 431, 501, 502, 503, 504, 505. */
                 statuses: number[];
                 /**
                  * @description Content-Type of the page.
