@@ -34,3 +34,8 @@ test('the example lacks only what must not be the same everywhere', (t) => {
   t.true(readSettings(parse(filled)).ok)
   t.false(readSettings(parse(exampleSettings)).ok)
 })
+
+test('bug: systemd stopped the node when the out-of-memory killer ended a WAF engine', (t) => {
+  const unit = root('systemd/system/haechi.service')
+  for (const text of [unit, normalUnit(unit)]) t.regex(text, /^OOMPolicy=continue$/m)
+})
