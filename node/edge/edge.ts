@@ -51,6 +51,8 @@ export class Edge {
 
   configure(document: ConfigurationDocument): void {
     for (const service of this.#all) service.configure(document)
+    // A start or a snapshot replaces the state without a new entry, and is always followed by the document.
+    this.stateChanged()
   }
 
   useCertificates(material: TlsMaterial): void {
