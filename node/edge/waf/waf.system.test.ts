@@ -158,6 +158,37 @@ wafTest('each route has its own mode, level, threshold and limits', async (t) =>
   t.is(await statusOf(send('/partial', large('<script>alert(1)</script>').slice(0, 2000), 'application/json')), 403)
 })
 
+wafTest('bug: nothing of an oversized multipart body was inspected', async (t) => {
+  await configure({ maxInspectedBytes: 1024, oversizedBody: 'partial' })
+  const part = (names: string, content: string): string =>
+    `--next\r\nContent-Disposition: form-data; ${names}\r\n\r\n${content}\r\n`
+  const upload = (note: string, fileName = 'photo.jpg'): Promise<number> => {
+    const body = part('name="note"', note) + part(`name="file"; filename="${fileName}"`, 'x'.repeat(5000))
+    return statusOf(send('/upload', `${body}--next--\r\n`, 'multipart/form-data; boundary=next'))
+  }
+  t.is(await upload('fine', 'page.php'), 403)
+  // The limit falls into the file, its headers, its delimiter, and the note.
+  for (const length of [100, 940, 965, 2000]) {
+    t.is(await upload('fine'.padEnd(length, 'x')), 200, `${length}`)
+    t.is(await upload('<script>alert(1)</script>'.padEnd(length, 'x')), 403, `${length}`)
+  }
+})
+
+wafTest('bug: a body was not inspected if the member got it without a content type', async (t) => {
+  await configure({})
+  const post = (body: string, fields = ''): Promise<number> =>
+    statusOf(
+      proxy.test.once(
+        `POST / HTTP/1.1\r\nHost: shop.example\r\nConnection: close\r\n${fields}Content-Length: ${body.length}\r\n\r\n${body}`,
+      ),
+    )
+  for (const body of ['a=1', '{"name":"Kim","items":[1,2]}']) t.is(await post(body), 200, body)
+  for (const body of [`a=${attack}`, '{"a":"<script>alert(1)</script>"}']) t.is(await post(body), 403, body)
+  const xml = `<a><!--&a=${attack}&--></a>`
+  t.is(await post(xml, 'Content-Type: text/xml\r\n'), 200)
+  t.is(await post(xml, 'Content-Type: text/xml\r\nConnection: Content-Type\r\n'), 403)
+})
+
 wafTest('REST methods, Expect, WebSocket, HTTP/2 and gRPC pass, and are inspected', async (t) => {
   await configure({})
   for (const method of ['PUT', 'PATCH', 'DELETE']) {

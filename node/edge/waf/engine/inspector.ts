@@ -9,6 +9,7 @@ import { readReport, type RuleInfo } from '../rules/report.ts'
 import type { RuleFiles } from '../rules/source.ts'
 import { forbid, limitCpuTime, memoryFile } from './isolation.ts'
 import { loadModSecurity, type ModSecurity } from './library.ts'
+import { closedBody } from './partial-body.ts'
 
 /** Of one finding. */
 const maxMatches = 20
@@ -60,7 +61,8 @@ export class Inspector {
       ...policy.keys.filter((one) => appliesTo(one.path, path)).map((one) => one.key),
     ]
     limitCpuTime(policy.timeoutMs + cpuMarginMs)
-    const { denied, logLines } = this.#library.inspect({ ...request, id: transactionId(policy, words) })
+    const body = request.isPartial ? closedBody(request) : request.body
+    const { denied, logLines } = this.#library.inspect({ ...request, body, id: transactionId(policy, words) })
     limitCpuTime(0)
     return denied ? this.#finding(logLines, path) : undefined
   }

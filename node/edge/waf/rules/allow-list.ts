@@ -59,7 +59,11 @@ function withoutMacros(text: string): string {
 
 export function writeVariables(list: readonly Variable[]): string {
   if (list.length === 0) throw badSyntax('""')
-  return list.map(writeVariable).join('|')
+  const written = list.map(writeVariable)
+  // The library would read everything from the first quote to the last as one regular expression.
+  const second = written.filter((variable) => variable.endsWith("'"))[1]
+  if (second !== undefined) throw badSyntax(second)
+  return written.join('|')
 }
 
 function writeVariable({ prefix, name, selector }: Variable): string {

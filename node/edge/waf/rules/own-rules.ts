@@ -66,6 +66,8 @@ const checks = [
     test: 'MULTIPART_UNMATCHED_BOUNDARY "@eq 1"',
     message: 'The multipart body has an unmatched boundary',
   },
+  // Haechi's own. The proxy removes what Connection names, so the member could parse the body in another way.
+  { id: 200_100, test: 'REQUEST_HEADERS:Connection "@rx (?i)content-type"', message: 'Connection names Content-Type' },
 ] as const
 
 export const ownRuleInfo: ReadonlyMap<number, RuleInfo> = new Map(
@@ -97,6 +99,9 @@ export function withOwnRules({ setup, rules }: CompiledRules, exclusions: readon
     when('partial', 'ctl:ruleRemoveById=200002-200004'),
     parser('application/(?:[a-z0-9.-]+[+])?json', 'JSON'),
     parser('(?:application|text)/(?:[a-z0-9.-]+[+])?xml', 'XML'),
+    // The rules would not see a body without a type, but many applications read it as a form or as JSON.
+    when('body', 'chain'),
+    'SecRule &REQUEST_HEADERS:Content-Type "@eq 0" "t:none,ctl:requestBodyProcessor=URLENCODED"\n',
     // Before the setup file, so that it can replace them.
     `SecAction "${start()},setvar:'tx.allowed_methods=${methods}',setvar:'tx.allowed_request_content_type=${contentTypes}'"\n`,
     setup,

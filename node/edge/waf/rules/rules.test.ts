@@ -81,6 +81,12 @@ test('what could run a program, use a file or open a connection is refused with 
       t.throws(() => compile(`\n${line}`), { message: new RegExp(`^rules/a.conf, line 2: .*${cause}`) }, line)
 })
 
+test('bug: a rule with two selectors that have alternatives was accepted, and never matched', (t) => {
+  const rule = (variables: string): string => `SecRule ${variables} "@streq a" "id:1,phase:2,deny"`
+  t.throws(() => compile(rule("ARGS:'/a|b/'|ARGS:/c|d/")), { message: /line 1: .*unsupported syntax.*c\|d/ })
+  t.notThrows(() => compile(rule("ARGS:'/a|b/'|ARGS:/c/")))
+})
+
 test('data files count towards the limit each time that they are used', (t) => {
   const rule = 'SecRule ARGS "@pmf words.data" "id:1,phase:1"\n'
   t.notThrows(() => compile(rule, 'a'.repeat(1_500_000)))
