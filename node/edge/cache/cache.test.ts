@@ -387,6 +387,17 @@ test('compressed forms are stored, and never outlive their source', async (t) =>
   }
 })
 
+test('a compressed hit varies by Accept-Encoding although the route sets or removes Vary', (t) => {
+  for (const headers of [{ setResponse: [{ name: 'Vary', value: 'Origin' }] }, { removeResponse: ['Vary'] }]) {
+    const site = new Site({ compression: { backOff: false }, headers })
+    site.fill('/a', [fresh, 'Content-Type: text/html'], 'text '.repeat(1000))
+    site.send('/a', 'Accept-Encoding: gzip')
+    const hit = site.send('/a', 'Accept-Encoding: gzip')
+    t.is(fieldOf(hit, 'content-encoding'), 'gzip')
+    t.regex(hit.sent, /^Vary: Accept-Encoding\r$/m)
+  }
+})
+
 test('ten times as much content stays within the limit, and keeps the hot objects', (t) => {
   const site = new Site()
   const contentOf = (i: number): string => `${i},`.repeat(1 + ((i * 7919) % 20_000))

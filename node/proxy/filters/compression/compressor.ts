@@ -58,9 +58,9 @@ export class Compressor {
   static forStoredVariants(context: FilterContext): Compressor | undefined {
     const interferes = [context.listener.plan.headerEdits, context.route?.headerEdits].some(
       (edits) =>
-        edits?.removeResponse?.some((name) => /^content-(type|encoding)$/i.test(name)) ||
+        edits?.removeResponse?.some((name) => /^(content-(type|encoding)|vary)$/i.test(name)) ||
         edits?.setResponse?.some(({ name, value }) =>
-          /^(content-(type|encoding)|etag|accept-ranges):|^cache-control:.*no-transform/i.test(`${name}:${value}`),
+          /^(content-(type|encoding)|etag|accept-ranges|vary):|^cache-control:.*no-transform/i.test(`${name}:${value}`),
         ),
     )
     return interferes ? undefined : Compressor.of(context)
