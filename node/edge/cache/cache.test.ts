@@ -232,6 +232,27 @@ test('the key has the host and target before a rewrite, and the chosen parameter
     t.false(site.hits('/a?id=1', ...own, field), field)
 })
 
+test('responses of a pool are not served after its weight has become 0', (t) => {
+  const site = new Site()
+  const { state } = site.proxy.runtime.channels.get<CacheChannel>('cache')
+  const members = [{ name: 'a', address: '192.0.2.10', port: 80 }]
+  const pools = ['web', 'green'].map((name) => ({ name, healthCheck: { type: 'none' }, members }))
+  /** The body for a client under these weights. A member would send the weights. */
+  const bodyWith = (...weights: number[]): string => {
+    const routes = [{ name: 'r', pools: pools.map(({ name }, i) => ({ pool: name, weight: weights[i] })) }]
+    const proxy = new FakeProxy(documentOf({ routes }, { pools }))
+    proxy.runtime.channels.setState('cache', state)
+    const client = proxy.client()
+    client.receives('GET /a HTTP/1.1\r\nHost: shop.test\r\n\r\n')
+    if (proxy.connections.length > 0) {
+      proxy.last.connects()
+      proxy.last.receives(headOf([fresh, 'Content-Length: 3']) + weights.join(':'))
+    }
+    return bodyOf(client)
+  }
+  t.deepEqual([bodyWith(9, 1), bodyWith(5, 5), bodyWith(9, 0), bodyWith(0, 9)], ['9:1', '9:1', '9:0', '0:9'])
+})
+
 test('Vary compares what the member saw', (t) => {
   const site = new Site({ headers: { setRequest: [{ name: 'X-Set', value: 'same' }] } })
   const varies = [fresh, 'Vary: Accept-Language, X-Set']

@@ -50,6 +50,7 @@ export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): 
     settingsOf(context, 'compression'),
     authenticates,
     pools.map((pool) => pool.plan.name),
+    route?.pools.map(({ weight }) => weight > 0),
   ]
   return {
     context,
