@@ -6,7 +6,7 @@ import { ServiceChannels } from '../../proxy/control/channels.ts'
 import { cache as cacheFilter } from '../../proxy/filters/cache/cache.ts'
 import type { CacheChannel } from '../../proxy/filters/cache/channel.ts'
 import { Blocks } from '../../proxy/filters/cache/store/blocks.ts'
-import type { FilterContext, FilterFactory } from '../../proxy/http/filter.ts'
+import { Verdict, type FilterContext, type FilterFactory } from '../../proxy/http/filter.ts'
 import { FakeProxy, type FakeConnection } from '../../proxy/testing/fake-transport.ts'
 import { until } from '../../proxy/testing/proxy.ts'
 import { RecordStore } from '../../state/records.ts'
@@ -366,6 +366,30 @@ test('a body that outgrows the limit is paused for a slow client, and reaches it
   member.receives('0\r\n\r\n')
   t.true(bodyOf(slow).replaceAll(/[\da-f]+\r\n|\r\n/g, '') === pieces.join(''))
   t.is(site.service.status().entries, 0)
+})
+
+test('a waiter that an earlier filter had paused keeps its own rewritten target', async (t) => {
+  const site = new Site()
+  const resumes: (() => void)[] = []
+  const pauses: FilterFactory = () => ({
+    onRequestHead(exchange) {
+      resumes.push(exchange.resume.bind(exchange, exchange.id))
+      return Verdict.pause
+    },
+  })
+  const routes = [{ name: 'r', paths: ['/old'], pool: 'web', rewrite: { prefix: '/new' } }]
+  const proxy = new FakeProxy(documentOf({ routes }), [pauses])
+  proxy.runtime.channels.setState('cache', site.proxy.runtime.channels.get<CacheChannel>('cache').state)
+  const [first] = ['/old/a', '/old/a', '/old/b'].map((target) => {
+    const client = proxy.client()
+    client.receives(`GET ${target} HTTP/1.1\r\nHost: shop.test\r\n\r\n`)
+    resumes.pop()!()
+    return client
+  })
+  first!.breaks('ECONNRESET')
+  await until('the waiter is forwarded', () => proxy.connections.length === 3)
+  proxy.last.connects()
+  t.regex(proxy.last.sent, /^GET \/new\/a /)
 })
 
 test('waiters go on together after an uncacheable response, and later requests do not wait', async (t) => {

@@ -203,12 +203,18 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
       const verdict = hooks[i]!(this, head)
       if (verdict === Verdict.continue) continue
       if (verdict === Verdict.replied) return
-      this.#retained ??= head.retain()
+      this.#retain(head)
       this.phase = Phase.paused
       this.client.activeMs = this.#runtime.nowMs
       return this.#collected?.isWanted === true ? this.#collect() : this.client.pauseRequest()
     }
     this.#forward(head)
+  }
+
+  /** After an earlier pause, `head` is the copy already, but a rewritten target lies in a buffer that all requests share. */
+  #retain(head: Head): void {
+    if (this.#retained === undefined) this.#retained = head.retain()
+    else if (head.target !== undefined) head.target = Buffer.from(head.target)
   }
 
   /** The head of the request with this `id` while it is paused; undefined: that exchange has ended or gone on. */
@@ -278,7 +284,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     if (head.hostField < 0) head.host ??= memberHost(pool.plan.members[Math.max(0, attempts.index)]!, client)
     if (this.#listener.plan.via) head.via = this.#runtime.viaFor(head)
     if (this.hasBody) this.#beginBody(head)
-    if (action.filters.onForwarded.length > 0) this.#retained ??= head.retain()
+    if (action.filters.onForwarded.length > 0) this.#retain(head)
     upstream.head(head, !this.hasBody)
     action.budget?.request(this.#runtime.nowMs)
     if (acquired) return this.#firstAttempt()
