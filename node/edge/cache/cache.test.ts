@@ -6,7 +6,7 @@ import { ServiceChannels } from '../../proxy/control/channels.ts'
 import { cache as cacheFilter } from '../../proxy/filters/cache/cache.ts'
 import type { CacheChannel } from '../../proxy/filters/cache/channel.ts'
 import { Blocks } from '../../proxy/filters/cache/store/blocks.ts'
-import type { FilterContext, FilterFactory } from '../../proxy/http/filter.ts'
+import { Verdict, type FilterContext, type FilterFactory } from '../../proxy/http/filter.ts'
 import { FakeProxy, type FakeConnection } from '../../proxy/testing/fake-transport.ts'
 import { until } from '../../proxy/testing/proxy.ts'
 import { RecordStore } from '../../state/records.ts'
@@ -232,6 +232,27 @@ test('the key has the host and target before a rewrite, and the chosen parameter
     t.false(site.hits('/a?id=1', ...own, field), field)
 })
 
+test('responses of a pool are not served after its weight has become 0', (t) => {
+  const site = new Site()
+  const { state } = site.proxy.runtime.channels.get<CacheChannel>('cache')
+  const members = [{ name: 'a', address: '192.0.2.10', port: 80 }]
+  const pools = ['web', 'green'].map((name) => ({ name, healthCheck: { type: 'none' }, members }))
+  /** The body for a client under these weights. A member would send the weights. */
+  const bodyWith = (...weights: number[]): string => {
+    const routes = [{ name: 'r', pools: pools.map(({ name }, i) => ({ pool: name, weight: weights[i] })) }]
+    const proxy = new FakeProxy(documentOf({ routes }, { pools }))
+    proxy.runtime.channels.setState('cache', state)
+    const client = proxy.client()
+    client.receives('GET /a HTTP/1.1\r\nHost: shop.test\r\n\r\n')
+    if (proxy.connections.length > 0) {
+      proxy.last.connects()
+      proxy.last.receives(headOf([fresh, 'Content-Length: 3']) + weights.join(':'))
+    }
+    return bodyOf(client)
+  }
+  t.deepEqual([bodyWith(9, 1), bodyWith(5, 5), bodyWith(9, 0), bodyWith(0, 9)], ['9:1', '9:1', '9:0', '0:9'])
+})
+
 test('Vary compares what the member saw', (t) => {
   const site = new Site({ headers: { setRequest: [{ name: 'X-Set', value: 'same' }] } })
   const varies = [fresh, 'Vary: Accept-Language, X-Set']
@@ -347,6 +368,30 @@ test('a body that outgrows the limit is paused for a slow client, and reaches it
   t.is(site.service.status().entries, 0)
 })
 
+test('a waiter that an earlier filter had paused keeps its own rewritten target', async (t) => {
+  const site = new Site()
+  const resumes: (() => void)[] = []
+  const pauses: FilterFactory = () => ({
+    onRequestHead(exchange) {
+      resumes.push(exchange.resume.bind(exchange, exchange.id))
+      return Verdict.pause
+    },
+  })
+  const routes = [{ name: 'r', paths: ['/old'], pool: 'web', rewrite: { prefix: '/new' } }]
+  const proxy = new FakeProxy(documentOf({ routes }), [pauses])
+  proxy.runtime.channels.setState('cache', site.proxy.runtime.channels.get<CacheChannel>('cache').state)
+  const [first] = ['/old/a', '/old/a', '/old/b'].map((target) => {
+    const client = proxy.client()
+    client.receives(`GET ${target} HTTP/1.1\r\nHost: shop.test\r\n\r\n`)
+    resumes.pop()!()
+    return client
+  })
+  first!.breaks('ECONNRESET')
+  await until('the waiter is forwarded', () => proxy.connections.length === 3)
+  proxy.last.connects()
+  t.regex(proxy.last.sent, /^GET \/new\/a /)
+})
+
 test('waiters go on together after an uncacheable response, and later requests do not wait', async (t) => {
   const site = new Site({ cache: { lockTimeout: '1m' } })
   for (let i = 0; i < 4; i++) site.send('/a')
@@ -384,6 +429,17 @@ test('compressed forms are stored, and never outlive their source', async (t) =>
     t.is(bodyOf(site.send('/a')), text)
     await site.purge({ tags: ['page'] })
     t.is(site.service.status().usedBytes, 0)
+  }
+})
+
+test('a compressed hit varies by Accept-Encoding although the route sets or removes Vary', (t) => {
+  for (const headers of [{ setResponse: [{ name: 'Vary', value: 'Origin' }] }, { removeResponse: ['Vary'] }]) {
+    const site = new Site({ compression: { backOff: false }, headers })
+    site.fill('/a', [fresh, 'Content-Type: text/html'], 'text '.repeat(1000))
+    site.send('/a', 'Accept-Encoding: gzip')
+    const hit = site.send('/a', 'Accept-Encoding: gzip')
+    t.is(fieldOf(hit, 'content-encoding'), 'gzip')
+    t.regex(hit.sent, /^Vary: Accept-Encoding\r$/m)
   }
 })
 
