@@ -1,6 +1,7 @@
 /**
  * What of Debian's packages stays out of the appliance.
- * Copyright files stay: they are the licences that come with the programs.
+ * Copyright files stay: they are the licences that come with the programs. So do glibc's character sets, which the WAF
+ * needs for XML bodies.
  */
 import { architecture } from './architecture.ts'
 
@@ -17,7 +18,6 @@ export const unwantedFiles: readonly string[] = [
   'path-exclude=/usr/share/zsh/*',
   'path-exclude=/usr/share/grub/*',
   'path-exclude=/usr/lib/grub/*',
-  `path-exclude=/usr/lib/${architecture.triplet}/gconv/*`,
   'path-exclude=/lib/udev/hwdb.d/*',
   'path-exclude=/usr/lib/udev/hwdb.d/*',
 ]
