@@ -10,6 +10,9 @@ import { importHaproxy } from '../../node/import/haproxy/haproxy.ts'
 import { testOnTransports } from './haechi.ts'
 import { accepts, freePort, scratchDirectory, startProgram } from './programs.ts'
 
+/** Of `secret`. */
+const hash = '$5$Example1$HQH3DGUCYctOhlQI.XKTA6TxL.gx7BChSQ0PHCe/1p/'
+
 /** `@name` is a port: of a frontend in `bind`, otherwise of a member. `LIST` is a file with one address. */
 const file = String.raw`
 defaults
@@ -17,6 +20,14 @@ defaults
   timeout connect 30s
   timeout client 30s
   timeout server 30s
+userlist staff
+  user ann password ${hash}
+  user bob insecure-password secret
+frontend login
+  bind 127.0.0.1:@login
+  option forwardfor
+  http-request auth realm Staff unless { http_auth(staff) } or { src 127.0.0.2 }
+  default_backend web
 frontend access
   bind 127.0.0.1:@access
   option forwardfor
@@ -87,6 +98,10 @@ function probesOf(frontend: string): Probe[] {
       [name!]: one,
     })),
   )
+  if (own.includes('http_auth')) {
+    const logins = ['ann:secret', 'bob:secret', 'ann:wrong', 'eve:secret']
+    headers.push(...logins.map((login) => ({ authorization: `Basic ${btoa(login)}` })))
+  }
   const methods = own.includes('METH_') ? ['GET', 'DELETE'] : ['GET']
   return [...new Set(['/', ...paths])].flatMap((path) =>
     methods.flatMap((method) =>
@@ -137,7 +152,7 @@ testOnTransports(
     const directory = scratchDirectory(t)
     const list = join(directory, 'office.lst')
     writeFileSync(list, '# The office\n127.0.0.2\n')
-    const frontends = ['access', 'headers', 'layer4']
+    const frontends = ['login', 'access', 'headers', 'layer4']
     const members: Record<string, number> = {}
     for (const name of ['web', 'api', 'static']) members[name] = await startMember(t, name)
     const [theirs, ours] = [{ ...members }, { ...members }]
@@ -179,7 +194,7 @@ testOnTransports(
     }
     t.is(
       [...statuses].map(String).sort().join(),
-      '200,301,308,403,405,410,closed',
+      '200,301,308,401,403,405,410,closed',
       'the requests reach every kind of rule',
     )
   },

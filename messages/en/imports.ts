@@ -36,4 +36,40 @@ export const importsMessages = defineMessages('imports', {
   textRefused: 'The text {{fault}}.',
   badEncoding: 'line {{line}}: the file was not saved as UTF-8 or UTF-16',
   badEncodingInFile: '{{file}}:{{line}}: the file was not saved as UTF-8 or UTF-16',
+  // Authentication, WAF, countries, bans, cache and compression.
+  userLeftOut:
+    'this user cannot log in: the name is repeated, the password cannot be read, the hash is not supported (DES, {SHA}), or there are more than {{max}} users',
+  noUsableCredentials: '{{path}} has no usable users or public keys',
+  credentialsCopied: 'the users of {{path}} are copied into `authProviders`; later changes to the file have no effect',
+  needsFixed: 'exactly one {{name}} without variables is required',
+  tooManyProviders: 'there are too many authentication providers',
+  redirectBeforeAuth: 'redirects are sent without authentication',
+  authStatuses: 'a client without valid credentials gets 401, and a user outside the groups gets 403',
+  jwtByHand: 'replace the JWT rules with a provider in `authProviders.jwt` and `auth` on the route',
+  jwtProvider: 'a JWT provider makes this check: tokens must have `exp`, and a token that fails gets 401',
+  jwtNeedsExpiry: 'tokens must have `exp`; set `issuer` and `audiences` of the provider',
+  subrequestNotProxied: 'the subrequest does not go to a location that only has a fixed proxy_pass',
+  subrequestHeader:
+    'the service would not get the header {{name}}; make it read X-Forwarded-Uri, -Method and -Host, and remove that line',
+  subrequestHeaders:
+    'the service gets X-Forwarded-Method, -Proto, -Host, -Uri and -For; Haechi does not set X-Real-IP or X-Scheme',
+  identityHeader: 'members get this value in the header {{name}}',
+  signInRedirect: 'browsers are redirected to the sign-in page; other clients get 401',
+  secureLink: 'signed links have another format here; see `authProviders.signedUrl`',
+  spoe: 'SPOE agents are not supported; for ModSecurity or Coraza, set `waf` on the listener',
+  ownWafRules:
+    'the rules cannot be read, or are not only the Core Rule Set; upload them and name them in `waf.ruleSet`',
+  coreRuleSet:
+    '`waf` uses the Core Rule Set installed on the node; copy your paranoia level, exclusions and any rules added to its directory',
+  uploadCountries: 'for country rules, upload the database: `haechi files put countries FILE`',
+  geoResponds403: 'refused countries get 403',
+  banned: 'a client above the rate is banned from the whole listener for `ban.banTime`',
+  notCached: 'this cannot be translated, so the responses that it applies to are not cached',
+  cacheFollowsMembers:
+    'the headers of members decide how long a response is fresh, with no upper limit; see `cache.ttl`',
+  cacheInMemory: 'the cache is in memory, and the import gives it at most 1 GiB; see `cacheStore`',
+  cacheRules:
+    'authenticated requests bypass the cache, the key always has the host and query, and X-Accel-Expires is ignored',
+  defaultMediaTypes: 'the default list of `compression.types` is used',
+  sharedMediaTypes: 'all encodings share one list of types and one minimum size',
 })

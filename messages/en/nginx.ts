@@ -17,7 +17,6 @@ export const nginxMessages = defineMessages('nginx', {
   notNeeded: 'not needed in Haechi',
   unsupportedOption: 'the option {{option}} is not supported',
   noFilesOrGateways: 'static files and gateways such as FastCGI are not supported',
-  noCacheOrCompression: 'responses are not cached or compressed',
   nodeResolvers: 'the resolvers of the node are used; set `dns.resolvers` for others',
   tracing: 'nginx exports OTLP/gRPC; set `tracing` to an OTLP/HTTP endpoint, and `trace` on the listener',
   insideSkippedBlock: 'the enclosing block is not translated',

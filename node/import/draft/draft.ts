@@ -47,6 +47,9 @@ export interface CertificateNeed {
 /** A text of a megabyte could have half a million. */
 export const maxNotes = 10_000
 
+/** Of one type, by the schema. */
+const maxProviders = 64
+
 export class Draft {
   readonly notes: Note[] = []
   readonly vips: Part[] = []
@@ -58,6 +61,13 @@ export class Draft {
   readonly certificates = new Map<string, CertificateNeed>()
   /** The `dns` section of the document. */
   dns: Part | undefined
+  /** The sum of the sizes of all caches, and the largest object size; 0: not stated. */
+  cacheBytes = 0
+  cacheObjectBytes = 0
+  /** A route has a rule about countries. */
+  usesCountries = false
+  readonly #providers: Record<string, Part[]> = {}
+  readonly #providerNames = new Map<string, string>()
   readonly #names = new Map<string, string>()
   readonly #taken = new Set<string>()
   readonly #noted = new Set<string>()
@@ -143,12 +153,31 @@ export class Draft {
     return name
   }
 
+  /** The name of an authentication provider; the same for equal settings. undefined: there are too many. */
+  provider(type: string, base: string, settings: Part): string | undefined {
+    const key = JSON.stringify([type, settings])
+    const list = (this.#providers[type] ??= [])
+    if (!this.#providerNames.has(key) && list.length < maxProviders) {
+      this.#providerNames.set(key, this.fresh('provider', base))
+      list.push({ name: this.#providerNames.get(key), ...settings })
+    }
+    return this.#providerNames.get(key)
+  }
+
+  #cacheStore(): Part {
+    const maxBytes = Math.min(2 ** 33, Math.max(2 ** 20, this.cacheBytes))
+    return given({ maxBytes, maxObjectBytes: Math.min(this.cacheObjectBytes, maxBytes / 4, 2 ** 28) || undefined })
+  }
+
   document(): Part {
     return {
       haechi: 1,
       ...(this.accessLists.length === 0 ? {} : { accessLists: this.accessLists }),
       ...(this.vips.length === 0 ? {} : { vips: this.vips }),
       ...(this.failover === undefined ? {} : { failover: this.failover }),
+      ...(this.#providerNames.size === 0 ? {} : { authProviders: this.#providers }),
+      ...(this.cacheBytes === 0 ? {} : { cacheStore: this.#cacheStore() }),
+      ...(this.usesCountries ? { geoDatabases: { country: 'countries' } } : {}),
       pools: this.pools,
       listeners: this.listeners,
       ...(this.dns === undefined ? {} : { dns: this.dns }),

@@ -7,6 +7,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { errorStatuses } from '../../config/schema/http.ts'
 import { readBind } from './bind.ts'
 import { modernAction } from './edits.ts'
+import { isResponseCompression } from './filters.ts'
 import { conditional, timeMs, wordSet, type Line, type Section } from './lines.ts'
 import {
   block,
@@ -39,7 +40,7 @@ const lost =
 const lostOptions = wordSet(`originalto forwarded persist accept-invalid-http-request accept-invalid-http-response
   accept-unsafe-violations-in-http-request accept-unsafe-violations-in-http-response h1-case-adjust-bogus-client
   h1-case-adjust-bogus-server http-use-proxy-header`)
-const lostFilters = wordSet('compression cache trace bwlim-in bwlim-out')
+const lostFilters = wordSet('trace bwlim-in bwlim-out')
 
 const timeouts = wordSet('connect client server http-request http-keep-alive tunnel queue check')
 const oldTimeouts: ReadonlyMap<string, string> = new Map([
@@ -73,6 +74,9 @@ export function readDirective(
   else if (keyword === 'option' && lostOptions.has(first)) noteUnsupported(draft, line, first)
   else if (keyword === 'option' && connectionOptions.has(first)) {
     draft.note('differs', line, haproxyMessages.keepAlive())
+  } else if (keyword === 'filter' && first === 'spoe') {
+    block(draft, line, importsMessages.spoe())
+    proxy.blockedBy ??= line
   } else {
     block(draft, line, unsupported(['option', 'filter', 'mode'].includes(keyword) ? `${keyword} ${first}` : keyword))
     proxy.blockedBy ??= line
@@ -147,6 +151,11 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
     case 'disabled':
     case 'stick-table':
       return true
+    case 'filter':
+      return first === 'compression' || first === 'cache'
+    case 'compression':
+      if (isResponseCompression(line)) proxy.compression.push(line)
+      return isResponseCompression(line)
     case 'mode':
       return first === 'http' || first === 'tcp'
     case 'bind':

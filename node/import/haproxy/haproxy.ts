@@ -2,16 +2,19 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { Draft, type Part } from '../draft/draft.ts'
 import { noFiles, type Files } from '../draft/files.ts'
+import { readUserlists } from './auth.ts'
 import { readBind } from './bind.ts'
 import { readDirective } from './directives.ts'
+import { readCaches } from './filters.ts'
 import { readGlobals, readResolvers } from './global.ts'
+import { foldJwtRules } from './jwt.ts'
 import { readSections, valueAfter, wordSet, type Line, type Section } from './lines.ts'
 import { backendsOf, emitListeners, speaksHttp } from './listeners.ts'
 import { block, noteUnsupported, unsupported, type Context, type Proxy } from './model.ts'
 import { fitTables } from './persistence.ts'
 import { PoolDraft } from './pool.ts'
 
-const readElsewhere = wordSet('global defaults frontend backend listen resolvers crt-store http-errors')
+const readElsewhere = wordSet('global defaults frontend backend listen resolvers crt-store http-errors userlist cache')
 
 /** Enough for thousands of rules, and about a second of work. */
 const maxSteps = 2_000_000
@@ -31,7 +34,6 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
     }
     if (kind === 'peers') draft.note('needless', head, haproxyMessages.peersNeedless())
     else if (kind === '') for (const line of lines) draft.note('skipped', line, haproxyMessages.outsideSection())
-    // Only the head is reported, because the lines of a userlist hold passwords.
     else if (!readElsewhere.has(kind)) noteUnsupported(draft, head, kind)
   }
   const globals = readGlobals(sections, draft)
@@ -41,6 +43,8 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
     files: cached(files),
     globals,
     tables,
+    userlists: readUserlists(sections, draft),
+    caches: readCaches(sections, draft),
     backends: new Map(),
     budget: { steps: maxSteps },
   }
@@ -107,6 +111,7 @@ function readProxy(
     binds: [],
     errorPages: new Map(),
     stats: [],
+    compression: [],
     rules: {
       connection: [],
       session: [],
@@ -146,6 +151,7 @@ function readProxy(
       readDirective(proxy, line, errorSections, context)
     }
   }
+  foldJwtRules(proxy, context)
   return proxy
 }
 

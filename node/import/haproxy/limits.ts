@@ -1,6 +1,7 @@
 /** HAProxy rules that deny by a counter or a size, as rate, connection and body limits. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
-import { alternativesOf, readAlternatives, testsOf, type Condition, type Term } from './conditions.ts'
+import { banChange } from './bans.ts'
+import { alternativesOf, always, readAlternatives, testsOf, type Condition, type Term } from './conditions.ts'
 import { timeMs, valueAfter } from './lines.ts'
 import { isFailure, phases, type Change, type Rate, type Rule, type Scope } from './model.ts'
 
@@ -21,6 +22,11 @@ export function limitsOf(rule: Rule, scope: Scope): { limits: Limit[]; rest: Ter
   if (rule.condition[0] !== 'if') return undefined
   const limits: Limit[] = []
   const rest = alternativesOf(rule.condition.slice(1)).filter((terms) => {
+    const change = banChange(terms, rule.line, scope)
+    if (change !== undefined) {
+      limits.push({ change, condition: { may: always, must: always, why: undefined } })
+      return false
+    }
     for (const term of terms) {
       const tests = term.isNegated ? [] : testsOf(term, scope)
       if (isFailure(tests) || tests.length !== 1) continue

@@ -89,15 +89,29 @@ function withDefaults(word: string): string {
   return word.replace(/\$\{\w{1,100}:?-([^}]{0,500})\}/g, '$1')
 }
 
+/** Hides the second argument of `jwt_verify` unless it names a key file: it can be a secret. */
+const withoutJwtKey = (text: string): string =>
+  text.replace(/(jwt_verify\([^,]{0,100},)(?!["']?[\w./-]{1,200}\.(?:pem|pub|crt|key)["']?\)).*/, '$1…)')
+
+/** The text of a line for notes, without passwords, hashes and keys. */
+function shown(raw: string, words: readonly string[], section: string | undefined): string {
+  const isSecret =
+    (section === 'userlist' && !sectionKinds.has(words[0]!)) ||
+    (words[0] === 'user' && words.length > 2) ||
+    (words[0] === 'stats' && words[1] === 'auth')
+  if (!isSecret) return withoutJwtKey(raw)
+  return /^(user|group|stats)$/.test(words[0]!) ? `${words.slice(0, 2).join(' ')} …` : '…'
+}
+
 export function readSections(text: string): Section[] {
   const sections: { kind: string; name: string; rest: string[]; head: Line; lines: Line[] }[] = []
   /** The `.if` lines that are open. A section that begins inside one gets it as its first line. */
   const open: Line[] = []
   for (const [index, raw] of text.split(/\r?\n/).entries()) {
-    const words = wordsOf(raw).map(withDefaults)
+    const words = wordsOf(raw).map(withDefaults).map(withoutJwtKey)
     if (words.length === 0) continue
     const hasVariables = words.some((word) => (raw.includes('"') ? /\$\{?[A-Za-z_]/ : /\$\{\w/).test(word))
-    const line: Line = { line: index + 1, text: raw, words, hasVariables }
+    const line: Line = { line: index + 1, text: shown(raw, words, sections.at(-1)?.kind), words, hasVariables }
     const [kind = '', name = '', ...rest] = words
     if (kind === '.if') open.push(line)
     if (kind === '.endif') open.pop()

@@ -4,9 +4,11 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { errorStatuses } from '../../config/schema/http.ts'
 import { Draft, duration, given, Names, type Part } from '../draft/draft.ts'
 import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
+import { banOf } from './bans.ts'
 import { withoutTwins, type Bind } from './bind.ts'
 import { cannotCombine } from './conditions.ts'
 import { setByHaechi } from './edits.ts'
+import { cacheOf, compressionOf } from './filters.ts'
 import { listenerHttp2Of } from './http2.ts'
 import { isEverything } from './join.ts'
 import {
@@ -85,7 +87,7 @@ function sourcePhases(scope: Scope, draft: Draft): Phase[] {
   const end = all.findIndex(
     (phase) =>
       !withPhases([phase], only({ base: '', backend: scope.proxy }), trial).every(
-        (entry) => testsOnlySources(entry) && entry.outcome.rate === undefined,
+        (entry) => testsOnlySources(entry) && (entry.outcome.rate ?? entry.outcome.ban) === undefined,
       ),
   )
   return end < 0 ? all : all.slice(0, end)
@@ -224,11 +226,12 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
     served.every((other) => other.edits?.some((one) => same(one, edit))),
   )
   const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
+  const ban = shared('ban')
   const names = new Names()
   const routes: Part[] = []
   let pool: unknown
   for (const { match, outcome } of entries) {
-    const { backend, respond, redirect, rewrite, rewriteResponse, forwardedProto } = outcome
+    const { auth, backend, respond, redirect, rewrite, rewriteResponse, forwardedProto } = outcome
     if (forwardedProto?.isSame === false) draft.note('skipped', forwardedProto.line, setByHaechi('X-Forwarded-Proto'))
     const action = given({
       ...(backend && poolFields(backend, tunnelTimeout, scope)),
@@ -236,6 +239,10 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
       redirect,
       rewrite,
       rewriteResponse,
+      auth: auth && { provider: auth.provider, claims: auth.claims },
+      ban: ban === undefined ? banOf(outcome.ban) : undefined,
+      cache: backend && cacheOf(outcome),
+      compression: backend && compressionOf(backend, scope),
       headers: headersOf((outcome.edits ?? []).filter((edit) => !edits.some((one) => same(one, edit)))),
       rateLimit: rate === undefined ? rateLimitOf(outcome.rate) : undefined,
       maxRequestBodyBytes: maxRequestBodyBytes === undefined ? outcome.maxRequestBodyBytes : undefined,
@@ -264,6 +271,7 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
     clientIdleTimeout: client && duration(client.ms),
     requestId: listener.requestId && { header: listener.requestId },
     rateLimit: rateLimitOf(rate),
+    ban: banOf(ban),
     maxRequestBodyBytes,
     headers: headersOf(edits),
     errorPages: errorPagesOf(served, scope),

@@ -28,6 +28,8 @@ export interface Rule {
   readonly action: readonly string[]
   /** From `if` or `unless` on; empty: always. */
   readonly condition: readonly string[]
+  /** The rule stands for all JWT rules of its section. */
+  readonly jwtProvider?: string
 }
 
 export interface Page {
@@ -46,6 +48,8 @@ export interface Proxy {
   readonly errorPages: Map<number, Page>
   /** Its `stats` lines. */
   readonly stats: Line[]
+  /** Its `compression` lines for responses. */
+  readonly compression: Line[]
   readonly isHttp: boolean
   /** It has or inherits a `mode` line. */
   readonly hasMode: boolean
@@ -68,6 +72,10 @@ export interface Context {
   readonly globals: Globals
   /** `stick-table` lines by the name of their section. */
   readonly tables: ReadonlyMap<string, Line>
+  /** The users of each `userlist`. */
+  readonly userlists: ReadonlyMap<string, readonly Part[]>
+  /** The names of the `cache` sections. */
+  readonly caches: ReadonlySet<string>
   readonly backends: Map<string, Proxy>
   /** Steps left for combining rules. It bounds the time that a file can take; what remains then is blocked. */
   readonly budget: { steps: number }
@@ -103,6 +111,13 @@ export interface Rate {
   readonly perMs: number
 }
 
+export interface Ban {
+  readonly requests?: number | undefined
+  readonly errors?: number | undefined
+  readonly perMs: number
+  readonly banMs: number
+}
+
 /** What becomes of a request: `backend`, `respond` or `redirect`, and what is changed on the way. */
 export interface Outcome {
   /** For the name of the route. */
@@ -113,6 +128,11 @@ export interface Outcome {
   readonly rewrite?: Part
   readonly edits?: readonly HeaderEdit[]
   readonly rate?: Rate
+  readonly ban?: Ban
+  readonly auth?: { readonly list: string; readonly provider: string; readonly claims: readonly Part[] }
+  /** The caches of `cache-use` and `cache-store`. */
+  readonly readsFrom?: string
+  readonly storesIn?: string
   readonly maxRequestBodyBytes?: number
   readonly rewriteResponse?: { readonly location?: readonly Part[] } & Part
   /** The rule that sets X-Forwarded-Proto last, and whether Haechi sends the same value. */

@@ -3,7 +3,9 @@
  * first, and ends in an entry that matches everything. Pure.
  */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
+import { loginsOf } from './auth.ts'
 import { cannotCombine, readAlternatives, readCondition, type Condition } from './conditions.ts'
 import { inFront, withoutHost, withoutPath } from './join.ts'
 import { limitsOf } from './limits.ts'
@@ -84,7 +86,7 @@ function withChange(change: Change, condition: Condition, rest: Entries, line: L
   if (result === undefined) {
     const why = condition.why ?? cannotCombine
     if (change.fallback === undefined || budget.steps < 0) return refuse(condition.may, rest, line, why, scope)
-    draft.note('skipped', line, why)
+    draft.note('skipped', line, line.words[1] === 'cache-use' ? importsMessages.notCached() : why)
     result = inFront([{ match: everything, except: [] }], changed(change.fallback), rest, budget) ?? only(refusal)
   }
   if (result.some(({ outcome }) => outcome === refusal)) {
@@ -96,12 +98,17 @@ function withChange(change: Change, condition: Condition, rest: Entries, line: L
 /** @param after where `allow` goes on */
 function withRule(rule: Rule, rest: Entries, after: Entries, scope: Scope): Entries {
   const { line, action } = rule
+  const logins = loginsOf(rule, scope)
+  if (logins !== undefined) {
+    return logins.reduce((later, { change, condition }) => withChange(change, condition, later, line, scope), rest)
+  }
+  if (line.text.includes('jwt_verify')) scope.draft.note('skipped', line, importsMessages.jwtByHand())
   const limited = denials.has(action[0] ?? '') && !scope.isResponse ? limitsOf(rule, scope) : undefined
   let result = rest
   for (const { change, condition } of limited?.limits ?? []) result = withChange(change, condition, result, line, scope)
   const strict = {
     ...scope,
-    decidesAccess: denials.has(action[0] ?? '') || /^(allow|accept|auth)$/.test(action[0] ?? ''),
+    decidesAccess: denials.has(action[0] ?? '') || /^(allow|accept|auth|cache-use)$/.test(action[0] ?? ''),
   }
   const condition =
     limited === undefined ? readCondition(rule.condition, strict, line) : readAlternatives(limited.rest, strict, line)

@@ -2,7 +2,9 @@
  * What the action of an HAProxy rule does. An action that is not listed here blocks the traffic it applies to. Pure.
  */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import { importsMessages } from '../../../messages/en/imports.ts'
 import { headerEffect, omitted, pathEffect, responseRewrite } from './edits.ts'
+import { cacheEffect } from './filters.ts'
 import { wordSet } from './lines.ts'
 import { noteHarmless, noteUnsupported, unsupported, type Effect, type Rule, type Scope } from './model.ts'
 import { redirectEffect, replyEffect } from './replies.ts'
@@ -14,14 +16,16 @@ const harmless = wordSet(`capture set-log-level set-nice set-var set-var-fmt uns
   disable-l7-retry strict-mode do-log track-sc sc-inc-gpc sc-set-gpt sc-add-gpc`)
 
 /** They have an effect that is lost, but cannot deny a request or change where it goes. */
-const neverDeny = wordSet(`cache-use cache-store early-hint set-tos set-mark set-timeout set-priority-class
+const neverDeny = wordSet(`early-hint set-tos set-mark set-timeout set-priority-class
   set-priority-offset set-bandwidth-limit add-acl del-acl set-map del-map`)
 
-export function effectOf({ line, action }: Rule, scope: Scope): Effect {
+export function effectOf(rule: Rule, scope: Scope): Effect {
+  const { line, action } = rule
   const { draft, isResponse } = scope
   const [written = '', first = ''] = action
   const kind = written.replace(/\d*(\(.*)?$/, '')
   if (kind === 'set-header' || kind === 'add-header' || kind === 'del-header') return headerEffect(action, line, scope)
+  if (kind === (isResponse ? 'cache-store' : 'cache-use')) return cacheEffect(rule, scope)
   if (harmless.has(kind)) {
     if (kind !== 'track-sc') noteHarmless(draft, line, kind)
     return { kind: 'none' }
@@ -58,6 +62,8 @@ export function effectOf({ line, action }: Rule, scope: Scope): Effect {
     case 'set-src':
       noteUnsupported(draft, line, kind)
       return omitted(isLostEdit ? `header:${first.toLowerCase()}` : 'source')
+    case 'send-spoe-group':
+      return { kind: 'block', why: importsMessages.spoe() }
     case 'use-service':
       if (first !== 'prometheus-exporter') break
       draft.note('skipped', line, haproxyMessages.exporterReplaced())

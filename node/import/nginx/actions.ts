@@ -1,6 +1,7 @@
 /** What nginx does with a request in the end: `proxy_pass`, `grpc_pass` and `return`. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { addressOf, duration, given, hostAndPort, patternFault, type Draft, type Part } from '../draft/draft.ts'
+import { cacheOf, compressionOf } from './cache.ts'
 import { casesOf } from './conditions.ts'
 import { always, expand, within, type Context } from './context.ts'
 import { hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites, withResponseHeaders } from './headers.ts'
@@ -132,6 +133,8 @@ function proxyAction(
     rewriteResponse: responseRewrites(scope, hasVariables || isGrpc ? undefined : implied, context),
     timeouts: orNothing(timeouts),
     rateLimit: rateLimitOf(scope, context),
+    cache: cacheOf(scope, context),
+    compression: isGrpc ? undefined : compressionOf(scope, context),
     maxRequestBodyBytes: bodyLimitOf(scope, draft),
   })
 }

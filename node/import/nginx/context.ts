@@ -1,9 +1,10 @@
 /** What the parts of the nginx http importer share, and operations on ordered lists of entries. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Draft, Source } from '../draft/draft.ts'
+import type { Files } from '../draft/files.ts'
 import type { Directive } from './lines.ts'
 import { intersect } from './patterns.ts'
-import { lock } from './scope.ts'
+import { lock, type Scope } from './scope.ts'
 import type { Upstreams } from './upstreams.ts'
 import type { Entry, RouteMatch } from '../draft/route-match.ts'
 
@@ -15,6 +16,14 @@ export interface Context {
   readonly zones: ReadonlyMap<string, Directive>
   /** `map`, `geo` and `split_clients` by variable name, without the dollar sign. */
   readonly tables: ReadonlyMap<string, Directive>
+  /** The country variables of `geoip2`, each with its value for an unknown address. */
+  readonly countries: ReadonlyMap<string, string>
+  readonly files: Files
+  /** The server and its outermost locations, which subrequests go to. */
+  readonly site?: {
+    readonly scope: Scope
+    readonly locations: readonly { readonly directive: Directive; readonly modifier: string; readonly path: string }[]
+  }
   readonly secure: boolean
   readonly port: number
   readonly proxyProtocol: boolean
@@ -50,7 +59,8 @@ export function reachable(entries: readonly Entry[]): Entry[] {
 export function refusesSome(entries: readonly Entry[]): boolean {
   return entries.some(
     ({ action, base }) =>
-      base !== missingFile && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400,
+      (action['auth'] ?? action['waf'] ?? action['geo']) !== undefined ||
+      (base !== missingFile && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400),
   )
 }
 

@@ -22,6 +22,7 @@ const withoutEffect = anyOf(
   'client_(body|header)_buffer_size|client_body_in_(single_buffer|file_only)|large_client_header_buffers',
   '(connection|request)_pool_size|reset_timedout_connection|keepalive_(requests|time|disable)|lingering_\\w+',
   'ssl_(prefer_server_ciphers|session_cache|session_timeout|session_ticket_key|dhparam|buffer_size)',
+  '(gzip|brotli|zstd)_buffers|gzip_vary|modsecurity_transaction_id|auth_jwt_key_cache',
   'resolver_timeout|preread_(timeout|buffer_size)|recursive_error_pages|msie_padding',
 )
 
@@ -81,7 +82,7 @@ export function report(directive: Directive, draft: Draft): void {
   if (withoutEffect.test(name) || first === neutral) {
     draft.note('needless', directive, nginxMessages.notNeeded())
   } else if (fileServing.test(name)) draft.note('skipped', directive, nginxMessages.noFilesOrGateways())
-  else if (cachingOrCompression.test(name)) draft.note('skipped', directive, nginxMessages.noCacheOrCompression())
+  else if (name.startsWith('secure_link')) draft.note('skipped', directive, importsMessages.secureLink())
   else if (name === 'resolver') {
     draft.note('differs', directive, nginxMessages.nodeResolvers())
   } else if (/^otel_(exporter|service_name|trace|trace_context)$/.test(name)) {

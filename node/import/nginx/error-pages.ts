@@ -1,7 +1,7 @@
 /** `error_page` of an nginx server as the `errorPages` of a listener. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { errorStatuses, maxErrorPageBytes } from '../../config/schema/http.ts'
-import { given, type Draft, type Part } from '../draft/draft.ts'
+import { given, type Draft, type Note, type Part } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
 import { descendants, passOf, type Directive } from './lines.ts'
 import { headOf } from './locations.ts'
@@ -29,6 +29,15 @@ export function errorPagesOf(server: Directive, scope: Scope, files: Files, draf
   const taken = new Set<number>()
   const inLocations = descendants(server.block).filter(({ name }) => name === 'error_page')
   for (const directive of new Set([...scope.all('error_page'), ...inLocations])) {
+    // `auth_request` has made it the sign-in page.
+    const isNoted = ({ line, file, kind }: Note): boolean =>
+      kind === 'differs' && line === directive.line && file === directive.file
+    if (
+      directive.args[0] === '401' &&
+      /^(=\d*)?$/.test(directive.args.slice(1, -1).join()) &&
+      draft.notes.some(isNoted)
+    )
+      continue
     const page = scope.all('error_page').includes(directive)
       ? pageAt(directive.args.at(-1) ?? '', server, scope, files)
       : undefined

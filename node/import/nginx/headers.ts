@@ -115,6 +115,16 @@ function isOwnHeader(directive: Directive, value: string, { draft, secure }: Con
   }
 }
 
+/** The variables of `auth_request_set` that hold a response header of the service, with the header's name. */
+export function identityHeaders(scope: Scope): Map<string, string> {
+  return new Map(
+    scope.all('auth_request_set').flatMap(({ args: [variable = '', value = ''] }) => {
+      const name = /^\$upstream_http_(\w+)$/.exec(value)?.[1]?.toLowerCase().replaceAll('_', '-')
+      return name === undefined || name === 'set-cookie' ? [] : [[variable, name] as const]
+    }),
+  )
+}
+
 /** The `headers` of a route to a pool. */
 export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
   const { draft } = context
@@ -131,7 +141,8 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
     const fault = lower.startsWith('x-client-cert-')
       ? importsMessages.headerReserved({ name })
       : addHeader(set, name, text, 'request', context)
-    if (fault !== undefined) draft.note('skipped', directive, fault)
+    const isIdentity = identityHeaders(scope).get(text) === lower
+    if (fault !== undefined && !isIdentity) draft.note('skipped', directive, fault)
     // Members trust a header that nginx sets, so the client's own must not reach them.
     if (
       !set.has(lower) &&

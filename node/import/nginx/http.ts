@@ -4,7 +4,10 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { duration, given, Names, patternFault, type Draft, type Part } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
 import { isByAddress } from './actions.ts'
+import { authDirectives } from './auth.ts'
+import { cacheDirectives, readCachePaths } from './cache.ts'
 import { always, refusesSome, within, type Context } from './context.ts'
+import { countryVariables } from './countries.ts'
 import { errorPagesOf } from './error-pages.ts'
 import { http2Of } from './http2.ts'
 import { descendants, type Directive } from './lines.ts'
@@ -14,6 +17,7 @@ import { portable, widened } from './patterns.ts'
 import { countOf, forbidden, lock, lockedName, proxyProtocolOf, Scope } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
+import { wafDirectives } from './waf.ts'
 import { fieldsOf, literal, type Entry, type RouteMatch } from '../draft/route-match.ts'
 
 /** They exist as `proxy_NAME` and as `grpc_NAME`. */
@@ -81,9 +85,13 @@ const translated = new Set([
   'http2_max_concurrent_streams',
   ...passSettings.flatMap((name) => [`proxy_${name}`, `grpc_${name}`]),
   ...tlsDirectives,
+  ...cacheDirectives,
+  ...authDirectives,
+  ...wafDirectives,
+  'geoip2',
 ])
 
-type Shared = Pick<Context, 'draft' | 'upstreams' | 'zones' | 'tables' | 'budget'>
+type Shared = Pick<Context, 'draft' | 'upstreams' | 'zones' | 'tables' | 'countries' | 'files' | 'budget'>
 
 /** A server on one of its addresses. */
 interface Site {
@@ -110,7 +118,17 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
       tables.set((directive.args.at(-1) ?? '').slice(1).toLowerCase(), directive)
     }
   }
-  const shared: Shared = { draft, upstreams, tables, zones: zonesOf(block), budget: { left: workLimit } }
+  readCachePaths(block, draft)
+  const countries = countryVariables(block, draft)
+  const shared: Shared = {
+    draft,
+    upstreams,
+    tables,
+    countries,
+    files,
+    zones: zonesOf(block),
+    budget: { left: workLimit },
+  }
   const scope = new Scope(draft, translated, block)
   const sites = block
     .filter(({ name }) => name === 'server')

@@ -103,7 +103,9 @@ const maxDepth = 50
  */
 export function readDirectives(text: string, file: string | undefined = undefined): Directive[] | Message {
   const tokens = tokensOf(text)
-  const lines = text.split(/\r?\n/)
+  // Notes quote lines, and these directives have a secret.
+  const secret = /\b(secure_link_(?:md5|secret)|auth_jwt_key|modsecurity_rules_remote)\s.*/
+  const lines = text.split(/\r?\n/).map((line) => line.replace(secret, '$1 …'))
   const origin = file === undefined ? {} : { file }
   let at = 0
   const block = (depth: number): Directive[] | Message => {

@@ -64,7 +64,8 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
       mayRefuse(location, scope) || (inheritsDeny && descendants(location.block).some(({ name }) => name === 'allow')),
   )
   const known = new Map<string, Entry[]>()
-  const start: State = { scope, context, arrival: undefined, pass: undefined, hasRestrictions }
+  const site = { scope, locations: locations.map((directive) => ({ directive, ...headOf(directive) })) }
+  const start: State = { scope, context: { ...context, site }, arrival: undefined, pass: undefined, hasRestrictions }
   const entries = runScript(server.block, start, (state) => {
     const key = JSON.stringify([...state.context.variables])
     if (!known.has(key)) known.set(key, locationEntries(server, { state: { ...state, scope }, named }))
@@ -249,7 +250,12 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   }
   const internal = scope.last('internal')
   if (internal !== undefined && redirects === 0) {
-    if (pass === undefined) return always({ respond: { status: 404 } }, 'internal')
+    const path = headOf(location).path
+    const isSubrequest = (context.site?.locations ?? [])
+      .flatMap(({ directive }) => descendants(directive.block))
+      .concat(server.state.scope.guards, scope.all('auth_jwt_key_request'))
+      .some(({ name, args }) => /^auth_(request|jwt_key_request)$/.test(name) && args[0] === path)
+    if (pass === undefined || isSubrequest) return always({ respond: { status: 404 } }, 'internal')
     lock(draft, internal, nginxMessages.noInternalRedirects())
     return always({ respond: { status: 404 } }, lockedName)
   }

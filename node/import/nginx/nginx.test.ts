@@ -40,7 +40,7 @@ const site = (inside: string, others?: Readonly<Record<string, string>>): Import
 
 for (const guard of [
   'auth_basic staff;',
-  'auth_request /check;',
+  'auth_request /check/$arg_user;',
   'access_by_lua_block { ngx.exit(403) }',
   'some_module_rule on;',
   'include missing.conf;',
@@ -114,10 +114,10 @@ test('a server whose client certificates the listener does not check is locked',
 })
 
 test('includes are followed, reported under their own name, and cannot loop', (t) => {
-  const { at, notes } = site('include one;', { one: 'location /x { include two; }', two: 'deny all;\ngzip on;' })
+  const { at, notes } = site('include one;', { one: 'location /x { include two; }', two: 'deny all;\nssi on;' })
   t.is(at('/x'), '403')
   t.like(
-    notes.find(({ text }) => text === 'gzip on;'),
+    notes.find(({ text }) => text === 'ssi on;'),
     { file: 'two', line: 2 },
   )
   t.is(site('include loop;', { loop: 'include loop; include loop;' }).at('/'), '403')

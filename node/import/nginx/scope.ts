@@ -23,7 +23,13 @@ export class Scope {
     this.#draft = draft
     this.#translated = translated
     // A block that has a directive inherits none of that name.
-    const settings = [...own].filter(([name]) => translated.has(name))
+    // The exception is ModSecurity, which adds a block's rules to those around it.
+    const settings = [...own]
+      .filter(([name]) => translated.has(name))
+      .map(
+        ([name, list]) =>
+          [name, name.startsWith('modsecurity') ? [...(outer?.all(name) ?? []), ...list] : list] as const,
+      )
     this.#settings = new Map([...(outer === undefined ? [] : outer.#settings), ...settings])
     const inherited = (outer?.guards ?? []).filter(({ name }) => name === 'include' || !own.has(name))
     this.guards = [...inherited, ...others.filter(isGuard)].slice(0, maxGuards)

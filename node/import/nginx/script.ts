@@ -2,14 +2,15 @@
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { patternFault } from '../draft/draft.ts'
-import { isAuthentication, sourceFault } from './access.ts'
+import { sourceFault, withFilter, withInspection } from './access.ts'
 import { isReplacement, redirectEntries, returnEntries, type Arrival } from './actions.ts'
 import { conditionOf } from './conditions.ts'
 import { expand, notCombinable, reachable, refusesSome, type Context } from './context.ts'
+import { geoOf } from './countries.ts'
 import { isGuard, reportBlock } from './directives.ts'
 import { passOf, type Directive } from './lines.ts'
 import { matches, portable, wholePath, widened, withEncodedSpellings } from './patterns.ts'
-import { lock, lockGuards, type Scope } from './scope.ts'
+import { lock, type Scope } from './scope.ts'
 import { inFront, type Branch, type Entry } from '../draft/route-match.ts'
 
 /** What the directives so far have made of a request. */
@@ -52,12 +53,7 @@ function run(steps: readonly Directive[], state: State, finish: Finish, depth: n
   const entries = returnEntries(step, scope, context)
   // A redirect gives nothing away, whatever an untranslated rule would have done first.
   if (entries[0]!.action['respond'] === undefined) return entries
-  return (
-    lockGuards(
-      context.draft,
-      scope.guards.filter((guard) => !isAuthentication(guard)),
-    ) ?? entries
-  )
+  return withInspection(scope, entries, context)
 }
 
 function withVariable(state: State, set: Directive, value: string): State {
@@ -99,6 +95,8 @@ function conditional(
 ): Entry[] {
   const { context } = state
   const body = step.block ?? []
+  const geo = sourceFault(state.scope, context) === undefined ? geoOf(step, context) : undefined
+  if (geo !== undefined) return withFilter(next(state), 'geo', geo, step, context)
   const condition = conditionOf(step, context)
   if (typeof condition !== 'boolean' && !Array.isArray(condition)) {
     const isHarmless = (inner: Directive): boolean =>

@@ -37,4 +37,38 @@ export const imports: Translation<typeof importsMessages> = {
   textRefused: '{{fault}}',
   badEncoding: '{{line}}행: 파일이 UTF-8 또는 UTF-16으로 저장되지 않았습니다.',
   badEncodingInFile: '{{file}}:{{line}}: 파일이 UTF-8 또는 UTF-16으로 저장되지 않았습니다.',
+  // Authentication, WAF, countries, bans, cache and compression.
+  userLeftOut:
+    '이 사용자는 로그인할 수 없습니다. 이름이 중복되거나, 비밀번호를 읽을 수 없거나, 지원하지 않는 해시(DES, {SHA})이거나, 사용자가 {{max}}명을 넘습니다',
+  noUsableCredentials: '{{path}}에 사용할 수 있는 사용자나 공개 키가 없습니다',
+  credentialsCopied: '{{path}}의 사용자를 `authProviders`에 복사합니다. 이후의 파일 변경은 반영되지 않습니다',
+  needsFixed: '변수가 없는 {{name}}이(가) 정확히 하나 필요합니다',
+  tooManyProviders: '인증 공급자가 너무 많습니다',
+  redirectBeforeAuth: '리디렉션은 인증 없이 전송됩니다',
+  authStatuses: '유효한 자격 증명이 없으면 401, 그룹에 속하지 않은 사용자는 403을 받습니다',
+  jwtByHand: 'JWT 규칙을 `authProviders.jwt`의 공급자와 라우트의 `auth`로 바꾸십시오',
+  jwtProvider: 'JWT 공급자가 이 검사를 수행합니다. 토큰에 `exp`가 있어야 하며 실패한 토큰은 401을 받습니다',
+  jwtNeedsExpiry: '토큰에 `exp`가 있어야 합니다. 공급자의 `issuer`와 `audiences`를 설정하십시오',
+  subrequestNotProxied: '하위 요청이 고정된 proxy_pass만 있는 location으로 가지 않습니다',
+  subrequestHeader:
+    '서비스가 {{name}} 헤더를 받지 못합니다. X-Forwarded-Uri, -Method, -Host를 읽게 하고 그 줄을 지우십시오',
+  subrequestHeaders:
+    '서비스는 X-Forwarded-Method, -Proto, -Host, -Uri, -For를 받습니다. Haechi는 X-Real-IP와 X-Scheme을 설정하지 않습니다',
+  identityHeader: '멤버는 이 값을 {{name}} 헤더로 받습니다',
+  signInRedirect: '브라우저는 로그인 페이지로 리디렉션되고 다른 클라이언트는 401을 받습니다',
+  secureLink: '서명된 링크의 형식이 다릅니다. `authProviders.signedUrl`을 참고하십시오',
+  spoe: 'SPOE 에이전트는 지원하지 않습니다. ModSecurity나 Coraza라면 리스너에 `waf`를 설정하십시오',
+  ownWafRules:
+    '규칙을 읽을 수 없거나 Core Rule Set만으로 이루어져 있지 않습니다. 업로드한 뒤 `waf.ruleSet`에 지정하십시오',
+  coreRuleSet:
+    '`waf`는 노드에 설치된 Core Rule Set을 사용합니다. 파라노이아 수준, 예외, 그 디렉터리에 추가한 규칙은 직접 옮기십시오',
+  uploadCountries: '국가 규칙을 쓰려면 데이터베이스를 업로드하십시오: `haechi files put countries FILE`',
+  geoResponds403: '거부된 국가는 403을 받습니다',
+  banned: '한도를 넘은 클라이언트는 `ban.banTime` 동안 리스너 전체에서 차단됩니다',
+  notCached: '변환할 수 없으므로 해당 응답은 캐시하지 않습니다',
+  cacheFollowsMembers: '응답의 유효 기간은 상한 없이 멤버의 헤더가 결정합니다. `cache.ttl`을 참고하십시오',
+  cacheInMemory: '캐시는 메모리에 있으며 가져오기는 최대 1 GiB를 지정합니다. `cacheStore`를 참고하십시오',
+  cacheRules: '인증된 요청은 캐시를 우회하고, 키에는 항상 호스트와 쿼리가 들어가며, X-Accel-Expires는 무시됩니다',
+  defaultMediaTypes: '`compression.types`의 기본 목록을 사용합니다',
+  sharedMediaTypes: '모든 인코딩이 하나의 형식 목록과 최소 크기를 공유합니다',
 }

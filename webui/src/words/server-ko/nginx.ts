@@ -16,7 +16,6 @@ export const nginx: Translation<typeof nginxMessages> = {
   notNeeded: '해당하는 설정이 없으며 필요하지도 않습니다.',
   unsupportedOption: '{{option}} 옵션에 해당하는 기능이 없습니다.',
   noFilesOrGateways: '파일 제공과 게이트웨이 기능이 없습니다.',
-  noCacheOrCompression: '응답을 캐시하거나 압축하지 않습니다.',
   nodeResolvers: '노드의 리졸버를 사용합니다. 다른 리졸버는 `dns.resolvers`에 설정하세요.',
   tracing:
     'nginx는 OTLP/gRPC로 내보냅니다. `tracing`에 OTLP/HTTP 엔드포인트를 지정하고 리스너에 `trace`를 설정하십시오.',
