@@ -27,6 +27,12 @@ const forwarded = ['host', 'x-real-ip', 'x-forwarded-host', 'x-site', 'x-secret'
 /** A member that describes the request. It redirects to its own Host and sets a cookie, so that rewrites show. */
 async function startMember(t: ExecutionContext, name: string): Promise<string> {
   const server = createServer((incoming, response) => {
+    if (incoming.url === '/verdict') return void response.writeHead(Number(incoming.headers['x-verdict'] ?? 401)).end()
+    if (incoming.url === '/cached/page') {
+      return void response
+        .writeHead(200, { 'content-type': 'text/html', 'x-seen': incoming.headers['x-visit'] })
+        .end('page'.repeat(100))
+    }
     const seen = JSON.stringify([
       name,
       incoming.method,
@@ -48,13 +54,15 @@ async function startBoth(
   name: string,
 ): Promise<{ ports: number[]; source: string }> {
   const directory = scratchDirectory(t)
+  const users = join(import.meta.dirname, '../import/nginx-compared.htpasswd')
   const source = readFileSync(join(import.meta.dirname, '../import', name), 'utf8')
+    .replaceAll('USERS', users)
     .replaceAll('MEMBER_A', await startMember(t, 'a'))
     .replaceAll('MEMBER_B', await startMember(t, 'b'))
   const ports = [await freePort(), await freePort()]
   const [forNginx, forHaechi] = ports.map((port) => source.replaceAll('PORT', String(port)))
   writeFileSync(join(directory, 'nginx.conf'), forNginx!)
-  const conversion = convert(forHaechi!, 'nginx')
+  const conversion = convert(forHaechi!, 'nginx', { read: (path) => [{ path, text: readFileSync(path, 'utf8') }] })
   if (typeof conversion === 'string') throw new Error(conversion)
   t.deepEqual([...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks)], [])
   writeFileSync(join(directory, 'haechi.yaml'), conversion.yaml)
@@ -137,8 +145,14 @@ function send(
   return new Promise((resolve, reject) => {
     const options = { host: '127.0.0.1', port, path, method, localAddress: from, agent: false }
     request({ ...options, headers: { host: `${host}:${port}`, 'x-secret': 'forged', ...headers } }, (response) => {
-      const { location, 'x-seen': seen, 'set-cookie': cookie, 'x-added': added } = response.resume().headers
-      resolve([response.statusCode, seen, location, cookie, added].join(' ').replaceAll(`:${port}`, ':PORT'))
+      const {
+        location,
+        'x-seen': seen,
+        'set-cookie': cookie,
+        'x-added': added,
+        'content-encoding': encoding,
+      } = response.resume().headers
+      resolve([response.statusCode, seen, location, cookie, added, encoding].join(' ').replaceAll(`:${port}`, ':PORT'))
     })
       .on('error', reject)
       .end(Buffer.alloc(bodyBytes))
@@ -154,14 +168,27 @@ testOnTransports(
       path,
       host: 'other.test',
     }))
+    const filtered: Probe[] = [
+      ...['ann:secret', 'bob:secret', 'ann:wrong', 'eve:secret'].map((login) => ({
+        path: '/staff/',
+        headers: { authorization: `Basic ${btoa(login)}` },
+      })),
+      ...['204', '403'].map((verdict) => ({ path: '/sso', headers: { 'x-verdict': verdict } })),
+      // The response to the second visit comes from the cache, and names the first.
+      ...['first', 'second'].map((visit) => ({
+        path: '/cached/page',
+        headers: { 'accept-encoding': 'gzip', 'x-visit': visit },
+      })),
+    ].map((probe) => ({ ...probe, host: 'other.test' }))
     const differences: string[] = []
     const statuses = new Set<string>()
-    for (const probe of [...probesOf(source), ...encoded]) {
+    for (const probe of [...probesOf(source), ...encoded, ...filtered]) {
       const [expected, actual] = await Promise.all(ports.map((port) => send(port, probe)))
       statuses.add(expected!.slice(0, 3))
       if (actual !== expected) differences.push(`${JSON.stringify(probe)}: nginx ${expected}, Haechi ${actual}`)
     }
     t.deepEqual(differences, [])
+    t.regex(await send(ports[1]!, filtered.at(-1)!), /^200 first +gzip$/)
     t.deepEqual(
       [...statuses].sort(),
       ['200', '204', '301', '302', '401', '403', '404', '410', '413'],
