@@ -178,6 +178,8 @@ export function ListField(
     readonly values: readonly string[]
     readonly onChange: (values: string[]) => void
     readonly placeholder: string
+    /** Entries can contain spaces and commas: only Enter ends one. */ readonly verbatim?: boolean
+    readonly suggestions?: readonly string[]
   },
 ) {
   const bound = useBound(props)
@@ -189,7 +191,8 @@ export function ListField(
       error={bound.error ?? inner}
       value={[...props.values]}
       onChange={props.onChange}
-      splitChars={[',', ' ']}
+      splitChars={props.verbatim === true ? [] : [',', ' ']}
+      {...(props.suggestions === undefined ? {} : { data: [...props.suggestions] })}
       {...(props.values.length === 0 ? { placeholder: props.placeholder } : {})}
     />
   )

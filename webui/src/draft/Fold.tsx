@@ -30,6 +30,8 @@ function useFold({ holds, pointers, folded }: FoldProps) {
   const faulty = problems.some(({ field }) =>
     pointers.some((pointer) => field === pointer || field.startsWith(`${pointer}/`)),
   )
+  // A part that a problem has opened stays open while the user corrects it.
+  if (faulty && folded === true && chosen === false) setChosen(true)
   const open = faulty || (chosen ?? wasSet)
   return { open, toggle: () => setChosen(!open), id: useId() }
 }

@@ -7,7 +7,7 @@ import { BlockedContext, RoleButton } from '../display/Allowed.tsx'
 import { Confirm } from '../display/Confirm.tsx'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../display/Panel.tsx'
 import { Status } from '../display/Status.tsx'
-import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
+import type { ConfigurationDocument, UserRole } from '../../../node/api/contract/types.ts'
 import { EditingManaged, useEditing } from './document.tsx'
 import { NameDialog } from './NameDialog.tsx'
 import { useOthers } from './people.ts'
@@ -90,6 +90,8 @@ export function ObjectPage(props: {
   /** Names of the listeners that use it: it cannot be removed while there are any. */
   readonly usedBy: readonly string[]
   readonly rename: (next: string) => Change
+  /** The role that may change every reference to it. Default: operator. */
+  readonly renameRole?: UserRole
   readonly remove: Change
   readonly children: (index: number) => ReactNode
 }) {
@@ -131,7 +133,7 @@ export function ObjectPage(props: {
                 </>
               }
             >
-              <RoleButton role="operator" variant="default" onClick={() => setDialog('rename')}>
+              <RoleButton role={props.renameRole ?? 'operator'} variant="default" onClick={() => setDialog('rename')}>
                 {t('action.rename')}
               </RoleButton>
               <RoleButton

@@ -7,6 +7,8 @@ import { alarmsKo } from './catalogs/alarms-ko.ts'
 import { discoveryEn } from './catalogs/discovery-en.ts'
 import { discoveryKo } from './catalogs/discovery-ko.ts'
 import { en } from './catalogs/en.ts'
+import { filterFormsEn } from './catalogs/filter-forms/en.ts'
+import { filterFormsKo } from './catalogs/filter-forms/ko.ts'
 import { chooseParticles } from './particles.ts'
 import { ko } from './catalogs/ko.ts'
 import { quorumEn } from './catalogs/quorum-en.ts'
@@ -54,6 +56,7 @@ test('every text has the same values in both languages', (t) => {
     [alarmsEn, alarmsKo],
     [en, ko],
     [discoveryEn, discoveryKo],
+    [filterFormsEn, filterFormsKo],
     [requestsEn, requestsKo],
     [setupEn, setupKo],
     [quorumEn, quorumKo],

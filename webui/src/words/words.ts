@@ -5,6 +5,7 @@ import type { acmeEn } from './catalogs/acme-en.ts'
 import type { alarmsEn } from './catalogs/alarms-en.ts'
 import type { discoveryEn } from './catalogs/discovery-en.ts'
 import type { Widen, Words } from './catalogs/en.ts'
+import type { filterFormsEn } from './catalogs/filter-forms/en.ts'
 import type { http2En } from './catalogs/http2-en.ts'
 import type { nodesEn } from './catalogs/nodes-en.ts'
 import type { quorumEn } from './catalogs/quorum-en.ts'
@@ -27,6 +28,7 @@ declare module 'i18next' {
       alarms: typeof alarmsEn
       console: Words
       discovery: typeof discoveryEn
+      filterForms: typeof filterFormsEn
       setup: Widen<typeof setupEn>
       nodes: typeof nodesEn
       requests: typeof requestsEn

@@ -188,6 +188,10 @@ function checkRelations(document: ConfigurationDocument): Finding[] {
       add(`${at}/healthCheck/script`, healthCheck.script === undefined ? 'required' : 'name')
   })
 
+  document.authProviders?.forward.forEach(({ pool }, p) =>
+    poolReference(`/authProviders/forward/${p}/pool`, pool || undefined),
+  )
+
   names('/listeners', document.listeners)
   const bound = new Set<string>()
   document.listeners.forEach((listener, l) => {

@@ -106,6 +106,12 @@ export const renamePool =
       ...(l.pool === name ? { pool: next } : {}),
       routes: l.routes.map((r) => renameInRoute(r, name, next)),
     })),
+    ...(d.authProviders && {
+      authProviders: {
+        ...d.authProviders,
+        forward: d.authProviders.forward.map((p) => (p.pool === name ? { ...p, pool: next } : p)),
+      },
+    }),
   })
 export const renameVip =
   (name: string, next: string): Change =>
@@ -134,6 +140,9 @@ export function usersByPool({ listeners }: ConfigurationDocument): ReadonlyMap<s
   }
   return users
 }
+/** Names of the forward auth providers whose service is the pool. */
+export const providersOfPool = (document: ConfigurationDocument, pool: string): string[] =>
+  (document.authProviders?.forward ?? []).filter((p) => p.pool === pool).map((p) => p.name)
 export const usersOfVip = (document: ConfigurationDocument, vip: string): string[] =>
   document.listeners.filter((l) => l.vip === vip).map((l) => l.name)
 

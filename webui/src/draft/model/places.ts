@@ -22,6 +22,8 @@ export function placeOf(pointer: string, document: ConfigurationDocument | undef
   }
   const [part, name] = names
   if (part === 'accessLists' || part === 'tracing') return { label: names.join('/'), href: '/listeners' }
+  if (part === 'authProviders' || part === 'cacheStore' || part === 'geoDatabases' || part === 'wafEngine')
+    return { label: names.join('/'), href: '/listeners' }
   // The thresholds of pools and listeners are edited on that page too.
   if (part === 'alarms' || keys[2] === 'alarms') return { label: names.join('/'), href: '/alarms' }
   if (part === 'acme') return { label: names.join('/'), href: '/certificates' }

@@ -20,6 +20,8 @@ import { portAfter, portOrigins } from '../../draft/model/ports.ts'
 import { sharesText } from '../../draft/model/shares.ts'
 import { lostFields, lostRoutes, withProtocol } from '../../draft/model/protocol.ts'
 import { Traffic } from '../../overview/Traffic.tsx'
+import { isFilterName } from '../../draft/model/filters.ts'
+import { EdgeFilters, RouteFilterSummary } from './filters/Filters.tsx'
 import { GrpcCalls, ListenerHttp2 } from './Http2.tsx'
 import { ListenerLayer4 } from './ListenerLayer4.tsx'
 import { actionOf, ListenerRequests, RouteDetails } from './RouteDetails.tsx'
@@ -93,6 +95,7 @@ export function ListenerPage({ name }: { readonly name: string }) {
                 <ListenerRequests listener={listener} pointer={pointer} set={set} />
               </FoldingPanel>
             )}
+            <EdgeFilters owner={listener} pointer={pointer} onChange={(field, next) => set(field, () => next)} />
             {isHttp(listener) && <ListenerHttp2 listener={listener} pointer={pointer} set={set} />}
             <ListenerLayer4 listener={listener} pointer={pointer} set={set} />
             <Limits listener={listener} pointer={pointer} set={set} />
@@ -236,6 +239,7 @@ const hasRoutes = (listener: Listener): boolean => isHttp(listener) || listener.
 
 function Place({ listener, pointer, set, document }: ListenerPart & { readonly document: ConfigurationDocument }) {
   const { t } = useTranslation()
+  const { t: filterText } = useTranslation('filterForms')
   const [lost, setLost] = useState<{ readonly protocol: Listener['protocol']; readonly names: readonly string[] }>()
   const onVip = listener.address === undefined
   const pools = document.pools.map((pool) => ({ value: pool.name, label: pool.name }))
@@ -309,7 +313,9 @@ function Place({ listener, pointer, set, document }: ListenerPart & { readonly d
                   ? `${t('route.title')} (${routes.join(', ')})`
                   : hasLostWord(field)
                     ? t(lostWords[field])
-                    : field,
+                    : isFilterName(field)
+                      ? filterText(`filters.${field}.title`)
+                      : field,
               ),
             })
             const origin = portOrigins.get(listener.name)
@@ -453,20 +459,24 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
       key: 'pool',
       title: t('route.actionTitle'),
       width: '18%',
-      cell: ({ route, at }) =>
-        actionOf(route) === 'pool' ? (
-          <ChoiceField
-            inTable
-            searchable
-            pointer={`${pointer}/routes/${at}/pool`}
-            label={t('route.poolOf', { name: route.name })}
-            value={route.pool ?? ''}
-            choices={document.pools.map((pool) => ({ value: pool.name, label: pool.name }))}
-            onChange={(value) => change(at, 'pool', value)}
-          />
-        ) : (
-          <Text fz="xs">{route.pools === undefined ? t(`route.${actionOf(route)}`) : sharesText(route.pools)}</Text>
-        ),
+      cell: ({ route, at }) => (
+        <>
+          {actionOf(route) === 'pool' ? (
+            <ChoiceField
+              inTable
+              searchable
+              pointer={`${pointer}/routes/${at}/pool`}
+              label={t('route.poolOf', { name: route.name })}
+              value={route.pool ?? ''}
+              choices={document.pools.map((pool) => ({ value: pool.name, label: pool.name }))}
+              onChange={(value) => change(at, 'pool', value)}
+            />
+          ) : (
+            <Text fz="xs">{route.pools === undefined ? t(`route.${actionOf(route)}`) : sharesText(route.pools)}</Text>
+          )}
+          <RouteFilterSummary route={route} />
+        </>
+      ),
     },
     {
       key: 'tools',
@@ -565,7 +575,7 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
             document={document}
             onChange={(field, route) =>
               put(
-                `routes/${open}/${field}`,
+                field === '' ? '' : `routes/${open}/${field}`,
                 listener.routes.map((one, index) => (index === open ? route : one)),
               )
             }

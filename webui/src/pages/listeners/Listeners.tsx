@@ -18,6 +18,8 @@ import { freeName, newListener, putListener } from '../../draft/model/operations
 import { portOrigins, proposedPort } from '../../draft/model/ports.ts'
 import { TraceExport } from './Tracing.tsx'
 import { AccessLists } from './AccessLists.tsx'
+import { AuthProviders } from './filters/AuthProviders.tsx'
+import { SharedFilterSettings } from './filters/SharedSettings.tsx'
 import { localizeAll } from '../../words/localize.ts'
 
 /** A new listener is on the first VIP and a free port. It has no pool: a guess could publish the wrong service. */
@@ -152,6 +154,8 @@ export function Listeners() {
               )}
             </Panel>
             <AccessLists document={document} />
+            <AuthProviders document={document} />
+            <SharedFilterSettings document={document} />
             <TraceExport document={document} />
             <NameDialog
               opened={creating}

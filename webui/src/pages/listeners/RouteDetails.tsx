@@ -21,6 +21,9 @@ import { fieldLines, fieldsOf, numberOf, ruleLines, rulesOf } from '../../draft/
 import { Lines } from '../../draft/LinesField.tsx'
 import { withOptional } from '../../draft/model/operations.ts'
 import { withShare } from '../../draft/model/shares.ts'
+import { EdgeFilters } from './filters/Filters.tsx'
+import { useFieldTexts } from './filters/texts.ts'
+import { ValueField } from './filters/ValueField.tsx'
 import { GrpcStatusesField } from './Http2.tsx'
 import { BodyLimitField, ErrorPageFields, ResponseRewriteFields } from './HttpSettings.tsx'
 import { RouteLimits } from './TrafficLimits.tsx'
@@ -149,6 +152,12 @@ function OfRequests(props: Part) {
       )}
       {kind === 'pools' && <Weights {...props} />}
       {(kind === 'pool' || kind === 'pools') && <OnTheWay {...props} />}
+      <EdgeFilters
+        owner={route}
+        listener={document.listeners[Number(pointer.split('/')[2])]!}
+        pointer={pointer}
+        onChange={onChange}
+      />
       <FoldingPart
         title={t('limit.ofRoute')}
         pointers={[`${pointer}/priority`, `${pointer}/rateLimit`]}
@@ -180,6 +189,8 @@ function Heading({ children }: { readonly children: ReactNode }) {
   )
 }
 
+const geoFields = ['countries', 'asns'] as const
+
 function MatchFields({ route, pointer, onChange }: Part) {
   const { t } = useTranslation()
   const match: Match = { ...noMatch, ...route.match }
@@ -196,6 +207,7 @@ function MatchFields({ route, pointer, onChange }: Part) {
     )
   }
   const bind = bindFields(at, match, put)
+  const textsOf = useFieldTexts()
   return (
     <FoldingPart
       title={t('route.further')}
@@ -209,6 +221,7 @@ function MatchFields({ route, pointer, onChange }: Part) {
         match.cookies.length > 0 && t('route.cookies'),
         match.query.length > 0 && t('route.query'),
         match.sources.length > 0 && t('route.sources'),
+        ...geoFields.map((field) => (match[field]?.length ?? 0) > 0 && textsOf(`${at}/${field}`).label),
       ]}
     >
       <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
@@ -273,6 +286,14 @@ function MatchFields({ route, pointer, onChange }: Part) {
           values={match.sources}
           onChange={(values) => put('sources', values)}
         />
+        {geoFields.map((field) => (
+          <ValueField
+            key={field}
+            pointer={`${at}/${field}`}
+            value={match[field]}
+            onChange={(value) => put(field, value as Match[typeof field])}
+          />
+        ))}
       </SimpleGrid>
     </FoldingPart>
   )

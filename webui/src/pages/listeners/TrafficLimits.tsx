@@ -7,6 +7,8 @@ import { bindFields } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, ListField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
 import { FoldingPanel } from '../../draft/Fold.tsx'
 import { editPool, withOptional } from '../../draft/model/operations.ts'
+import { SchemaField } from '../../draft/SchemaField.tsx'
+import '../../words/filter-forms.ts'
 import type { ListenerPart } from './part.ts'
 import { withDefaults } from '../../draft/model/metadata.ts'
 
@@ -36,6 +38,7 @@ export function RateLimitFields({
   readonly testId?: string
 }) {
   const { t } = useTranslation()
+  const { t: filterText } = useTranslation('filterForms')
   const now = { ...newRateLimit, ...limit }
   const put = <K extends keyof RateLimit>(field: K, value: RateLimit[K] | undefined) =>
     onChange(field, withOptional(now, field, value))
@@ -76,6 +79,13 @@ export function RateLimitFields({
             />
           )}
           {now.key === 'header' && <TextField mono {...bind.trimmed('header')} textKey="limit.field" />}
+          <SchemaField
+            {...bind.field('scope')}
+            label={filterText('scope.label')}
+            hint={filterText('scope.hint')}
+            labelOf={(scope) => filterText(`scope.${scope}`)}
+            testId="rate-limit-scope"
+          />
         </>
       )}
     </>

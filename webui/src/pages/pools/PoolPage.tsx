@@ -14,7 +14,15 @@ import { useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, NumberField, TextField } from '../../draft/Fields.tsx'
 import { ObjectPage } from '../../draft/ObjectPage.tsx'
-import { changePool, freeName, newMember, removePool, renamePool, usersOfPool } from '../../draft/model/operations.ts'
+import {
+  changePool,
+  freeName,
+  newMember,
+  providersOfPool,
+  removePool,
+  renamePool,
+  usersOfPool,
+} from '../../draft/model/operations.ts'
 import { MemberActions } from '../../members/MemberActions.tsx'
 import { Health } from '../../overview/health.tsx'
 import { Traffic } from '../../overview/Traffic.tsx'
@@ -35,7 +43,11 @@ import { impliedAt } from '../../draft/model/metadata.ts'
 export function PoolPage({ name }: { readonly name: string }) {
   const { t } = useTranslation()
   const { document } = useEditing()
-  const usedBy = document === undefined ? [] : usersOfPool(document, name)
+  const providers = document === undefined ? [] : providersOfPool(document, name)
+  const usedBy = [
+    ...(document === undefined ? [] : usersOfPool(document, name)),
+    ...providers.map((provider) => t('pool.authProvider', { name: provider })),
+  ]
   return (
     <ObjectPage
       part="pools"
@@ -43,6 +55,7 @@ export function PoolPage({ name }: { readonly name: string }) {
       note={usedBy.length === 0 ? t('pool.notUsed') : t('pool.usedByNames', { names: usedBy.join(', ') })}
       usedBy={usedBy}
       rename={(next) => renamePool(name, next)}
+      renameRole={providers.length > 0 ? 'administrator' : 'operator'}
       remove={removePool(name)}
     >
       {(index) => {

@@ -15,7 +15,7 @@ import { Latency, Rate } from '../../display/Values.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { NameDialog } from '../../draft/NameDialog.tsx'
 import { DraftMark, ManagedMark, ReadOnlyNote, WithDocument } from '../../draft/ObjectPage.tsx'
-import { freeName, newPool, putPool, usersByPool } from '../../draft/model/operations.ts'
+import { freeName, newPool, providersOfPool, putPool, usersByPool } from '../../draft/model/operations.ts'
 import { PoolState } from '../../overview/health.tsx'
 import { DiscoveryConnections } from './DiscoveryConnections.tsx'
 import { DnsSettings } from './Dns.tsx'
@@ -99,14 +99,20 @@ export function Pools() {
             key: 'usedBy',
             title: t('pool.usedBy'),
             cell: (pool) => {
-              const names = users?.get(pool.name) ?? []
+              const names = [
+                ...(users?.get(pool.name) ?? []).map((name) => ({ name, href: `/listeners/${name}` })),
+                ...(edited === undefined ? [] : providersOfPool(edited, pool.name)).map((name) => ({
+                  name: t('pool.authProvider', { name }),
+                  href: '/listeners',
+                })),
+              ]
               return names.length === 0 ? (
                 <span className="h-dim">{t('pool.unused')}</span>
               ) : (
-                names.map((name, at) => (
+                names.map(({ name, href }, at) => (
                   <span key={name}>
                     {at > 0 && ', '}
-                    <Anchor component={Link} href={`/listeners/${name}`}>
+                    <Anchor component={Link} href={href}>
                       {name}
                     </Anchor>
                   </span>

@@ -723,6 +723,7 @@ export const en = {
     none: 'No pools yet',
     noneNext: 'A pool is a group of backend servers. Create one, add its members, then point a listener at it.',
     notUsed: 'No listener sends traffic here yet.',
+    authProvider: '{{name}} (forward auth)',
     usedByNames: 'Gets traffic from: {{names}}',
     connections: 'Balancing and connections',
     retries: 'Retries',

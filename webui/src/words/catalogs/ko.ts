@@ -701,7 +701,7 @@ export const ko: Translation = {
     health: '상태',
     balance: '분산 방식',
     check: '헬스 체크',
-    usedBy: '사용하는 리스너',
+    usedBy: '사용처',
     unused: '없음',
     empty: '멤버 없음',
     up: '{{all}}대 중 {{up}}대 정상',
@@ -714,7 +714,8 @@ export const ko: Translation = {
     noneNext:
       '풀은 같은 서비스를 제공하는 서버의 묶음입니다. 풀을 만들고 멤버를 추가한 뒤 리스너의 트래픽을 보내십시오.',
     notUsed: '이 풀로 트래픽을 보내는 리스너가 없습니다.',
-    usedByNames: '트래픽을 보내는 리스너: {{names}}',
+    authProvider: '{{name}}(포워드 인증)',
+    usedByNames: '트래픽을 보내는 곳: {{names}}',
     connections: '분산과 연결',
     retries: '재시도',
     retriesHint: '연결에 실패하면 시도할 다른 멤버 수.',

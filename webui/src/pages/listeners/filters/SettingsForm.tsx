@@ -1,0 +1,210 @@
+/** The form of an object of the document, built from the field metadata: a grid of values, and a table for each list of objects. */
+import { useTranslation } from 'react-i18next'
+import { Button, Group, SimpleGrid, Stack, Text } from '@mantine/core'
+import { IconPlus, IconTrash } from '@tabler/icons-react'
+import type { ReactNode } from 'react'
+import { DataTable, type Column } from '../../../display/DataTable.tsx'
+import { IconButton } from '../../../display/IconButton.tsx'
+import { useEditing, useProblem } from '../../../draft/document.tsx'
+import { FoldingPart } from '../../../draft/Fold.tsx'
+import { sameValue } from '../../../draft/model/difference.ts'
+import { blankAt, pathOf, unlessBlank, type Settings } from '../../../draft/model/filters.ts'
+import { metadataAt, propertiesOf } from '../../../draft/model/metadata.ts'
+import { withOptional } from '../../../draft/model/operations.ts'
+import { useFieldTexts } from './texts.ts'
+import { ValueField } from './ValueField.tsx'
+
+interface Edited<T> {
+  readonly pointer: string
+  readonly value: T
+  /** `field`: the JSON pointer of what changed, as the key for undo; empty for a step of its own. */
+  readonly onChange: (field: string, value: T) => void
+}
+
+/** The caller has its own controls for `enabled` and `name`. */
+const namesAt = (pointer: string): string[] =>
+  propertiesOf(pathOf(pointer))
+    .map(({ name }) => name)
+    .filter((name) => name !== 'enabled' && name !== 'name')
+
+/** Those of `names` that differ from their default. */
+const changedFields = (pointer: string, value: Settings, names: readonly string[]): string[] =>
+  names.filter((name) => !sameValue(value[name], metadataAt(`${pointer}/${name}`)?.default))
+
+/** `main`: the fields that are always shown, by default all; the others are folded. `lead` is the first control of the grid. */
+export function SettingsForm({
+  main,
+  lead,
+  ...props
+}: Edited<Settings> & { readonly main?: readonly string[]; readonly lead?: ReactNode }) {
+  const { t } = useTranslation('filterForms')
+  const textsOf = useFieldTexts()
+  const { pointer, value } = props
+  const all = namesAt(pointer)
+  const others = main === undefined ? [] : all.filter((name) => !main.includes(name))
+  return (
+    <>
+      <Fields {...props} names={main ?? all} lead={lead} />
+      {others.length > 0 && (
+        <div className="h-more-settings">
+          <FoldingPart
+            title={t('more')}
+            pointers={others.map((name) => `${pointer}/${name}`)}
+            holds={changedFields(pointer, value, others).map((name) => textsOf(`${pointer}/${name}`).label)}
+          >
+            <Fields {...props} names={others} />
+          </FoldingPart>
+        </div>
+      )}
+    </>
+  )
+}
+
+function Fields({
+  pointer,
+  value,
+  onChange,
+  names,
+  lead,
+}: Edited<Settings> & { readonly names: readonly string[]; readonly lead?: ReactNode }) {
+  const put = (name: string) => (field: string, next: unknown) => onChange(field, withOptional(value, name, next))
+  const isObject = (path: string) => metadataAt(`${pointer}/${path}`)?.type === 'object'
+  const objects = names.filter((name) => isObject(name))
+  const tables = names.filter((name) => isObject(`${name}/0`))
+  const values = names.filter((name) => !objects.includes(name) && !tables.includes(name))
+  return (
+    <Stack gap="sm">
+      {(lead !== undefined || values.length > 0) && (
+        <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
+          {lead}
+          {values.map((name) => (
+            <ValueField
+              key={name}
+              pointer={`${pointer}/${name}`}
+              value={value[name]}
+              onChange={(next) => put(name)(`${pointer}/${name}`, next)}
+            />
+          ))}
+        </SimpleGrid>
+      )}
+      {objects.map((name) => (
+        <OptionalObject
+          key={name}
+          pointer={`${pointer}/${name}`}
+          value={value[name] as Settings}
+          onChange={put(name)}
+        />
+      ))}
+      {tables.map((name) => (
+        <Rows key={name} pointer={`${pointer}/${name}`} value={value[name] as Settings[]} onChange={put(name)} />
+      ))}
+    </Stack>
+  )
+}
+
+/** An object that is in the document only while it differs from its defaults. */
+export function OptionalObject({ pointer, value, onChange }: Edited<Settings | undefined>) {
+  const path = pathOf(pointer)
+  return (
+    <>
+      <Fields
+        pointer={pointer}
+        names={namesAt(pointer)}
+        value={value ?? blankAt(path)}
+        onChange={(field, next) => onChange(field, unlessBlank(path, next))}
+      />
+      <Problem pointer={pointer} />
+    </>
+  )
+}
+
+/** The problem of an object or list as a whole, which no single control shows. */
+export function Problem({ pointer, prefix }: { readonly pointer: string; readonly prefix?: string }) {
+  const problem = useProblem()(pointer)
+  if (problem === undefined) return null
+  return (
+    <Text c="red" fz="xs">
+      {prefix === undefined ? problem : `${prefix}: ${problem}`}
+    </Text>
+  )
+}
+
+/** Setting the first field of a pair removes the second. */
+const alternatives: Readonly<Record<string, string>> = { password: 'passwordHash', passwordHash: 'password' }
+
+function Rows({ pointer, value, onChange }: Edited<readonly Settings[] | undefined>) {
+  const { t } = useTranslation('filterForms')
+  const { mayEdit } = useEditing()
+  const textsOf = useFieldTexts()
+  const { label, hint } = textsOf(pointer)
+  const path = `${pathOf(pointer)}/[]`
+  const list = value ?? []
+  const rowLabel = (at: number) => `${label} ${at + 1}`
+  const put = (field: string, next: readonly Settings[]) =>
+    onChange(field, next.length === 0 && metadataAt(pointer)?.optional === true ? undefined : next)
+  const change = (at: number, name: string, next: unknown) => {
+    const other = alternatives[name]
+    const row = other === undefined ? list[at]! : withOptional(list[at]!, other, undefined)
+    put(`${pointer}/${at}/${name}`, list.with(at, withOptional(row, name, next)))
+  }
+  const columns: Column<number>[] = propertiesOf(path).map(({ name }) => ({
+    key: name,
+    title: textsOf(`${pointer}/${name}`).label,
+    cell: (at) => (
+      <ValueField
+        row={rowLabel(at)}
+        pointer={`${pointer}/${at}/${name}`}
+        value={list[at]![name]}
+        onChange={(next) => change(at, name, next)}
+      />
+    ),
+  }))
+  const remove: Column<number> = {
+    key: 'remove',
+    title: <span className="h-hidden">{t('actions')}</span>,
+    width: 48,
+    cell: (at) => (
+      <IconButton
+        icon={IconTrash}
+        label={t('remove', { name: rowLabel(at) })}
+        onClick={() => put('', list.toSpliced(at, 1))}
+      />
+    ),
+  }
+  return (
+    <Stack gap={4}>
+      <Group gap="xs">
+        <Text size="sm" fw={500}>
+          {label}
+        </Text>
+        {mayEdit && (
+          <Button
+            variant="default"
+            size="compact-xs"
+            leftSection={<IconPlus size={12} aria-hidden />}
+            aria-label={t('addTo', { name: label })}
+            onClick={() => put('', [...list, blankAt(path)])}
+          >
+            {t('add')}
+          </Button>
+        )}
+      </Group>
+      <Text c="dimmed" size="xs">
+        {hint}
+      </Text>
+      {list.length > 0 && (
+        <DataTable
+          caption={label}
+          columns={mayEdit ? [...columns, remove] : columns}
+          rows={[...list.keys()]}
+          rowKey={String}
+          minWidth={560}
+        />
+      )}
+      <Problem pointer={pointer} />
+      {list.map((_, at) => (
+        <Problem key={at} pointer={`${pointer}/${at}`} prefix={rowLabel(at)} />
+      ))}
+    </Stack>
+  )
+}
