@@ -17,7 +17,7 @@ export const filterFormsEn = {
   removeSecret: 'Remove the secret',
   mode: {
     label: 'Status',
-    hint: 'Applies to every route that inherits it.',
+    hint: 'Applies to the whole listener.',
     routeHint: 'Own settings replace all of the listener’s.',
     on: 'On',
     off: 'Off',
@@ -115,8 +115,8 @@ export const filterFormsEn = {
       publicKeys: ['Public keys', 'Instead of a JWKS URL: RSA, EC or Ed25519 keys.'],
       secret: ['Shared secret', 'Instead of a JWKS URL. At least 32 bytes.'],
       algorithms: ['Algorithms', 'Empty: all that fit the key.'],
-      issuer: ['Issuer', 'Required iss. Empty: not checked.'],
-      audiences: ['Audiences', 'Accepted aud. Empty: not checked.'],
+      issuer: ['Issuer', 'The iss claim. Empty: not checked.'],
+      audiences: ['Audiences', 'The aud claim. Empty: not checked.'],
       clockSkew: ['Clock skew', 'Tolerance for exp and nbf.'],
       claimHeaders: [
         'Claim headers',
@@ -134,7 +134,7 @@ export const filterFormsEn = {
       ],
       issuer: ['Issuer URL', 'Such as https://login.example.com.'],
       clientId: ['Client ID', 'As registered at the provider.'],
-      clientSecret: ['Client secret', 'Empty: a public client.'],
+      clientSecret: ['Client secret', 'A public client has none.'],
       scopes: ['Scopes', 'openid is always requested.'],
       callbackPath: ['Callback path', 'Register it at the provider, for each host.'],
       logoutPath: ['Logout path', 'Ends the session.'],
@@ -144,7 +144,7 @@ export const filterFormsEn = {
     claims: { name: ['Claim'], values: ['Accepted values'] },
     claimHeaders: { claim: ['Claim'], header: ['Request header'] },
     waf: {
-      mode: ['Mode', 'Detect only records attacks and blocks none.'],
+      mode: ['Mode', 'Attacks are recorded in both modes.'],
       ruleSet: ['Rule set', 'An uploaded archive or rule file.'],
       paranoiaLevel: ['Paranoia level', 'Higher: more rules and more false positives.'],
       anomalyThreshold: ['Anomaly threshold', 'A critical rule adds 5 to the score.'],

@@ -16,7 +16,7 @@ export const filterFormsKo: typeof filterFormsEn = {
   removeSecret: '시크릿 삭제',
   mode: {
     label: '상태',
-    hint: '상속하는 모든 라우트에 적용됩니다.',
+    hint: '리스너 전체에 적용됩니다.',
     routeHint: '개별 설정은 리스너 설정 전체를 대체합니다.',
     on: '켬',
     off: '끔',
@@ -136,7 +136,7 @@ export const filterFormsKo: typeof filterFormsEn = {
       ],
       issuer: ['발급자 URL', '예: https://login.example.com'],
       clientId: ['클라이언트 ID', '공급자에 등록한 값입니다.'],
-      clientSecret: ['클라이언트 시크릿', '비우면 공개 클라이언트입니다.'],
+      clientSecret: ['클라이언트 시크릿', '공개 클라이언트에는 필요 없습니다.'],
       scopes: ['스코프', 'openid는 항상 요청합니다.'],
       callbackPath: ['콜백 경로', '호스트마다 공급자에 등록하십시오.'],
       logoutPath: ['로그아웃 경로', '세션을 종료합니다.'],
@@ -146,7 +146,7 @@ export const filterFormsKo: typeof filterFormsEn = {
     claims: { name: ['클레임'], values: ['허용 값'] },
     claimHeaders: { claim: ['클레임'], header: ['요청 헤더'] },
     waf: {
-      mode: ['모드', '탐지만 하면 공격을 기록하고 차단하지 않습니다.'],
+      mode: ['모드', '두 모드 모두 공격을 기록합니다.'],
       ruleSet: ['규칙 세트', '업로드한 아카이브 또는 규칙 파일입니다.'],
       paranoiaLevel: ['파라노이아 수준', '높을수록 규칙과 오탐이 늘어납니다.'],
       anomalyThreshold: ['이상 점수 임계값', '심각 등급 규칙은 5점을 더합니다.'],
