@@ -1,15 +1,14 @@
 /** Explains what a drain, disable or enable will do, then applies it as a revision of its own. */
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
-import type { ApplyResult, ConfigView, Pool } from '../../../node/api/contract/types.ts'
+import type { ApplyResult, Pool } from '../../../node/api/contract/types.ts'
 import { call } from '../api/client.ts'
 import { queries, useOverviewPart } from '../api/queries.ts'
 import { Confirm } from '../display/Confirm.tsx'
 import { notify } from '../display/notify.ts'
 import { useEditing } from '../draft/document.tsx'
 import { liveMembersOf, withMemberState } from '../draft/model/discovered.ts'
-import { moveDraft, type Draft } from '../draft/model/draft.ts'
-import { rebase } from '../draft/model/rebase.ts'
+import { rebaseDraft } from '../draft/rebase-draft.ts'
 import { stateAfter, type MemberAction } from './actions.ts'
 
 /** `pool`: as it is applied. */
@@ -66,13 +65,4 @@ export function MemberDialog({
       </Text>
     </Confirm>
   )
-}
-
-/** Loads the new revision and rebases the draft onto it. If they overlap, the draft bar reports that instead. */
-async function rebaseDraft(draft: Draft | undefined): Promise<void> {
-  await queries.refetchQueries({ queryKey: ['config'] })
-  const current = queries.getQueryData<ConfigView>(['config'])
-  if (draft === undefined || current === undefined || draft.differences.length === 0) return
-  const { document, overlaps } = rebase(draft.base.document, draft.document, current.document)
-  if (overlaps.length === 0) moveDraft(current, document)
 }

@@ -14,6 +14,7 @@ import {
   IconSearch,
   IconServer,
   IconServer2,
+  IconShield,
   IconStack2,
   IconSunMoon,
   type Icon,
@@ -44,6 +45,12 @@ interface Entry extends Searchable {
 }
 
 const resultsShown = 12
+/** They share one navigation entry, but a search finds each. */
+const edgeViews = (['waf', 'cache', 'bans', 'files'] as const).map((word) => ({
+  word,
+  icon: IconShield,
+  href: `/edge?view=${word}`,
+}))
 const kinds = {
   vip: { icon: IconNetwork, word: 'word.vip' },
   listener: { icon: IconArrowsSplit2, word: 'word.listener' },
@@ -79,7 +86,7 @@ export function CommandPalette() {
     }),
     command('signOut', t('header.signOut'), IconLogout, () => leave()),
   ]
-  const pages = places.map(({ word, icon, href }): Entry => ({
+  const pages = [...places, ...(query.trim() === '' ? [] : edgeViews)].map(({ word, icon, href }): Entry => ({
     group: t('palette.pages'),
     label: t(`nav.${word}`),
     terms: pageTerms[word] ?? '',

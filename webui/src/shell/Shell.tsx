@@ -43,6 +43,7 @@ const Alarms = lazy(async () => ({ default: (await import('../pages/monitoring/A
 const Topology = lazy(async () => ({ default: (await import('../pages/monitoring/Topology.tsx')).Topology }))
 const Drills = lazy(async () => ({ default: (await import('../pages/cluster/Drills.tsx')).Drills }))
 const Requests = lazy(async () => ({ default: (await import('../pages/requests/Requests.tsx')).Requests }))
+const EdgeFilters = lazy(async () => ({ default: (await import('../pages/edge/EdgeFilters.tsx')).EdgeFilters }))
 const Logs = lazy(async () => ({ default: (await import('../pages/monitoring/Logs.tsx')).Logs }))
 const Updates = lazy(async () => ({ default: (await import('../pages/cluster/Updates.tsx')).Updates }))
 const BackupPage = lazy(async () => ({ default: (await import('../pages/configuration/Backup.tsx')).BackupPage }))
@@ -194,6 +195,7 @@ function Frame() {
               <Route path="/account" component={Account} />
               <Route path="/audit" component={Audit} />
               <Route path="/requests" component={Requests} />
+              <Route path="/edge" component={EdgeFilters} />
               <Route path="/logs" component={Logs} />
               <Route path="/updates" component={Updates} />
               <Route path="/backup" component={BackupPage} />

@@ -27,6 +27,8 @@ test('the usual synonyms work in English and Korean', (t) => {
     ['listeners', 'frontend', '프론트엔드'],
     ['certificate', 'ssl', 'TLS', '인증서'],
     ['handover', 'failover', '페일오버', '절체'],
+    ['waf', 'modsecurity', '오탐'],
+    ['cache', 'purge', '퍼지'],
     ['revisions', 'rollback', '롤백'],
   ])
     for (const query of queries) t.is(found(query)[0], first, query)

@@ -6,6 +6,8 @@ import { alarmsEn } from './catalogs/alarms-en.ts'
 import { alarmsKo } from './catalogs/alarms-ko.ts'
 import { discoveryEn } from './catalogs/discovery-en.ts'
 import { discoveryKo } from './catalogs/discovery-ko.ts'
+import { edgeEn } from './catalogs/edge/edge-en.ts'
+import { edgeKo } from './catalogs/edge/edge-ko.ts'
 import { en } from './catalogs/en.ts'
 import { chooseParticles } from './particles.ts'
 import { ko } from './catalogs/ko.ts'
@@ -54,6 +56,7 @@ test('every text has the same values in both languages', (t) => {
     [alarmsEn, alarmsKo],
     [en, ko],
     [discoveryEn, discoveryKo],
+    [edgeEn, edgeKo],
     [requestsEn, requestsKo],
     [setupEn, setupKo],
     [quorumEn, quorumKo],

@@ -4,6 +4,7 @@ import { initReactI18next } from 'react-i18next'
 import type { acmeEn } from './catalogs/acme-en.ts'
 import type { alarmsEn } from './catalogs/alarms-en.ts'
 import type { discoveryEn } from './catalogs/discovery-en.ts'
+import type { edgeEn } from './catalogs/edge/edge-en.ts'
 import type { Widen, Words } from './catalogs/en.ts'
 import type { http2En } from './catalogs/http2-en.ts'
 import type { nodesEn } from './catalogs/nodes-en.ts'
@@ -27,6 +28,7 @@ declare module 'i18next' {
       alarms: typeof alarmsEn
       console: Words
       discovery: typeof discoveryEn
+      edge: typeof edgeEn
       setup: Widen<typeof setupEn>
       nodes: typeof nodesEn
       requests: typeof requestsEn

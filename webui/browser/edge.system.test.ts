@@ -1,0 +1,126 @@
+/** The console in a browser: the WAF, cache, bans and files views of the Edge filters page. */
+import type { Page } from 'playwright-core'
+import { asnDatabase, countryDatabase } from '../../node/proxy/testing/mmdb.ts'
+import { opened, overflow, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
+import { markupPath } from '../fixture/edge.ts'
+
+const tables = { waf: 'waf-events', cache: 'cache-nodes', bans: 'ban-list', files: 'file-list' } as const
+
+async function show(page: Page, view: keyof typeof tables): Promise<void> {
+  await page.getByTestId('edge-view').locator(`input[value=${view}] + label`).click()
+  await page.getByTestId(tables[view]).waitFor()
+  await settled(page)
+}
+
+for (const language of ['en', 'ko'] as const) {
+  withBrowser(`every view shows its data, and request data stays text: ${language}`, async (t) => {
+    await opened({ scene: 'edge', language, width: 1280 }, async ({ page, errors }) => {
+      await page.goto('/edge')
+      await page.getByTestId('waf-events').getByText(markupPath).waitFor()
+      await page.getByTestId('waf-engines').getByText('apt install libmodsecurity3').waitFor()
+      t.is(await page.locator('main img').count(), 0)
+      for (const view of ['waf', 'cache', 'bans', 'files'] as const) {
+        await show(page, view)
+        if (language === 'en') t.deepEqual(await seriousFaults(page), [], view)
+        t.is(await overflow(page), 0, view)
+        await wholePage(page, `edge-${view}-${language}`)
+      }
+      t.deepEqual(errors, [])
+    })
+  })
+}
+
+withBrowser('one click applies an exclusion, and an open draft neither goes with it nor undoes it', async (t) => {
+  await opened({ scene: 'edge', user: 'kim' }, async ({ page, fixture, errors }) => {
+    await page.goto('/listeners/intranet')
+    await page.getByTestId('listener-port').fill('8081')
+    await page.getByTestId('draft-bar').waitFor()
+    await page.getByRole('link', { name: 'Edge filters' }).click()
+    for (const id of [941_100, 942_100]) {
+      const rule = page.getByTestId(`waf-rule-${id}`)
+      await rule.getByRole('button').click()
+      await rule.getByText('Excluded').waitFor()
+    }
+    const applied = () => {
+      const [web, intranet] = fixture.current.document.listeners
+      return { listener: web!.waf?.exclusions, route: web!.routes[0]!.waf?.exclusions, port: intranet!.port }
+    }
+    const exclusions = {
+      listener: [{ rule: 941_100, path: '/admin/pages', target: 'arg:html' }],
+      route: [{ rule: 942_100, path: '/v1/search', target: 'arg:json.query' }],
+    }
+    t.deepEqual(applied(), { ...exclusions, port: 8080 })
+    await page.getByTestId('draft-review').click()
+    await page.getByTestId('apply').and(page.locator(':enabled')).click()
+    await page.getByTestId('applied').waitFor()
+    t.deepEqual(applied(), { ...exclusions, port: 8081 })
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('an operator purges the cache, adds and lifts bans, and manages databases', async (t) => {
+  await opened({ scene: 'edge', user: 'kim' }, async ({ page, fixture }) => {
+    const dialog = page.getByRole('dialog')
+    const confirm = async (): Promise<void> => {
+      await page.getByTestId('confirm').click()
+      await dialog.waitFor({ state: 'detached' })
+    }
+    await page.goto('/edge?view=cache')
+    await page.locator('[data-row=haechi-1]').getByText('90.0').waitFor()
+    await page.getByTestId('cache-purge').click()
+    await dialog.getByText('Prefix', { exact: true }).click()
+    await dialog.getByLabel('URL prefixes').fill('https://shop.example.com/a/\n/images')
+    await page.getByTestId('confirm').click()
+    t.regex(await dialog.getByRole('alert').innerText(), /^\/images: /)
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'edge-purge')
+    await dialog.getByLabel('URL prefixes').fill('https://shop.example.com/images/')
+    await confirm()
+    t.regex(await page.getByTestId('cache-purged').innerText(), /Purged on haechi-1/)
+    const [purge] = fixture.state().records('cache-purges').entries.values()
+    t.like(JSON.parse(purge!.value), { prefixes: ['shop.example.com/images/'] })
+
+    await show(page, 'bans')
+    await page.getByTestId('add-ban').click()
+    await dialog.getByLabel('Client').fill('192.0.2.9')
+    await screenshot(page, 'edge-ban')
+    await confirm()
+    await page.getByRole('button', { name: 'Lift the ban of 198.51.100.66' }).click()
+    await confirm()
+    const banned = fixture.edge.bans.list().map(({ client }) => client)
+    t.deepEqual(banned.sort(), ['192.0.2.9', '2001:db8:bad::/64'])
+
+    await show(page, 'files')
+    t.is(await page.locator('[data-row=api-rules] button').count(), 0, 'rule sets need an administrator')
+    const choose = (buffer: Buffer) =>
+      dialog.locator('input[type=file]').setInputFiles({ name: 'Spare_DB.mmdb', mimeType: '', buffer })
+    await page.getByTestId('upload-file').click()
+    await choose(countryDatabase())
+    await screenshot(page, 'edge-upload')
+    await confirm()
+    await page.getByRole('button', { name: 'Replace spare-db' }).click()
+    await choose(asnDatabase())
+    await confirm()
+    t.deepEqual(fixture.state().files.get('spare-db')?.contents, ['asn'])
+    await page.getByRole('button', { name: 'Delete spare-db' }).click()
+    await confirm()
+    t.is(fixture.state().files.get('spare-db'), undefined)
+  })
+})
+
+withBrowser('a viewer sees no actions, and looks up an address', async (t) => {
+  await opened({ scene: 'edge', user: 'park' }, async ({ page, errors }) => {
+    await page.goto('/edge')
+    const readOnly = { waf: ['Refresh'], cache: [], bans: ['Search'], files: ['Look up'] }
+    for (const view of ['waf', 'cache', 'bans', 'files'] as const) {
+      await show(page, view)
+      t.deepEqual(await page.locator('main .mantine-Button-root').allInnerTexts(), readOnly[view])
+    }
+    const lookup = page.getByTestId('address-lookup')
+    await lookup.getByLabel('Address').fill('192.0.2.200')
+    await lookup.getByRole('button').click()
+    t.regex(await lookup.locator('dl').innerText(), /\(KR\).*AS64496 Hosting/s)
+    await screenshot(page, 'edge-lookup')
+    t.deepEqual(errors, [])
+  })
+})

@@ -1,0 +1,7 @@
+/** Importing this module loads the texts of the Edge filters page, namespace `edge`. */
+import { addWords } from './words.ts'
+
+await addWords('edge', {
+  en: async () => (await import('./catalogs/edge/edge-en.ts')).edgeEn,
+  ko: async () => (await import('./catalogs/edge/edge-ko.ts')).edgeKo,
+})
