@@ -24,7 +24,7 @@ export function MemberDialog({
   readonly close: () => void
 }) {
   const { t } = useTranslation()
-  const { current, draft } = useEditing()
+  const { current } = useEditing()
   const members = useOverviewPart((overview) => overview.pools.find((one) => one.name === pool.name)?.members) ?? []
   const title = t(`memberStep.${action}Of`, { name })
   const affected = liveMembersOf(name, members)
@@ -38,7 +38,7 @@ export function MemberDialog({
       ifMatch: current.revision,
     })
     notify(t('memberStep.done', { name: title, revision }))
-    await rebaseDraft(draft)
+    await rebaseDraft()
     for (const key of ['revisions', 'audit']) void queries.invalidateQueries({ queryKey: [key] })
   }
   return (

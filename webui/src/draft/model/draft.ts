@@ -133,6 +133,9 @@ export function currentDraft(): { readonly revision: number; readonly document: 
     : { revision: draft.base.revision, document: draft.document }
 }
 
+/** The draft as it is now, for code that has waited for a request. */
+export const latestDraft: () => Draft | undefined = own
+
 export function useDraft(): Draft | undefined {
   return useSyncExternalStore(kept.subscribe, own)
 }

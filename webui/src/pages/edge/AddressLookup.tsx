@@ -39,7 +39,7 @@ export function AddressLookup() {
             autoComplete="off"
             classNames={{ input: 'h-mono' }}
           />
-          <Button type="submit" variant="default" loading={busy} disabled={address.trim() === ''}>
+          <Button type="submit" variant="default" h={36} loading={busy} disabled={address.trim() === ''}>
             {t('edge:lookup.run')}
           </Button>
         </Group>

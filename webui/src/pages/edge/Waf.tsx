@@ -70,7 +70,7 @@ function EngineProblem({ ruleSet: { node, problem, problemCoded } }: { readonly 
   const { t } = useTranslation('edge')
   const command = installCommands[problemCoded?.code ?? '']
   return (
-    <Stack gap={6} maw={760}>
+    <Stack gap={6} maw={760} pb={6} className="h-edge-details">
       <Text className="h-edge-text">{localize(problem, problemCoded)}</Text>
       {command !== undefined && (
         <>

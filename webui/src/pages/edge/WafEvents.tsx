@@ -45,7 +45,9 @@ export function WafEvents({ listeners }: { readonly listeners: readonly string[]
     {
       key: 'request',
       title: t('edge:waf.request'),
-      cell: (row) => <span className="h-mono h-edge-text">{`${row.method} ${row.host}${row.path}`}</span>,
+      cell: (row) => (
+        <span className="h-mono h-edge-text h-edge-request">{`${row.method} ${row.host}${row.path}`}</span>
+      ),
     },
     { key: 'listener', title: t('word.listener'), width: 130, cell: placeOf },
     { key: 'node', title: t('word.node'), width: 100, wide: true, cell: (row) => row.node },
@@ -114,9 +116,14 @@ function searchText(row: Row): string {
 
 function MatchedRules({ event }: { readonly event: Row }) {
   const { t } = useTranslation('edge')
-  if (event.reason === 'body-too-large') return <Text c="dimmed">{t('waf.tooLarge')}</Text>
+  if (event.reason === 'body-too-large')
+    return (
+      <Text c="dimmed" className="h-edge-details">
+        {t('waf.tooLarge')}
+      </Text>
+    )
   return (
-    <ul className="h-edge-rules">
+    <ul className="h-edge-details h-edge-rules">
       {event.rules.map((rule, at) => (
         <WafRule key={at} event={event} rule={rule} />
       ))}

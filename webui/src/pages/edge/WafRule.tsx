@@ -15,7 +15,7 @@ type WafEvent = WafEventsView['events'][number]
 
 export function WafRule({ event, rule }: { readonly event: WafEvent; readonly rule: WafEvent['rules'][number] }) {
   const { t } = useTranslation(['console', 'edge'])
-  const { current, draft, mayEdit } = useEditing()
+  const { current, mayEdit } = useEditing()
   const { busy, failure, run } = useAction()
   const failureText = useFailureText()
   const { id, exclusion } = rule
@@ -37,7 +37,7 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
       ifMatch: current.revision,
     })
     notify(t('edge:waf.done', { rule: id, revision }))
-    await rebaseDraft(draft)
+    await rebaseDraft()
   }
   return (
     <li data-testid={`waf-rule-${id}`}>
