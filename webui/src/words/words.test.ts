@@ -6,6 +6,8 @@ import { alarmsEn } from './catalogs/alarms-en.ts'
 import { alarmsKo } from './catalogs/alarms-ko.ts'
 import { discoveryEn } from './catalogs/discovery-en.ts'
 import { discoveryKo } from './catalogs/discovery-ko.ts'
+import { edgeEn } from './catalogs/edge/edge-en.ts'
+import { edgeKo } from './catalogs/edge/edge-ko.ts'
 import { en } from './catalogs/en.ts'
 import { filterFormsEn } from './catalogs/filter-forms/en.ts'
 import { filterFormsKo } from './catalogs/filter-forms/ko.ts'
@@ -57,6 +59,7 @@ test('every text has the same values in both languages', (t) => {
     [en, ko],
     [discoveryEn, discoveryKo],
     [filterFormsEn, filterFormsKo],
+    [edgeEn, edgeKo],
     [requestsEn, requestsKo],
     [setupEn, setupKo],
     [quorumEn, quorumKo],

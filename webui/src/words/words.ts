@@ -4,6 +4,7 @@ import { initReactI18next } from 'react-i18next'
 import type { acmeEn } from './catalogs/acme-en.ts'
 import type { alarmsEn } from './catalogs/alarms-en.ts'
 import type { discoveryEn } from './catalogs/discovery-en.ts'
+import type { edgeEn } from './catalogs/edge/edge-en.ts'
 import type { Widen, Words } from './catalogs/en.ts'
 import type { filterFormsEn } from './catalogs/filter-forms/en.ts'
 import type { http2En } from './catalogs/http2-en.ts'
@@ -29,6 +30,7 @@ declare module 'i18next' {
       console: Words
       discovery: typeof discoveryEn
       filterForms: typeof filterFormsEn
+      edge: typeof edgeEn
       setup: Widen<typeof setupEn>
       nodes: typeof nodesEn
       requests: typeof requestsEn
