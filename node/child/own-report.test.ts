@@ -1,5 +1,6 @@
 /** Message codes on their way from a node's parts through its gossiped report to the overview and the alarms. */
 import test from 'ava'
+import { wafMessages } from '../../messages/en/filters/waf.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded } from '../../messages/message.ts'
 import { findingsOf } from '../alarms/findings.ts'
@@ -14,7 +15,7 @@ const none = () => []
 const probe = { code: 'test.probe', params: {}, text: 'probed' }
 
 /** The report as another node receives it. `health`: of each member. */
-function received({ vips = [], listeners = [], health = [] }) {
+function received({ vips = [], listeners = [], health = [], edgeProblems = [] }) {
   const members = health.map((one, at) => ({ pool: 'web', member: `m${at}`, active: 0, health: one }))
   const noProblems = { problems: none }
   const proxy = { ...noProblems, absence: () => undefined, circuits: none }
@@ -28,6 +29,7 @@ function received({ vips = [], listeners = [], health = [] }) {
       health: { snapshot: () => members.map((member) => ({ ...member, ...coded('lastProbe', probe) })) },
       activeActive: { report: () => ({ vips: [], problems: [] }) },
       certificates: { problems: [] },
+      edge: { problems: () => edgeProblems },
     },
     readiness: { proxyFailure: '', unreachable: new Map() },
     reconciler: { failure: '', appliedRevision: 1 },
@@ -61,6 +63,12 @@ test("a VIP's error keeps its code in the report, the overview and the alarm", (
       detailCoded: { params: { subject: 'n1', message: { code: 'node.addressTaken', params: error.params } } },
     },
   )
+})
+
+test('a WAF that cannot run is in the status and raises an alarm that names the package', (t) => {
+  const report = received({ edgeProblems: [wafMessages.libraryMissing({ cause: 'not found' })] })
+  t.regex(report.degraded, /install the package libmodsecurity3/)
+  t.like(report.troubles, [{ condition: 'node-degraded', object: 'n1', detail: report.degraded }])
 })
 
 test('a long list of problems is reported in full, without codes', (t) => {

@@ -24,7 +24,7 @@ import type { Reconciler } from './reconciler.ts'
 interface Sources extends Pick<Parts, 'identity' | 'replica'> {
   readonly startedEpochMs: number
   readonly heart: HeartStatus | undefined
-  readonly plane: Pick<DataPlane, 'proxy' | 'forwarding' | 'health' | 'activeActive' | 'certificates'>
+  readonly plane: Pick<DataPlane, 'proxy' | 'forwarding' | 'health' | 'activeActive' | 'certificates' | 'edge'>
   readonly readiness: Pick<Readiness, 'proxyFailure' | 'unreachable'>
   readonly reconciler: Pick<Reconciler, 'failure' | 'appliedRevision'>
   readonly monitoring: Pick<Monitoring, 'alarms' | 'disk' | 'latencies' | 'services'>
@@ -65,6 +65,7 @@ export function buildReport(sources: Sources): NodeReport {
     ...activeActive.problems,
     ...failoverProblems(replica.state.document, heart),
     ...plane.certificates.problems,
+    ...plane.edge.problems(),
     catchingUp,
   ].filter((problem) => problem !== '')
   // Problems that have an alarm of their own are not repeated.

@@ -1,5 +1,6 @@
 /** Creates the services of all edge filters, and passes the node's events on to them. */
 import { hkdfSync } from 'node:crypto'
+import type { Message } from '../../messages/message.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { Page } from '../observe/metrics.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
@@ -63,6 +64,10 @@ export class Edge {
 
   everySecond(): void {
     for (const service of this.#all) service.everySecond?.()
+  }
+
+  problems(): Message[] {
+    return this.#all.flatMap((service) => service.problems?.() ?? [])
   }
 
   /** In the Prometheus text format; empty if no filter is in use. */

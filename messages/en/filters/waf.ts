@@ -23,5 +23,6 @@ export const wafMessages = defineMessages('waf', {
   dataFileMissing: 'the data file "{{name}}" is not in the folder of the rule file',
   rulesRefused: 'libmodsecurity refuses the rules: {{cause}}',
   engineEnded: 'the WAF engine ended: {{cause}}',
+  crashLoop: 'engines crash repeatedly ({{cause}})',
   timeLimit: 'the WAF engine was stopped because it exceeded its time limit',
 })

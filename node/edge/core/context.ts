@@ -49,6 +49,8 @@ export interface EdgeService {
   /** The replicated state has changed. Called often, so it compares before it works. */
   stateChanged?(): void
   everySecond?(): void
+  /** Shown as reasons why the node is degraded. They do not move its VIPs. */
+  problems?(): readonly Message[]
   metrics?(page: Page): void
   stop?(): void | Promise<void>
 }

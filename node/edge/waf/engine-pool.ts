@@ -11,6 +11,8 @@ import { EngineProcess } from './engine-process.ts'
 const restartDelaysMs = [0, 0, 250, 1000, 2000, 5000, 10_000, 30_000]
 /** After so long without a failure, the next one counts as the first. */
 const stableMs = 10_000
+/** So many failures in a row are a crash loop. */
+const crashLoopFailures = 3
 
 /** What engines have loaded. Engines of different programs run side by side until one of the new ones is ready. */
 export interface Program {
@@ -48,6 +50,8 @@ export class EnginePool {
   #hasServed = false
   /** Why the last engine did not become ready. */
   #problem: Message | undefined
+  /** The last crash, if it was part of a crash loop. */
+  #repeatedCrash: Message | undefined
   #failuresInRow = 0
   #restartMs = 0
   #timer: NodeJS.Timeout | undefined
@@ -78,6 +82,11 @@ export class EnginePool {
     }
   }
 
+  /** Why engines cannot start or keep running. A crash loop counts until they have run for `stableMs`. */
+  get fault(): Message | undefined {
+    return this.#problem ?? (performance.now() - this.#restartMs > stableMs ? undefined : this.#repeatedCrash)
+  }
+
   /** The caller publishes `state` afterwards. */
   configure(program: Program, size: number): void {
     if (keyOf(program) === keyOf(this.#program) && size === this.#size) return
@@ -90,6 +99,7 @@ export class EnginePool {
     this.#failuresInRow = 0
     this.#hasServed = this.#previous.size > 0
     this.#problem = undefined
+    this.#repeatedCrash = undefined
     this.#fillAfter(0)
   }
 
@@ -173,6 +183,8 @@ export class EnginePool {
     // A client can cause a timeout at will, so a timeout must not keep the engines down for long.
     const isTimeout = !cannotLoad && cause.code === wafMessages.timeLimit().code
     const step = Math.min(this.#failuresInRow++, isTimeout ? 3 : restartDelaysMs.length - 1)
+    const isLoop = !cannotLoad && !isTimeout && this.#failuresInRow >= crashLoopFailures
+    this.#repeatedCrash = isLoop ? wafMessages.crashLoop({ cause }) : undefined
     this.#fillAfter(Math.max(cannotLoad ? 2000 : 0, restartDelaysMs[step]!))
     this.#onChange()
   }

@@ -1,6 +1,7 @@
 /** Runs the engines for the rule sets that the document uses, tells the workers where they are, and keeps the events. */
 import type { TSchema } from 'typebox'
-import { coded } from '../../../messages/message.ts'
+import { about } from '../../../messages/en/common.ts'
+import { coded, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { wafEngineDefaults } from '../../config/values/waf.ts'
@@ -79,6 +80,12 @@ export class WafService implements EdgeService {
       this.#publish()
       void pool.stop()
     }
+  }
+
+  problems(): Message[] {
+    return this.#poolsInUse().flatMap(({ fault, status: { name } }) =>
+      fault === undefined ? [] : [about(name === '' ? 'WAF' : `WAF ${name}`, fault)],
+    )
   }
 
   /** Of each rule set on each node. */

@@ -24,5 +24,6 @@ export const waf: Translation<typeof wafMessages> = {
   dataFileMissing: '데이터 파일 "{{name}}"이(가) 규칙 파일의 폴더에 없습니다',
   rulesRefused: 'libmodsecurity가 규칙을 거부했습니다: {{cause}}',
   engineEnded: 'WAF 엔진이 종료되었습니다: {{cause}}',
+  crashLoop: '엔진이 반복해서 비정상 종료됩니다({{cause}})',
   timeLimit: '제한 시간을 초과하여 WAF 엔진을 중지했습니다',
 }
