@@ -10,8 +10,6 @@ import type { EngineReport, EngineSetup } from './engine/server.ts'
 
 /** To load the rules, and for a retired engine to finish its requests. */
 const graceMs = 90_000
-/** The library makes thousands of small allocations per request, and malloc takes a lock for those that miss its thread cache. */
-const allocatorSettings = 'glibc.malloc.tcache_count=2048:glibc.malloc.trim_threshold=8388608'
 
 export interface EngineEvents {
   onReady(engine: EngineProcess): void
@@ -60,7 +58,7 @@ export class EngineProcess {
       const args = ['--disable-warning=ExperimentalWarning', '--max-semi-space-size=2', program, String(process.pid)]
       // The environment may hold secrets, so the engine gets only where to find libraries and compiled code.
       const { LD_LIBRARY_PATH, NODE_COMPILE_CACHE } = process.env
-      const env = { LD_LIBRARY_PATH, NODE_COMPILE_CACHE, GLIBC_TUNABLES: allocatorSettings }
+      const env = { LD_LIBRARY_PATH, NODE_COMPILE_CACHE }
       const child = (this.#child = spawn(process.execPath, args, { cwd: '/', env }).on('error', reject))
       if (child.pid === undefined) return
       lowerPriority(child.pid)
