@@ -10,6 +10,8 @@ import type { EngineReport, EngineSetup } from './engine/server.ts'
 
 /** To load the rules, and for a retired engine to finish its requests. */
 const graceMs = 90_000
+/** Each request walks the rules all over the heap, so transparent huge pages save TLB misses. Older glibc ignores `hugetlb`. */
+const allocatorSettings = 'glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304'
 
 export interface EngineEvents {
   onReady(engine: EngineProcess): void
@@ -58,7 +60,7 @@ export class EngineProcess {
       const args = ['--disable-warning=ExperimentalWarning', '--max-semi-space-size=2', program, String(process.pid)]
       // The environment may hold secrets, so the engine gets only where to find libraries and compiled code.
       const { LD_LIBRARY_PATH, NODE_COMPILE_CACHE } = process.env
-      const env = { LD_LIBRARY_PATH, NODE_COMPILE_CACHE }
+      const env = { LD_LIBRARY_PATH, NODE_COMPILE_CACHE, GLIBC_TUNABLES: allocatorSettings }
       const child = (this.#child = spawn(process.execPath, args, { cwd: '/', env }).on('error', reject))
       if (child.pid === undefined) return
       lowerPriority(child.pid)
