@@ -3,7 +3,6 @@ import { defineMessages } from '../../message.ts'
 
 export const abuseMessages = defineMessages('abuse', {
   // Configuration.
-  needsHttp: 'needs an http or https listener',
   noErrorStatuses: '`errors` needs at least one status',
   tooManySettings: 'at most {{max}} listeners and routes may have `ban` or `challenge`; found {{count}}',
 

@@ -8,5 +8,4 @@ export const geoMessages = defineMessages('geo', {
   needsDatabase: 'needs a database; set `geoDatabases.{{database}}`',
   noRule: 'needs at least one country or ASN to allow or deny',
   notWithNat: 'cannot be used with `forward: nat`, where the kernel forwards the packets',
-  listenerOnly: 'cannot be set on a tls-passthrough route; set it on the listener',
 })

@@ -13,8 +13,7 @@ export function checkAbuse(document: ConfigurationDocument, out: ProblemList): v
       out.add(`${field}/errorStatuses`, abuseMessages.noErrorStatuses())
   }
   const uses = [...bans, ...usesOf(document, 'challenge')]
-  for (const { settings, listener, route, field } of uses) {
-    if (route !== undefined && listener.protocol === 'tls-passthrough') out.add(field, abuseMessages.needsHttp())
+  for (const { settings, field } of uses) {
     for (const [i, network] of settings.exempt.entries()) checkNetwork(network, `${field}/exempt/${i}`, out)
   }
   if (uses.length > maxAbuseSettings)

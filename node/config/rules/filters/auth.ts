@@ -103,14 +103,8 @@ function checkSignedUrl({ keys }: SignedUrlProvider, field: string, out: Problem
   for (const [at, { secret }] of keys.entries()) checkSecret(secret, `${field}/keys/${at}/secret`, out)
 }
 
-function checkPassthrough({ listener, route, field }: FilterUse<'auth' | 'cors'>, out: ProblemList): void {
-  if (route !== undefined && listener.protocol === 'tls-passthrough')
-    out.add(field, rulesMessages.passthroughRouteField())
-}
-
 function checkUse(use: FilterUse<'auth'>, providers: readonly ProviderEntry[], out: ProblemList): void {
   const { settings, field } = use
-  checkPassthrough(use, out)
   if (settings.provider === undefined) return out.add(`${field}/provider`, authMessages.providerRequired())
   const provider = providers.find(({ name }) => name === settings.provider)
   if (provider === undefined) {
@@ -125,7 +119,6 @@ function checkUse(use: FilterUse<'auth'>, providers: readonly ProviderEntry[], o
 
 function checkCors(use: FilterUse<'cors'>, out: ProblemList): void {
   const { settings, field } = use
-  checkPassthrough(use, out)
   if (settings.origins.length === 0) out.add(`${field}/origins`, authMessages.emptyList())
   for (const [at, origin] of settings.origins.entries()) {
     if (origin === '*' && settings.credentials) out.add(`${field}/origins/${at}`, authMessages.wildcardCredentials())

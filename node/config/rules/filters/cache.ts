@@ -9,10 +9,9 @@ export function checkCache(document: ConfigurationDocument, out: ProblemList): v
   const { maxBytes, maxObjectBytes } = cacheLimitsOf(document.cacheStore)
   const limit = Math.floor(maxBytes * maxObjectShare)
   if (maxObjectBytes > limit) out.add('/cacheStore/maxObjectBytes', cacheMessages.objectTooLarge({ limit }))
-  for (const { settings, listener, route, field } of usesOf(document, 'cache')) {
-    const hasNoResponses =
-      listener.protocol === 'tls-passthrough' || route?.redirect !== undefined || route?.respond !== undefined
-    if (route !== undefined && hasNoResponses) out.add(field, cacheMessages.nothingToCache())
+  for (const { settings, route, field } of usesOf(document, 'cache')) {
+    const hasNoResponses = route?.redirect !== undefined || route?.respond !== undefined
+    if (hasNoResponses) out.add(field, cacheMessages.nothingToCache())
     if (settings.key?.query !== undefined && settings.key.ignoreQuery !== undefined)
       out.add(`${field}/key/ignoreQuery`, cacheMessages.bothQueryLists())
     for (const [i, { statuses }] of (settings.ttl ?? []).entries()) {

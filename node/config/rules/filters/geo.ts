@@ -32,10 +32,9 @@ export function checkGeo(document: ConfigurationDocument, out: ProblemList): voi
     }
   }
 
-  for (const { settings, listener, route, field } of usesOf(document, 'geo')) {
+  for (const { settings, listener, field } of usesOf(document, 'geo')) {
     const { allowCountries, denyCountries, allowAsns, denyAsns } = settings
     if (listener.forward === 'nat') out.add(field, geoMessages.notWithNat())
-    if (route !== undefined && listener.protocol === 'tls-passthrough') out.add(field, geoMessages.listenerOnly())
     if (allowCountries.length + denyCountries.length + allowAsns.length + denyAsns.length === 0)
       out.add(field, geoMessages.noRule())
     checkCountries(allowCountries, `${field}/allowCountries`)

@@ -198,7 +198,7 @@ test('rules that cannot work are refused', (t) => {
     [{ protocol: 'tcp', forward: 'nat', geo }, /geo: cannot be used with `forward: nat`/],
     [
       { protocol: 'tls-passthrough', routes: [{ name: 'r', hosts: ['a'], pool: 'web', geo }] },
-      /set it on the listener/,
+      /^\/listeners\/0\/routes\/0\/geo: has no meaning on a listener of protocol tls-passthrough[^\n]*$/,
     ],
   ]
   for (const [listener, expected, databases] of cases) {

@@ -3,7 +3,6 @@ import type { abuseMessages } from '../../../../../messages/en/filters/abuse.ts'
 import type { Translation } from '../../../../../messages/message.ts'
 
 export const abuse: Translation<typeof abuseMessages> = {
-  needsHttp: 'http 또는 https 리스너가 필요합니다.',
   noErrorStatuses: '`errors`에는 상태 코드가 하나 이상 필요합니다.',
   tooManySettings:
     '`ban`이나 `challenge`는 리스너와 라우트 최대 {{max}}개에 설정할 수 있습니다. 현재 {{count}}개입니다.',

@@ -9,5 +9,4 @@ export const geo: Translation<typeof geoMessages> = {
   needsDatabase: '데이터베이스가 필요합니다. `geoDatabases.{{database}}`을(를) 설정하세요.',
   noRule: '허용하거나 거부할 국가 또는 ASN이 하나 이상 필요합니다.',
   notWithNat: '커널이 패킷을 전달하는 `forward: nat`에서는 사용할 수 없습니다.',
-  listenerOnly: 'tls-passthrough 라우트에는 설정할 수 없습니다. 리스너에 설정하세요.',
 }
