@@ -482,6 +482,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/listeners/[]/http2/enabled': {"type":"boolean","optional":true},
   '/listeners/[]/http2/cleartext': {"type":"boolean","optional":true},
   '/listeners/[]/http2/maxConcurrentStreams': {"type":"integer","optional":true,"min":1,"max":1000,"implied":100},
+  '/listeners/[]/http3': {"type":"boolean","optional":true,"implied":false,"appliesTo":["https"]},
   '/listeners/[]/allow': {"type":"list","optional":true},
   '/listeners/[]/allow/[]': {"type":"text"},
   '/listeners/[]/deny': {"type":"list","optional":true},

@@ -1,4 +1,5 @@
 /** What listeners must fulfil beyond their shape as far as ports, UDP and the PROXY protocol are concerned. Pure. */
+import { http3Messages } from '../../../messages/en/protocols/http3.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Message } from '../../../messages/message.ts'
 import { familyOf } from '../values/address.ts'
@@ -7,6 +8,7 @@ import type { ProblemList } from '../schema/complete.ts'
 import { portLimits } from '../schema/layer4.ts'
 import { isGiven, restrictedFields } from '../schema/base/parts.ts'
 import { Listener, type Pool } from '../schema/document.ts'
+import { hasHttp3 } from './protocols/http3.ts'
 
 /** The last port of a listener. */
 export function lastPortOf(listener: Listener): number {
@@ -104,6 +106,16 @@ export function checkPorts(
 ): void {
   /** By transport and port: every address that a listener before has, with the name of the listener. */
   const taken = new Map<string, Map<string, string>>()
+  /** Records a listener's use of a port. @returns the name of an earlier listener that conflicts with it */
+  const take = (place: string, address: string, name: string): string | undefined => {
+    const onPort = taken.get(place) ?? new Map<string, string>()
+    taken.set(place, onPort)
+    const other = overlapping(address, onPort)
+    const keys = familyOf(address) === 4 ? [address, 'any', 'any4'] : [address, 'any']
+    for (const key of keys) if (!onPort.has(key)) onPort.set(key, name)
+    return other
+  }
+  const withHttp3 = new Set<string>()
   let inRanges = 0
   for (const [index, listener] of listeners.entries()) {
     const address = addresses[index]
@@ -113,19 +125,20 @@ export function checkPorts(
     if (last > first) inRanges += last - first + 1
     if (address === undefined) continue
     let reported = false
-    for (let port = first; port <= last; port++) {
-      const place = `${transportOf(listener)} ${port}`
-      const onPort = taken.get(place) ?? new Map<string, string>()
-      taken.set(place, onPort)
-      const other = overlapping(address, onPort)
-      if (other !== undefined && !reported) {
-        reported = true
-        out.add(`/listeners/${index}/port`, rulesMessages.portTaken({ port, address, name: other }))
-      }
-      if (!onPort.has(address)) onPort.set(address, listener.name)
-      const marks = familyOf(address) === 4 ? ['any', 'any4'] : ['any']
-      for (const mark of marks) if (!onPort.has(mark)) onPort.set(mark, listener.name)
+    const report = (field: string, message: Message): void => {
+      if (!reported) out.add(`/listeners/${index}/${field}`, message)
+      reported = true
     }
+    for (let port = first; port <= last; port++) {
+      const name = take(`${transportOf(listener)} ${port}`, address, listener.name)
+      if (name === undefined) continue
+      const isHttp3 = listener.protocol === 'udp' && withHttp3.has(name)
+      report('port', (isHttp3 ? http3Messages.portTakenByHttp3 : rulesMessages.portTaken)({ port, address, name }))
+    }
+    if (!hasHttp3(listener)) continue
+    withHttp3.add(listener.name)
+    const name = take(`udp ${first}`, address, listener.name)
+    if (name !== undefined) report('http3', http3Messages.portTaken({ port: first, address, name }))
   }
   if (inRanges > portLimits.ranges)
     out.add('/listeners', rulesMessages.tooManyPorts({ max: portLimits.ranges, count: inRanges }))

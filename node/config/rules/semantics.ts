@@ -23,6 +23,7 @@ import { patternsOfCheck } from './protocol-check.ts'
 import { checkPoolHealth } from './health.ts'
 import { checkHttp } from './http.ts'
 import { checkListenerHttp2, checkPoolHttp2 } from './http2.ts'
+import { checkListenerHttp3 } from './protocols/http3.ts'
 import { checkLayer4, checkPorts, lastPortOf, transportOf } from './layer4.ts'
 import { portLimits } from '../schema/layer4.ts'
 import { checkHeaderEdits, checkRoute, maxPatterns, patternsOfRoute, poolsOfRoute } from './route.ts'
@@ -202,6 +203,7 @@ function checkListeners(document: ConfigurationDocument, out: ProblemList): void
     checkRedirects(listener, field, out)
     checkHttp(listener, field, out)
     checkListenerHttp2(listener, field, out)
+    checkListenerHttp3(listener, field, out)
     for (const [position, route] of listener.routes.entries()) {
       checkRoute(
         route,

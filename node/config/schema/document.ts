@@ -27,6 +27,7 @@ import { documentFilterFields, filterDurationLimits, filterPatternText, listener
 import { HealthCheck, healthDurationLimits, healthPatternText, poolHealthFields } from './health.ts'
 import { listenerHttpFields, poolHttpFields } from './http.ts'
 import { listenerHttp2Fields, poolHttp2Fields } from './http2.ts'
+import { listenerHttp3Fields } from './protocols/http3.ts'
 import { persistenceDurationLimits, persistencePatternText, poolPersistenceFields } from './persistence.ts'
 import { layer4DurationLimits, layer4PatternText, listenerLayer4Fields, poolLayer4Fields } from './layer4.ts'
 import {
@@ -327,6 +328,7 @@ export const Listener = Type.Object(
     ...listenerRouteFields,
     ...listenerHttpFields,
     ...listenerHttp2Fields,
+    ...listenerHttp3Fields,
     ...listenerLimitFields,
     ...listenerFilterFields,
     ...listenerObservationFields,

@@ -18,6 +18,7 @@ import { cache } from './filters/cache.ts'
 import { compression } from './filters/compression.ts'
 import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
+import { http3 } from './protocols/http3.ts'
 import { login } from './filters/login.ts'
 import { waf } from './filters/waf.ts'
 import { haproxy } from './haproxy.ts'
@@ -63,6 +64,7 @@ export const serverKo = {
   compression,
   files,
   geo,
+  http3,
   login,
   waf,
 }
