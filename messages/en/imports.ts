@@ -24,6 +24,10 @@ export const importsMessages = defineMessages('imports', {
   duplicateMember: 'the pool already has a member with this address and port',
   listenerAddress: 'a listener needs an IP address and a port; found {{place}}',
   certificateMissing: 'a TLS listener needs a certificate',
+  http3NeedsHttps: 'HTTP/3 is served only beside HTTPS over TCP on the same address and port',
+  http3WithProxyProtocol: 'HTTP/3 cannot be used on a listener that accepts the PROXY protocol',
+  altSvcAutomatic: 'a listener with `http3` sends Alt-Svc itself',
+  altSvcWithoutHttp3: 'the header advertises HTTP/3, which this listener does not serve',
   forwardedHeadersAdded: 'Haechi always sends X-Forwarded-For and X-Forwarded-Proto to members',
   forwardedForReplaced:
     "the client's X-Forwarded-For is replaced; behind a proxy that you trust, set `forwardedHeaders: append`",

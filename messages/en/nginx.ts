@@ -87,7 +87,8 @@ export const nginxMessages = defineMessages('nginx', {
   onlyFixedRewrites: 'only fixed strings can be rewritten in redirects and cookies',
 
   // Listeners.
-  noHttp3: 'HTTP/3 is not supported',
+  http3Off: '`http3 off` turns HTTP/3 off for this server',
+  http3ForAll: 'HTTP/3 is on for all servers and addresses of the listener',
   wildcardConflict: 'another listener uses this port on a specific address; replace the wildcard with each address',
   sharesWildcard:
     'this server shares the wildcard listener of its port and serves only clients that connect from a loopback address',

@@ -16,6 +16,9 @@ export interface Bind {
   readonly tls: Part | undefined
   readonly clientAuth: string
   readonly proto: Proto | undefined
+  readonly isQuic: boolean
+  /** A QUIC bind of the frontend has the same address and port. */
+  readonly http3?: true
   readonly acceptProxy: boolean
   readonly isV6Only: boolean
   readonly maxConnections: number | undefined
@@ -23,9 +26,11 @@ export interface Bind {
   readonly isBlocked: boolean
 }
 
-const harmlessFlags = wordSet('tfo v4v6 defer-accept transparent prefer-client-ciphers allow-0rtt no-ca-names')
+const harmlessFlags = wordSet(
+  'tfo v4v6 defer-accept transparent prefer-client-ciphers allow-0rtt no-ca-names quic-force-retry',
+)
 const harmlessValues = wordSet(
-  'name id backlog process thread shards nice mss tcp-ut npn tls-ticket-keys user group uid gid mode',
+  'name id backlog process thread shards nice mss tcp-ut npn tls-ticket-keys user group uid gid mode quic-cc-algo quic-socket',
 )
 /** Haechi is stricter without them: a client certificate with an error is refused. */
 const lostValues = wordSet('ca-ignore-err crt-ignore-err ca-sign-file')
@@ -169,7 +174,7 @@ export function readBind(line: Line, start: number, context: Context): Bind[] {
     return []
   }
   return (line.words[start] ?? '').split(',').flatMap((place) => {
-    const text = place.replace(/^(ipv[46]|tcp[46]?)@/, '')
+    const text = place.replace(/^(ipv[46]|tcp[46]?|quic[46])@/, '')
     // HAProxy takes what follows the last colon as the port, also of an IPv6 address without brackets.
     const { host, port } = hostAndPort(text.replace(/^([0-9a-f]*:[0-9a-f:]*):(?=[\d-]+$)/i, '[$1]:'))
     const address = host === '' || host === '*' ? (/^\w+6@/.test(place) ? '::' : '0.0.0.0') : addressOf(host)
@@ -183,6 +188,7 @@ export function readBind(line: Line, start: number, context: Context): Bind[] {
       {
         ...bind,
         isV6Only: bind.isV6Only && address === '::',
+        isQuic: /^quic[46]@/.test(place),
         source: line,
         address,
         port: first,

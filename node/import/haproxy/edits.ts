@@ -2,6 +2,7 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
+import { dropsAltSvc } from '../draft/alt-svc.ts'
 import { given, groupsOf, headerFault, patternFault, type Part } from '../draft/draft.ts'
 import type { Line } from './lines.ts'
 import {
@@ -109,6 +110,12 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
     }
   }
   if (!isResponse && lower === 'host' && !isRemoval) return hostEffect(value?.value, line)
+  if (isResponse && value?.value !== undefined) {
+    // Clients ignore Alt-Svc for HTTP/3 on a cleartext bind, which often shares its frontend with the TLS bind.
+    const isIgnored = lower === 'alt-svc' && bind.tls === undefined && scope.frontend.binds.some(({ isQuic }) => isQuic)
+    const own = { port: bind.port, http3: bind.http3 === true }
+    if (isIgnored || dropsAltSvc({ name, value: value.value }, own, line, draft)) return { kind: 'none' }
+  }
   const fault = headerFault(name, value?.value, isResponse ? 'response' : 'request')
   if (fault !== undefined || (isResponse && lower === 'set-cookie' && kind === 'add-header')) {
     draft.note('skipped', line, fault ?? importsMessages.replacesCookies())

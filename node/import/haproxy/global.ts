@@ -14,6 +14,8 @@ export interface Globals {
   maxConnections: number | undefined
   /** Of an HTTP/2 connection from a client. */
   maxConcurrentStreams: number | undefined
+  /** `no-quic`: HAProxy ignores its QUIC binds. */
+  disablesQuic: boolean
   /** `crt-base`, `key-base` and `ca-base`. */
   readonly bases: Map<string, string>
   readonly bindOptions: Word[]
@@ -29,7 +31,7 @@ const processSettings = wordSet(`log log-tag log-send-hostname chroot user group
   noreuseport maxpipes busy-polling set-dumpable strict-limits zero-warning insecure-fork-wanted insecure-setuid-wanted
   external-check expose-experimental-directives expose-deprecated-directives server-state-file server-state-base
   ssl-dh-param-file ssl-engine ssl-mode-async unix-bind fd-hard-limit maxzlibmem maxcomprate maxcompcpuusage
-  default-path setcap`)
+  default-path setcap limited-quic cluster-secret`)
 
 /** Tuning that changes which requests are accepted. */
 const requestLimits = wordSet('tune.bufsize tune.http.maxhdr')
@@ -50,6 +52,7 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
   const globals: Globals = {
     maxConnections: undefined,
     maxConcurrentStreams: undefined,
+    disablesQuic: false,
     bases: new Map(),
     bindOptions: [],
     serverOptions: [],
@@ -67,6 +70,7 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
       if (!keyword.includes('.fe.')) streams.all = bounded(Number(value) || Infinity, 1, 1000, draft, line)
       else if (Number(value) > 0) streams.frontends = bounded(Number(value), 1, 1000, draft, line)
     } else if (/^(crt|key|ca)-base$/.test(keyword)) globals.bases.set(keyword, value)
+    else if (keyword === 'no-quic' || (keyword === 'tune.quic.listen' && value === 'off')) globals.disablesQuic = true
     else if (keyword === 'ssl-default-bind-options') globals.bindOptions.push(...wordsFrom(line, 1))
     else if (keyword === 'ssl-default-server-options') globals.serverOptions.push(...wordsFrom(line, 1))
     else if (keyword === 'ssl-server-verify') {

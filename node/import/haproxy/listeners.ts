@@ -10,6 +10,7 @@ import { cannotCombine } from './conditions.ts'
 import { setByHaechi } from './edits.ts'
 import { cacheOf, compressionOf } from './filters.ts'
 import { listenerHttp2Of } from './http2.ts'
+import { bindsWithHttp3 } from './http3.ts'
 import { isEverything } from './join.ts'
 import {
   block,
@@ -69,7 +70,11 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     draft.note('differs', section.head, importsMessages.forwardedHeadersAdded())
   }
   const readsSni = section.lines.some(({ words }) => words.some((word) => /req[._]ssl_sni/.test(word)))
-  for (const bind of withoutTwins(binds)) {
+  const tcpBinds = withoutTwins(binds.filter(({ isQuic }) => !isQuic))
+  const quicBinds = binds.filter(({ isQuic }) => isQuic)
+  const withHttp3 = bindsWithHttp3(tcpBinds, quicBinds, isHttp, context)
+  for (const tcp of tcpBinds) {
+    const bind: Bind = withHttp3.has(tcp) ? { ...tcp, http3: true } : tcp
     context.budget.steps -= section.lines.length
     if (context.budget.steps < 0) return void block(draft, section.head, haproxyMessages.tooManyRules())
     const isPassthrough = readsSni && !isHttp && bind.tls === undefined
@@ -262,6 +267,7 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
       scope,
       served.some(({ backend }) => backend!.pool.usesHttp2),
     ),
+    http3: bind.http3,
     routes: routes.length === 0 ? undefined : routes,
     pool,
     requestHeadTimeout: head

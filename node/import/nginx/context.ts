@@ -25,6 +25,7 @@ export interface Context {
     readonly locations: readonly { readonly directive: Directive; readonly modifier: string; readonly path: string }[]
   }
   readonly secure: boolean
+  readonly http3: boolean
   readonly port: number
   readonly proxyProtocol: boolean
   /** Variables whose value is known here: `$scheme`, `$server_name`, and those of `set`. Values can have variables. */

@@ -3,6 +3,7 @@ import type { Message } from '../../../messages/message.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { parseTemplate } from '../../config/values/variables.ts'
+import { dropsAltSvc } from '../draft/alt-svc.ts'
 import { given, headerFault, type Part } from '../draft/draft.ts'
 import { expand, type Context } from './context.ts'
 import type { Directive } from './lines.ts'
@@ -58,6 +59,7 @@ export function responseHeaders(scope: Scope, context: Context): Part[] {
   const edits = new Map<string, Part>()
   for (const directive of scope.all('add_header')) {
     const [name = '', value = '', flag] = directive.args
+    if (dropsAltSvc({ name, value: expand(value, context.variables) }, context, directive, context.draft)) continue
     const fault = /^set-cookie$/i.test(name)
       ? importsMessages.replacesCookies()
       : addHeader(edits, name, value, 'response', context)

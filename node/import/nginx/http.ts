@@ -10,8 +10,9 @@ import { always, refusesSome, within, type Context } from './context.ts'
 import { countryVariables } from './countries.ts'
 import { errorPagesOf } from './error-pages.ts'
 import { http2Of } from './http2.ts'
+import { pairListens, servesHttp3, type ListenPair } from './http3.ts'
 import { descendants, type Directive } from './lines.ts'
-import { isWildcard, readListens, type Listen } from './listen.ts'
+import { isWildcard, readListens } from './listen.ts'
 import { serverEntries } from './locations.ts'
 import { portable, widened } from './patterns.ts'
 import { countOf, forbidden, lock, lockedName, proxyProtocolOf, Scope } from './scope.ts'
@@ -83,6 +84,7 @@ const translated = new Set([
   'ssl_reject_handshake',
   'http2',
   'http2_max_concurrent_streams',
+  'http3',
   ...passSettings.flatMap((name) => [`proxy_${name}`, `grpc_${name}`]),
   ...tlsDirectives,
   ...cacheDirectives,
@@ -94,11 +96,10 @@ const translated = new Set([
 type Shared = Pick<Context, 'draft' | 'upstreams' | 'zones' | 'tables' | 'countries' | 'files' | 'budget'>
 
 /** A server on one of its addresses. */
-interface Site {
+interface Site extends ListenPair {
   readonly server: Directive
   readonly scope: Scope
   readonly names: readonly string[]
-  readonly listen: Listen
 }
 
 /** The servers of one address. `sources` tells their clients from others when addresses share a listener. */
@@ -161,13 +162,13 @@ function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
     .all('server_name')
     .flatMap(({ args }) => args.map((name) => (name.startsWith('~') ? name : name.toLowerCase())))
   const lines = scope.last('listen') === undefined ? [{ ...server, args: ['80'] }] : scope.all('listen')
-  return readListens(lines, draft).flatMap((listen) => {
-    if (listen.udp) {
-      draft.note('skipped', listen.source, nginxMessages.noHttp3())
-      return []
-    }
-    return [{ server, scope, names, listen: { ...listen, tls: listen.tls || scope.value('ssl') === 'on' } }]
-  })
+  return pairListens(readListens(lines, draft), scope, draft).map(({ listen, quic }) => ({
+    server,
+    scope,
+    names,
+    listen: { ...listen, tls: listen.tls || scope.value('ssl') === 'on' },
+    quic,
+  }))
 }
 
 const defaultOf = (sites: readonly Site[]): Site => sites.find(({ listen }) => listen.isDefault) ?? sites[0]!
@@ -356,13 +357,9 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   const sites = groups.flatMap((group) => group.sites)
   const main = defaultOf(groups.at(-1)!.sites)
   const { port } = main.listen
-  const context: Context = {
-    ...shared,
-    port,
-    secure: uses(sites, 'tls'),
-    proxyProtocol: uses(sites, 'proxyProtocol'),
-    variables: new Map(),
-  }
+  const options = { secure: uses(sites, 'tls'), proxyProtocol: uses(sites, 'proxyProtocol') }
+  const http3 = servesHttp3(sites, options, draft)
+  const context: Context = { ...shared, ...options, port, http3, variables: new Map() }
   const names = new Names()
   const routes = groups
     .flatMap((group) => {
@@ -386,7 +383,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     address,
     port,
     protocol,
-    ...given({ http2: http2Of(sites, main, context.secure, draft) }),
+    ...given({ http2: http2Of(sites, main, context.secure, draft), http3: http3 || undefined }),
     routes,
     ...settings,
     ...requestIdFor(routes),

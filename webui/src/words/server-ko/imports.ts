@@ -25,6 +25,10 @@ export const imports: Translation<typeof importsMessages> = {
   duplicateMember: '주소와 포트가 같은 멤버가 이미 있습니다.',
   listenerAddress: '리스너에는 IP 주소와 포트가 필요합니다. 입력값: {{place}}',
   certificateMissing: 'TLS 리스너에는 인증서가 필요합니다.',
+  http3NeedsHttps: 'HTTP/3은 같은 주소와 포트에 TCP HTTPS가 있어야 제공할 수 있습니다.',
+  http3WithProxyProtocol: 'PROXY 프로토콜을 받는 리스너에서는 HTTP/3을 사용할 수 없습니다.',
+  altSvcAutomatic: '`http3`을 켠 리스너는 Alt-Svc를 자동으로 보냅니다.',
+  altSvcWithoutHttp3: '이 헤더는 리스너가 제공하지 않는 HTTP/3을 알립니다.',
   forwardedHeadersAdded: 'X-Forwarded-For와 X-Forwarded-Proto는 자동으로 전달합니다.',
   forwardedForReplaced:
     '클라이언트가 보낸 X-Forwarded-For는 교체합니다. 앞단에 직접 운영하는 프록시가 있으면 `forwardedHeaders: append`를 사용하십시오.',

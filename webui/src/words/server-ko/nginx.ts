@@ -82,7 +82,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   upgradesAutomatic: '업그레이드(WebSocket)와 연결 유지에는 규칙이 필요하지 않습니다.',
   onlyFixedRewrites: '리디렉션과 쿠키에서는 고정된 문자열만 바꿀 수 있습니다.',
 
-  noHttp3: 'HTTP/3은 아직 지원하지 않습니다.',
+  http3Off: '`http3 off`로 이 서버의 HTTP/3이 꺼져 있습니다.',
+  http3ForAll: '리스너의 모든 서버와 주소에 HTTP/3이 켜집니다.',
   wildcardConflict: '다른 리스너가 특정 주소에서 이 포트를 사용합니다. 와일드카드 대신 각 주소를 지정하세요.',
   sharesWildcard: '같은 포트의 와일드카드 리스너를 공유하며 루프백 주소의 클라이언트를 처리합니다.',
   combinedAccessLog: '데이터 디렉터리의 access.log에 combined 형식으로 기록합니다.',
