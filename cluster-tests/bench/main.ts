@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 
 const folder = fileURLToPath(new URL('.', import.meta.url))
 /** A table that grows with the benchmarks. */
-const names = ['http', 'proxy', 'consensus', 'snapshot', 'sessions', 'fence', 'discovery'].filter((file) =>
+const names = ['http', 'http3', 'proxy', 'consensus', 'snapshot', 'sessions', 'fence', 'discovery'].filter((file) =>
   existsSync(`${folder}${file}.ts`),
 )
 const filterNames = readdirSync(`${folder}filters`).map((file) => file.replace(/\.ts$/, ''))

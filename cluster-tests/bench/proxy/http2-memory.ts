@@ -1,13 +1,12 @@
 /** The case `http2-memory`: resident memory of idle HTTP/2 connections, and the effect of stalled downloads on other clients. */
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, createSecureContext, type TLSSocket } from 'node:tls'
 import { Flag, frame, FrameType, headerBlock, preface, windowUpdate } from './http2-frames.ts'
 import { h2load } from './http2-loads.ts'
 import { downloadMemberPort } from './http2-systems.ts'
-import { paced, saturated } from './loads.ts'
+import { paced, residentBytes, saturated } from './loads.ts'
 import { median, verdict } from './figures.ts'
 import { keepAwake, stop, withProxy } from './processes.ts'
 import { hosts, ports, smallBody, type System } from './systems.ts'
@@ -25,10 +24,6 @@ const secureContext = createSecureContext()
 type Protocol = 'h2' | 'http/1.1'
 /** `window`: the client reads, but never extends a flow-control window. `socket`: its windows are open, but it does not read. */
 type Stall = 'window' | 'socket'
-
-function residentBytes(pid: number): number {
-  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) * 1024
-}
 
 async function open(host: string, port: number, protocol: Protocol): Promise<TLSSocket> {
   const socket = connect({

@@ -36,6 +36,10 @@ export function cpuUs(pid: number): { user: number; system: number } {
   return { user: Number(fields[11]) * tickUs, system: Number(fields[12]) * tickUs }
 }
 
+export function residentBytes(pid: number): number {
+  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) * 1024
+}
+
 /** Starts a program on one core. */
 export function onCore(core: number, argv: readonly string[], stdio: 'quiet' | 'read'): ChildProcess {
   return spawn('taskset', ['-c', String(core), ...argv], {
