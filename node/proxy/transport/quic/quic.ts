@@ -1,0 +1,183 @@
+/**
+ * HTTP/3 over QUIC as the codec sees it; `endpoint.ts` implements it. No handler is called from inside a method of these
+ * interfaces, except `QuicStream.resume`. Bytes given to a handler are valid during that call; bytes given to a method are copied.
+ */
+import type { SecureContext } from 'node:tls'
+
+/** RFC 9114 §8.1. */
+export const H3Code = {
+  NO_ERROR: 0x100,
+  GENERAL_PROTOCOL_ERROR: 0x101,
+  INTERNAL_ERROR: 0x102,
+  EXCESSIVE_LOAD: 0x107,
+  REQUEST_REJECTED: 0x10b,
+  REQUEST_CANCELLED: 0x10c,
+  REQUEST_INCOMPLETE: 0x10d,
+  MESSAGE_ERROR: 0x10e,
+  VERSION_FALLBACK: 0x110,
+} as const
+
+/** Applies to connections that begin after it is set. */
+export interface QuicSettings {
+  /** Concurrent requests of one connection. */
+  readonly maxStreams: number
+  /** Of a head or of trailers, counted as HTTP/1.1 lines; at most 64 KiB. */
+  readonly maxHeadBytes: number
+  readonly handshakeMs: number
+  /** QUIC's own idle timeout. While a request is open, PING frames keep the connection of a live client open. */
+  readonly idleMs: number
+  /** The context that a handshake begins with. */
+  readonly context: SecureContext
+  /** The context for a server name (empty: none was sent); undefined refuses the handshake. */
+  readonly contextFor: (serverName: string) => SecureContext | undefined
+  readonly asksCertificate: boolean
+  readonly needsCertificate: boolean
+}
+
+export interface QuicEndpointHandler {
+  /**
+   * Called before a handshake costs anything. The address may be spoofed: check limits here, but count in `onConnection`.
+   * @param address 16 bytes, IPv4 as mapped; valid during the call
+   * @returns false: the client is refused with CONNECTION_REFUSED
+   */
+  admits(address: Uint8Array, port: number): boolean
+  /** A handshake is complete, which proves the address. @returns undefined: the connection is closed as refused */
+  onConnection(connection: QuicConnection): QuicConnectionHandler | undefined
+  /** @param reason `timeout`, or what TLS or QUIC reported */
+  onHandshakeFailed(address: Uint8Array, port: number, reason: string): void
+}
+
+/** One UDP socket of one worker. */
+export interface QuicEndpoint {
+  readonly port: number
+  configure(settings: QuicSettings): void
+  /** While false, new connections are refused and existing ones continue. */
+  setAccepting(accepting: boolean): void
+  /** Closes the socket and every connection that is left; their handlers are called soon after. */
+  close(): void
+}
+
+/** What a completed handshake established. */
+export interface QuicHandshake {
+  readonly serverName: string
+  readonly resumed: boolean
+  /** What is wrong with the client's certificate; empty: nothing, or there is none. */
+  readonly verdict: string
+  /** Of the client, DER. */
+  readonly certificate?: Buffer
+}
+
+/** `local`: by `close`, `shutdown` or the endpoint's `close`. `flood`: the client exceeded a limit on resets or buffers. */
+export type CloseReason = 'local' | 'peer' | 'idle' | 'protocol' | 'flood'
+
+export interface QuicConnectionHandler {
+  /** A request head has arrived; `onHead` of the result is called next. */
+  onStream(stream: QuicStream): QuicStreamHandler
+  /** The client has proved a new address; `address` and `port` of the connection have changed. */
+  onMigrated(): void
+  /** The last call. Every open stream has had `onReset` before it. */
+  onClose(reason: CloseReason): void
+}
+
+export interface QuicConnection {
+  /** 16 bytes, IPv4 as mapped. A migration replaces the array and does not change it. */
+  readonly address: Uint8Array
+  readonly port: number
+  /** The address that the client sent to, in the same form. */
+  readonly localAddress: Uint8Array
+  readonly localPort: number
+  readonly handshake: QuicHandshake
+  /** Streams that have neither had `finish`, `abort` nor `onReset`. */
+  readonly openStreams: number
+  /** Charges a useless request to the budget for reset streams. Resets by the client are charged without this call. */
+  countReset(): void
+  /** Sends GOAWAY, and closes once every accepted request is complete and its response is acknowledged. */
+  shutdown(): void
+  /** Closes at once. @param code one of `H3Code` */
+  close(code: number): void
+}
+
+/** The same as `FieldSink` of HPACK: `bytes[start, end)` is `name: value`. */
+export interface QuicFieldSink {
+  classify(bytes: Buffer, start: number, nameEnd: number, end: number): number
+  field(kind: number, bytes: Buffer, start: number, nameEnd: number, end: number): boolean
+}
+
+/** A decoded field section, valid during the call that it is given to. */
+export interface QuicFields {
+  /** It exceeded `maxHeadBytes`, and the fields beyond that are missing. */
+  readonly truncated: boolean
+  /** Gives the sink each field in order, pseudo-headers included. */
+  feed(sink: QuicFieldSink): void
+}
+
+/** `peer`: RESET_STREAM or STOP_SENDING. `local`: the request broke the protocol. `connection`: the connection has ended. */
+export type QuicResetSource = 'peer' | 'local' | 'connection'
+
+/** nghttp3 has checked the body against `content-length` before `last` is reported. */
+export interface QuicStreamHandler {
+  onHead(fields: QuicFields, last: boolean): void
+  onData(bytes: Buffer, start: number, end: number, last: boolean): void
+  /** Ends the request. */
+  onTrailers(fields: QuicFields): void
+  /** `send` returned false, and there is room again. */
+  onWritable(): void
+  /** The last call; the stream needs neither `finish` nor `abort`. */
+  onReset(code: number, source: QuicResetSource): void
+}
+
+/** A request stream. After `finish`, `abort` or `onReset`, its methods do nothing and its handler is not called. */
+export interface QuicStream {
+  /** 0, 4, 8, … */
+  readonly id: number
+  /** The final head has been sent. */
+  readonly headSent: boolean
+  /** While set, request data is held and the client gets no more credit for this stream. */
+  paused: boolean
+  /** Clears `paused` and delivers what was held. */
+  resume(): void
+  /**
+   * A status below 200 is an interim response.
+   * @param lines `[0, length)` holds lines of `name: value` and CRLF; names may have upper case
+   */
+  sendHead(status: number, lines: Buffer, length: number, last: boolean): void
+  /** Takes all of the bytes. @returns false: wait for `onWritable` before sending more */
+  send(bytes: Buffer, start: number, end: number, last: boolean): boolean
+  /** Ends the response. @param lines as for `sendHead` */
+  sendTrailers(lines: Buffer): void
+  /** Response bytes that the client has acknowledged. It grows while a slow client makes progress. */
+  acknowledged(): number
+  /** The response is complete and is still delivered. An incomplete request gets STOP_SENDING with H3_NO_ERROR. */
+  finish(): void
+  /** RESET_STREAM and STOP_SENDING. @param code one of `H3Code` */
+  abort(code: number): void
+}
+
+/** Counters of one endpoint since it was opened, in the order of `quic.h`. The last three are gauges. */
+export const quicCounterNames = [
+  'packetsReceived',
+  'packetsSent',
+  'packetsDropped',
+  'packetsLost',
+  'handshakes',
+  'handshakesFailed',
+  'refused',
+  'retries',
+  'invalidTokens',
+  'versionNegotiations',
+  'statelessResets',
+  'migrations',
+  'floods',
+  'connections',
+  'pendingHandshakes',
+  'bufferedBytes',
+] as const
+export type QuicCounters = Record<(typeof quicCounterNames)[number], number>
+
+/** `openEndpoint` of `endpoint.ts`. Throws an error with the `code` of the system call, such as EADDRINUSE. */
+export type OpenEndpoint = (
+  host: string,
+  port: number,
+  settings: QuicSettings,
+  handler: QuicEndpointHandler,
+) => QuicEndpoint & { counters(): QuicCounters }
