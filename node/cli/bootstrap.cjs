@@ -162,17 +162,30 @@ function buildConsole() {
   fs.writeFileSync(stamp, wanted)
 }
 
-/** Builds the data plane's addon, unless it is as its sources are. Where that cannot be done the node says so, and serves without it. */
-function buildRing() {
-  var ring = require('../proxy/transport/uring/build.cjs')
-  var folder = path.dirname(ring.sources[0])
+/**
+ * Builds an addon unless it is up to date. Without the addon the node serves what it can, and its status says what is missing.
+ * @returns {string} why it could not be built; empty on success
+ */
+function buildAddon(builder, name) {
+  var folder = path.dirname(builder.sources[0])
   var stamp = path.join(folder, '.built')
-  var addon = path.join(folder, 'ring.node')
-  var wanted = digestOf(ring.sources.concat([path.join(root, 'package-lock.json')]))
-  if (readText(stamp) === wanted && fs.existsSync(addon)) return
-  if (ring.build(path.join(path.dirname(path.dirname(pinnedNode())), 'include', 'node'), addon) === '')
-    fs.writeFileSync(stamp, wanted)
+  var addon = path.join(folder, name)
+  var wanted = digestOf(builder.sources.concat([path.join(root, 'package-lock.json')]))
+  if (readText(stamp) === wanted && fs.existsSync(addon)) return ''
+  var failure = builder.build(path.join(path.dirname(path.dirname(pinnedNode())), 'include', 'node'), addon)
+  if (failure === '') fs.writeFileSync(stamp, wanted)
   else fs.rmSync(addon, { force: true })
+  return failure
+}
+
+/** The io_uring transport. */
+function buildRing() {
+  return buildAddon(require('../proxy/transport/uring/build.cjs'), 'ring.node')
+}
+
+/** HTTP/3. No compiler is started while the headers of ngtcp2 or nghttp3 are missing. */
+function buildQuic() {
+  return buildAddon(require('../proxy/transport/quic/build.cjs'), 'quic.node')
 }
 
 /** Replaces this process as far as Node can: same terminal, signals passed on, same end. */
@@ -206,12 +219,14 @@ async function prepare() {
   await install()
   buildConsole()
   buildRing()
+  buildQuic()
 }
 
 exports.root = root
 exports.install = install
 exports.buildConsole = buildConsole
 exports.buildRing = buildRing
+exports.buildQuic = buildQuic
 exports.prepare = prepare
 exports.pinnedNode = pinnedNode
 exports.run = run
