@@ -5,7 +5,7 @@
 import type { Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { ErrorCode } from '../shared/memory.ts'
-import type { Connection } from '../transport/transport.ts'
+import type { Connection, ConnectionFacts } from '../transport/transport.ts'
 import type { LocalReply } from './message/errors.ts'
 import type { Head } from './message/head.ts'
 
@@ -30,7 +30,7 @@ export interface Stream extends BodyStream {
 
 /** What members are told about a client. */
 export interface Peer {
-  readonly connection: Connection
+  readonly connection: ConnectionFacts
   /** The client's address as text, in bytes. */
   readonly address: Uint8Array
   /** The listener port that the client connected to. */

@@ -3,7 +3,7 @@ import { connectionKey, type Attempts } from '../pool/attempts.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
-import type { ClientTls, Connection, ConnectionOwner } from '../transport/transport.ts'
+import type { ClientTls, Connection, ConnectionFacts, ConnectionOwner } from '../transport/transport.ts'
 
 /** The events of a member connection. */
 export interface MemberUser {
@@ -38,7 +38,7 @@ export class MemberConnection implements ConnectionOwner {
     pool: Http1Pool,
     user: MemberUser,
     tls: ClientTls | undefined,
-    client: Connection | undefined,
+    client: ConnectionFacts | undefined,
   ) {
     this.plan = attempts.member
     this.port = port
@@ -125,7 +125,12 @@ export class Http1Pool implements Timed {
   }
 
   /** Connects to the member that the attempts have picked. @param client as in `Attempts.connect` */
-  connect(attempts: Attempts, clientPort: number, user: MemberUser, client: Connection | undefined): MemberConnection {
+  connect(
+    attempts: Attempts,
+    clientPort: number,
+    user: MemberUser,
+    client: ConnectionFacts | undefined,
+  ): MemberConnection {
     const { member } = attempts
     const port = member.port === 0 ? clientPort : member.port
     return new MemberConnection(attempts, port, this, user, this.#runtime.memberTls(member), client)

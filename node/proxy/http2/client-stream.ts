@@ -6,14 +6,15 @@ import { grpcErrorFields } from '../http/grpc.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { codeOfFault, type LocalReply } from '../http/message/errors.ts'
 import { Fault, Method, type Head } from '../http/message/head.ts'
+import { addRequestFraming, grpcReplyFields, offersConnectionAuth } from '../http/multiplexed.ts'
 import type { Router } from '../http/router.ts'
 import type { Downstream, Peer } from '../http/stream.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import { ListenerField, type ErrorCode } from '../shared/memory.ts'
 import { Tunnel } from '../tcp/tunnel.ts'
 import type { Coalescing } from '../tls/coalescing.ts'
-import type { Connection } from '../transport/transport.ts'
-import { malformed, type FieldBlock } from './field-block.ts'
+import type { Connection, ConnectionFacts } from '../transport/transport.ts'
+import { malformed, type FieldBlock } from '../http/message/field-block.ts'
 import { Code } from './frames.ts'
 import { StreamConnection } from './stream-connection.ts'
 import type { Http2Stream, ResetSource, StreamHandler } from './stream.ts'
@@ -28,11 +29,7 @@ export interface ClientConnection extends Omit<Peer, 'replaceForwarded'> {
   recycle(stream: ClientStream): void
 }
 
-const emptyBody = ascii('content-length: 0\r\n')
 const acceptName = ascii('sec-websocket-accept')
-const challengeName = ascii('www-authenticate')
-const connectionScheme = /(?:^|,)\s*(?:ntlm|nego|kerberos)/i
-const grpcContentType = 'content-type: application/grpc\r\n'
 const protocolPattern = /^[\w.+-]{1,64}$/
 
 const resetCodes: Partial<Record<ErrorCode, number>> = {
@@ -42,7 +39,7 @@ const resetCodes: Partial<Record<ErrorCode, number>> = {
 }
 
 export class ClientStream implements Downstream, StreamHandler {
-  readonly connection: Connection
+  readonly connection: ConnectionFacts
   readonly address: Uint8Array
   readonly port: number
   readonly secure: boolean
@@ -122,12 +119,7 @@ export class ClientStream implements Downstream, StreamHandler {
     }
     if (this.#client.coalescing?.isMisdirected(head, tls) === true)
       return this.#exchange.refuse('misdirected-request', head)
-    if (head.contentLength < 0) {
-      if (!this.requestComplete) head.chunked = true
-      // HTTP/1.1 members may insist on a length for these methods.
-      else if (head.method === Method.post || head.method === Method.put || head.method === Method.patch)
-        head.addLines(emptyBody)
-    }
+    addRequestFraming(head, this.requestComplete)
     this.#exchange.begin(head, this.requestComplete)
   }
 
@@ -193,11 +185,7 @@ export class ClientStream implements Downstream, StreamHandler {
    * A GOAWAY together with the first reset would prevent that, but makes curl 7.88 give up the first request.
    */
   needsHttp1(head: Head): boolean {
-    if (!this.#client.triedSignIn) return false
-    for (let field = head.find(challengeName); field >= 0; field = head.find(challengeName, field + 1))
-      if (connectionScheme.test(head.buffer.toString('latin1', head.valueStart(field), head.valueEnd(field))))
-        return true
-    return false
+    return this.#client.triedSignIn && offersConnectionAuth(head)
   }
 
   head(head: Head, last: boolean): void {
@@ -212,11 +200,8 @@ export class ClientStream implements Downstream, StreamHandler {
 
   reply(reply: LocalReply, head: Head, code: ErrorCode | ''): void {
     const { grpcStatus } = this.#exchange
-    // A gRPC client reads nothing but a status, in a response that consists of trailers.
     const isCall = grpcStatus >= 0
-    const fields = isCall
-      ? ascii(grpcContentType + grpcErrorFields(grpcStatus, code === '' ? `HTTP status ${reply.status}` : code))
-      : reply.fields
+    const fields = isCall ? grpcReplyFields(grpcStatus, reply, code) : reply.fields
     const last = isCall || reply.body.length === 0 || this.#method === Method.head
     const block = blockFor(2 * (fields.length + head.addedLength) + 8)
     const length = writeLines(block, writeStatus(block, isCall ? 200 : reply.status), fields)

@@ -2,8 +2,6 @@
 
 /** CONTINUATION frames of one field block. */
 export const maxContinuations = 32
-/** A field block that decodes to more than this ends the connection; above `maxHeadBytes` only its request fails. */
-export const maxDecodedBytes = 256 * 1024
 
 /** The receive window of a stream doubles up to this while its data is passed on. */
 export const maxStreamWindow = 1024 * 1024

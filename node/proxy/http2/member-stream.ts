@@ -6,7 +6,7 @@ import { maxInterimResponses, type Peer, type Upstream, type UpstreamOwner } fro
 import type { Attempts } from '../pool/attempts.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/memory.ts'
-import type { FieldBlock } from './field-block.ts'
+import type { FieldBlock } from '../http/message/field-block.ts'
 import { Code, codeName } from './frames.ts'
 import type { Http2Pool, MemberSession, SessionWaiter } from './member.ts'
 import { StreamConnection } from './stream-connection.ts'

@@ -5,7 +5,7 @@ import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { sameMember, type Runtime, type Timed } from '../runtime/runtime.ts'
 import { LinkedList, noEntry } from '../shared/linked-list.ts'
 import type { ErrorCode } from '../shared/memory.ts'
-import type { ClientTls, Connection, ConnectionOwner } from '../transport/transport.ts'
+import type { ClientTls, Connection, ConnectionFacts, ConnectionOwner } from '../transport/transport.ts'
 import { codeName } from './frames.ts'
 import { cancelBudget } from './limits.ts'
 import { Session, type SessionOwner } from './session.ts'
@@ -72,7 +72,14 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
   /** Since when the member has sent nothing although it got a request; Infinity: it has. */
   #silentSinceMs = Infinity
 
-  constructor(runtime: Runtime, pool: Http2Pool, group: Group, attempts: Attempts, port: number, client?: Connection) {
+  constructor(
+    runtime: Runtime,
+    pool: Http2Pool,
+    group: Group,
+    attempts: Attempts,
+    port: number,
+    client?: ConnectionFacts,
+  ) {
     this.#runtime = runtime
     this.#pool = pool
     this.#group = group
@@ -220,7 +227,7 @@ export class Http2Pool implements Timed {
   readonly #runtime: Runtime
   readonly #shared = new Map<number, Group>()
   /** A connection whose PROXY header names a client carries only that client's requests. */
-  readonly #byClient = new WeakMap<Connection, Map<number, Group>>()
+  readonly #byClient = new WeakMap<ConnectionFacts, Map<number, Group>>()
   /** By member slot. */
   readonly #http1UntilMs = new Map<number, number>()
   #timed = noEntry
@@ -235,7 +242,12 @@ export class Http2Pool implements Timed {
    * @param client whom a PROXY header names, if anybody
    * @param exclusive no other request may use the connection at the same time
    */
-  acquire(attempts: Attempts, clientPort: number, client: Connection | undefined, exclusive: boolean): MemberSession {
+  acquire(
+    attempts: Attempts,
+    clientPort: number,
+    client: ConnectionFacts | undefined,
+    exclusive: boolean,
+  ): MemberSession {
     const { member } = attempts
     const group = this.#groupOf(connectionKey(member, clientPort), client, exclusive)
     const tls = this.#runtime.memberTls(member)
@@ -248,7 +260,7 @@ export class Http2Pool implements Timed {
     return new MemberSession(this.#runtime, this, group, attempts, member.port || clientPort, client)
   }
 
-  #groupOf(memberKey: number, client: Connection | undefined, exclusive: boolean): Group {
+  #groupOf(memberKey: number, client: ConnectionFacts | undefined, exclusive: boolean): Group {
     const key = exclusive ? -1 - memberKey : memberKey
     let groups = client === undefined ? this.#shared : this.#byClient.get(client)
     if (groups === undefined) this.#byClient.set(client!, (groups = new Map()))
@@ -258,7 +270,7 @@ export class Http2Pool implements Timed {
   }
 
   /** Closes the idle connections whose PROXY header names this client. */
-  closeIdleOf(client: Connection): void {
+  closeIdleOf(client: ConnectionFacts): void {
     for (const { sessions } of this.#byClient.get(client)?.values() ?? [])
       for (let i = sessions.length - 1; i >= 0; i--) sessions[i]!.closeIfIdle()
   }

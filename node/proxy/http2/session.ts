@@ -5,7 +5,7 @@
 import { HpackDecoder, maxBlockBytes } from '../../hpack/decoder.ts'
 import type { Connection } from '../transport/transport.ts'
 import { ByteQueue } from './byte-queue.ts'
-import { FieldBlock } from './field-block.ts'
+import { FieldBlock } from '../http/message/field-block.ts'
 import { FrameReader, type FrameSink } from './frame-reader.ts'
 import { FrameWriter } from './frame-writer.ts'
 import { Code, defaultWindow, Flag, Frame, frameFault, maxStreamId, maxWindow, preface, read31 } from './frames.ts'
@@ -28,7 +28,7 @@ export interface SessionOwner {
 }
 
 /** Blocks are decoded and used one at a time. */
-const fields = new FieldBlock()
+const fields = new FieldBlock(2)
 const nothing = Buffer.alloc(0)
 
 /** A field block whose CONTINUATION frames are arriving. */

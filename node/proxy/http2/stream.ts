@@ -2,7 +2,7 @@
 import { writeLines } from '../../hpack/encoder.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import { ByteQueue } from './byte-queue.ts'
-import type { FieldBlock } from './field-block.ts'
+import type { FieldBlock } from '../http/message/field-block.ts'
 import { Code, defaultWindow, maxFrameBytes, maxWindow } from './frames.ts'
 import { maxStreamWindow } from './limits.ts'
 import type { Session } from './session.ts'

@@ -8,7 +8,7 @@ import type { RetryBudget } from '../route/retry-budget.ts'
 import type { MemberPlan } from '../route/table.ts'
 import { ListenerField, maxMembers, MemberField, type ErrorCode, type Shared } from '../shared/memory.ts'
 import { proxyHeader } from '../transport/proxy-protocol.ts'
-import type { ClientTls, Connection, ConnectionOwner, Transport } from '../transport/transport.ts'
+import type { ClientTls, Connection, ConnectionFacts, ConnectionOwner, Transport } from '../transport/transport.ts'
 import { Stick } from './persistence.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { Queues, Waiter } from './queue.ts'
@@ -185,7 +185,7 @@ export class Attempts implements Waiter {
   connect(
     owner: ConnectionOwner,
     port: number,
-    client: Connection | undefined,
+    client: ConnectionFacts | undefined,
     tls: ClientTls | undefined = this.#host.memberTls(this.member),
   ): Connection {
     const { member } = this

@@ -10,7 +10,7 @@ import { ascii } from '../http/message/bytes.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { errorCodes, type ErrorCode } from '../shared/memory.ts'
-import type { Connection } from '../transport/transport.ts'
+import type { ConnectionFacts } from '../transport/transport.ts'
 import { RandomWords } from './random-words.ts'
 import { RequestTap } from './request-tap.ts'
 import { isServerError } from './server-error.ts'
@@ -82,7 +82,7 @@ export class SessionFacts implements Finished {
   }
 
   /** The session is over; called once. */
-  finish(connection: Connection | undefined, client: Uint8Array): void {
+  finish(connection: ConnectionFacts | undefined, client: Uint8Array): void {
     this.#observer.finished(this, this.code, connection, client, performance.now())
   }
 }
@@ -204,7 +204,7 @@ export class Observer {
   finished(
     what: Finished,
     code: ErrorCode | '',
-    connection: Connection | undefined,
+    connection: ConnectionFacts | undefined,
     client: Uint8Array,
     endMs: number,
   ): void {
@@ -272,7 +272,7 @@ export class Observer {
     accessLog: NonNullable<ListenerPlan['filters']['accessLog']>,
     what: Finished,
     code: ErrorCode | '',
-    connection: Connection | undefined,
+    connection: ConnectionFacts | undefined,
     client: Uint8Array,
     firstByteMs: number,
     totalMs: number,

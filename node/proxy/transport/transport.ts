@@ -62,6 +62,9 @@ export interface Connection {
   readonly tls?: TlsFacts | undefined
 }
 
+/** What logs, filters and PROXY headers need to know of a client's connection, which may also be one of QUIC. */
+export type ConnectionFacts = Pick<Connection, 'remoteAddress' | 'endpoints' | 'tls'>
+
 /** The two ends of a connection, as text and port numbers; an IPv4-mapped IPv6 address is the IPv4 address. */
 export interface Endpoints {
   readonly source: string

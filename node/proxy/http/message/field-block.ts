@@ -1,13 +1,16 @@
 /**
- * A decoded field block, validated (RFC 9113 §8.2, §8.3) and laid out as an HTTP/1.1 head. `Head` then parses that text,
- * so every version meets the same strict parser. No name or value can hold a line break, so none can split a request.
+ * A decoded field block of HTTP/2 or HTTP/3, validated (RFC 9113 §8.2, §8.3; RFC 9114 §4.2, §4.3) and laid out as an HTTP/1.1
+ * head. `Head` then parses that text, so every version meets the same strict parser. No name or value can hold a line break, so
+ * none can split a request.
  */
-import type { FieldSink } from '../../hpack/decoder.ts'
-import { ascii, copy, equalsIgnoreCase, isFieldValue, isToken, put } from '../http/message/bytes.ts'
-import { Fault, type Head } from '../http/message/head.ts'
-import { reasonPhrase } from '../http/message/reason-phrases.ts'
-import { isForbiddenTrailer } from '../http/message/trailers.ts'
-import { maxDecodedBytes } from './limits.ts'
+import type { FieldSink } from '../../../hpack/decoder.ts'
+import { ascii, copy, equalsIgnoreCase, isFieldValue, isToken, put } from './bytes.ts'
+import { Fault, type Head } from './head.ts'
+import { reasonPhrase } from './reason-phrases.ts'
+import { isForbiddenTrailer } from './trailers.ts'
+
+/** A field block that decodes to more than this ends the connection; above `maxHeadBytes` only its request fails. */
+const maxDecodedBytes = 256 * 1024
 
 /** Pseudo-headers come first, and have a bit in `#seen`. */
 const Kind = {
@@ -59,7 +62,7 @@ const fieldsStart = regionBytes
 const cookiesStart = 2 * regionBytes
 const pseudoStart = 3 * regionBytes
 
-/** Not one of `Fault`: the message breaks the rules of HTTP/2, and its stream is reset. */
+/** Not one of `Fault`: the message breaks the rules of HTTP/2 or HTTP/3, and its stream is reset. */
 export const malformed = -1
 
 /** One block at a time; valid until the next `begin`. */
@@ -79,6 +82,12 @@ export class FieldBlock implements FieldSink {
   #fieldsEnd = fieldsStart
   #cookiesEnd = cookiesStart
   #pseudoEnd = pseudoStart
+  readonly #major: number
+
+  /** @param major the HTTP version of its heads */
+  constructor(major: 2 | 3) {
+    this.#major = major
+  }
 
   /** @param limit of `size`, at most 64 KiB */
   begin(limit: number, inTrailers: boolean): void {
@@ -188,7 +197,7 @@ export class FieldBlock implements FieldSink {
     put(text, this.#copyValue(at, host), crlf)
     const fault = head.parseRequest(text, start, this.#finish(), maxHeaders)
     if (fault === Fault.badContentLength || (fault === 0 && head.methodEnd !== start + methodLength)) return malformed
-    head.major = 2
+    head.major = this.#major
     head.grpc = this.#grpc
     return fault
   }
@@ -213,7 +222,7 @@ export class FieldBlock implements FieldSink {
     const line = (statusLines[status] ??= ascii(`HTTP/1.1 ${status} ${reasonPhrase(status)}\r\n`))
     put(this.#text, fieldsStart - line.length, line)
     const fault = head.parseResponse(this.#text, fieldsStart - line.length, this.#finish(), maxHeaders)
-    head.major = 2
+    head.major = this.#major
     return fault
   }
 
