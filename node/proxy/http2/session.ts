@@ -5,7 +5,7 @@
 import { HpackDecoder, maxBlockBytes } from '../../hpack/decoder.ts'
 import type { Connection } from '../transport/transport.ts'
 import { ByteQueue } from './byte-queue.ts'
-import { FieldBlock } from '../http/message/field-block.ts'
+import { FieldBlock, maxDecodedBytes } from '../http/message/field-block.ts'
 import { FrameReader, type FrameSink } from './frame-reader.ts'
 import { FrameWriter } from './frame-writer.ts'
 import { Code, defaultWindow, Flag, Frame, frameFault, maxStreamId, maxWindow, preface, read31 } from './frames.ts'
@@ -200,7 +200,7 @@ export class Session implements FrameSink {
     let stream = isNew ? undefined : this.streams.get(id)
     fields.begin(stream?.handler.maxHeadBytes || this.#owner.maxHeadBytes, stream?.inBody === true)
     if (!this.#decoder.decode(bytes, start, end))
-      return this.#fail(fields.size > limits.maxDecodedBytes ? Code.ENHANCE_YOUR_CALM : Code.COMPRESSION_ERROR)
+      return this.#fail(fields.size > maxDecodedBytes ? Code.ENHANCE_YOUR_CALM : Code.COMPRESSION_ERROR)
     if (isNew) {
       this.lastId = id
       if (this.#blockDependsOnItself) return this.#refuse(id, Code.PROTOCOL_ERROR)

@@ -10,7 +10,7 @@ import { reasonPhrase } from './reason-phrases.ts'
 import { isForbiddenTrailer } from './trailers.ts'
 
 /** A field block that decodes to more than this ends the connection; above `maxHeadBytes` only its request fails. */
-const maxDecodedBytes = 256 * 1024
+export const maxDecodedBytes = 256 * 1024
 
 /** Pseudo-headers come first, and have a bit in `#seen`. */
 const Kind = {
