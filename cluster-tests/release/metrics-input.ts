@@ -25,7 +25,7 @@ const report = {
   version: name,
   appliedIndex: 1,
   vips: [],
-  listeners: [{ ...totals, name, errorsTotal: { [name]: 1 }, routing: {}, http2: {} }],
+  listeners: [{ ...totals, name, errorsTotal: { [name]: 1 }, routing: {}, http2: {}, http3: { quicTotal: {} } }],
   members: [{ pool: name, member: name, ejectionsTotal: 1, weightFactor: 1 }],
   circuits: [{ pool: name }],
   bgp: { routers: [{ name }], announced: [] },

@@ -102,6 +102,7 @@ const Part = {
   target: part('","target":"'),
   version10: part('","httpVersion":"1.0'),
   version11: part('","httpVersion":"1.1'),
+  version30: part('","httpVersion":"3.0'),
   version20: part('","httpVersion":"2.0'),
   grpcStatus: part(',"grpcStatus":'),
   status: part('","status":'),
@@ -126,6 +127,7 @@ const Part = {
   dashes: part(' - - '),
   http10: part(' HTTP/1.0'),
   http11: part(' HTTP/1.1'),
+  http30: part(' HTTP/3.0'),
   http20: part(' HTTP/2.0'),
   end: part('" '),
   open: part(' "'),
@@ -196,7 +198,8 @@ export class AccessLines {
       this.#escape(bytes, note.targetEnd, note.hostEnd, true)
       this.#put(Part.target)
       this.#escape(bytes, note.methodEnd, note.targetEnd, true)
-      this.#put(note.major === 2 ? Part.version20 : note.minor === 0 ? Part.version10 : Part.version11)
+      if (note.major === 1) this.#put(note.minor === 0 ? Part.version10 : Part.version11)
+      else this.#put(note.major === 2 ? Part.version20 : Part.version30)
     }
     if (record.protocol === 'http') {
       this.#put(Part.status)
@@ -286,7 +289,8 @@ export class AccessLines {
       this.#escape(note.bytes, 0, note.methodEnd, false)
       this.buffer[this.length++] = 0x20
       this.#escape(note.bytes, note.methodEnd, note.targetEnd, false)
-      this.#put(note.major === 2 ? Part.http20 : note.minor === 0 ? Part.http10 : Part.http11)
+      if (note.major === 1) this.#put(note.minor === 0 ? Part.http10 : Part.http11)
+      else this.#put(note.major === 2 ? Part.http20 : Part.http30)
     }
     this.#put(Part.end)
     if (record.status === 0) this.buffer[this.length++] = 0x2d

@@ -37,6 +37,20 @@ export const ListenerCounters = Type.Object({
   ),
   /** The part of the connections and requests that used HTTP/2. Absent until there is one, and from older versions. */
   http2: Type.Optional(Type.Object({ connectionsTotal: Type.Number(), requestsTotal: Type.Number() })),
+  /** Only of a listener with `http3: true`. */
+  http3: Type.Optional(
+    Type.Object({
+      /** False without an `error`: the listener is not open on this node. */
+      serving: Type.Boolean(),
+      connectionsTotal: Type.Number(),
+      requestsTotal: Type.Number(),
+      /** Counters of the QUIC sockets by name, such as `packetsLost`. */
+      quicTotal: Type.Record(Type.String(), Type.Number()),
+      /** Why HTTP/3 is not served; else empty. The listener still serves TCP. */
+      error: Type.String(),
+      errorCoded: CodedMessage,
+    }),
+  ),
   /** gRPC calls by the name of their status. Absent until there is one, and from older versions. */
   grpcResponsesTotal: Type.Optional(Type.Record(Type.String(), Type.Number())),
   /** Routes that have matched. Absent without routes, beyond the report's limit, and from older versions. */

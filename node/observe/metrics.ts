@@ -143,6 +143,45 @@ function discoveryMetrics(page: Page, discovery: NonNullable<MetricsInput['disco
   )
 }
 
+function http3Metrics(page: Page, listeners: readonly ListenerCounters[]): void {
+  const all = listeners.flatMap(({ name, http3 }) => (http3 === undefined ? [] : [{ listener: name, ...http3 }]))
+  const each = (value: (http3: (typeof all)[number]) => number): Sample[] =>
+    all.map((http3) => [{ listener: http3.listener }, value(http3)])
+  page.gauge(
+    'haechi_listener_http3_failed',
+    '1 if HTTP/3 is configured but cannot be served: the addon is missing, or the UDP port cannot be opened.',
+    each(({ error }) => (error === '' ? 0 : 1)),
+  )
+  page.counter(
+    'haechi_listener_http3_connections_total',
+    'Client connections that used HTTP/3.',
+    each(({ connectionsTotal }) => connectionsTotal),
+  )
+  page.counter(
+    'haechi_listener_http3_requests_total',
+    'Requests that came over HTTP/3.',
+    each(({ requestsTotal }) => requestsTotal),
+  )
+  for (const [field, name, help] of [
+    ['packetsReceived', 'haechi_listener_quic_packets_received_total', 'QUIC packets received.'],
+    ['packetsSent', 'haechi_listener_quic_packets_sent_total', 'QUIC packets sent.'],
+    ['packetsDropped', 'haechi_listener_quic_packets_dropped_total', 'QUIC packets that were discarded.'],
+    ['packetsLost', 'haechi_listener_quic_packets_lost_total', 'Sent QUIC packets that were declared lost.'],
+    ['retries', 'haechi_listener_quic_retries_total', 'Retry packets sent to validate the address of a client.'],
+    [
+      'statelessResets',
+      'haechi_listener_quic_stateless_resets_total',
+      'Stateless resets sent for unknown connections.',
+    ],
+    ['migrations', 'haechi_listener_quic_migrations_total', 'Changes of the address or port of a client.'],
+  ] as const)
+    page.counter(
+      name,
+      help,
+      each(({ quicTotal }) => quicTotal[field] ?? 0),
+    )
+}
+
 function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): void {
   const each = (value: (listener: ListenerCounters) => number): Sample[] =>
     listeners.map((listener) => [{ listener: listener.name }, value(listener)])
@@ -180,6 +219,7 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
       http2 === undefined ? [] : [[{ listener: name }, http2.requestsTotal]],
     ),
   )
+  http3Metrics(page, listeners)
   page.counter(
     'haechi_listener_responses_total',
     'Answers to clients by status class.',

@@ -211,11 +211,26 @@ function listenerViews(
       ...rates.listener(listener.name),
       problems: problems.map(textOf),
       ...(problems.length === 0 ? {} : { problemsCoded: problems }),
+      ...(listener.http3 === true ? { http3: http3View(counters) } : {}),
       ...totalsOf(counters, 'errorsTotal'),
       ...totalsOf(counters, 'grpcResponsesTotal'),
       ...(counters.some(({ item }) => item.routes !== undefined) ? { routes: routeViews(listener, rates) } : {}),
     }
   })
+}
+
+function http3View(counters: readonly Found<ListenerCounters>[]): NonNullable<ListenerView['http3']> {
+  const nodes = counters.flatMap(({ report, item }) =>
+    item.http3 === undefined ? [] : [{ id: report.id, ...item.http3 }],
+  )
+  const problems = nodes.filter(({ error }) => error !== '').map((node) => about(node.id, messageAt(node, 'error')))
+  return {
+    serving: nodes.some(({ serving }) => serving),
+    connectionsTotal: nodes.reduce((sum, node) => sum + node.connectionsTotal, 0),
+    requestsTotal: nodes.reduce((sum, node) => sum + node.requestsTotal, 0),
+    problems: problems.map(textOf),
+    ...(problems.length === 0 ? {} : { problemsCoded: problems }),
+  }
 }
 
 /** Since the start of each node, summed over the nodes; nothing when there were none. */

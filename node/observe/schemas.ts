@@ -137,6 +137,20 @@ export const ListenerView = Type.Object({
         'Answers that the nodes made themselves and connections they ended, by error code, since the start of each.',
     }),
   ),
+  http3: Type.Optional(
+    Type.Object(
+      {
+        serving: Type.Boolean({ description: 'At least one node serves HTTP/3.' }),
+        connectionsTotal: Type.Number(),
+        requestsTotal: Type.Number(),
+        problems: Type.Array(Type.String(), {
+          description: '`node: reason` for every node that cannot serve HTTP/3. TCP is not affected.',
+        }),
+        problemsCoded: CodedMessages,
+      },
+      { description: 'Only with `http3: true`. Totals count from the start of each node.' },
+    ),
+  ),
   grpcResponsesTotal: Type.Optional(
     Type.Record(Type.String(), Type.Number(), {
       description: 'gRPC calls by status, such as `ok` or `unavailable`, since the start of each node. Absent: none.',

@@ -22,6 +22,7 @@ import { ServiceChannels } from './channels.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
 import { withHashSeeds } from './hash-seeds.ts'
+import { Http3Statuses } from './http3-status.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
 import { DynamicWeights } from './dynamic-weights.ts'
@@ -111,6 +112,7 @@ class Manager implements Proxy {
   readonly #descriptorAlarm: DescriptorAlarm
   readonly #absent: AbsentWorkers
   readonly #transports: WorkerTransports
+  readonly #http3: Http3Statuses
   #table: RouteTable = emptyTable
   /** What `#table` was compiled from. */
   #document: ConfigurationDocument | undefined
@@ -151,6 +153,7 @@ class Manager implements Proxy {
     this.#descriptorAlarm = new DescriptorAlarm(this.#buffers.descriptorLimits)
     this.#absent = new AbsentWorkers(this.#buffers.workers)
     this.#transports = new WorkerTransports(this.#buffers.workers)
+    this.#http3 = new Http3Statuses(options.log)
     const memberWatch = new MemberWatch(shared, options.log)
     this.#memberWatch = memberWatch
     this.#slots = new NamedSlots(
@@ -209,11 +212,12 @@ class Manager implements Proxy {
   }
 
   #retryListeners(): void {
-    if (this.#failures.length === 0 || --this.#checksToRetry > 0) return
+    const isDue = (): boolean => this.#failures.length > 0 || this.#http3.needsRetry
+    if (!isDue() || --this.#checksToRetry > 0) return
     this.#checksToRetry = retryChecks
     this.#working = this.#working.then(async () => {
       const before = this.#failures
-      if (before.length === 0 || this.#stopping) return
+      if (!isDue() || this.#stopping) return
       const { failures } = await this.#tellAll()
       const still = new Set(failures.map((failure) => failure.listener))
       for (const { listener } of before)
@@ -239,6 +243,7 @@ class Manager implements Proxy {
       if (message.type === 'session-updates') this.#sessions.keeper?.receive(index, message.batch)
       if (message.type === 'failure') this.#options.log('warn', message.line.text, { requests: message.line.count })
       if (message.type === 'requests') this.requests.receive(message.batch)
+      if (message.type === 'http3') this.#http3.record(index, message.statuses)
       if (message.type === 'transport') this.#transportOf(index, message)
       if (message.type !== 'applied' && message.type !== 'finished') return
       thread.waiting.get(message.id)?.(message.type === 'applied' ? message.failures : [])
@@ -277,6 +282,7 @@ class Manager implements Proxy {
   #exited(thread: Thread, code: number): void {
     thread.dead = true
     this.#shared.giveBack(thread.index)
+    this.#http3.record(thread.index, [])
     this.channels.workerEnded(thread.index)
     for (const done of thread.waiting.values()) done([])
     thread.waiting.clear()
@@ -436,7 +442,7 @@ class Manager implements Proxy {
   listeners(): readonly ListenerCounters[] {
     const errors = new Map(this.#failures.map((failure) => [failure.listener, messageAt(failure, 'error')]))
     let routesTold = 0
-    return this.#table.listeners.map(({ name, slot, routes }) => {
+    return this.#table.listeners.map(({ name, slot, routes, http3 }) => {
       const taken = routes.length === 0 || routesTold >= maxRoutesTold ? undefined : this.#routesTaken(routes)
       routesTold += taken?.length ?? 0
       const total = (field: number): number => this.#shared.listenerTotal(slot, field)
@@ -467,6 +473,7 @@ class Manager implements Proxy {
           copiesSkippedTotal: total(ListenerField.copiesSkipped),
         },
         ...(http2.connectionsTotal + http2.requestsTotal === 0 ? {} : { http2 }),
+        ...(http3 ? { http3: this.#http3.countersOf(name, total) } : {}),
         ...(grpcResponsesTotal === undefined ? {} : { grpcResponsesTotal }),
         ...(taken === undefined ? {} : { routes: taken }),
         ...coded('error', errors.get(name)),

@@ -2,6 +2,7 @@
 import type { FilterFactory } from '../http/filter.ts'
 import { ban } from './abuse/ban.ts'
 import { challenge } from './abuse/challenge.ts'
+import { altSvc } from './alt-svc.ts'
 import { auth } from './auth/auth.ts'
 import { cors } from './auth/cors.ts'
 import { identityHeaders } from './auth/identity-headers.ts'
@@ -21,6 +22,8 @@ import { spans } from './spans.ts'
 import { stickyCookie } from './sticky-cookie.ts'
 
 export const filters: readonly FilterFactory[] = [
+  // Last for a response, so that it sees what header edits have set.
+  altSvc,
   requestId,
   ban,
   geo,

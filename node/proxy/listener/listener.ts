@@ -14,7 +14,7 @@ import { Router } from '../http/router.ts'
 import { HttpClient, type PrefaceHandler } from '../http1/client.ts'
 import { Http2Client } from '../http2/client.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
-import { noEntry, LinkedList } from '../shared/linked-list.ts'
+import { noEntry, LinkedList, type Entry } from '../shared/linked-list.ts'
 import { ListenerRuntime, type Runtime } from '../runtime/runtime.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { ListenerField } from '../shared/memory.ts'
@@ -30,8 +30,8 @@ import type { MemberPool } from './upstreams.ts'
 const backlog = 4096
 /** Ports named in a message. */
 const maxNamedPorts = 8
-/** Of `#enter`: the connection is over. */
-const refused = -3
+/** Of `admit`: the client is not admitted. */
+export const refused = -3
 
 interface Client {
   drain?(): void
@@ -42,8 +42,10 @@ interface Client {
 
 export class Listening {
   readonly runtime: ListenerRuntime
+  readonly router: Router
+  /** Where it serves HTTP/3 (`quic-ports.ts`). */
+  quicPort: { drain(): void } | undefined
   readonly #worker: Runtime
-  readonly #router: Router
   readonly #datagrams: DatagramTransport
   readonly #ports = new Map<number, Acceptor>()
   readonly #clients = new LinkedList<Client>()
@@ -60,7 +62,7 @@ export class Listening {
   ) {
     this.runtime = new ListenerRuntime(plan, pools, worker)
     this.#worker = worker
-    this.#router = new Router(worker, this.runtime, members, filters)
+    this.router = new Router(worker, this.runtime, members, filters)
     this.#datagrams = datagrams
   }
 
@@ -98,7 +100,9 @@ export class Listening {
         failed.set(why, [...(failed.get(why) ?? []), port])
       }
     }
-    return failed.size === 0 ? undefined : clauses([...failed].map(([why, ports]) => explain(plan, ports, why)))
+    return failed.size === 0
+      ? undefined
+      : clauses([...failed].map(([why, ports]) => explainBindFailure(plan, ports, why)))
   }
 
   #listen(plan: ListenerPlan, port: number): Promise<Acceptor> {
@@ -133,12 +137,10 @@ export class Listening {
   }
 
   /** Closes such ports where the plan listens: on the same port, and the same address or any. */
-  yieldTo({ address, port, portEnd }: ListenerPlan): void {
-    const own = this.runtime.plan.address
-    if (own !== address && !isWildcard(own) && !isWildcard(address)) return
-    for (const client of this.#clients) {
-      if (client instanceof UdpPort && client.draining && client.port >= port && client.port <= portEnd) client.close()
-    }
+  yieldTo(plan: ListenerPlan): void {
+    const { address } = this.runtime.plan
+    for (const client of this.#clients)
+      if (client instanceof UdpPort && client.draining && overlaps(plan, address, client.port)) client.close()
   }
 
   // — clients —
@@ -199,16 +201,27 @@ export class Listening {
     entry = this.#clients.add(reader)
   }
 
-  /** Bans, access lists and limits by address, once it is known whose connection this is. @returns what is given back at its end, or `refused` */
+  /** As `admit`, once it is known whose connection this is. A refused connection is reset. */
   #enter(connection: Connection): number {
+    const place = this.admit(connection.remoteAddress)
+    if (place === refused) connection.abort()
+    return place
+  }
+
+  /** Applies bans, access lists and limits by address. @returns the place to give back to `SourceConnections`, or `refused` */
+  admit(address: string): number {
     const { admission, plan } = this.runtime
-    const isBanned = hasBans(plan) && banListOf(this.#worker).refuses(plan, connection.remoteAddress)
+    const isBanned = hasBans(plan) && banListOf(this.#worker).refuses(plan, address)
     if (!isBanned && !admission.atAccept) return uncounted
-    const refusal = isBanned ? 'client-banned' : admission.enter(connection.remoteAddress)
+    const refusal = isBanned ? 'client-banned' : admission.enter(address)
     if (refusal === '') return admission.place
     this.#worker.error(this.runtime, refusal)
-    connection.abort()
     return refused
+  }
+
+  /** Adds a client that did not come by TCP, so that it is drained and closed with the others. */
+  enlist(client: Client): Entry {
+    return this.#clients.add(client)
   }
 
   /** @param rest what has been received already */
@@ -253,14 +266,14 @@ export class Listening {
     const { protocol, http2 } = runtime.plan
     if (protocol === 'tls-passthrough') enlist(new Passthrough(this.#worker, runtime, connection, port, gone))
     else if (protocol !== 'http') enlist(new TcpSession(this.#worker, runtime, connection, port, gone))
-    else if (connection.tls?.alpn === 'h2') enlist(new Http2Client(this.#router, connection, port, gone))
-    else if (!http2.cleartext) enlist(new HttpClient(this.#router, connection, port, gone))
+    else if (connection.tls?.alpn === 'h2') enlist(new Http2Client(this.router, connection, port, gone))
+    else if (!http2.cleartext) enlist(new HttpClient(this.router, connection, port, gone))
     else {
       const onPreface: PrefaceHandler = (buffer, start, end) => {
-        enlist(new Http2Client(this.#router, connection, port, gone))
+        enlist(new Http2Client(this.router, connection, port, gone))
         connection.owner.received(connection, buffer, start, end)
       }
-      enlist(new HttpClient(this.#router, connection, port, gone, onPreface))
+      enlist(new HttpClient(this.router, connection, port, gone, onPreface))
     }
     if (over) return
     if (rest !== undefined) connection.owner.received(connection, rest, 0, rest.length)
@@ -278,6 +291,7 @@ export class Listening {
     this.#deadlineMs = nowMs + runtime.plan.layer4.drainMs
     for (const acceptor of this.#ports.values()) acceptor.close()
     this.#ports.clear()
+    this.quicPort?.drain()
     for (const client of this.#clients) client.drain?.()
     if (lost && runtime.plan.protocol === 'udp') this.closeAll()
   }
@@ -309,7 +323,17 @@ function isWildcard(address: string): boolean {
   return address === '::' || address === '0.0.0.0'
 }
 
-function explain(plan: ListenerPlan, ports: readonly number[], why: string): Message {
+/** Whether the plan listens on this port, at this address or with a wildcard on either side. */
+export function overlaps(plan: ListenerPlan, address: string, port: number): boolean {
+  return (
+    port >= plan.port &&
+    port <= plan.portEnd &&
+    (plan.address === address || isWildcard(plan.address) || isWildcard(address))
+  )
+}
+
+/** @param why the code of the system call's error */
+export function explainBindFailure(plan: ListenerPlan, ports: readonly number[], why: string): Message {
   const host = plan.address.includes(':') ? `[${plan.address}]` : plan.address
   const named = `${host}:${ports.slice(0, maxNamedPorts).join(', ')}`
   const more = ports.length - maxNamedPorts

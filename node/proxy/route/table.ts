@@ -58,6 +58,8 @@ export interface ListenerPlan {
   readonly rewriteResponse: RewriteResponse | undefined
   readonly errorPages: readonly ErrorPage[]
   readonly http2: { readonly cleartext: boolean; readonly maxStreams: number }
+  /** HTTP/3 is to be served on the UDP port `port`. */
+  readonly http3: boolean
   readonly layer4: Layer4Plan
   readonly filters: FiltersPlan
   readonly auth: AuthPlan | undefined
@@ -203,6 +205,7 @@ export function compileTable(
         cleartext: listener.protocol === 'http' && listener.http2?.cleartext === true,
         maxStreams: listener.http2?.maxConcurrentStreams ?? 100,
       },
+      http3: listener.http3 === true,
       layer4: layer4Of(listener),
       filters: filtersOf(listener, document, memory),
       auth: authPlanOf(listener, document),

@@ -62,6 +62,8 @@ export class ListenerRuntime {
   tlsError: Message | undefined
   /** Handshakes that go on, the oldest first. */
   readonly handshakes = new LinkedList<{ giveWay(nowMs: number): boolean }>()
+  /** The UDP port on which this worker serves HTTP/3 for it now; 0: none. */
+  http3Port = 0
   /** Removed: connections end after what they are doing. */
   closing = false
   /** Called after each `update`. */
@@ -112,6 +114,7 @@ function serverNamesOf({ protocol, routes }: ListenerPlan): ServerNames | undefi
 export class Runtime {
   readonly transport: Transport
   readonly shared: Shared
+  readonly #via3: Buffer
   readonly #via2: Buffer
   readonly #via11: Buffer
   readonly #via10: Buffer
@@ -144,6 +147,7 @@ export class Runtime {
     this.transport = transport
     this.memberQuestion = ascii(memberQuestion)
     this.shared = shared
+    this.#via3 = ascii(`3 ${nodeId}`)
     this.#via2 = ascii(`2 ${nodeId}`)
     this.#via11 = ascii(`1.1 ${nodeId}`)
     this.#via10 = ascii(`1.0 ${nodeId}`)
@@ -165,7 +169,8 @@ export class Runtime {
 
   /** This node's entry in `Via`, with the version that the message came with (RFC 9110 §7.6.3). */
   viaFor(head: Head): Buffer {
-    return head.major === 2 ? this.#via2 : head.minor === 0 ? this.#via10 : this.#via11
+    if (head.major === 1) return head.minor === 0 ? this.#via10 : this.#via11
+    return head.major === 2 ? this.#via2 : this.#via3
   }
 
   /** Where a worker begins in an order that others walk through too. */

@@ -19,6 +19,17 @@ export const maxMembers = 40_960
 export const maxPools = 8192
 export const maxRoutes = 40_960
 
+/** What a listener's QUIC sockets count, as `../transport/quic/quic.ts` names it. */
+export const quicFields = [
+  'packetsReceived',
+  'packetsSent',
+  'packetsDropped',
+  'packetsLost',
+  'retries',
+  'statelessResets',
+  'migrations',
+] as const
+
 /** Fields of a listener's row, in this order; error counts follow. */
 export const ListenerField = {
   connectionsTotal: 0,
@@ -32,7 +43,11 @@ export const ListenerField = {
   copiesSkipped: 12,
   http2Connections: 13,
   http2Requests: 14,
-  errors: 15,
+  http3Connections: 15,
+  http3Requests: 16,
+  /** The first of `quicFields`. */
+  quic: 17,
+  errors: 17 + quicFields.length,
 } as const
 /** `answers`, `latencyUs`: only where the pool's balancing asks for them (`PoolRuntime.measures`). */
 export const MemberField = { requests: 0, connectFailures: 1, errors: 2, answers: 3, latencyUs: 4 } as const
@@ -98,6 +113,8 @@ export const errorCodes = [
   'geo-denied',
   'waf-blocked',
   'waf-unavailable',
+  'http3-protocol-error',
+  'http3-limit',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

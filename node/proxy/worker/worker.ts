@@ -8,6 +8,7 @@ import type { Watch } from '../../observe/requests/feed.ts'
 import type { TapBatch } from '../telemetry/request-tap.ts'
 import { poolsOf, PoolRuntime } from '../pool/pool.ts'
 import { Listening } from '../listener/listener.ts'
+import type { Http3Status, QuicPorts } from '../listener/quic-ports.ts'
 import { MemberPool } from '../listener/upstreams.ts'
 import { Runtime, sameMember, sweepEveryMs, sweepPauseMs, sweepTurnMs } from '../runtime/runtime.ts'
 import type { Challenges } from '../runtime/challenges.ts'
@@ -69,6 +70,8 @@ export type ListenerFailure = { readonly listener: string } & Coded<'error'>
 /** From the worker. */
 export type FromWorker =
   | { readonly type: 'applied'; readonly id: number; readonly failures: readonly ListenerFailure[] }
+  /** Comes before `applied`, once a listener has had `http3`. */
+  | { readonly type: 'http3'; readonly statuses: readonly Http3Status[] }
   /** Entries of the session table that this worker has set (`sessions/updates.ts`). */
   | { readonly type: 'session-updates'; readonly batch: Uint8Array }
   | { readonly type: 'finished'; readonly id: number }
@@ -92,6 +95,8 @@ class ProxyWorker {
   #sweepTimer: NodeJS.Timeout | undefined
   readonly #persistence: WorkerPersistence
   readonly #transport: TransportName
+  /** Undefined until a listener has `http3`. */
+  #quicPorts: QuicPorts | undefined
   #applying: Promise<unknown> = Promise.resolve()
   /** In force. */
   #pools: readonly PoolRuntime[] = []
@@ -219,6 +224,7 @@ class ProxyWorker {
       const old = moving.get(plan.name)
       if (error === undefined && old !== undefined) this.#remove(...old, false)
     }
+    if (this.#quicPorts !== undefined || table.listeners.some(({ http3 }) => http3)) await this.#applyHttp3(table)
     // Prepared now, not when a request waits for it.
     for (const { members } of table.pools) for (const member of members) this.#runtime.memberTls(member)
     this.#runtime.tls.settle()
@@ -233,6 +239,11 @@ class ProxyWorker {
     return failures
   }
 
+  async #applyHttp3({ listeners }: RouteTable): Promise<void> {
+    this.#quicPorts ??= (await import('../listener/quic-ports.ts')).loadQuicPorts()
+    post({ type: 'http3', statuses: this.#quicPorts.update(listeners, [...this.#listeners.values()]) })
+  }
+
   #remove(key: string, listening: Listening, lost: boolean): void {
     this.#listeners.delete(key)
     listening.remove(performance.now(), lost)
@@ -244,7 +255,7 @@ class ProxyWorker {
     for (const listening of [...this.#leaving, ...this.#listeners.values()]) {
       if (!listening.drainsDatagrams) continue
       for (const { runtime } of this.#listeners.values())
-        if (runtime.plan.protocol === 'udp') listening.yieldTo(runtime.plan)
+        if (runtime.plan.protocol === 'udp' || runtime.plan.http3) listening.yieldTo(runtime.plan)
     }
   }
 
@@ -285,6 +296,7 @@ class ProxyWorker {
     while ([...this.#leaving].some((listening) => !listening.over) && performance.now() < deadline)
       await new Promise((resolve) => setTimeout(resolve, 20))
     for (const listening of this.#leaving) listening.closeAll()
+    this.#quicPorts?.closeAll()
     this.#members.closeAll()
     this.#persistence.stop()
     clearInterval(this.#timer)

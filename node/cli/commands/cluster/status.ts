@@ -156,7 +156,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
       overview.listeners.map((listener) => [
         listener.name,
         hostPort(listener.address, listener.port) + (listener.portEnd === undefined ? '' : `-${listener.portEnd}`),
-        listener.protocol,
+        listener.protocol + (listener.http3?.serving === true ? '+h3' : ''),
         String(listener.connections),
         rate(listener.requestsPerSecond),
         rate(errorsOf(listener)),
@@ -166,6 +166,9 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
       ]),
     )}`
   }
+  for (const { name, http3 } of overview.listeners)
+    for (const problem of http3?.problems ?? [])
+      text += `${paint(terminal, 'yellow', printable(`Listener ${name} does not serve HTTP/3 on ${problem}`))}\n`
   text += serviceTable(terminal, overview)
   const calls = overview.listeners.flatMap(({ name, grpcResponsesTotal = {} }) =>
     Object.entries(grpcResponsesTotal).map(([status, count]) => [name, printable(status), String(count)]),

@@ -105,6 +105,8 @@ export function withOwnRules({ setup, rules }: CompiledRules, exclusions: readon
     // Before the setup file, so that it can replace them.
     `SecAction "${start()},setvar:'tx.allowed_methods=${methods}',setvar:'tx.allowed_request_content_type=${contentTypes}'"\n`,
     setup,
+    // Core Rule Set 3 does not know HTTP/3. It would refuse the version, and a POST without Content-Length (920180).
+    `SecRule REQUEST_PROTOCOL "@streq HTTP/3.0" "${start()},setvar:'tx.allowed_http_versions=HTTP/3.0',ctl:ruleRemoveById=920180"\n`,
     when('grpc', `setvar:'tx.allowed_request_content_type=${grpcTypes}'`),
     `SecRule UNIQUE_ID "@rx ^([0-9]+)_([0-9]+)_([0-9]+)" "${start()},capture,${settings.join(',')}"\n`,
     ...checks.map(

@@ -75,14 +75,14 @@ export interface WafChannel {
 
 /** A frame has these numbers, 32 bits each, then the client's address, the head as it arrived, the body and the policy. */
 const Slot = { length: 0, policy: 4, flags: 8, client: 12, head: 16, target: 20, host: 28, end: 36 } as const
-const Bit = { partial: 1, grpc: 2, http2: 4, http10: 8, noPath: 16 } as const
+const Bit = { partial: 1, grpc: 2, http2: 4, http10: 8, noPath: 16, http3: 32 } as const
 
 /** A frame without a policy, which means: the same as that of the previous frame on the connection. */
 export function encodeRequest(head: Head, client: Uint8Array, body: Uint8Array, isPartial: boolean): Buffer {
   const { start, end } = head
   const headAt = Slot.end + client.length
   const frame = Buffer.allocUnsafe(headAt + end - start + body.length)
-  const version = head.major === 2 ? Bit.http2 : head.minor === 0 ? Bit.http10 : 0
+  const version = head.major === 3 ? Bit.http3 : head.major === 2 ? Bit.http2 : head.minor === 0 ? Bit.http10 : 0
   const flags =
     version | (isPartial ? Bit.partial : 0) | (head.grpc ? Bit.grpc : 0) | (head.targetEmpty ? Bit.noPath : 0)
   frame.writeUInt32LE(frame.length, Slot.length)
@@ -149,7 +149,7 @@ export function decodeRequest(frame: Buffer): EngineRequest {
     method: head.slice(0, head.indexOf(' ')),
     target: (flags & Bit.noPath ? '/' : '') + part(Slot.target),
     host,
-    version: flags & Bit.http2 ? '2.0' : flags & Bit.http10 ? '1.0' : '1.1',
+    version: flags & Bit.http3 ? '3.0' : flags & Bit.http2 ? '2.0' : flags & Bit.http10 ? '1.0' : '1.1',
     headers,
     body: frame.subarray(bodyAt, policyAt),
     isPartial: (flags & Bit.partial) !== 0,

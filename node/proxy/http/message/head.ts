@@ -215,7 +215,7 @@ export class Head {
   /** Connection names `upgrade` and there is an Upgrade field; of a request: to a protocol that may go on. */
   upgrade = false
   expectContinue = false
-  /** The request is a gRPC call over HTTP/2. */
+  /** The request is a gRPC call over HTTP/2 or HTTP/3. */
   grpc = false
   /** The request has credentials that sign in the member connection it is sent on. */
   signsIn = false

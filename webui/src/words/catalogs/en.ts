@@ -1622,6 +1622,8 @@ export const en = {
     'member-down': 'Closed because the member went down',
     'http2-protocol-error': 'The client violated HTTP/2',
     'http2-limit': 'The client exceeded an HTTP/2 limit',
+    'http3-protocol-error': 'The client violated HTTP/3',
+    'http3-limit': 'The client exceeded an HTTP/3 limit',
     'http1-required': 'NTLM or Negotiate needs HTTP/1.1',
     'misdirected-request': 'Misdirected request: wrong host for this connection',
     'waf-blocked': 'Blocked by the WAF',

@@ -1602,6 +1602,8 @@ export const ko: Translation = {
     'member-down': '멤버가 다운되어 연결을 종료함',
     'http2-protocol-error': '클라이언트가 HTTP/2 규약을 위반함',
     'http2-limit': '클라이언트가 HTTP/2 제한을 초과함',
+    'http3-protocol-error': '클라이언트가 HTTP/3 규약을 위반함',
+    'http3-limit': '클라이언트가 HTTP/3 제한을 초과함',
     'http1-required': 'NTLM 또는 Negotiate에는 HTTP/1.1이 필요함',
     'misdirected-request': '호스트가 연결과 맞지 않음',
     'waf-blocked': 'WAF가 차단함',

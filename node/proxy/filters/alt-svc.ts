@@ -1,0 +1,29 @@
+/** Advertises a listener's HTTP/3 in the Alt-Svc response header (RFC 7838), for as long as this worker serves it. */
+import type { Exchange } from '../http/exchange.ts'
+import type { FilterFactory } from '../http/filter.ts'
+import { ascii } from '../http/message/bytes.ts'
+import type { Head } from '../http/message/head.ts'
+
+/** How long clients may remember the advertisement. One that finds the port closed uses TCP. */
+const maxAgeSeconds = 86_400
+
+const name = ascii('alt-svc')
+
+export const altSvc: FilterFactory = ({ listener }) => {
+  const { http3, port } = listener.plan
+  if (!http3) return undefined
+  const line = ascii(`Alt-Svc: h3=":${port}"; ma=${maxAgeSeconds}\r\n`)
+  const advertise = ({ client }: Exchange, head: Head): void => {
+    // An added field is that of a header edit.
+    if (listener.http3Port === port && client.connection.tls?.alpn !== 'h3' && head.findAdded(name) < 0)
+      head.addLines(line)
+  }
+  return {
+    onResponseHead(exchange, head) {
+      // A member's field is about the member's own ports, and would replace the advertisement in the client.
+      head.removeAll(name)
+      advertise(exchange, head)
+    },
+    onLocalReply: advertise,
+  }
+}

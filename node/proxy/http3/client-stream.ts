@@ -1,0 +1,274 @@
+/** The client side of an exchange over HTTP/3. A connection uses the object for one stream after the other. */
+import { Exchange, Phase } from '../http/exchange.ts'
+import { grpcErrorFields } from '../http/grpc.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { codeOfFault, type LocalReply } from '../http/message/errors.ts'
+import { FieldBlock, malformed } from '../http/message/field-block.ts'
+import { Fault, Method, type Head } from '../http/message/head.ts'
+import { addRequestFraming, grpcReplyFields, offersConnectionAuth } from '../http/multiplexed.ts'
+import type { Router } from '../http/router.ts'
+import type { Downstream } from '../http/stream.ts'
+import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
+import { ListenerField, type ErrorCode } from '../shared/memory.ts'
+import type { Coalescing } from '../tls/coalescing.ts'
+import {
+  H3Code,
+  type QuicFields,
+  type QuicResetSource,
+  type QuicStream,
+  type QuicStreamHandler,
+} from '../transport/quic/quic.ts'
+import type { ConnectionFacts } from '../transport/transport.ts'
+import type { QuicPeer } from './peer.ts'
+import { linesFor, writeReplyLines, writeResponseLines } from './write-head.ts'
+
+/** What the streams of a connection share. */
+export interface ClientConnection {
+  /** Undefined: the connection was not made for a server name. */
+  readonly coalescing: Coalescing | undefined
+  /** A request on it has had credentials that authenticate a connection. */
+  triedSignIn: boolean
+  /** Charges a useless request to the connection's budget. */
+  countReset(): void
+  /** The exchange is over. */
+  recycle(stream: ClientStream): void
+}
+
+const resetCodes: Partial<Record<ErrorCode, number>> = {
+  'http3-protocol-error': H3Code.MESSAGE_ERROR,
+  'http1-required': H3Code.VERSION_FALLBACK,
+  'client-timeout': H3Code.REQUEST_CANCELLED,
+}
+
+const headBlock = new FieldBlock(3)
+/** Separate, because one exchange can resume another stream while its own head is still in use. */
+const trailerBlock = new FieldBlock(3)
+
+export class ClientStream implements Downstream, QuicStreamHandler {
+  readonly connection: ConnectionFacts
+  readonly address: Uint8Array
+  readonly port: number
+  readonly secure = true
+  readonly certificateFields: Uint8Array | undefined
+  readonly relaysChunks = false
+  readonly retriesOnClose = false
+  requestComplete = false
+  /** Without meaning here: a stream carries one exchange anyway. */
+  lastExchange = false
+  activeMs = 0
+  /** Its position among the connection's open streams; -1: it has no stream. */
+  index = -1
+  readonly #runtime: Runtime
+  readonly #listener: ListenerRuntime
+  readonly #client: ClientConnection
+  readonly #exchange: Exchange
+  #stream!: QuicStream
+  #method = 0
+  /** Bytes that Content-Length still promises; -1: there is none. */
+  #remaining = -1
+  #responseComplete = false
+  /** Response bytes that the client had acknowledged at the last sweep. */
+  #acknowledged = 0
+
+  constructor(router: Router, client: ClientConnection, peer: QuicPeer) {
+    this.#runtime = router.runtime
+    this.#listener = router.listener
+    this.#client = client
+    this.connection = peer.connection
+    this.address = peer.address
+    this.port = peer.port
+    this.certificateFields = peer.certificateFields
+    this.#exchange = new Exchange(router, this)
+  }
+
+  attach(stream: QuicStream, index: number): void {
+    this.#stream = stream
+    this.index = index
+  }
+
+  /** No stream will follow. */
+  close(): void {
+    this.#exchange.close()
+  }
+
+  get replaceForwarded(): boolean {
+    return this.#listener.plan.replaceForwarded
+  }
+  get reused(): boolean {
+    return this.#stream.id > 0
+  }
+
+  // — the request, from the stream —
+
+  onHead(fields: QuicFields, last: boolean): void {
+    const { plan, tls } = this.#listener
+    const { shared, requestHead: head } = this.#runtime
+    this.activeMs = this.#runtime.nowMs
+    this.lastExchange = this.#responseComplete = false
+    this.requestComplete = last
+    this.#method = Method.other
+    this.#acknowledged = 0
+    headBlock.begin(plan.maxHeadBytes, false)
+    fields.feed(headBlock)
+    shared.addListener(plan.slot, ListenerField.requests, 1)
+    shared.addListener(plan.slot, ListenerField.http3Requests, 1)
+    shared.addListener(plan.slot, ListenerField.bytesIn, headBlock.size)
+    if (fields.truncated) return this.#refuse(Fault.tooManyFields)
+    // The extended CONNECT is not offered, so browsers open WebSockets over TCP.
+    if (headBlock.protocol !== undefined) return this.#refuse(malformed)
+    const fault = headBlock.parseRequest(head, plan.maxHeaders)
+    if (fault !== 0 || (last && head.contentLength > 0)) return this.#refuse(fault === 0 ? malformed : fault)
+    this.#method = head.method
+    this.#remaining = head.contentLength
+    if (head.signsIn) {
+      this.#client.triedSignIn = true
+      return this.#exchange.refuse('http1-required', head)
+    }
+    if (this.#client.coalescing?.isMisdirected(head, tls) === true)
+      return this.#exchange.refuse('misdirected-request', head)
+    addRequestFraming(head, last)
+    this.#exchange.begin(head, last)
+  }
+
+  #refuse(fault: number): void {
+    this.#exchange.refuse(fault === malformed ? 'http3-protocol-error' : codeOfFault(fault))
+    if (fault === malformed || fault === Fault.tooManyFields) this.#client.countReset()
+  }
+
+  onData(bytes: Buffer, start: number, end: number, last: boolean): void {
+    const exchange = this.#exchange
+    // nghttp3 checks this too. A byte too many would be the start of another request to an HTTP/1.1 member.
+    if (this.#remaining >= 0 && ((this.#remaining -= end - start) < 0 || (last && this.#remaining > 0)))
+      return this.#failMalformed()
+    this.#received(end - start)
+    if ((end === start && !last) || !exchange.admitBody(end - start)) return
+    if (last) this.requestComplete = true
+    if (!exchange.requestBody.data(bytes, start, end, last)) this.#stream.paused = true
+  }
+
+  onTrailers(fields: QuicFields): void {
+    trailerBlock.begin(this.#listener.plan.maxHeadBytes, true)
+    fields.feed(trailerBlock)
+    const lines = trailerBlock.trailers
+    if (lines === undefined || fields.truncated || this.#remaining > 0) return this.#failMalformed()
+    if (lines.length === 0) return this.onData(lines, 0, 0, true)
+    this.#received(lines.length)
+    this.requestComplete = true
+    this.#exchange.requestBody.trailers(lines)
+  }
+
+  #failMalformed(): void {
+    this.#stream.abort(H3Code.MESSAGE_ERROR)
+    this.onReset(H3Code.MESSAGE_ERROR, 'local')
+    this.#client.countReset()
+  }
+
+  #received(bytes: number): void {
+    this.activeMs = this.#runtime.nowMs
+    this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.bytesIn, bytes)
+    this.#exchange.bytesIn += bytes
+  }
+
+  pauseRequest(): void {
+    this.#stream.paused = true
+  }
+
+  resumeRequest(): void {
+    this.#stream.resume()
+  }
+
+  onReset(_code: number, source: QuicResetSource): void {
+    this.#exchange.abort(source === 'local' ? 'http3-protocol-error' : 'client-closed')
+    this.#client.recycle(this)
+  }
+
+  // — the response, from the exchange —
+
+  /** As in HTTP/2: a client that has authenticated over HTTP/1.1 would take a new challenge here for a failure. */
+  needsHttp1(head: Head): boolean {
+    return this.#client.triedSignIn && offersConnectionAuth(head)
+  }
+
+  head(head: Head, last: boolean): void {
+    const lines = linesFor(head, 0)
+    this.#sendHead(head.status, lines, writeResponseLines(lines, head), last)
+  }
+
+  reply(reply: LocalReply, head: Head, code: ErrorCode | ''): void {
+    const { grpcStatus } = this.#exchange
+    const isCall = grpcStatus >= 0
+    const fields = isCall ? grpcReplyFields(grpcStatus, reply, code) : reply.fields
+    const last = isCall || reply.body.length === 0 || this.#method === Method.head
+    const lines = linesFor(head, fields.length)
+    this.#sendHead(isCall ? 200 : reply.status, lines, writeReplyLines(lines, fields, head), last)
+    if (!last) this.data(reply.body, 0, reply.body.length, true)
+  }
+
+  #sendHead(status: number, lines: Buffer, length: number, last: boolean): void {
+    this.#written(length, last)
+    this.#stream.sendHead(status, lines, length, last)
+  }
+
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    this.#written(end - start, last)
+    return this.#stream.send(bytes, start, end, last)
+  }
+
+  trailers(fields: Buffer): void {
+    if (fields.length === 0) return void this.data(fields, 0, 0, true)
+    this.#written(fields.length, true)
+    this.#stream.sendTrailers(fields)
+  }
+
+  #written(bytes: number, last: boolean): void {
+    this.#responseComplete = last
+    this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.bytesOut, bytes)
+    this.#exchange.bytesOut += bytes
+  }
+
+  flush(): boolean {
+    return true
+  }
+
+  onWritable(): void {
+    this.activeMs = this.#runtime.nowMs
+    this.#exchange.resumeResponse()
+  }
+
+  /** A gRPC response that has begun ends with a status that names the cause; any other one is reset. */
+  reset(code: ErrorCode): void {
+    const { grpcStatus, status } = this.#exchange
+    if (grpcStatus > 0 && status === 200 && code !== 'client-timeout' && !this.#responseComplete) {
+      this.#stream.sendTrailers(ascii(grpcErrorFields(grpcStatus, code)))
+      this.#stream.finish()
+    } else this.#stream.abort(resetCodes[code] ?? H3Code.INTERNAL_ERROR)
+    this.#client.recycle(this)
+  }
+
+  /** After an early response, the client is asked to stop sending its request (RFC 9114 §4.1). */
+  done(): void {
+    if (this.#responseComplete) this.#stream.finish()
+    else this.#stream.abort(H3Code.INTERNAL_ERROR)
+    this.#client.recycle(this)
+  }
+
+  tunnel(): void {
+    throw new Error('a request over HTTP/3 cannot ask for an upgrade')
+  }
+
+  // — deadlines —
+
+  sweep(nowMs: number): void {
+    const exchange = this.#exchange
+    if (exchange.expire(nowMs)) return
+    // A streaming call leaves its request open while it waits for the member.
+    const awaitsBody = !this.requestComplete && !this.#stream.paused && !exchange.isGrpc
+    if (exchange.phase < Phase.awaited || !(awaitsBody || exchange.responsePaused)) return exchange.sweep(nowMs)
+    // A client that still acknowledges data is only slow.
+    const acknowledged = exchange.responsePaused ? this.#stream.acknowledged() : this.#acknowledged
+    if (acknowledged > this.#acknowledged) {
+      this.#acknowledged = acknowledged
+      this.activeMs = nowMs
+    } else if (nowMs - this.activeMs >= this.#listener.plan.clientIdleMs) exchange.fail('client-timeout')
+  }
+}

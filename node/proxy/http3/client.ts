@@ -1,0 +1,164 @@
+/** The client side of HTTP/3: one connection, its streams' exchanges, its changes of address, and its graceful end (RFC 9114 §5.2). */
+import type { Router } from '../http/router.ts'
+import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
+import type { Entry } from '../shared/linked-list.ts'
+import { ListenerField } from '../shared/memory.ts'
+import { Coalescing } from '../tls/coalescing.ts'
+import {
+  H3Code,
+  type CloseReason,
+  type QuicConnection,
+  type QuicConnectionHandler,
+  type QuicStream,
+  type QuicStreamHandler,
+} from '../transport/quic/quic.ts'
+import { ClientStream, type ClientConnection } from './client-stream.ts'
+import { peerOf, tlsFactsOf, type QuicPeer } from './peer.ts'
+
+/** The listener's side of a connection. */
+export interface Http3ClientOwner {
+  /** The client has moved to another IP address. @returns false: that address is not admitted */
+  readmit(address: string): boolean
+  /** The connection has ended. */
+  gone(): void
+}
+
+/** An idle connection lets go of all but one of its exchanges after this time. */
+const spareMs = 1000
+/** A hand-over does not wait for a connection that has been silent this long. */
+const longRequestMs = 1000
+
+export class Http3Client implements QuicConnectionHandler, ClientConnection, Timed {
+  readonly coalescing: Coalescing | undefined
+  triedSignIn = false
+  readonly #router: Router
+  readonly #runtime: Runtime
+  readonly #listener: ListenerRuntime
+  readonly #connection: QuicConnection
+  readonly #owner: Http3ClientOwner
+  readonly #timed: Entry
+  readonly #open: ClientStream[] = []
+  readonly #spares: ClientStream[] = []
+  #peer: QuicPeer
+  #state: 'open' | 'draining' | 'closed' = 'open'
+  #hadRequest = false
+  /** When a stream last ended, or the connection began or sent its GOAWAY. */
+  #activeMs: number
+
+  constructor(router: Router, connection: QuicConnection, owner: Http3ClientOwner) {
+    const { runtime, listener } = router
+    const tls = tlsFactsOf(connection.handshake)
+    this.#router = router
+    this.#runtime = runtime
+    this.#listener = listener
+    this.#connection = connection
+    this.#owner = owner
+    this.#peer = peerOf(connection, tls, listener.plan.tls?.forwardHeaders === true)
+    this.coalescing = tls.serverName === '' ? undefined : new Coalescing(tls.serverName)
+    this.#activeMs = runtime.nowMs
+    runtime.shared.addListener(listener.plan.slot, ListenerField.http3Connections, 1)
+    this.#timed = runtime.timed.add(this)
+  }
+
+  // — streams —
+
+  onStream(stream: QuicStream): QuicStreamHandler {
+    if (this.#state === 'closed') return rejecting(stream)
+    const handler = this.#spares.pop() ?? new ClientStream(this.#router, this, this.#peer)
+    this.#hadRequest = true
+    handler.attach(stream, this.#open.push(handler) - 1)
+    return handler
+  }
+
+  recycle(stream: ClientStream): void {
+    if (stream.index < 0) return
+    const last = this.#open.pop()!
+    if (last !== stream) this.#open[(last.index = stream.index)] = last
+    stream.index = -1
+    this.#activeMs = this.#runtime.nowMs
+    if (stream.connection === this.#peer.connection) this.#spares.push(stream)
+    else stream.close()
+  }
+
+  countReset(): void {
+    this.#connection.countReset()
+  }
+
+  // — the connection —
+
+  /**
+   * Open requests keep the address that they began with. Later ones get new exchanges, because an exchange keeps what it has
+   * derived from the address: the key of rate limits, variables, and a member connection whose PROXY header names it.
+   */
+  onMigrated(): void {
+    const { connection: before, certificateFields } = this.#peer
+    this.#peer = peerOf(this.#connection, before.tls!, certificateFields !== undefined)
+    this.#closeSpares(0)
+    const { remoteAddress } = this.#peer.connection
+    if (remoteAddress !== before.remoteAddress && !this.#owner.readmit(remoteAddress)) this.close()
+  }
+
+  onClose(reason: CloseReason): void {
+    this.#state = 'closed'
+    if (reason === 'protocol') this.#runtime.error(this.#listener, 'http3-protocol-error')
+    else if (reason === 'flood') this.#runtime.error(this.#listener, 'http3-limit')
+    this.#closeSpares(0)
+    this.#timed.remove()
+    this.#owner.gone()
+  }
+
+  #closeSpares(kept: number): void {
+    for (const spare of this.#spares.splice(kept)) spare.close()
+  }
+
+  // — its end —
+
+  /** The client is told to use another connection, and its requests are completed. */
+  drain(): void {
+    if (this.#state !== 'open') return
+    this.#state = 'draining'
+    this.#activeMs = this.#runtime.nowMs
+    this.#connection.shutdown()
+  }
+
+  /** The VIP goes to another node in a moment. @returns whether it is worth waiting for this client */
+  finish(): boolean {
+    this.drain()
+    const sinceMs = this.#runtime.nowMs - longRequestMs
+    // The connection closes by itself when the client has acknowledged everything.
+    if (this.#open.length === 0) return this.#activeMs > sinceMs
+    return this.#open.some(({ activeMs }) => activeMs > sinceMs)
+  }
+
+  /** Closes at once. */
+  close(): void {
+    if (this.#state === 'closed') return
+    this.#state = 'closed'
+    this.#connection.close(this.#open.length === 0 ? H3Code.NO_ERROR : H3Code.REQUEST_CANCELLED)
+  }
+
+  // — deadlines —
+
+  sweep(nowMs: number): void {
+    const open = this.#open
+    if (open.length > 0) {
+      for (let i = open.length - 1; i >= 0; i = Math.min(i, open.length) - 1) open[i]!.sweep(nowMs)
+      return
+    }
+    const { keepAliveMs, requestHeadMs, clientIdleMs } = this.#listener.plan
+    const idleMs = nowMs - this.#activeMs
+    if (this.#state === 'draining') {
+      // The client does not take the rest of its responses.
+      if (idleMs >= clientIdleMs) this.close()
+    } else if (idleMs >= keepAliveMs && (this.#hadRequest || idleMs >= requestHeadMs)) this.drain()
+    else if (this.#spares.length > 1 && idleMs >= spareMs) this.#closeSpares(1)
+  }
+}
+
+const ignore = (): void => undefined
+
+/** For a request that was received before the connection was closed, but is reported after it. */
+function rejecting(stream: QuicStream): QuicStreamHandler {
+  const onHead = (): void => stream.abort(H3Code.REQUEST_REJECTED)
+  return { onHead, onData: ignore, onTrailers: ignore, onWritable: ignore, onReset: ignore }
+}

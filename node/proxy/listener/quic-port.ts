@@ -1,0 +1,147 @@
+/**
+ * One UDP socket of a worker that serves HTTP/3, and the admission of its clients. It stays open after its listener has left it,
+ * until its connections have ended. Another listener can take it over meanwhile: a second socket on the same port would get
+ * only a part of the new clients.
+ */
+import type { Router } from '../http/router.ts'
+import { Http3Client } from '../http3/client.ts'
+import { addressText } from '../http3/peer.ts'
+import type { Runtime, Timed } from '../runtime/runtime.ts'
+import { LinkedList, type Entry } from '../shared/linked-list.ts'
+import { ListenerField, quicFields, type ErrorCode } from '../shared/memory.ts'
+import type {
+  OpenEndpoint,
+  QuicConnection,
+  QuicConnectionHandler,
+  QuicEndpointHandler,
+  QuicSettings,
+} from '../transport/quic/quic.ts'
+import { refused, type Listening } from './listener.ts'
+
+export class QuicPort implements QuicEndpointHandler, Timed {
+  readonly address: string
+  readonly port: number
+  /** Whose new clients arrive here; undefined: the port only drains. */
+  owner: Listening | undefined
+  isClosed = false
+  readonly #worker: Runtime
+  readonly #endpoint: ReturnType<OpenEndpoint>
+  readonly #clients = new LinkedList<Http3Client>()
+  readonly #timed: Entry
+  /** Of the last owner, whose counters the socket's are added to. */
+  #router: Router
+  /** What has been added so far, in the order of `quicFields`. */
+  readonly #counted = quicFields.map(() => 0)
+
+  /** Binds the listener's port. Throws as `OpenEndpoint` does. */
+  constructor(owner: Listening, settings: QuicSettings, open: OpenEndpoint) {
+    const { address, port } = owner.runtime.plan
+    this.address = address
+    this.port = port
+    this.#router = owner.router
+    this.#worker = owner.router.runtime
+    this.#endpoint = open(address, port, settings, this)
+    this.#timed = this.#worker.timed.add(this)
+    this.#setOwner(owner)
+  }
+
+  /** Serves new clients for this listener, with these settings. The port must have no other owner. */
+  serve(owner: Listening, settings: QuicSettings): void {
+    this.#endpoint.configure(settings)
+    this.#endpoint.setAccepting(true)
+    this.#setOwner(owner)
+  }
+
+  #setOwner(owner: Listening): void {
+    this.owner = owner
+    this.#router = owner.router
+    owner.runtime.http3Port = this.port
+    owner.quicPort = this
+  }
+
+  /** Refuses new clients and sends GOAWAY to the others. The socket closes after the last of them. */
+  drain(): void {
+    if (this.owner === undefined) return
+    this.owner.runtime.http3Port = 0
+    this.owner = this.owner.quicPort = undefined
+    this.#endpoint.setAccepting(false)
+    for (const client of this.#clients) client.drain()
+    if (this.#clients.size === 0) this.close()
+  }
+
+  /** Closes the socket and its connections at once. */
+  close(): void {
+    if (this.isClosed) return
+    this.isClosed = true
+    this.drain()
+    this.sweep()
+    this.#timed.remove()
+    this.#endpoint.close()
+  }
+
+  // — clients —
+
+  /** The address may be forged, so nothing stays counted for it. */
+  admits(address: Uint8Array): boolean {
+    if (this.owner === undefined) return false
+    const { shared } = this.#worker
+    const { slot, maxConnections, tls } = this.owner.runtime.plan
+    // A connection takes no descriptor, but its requests need some for members.
+    if (!this.#worker.mayAccept()) return this.#refuse('descriptor-limit')
+    const place = this.owner.admit(addressText(address))
+    if (place === refused) return false
+    shared.sources.close(place)
+    if (shared.connections(slot) >= maxConnections) return this.#refuse('connection-limit')
+    return this.#endpoint.counters().pendingHandshakes < tls!.maxHandshakes || this.#refuse('tls-handshake-limit')
+  }
+
+  #refuse(code: ErrorCode): false {
+    this.#worker.error(this.#router.listener, code)
+    return false
+  }
+
+  onHandshakeFailed(_address: Uint8Array, _port: number, reason: string): void {
+    this.#refuse(reason === 'timeout' ? 'tls-handshake-timeout' : 'tls-handshake-failed')
+  }
+
+  onConnection(connection: QuicConnection): QuicConnectionHandler | undefined {
+    const { owner } = this
+    if (owner === undefined) return undefined
+    const { shared } = this.#worker
+    const { slot, maxConnections } = owner.runtime.plan
+    let place = owner.admit(addressText(connection.address))
+    if (place === refused) return undefined
+    if (!shared.openConnection(slot, maxConnections)) {
+      shared.sources.close(place)
+      return void this.#refuse('connection-limit')
+    }
+    shared.addListener(slot, ListenerField.connectionsTotal, 1)
+    const client = new Http3Client(owner.router, connection, {
+      readmit(address) {
+        // First, because the new address may count for the same source.
+        shared.sources.close(place)
+        place = owner.admit(address)
+        return place !== refused
+      },
+      gone: () => {
+        shared.sources.close(place)
+        shared.closeConnection(slot)
+        for (const entry of entries) entry.remove()
+        if (this.owner === undefined && this.#clients.size === 0) this.close()
+      },
+    })
+    const entries = [this.#clients.add(client), owner.enlist(client)]
+    return client
+  }
+
+  /** Adds what the socket has counted since the last sweep to its listener's counters. */
+  sweep(): void {
+    const counters = this.#endpoint.counters()
+    const { slot } = this.#router.listener.plan
+    for (let i = 0; i < quicFields.length; i++) {
+      const total = counters[quicFields[i]!]
+      this.#worker.shared.addListener(slot, ListenerField.quic + i, total - this.#counted[i]!)
+      this.#counted[i] = total
+    }
+  }
+}
