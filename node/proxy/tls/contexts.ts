@@ -35,6 +35,9 @@ const noMaterial: TlsMaterial = { keyPairs: [], authorities: [], ticketKeys: und
 
 export type Prepared<T> = { readonly ok: true; readonly tls: T } | { readonly ok: false; readonly error: Message }
 
+/** `server`: TLS over TCP. */
+type ServerUse = 'server' | 'quic'
+
 export class TlsContexts {
   #pairs = new Map<string, KeyPairMaterial>()
   #authorities = new Map<string, AuthorityMaterial>()
@@ -66,8 +69,11 @@ export class TlsContexts {
     this.#used.clear()
   }
 
-  /** `scope`: sessions of one are not taken by another. The same on all nodes. */
-  forListener(plan: ListenerTlsPlan, scope: string): Prepared<ServerTls> {
+  /**
+   * @param scope sessions of one are not taken by another. The same on all nodes
+   * @param use QUIC has contexts of its own, because each user sets its callbacks on them, and sessions of its own
+   */
+  forListener(plan: ListenerTlsPlan, scope: string, use: ServerUse = 'server'): Prepared<ServerTls> {
     const authority = this.#authorities.get(plan.authority)
     if (plan.clientCertificate !== 'none' && authority === undefined) return missing('authority', plan.authority)
     const exact = new Map<string, ServerCertificate>()
@@ -87,28 +93,22 @@ export class TlsContexts {
       let names: readonly string[]
       try {
         names = this.#names(pair)
-        context = this.#context(
-          'server',
-          pair,
-          plan.clientCertificate === 'none' ? undefined : authority,
-          plan.modern,
-          {
-            ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
-            sessionTimeout: sessionSeconds,
-            // With another authority, or another list of what it has revoked, clients have to show their certificates anew.
-            sessionIdContext: hash([
-              scope,
-              plan.clientCertificate,
-              authority?.certificates ?? '',
-              authority?.revocations ?? '',
-            ]).slice(0, 32),
-            honorCipherOrder: true,
-            secureOptions:
-              constants.SSL_OP_NO_RENEGOTIATION |
-              constants.SSL_OP_PRIORITIZE_CHACHA |
-              (plan.tickets ? 0 : constants.SSL_OP_NO_TICKET),
-          },
-        )
+        context = this.#context(use, pair, plan.clientCertificate === 'none' ? undefined : authority, plan.modern, {
+          ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
+          sessionTimeout: sessionSeconds,
+          // With another authority, or another list of what it has revoked, clients have to show their certificates anew.
+          sessionIdContext: hash([
+            use === 'quic' ? `quic ${scope}` : scope,
+            plan.clientCertificate,
+            authority?.certificates ?? '',
+            authority?.revocations ?? '',
+          ]).slice(0, 32),
+          honorCipherOrder: true,
+          secureOptions:
+            constants.SSL_OP_NO_RENEGOTIATION |
+            constants.SSL_OP_PRIORITIZE_CHACHA |
+            (plan.tickets ? 0 : constants.SSL_OP_NO_TICKET),
+        })
       } catch (error) {
         return { ok: false, error: proxyMessages.certificateUnusable({ name, cause: causeOf(error) }) }
       }
@@ -122,7 +122,7 @@ export class TlsContexts {
         if (!map.has(key)) map.set(key, certificate)
       }
     }
-    if (first === undefined && awaited.size > 0) return { ok: true, tls: this.#withoutCertificate(plan) }
+    if (first === undefined && awaited.size > 0) return { ok: true, tls: this.#withoutCertificate(plan, use) }
     if (first === undefined) return { ok: false, error: proxyMessages.noCertificates() }
     // The client of an awaited host gets no certificate for another name.
     const fallback = (name: string): ServerCertificate | undefined =>
@@ -144,9 +144,9 @@ export class TlsContexts {
   }
 
   /** Refuses every handshake: for a listener that waits for its first certificate. */
-  #withoutCertificate(plan: ListenerTlsPlan): ServerTls {
+  #withoutCertificate(plan: ListenerTlsPlan, use: ServerUse): ServerTls {
     return {
-      default: { context: this.#context('server', undefined, undefined, plan.modern, {}), ocspResponse: undefined },
+      default: { context: this.#context(use, undefined, undefined, plan.modern, {}), ocspResponse: undefined },
       select: () => undefined,
       needsName: true,
       clientCertificate: 'none',
@@ -199,7 +199,7 @@ export class TlsContexts {
   }
 
   #context(
-    use: 'server' | 'client',
+    use: ServerUse | 'client',
     pair: KeyPairMaterial | undefined,
     authority: AuthorityMaterial | undefined,
     modern: boolean,

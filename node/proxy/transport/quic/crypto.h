@@ -1,6 +1,6 @@
 /*
  * The cryptography of QUIC (RFC 9001) on the OpenSSL inside Node: what the rest of the addon calls.
- * protection.c protects packets, handshake.c runs TLS, tokens.c writes the packets that need no connection. Only QUIC version 1.
+ * protection.c protects packets, handshake.c runs TLS, tokens.c writes the packets that need no connection. QUIC versions 1 and 2 (RFC 9369).
  */
 #ifndef HAECHI_QUIC_CRYPTO_H
 #define HAECHI_QUIC_CRYPTO_H
@@ -48,7 +48,7 @@ napi_value tls_session_facts(napi_env env, const struct tls_session *session);
 enum tls_refusal { TLS_NOT_REFUSED, TLS_REFUSED_NAME, TLS_REFUSED_CERTIFICATE };
 enum tls_refusal tls_session_refusal(const struct tls_session *session);
 
-enum { RETRY_KEY_BYTES = 32, MAX_RETRY_TOKEN_BYTES = 1 + 16 + 8 + NGTCP2_MAX_CIDLEN + 16, RETRY_TOKEN_LIFETIME_MS = 10000 };
+enum { RETRY_KEY_BYTES = 32, RETRY_TOKEN_LIFETIME_MS = 10000 };
 
 /*
  * Writes the Retry packet for the Initial packet `initial` (from ngtcp2_accept). Its token is sealed under `key` and bound to the
