@@ -37,6 +37,9 @@ export const wantedPackages: readonly string[] = [
   // Web application firewall
   'libmodsecurity3t64',
   'modsecurity-crs',
+  // HTTP/3
+  'libnghttp3-9',
+  'libngtcp2-16',
   // Updates
   'rauc',
   'grub-common',

@@ -49,7 +49,18 @@ const sourceFolders = ['messages', 'consensus', 'vip', 'node', 'appliance-image'
 
 /** Sources that only a developer's machine needs. */
 const unwantedSource =
-  /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/proxy\/transport\/uring\/.*\.(cjs|cc?|h)$/
+  /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/proxy\/transport\/(uring|quic)\/.*\.(cjs|cc?|h)$/
+
+/** The native addons. Each folder has a `build.cjs`. */
+export const addons = [
+  { folder: 'node/proxy/transport/uring', file: 'ring.node', purpose: 'io_uring', needs: 'gcc and g++' },
+  {
+    folder: 'node/proxy/transport/quic',
+    file: 'quic.node',
+    purpose: 'HTTP/3',
+    needs: 'gcc, g++, libngtcp2-dev and libnghttp3-dev (on Debian 12 from bookworm-backports)',
+  },
+] as const
 
 /** Copies the product below `tree`. */
 export async function addProduct(tree: string, release: Release): Promise<void> {
@@ -97,14 +108,14 @@ export async function addProduct(tree: string, release: Release): Promise<void> 
     })
   }
 
-  const { build } = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as {
-    build(include: string, output: string): string
+  for (const { folder, file, purpose, needs } of addons) {
+    const { build } = createRequire(import.meta.url)(join(repository, folder, 'build.cjs')) as {
+      build(include: string, output: string): string
+    }
+    const fault = build(join(repository, pinnedNode, 'include/node'), join(product, folder, file))
+    if (fault !== '')
+      throw new BuildFailure(`The addon for ${purpose} could not be built: ${fault}. It needs ${needs}.`)
   }
-  const fault = build(
-    join(repository, pinnedNode, 'include/node'),
-    join(product, 'node/proxy/transport/uring/ring.node'),
-  )
-  if (fault !== '') throw new BuildFailure(`The addon for io_uring could not be built: ${fault}. It needs gcc and g++.`)
 
   const node = join(product, 'bin/node')
   await run('strip', ['--strip-all', '-o', node, join(repository, pinnedNode, 'bin/node')])

@@ -66,7 +66,7 @@ ExecStart=/usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/li
   await put('usr/share/doc/haechi/haechi.yaml', exampleSettings)
   await put(
     'usr/share/doc/haechi/copyright',
-    `Licence: Apache-2.0, in /usr/share/common-licenses/Apache-2.0.\nThe packages in /usr/lib/haechi/node_modules have their licences beside them.\n`,
+    `Licence: Apache-2.0, in /usr/share/common-licenses/Apache-2.0.\nThe packages in /usr/lib/haechi/node_modules have their licences beside them.\nHTTP/3 uses the system's ngtcp2 and nghttp3 (MIT); their packages have the licences.\n`,
   )
 
   const architecture = (await run('dpkg', ['--print-architecture'])).trim()

@@ -1,6 +1,6 @@
 /**
- * Builds dist/, the contents of the npm package: bundled JavaScript, the built console, and the sources of the io_uring
- * addon. dist/ has the layout of the repository, so every module finds its files at the same relative path.
+ * Builds dist/, the contents of the npm package: bundled JavaScript, the built console, and the sources of the native
+ * addons. dist/ has the layout of the repository, so every module finds its files at the same relative path.
  * An argument names an installation that needs its dependencies restored (see prepare.cjs).
  */
 import { cp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -8,16 +8,17 @@ import { createRequire } from 'node:module'
 import { join, relative } from 'node:path'
 import { bundle, nodePrograms } from '../build/bundle.ts'
 import { repository } from '../build/places.ts'
-import { productionModules } from '../build/product.ts'
+import { addons, productionModules } from '../build/product.ts'
 
 const output = join(repository, 'dist')
-const addon = createRequire(import.meta.url)('../../node/proxy/transport/uring/build.cjs') as {
-  sources: readonly string[]
-}
+const require = createRequire(import.meta.url)
+const addonSources = addons.flatMap(
+  ({ folder }) => (require(join(repository, folder, 'build.cjs')) as { sources: readonly string[] }).sources,
+)
 
 await rm(output, { recursive: true, force: true })
 await bundle(repository, nodePrograms, output)
-for (const path of [join(repository, 'webui/dist'), ...addon.sources]) {
+for (const path of [join(repository, 'webui/dist'), ...addonSources]) {
   await cp(path, join(output, relative(repository, path)), { recursive: true })
 }
 const { version } = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as { version: string }

@@ -164,13 +164,14 @@ function buildConsole() {
 
 /**
  * Builds an addon unless it is up to date. Without the addon the node serves what it can, and its status says what is missing.
+ * @param {string} libraries the versions of the system's libraries that it is built against
  * @returns {string} why it could not be built; empty on success
  */
-function buildAddon(builder, name) {
+function buildAddon(builder, name, libraries) {
   var folder = path.dirname(builder.sources[0])
   var stamp = path.join(folder, '.built')
   var addon = path.join(folder, name)
-  var wanted = digestOf(builder.sources.concat([path.join(root, 'package-lock.json')]))
+  var wanted = digestOf(builder.sources.concat([path.join(root, 'package-lock.json')])) + libraries
   if (readText(stamp) === wanted && fs.existsSync(addon)) return ''
   var failure = builder.build(path.join(path.dirname(path.dirname(pinnedNode())), 'include', 'node'), addon)
   if (failure === '') fs.writeFileSync(stamp, wanted)
@@ -180,12 +181,16 @@ function buildAddon(builder, name) {
 
 /** The io_uring transport. */
 function buildRing() {
-  return buildAddon(require('../proxy/transport/uring/build.cjs'), 'ring.node')
+  return buildAddon(require('../proxy/transport/uring/build.cjs'), 'ring.node', '')
 }
 
 /** HTTP/3. No compiler is started while the headers of ngtcp2 or nghttp3 are missing. */
 function buildQuic() {
-  return buildAddon(require('../proxy/transport/quic/build.cjs'), 'quic.node')
+  var quic = require('../proxy/transport/quic/build.cjs')
+  var failure = buildAddon(quic, 'quic.node', quic.headerVersion('ngtcp2') + ' ' + quic.headerVersion('nghttp3'))
+  // The status names missing packages, but cannot know a compiler's error.
+  if (/error|cannot find/.test(failure)) console.error('The HTTP/3 addon could not be built: ' + failure)
+  return failure
 }
 
 /** Replaces this process as far as Node can: same terminal, signals passed on, same end. */

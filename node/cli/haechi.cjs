@@ -25,13 +25,14 @@ function isWritable() {
 async function main() {
   var installed = fs.existsSync(bootstrap.pinnedNode())
   if (!installed) await bootstrap.install()
-  // Only the commands that serve traffic need the console and the addon; checking them would slow down all others.
+  // Only the commands that serve traffic need the console and the addons; checking them would slow down all others.
   if ((command === 'start' || command === 'run') && isWritable()) {
     // An installation without development packages (`npm ci --omit=dev`) is enough for a standalone proxy.
     if (command === 'start' || fs.existsSync(path.join(bootstrap.root, 'node_modules', 'vite')))
       await bootstrap.install()
     if (command === 'start') bootstrap.buildConsole()
     bootstrap.buildRing()
+    bootstrap.buildQuic()
   }
   bootstrap.run('node/cli/main.ts', args)
 }

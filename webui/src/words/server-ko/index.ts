@@ -19,6 +19,7 @@ import { compression } from './filters/compression.ts'
 import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
 import { http3 } from './protocols/http3.ts'
+import { quicAddon } from './protocols/quic-addon.ts'
 import { login } from './filters/login.ts'
 import { waf } from './filters/waf.ts'
 import { haproxy } from './haproxy.ts'
@@ -65,6 +66,7 @@ export const serverKo = {
   files,
   geo,
   http3,
+  quicAddon,
   login,
   waf,
 }
