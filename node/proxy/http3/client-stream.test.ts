@@ -4,10 +4,12 @@ import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
 import { streamContract, type Received, type StreamCase, type StreamDriver } from '../testing/stream-contract.ts'
 
 /** The request body that a member has got. */
-function decode(member: FakeConnection, length: number | undefined): Received {
+function decode(member: FakeConnection): Received {
+  const length = /content-length: (\d+)/.exec(member.taken)?.[1]
   let rest = member.taken.slice(member.taken.indexOf('\r\n\r\n') + 4)
   const unfinished = member.isClosed ? 'reset' : 'open'
-  if (length !== undefined) return { body: rest, trailers: '', state: rest.length === length ? 'complete' : unfinished }
+  if (length !== undefined)
+    return { body: rest, trailers: '', state: rest.length === Number(length) ? 'complete' : unfinished }
   let body = ''
   while (rest !== '') {
     const size = Number.parseInt(rest, 16)
@@ -39,7 +41,7 @@ function requestDriver(proxy: FakeProxy, { length, bytewise }: StreamCase): Stre
       return stream.paused
     },
     get received() {
-      return decode(member, length)
+      return decode(member)
     },
   }
 }

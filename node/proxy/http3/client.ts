@@ -12,8 +12,9 @@ import {
   type QuicStream,
   type QuicStreamHandler,
 } from '../transport/quic/quic.ts'
+import { tlsFactsOf } from '../transport/quic/tls-facts.ts'
 import { ClientStream, type ClientConnection } from './client-stream.ts'
-import { peerOf, tlsFactsOf, type QuicPeer } from './peer.ts'
+import { peerOf, type QuicPeer } from './peer.ts'
 
 /** The listener's side of a connection. */
 export interface Http3ClientOwner {

@@ -1,10 +1,9 @@
 /** Describes a QUIC connection as members, filters and logs know a client: by its addresses as text and its TLS handshake. */
-import { X509Certificate } from 'node:crypto'
 import { SocketAddress } from 'node:net'
 import { ascii } from '../http/message/bytes.ts'
 import type { Peer } from '../http/stream.ts'
 import { certificateFields } from '../tls/client-certificate.ts'
-import type { QuicConnection, QuicHandshake } from '../transport/quic/quic.ts'
+import type { QuicConnection } from '../transport/quic/quic.ts'
 import type { TlsFacts } from '../transport/transport.ts'
 
 /** A client at one address and port. A migration makes a new one. */
@@ -17,16 +16,6 @@ export function addressText(address: Uint8Array): string {
   if (isMapped) return `${address[12]}.${address[13]}.${address[14]}.${address[15]}`
   const groups = Array.from({ length: 8 }, (_, i) => ((address[2 * i]! << 8) | address[2 * i + 1]!).toString(16))
   return new SocketAddress({ address: groups.join(':'), family: 'ipv6' }).address
-}
-
-/** @param handshake whose client certificate, if any, has been verified */
-export function tlsFactsOf({ serverName, resumed, certificate }: QuicHandshake): TlsFacts {
-  const parsed = certificate === undefined ? undefined : new X509Certificate(certificate)
-  const clientCertificate = parsed && {
-    subject: parsed.subject ?? '',
-    fingerprint: parsed.fingerprint256.replaceAll(':', '').toLowerCase(),
-  }
-  return { serverName, alpn: 'h3', version: 'TLSv1.3', resumed, clientCertificate }
 }
 
 /** The client at its present address. @param forwardsCertificate members get fields about the client's certificate */

@@ -1,6 +1,6 @@
 /** HTTP/3 in a listener, on a fake of the binding: its socket, admission, draining, counters and Alt-Svc. */
 import test from 'ava'
-import { http3Messages } from '../../../messages/en/protocols/http3.ts'
+import { quicAddonMessages } from '../../../messages/en/protocols/quic-addon.ts'
 import type { BanChannel } from '../filters/abuse/channels.ts'
 import { HttpClient } from '../http1/client.ts'
 import type { ListenerPlan } from '../route/table.ts'
@@ -29,12 +29,12 @@ class Site {
   })
 
   constructor(listener: object = {}, failure?: string) {
-    this.proxy = FakeProxy.with(1, {
-      protocol: 'https',
-      port: 443,
-      tls: { certificates: ['one'] },
-      http3: true,
-      ...listener,
+    const https = { name: 'web', address: '127.0.0.1', port: 443, protocol: 'https', tls: { certificates: ['one'] } }
+    this.proxy = new FakeProxy({
+      haechi: 1,
+      accessLists: [{ name: 'bad', prefixes: ['2001:db8::/32', '192.0.2.66'] }],
+      pools: [{ name: 'web', members: [{ name: 'a', address: '192.0.2.10', port: 80 }] }],
+      listeners: [{ ...https, pool: 'web', http3: true, ...listener }],
     })
     this.proxy.runtime.tls.setMaterial(material)
     this.listening = this.another({})
@@ -89,6 +89,15 @@ test('Alt-Svc is on responses and local replies, and replaces a member’s unles
   t.deepEqual(stream.heads, ['204\r\n'])
 })
 
+test('a cache hit has Alt-Svc only while HTTP/3 is served', (t) => {
+  const site = new Site({ cache: {} })
+  t.deepEqual(site.altSvc('/', 'Cache-Control: max-age=600\r\nAlt-Svc: clear\r\n'), [advertised])
+  t.deepEqual(site.altSvc(), [advertised])
+  site.listening.quicPort!.drain()
+  t.deepEqual(site.altSvc(), [])
+  t.is(site.proxy.connections.length, 1)
+})
+
 test('a port that cannot be bound is reported and not advertised, until a retry opens it', (t) => {
   const site = new Site({}, 'EADDRINUSE')
   const [failed] = site.apply()
@@ -102,7 +111,7 @@ test('a port that cannot be bound is reported and not advertised, until a retry 
 
 test('a missing addon is reported even for a listener that is not open, and is not retried', (t) => {
   const { plan } = new Site().listening.runtime
-  const error = http3Messages.notWithPortRange()
+  const error = quicAddonMessages.notBuilt()
   const plans = [plan, { ...plan, name: 'plain', http3: false }]
   t.deepEqual(new QuicPorts(error).update(plans, []), [{ listener: 'web', error, retry: false }])
 })
@@ -175,7 +184,7 @@ test('a hand-over sends GOAWAY, and waits for a request only while it makes prog
 
 test('access lists and limits apply before the handshake, and again after it', (t) => {
   const tls = { certificates: ['one'], maxHandshakes: 5 }
-  const { endpoint, proxy } = new Site({ deny: ['2001:db8::/32'], maxConnections: 2, maxConnectionsPerSource: 1, tls })
+  const { endpoint, proxy } = new Site({ deny: ['bad'], maxConnections: 2, maxConnectionsPerSource: 1, tls })
   t.is(
     endpoint.connects('2001:db8::1', () => t.fail()),
     undefined,
@@ -212,7 +221,7 @@ test('access lists and limits apply before the handshake, and again after it', (
 })
 
 test('a client that moves to a denied, banned or full address is closed, and frees its old one', (t) => {
-  const { endpoint, proxy } = new Site({ deny: ['192.0.2.66/32'], maxConnectionsPerSource: 1, ban: {} })
+  const { endpoint, proxy } = new Site({ deny: ['bad'], maxConnectionsPerSource: 1, ban: {} })
   const bans = proxy.runtime.channels.get<BanChannel>('bans')
   bans.onMessage!([{ listener: 'web', client: '192.0.2.67', remainingMs: 60_000 }])
   const moving = endpoint.connects('192.0.2.1')!

@@ -1,7 +1,4 @@
-/**
- * Keeps a worker's UDP sockets for HTTP/3 in step with its listeners. A failure here never affects TCP: it is only reported.
- * A worker loads this module, and with it the codec, when a listener first has `http3`.
- */
+/** Keeps a worker's UDP sockets for HTTP/3 in step with its listeners. A failure here never affects TCP: it is only reported. */
 import { http3Messages } from '../../../messages/en/protocols/http3.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ListenerPlan } from '../route/table.ts'

@@ -240,7 +240,7 @@ class ProxyWorker {
   }
 
   async #applyHttp3({ listeners }: RouteTable): Promise<void> {
-    this.#quicPorts ??= (await import('../listener/quic-ports.ts')).loadQuicPorts()
+    this.#quicPorts ??= (await import('../listener/load-quic.ts')).loadQuicPorts()
     post({ type: 'http3', statuses: this.#quicPorts.update(listeners, [...this.#listeners.values()]) })
   }
 
