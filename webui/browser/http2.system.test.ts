@@ -1,7 +1,8 @@
-/** The console in a browser: HTTP/2 of a listener and a pool, and the gRPC retries of a route. */
+/** The console in a browser: HTTP/2 and HTTP/3 of a listener, HTTP/2 of a pool, and the gRPC retries of a route. */
 import type { Page } from 'playwright-core'
 import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { opened, screenshot, seriousFaults, settled, unfold, withBrowser } from '../fixture/browser.ts'
+import { useShopCertificate } from '../fixture/certificates.ts'
 
 /** @returns the configuration after the draft is applied */
 async function apply(page: Page): Promise<ConfigurationDocument> {
@@ -42,3 +43,31 @@ withBrowser('a listener, a route and a pool are set up for gRPC', async (t) => {
     t.deepEqual(errors, [])
   })
 })
+
+for (const [language, scene, expected] of [
+  ['en', 'busy', /Served.*18,204.*412,930/s],
+  ['ko', 'troubled', /제공하지 않음.*haechi-1.*libngtcp2\.so\.16 라이브러리/s],
+] as const) {
+  withBrowser(`${language}, ${scene}: HTTP/3 is switched on, and the listener's page shows its status`, async (t) => {
+    await opened({ language, scene }, async ({ page, fixture, errors }) => {
+      useShopCertificate(fixture)
+      await page.goto('/listeners/web')
+      await settled(page)
+      const status = page.getByTestId('listener-http3')
+      t.is(await status.count(), 0)
+      await page.getByTestId('listener-http2').getByRole('button').first().click()
+      await page.getByTestId('http3-on').press('Space')
+      await screenshot(page.getByTestId('listener-http2'), `listener-http3-switch-${language}`)
+      t.true((await apply(page)).listeners.find(({ name }) => name === 'web')!.http3)
+
+      await page.goto('/listeners/web')
+      t.regex(await status.innerText(), expected)
+      await screenshot(page, `listener-http3-${language}`)
+      if (scene === 'troubled') {
+        await page.goto('/')
+        await page.getByText(/HTTP\/3.*libngtcp2/).waitFor()
+      }
+      t.deepEqual(errors, [])
+    })
+  })
+}

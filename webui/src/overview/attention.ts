@@ -20,6 +20,7 @@ export type AttentionCode =
   | 'memberDown'
   | 'membersDown'
   | 'listenerProblem'
+  | 'http3Problem'
   | 'loopGap'
   | 'noRedundancy'
   | 'stateDiffers'
@@ -127,6 +128,10 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
   for (const listener of overview.listeners) {
     for (const problem of localizeAll(listener.problems, listener.problemsCoded).slice(0, 3))
       add('bad', 'listenerProblem', { name: listener.name, detail: problem }, `/listeners/${listener.name}`)
+    // The nodes usually share the cause, so one item is enough.
+    const [detail] = localizeAll(listener.http3?.problems ?? [], listener.http3?.problemsCoded)
+    if (detail !== undefined)
+      add('warn', 'http3Problem', { name: listener.name, detail }, `/listeners/${listener.name}`)
   }
   for (const node of overview.nodes) {
     if (!node.reachable && !node.self) {

@@ -1,4 +1,4 @@
-/** HTTP/2 and gRPC: the settings of a listener, a pool and a route, and a listener's calls by status. */
+/** HTTP/2, HTTP/3 and gRPC: the settings of a listener, a pool and a route, and a listener's calls by status. */
 import { useTranslation } from 'react-i18next'
 import { MultiSelect, SimpleGrid } from '@mantine/core'
 import type { Listener, Pool, Route } from '../../../../node/api/contract/types.ts'
@@ -35,18 +35,24 @@ export function ListenerHttp2({
   readonly set: (field: string, change: (listener: Listener) => Listener) => void
 }) {
   const { t } = useTranslation('http2')
-  const field = listener.protocol === 'https' ? 'enabled' : 'cleartext'
+  const isHttps = listener.protocol === 'https'
+  const field = isHttps ? 'enabled' : 'cleartext'
+  const hasHttp3 = listener.http3 === true
   const isOn = acceptsHttp2(listener)
   // An emptied field is null, which must not show as the default.
   const { maxConcurrentStreams = defaultStreams } = listener.http2 ?? {}
   return (
     <FoldingPanel
-      folded={listener.http2 === undefined}
-      title={t('http2')}
+      folded={listener.http2 === undefined && !hasHttp3}
+      title={t(isHttps ? 'versions' : 'http2')}
       note={t('note')}
       testId="listener-http2"
-      pointers={[`${pointer}/http2`]}
-      holds={[t(isOn ? 'on' : 'off'), maxConcurrentStreams !== defaultStreams && t('streams')]}
+      pointers={[`${pointer}/http2`, `${pointer}/http3`]}
+      holds={[
+        t(isOn ? 'on' : 'off'),
+        isHttps && t(hasHttp3 ? 'http3On' : 'http3Off'),
+        maxConcurrentStreams !== defaultStreams && t('streams'),
+      ]}
     >
       <SimpleGrid cols={{ base: 1, xs: 2, lg: 3 }} spacing="sm" verticalSpacing="sm">
         <SwitchField
@@ -57,7 +63,17 @@ export function ListenerHttp2({
           onChange={(value) => set(`http2/${field}`, (old) => withHttp2(old, value))}
           testId="http2-on"
         />
-        {(isOn || maxConcurrentStreams !== defaultStreams) && (
+        {isHttps && (
+          <SwitchField
+            pointer={`${pointer}/http3`}
+            label={t('http3')}
+            hint={t('http3Hint', { port: listener.port })}
+            value={hasHttp3}
+            onChange={(value) => set('http3', (old) => withOptional(old, 'http3', value || undefined))}
+            testId="http3-on"
+          />
+        )}
+        {(isOn || hasHttp3 || maxConcurrentStreams !== defaultStreams) && (
           <NumberField
             pointer={`${pointer}/http2/maxConcurrentStreams`}
             label={t('streams')}

@@ -23,6 +23,7 @@ import { Traffic } from '../../overview/Traffic.tsx'
 import { isFilterName } from '../../draft/model/filters.ts'
 import { EdgeFilters, RouteFilterSummary } from './filters/Filters.tsx'
 import { GrpcCalls, ListenerHttp2 } from './Http2.tsx'
+import { Http3Status } from './Http3.tsx'
 import { ListenerLayer4 } from './ListenerLayer4.tsx'
 import { actionOf, ListenerRequests, RouteDetails } from './RouteDetails.tsx'
 import { RouteTest } from './RouteTest.tsx'
@@ -61,6 +62,7 @@ export function ListenerPage({ name }: { readonly name: string }) {
         return (
           <>
             <Now name={name} />
+            <Http3Status name={name} />
             <Past name={name} />
             <Errors name={name} />
             <GrpcCalls name={name} />
@@ -214,6 +216,7 @@ const lostWords = {
   trace: 'observe.trace',
   via: 'http.via',
   http2: 'http.http2',
+  http3: 'http.http3',
   maxRequestBodyBytes: 'http.bodyLimit',
   rewriteResponse: 'http.rewrites',
   errorPages: 'http.errorPages',

@@ -286,6 +286,8 @@ export const en = {
     membersDownNext: 'The other members take their traffic. Check the servers.',
     listenerProblem: 'Listener {{name}} is not listening: {{detail}}',
     listenerProblemNext: 'Free the address and port on that node, or choose another.',
+    http3Problem: 'Listener {{name}} does not serve HTTP/3: {{detail}}',
+    http3ProblemNext: 'Clients use TCP until this is fixed.',
     loopGap: 'The control process of node {{name}} stalled for {{ms}} ms.',
     loopGapNext: 'Lease renewals were late. Check for CPU steal, swapping or a stalled disk.',
     stateDiffers: 'Nodes {{name}} and {{other}} differ at log entry {{index}}.',
@@ -1380,6 +1382,7 @@ export const en = {
   http: {
     via: 'Via header',
     http2: 'HTTP/2',
+    http3: 'HTTP/3',
     viaHint: 'Adds the node name. By default, nginx does not compress responses to such requests.',
     body: 'Request body',
     bodyLimit: 'Maximum request body size',

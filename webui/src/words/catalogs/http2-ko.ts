@@ -1,14 +1,27 @@
-/** HTTP/2와 gRPC의 한국어 문구. */
+/** HTTP/2, HTTP/3, gRPC의 한국어 문구. */
 import type { http2En } from './http2-en.ts'
 
 export const http2Ko: typeof http2En = {
   note: '브라우저와 gRPC 클라이언트용입니다. HTTP/1.1은 항상 받습니다.',
-  on: '켜짐',
-  off: '꺼짐',
+  versions: 'HTTP/2와 HTTP/3',
+  on: 'HTTP/2 켜짐',
+  off: 'HTTP/2 꺼짐',
+  http3On: 'HTTP/3 켜짐',
+  http3Off: 'HTTP/3 꺼짐',
   enabled: 'HTTP/2 제공',
   enabledHint: '클라이언트가 TLS 핸드셰이크에서 선택합니다 (ALPN).',
   cleartext: 'TLS 없는 HTTP/2 허용 (h2c)',
   cleartextHint: 'gRPC처럼 처음부터 HTTP/2로 접속하는 클라이언트용입니다. 브라우저에는 HTTPS가 필요합니다.',
+  http3: 'HTTP/3 제공',
+  http3Hint:
+    'UDP {{port}}번 포트에서 QUIC을 사용하므로 방화벽에서 허용해야 합니다. 브라우저에는 Alt-Svc 헤더로 알립니다.',
+  http3Note: '모든 노드가 시작된 이후의 합계입니다.',
+  served: '제공 중',
+  partlyServed: '일부 노드만 제공 중',
+  notServed: '제공하지 않음',
+  tcpUnaffected: '이 노드는 HTTP/3을 알리지 않습니다. TCP를 사용하는 HTTPS에는 영향이 없습니다.',
+  connections: '연결 수',
+  requests: '요청 수',
   streams: '동시 스트림 수',
   streamsHint: '클라이언트 연결 하나에서 동시에 처리하는 요청 수 (1~1,000).',
   protocol: 'HTTP 버전',

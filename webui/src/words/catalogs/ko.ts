@@ -281,6 +281,8 @@ export const ko: Translation = {
     membersDownNext: '다른 멤버가 트래픽을 처리합니다. 서버를 확인하십시오.',
     listenerProblem: '리스너 {{name}}이(가) 수신 대기하지 못합니다: {{detail}}',
     listenerProblemNext: '해당 노드에서 주소와 포트를 비우거나 다른 값을 선택하십시오.',
+    http3Problem: '리스너 {{name}}이(가) HTTP/3을 제공하지 못합니다: {{detail}}',
+    http3ProblemNext: '해결될 때까지 클라이언트는 TCP를 사용합니다.',
     loopGap: '노드 {{name}}의 하트 프로세스가 {{ms}} ms 동안 멈췄습니다.',
     loopGapNext: '리스 갱신이 늦어졌습니다. CPU 스틸, 스왑, 디스크 지연을 확인하십시오.',
     stateDiffers: '노드 {{name}}와 {{other}}의 상태가 로그 {{index}}에서 서로 다릅니다.',
@@ -1363,6 +1365,7 @@ export const ko: Translation = {
   http: {
     via: 'Via 헤더',
     http2: 'HTTP/2',
+    http3: 'HTTP/3',
     viaHint: '노드 이름을 알립니다. nginx 멤버는 압축을 하지 않게 됩니다.',
     body: '요청 본문',
     bodyLimit: '요청 본문 최대 크기',
