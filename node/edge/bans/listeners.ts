@@ -2,6 +2,7 @@
 import { parseHostPort } from '../../../consensus/transport/address.ts'
 import { abuseMessages } from '../../../messages/en/filters/abuse.ts'
 import type { Message } from '../../../messages/message.ts'
+import { hasHttp3 } from '../../config/rules/protocols/http3.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { kindOf, readAddress } from '../../config/values/address.ts'
@@ -38,6 +39,7 @@ export function banListenersOf(document: ConfigurationDocument, cluster: Cluster
     else if (kindOf(address) === 'loopback') proxyOnly = abuseMessages.loopback()
     // Such a listener may have failed to bind, and its rule would then drop the packets of the port's owner.
     else if (cluster.ports.some((used) => used >= port && used <= portEnd)) proxyOnly = abuseMessages.managementPort()
-    return { name, address, port, portEnd, neverBanned: [...neverBannedOf(listener), ...cluster.addresses], proxyOnly }
+    const neverBanned = [...neverBannedOf(listener), ...cluster.addresses]
+    return { name, address, port, portEnd, ...(hasHttp3(listener) ? { http3: true } : {}), neverBanned, proxyOnly }
   })
 }

@@ -14,6 +14,8 @@ export interface KernelListener {
   readonly address: string
   readonly port: number
   readonly portEnd: number
+  /** It also has its port for UDP. */
+  readonly http3?: boolean
   /** Addresses and prefixes. They are checked first, because one can lie within a banned /64. */
   readonly neverBanned: readonly string[]
 }
@@ -47,6 +49,7 @@ export function replaceTable(listeners: readonly KernelListener[], bans: readonl
     const { name, port, portEnd } = listener
     const ports = port === portEnd ? port : `${port}-${portEnd}`
     lines.push(`${destinationOf(listener)} tcp dport ${ports} goto listener-${name}`)
+    if (listener.http3 === true) lines.push(`${destinationOf(listener)} udp dport ${port} goto listener-${name}`)
   }
   lines.push('}', '}')
   return `${removeTable}${lines.join('\n')}\n${elementCommands('add', listeners, bans, nowMs)}`
