@@ -120,6 +120,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     const [manager, kernel] = await Promise.all([import('../vip/manager.ts'), import('../vip/prepare.ts')])
     node.vips = manager.createVipManager({
       log,
+      quic: control.quic,
       listenChange: (addresses) => channel.hold(addresses),
       sendDrainMessage: (data) => node.consensus?.gossip(tagged(gossipTag.drains, data)),
     })

@@ -129,6 +129,7 @@ function receive(message: ToChild): void {
       setStorageStalled(storage?.[nodeId]?.state === 'stalled')
       reconciler.watchNames()
       plane.forwarding.hold(vips.filter(({ state }) => state === 'held').map(({ address }) => address))
+      plane.edge.services.quic.useVips(vips)
       if (hasChanged) reports.publishChange()
       return
     }
@@ -155,6 +156,14 @@ function receive(message: ToChild): void {
     case 'finish': {
       const { id, limitMs, addresses } = message
       return void plane.proxy.finish(limitMs, addresses).then(() => send({ type: 'finished', id }))
+    }
+    case 'count-quic': {
+      const connections = plane.edge.services.quic.connections(message.address)
+      return send({ type: 'quic-connections', id: message.id, connections })
+    }
+    case 'close-quic': {
+      const { id, address } = message
+      return void plane.proxy.closeHttp3(address).then(() => send({ type: 'quic-connections', id, connections: 0 }))
     }
     case 'stop':
       return void stop()

@@ -15,6 +15,7 @@ import { Latecomers } from './handover/syn-relay.ts'
 import { Neighbours } from './conflict/neighbours.ts'
 import { Announcer } from './kernel/packets.ts'
 import { Drains } from './handover/drains.ts'
+import type { QuicConnections } from './handover/quic-drains.ts'
 import { encodeMessage } from './handover/messages.ts'
 import { Fence, type FenceOptions } from './fence/fence.ts'
 import { missingObject, Repairs } from './fence/repairs.ts'
@@ -32,6 +33,8 @@ export interface VipManagerOptions {
   readonly listenChange?: (addresses: readonly string[]) => Promise<Reason>
   /** Sends to all other nodes, for their `drainMessage`. Without it hand-overs do not drain. */
   readonly sendDrainMessage?: (data: Uint8Array) => void
+  /** Without it only TCP connections drain. */
+  readonly quic?: QuicConnections
   readonly bindLockPort?: number
   readonly tableName?: string
   /** For tests. */
@@ -225,6 +228,7 @@ class Manager implements VipManager {
         obstructed,
         ...this.#repairs.status,
         ...this.#drainStatus(address, now),
+        ...this.#quicDrainers(address),
       }
     })
   }
@@ -234,6 +238,11 @@ class Manager implements VipManager {
     const connections = this.#drains?.connections(address)
     if (deadlineMs === undefined || connections === undefined) return {}
     return { drain: { connections, remainingMs: Math.max(0, Math.ceil(deadlineMs - now)) } }
+  }
+
+  #quicDrainers(address: string): Pick<VipStatus, 'quicDrainers'> {
+    const quicDrainers = this.#drains?.quicDrainers(address) ?? []
+    return quicDrainers.length === 0 ? {} : { quicDrainers }
   }
 
   works(): boolean {
@@ -435,6 +444,7 @@ class Manager implements VipManager {
       table,
       log: this.#log,
       desired: () => this.#desired,
+      quic: this.#options.quic,
       drained: (name) => this.#handle({ type: 'drained', name }),
       send: (message) => sendDrainMessage(encodeMessage(message)),
       members: () => [...this.#introduced.values()].flat().map((mac) => Buffer.from(mac.replaceAll(':', ''), 'hex')),

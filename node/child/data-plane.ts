@@ -155,7 +155,8 @@ export function createDataPlane(options: Options) {
     },
   })
   const address = parseHostPort(identity.address)?.host ?? ''
-  const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed })
+  const peerLost = (node: string): void => void edge.services.quic.suspect(node)
+  const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed, peerLost })
   const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
   const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
   return { ...parts, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }

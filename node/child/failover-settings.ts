@@ -3,6 +3,7 @@ import ipaddr from 'ipaddr.js'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { durationMs } from '../config/values/duration.ts'
+import { quicPortsOf } from '../edge/quic/ports.ts'
 import { defaultDrainTimeout } from '../failover/draining.ts'
 import { wantsDynamicQuorum } from '../failover/dynamic-quorum.ts'
 import { defaultGroup } from '../failover/placement.ts'
@@ -28,6 +29,7 @@ export class FailoverSettings {
     this.#send({ type: 'prefer', preferred: preferredNode, preempt, preemptDelayMs: durationMs(preemptDelay) })
     this.#send({ type: 'timing', profile: failover?.timing ?? 'balanced' })
     this.#send({ type: 'drain-timeout', timeoutMs: durationMs(failover?.drainTimeout ?? defaultDrainTimeout) })
+    this.#send({ type: 'quic-ports', ports: quicPortsOf(document) })
     this.#send({ type: 'pair', wanted: failover?.pair !== undefined, gateway: failover?.gateway ?? '' })
   }
 

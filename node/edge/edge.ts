@@ -12,6 +12,7 @@ import { CompressionService } from './compression/service.ts'
 import { FileService } from './files/service.ts'
 import { GeoService } from './geo/service.ts'
 import { LoginService } from './login/service.ts'
+import { QuicService } from './quic/service.ts'
 import { RateService } from './rates/service.ts'
 import { WafService } from './waf/service.ts'
 import type { EdgeContext, EdgeService } from './core/context.ts'
@@ -34,6 +35,7 @@ function createServices(context: EdgeContext) {
     bans: new BanService(context),
     challenge: new ChallengeService(context),
     rates: new RateService(context),
+    quic: new QuicService(context),
   }
 }
 

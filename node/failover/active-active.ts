@@ -38,6 +38,8 @@ export interface ActiveActiveOptions {
   readonly sealer: Sealer | undefined
   readonly log: Log
   readonly changed: () => void
+  /** The BFD session with this node has gone down. */
+  readonly peerLost?: (node: string) => void
 }
 
 /** What decides whether this node may be sent clients. */
@@ -85,6 +87,8 @@ export class ActiveActive {
       onPeer: (address, up) => {
         if (up) this.#lost.delete(address)
         else this.#lost.add(address)
+        const peer = this.#peers.find((one) => one.address === address)
+        if (!up && peer !== undefined) options.peerLost?.(peer.id)
         void this.#passOn()
       },
     })

@@ -11,7 +11,7 @@ const maxKeptLines = 100
 const maxLineLength = 4096
 
 export type ChildLink = Link<ToHeart, ToChild>
-type Response = Coded<'error'> | JoinResult
+type Response = (Coded<'error'> & { readonly connections?: number }) | JoinResult
 
 export class ChildChannel {
   /** Undefined while no child runs. */

@@ -79,6 +79,11 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return to.channel.resolve(message.id, { error: message.error })
     case 'finished':
       return to.channel.resolve(message.id, { error: '' })
+    case 'quic-ports':
+      to.control.quic.ports = message.ports
+      return
+    case 'quic-connections':
+      return to.channel.resolve(message.id, { error: '', connections: message.connections })
     case 'join-reply':
       return to.channel.resolve(message.id, message.result)
   }

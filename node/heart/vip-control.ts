@@ -7,6 +7,7 @@ import type { Peers } from '../failover/peers.ts'
 import type { Survivor } from '../failover/survivor.ts'
 import type { GroupsMessage } from '../ipc/link.ts'
 import type { ChildChannel } from './child-channel.ts'
+import { ChildQuicConnections } from './quic-connections.ts'
 
 /** How long a hand-over waits for requests in flight. */
 const finishMs = 200
@@ -30,9 +31,11 @@ export class VipControl {
   survivor: Survivor | undefined
   /** 0: connections do not outlive a hand-over. */
   drainTimeoutMs = 0
+  readonly quic: ChildQuicConnections
 
   constructor(deps: Dependencies) {
     this.#deps = deps
+    this.quic = new ChildQuicConnections(deps.channel)
   }
 
   /** A node calls this during its start, because its disk may stall later. A witness never does. */

@@ -84,7 +84,15 @@ export type ToChild =
   | { readonly type: 'hold'; readonly id: number; readonly addresses: readonly string[] }
   /** The VIPs go to another node in a moment: answer `finished` when clients have what they asked for, or after this time. */
   | { readonly type: 'finish'; readonly id: number; readonly limitMs: number; readonly addresses?: readonly string[] }
+  /** Count, or close, the QUIC connections to a draining VIP; respond with `quic-connections`. */
+  | { readonly type: 'count-quic' | 'close-quic'; readonly id: number; readonly address: string }
   | { readonly type: 'stop' }
+
+/** A UDP port on which a VIP serves HTTP/3. */
+export interface QuicPort {
+  readonly address: string
+  readonly port: number
+}
 
 export interface GroupsMessage {
   readonly type: 'groups'
@@ -134,6 +142,9 @@ export type ToHeart =
   | { readonly type: 'override-anchor'; readonly id: number; readonly anchor: string }
   | { readonly type: 'listening'; readonly id: number; readonly error: string }
   | { readonly type: 'finished'; readonly id: number }
+  /** By the applied document. */
+  | { readonly type: 'quic-ports'; readonly ports: readonly QuicPort[] }
+  | { readonly type: 'quic-connections'; readonly id: number; readonly connections: number }
   | { readonly type: 'join-reply'; readonly id: number; readonly result: JoinResult }
 
 export type LinkResult = ProposeResult | ReadIndexResult | Outcome
@@ -156,6 +167,8 @@ const isVip = (value: unknown): boolean =>
   (value.announcer === 'kernel' || value.announcer === 'bind') &&
   (value.detectDuplicates === undefined || typeof value.detectDuplicates === 'boolean') &&
   (value.virtualMac === undefined || isCount(value.virtualMac))
+
+const isQuicPort = (value: unknown): boolean => isObject(value) && isText(value.address) && isCount(value.port)
 
 const isGroup = (value: unknown): boolean =>
   isObject(value) &&
@@ -199,6 +212,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   'override-anchor': ({ id, anchor }) => isCount(id) && isText(anchor),
   listening: ({ id, error }) => isCount(id) && isText(error),
   finished: ({ id }) => isCount(id),
+  'quic-ports': ({ ports }) => Array.isArray(ports) && ports.every(isQuicPort),
+  'quic-connections': ({ id, connections }) => isCount(id) && isCount(connections),
   'join-reply': ({ id, result }) =>
     isCount(id) &&
     isObject(result) &&

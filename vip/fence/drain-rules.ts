@@ -6,8 +6,12 @@
  *
  *   set drain4 { type ipv4_addr; flags timeout }   the permit, which the kernel ends like a lease
  *   set flows4 { type FLOW }                       the connections that were open at the hand-over
+ *   set quic4 { type ipv4_addr . inet_service }    the HTTP/3 ports of the draining VIPs
  *   prerouting: ip daddr @drain4, no SYN, FLOW @flows4 accept
  *   output: ip saddr @drain4, the reverse of FLOW @flows4 accept
+ *   output: ip saddr @drain4, ip saddr . udp sport @quic4 accept
+ *
+ * QUIC packets need no rule at prerouting: the holder forwards them to the draining node's own address.
  *
  * On every other node, one table for each drain. It belongs to the heart's socket and disappears with it:
  *
@@ -80,6 +84,7 @@ function versionOf(address: string): Version {
 }
 
 const tcp = ifMeta('transportProtocol', Buffer.of(6))
+const udp = ifMeta('transportProtocol', Buffer.of(17))
 const ifSyn = (isSet: boolean): Buffer[] => [
   load('transport', 13, 1),
   keepBits(SYN),
@@ -100,17 +105,38 @@ function loadFlow(version: Version, from: 'client' | 'vip'): Buffer[] {
     [1, destination, bytes],
     [2, 2, 2],
   ] as const
+  return loadFields(from === 'client' ? [...sender, ...receiver] : [...receiver, ...sender])
+}
+
+/** Loads the packet's source address and port into consecutive registers. */
+function loadSource(version: Version): Buffer[] {
+  const { bytes, source } = layout[version]
+  return loadFields([
+    [1, source, bytes],
+    [2, 0, 2],
+  ])
+}
+
+function loadFields(parts: readonly (readonly [header: number, offset: number, length: number])[]): Buffer[] {
   let register = NFT_REG32_00
-  return (from === 'client' ? [...sender, ...receiver] : [...receiver, ...sender]).map(([header, offset, length]) => {
+  return parts.map(([header, offset, length]) => {
     const fields = [register, header, offset, length].map((value, index) => attribute(index + 1, u32(value)))
     register += Math.ceil(length / 4)
     return expression('payload', ...fields)
   })
 }
 
-function newFlowSet(in_: Family, table: string, set: string, version: Version, flags: number): NftMessage {
+/** A set whose key is an address and a port for each of `ends`. */
+function newFlowSet(
+  in_: Family,
+  table: string,
+  set: string,
+  version: Version,
+  flags: number,
+  ends: 1 | 2 = 2,
+): NftMessage {
   const { bytes, type } = layout[version]
-  const keyType = [type, portType, type, portType].reduce((all: number, one) => (all << 6) | one, 0)
+  const keyType = [type, portType, type, portType].slice(0, 2 * ends).reduce((all: number, one) => (all << 6) | one, 0)
   return make(
     'newSet',
     NLM_F_CREATE,
@@ -119,8 +145,8 @@ function newFlowSet(in_: Family, table: string, set: string, version: Version, f
     attribute(2, text(set)),
     attribute(3, u32(flags)),
     attribute(4, u32(keyType)),
-    attribute(5, u32(2 * bytes + 8)),
-    attribute(10, u32(300 + version)),
+    attribute(5, u32(ends * (bytes + 4))),
+    attribute(10, u32((ends === 2 ? 300 : 320) + version)),
   )
 }
 
@@ -144,6 +170,7 @@ export function drainSets(table: string): NftMessage[] {
   return versions.flatMap((version) => [
     newSet('inet', table, `drain${version}`, layout[version].bytes, true, 310 + version),
     newFlowSet('inet', table, `flows${version}`, version, 0),
+    newFlowSet('inet', table, `quic${version}`, version, 0, 1),
   ])
 }
 
@@ -162,6 +189,39 @@ export function drainRules(table: string, chain: 'prerouting' | 'output'): NftMe
       ifInSet(`flows${version}`, true),
       accept,
     ])
+  })
+}
+
+/** Follows `drainRules` in the output chain. */
+export function quicDrainRules(table: string): NftMessage[] {
+  return versions.map((version) => {
+    const { bytes, source, only } = layout[version]
+    return newRule('inet', table, 'output', [
+      ...only,
+      load('network', source, bytes),
+      ifInSet(`drain${version}`, true),
+      ...udp,
+      ...loadSource(version),
+      ifInSet(`quic${version}`, true),
+      accept,
+    ])
+  })
+}
+
+/** Lets exactly these UDP ports send while their address (its bytes) has a permit. */
+export function permitQuic(
+  table: string,
+  ports: readonly { readonly address: Buffer; readonly port: number }[],
+): NftMessage[] {
+  return versions.flatMap((version) => {
+    const set = `quic${version}`
+    const keys = ports
+      .filter(({ address }) => address.length === layout[version].bytes)
+      .map(({ address, port }) => Buffer.concat([address, Buffer.of(port >> 8, port & 0xff, 0, 0)]))
+    return [
+      flushSet('inet', table, set),
+      ...(keys.length === 0 ? [] : [flowElements('newElements', 'inet', table, set, keys)]),
+    ]
   })
 }
 

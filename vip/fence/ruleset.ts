@@ -26,7 +26,7 @@
  * The target of neighbour discovery is checked in the chain `nd_target`, against `guarded6_nd` and `lease6_nd`: copies of the
  * IPv6 sets with an integer key. Only in this form can every version of nft load the rule as it has listed it.
  *
- * The one exception is a drain: the listed TCP connections pass while its permit lasts (`./drain-rules.ts`).
+ * The one exception is a drain: the listed TCP connections and HTTP/3 ports pass while its permit lasts (`./drain-rules.ts`).
  *
  * At prerouting, and not at input, so that nothing is forwarded for a guarded address either (`forward: nat` of listeners): clients
  * send to it, and so do members, which see it as the client. Both end with the lease, before connection tracking sees a packet.
@@ -36,7 +36,7 @@
  * sees them too.
  */
 import ipaddr from 'ipaddr.js'
-import { drainRules, drainSets } from './drain-rules.ts'
+import { drainRules, drainSets, quicDrainRules } from './drain-rules.ts'
 import {
   addElements,
   countAndDrop,
@@ -169,7 +169,7 @@ export function tables(
     )
   }
   messages.push(newChain('inet', name, 'output', { number: NF_INET_LOCAL_OUT, priority }))
-  messages.push(...drainRules(name, 'output'))
+  messages.push(...drainRules(name, 'output'), ...quicDrainRules(name))
   rule('inet', 'output', ...ipv4Only, load('network', 12, 4), ...guardedNotLeased(4))
   rule('inet', 'output', ...ipv6Only, load('network', 8, 16), ...guardedNotLeased(6))
   rule('inet', 'output', ...ipv6Only, ...ndTarget(neighborAdvertisement))

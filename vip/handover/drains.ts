@@ -5,13 +5,15 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises'
 import type { Addresses } from '../kernel/addresses.ts'
+import type { NftMessage } from '../fence/nftables.ts'
 import { keyOf } from '../fence/ruleset.ts'
 import type { VipSpec, Desired } from '../kernel/types.ts'
 import { listConnections, resetConnections, type Connection } from './connections.ts'
 import { LocalAddresses } from './local-address.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
+import { QuicDrainers, type QuicConnections } from './quic-drains.ts'
 import { Relays, silenceMs, type RelaysOptions } from './relays.ts'
-import { expectPermit, flowsPerMessage, forgetFlows, permit, permitFlows } from '../fence/drain-rules.ts'
+import { expectPermit, flowsPerMessage, forgetFlows, permit, permitFlows, permitQuic } from '../fence/drain-rules.ts'
 
 /** How long the kernel lets a drain go on without this process. */
 const permitMs = 1500
@@ -23,6 +25,7 @@ const countPauseMs = 50
 export interface DrainsOptions extends Omit<RelaysOptions, 'warn'> {
   readonly addresses: Addresses
   readonly desired: () => Desired
+  readonly quic: QuicConnections | undefined
   /** The VIP of this name has nothing to drain any more. */
   readonly drained: (name: string) => void
   readonly log: (level: 'info' | 'warn', message: string) => void
@@ -43,12 +46,24 @@ interface Drain {
   readonly running: Set<Task>
   /** How many parts each node has confirmed. */
   readonly relayedBy: Map<string, number>
+  /** The VIP's HTTP/3 ports when the drain began. */
+  readonly quicPorts: readonly number[]
+  /** Undefined until they are counted, which happens after the VIP is released. */
+  quicConnections: number | undefined
+  /** The nodes that have confirmed the `quic` message. */
+  readonly forwardedBy: Set<string>
 }
+
+const countOf = ({ connections, quicConnections = 0 }: Drain): number => connections.length + quicConnections
+
+const isConfirmedBy = ({ parts, relayedBy, quicPorts, forwardedBy }: Drain, node: string): boolean =>
+  (relayedBy.get(node) ?? 0) === parts.length && (quicPorts.length === 0 || forwardedBy.has(node))
 
 export class Drains {
   readonly #options: DrainsOptions
   readonly #relays: Relays
   readonly #local: LocalAddresses
+  readonly #quicDrainers = new QuicDrainers()
   /** By address. */
   readonly #drains = new Map<string, Drain>()
   /** When each node last said that it can relay. */
@@ -84,7 +99,13 @@ export class Drains {
 
   /** Connections that are left of a VIP's drain. */
   connections(address: string): number | undefined {
-    return this.#drains.get(address)?.connections.length
+    const drain = this.#drains.get(address)
+    return drain && countOf(drain)
+  }
+
+  /** The other nodes that drain QUIC connections of a VIP. */
+  quicDrainers(address: string): string[] {
+    return this.#quicDrainers.nodesOf(address)
   }
 
   /**
@@ -95,8 +116,7 @@ export class Drains {
     const untilMs = performance.now() + limitMs
     let started: readonly Drain[] | undefined
     void this.#start(specs).then((drains) => (started = drains))
-    const isRelayed = (drain: Drain): boolean =>
-      !this.#isActive(drain) || peers.every((id) => drain.relayedBy.get(id) === drain.parts.length)
+    const isRelayed = (drain: Drain): boolean => !this.#isActive(drain) || peers.every((id) => isConfirmedBy(drain, id))
     while (started?.every(isRelayed) !== true && performance.now() < untilMs) await delay(1)
   }
 
@@ -104,13 +124,22 @@ export class Drains {
     const message = decodeMessage(data)
     if (message === undefined || this.#timer === undefined) return
     if (message.type === 'offer') return this.#relays.offered(message)
-    if (message.type === 'end') return this.#relays.end(message.id)
+    if (message.type === 'end') {
+      this.#quicDrainers.end(message.id)
+      return this.#relays.end(message.id)
+    }
+    if (message.type === 'quic') {
+      const { id, address } = message
+      if (this.#quicDrainers.heard(id, from, address, performance.now())) this.#send({ type: 'forwarding', id })
+      return
+    }
     if (message.type === 'status') {
       this.#peers.set(from, performance.now())
       return this.#relays.renew(message.drains)
     }
     const drain = [...this.#drains.values()].find(({ id }) => id === message.id)
     if (message.type === 'relaying') drain?.relayedBy.set(from, message.parts)
+    else if (message.type === 'forwarding') drain?.forwardedBy.add(from)
     else if (drain?.running.has('offer') === false) {
       drain.next.offer = 0
       void this.#offer(drain)
@@ -120,7 +149,7 @@ export class Drains {
   /** The fence's tables were made again, without the permit and the connections. */
   restorePermit(): void {
     this.#permitted = [...this.#drains.keys()].map(keyOf)
-    this.#options.fence.drain((table) => permit(table, this.#permitted, permitMs))
+    this.#options.fence.drain((table) => this.#permits(table))
     for (const drain of this.#drains.values()) {
       drain.next.permit = 0
       void this.#permitConnections(drain)
@@ -172,6 +201,7 @@ export class Drains {
     })
     if (drains.length === 0) return drains
     // The offers go first, so that the other nodes work at the same time.
+    this.#announceQuic(drains)
     const offers = drains.map((drain) => this.#offer(drain))
     if (drains.some(({ next }) => next.permit === 0)) this.#renewPermit()
     this.#watching ??= this.#watch()
@@ -182,7 +212,9 @@ export class Drains {
   #create(spec: VipSpec, all: readonly Connection[]): Drain | undefined {
     const { linkOf, log } = this.#options
     const link = linkOf(spec.address)
-    if (all.length === 0 || link === undefined || this.#timer === undefined || !this.#allowed(spec)) return undefined
+    const quicPorts = this.#options.quic?.portsOf(spec.address) ?? []
+    if (all.length === 0 && quicPorts.length === 0) return undefined
+    if (link === undefined || this.#timer === undefined || !this.#allowed(spec)) return undefined
     const error = this.#local.hasOwnAddress(spec, link.index)
       ? this.#local.keep(spec, permitMs)
       : `${spec.interface} has no address of its own in the VIP's network`
@@ -204,6 +236,9 @@ export class Drains {
       next: { offer: 0, permit: 0 },
       running: new Set(),
       relayedBy: new Map(),
+      quicPorts,
+      quicConnections: quicPorts.length === 0 ? 0 : undefined,
+      forwardedBy: new Set(),
     }
     this.#drains.set(spec.address, drain)
     return drain
@@ -261,9 +296,22 @@ export class Drains {
     })
   }
 
+  #announceQuic(drains: readonly Drain[]): void {
+    for (const { id, spec, quicPorts } of drains)
+      if (quicPorts.length > 0) this.#send({ type: 'quic', id, address: spec.address })
+  }
+
+  /** While the VIP is held, a count could miss a connection that begins after it. */
+  async #countQuic(drain: Drain): Promise<void> {
+    if (drain.quicPorts.length === 0 || this.#isHeld(drain.spec)) return
+    drain.quicConnections = (await this.#options.quic?.count(drain.spec.address)) ?? drain.quicConnections
+  }
+
   #tick(): void {
     this.#relays.expire()
+    this.#quicDrainers.expire(performance.now())
     const drains = [...this.#drains.values()]
+    this.#announceQuic(drains)
     this.#send({ type: 'status', drains: drains.map(({ id, next }) => ({ id, parts: next.offer })) })
     // The address has to outlast the permit: without it a router would forward the packets to the holder.
     for (const { spec } of drains) if (this.#allowed(spec)) this.#local.keep(spec, permitMs)
@@ -281,12 +329,18 @@ export class Drains {
     }
   }
 
+  #permits(table: string): NftMessage[] {
+    const ports = [...this.#drains].flatMap(([address, { quicPorts }]) =>
+      quicPorts.map((port) => ({ address: keyOf(address), port })),
+    )
+    return [...permit(table, this.#permitted, permitMs), ...permitQuic(table, ports)]
+  }
+
   #renewPermit(): void {
-    const addresses = [...this.#drains.keys()].map(keyOf)
     const { fence } = this.#options
     const before = this.#permitted
-    this.#permitted = addresses
-    if (fence.drain((table) => [...expectPermit(table, before), ...permit(table, addresses, permitMs)]) === '') return
+    this.#permitted = [...this.#drains.keys()].map(keyOf)
+    if (fence.drain((table) => [...expectPermit(table, before), ...this.#permits(table)]) === '') return
     // A permit has expired, or the fence's tables were changed.
     this.restorePermit()
   }
@@ -295,8 +349,9 @@ export class Drains {
   async #watch(): Promise<void> {
     for (let pauseMs = countPauseMs; this.#drains.size > 0;) {
       await delay(pauseMs)
-      const beganMs = performance.now()
       const drains = [...this.#drains.values()]
+      await Promise.all(drains.map((drain) => this.#countQuic(drain)))
+      const beganMs = performance.now()
       const found = await this.#list(drains.map(({ spec }) => spec))
       pauseMs = Math.min(tickMs, Math.max(countPauseMs, 10 * (performance.now() - beganMs)))
       for (const drain of drains) if (this.#isActive(drain)) await this.#update(drain, found?.get(drain.spec.address))
@@ -314,14 +369,17 @@ export class Drains {
     }
     drain.listed = undefined
     if (open !== undefined) drain.connections = open.slice(0, maxDrainedConnections)
-    if (drain.connections.length === 0) {
+    if (drain.connections.length === 0 && drain.quicConnections === 0) {
       log('info', `VIP ${spec.name} is drained`)
       drained(spec.name)
     } else if (this.#allowed(spec)) return
     else {
-      log('warn', `the drain of VIP ${spec.name} is over: resetting ${drain.connections.length} connections`)
+      log('warn', `the drain of VIP ${spec.name} is over: resetting ${countOf(drain)} connections`)
       const isWanted = (): boolean => this.#isActive(drain) && !this.#isHeld(spec)
-      await resetConnections(open ?? drain.connections, isWanted).catch((error: Error) => log('warn', error.message))
+      await Promise.all([
+        drain.quicConnections === 0 ? undefined : this.#options.quic?.close(spec.address),
+        resetConnections(open ?? drain.connections, isWanted).catch((error: Error) => log('warn', error.message)),
+      ])
     }
     if (this.#isActive(drain)) this.#end(drain)
   }

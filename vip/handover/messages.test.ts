@@ -17,6 +17,13 @@ test('an offer is decoded as it was sent', (t) => {
   t.deepEqual(decodeMessage(encodeMessage(offer)), offer)
 })
 
+test('the messages of a QUIC drain are decoded, unless the address is malformed', (t) => {
+  const quic = { type: 'quic', id: 'a', address: '2001:db8::1' } as const
+  for (const message of [quic, { type: 'forwarding', id: 'a' } as const])
+    t.deepEqual(decodeMessage(encodeMessage(message)), message)
+  t.is(decodeMessage(encodeMessage({ ...quic, address: 'x' })), undefined)
+})
+
 test('malformed and unknown messages are ignored', (t) => {
   const changes = [
     { type: 'later' },

@@ -26,6 +26,10 @@ export type DrainMessage =
   | { readonly type: 'status'; readonly drains: readonly Progress[] }
   /** The sender relays the connections of that many parts. */
   | ({ readonly type: 'relaying' } & Progress)
+  /** Periodic: this drain of the sender includes the QUIC connections of the VIP. */
+  | { readonly type: 'quic'; readonly id: string; readonly address: string }
+  /** The sender has the `quic` message, so it forwards these connections instead of resetting them. */
+  | { readonly type: 'forwarding'; readonly id: string }
   /** `missing`: the sender asks for the offer again. `end`: the drain is over. */
   | { readonly type: 'missing' | 'end'; readonly id: string }
 
@@ -54,7 +58,8 @@ function isMessage(message: Readonly<Record<string, unknown>>): boolean {
   if (type === 'status') return Array.isArray(drains) && drains.every(isProgress)
   if (type === 'relaying') return isProgress(message)
   if (typeof id !== 'string') return false
-  if (type !== 'offer') return type === 'missing' || type === 'end'
+  if (type === 'quic') return typeof address === 'string' && isIP(address) !== 0
+  if (type !== 'offer') return type === 'missing' || type === 'end' || type === 'forwarding'
   if (typeof address !== 'string' || isIP(address) === 0 || typeof flows !== 'string') return false
   const count = Buffer.byteLength(flows, 'base64') / flowKeyBytes(address)
   return (

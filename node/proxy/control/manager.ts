@@ -582,6 +582,10 @@ class Manager implements Proxy {
     return this.#askAll((id) => ({ type: 'finish', id, limitMs, addresses }))
   }
 
+  closeHttp3(address: string): Promise<void> {
+    return this.#askAll((id) => ({ type: 'close-http3', id, address }))
+  }
+
   /** Resolves when every worker has replied `finished`, or has died. */
   async #askAll(message: (id: number) => ToWorker): Promise<void> {
     await Promise.all(

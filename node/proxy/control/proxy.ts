@@ -106,6 +106,8 @@ export interface Proxy {
    * go, when not all do.
    */
   finish(limitMs: number, addresses?: readonly string[]): Promise<void>
+  /** Closes the HTTP/3 connections to a local address. Resolves when their clients have been told. */
+  closeHttp3(address: string): Promise<void>
   /** Stops accepting, lets exchanges finish until the deadline, then ends the workers. */
   stop(drainMs: number): Promise<void>
 }

@@ -131,6 +131,11 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     return this.#open.some(({ activeMs }) => activeMs > sinceMs)
   }
 
+  /** The address that the client sends to. */
+  get localAddress(): string {
+    return this.#peer.connection.endpoints.destination
+  }
+
   /** Closes at once. */
   close(): void {
     if (this.#state === 'closed') return

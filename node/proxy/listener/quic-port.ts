@@ -81,6 +81,11 @@ export class QuicPort implements QuicEndpointHandler, Timed {
 
   // — clients —
 
+  /** @param address the local address of the connections */
+  closeClientsOf(address: string): void {
+    for (const client of this.#clients) if (client.localAddress === address) client.close()
+  }
+
   /** The address may be forged, so nothing stays counted for it. */
   admits(address: Uint8Array): boolean {
     if (this.owner === undefined) return false

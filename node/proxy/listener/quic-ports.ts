@@ -75,6 +75,11 @@ export class QuicPorts {
     }
   }
 
+  /** @param address the local address of the connections */
+  closeClientsOf(address: string): void {
+    for (const port of this.#ports) port.closeClientsOf(address)
+  }
+
   closeAll(): void {
     for (const port of this.#ports.splice(0)) port.close()
   }

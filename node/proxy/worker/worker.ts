@@ -62,6 +62,8 @@ export type ToWorker =
       readonly limitMs: number
       readonly addresses: readonly string[] | undefined
     }
+  /** See `Proxy.closeHttp3`; confirmed with `finished`. */
+  | { readonly type: 'close-http3'; readonly id: number; readonly address: string }
   /** Plays requests by this table, so that the first clients find everything compiled. */
   | { readonly type: 'warm-up'; readonly table: RouteTable }
   | { readonly type: 'stop'; readonly drainMs: number }
@@ -274,6 +276,12 @@ class ProxyWorker {
     this.#sweepTimer = this.#runtime.sweepOn(sweepTurnMs) ? undefined : setTimeout(() => this.#sweepOn(), sweepPauseMs)
   }
 
+  closeHttp3(id: number, address: string): void {
+    this.#quicPorts?.closeClientsOf(address)
+    // The packets are sent at the end of this turn.
+    setTimeout(() => post({ type: 'finished', id }), 1)
+  }
+
   /** See `Proxy.finish`. */
   async finish(id: number, limitMs: number, addresses: readonly string[] | undefined): Promise<void> {
     const isLeaving = ({ vip, address }: ListenerPlan): boolean => vip && (addresses?.includes(address) ?? true)
@@ -339,6 +347,7 @@ parentPort?.on('message', (message: ToWorker) => {
   else if (message.type === 'tls') worker.setTlsMaterial(message.material)
   else if (message.type === 'challenges') worker.setChallenges(message.id, message.challenges)
   else if (message.type === 'warm-up') worker.warmUp(message.table)
+  else if (message.type === 'close-http3') worker.closeHttp3(message.id, message.address)
   else if (message.type === 'finish') void worker.finish(message.id, message.limitMs, message.addresses)
   else void worker.stop(message.drainMs)
 })

@@ -20,6 +20,7 @@ import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
 import { http3 } from './protocols/http3.ts'
 import { quicAddon } from './protocols/quic-addon.ts'
+import { quicSteering } from './protocols/quic-steering.ts'
 import { login } from './filters/login.ts'
 import { waf } from './filters/waf.ts'
 import { haproxy } from './haproxy.ts'
@@ -67,6 +68,7 @@ export const serverKo = {
   geo,
   http3,
   quicAddon,
+  quicSteering,
   login,
   waf,
 }

@@ -1,0 +1,43 @@
+/**
+ * QUIC's part in a drain. The kernel has no socket for each QUIC connection and a client may change its address, so these
+ * connections are neither listed nor relayed by address. The data plane counts them, and the holder's data plane forwards their
+ * packets by connection id to the nodes that drain.
+ */
+import { silenceMs } from './relays.ts'
+
+/** The HTTP/3 connections of this node's data plane. Neither promise rejects. */
+export interface QuicConnections {
+  /** The UDP ports on which a VIP serves HTTP/3. */
+  portsOf(address: string): readonly number[]
+  /** Undefined: the data plane did not respond. */
+  count(address: string): Promise<number | undefined>
+  close(address: string): Promise<void>
+}
+
+const maxDrains = 1024
+
+/** The other nodes' drains that include QUIC connections. */
+export class QuicDrainers {
+  /** By the id of the drain. */
+  readonly #drains = new Map<string, { readonly node: string; readonly address: string; readonly heardMs: number }>()
+
+  /** Starts or renews a drain. @returns false: there are too many */
+  heard(id: string, node: string, address: string, nowMs: number): boolean {
+    if (this.#drains.size >= maxDrains && !this.#drains.has(id)) return false
+    this.#drains.set(id, { node, address, heardMs: nowMs })
+    return true
+  }
+
+  end(id: string): void {
+    this.#drains.delete(id)
+  }
+
+  /** By then the permit in the silent node's kernel has expired. */
+  expire(nowMs: number): void {
+    for (const [id, { heardMs }] of this.#drains) if (nowMs - heardMs > silenceMs) this.#drains.delete(id)
+  }
+
+  nodesOf(address: string): string[] {
+    return [...this.#drains.values()].filter((drain) => drain.address === address).map(({ node }) => node)
+  }
+}
