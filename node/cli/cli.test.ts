@@ -351,6 +351,21 @@ test('status lists gRPC calls by status, once there are any', async (t) => {
   t.regex((await haechi('status')).out, /^LISTENER +GRPC STATUS +CALLS\nfront +ok +90\nfront +unavailable +3$/m)
 })
 
+test('status says whether HTTP/3 is served, and why not; the listener stays ok', async (t) => {
+  const { haechi, file, node } = t.context
+  file('c.yaml', good)
+  await haechi('config apply -f c.yaml --yes')
+  node.http3 = { serving: true, connectionsTotal: 2, requestsTotal: 7, quicTotal: {}, error: '' }
+  t.regex((await haechi('status')).out, /^front .*\+h3 .* ok$/m)
+  node.http3 = { ...node.http3, serving: false, error: 'install it' }
+  t.regex((await haechi('status')).out, /^front [^+]* ok\nListener front does not serve HTTP\/3 on n1: install it$/m)
+  t.like(JSON.parse((await haechi('status --json')).out), {
+    listeners: [
+      { problems: [], http3: { serving: false, connectionsTotal: 2, requestsTotal: 7, problems: ['n1: install it'] } },
+    ],
+  })
+})
+
 test('status names the transport, and the reason for a fallback', async (t) => {
   const { haechi, node } = t.context
   t.regex((await haechi('status')).out, /^Transport io_uring on n1$/m)

@@ -65,9 +65,10 @@ test('the HTTP version is in every format, and the gRPC status in JSON', (t) => 
     [1, 0],
     [1, 1],
     [2, 1],
+    [3, 1],
   ] as const) {
     const note = Object.assign(noteOf({}), { major, minor })
-    const version = major === 2 ? '2.0' : `1.${minor}`
+    const version = major === 1 ? `1.${minor}` : `${major}.0`
     t.like(JSON.parse(line('json', { note })), { httpVersion: version, grpcStatus: undefined })
     for (const format of ['common', 'combined'] as const)
       t.true(line(format, { note }).includes(`"GET / HTTP/${version}" 200`))

@@ -211,7 +211,7 @@ function listenerViews(
       ...rates.listener(listener.name),
       problems: problems.map(textOf),
       ...(problems.length === 0 ? {} : { problemsCoded: problems }),
-      ...(listener.http3 === true ? { http3: http3View(counters) } : {}),
+      ...(counters.some(({ item }) => item.http3 !== undefined) ? { http3: http3View(counters) } : {}),
       ...totalsOf(counters, 'errorsTotal'),
       ...totalsOf(counters, 'grpcResponsesTotal'),
       ...(counters.some(({ item }) => item.routes !== undefined) ? { routes: routeViews(listener, rates) } : {}),

@@ -77,6 +77,7 @@ export class TestNode implements NodeContext {
   /** What the data plane says: what members have of their weights, and circuits. */
   weightFactor = 1
   grpcResponsesTotal: Record<string, number> = {}
+  http3: NodeReport['listeners'][number]['http3']
   circuits: PoolCircuit[] = []
   transport: NonNullable<NodeReport['transport']> = { name: 'io_uring' }
   /** When set, every submission is refused with it. */
@@ -248,6 +249,7 @@ export class TestNode implements NodeContext {
         bytesOutTotal: 10_000,
         errorsTotal: { 'member-timeout': 5 },
         grpcResponsesTotal: this.grpcResponsesTotal,
+        ...(this.http3 && { http3: this.http3 }),
         error: '',
       })),
       members: document.pools.flatMap((pool) =>

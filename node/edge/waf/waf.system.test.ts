@@ -6,6 +6,8 @@ import { connect as connectHttp2 } from 'node:http2'
 import { connect, type AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import test from 'ava'
+import { FakeQuicConnection } from '../../proxy/testing/fake-quic.ts'
+import { FakeProxy } from '../../proxy/testing/fake-transport.ts'
 import { until } from '../../proxy/testing/proxy.ts'
 import { startEdgeProxy, type EdgeProxy } from '../testing/edge-proxy.ts'
 import { checkRuleSet } from './rule-set-check.ts'
@@ -187,6 +189,30 @@ wafTest('bug: a body was not inspected if the member got it without a content ty
   const xml = `<a><!--&a=${attack}&--></a>`
   t.is(await post(xml, 'Content-Type: text/xml\r\n'), 200)
   t.is(await post(xml, 'Content-Type: text/xml\r\nConnection: Content-Type\r\n'), 403)
+})
+
+wafTest('HTTP/3 passes the rule set, also a POST without Content-Length, and is inspected', async (t) => {
+  // A proxy on fakes, which learns of the real engine as a worker does.
+  const fake = FakeProxy.with(1, { waf: { inspectionTimeout: '60s', anomalyThreshold: 1 } })
+  const channel = proxy.test.proxy.channels.get('waf')
+  const publish = channel.publish.bind(channel)
+  channel.publish = (state) => (fake.runtime.channels.setState('waf', state), publish(state))
+  t.teardown(() => {
+    channel.publish = publish
+    fake.runtime.channels.setState('waf', undefined)
+  })
+  await configure({})
+  await ready()
+  const client = FakeQuicConnection.to(fake)
+  const post = async (body: string): Promise<string> => {
+    const before = fake.connections.length
+    const stream = client.request('POST /', [`content-type: ${form}`, 'user-agent: test', 'accept: */*'], false)
+    stream.receives(body, true)
+    await until('a verdict', () => stream.isComplete || fake.connections.length > before)
+    return stream.isComplete ? stream.body : 'forwarded'
+  }
+  t.is(await post('a=1'), 'forwarded')
+  t.regex(await post(`a=${attack}`), /waf-blocked/)
 })
 
 wafTest('REST methods, Expect, WebSocket, HTTP/2 and gRPC pass, and are inspected', async (t) => {

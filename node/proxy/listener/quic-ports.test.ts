@@ -91,6 +91,8 @@ test('Alt-Svc is on responses and local replies, and replaces a member’s unles
 
 test('a cache hit has Alt-Svc only while HTTP/3 is served', (t) => {
   const site = new Site({ cache: {} })
+  const memory = { buffer: new SharedArrayBuffer(1 << 22), workers: 1, seeds: [1, 2] }
+  site.proxy.runtime.channels.setState('cache', { generation: 1, memory, maxObjectBytes: 1024 })
   t.deepEqual(site.altSvc('/', 'Cache-Control: max-age=600\r\nAlt-Svc: clear\r\n'), [advertised])
   t.deepEqual(site.altSvc(), [advertised])
   site.listening.quicPort!.drain()
