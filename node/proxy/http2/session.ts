@@ -4,7 +4,7 @@
  */
 import { HpackDecoder, maxBlockBytes } from '../../hpack/decoder.ts'
 import type { Connection } from '../transport/transport.ts'
-import { ByteQueue } from './byte-queue.ts'
+import { ByteQueue } from '../shared/byte-queue.ts'
 import { FieldBlock, maxDecodedBytes } from '../http/message/field-block.ts'
 import { FrameReader, type FrameSink } from './frame-reader.ts'
 import { FrameWriter } from './frame-writer.ts'

@@ -1,7 +1,7 @@
 /** One stream on the wire, on either side: its state (RFC 9113 §5.1), and flow control in both directions (§5.2). */
 import { writeLines } from '../../hpack/encoder.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
-import { ByteQueue } from './byte-queue.ts'
+import { ByteQueue } from '../shared/byte-queue.ts'
 import type { FieldBlock } from '../http/message/field-block.ts'
 import { Code, defaultWindow, maxFrameBytes, maxWindow } from './frames.ts'
 import { maxStreamWindow } from './limits.ts'

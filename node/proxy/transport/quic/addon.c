@@ -1,6 +1,7 @@
 /* The functions that JavaScript calls; `Native` in native.ts describes them. None of them calls JavaScript in turn. */
 #include "quic.h"
 #include <errno.h>
+#include "identity.h"
 
 enum { MAX_ARGUMENTS = 8, MAX_HEAD_BYTES = 64 * KIB };
 
@@ -237,8 +238,7 @@ NAPI_MODULE_INIT() {
 		napi_throw_error(env, NULL, "OpenSSL lacks an algorithm that QUIC needs");
 		return NULL;
 	}
-	napi_value sources;
-	if (napi_create_string_utf8(env, SOURCES, NAPI_AUTO_LENGTH, &sources) == napi_ok) napi_set_named_property(env, exports, "sources", sources);
+	identity_export(env, exports);
 	set_function(env, exports, "start", js_start, NULL);
 	steer_export(env, exports);
 	return exports;

@@ -175,9 +175,7 @@ static void report_failed_handshake(struct connection *connection, const char *c
 	else snprintf(text, 64, "%s QUIC error 0x%" PRIx64, cause, error->error_code);
 	connection->endpoint->counters[HANDSHAKES_FAILED]++;
 	struct event_record *event = event_with_bytes(connection->worker, EVENT_FAILED, -1, bytes, ADDRESS_BYTES + strlen(text));
-	if (event == NULL) return;
-	event->owner = connection->endpoint->id;
-	event->value = tls_session_refusal(connection->tls);
+	if (event != NULL) event->owner = connection->endpoint->id;
 }
 
 /* The closing or draining period (RFC 9000 §10.2): late packets find the ids, and so cause no stateless reset. */

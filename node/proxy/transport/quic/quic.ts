@@ -2,7 +2,8 @@
  * HTTP/3 over QUIC as the codec sees it; `endpoint.ts` implements it. No handler is called from inside a method of these
  * interfaces, except `QuicStream.resume`. Bytes given to a handler are valid during that call; bytes given to a method are copied.
  */
-import type { SecureContext } from 'node:tls'
+import type { ServerTls } from '../transport.ts'
+import type { SessionFacts } from './tls-facts.ts'
 
 /** RFC 9114 §8.1. */
 export const H3Code = {
@@ -26,12 +27,8 @@ export interface QuicSettings {
   readonly handshakeMs: number
   /** QUIC's own idle timeout. While a request is open, PING frames keep the connection of a live client open. */
   readonly idleMs: number
-  /** The context that a handshake begins with. */
-  readonly context: SecureContext
-  /** The context for a server name (empty: none was sent); undefined refuses the handshake. */
-  readonly contextFor: (serverName: string) => SecureContext | undefined
-  readonly asksCertificate: boolean
-  readonly needsCertificate: boolean
+  /** From `TlsContexts.forListener(plan, scope, 'quic')`. */
+  readonly tls: ServerTls
 }
 
 export interface QuicEndpointHandler {
@@ -57,16 +54,6 @@ export interface QuicEndpoint {
   close(): void
 }
 
-/** What a completed handshake established. */
-export interface QuicHandshake {
-  readonly serverName: string
-  readonly resumed: boolean
-  /** What is wrong with the client's certificate; empty: nothing, or there is none. */
-  readonly verdict: string
-  /** Of the client, DER. */
-  readonly certificate?: Buffer
-}
-
 /** `local`: by `close`, `shutdown` or the endpoint's `close`. `flood`: the client exceeded a limit on resets or buffers. */
 export type CloseReason = 'local' | 'peer' | 'idle' | 'protocol' | 'flood'
 
@@ -86,7 +73,7 @@ export interface QuicConnection {
   /** The address that the client sent to, in the same form. */
   readonly localAddress: Uint8Array
   readonly localPort: number
-  readonly handshake: QuicHandshake
+  readonly handshake: SessionFacts
   /** Streams that have neither had `finish`, `abort` nor `onReset`. */
   readonly openStreams: number
   /** Charges a useless request to the budget for reset streams. Resets by the client are charged without this call. */

@@ -1,0 +1,163 @@
+/** A request stream of the addon. It holds request data while its handler is paused, and credits the client for what is passed on. */
+import { ByteQueue } from '../../shared/byte-queue.ts'
+import { streamWindow, type Native } from './native.ts'
+import type { QuicFields, QuicFieldSink, QuicResetSource, QuicStream, QuicStreamHandler } from './quic.ts'
+
+/** The receive window of a stream doubles up to this while its data is passed on. */
+const maxStreamWindow = 1024 * 1024
+/** What all streams of a connection together may have beyond their first window. */
+const maxExtraWindow = 4 * 1024 * 1024
+
+/** A field section as `request.c` writes it: the lengths of the name and of the field in 16 bits each, then `name: value`. */
+export class Fields implements QuicFields {
+  truncated = false
+  start = 0
+  end = 0
+  readonly #bytes: Buffer
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes
+  }
+
+  select(start: number, end: number, truncated: boolean): this {
+    this.start = start
+    this.end = end
+    this.truncated = truncated
+    return this
+  }
+
+  feed(sink: QuicFieldSink): void {
+    const bytes = this.#bytes
+    for (let at = this.start; at < this.end; ) {
+      const start = at + 4
+      const nameEnd = start + (bytes[at]! | (bytes[at + 1]! << 8))
+      at = start + (bytes[at + 2]! | (bytes[at + 3]! << 8))
+      if (!sink.field(sink.classify(bytes, start, nameEnd, at), bytes, start, nameEnd, at)) return
+    }
+  }
+
+  copy(): Fields {
+    const bytes = Buffer.from(this.#bytes.subarray(this.start, this.end))
+    return new Fields(bytes).select(0, bytes.length, this.truncated)
+  }
+}
+
+/** What the streams of a connection share. */
+export interface StreamOwner {
+  readonly native: Native
+  /** The worker's streams, by slot. */
+  readonly streams: (Stream | undefined)[]
+  openStreams: number
+  extraWindow: number
+}
+
+/** The rest of a request that cannot be passed on yet. */
+class Backlog extends ByteQueue {
+  ends = false
+  trailers: Fields | undefined = undefined
+}
+
+export class Stream implements QuicStream {
+  readonly id: number
+  headSent = false
+  paused = false
+  handler: QuicStreamHandler | undefined = undefined
+  readonly #owner: StreamOwner
+  /** -1 once released, which the addon ignores. */
+  #slot: number
+  #backlog: Backlog | undefined = undefined
+  #window = streamWindow
+  /** Bytes passed on since the window last grew. */
+  #passed = 0
+
+  constructor(owner: StreamOwner, slot: number, id: number) {
+    this.id = id
+    this.#owner = owner
+    this.#slot = slot
+    owner.streams[slot] = this
+    owner.openStreams++
+  }
+
+  get isOpen(): boolean {
+    return this.#slot >= 0
+  }
+
+  receiveData(bytes: Buffer, start: number, end: number, last: boolean): void {
+    if (!this.paused && this.#backlog === undefined) return this.#pass(bytes, start, end, last)
+    const backlog = (this.#backlog ??= new Backlog())
+    backlog.add(bytes, start, end)
+    backlog.ends = last
+  }
+
+  receiveTrailers(fields: Fields): void {
+    if (!this.paused && this.#backlog === undefined) return this.handler!.onTrailers(fields)
+    this.#backlog ??= new Backlog()
+    this.#backlog.trailers = fields.copy()
+  }
+
+  receiveReset(code: number, source: QuicResetSource): void {
+    this.abort(code)
+    this.handler!.onReset(code, source)
+  }
+
+  #pass(bytes: Buffer, start: number, end: number, last: boolean): void {
+    this.handler!.onData(bytes, start, end, last)
+    if (end > start) this.#owner.native.consume(this.#slot, end - start, last ? 0 : this.#widen(end - start))
+  }
+
+  /** @returns by how much the window grows */
+  #widen(passed: number): number {
+    const window = this.#window
+    if ((this.#passed += passed) < window || this.paused || !this.isOpen) return 0
+    if (window === maxStreamWindow || this.#owner.extraWindow + window > maxExtraWindow) return 0
+    this.#passed = 0
+    this.#window += window
+    this.#owner.extraWindow += window
+    return window
+  }
+
+  resume(): void {
+    this.paused = false
+    // In parts, because the handler may pause again.
+    for (let backlog = this.#backlog; backlog !== undefined && !this.paused; backlog = this.#backlog) {
+      const { bytes, start, trailers } = backlog
+      const end = Math.min(backlog.end, start + streamWindow)
+      const isRest = end === backlog.end
+      backlog.dropTo(end)
+      if (isRest && (trailers === undefined || end === start)) this.#backlog = undefined
+      if (trailers !== undefined && end === start) this.handler!.onTrailers(trailers)
+      else this.#pass(bytes, start, end, isRest && backlog.ends)
+    }
+  }
+
+  sendHead(status: number, lines: Buffer, length: number, last: boolean): void {
+    if (status >= 200) this.headSent = true
+    this.#owner.native.sendHead(this.#slot, status, lines, length, last ? 1 : 0)
+  }
+
+  send(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    return this.#owner.native.send(this.#slot, bytes, start, end, last ? 1 : 0)
+  }
+
+  sendTrailers(lines: Buffer): void {
+    this.#owner.native.sendTrailers(this.#slot, lines, lines.length)
+  }
+
+  acknowledged(): number {
+    return this.#owner.native.acknowledged(this.#slot)
+  }
+
+  finish(): void {
+    this.abort(0)
+  }
+
+  abort(code: number): void {
+    if (!this.isOpen) return
+    const owner = this.#owner
+    owner.native.release(this.#slot, code)
+    owner.streams[this.#slot] = this.#backlog = undefined
+    owner.openStreams--
+    owner.extraWindow -= this.#window - streamWindow
+    this.#slot = -1
+  }
+}
