@@ -169,7 +169,9 @@ static void report_failed_handshake(struct connection *connection, const char *c
 	if (!connection->handshaking) return;
 	char bytes[ADDRESS_BYTES + 64], *text = bytes + ADDRESS_BYTES;
 	encode_address((uint8_t *)bytes, &connection->remote.sa);
-	if (error == NULL) snprintf(text, 64, "%s", cause);
+	enum tls_refusal refusal = tls_session_refusal(connection->tls);
+	if (refusal != TLS_NOT_REFUSED) snprintf(text, 64, "%s", refusal == TLS_REFUSED_NAME ? "name" : "certificate");
+	else if (error == NULL) snprintf(text, 64, "%s", cause);
 	else if (error->type == NGTCP2_CCERR_TYPE_TRANSPORT && (error->error_code & ~(uint64_t)0xff) == NGTCP2_CRYPTO_ERROR)
 		snprintf(text, 64, "%s TLS alert %d", cause, (int)(error->error_code & 0xff));
 	else snprintf(text, 64, "%s QUIC error 0x%" PRIx64, cause, error->error_code);

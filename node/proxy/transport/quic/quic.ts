@@ -40,7 +40,7 @@ export interface QuicEndpointHandler {
   admits(address: Uint8Array, port: number): boolean
   /** A handshake is complete, which proves the address. @returns undefined: the connection is closed as refused */
   onConnection(connection: QuicConnection): QuicConnectionHandler | undefined
-  /** @param reason `timeout`, or what TLS or QUIC reported */
+  /** @param reason `timeout`; `name` or `certificate` if this side refused that; or what TLS or QUIC reported */
   onHandshakeFailed(address: Uint8Array, port: number, reason: string): void
 }
 
