@@ -117,15 +117,13 @@ test('a silent upload and a stalled download time out, but a slow download does 
   t.deepEqual([proxy.errors(), proxy.active()], [{ 'client-timeout': 2 }, 0])
 })
 
-test('an idle connection gets GOAWAY, and is closed if that does not end it', (t) => {
-  const { proxy, client } = start({ clientKeepAlive: '1s', requestHeadTimeout: '5s', clientIdleTimeout: '10s' })
+test('an idle connection gets GOAWAY', (t) => {
+  const { proxy, client } = start({ clientKeepAlive: '1s', requestHeadTimeout: '5s' })
   proxy.passes(4000)
   t.false(client.hasGoaway, 'the first request has `requestHeadTimeout`')
   client.request().resets()
   proxy.passes(1000)
   t.like(client, { hasGoaway: true, closeCode: undefined })
-  proxy.passes(10_000)
-  t.is(client.closeCode, H3Code.NO_ERROR)
 })
 
 test('the end of a connection ends its exchanges, and a violation is counted', (t) => {

@@ -64,7 +64,6 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
   // — streams —
 
   onStream(stream: QuicStream): QuicStreamHandler {
-    if (this.#state === 'closed') return rejecting(stream)
     const handler = this.#spares.pop() ?? new ClientStream(this.#router, this, this.#peer)
     this.#hadRequest = true
     handler.attach(stream, this.#open.push(handler) - 1)
@@ -151,20 +150,10 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
       for (let i = open.length - 1; i >= 0; i = Math.min(i, open.length) - 1) open[i]!.sweep(nowMs)
       return
     }
-    const { keepAliveMs, requestHeadMs, clientIdleMs } = this.#listener.plan
+    // The binding limits how long a client may take over the rest of its responses, also after a GOAWAY.
+    const { keepAliveMs, requestHeadMs } = this.#listener.plan
     const idleMs = nowMs - this.#activeMs
-    if (this.#state === 'draining') {
-      // The client does not take the rest of its responses.
-      if (idleMs >= clientIdleMs) this.close()
-    } else if (idleMs >= keepAliveMs && (this.#hadRequest || idleMs >= requestHeadMs)) this.drain()
-    else if (this.#spares.length > 1 && idleMs >= spareMs) this.#closeSpares(1)
+    if (idleMs >= keepAliveMs && (this.#hadRequest || idleMs >= requestHeadMs)) this.drain()
+    if (this.#spares.length > 1 && idleMs >= spareMs) this.#closeSpares(1)
   }
-}
-
-const ignore = (): void => undefined
-
-/** For a request that was received before the connection was closed, but is reported after it. */
-function rejecting(stream: QuicStream): QuicStreamHandler {
-  const onHead = (): void => stream.abort(H3Code.REQUEST_REJECTED)
-  return { onHead, onData: ignore, onTrailers: ignore, onWritable: ignore, onReset: ignore }
 }

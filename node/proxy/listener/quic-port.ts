@@ -106,7 +106,8 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   }
 
   onHandshakeFailed(_address: Uint8Array, _port: number, reason: string): void {
-    this.#refuse(reason === 'timeout' ? 'tls-handshake-timeout' : 'tls-handshake-failed')
+    if (reason === 'name' || reason === 'certificate') this.#refuse(`tls-${reason}-refused`)
+    else this.#refuse(reason === 'timeout' ? 'tls-handshake-timeout' : 'tls-handshake-failed')
   }
 
   onConnection(connection: QuicConnection): QuicConnectionHandler | undefined {

@@ -234,11 +234,22 @@ test('a client that moves to a denied, banned or full address is closed, and fre
     const client = endpoint.connects('192.0.2.1')!
     client.migrates(address, 2)
     t.is(client.closeCode, H3Code.NO_ERROR)
-    t.is(client.request().resetCode, H3Code.REQUEST_REJECTED)
     client.ends('local')
   }
   t.deepEqual(proxy.errors(), { 'address-denied': 1, 'client-banned': 1, 'source-connection-limit': 1 })
   t.is(proxy.shared.connections(0), 1)
+})
+
+test('failed handshakes have the error codes of TCP', (t) => {
+  const { endpoint, proxy } = new Site()
+  for (const reason of ['timeout', 'name', 'certificate', 'received TLS alert 42'])
+    endpoint.handler.onHandshakeFailed(new Uint8Array(16), 1, reason)
+  t.deepEqual(proxy.errors(), {
+    'tls-handshake-timeout': 1,
+    'tls-name-refused': 1,
+    'tls-certificate-refused': 1,
+    'tls-handshake-failed': 1,
+  })
 })
 
 test('connections, requests and the socket’s counters are added to the listener’s', (t) => {
