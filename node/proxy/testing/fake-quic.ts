@@ -126,7 +126,7 @@ export class FakeQuicConnection implements QuicConnection {
   port = 40_000
   readonly localAddress = mapped('192.0.2.2')
   readonly localPort = 443
-  readonly handshake = { serverName: 'one.test', resumed: false, verdict: '' }
+  readonly handshake = { serverName: 'one.test', resumed: false, fault: '', refusal: '' } as const
   handler: QuicConnectionHandler | undefined
   resets = 0
   hasGoaway = false
