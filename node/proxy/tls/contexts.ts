@@ -26,6 +26,12 @@ const ciphers = [
   'ECDHE-RSA-CHACHA20-POLY1305',
 ].join(':')
 
+/**
+ * Post-quantum key exchange if the client supports it, else the key share that it has sent. With Node's default, a client that also
+ * supports P-384 gets a HelloRetryRequest for it, which costs a round trip.
+ */
+const quicGroups = 'X25519MLKEM768/X25519:P-256:X448:P-384:P-521'
+
 /** How long a session can be gone on with, seconds. */
 const sessionSeconds = 2 * 3600
 /** Sessions with members kept by each profile: one for each address and port. */
@@ -104,6 +110,7 @@ export class TlsContexts {
             authority?.revocations ?? '',
           ]).slice(0, 32),
           honorCipherOrder: true,
+          ...(use === 'quic' ? { ecdhCurve: quicGroups } : {}),
           secureOptions:
             constants.SSL_OP_NO_RENEGOTIATION |
             constants.SSL_OP_PRIORITIZE_CHACHA |
