@@ -1,6 +1,6 @@
 /*
  * The cryptography of QUIC (RFC 9001) on the OpenSSL inside Node: what the rest of the addon calls.
- * protection.c protects packets, handshake.c runs TLS, tokens.c writes the packets that need no connection. QUIC versions 1 and 2 (RFC 9369).
+ * protection.c protects packets, handshake.c runs TLS, tokens.c writes the packets that need no connection. Only QUIC version 1.
  */
 #ifndef HAECHI_QUIC_CRYPTO_H
 #define HAECHI_QUIC_CRYPTO_H

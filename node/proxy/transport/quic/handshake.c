@@ -227,7 +227,7 @@ static int take_secret(SSL *ssl, uint32_t protection, int is_write, const unsign
 	const SSL_CIPHER *cipher = SSL_get_pending_cipher(ssl);
 	const ngtcp2_crypto_ctx *suite = cipher == NULL ? NULL : suite_of(SSL_CIPHER_get_protocol_id(cipher));
 	struct packet_keys keys;
-	if (suite == NULL || !packet_keys_derive(&keys, suite, ngtcp2_conn_get_negotiated_version(session->conn), secret, length, is_write)) return 0;
+	if (suite == NULL || !packet_keys_derive(&keys, suite, secret, length, is_write)) return 0;
 	if (level == NGTCP2_ENCRYPTION_LEVEL_HANDSHAKE) ngtcp2_conn_set_crypto_ctx(session->conn, suite);
 	int error = install_keys(session->conn, level, is_write, &keys, secret, length);
 	if (error != 0) {

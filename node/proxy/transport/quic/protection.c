@@ -1,5 +1,5 @@
 /*
- * Key derivation and packet protection (RFC 9001 §5 and §6, RFC 9369 §3.3).
+ * Key derivation and packet protection (RFC 9001 §5 and §6).
  * Each key has one cipher context for its lifetime, so that a packet only sets the nonce.
  */
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 #include "protection.h"
 
 enum { AES_128, AES_256, CHACHA20, SUITE_COUNT };
-enum { SALT_BYTES = 20, MAX_LABEL_BYTES = 16 };
+enum { MAX_LABEL_BYTES = 16 };
 
 /* The usage limits are those of RFC 9001 §6.6. ngtcp2 updates the keys at the first, and closes the connection at the second. */
 static const struct {
@@ -25,18 +25,8 @@ static const struct {
 };
 static ngtcp2_crypto_ctx suites[SUITE_COUNT];
 
-/* What differs between the versions of QUIC. */
-struct version {
-	const char *salt, *key, *iv, *header, *update;
-};
-static const struct version version_1 = {
-	"\x38\x76\x2c\xf7\xf5\x59\x34\xb3\x4d\x17\x9a\xe6\xa4\xc8\x0c\xad\xcc\xbb\x7f\x0a", "quic key", "quic iv", "quic hp", "quic ku",
-};
-static const struct version version_2 = {
-	"\x0d\xed\xe3\xde\xf7\x00\xa6\xdb\x81\x93\x81\xbe\x6e\x26\x9d\xcb\xf9\xbd\x2e\xd9", "quicv2 key", "quicv2 iv", "quicv2 hp", "quicv2 ku",
-};
-
-static const struct version *version_of(uint32_t number) { return number == NGTCP2_PROTO_VER_V2 ? &version_2 : &version_1; }
+/* RFC 9001 §5.2. */
+static const char initial_salt[] = "\x38\x76\x2c\xf7\xf5\x59\x34\xb3\x4d\x17\x9a\xe6\xa4\xc8\x0c\xad\xcc\xbb\x7f\x0a";
 
 int protection_init(void) {
 	for (int i = 0; i < SUITE_COUNT; i++) {
@@ -87,10 +77,10 @@ static int expand_label(uint8_t *to, size_t length, const ngtcp2_crypto_ctx *sui
 	return ok;
 }
 
-int derive_initial_secret(uint8_t secret[INITIAL_SECRET_BYTES], uint32_t version, const ngtcp2_cid *client_dcid, int is_server) {
+int derive_initial_secret(uint8_t secret[INITIAL_SECRET_BYTES], const ngtcp2_cid *client_dcid, int is_server) {
 	const ngtcp2_crypto_ctx *suite = initial_suite();
 	uint8_t common[INITIAL_SECRET_BYTES];
-	return HMAC(suite->md.native_handle, version_of(version)->salt, SALT_BYTES, client_dcid->data, client_dcid->datalen, common, NULL) != NULL &&
+	return HMAC(suite->md.native_handle, initial_salt, sizeof initial_salt - 1, client_dcid->data, client_dcid->datalen, common, NULL) != NULL &&
 		expand_label(secret, INITIAL_SECRET_BYTES, suite, common, sizeof common, is_server ? "server in" : "client in");
 }
 
@@ -114,20 +104,20 @@ void aead_free(ngtcp2_crypto_aead_ctx *context) {
 static size_t key_length(const ngtcp2_crypto_ctx *suite) { return (size_t)EVP_CIPHER_get_key_length(suite->aead.native_handle); }
 
 /* The key and IV for the payload. They change with every key update; the key for the header does not. */
-static int derive_aead(ngtcp2_crypto_aead_ctx *context, uint8_t *iv, const ngtcp2_crypto_ctx *suite, const struct version *version, const uint8_t *secret, size_t length, int encrypts) {
+static int derive_aead(ngtcp2_crypto_aead_ctx *context, uint8_t *iv, const ngtcp2_crypto_ctx *suite, const uint8_t *secret, size_t length, int encrypts) {
 	uint8_t key[MAX_KEY_BYTES];
-	int ok = expand_label(key, key_length(suite), suite, secret, length, version->key) &&
-		expand_label(iv, IV_BYTES, suite, secret, length, version->iv) &&
+	int ok = expand_label(key, key_length(suite), suite, secret, length, "quic key") &&
+		expand_label(iv, IV_BYTES, suite, secret, length, "quic iv") &&
 		aead_new(context, &suite->aead, key, encrypts);
 	OPENSSL_cleanse(key, sizeof key);
 	return ok;
 }
 
-int packet_keys_derive(struct packet_keys *keys, const ngtcp2_crypto_ctx *suite, uint32_t version, const uint8_t *secret, size_t length, int encrypts) {
+int packet_keys_derive(struct packet_keys *keys, const ngtcp2_crypto_ctx *suite, const uint8_t *secret, size_t length, int encrypts) {
 	uint8_t key[MAX_KEY_BYTES];
 	memset(keys, 0, sizeof *keys);
-	int ok = derive_aead(&keys->aead, keys->iv, suite, version_of(version), secret, length, encrypts) &&
-		expand_label(key, key_length(suite), suite, secret, length, version_of(version)->header) &&
+	int ok = derive_aead(&keys->aead, keys->iv, suite, secret, length, encrypts) &&
+		expand_label(key, key_length(suite), suite, secret, length, "quic hp") &&
 		(keys->header.native_handle = cipher_new(suite->hp.native_handle, key, 1)) != NULL;
 	OPENSSL_cleanse(key, sizeof key);
 	if (!ok) packet_keys_free(keys);
@@ -191,12 +181,11 @@ int header_mask(uint8_t *to, const ngtcp2_crypto_cipher *cipher, const ngtcp2_cr
 static int install_initial_keys(ngtcp2_conn *conn, const ngtcp2_cid *dcid, void *user) {
 	(void)user;
 	const ngtcp2_crypto_ctx *suite = initial_suite();
-	uint32_t version = ngtcp2_conn_get_client_chosen_version(conn);
 	uint8_t secret[INITIAL_SECRET_BYTES];
 	struct packet_keys rx = { 0 }, tx = { 0 };
 	ngtcp2_conn_set_initial_crypto_ctx(conn, suite);
-	if (derive_initial_secret(secret, version, dcid, 0) && packet_keys_derive(&rx, suite, version, secret, sizeof secret, 0) &&
-		derive_initial_secret(secret, version, dcid, 1) && packet_keys_derive(&tx, suite, version, secret, sizeof secret, 1) &&
+	if (derive_initial_secret(secret, dcid, 0) && packet_keys_derive(&rx, suite, secret, sizeof secret, 0) &&
+		derive_initial_secret(secret, dcid, 1) && packet_keys_derive(&tx, suite, secret, sizeof secret, 1) &&
 		ngtcp2_conn_install_initial_key(conn, &rx.aead, rx.iv, &rx.header, &tx.aead, tx.iv, &tx.header, IV_BYTES) == 0)
 		return 0;
 	packet_keys_free(&rx);
@@ -208,12 +197,11 @@ static int install_initial_keys(ngtcp2_conn *conn, const ngtcp2_cid *dcid, void 
 static int update_keys(ngtcp2_conn *conn, uint8_t *rx_secret, uint8_t *tx_secret, ngtcp2_crypto_aead_ctx *rx, uint8_t *rx_iv, ngtcp2_crypto_aead_ctx *tx, uint8_t *tx_iv, const uint8_t *current_rx_secret, const uint8_t *current_tx_secret, size_t length, void *user) {
 	(void)user;
 	const ngtcp2_crypto_ctx *suite = ngtcp2_conn_get_crypto_ctx(conn);
-	const struct version *version = version_of(ngtcp2_conn_get_negotiated_version(conn));
-	if (!expand_label(rx_secret, length, suite, current_rx_secret, length, version->update) ||
-		!expand_label(tx_secret, length, suite, current_tx_secret, length, version->update) ||
-		!derive_aead(rx, rx_iv, suite, version, rx_secret, length, 0))
+	if (!expand_label(rx_secret, length, suite, current_rx_secret, length, "quic ku") ||
+		!expand_label(tx_secret, length, suite, current_tx_secret, length, "quic ku") ||
+		!derive_aead(rx, rx_iv, suite, rx_secret, length, 0))
 		return NGTCP2_ERR_CALLBACK_FAILURE;
-	if (derive_aead(tx, tx_iv, suite, version, tx_secret, length, 1)) return 0;
+	if (derive_aead(tx, tx_iv, suite, tx_secret, length, 1)) return 0;
 	aead_free(rx);
 	return NGTCP2_ERR_CALLBACK_FAILURE;
 }

@@ -26,8 +26,8 @@ const ngtcp2_crypto_ctx *initial_suite(void);
 /* The functions below return 0 on failure, and have then allocated nothing. */
 
 /* The secret of the client's or the server's Initial packets (RFC 9001 §5.2). */
-int derive_initial_secret(uint8_t secret[INITIAL_SECRET_BYTES], uint32_t version, const ngtcp2_cid *client_dcid, int is_server);
-int packet_keys_derive(struct packet_keys *keys, const ngtcp2_crypto_ctx *suite, uint32_t version, const uint8_t *secret, size_t length, int encrypts);
+int derive_initial_secret(uint8_t secret[INITIAL_SECRET_BYTES], const ngtcp2_cid *client_dcid, int is_server);
+int packet_keys_derive(struct packet_keys *keys, const ngtcp2_crypto_ctx *suite, const uint8_t *secret, size_t length, int encrypts);
 /* For keys that ngtcp2 has not taken over. */
 void packet_keys_free(struct packet_keys *keys);
 

@@ -65,9 +65,8 @@ ngtcp2_ssize crypto_write_retry(uint8_t *to, size_t room, const ngtcp2_pkt_hd *i
 
 	/* The integrity tag has a fixed, public key (RFC 9001 §5.8). */
 	const ngtcp2_crypto_aead *aead = &initial_suite()->aead;
-	const char *integrity_key = initial->version == NGTCP2_PROTO_VER_V2 ? NGTCP2_RETRY_KEY_V2 : NGTCP2_RETRY_KEY_V1;
 	ngtcp2_crypto_aead_ctx context;
-	if (!aead_new(&context, aead, (const uint8_t *)integrity_key, 1)) return NGTCP2_ERR_NOMEM;
+	if (!aead_new(&context, aead, (const uint8_t *)NGTCP2_RETRY_KEY_V1, 1)) return NGTCP2_ERR_NOMEM;
 	ngtcp2_ssize length = ngtcp2_pkt_write_retry(to, room, initial->version, &initial->scid, retry_scid, &initial->dcid, token, sizeof token, aead_seal, aead, &context);
 	aead_free(&context);
 	return length;
@@ -93,7 +92,7 @@ ngtcp2_ssize crypto_write_refusal(uint8_t *to, size_t room, const ngtcp2_pkt_hd 
 	const ngtcp2_crypto_ctx *suite = initial_suite();
 	uint8_t secret[INITIAL_SECRET_BYTES];
 	struct packet_keys keys;
-	if (!derive_initial_secret(secret, initial->version, &initial->dcid, 1) || !packet_keys_derive(&keys, suite, initial->version, secret, sizeof secret, 1)) return NGTCP2_ERR_NOMEM;
+	if (!derive_initial_secret(secret, &initial->dcid, 1) || !packet_keys_derive(&keys, suite, secret, sizeof secret, 1)) return NGTCP2_ERR_NOMEM;
 	ngtcp2_ssize length = ngtcp2_pkt_write_connection_close(to, room, initial->version, &initial->scid, &initial->dcid, transport_error, NULL, 0, aead_seal, &suite->aead, &keys.aead, keys.iv, header_mask, &suite->hp, &keys.header);
 	packet_keys_free(&keys);
 	return length;
