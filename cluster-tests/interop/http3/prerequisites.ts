@@ -1,0 +1,12 @@
+/** Whether this machine can serve HTTP/3. */
+import { loadQuicAddon } from '../../../node/proxy/transport/quic/load.ts'
+
+/** Why the addon cannot be used; empty if it can. */
+export function whyNoHttp3(): string {
+  try {
+    loadQuicAddon()
+    return ''
+  } catch (error) {
+    return (error as Error).message
+  }
+}
