@@ -7,7 +7,6 @@ const executablePath = '/usr/bin/chromium'
 const args: readonly string[] = [
   '--no-sandbox',
   '--disable-gpu',
-  '--disable-quic',
   '--no-first-run',
   '--disable-background-networking',
   '--disable-component-update',
@@ -46,7 +45,8 @@ export function whyNoBrowser(): string {
 
 /** Starts a headless Chromium. The caller closes it. */
 export function launchBrowser(moreArgs: readonly string[] = []): Promise<Browser> {
-  return chromium.launch({ executablePath, args: [...args, ...moreArgs] })
+  const quic = moreArgs.includes('--enable-quic') ? [] : ['--disable-quic']
+  return chromium.launch({ executablePath, args: [...args, ...quic, ...moreArgs] })
 }
 
 /** Opens a page in a new context. Animations are off, because every click waits for them to end. */
