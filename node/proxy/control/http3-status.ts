@@ -31,7 +31,7 @@ export class Http3Statuses {
 
   /** Whether applying the table again may open a port. */
   get needsRetry(): boolean {
-    return this.#merged.values().some(({ retry }) => retry)
+    return [...this.#merged.values()].some(({ retry }) => retry)
   }
 
   /** @param total reads a `ListenerField` of the listener */
