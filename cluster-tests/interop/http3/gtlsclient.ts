@@ -27,6 +27,8 @@ export interface Http3Options {
   readonly staysOpen?: boolean
   /** The idle timeout. Default: 30 s. */
   readonly idleMs?: number
+  /** Adds hex dumps of the received TLS messages and stream data to `log`. */
+  readonly dumps?: boolean
   /** Called with each line of `log` as it appears. */
   readonly onLine?: (line: string) => void
 }
@@ -74,7 +76,7 @@ export async function gtlsclient(
     const [command, ...words] = [
       ...prefix,
       findProgram('gtlsclient') ?? 'gtlsclient',
-      '--no-quic-dump',
+      ...(options.dumps === true ? [] : ['--no-quic-dump']),
       '--no-http-dump',
       `--sni=${serverName}`,
       `--timeout=${idleMs}ms`,
