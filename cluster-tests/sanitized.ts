@@ -1,6 +1,6 @@
 /**
- * `node cluster-tests/sanitized.ts [FILE…]`: the data plane's tests on io_uring with an addon that AddressSanitizer and UndefinedBehaviorSanitizer
- * watch. They run in a copy of the source, so that the addon of this checkout stays as it is. Exit code 1: a report, or a test that failed.
+ * `node cluster-tests/sanitized.ts [FILE…]`: runs the data plane's tests with both addons under AddressSanitizer and UndefinedBehaviorSanitizer.
+ * They run in a copy of the source, so that the addons of this checkout stay as they are. Exit code 1: a report, or a test that failed.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
@@ -10,7 +10,12 @@ import { dirname, join } from 'node:path'
 
 const root = join(import.meta.dirname, '..')
 const chosen = process.argv.slice(2)
-const files = chosen.length > 0 ? chosen : ['node/proxy/*.test.ts', 'node/proxy/{http,tcp,tls,udp,transport}/*.test.ts']
+const ringFiles = ['node/proxy/*.test.ts', 'node/proxy/{http,tcp,tls,udp,transport}/*.test.ts']
+const quicFiles = [
+  'node/proxy/transport/quic/*.test.ts',
+  'node/proxy/listener/http3*.test.ts',
+  'cluster-tests/interop/http3/{damaged-packets,gtlsclient,tls}.test.ts',
+]
 const folder = mkdtempSync(join(tmpdir(), 'haechi-sanitized-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1))
@@ -30,18 +35,30 @@ symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
 const reports = join(folder, 'reports')
 mkdirSync(reports)
 
-const { build } = createRequire(import.meta.url)('../node/proxy/transport/uring/build.cjs') as {
+const require = createRequire(import.meta.url)
+const ring = require('../node/proxy/transport/uring/build.cjs') as Builder
+const quic = require('../node/proxy/transport/quic/build.cjs') as Builder & { missingHeaders(): string }
+
+interface Builder {
   build(include: string, output: string, more: readonly string[]): string
 }
-const fault = build(
-  join(dirname(dirname(process.execPath)), 'include/node'),
-  join(folder, 'node/proxy/transport/uring/ring.node'),
-  ['-fsanitize=address,undefined', '-g', '-fno-omit-frame-pointer'],
-)
-if (fault !== '') {
-  console.error(`the addon could not be built: ${fault}`)
+
+function build(builder: Builder, addon: string): void {
+  const fault = builder.build(
+    join(dirname(dirname(process.execPath)), 'include/node'),
+    join(folder, 'node/proxy/transport', addon),
+    ['-fsanitize=address,undefined', '-g', '-fno-omit-frame-pointer'],
+  )
+  if (fault === '') return
+  console.error(`${addon} could not be built: ${fault}`)
   process.exit(1)
 }
+
+build(ring, 'uring/ring.node')
+const whyNoQuic = quic.missingHeaders()
+if (whyNoQuic === '') build(quic, 'quic/quic.node')
+else console.log(`HTTP/3 is skipped: ${whyNoQuic}`)
+const files = chosen.length > 0 ? chosen : [...ringFiles, ...(whyNoQuic === '' ? quicFiles : [])]
 
 const libraries = ['libasan.so', 'libubsan.so'].map((name) =>
   spawnSync('cc', [`-print-file-name=${name}`], { encoding: 'utf8' }).stdout.trim(),
