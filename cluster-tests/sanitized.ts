@@ -12,9 +12,9 @@ const root = join(import.meta.dirname, '..')
 const chosen = process.argv.slice(2)
 const ringFiles = ['node/proxy/*.test.ts', 'node/proxy/{http,tcp,tls,udp,transport}/*.test.ts']
 const quicFiles = [
-  'node/proxy/transport/quic/*.test.ts',
+  'node/{edge,proxy/transport}/quic/*.test.ts',
   'node/proxy/listener/http3*.test.ts',
-  'cluster-tests/interop/http3/{damaged-packets,gtlsclient,tls}.test.ts',
+  'cluster-tests/interop/http3/{damaged-packets,gtlsclient,steering,tls}.test.ts',
 ]
 const folder = mkdtempSync(join(tmpdir(), 'haechi-sanitized-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))

@@ -6,7 +6,8 @@ import ava, { type ExecutionContext } from 'ava'
 import { skipIf } from '../../../node/proxy/testing/prerequisites.ts'
 import { gtlsclient, requestOverHttp3 } from './gtlsclient.ts'
 import { openInitial, readIds, readVarint, sealInitial, type InitialPacket } from './initial-packet.ts'
-import { startTlsSite, whyNoHttp3 } from './tls-site.ts'
+import { whyNoHttp3 } from './prerequisites.ts'
+import { startTlsSite } from './tls-site.ts'
 
 const test = skipIf(ava.serial, whyNoHttp3())
 const address = '127.84.0.2'

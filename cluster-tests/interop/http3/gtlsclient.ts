@@ -14,7 +14,7 @@ import { findProgram } from '../../runner/find-program.ts'
 export const noError = 0x100
 
 export interface Http3Options {
-  /** The server name and the host of `:authority`. Default: `local.test`. */
+  /** The host of `:authority`. Default: `local.test`. SNI is always the `address`, or `localhost` if that is an IP address. */
   readonly serverName?: string
   readonly method?: string
   /** The body of every request. */
@@ -78,7 +78,6 @@ export async function gtlsclient(
       findProgram('gtlsclient') ?? 'gtlsclient',
       ...(options.dumps === true ? [] : ['--no-quic-dump']),
       '--no-http-dump',
-      `--sni=${serverName}`,
       `--timeout=${idleMs}ms`,
       `--download=${downloads}`,
       `--http-method=${method ?? (body === undefined ? 'GET' : 'POST')}`,

@@ -5,18 +5,6 @@ import type { ExecutionContext } from 'ava'
 import { TestProxy } from '../../../node/proxy/testing/proxy.ts'
 import { materialOf } from '../../../node/proxy/testing/tls.ts'
 import type { TlsMaterial } from '../../../node/proxy/tls/material.ts'
-import { loadQuicAddon } from '../../../node/proxy/transport/quic/load.ts'
-import { findProgram } from '../../runner/find-program.ts'
-
-/** Why these tests cannot run; empty if they can. */
-export function whyNoHttp3(): string {
-  try {
-    loadQuicAddon()
-  } catch (error) {
-    return (error as Error).message
-  }
-  return findProgram('gtlsclient') === undefined ? 'needs gtlsclient' : ''
-}
 
 export interface TlsSiteOptions {
   /** Fields of the listener's `tls`. */

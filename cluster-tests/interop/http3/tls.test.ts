@@ -11,7 +11,8 @@ import { until } from '../../../node/proxy/testing/proxy.ts'
 import { authority, materialOf, pairs } from '../../../node/proxy/testing/tls.ts'
 import type { KeyPairMaterial } from '../../../node/proxy/tls/material.ts'
 import { gtlsclient, type Http3Options } from './gtlsclient.ts'
-import { startTlsSite, whyNoHttp3 } from './tls-site.ts'
+import { whyNoHttp3 } from './prerequisites.ts'
+import { startTlsSite } from './tls-site.ts'
 
 const address = '127.84.0.1'
 const directory = mkdtempSync(join(tmpdir(), 'haechi-test-'))
