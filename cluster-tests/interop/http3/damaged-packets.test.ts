@@ -6,10 +6,10 @@ import ava, { type ExecutionContext } from 'ava'
 import { skipIf } from '../../../node/proxy/testing/prerequisites.ts'
 import { gtlsclient, requestOverHttp3 } from './gtlsclient.ts'
 import { openInitial, readIds, readVarint, sealInitial, type InitialPacket } from './initial-packet.ts'
-import { whyNoHttp3 } from './prerequisites.ts'
+import { whyNoGtlsclient, whyNoHttp3 } from './prerequisites.ts'
 import { startTlsSite } from './tls-site.ts'
 
-const test = skipIf(ava.serial, whyNoHttp3())
+const test = skipIf(ava.serial, whyNoHttp3(), whyNoGtlsclient())
 const address = '127.84.0.2'
 
 async function openSocket(t: ExecutionContext): Promise<Socket> {

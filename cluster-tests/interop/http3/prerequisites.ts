@@ -1,5 +1,6 @@
 /** Whether this machine can serve HTTP/3. */
 import { loadQuicAddon } from '../../../node/proxy/transport/quic/load.ts'
+import { findProgram } from '../../runner/find-program.ts'
 
 /** Why the addon cannot be used; empty if it can. */
 export function whyNoHttp3(): string {
@@ -10,3 +11,5 @@ export function whyNoHttp3(): string {
     return (error as Error).message
   }
 }
+
+export const whyNoGtlsclient = (): string => (findProgram('gtlsclient') === undefined ? 'needs gtlsclient' : '')

@@ -11,7 +11,7 @@ import { until } from '../../../node/proxy/testing/proxy.ts'
 import { authority, materialOf, pairs } from '../../../node/proxy/testing/tls.ts'
 import type { KeyPairMaterial } from '../../../node/proxy/tls/material.ts'
 import { gtlsclient, type Http3Options } from './gtlsclient.ts'
-import { whyNoHttp3 } from './prerequisites.ts'
+import { whyNoGtlsclient, whyNoHttp3 } from './prerequisites.ts'
 import { startTlsSite } from './tls-site.ts'
 
 const address = '127.84.0.1'
@@ -24,7 +24,7 @@ const names = 'one.test TWO.test both.test a.wild.test unknown.test new.test rsa
 writeFileSync(hosts, `${address} ${names}\n`)
 const withHosts = ['unshare', '-rm', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hosts]
 const canMount = spawnSync('unshare', [...withHosts.slice(1), 'true']).status === 0
-const test = skipIf(ava.serial, whyNoHttp3(), canMount ? '' : 'needs a mount namespace')
+const test = skipIf(ava.serial, whyNoHttp3(), whyNoGtlsclient(), canMount ? '' : 'needs a mount namespace')
 
 /** RFC 8446 §4. */
 const messageType = { serverHello: 2, newSessionTicket: 4, certificate: 11 } as const
