@@ -28,7 +28,7 @@ export class Fields implements QuicFields {
 
   feed(sink: QuicFieldSink): void {
     const bytes = this.#bytes
-    for (let at = this.start; at < this.end; ) {
+    for (let at = this.start; at < this.end;) {
       const start = at + 4
       const nameEnd = start + (bytes[at]! | (bytes[at + 1]! << 8))
       at = start + (bytes[at + 2]! | (bytes[at + 3]! << 8))
