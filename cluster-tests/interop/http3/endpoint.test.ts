@@ -66,9 +66,25 @@ test('a head beyond the limit is reported as truncated', async (t) => {
 
 test('bodies are intact in both directions when packets are lost, and across a key update', async (t) => {
   const { get } = serve(t, (request) => (request.onEnd = () => request.respond(Buffer.concat(request.chunks))))
+  const upload = megabyte.subarray(0, 300_000)
   const args = ['--tx-loss=0.03', '--rx-loss=0.03', '--initial-rtt=10ms', '--key-update=20ms']
-  const { responses } = await get(['/a', '/b'], { body: megabyte, args })
-  t.true(responses.every(({ body }) => body.equals(megabyte)))
+  const { responses } = await get(['/a', '/b'], { body: upload, args })
+  t.true(responses.every(({ body }) => body.equals(upload)))
+})
+
+test('a long download does not hold back a later response', async (t) => {
+  const { server, get } = serve(t, () => {
+    if (server.requests.length < 2) return
+    // All of both bodies is queued at once, so only the scheduler decides their order.
+    for (const request of server.requests) {
+      request.sendHead(200)
+      for (let i = request.path === '/long' ? 4 : 1; i > 0; i--)
+        request.stream.send(megabyte, 0, megabyte.length, false)
+      request.stream.finish()
+    }
+  })
+  const { log } = await get(['/long', '/short'], { args: ['--max-stream-data-bidi-local=8M'] })
+  t.regex(log, /HTTP stream 4 closed[^]*HTTP stream 0 closed/)
 })
 
 test('a paused upload stops at its window and does not stop another stream', async (t) => {

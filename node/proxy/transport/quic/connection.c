@@ -280,6 +280,8 @@ static enum burst write_burst(struct connection *connection) {
 		if (length <= 0) return has_data ? BURST_BLOCKED : BURST_COMPLETE;
 		packet_queue(connection->endpoint, &storage.path, (size_t)length);
 		written += (size_t)length;
+		/* After an error, nghttp3 must not be called again. */
+		if (connection->failing && connection->reason == CLOSED_PROTOCOL) return BURST_COMPLETE;
 	}
 	return BURST_FULL;
 }

@@ -245,7 +245,6 @@ int http_start(struct connection *connection) {
 	nghttp3_settings settings;
 	nghttp3_settings_default(&settings);
 	settings.qpack_max_dtable_capacity = settings.qpack_encoder_max_dtable_capacity = settings.qpack_blocked_streams = 0;
-	settings.enable_connect_protocol = 1;
 	int64_t ids[3];
 	for (int i = 0; i < 3; i++)
 		if (ngtcp2_conn_open_uni_stream(connection->quic, &ids[i], NULL) != 0) return NGHTTP3_ERR_H3_GENERAL_PROTOCOL_ERROR;
@@ -319,7 +318,7 @@ static int on_stream_close(ngtcp2_conn *quic, uint32_t flags, int64_t id, uint64
 	if (error != 0 && error != NGHTTP3_ERR_STREAM_NOT_FOUND) return fail_by_http(connection, error);
 	if (stream == NULL) return 0;
 	if (!stream->reset && !stream->head_sent) connection_count_reset(connection);
-	/* After a clean close JavaScript may still hold request data, as in a tunnel. It lets go of the stream when it is done. */
+	/* After a clean close JavaScript may still hold request data. It lets go of the stream when it is done. */
 	if (clean && stream->slot >= 0) stream->closed = true;
 	else {
 		report_reset(stream, code, RESET_PEER);

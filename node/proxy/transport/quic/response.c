@@ -12,6 +12,8 @@ enum {
 	AMPLE_UNSENT = 128 * KIB,
 	SCARCE_UNSENT = 32 * KIB,
 	AMPLE_BELOW = 1 * MIB,
+	/* A response of this size takes turns with the others. */
+	LONG_RESPONSE = 256 * KIB,
 	FIELDS_ON_STACK = 64,
 };
 
@@ -129,8 +131,18 @@ static bool append(struct stream *stream, const uint8_t *bytes, size_t length) {
 	return true;
 }
 
+/* By default a response is sent whole before the next of its urgency (RFC 9218 §10), which a long download would make time out. */
+static void take_turns(struct stream *stream) {
+	nghttp3_pri priority;
+	if (nghttp3_conn_get_stream_priority(stream->connection->http, &priority, stream->id) != 0 || priority.inc) return;
+	priority.inc = 1;
+	if (nghttp3_conn_set_server_stream_priority(stream->connection->http, stream->id, &priority) != 0) fail(stream);
+}
+
 bool response_data(struct stream *stream, const uint8_t *bytes, size_t length, bool last) {
 	if (!stream->head_sent || stream->response_ended) return true;
+	int64_t before = stream->acknowledged + stream->queued;
+	if (before < LONG_RESPONSE && before + (int64_t)length >= LONG_RESPONSE) take_turns(stream);
 	if (!append(stream, bytes, length) || nghttp3_conn_resume_stream(stream->connection->http, stream->id) != 0) {
 		/* The response must not look complete. */
 		fail(stream);
