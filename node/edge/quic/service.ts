@@ -1,7 +1,7 @@
 /** Sets up the steering of QUIC packets: the cluster's keys, the socket between nodes, and whose connections are gone. */
 import { lookup } from 'node:dns/promises'
 import { parseHostPort } from '../../../consensus/transport/address.ts'
-import { quicSteeringMessages } from '../../../messages/en/protocols/quic-steering.ts'
+import { quicSteeringMessages } from '../../../messages/en/protocols/quicSteering.ts'
 import { MessageError, type Message } from '../../../messages/message.ts'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
 import { hasHttp3 } from '../../config/rules/protocols/http3.ts'

@@ -1,6 +1,6 @@
 /** HTTP/3 in a listener, on a fake of the binding: its socket, admission, draining, counters and Alt-Svc. */
 import test from 'ava'
-import { quicAddonMessages } from '../../../messages/en/protocols/quic-addon.ts'
+import { quicAddonMessages } from '../../../messages/en/protocols/quicAddon.ts'
 import type { BanChannel } from '../filters/abuse/channels.ts'
 import { HttpClient } from '../http1/client.ts'
 import type { ListenerPlan } from '../route/table.ts'

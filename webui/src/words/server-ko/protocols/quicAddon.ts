@@ -1,5 +1,5 @@
 /** quicAddon 메시지. */
-import type { quicAddonMessages } from '../../../../../messages/en/protocols/quic-addon.ts'
+import type { quicAddonMessages } from '../../../../../messages/en/protocols/quicAddon.ts'
 import type { Translation } from '../../../../../messages/message.ts'
 
 export const quicAddon: Translation<typeof quicAddonMessages> = {

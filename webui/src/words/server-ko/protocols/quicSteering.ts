@@ -1,5 +1,5 @@
 /** quicSteering 메시지. */
-import type { quicSteeringMessages } from '../../../../../messages/en/protocols/quic-steering.ts'
+import type { quicSteeringMessages } from '../../../../../messages/en/protocols/quicSteering.ts'
 import type { Translation } from '../../../../../messages/message.ts'
 
 export const quicSteering: Translation<typeof quicSteeringMessages> = {
