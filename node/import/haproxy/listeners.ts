@@ -5,12 +5,11 @@ import { errorStatuses } from '../../config/schema/http.ts'
 import { Draft, duration, given, Names, type Part } from '../draft/draft.ts'
 import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
 import { banOf } from './bans.ts'
-import { withoutTwins, type Bind } from './bind.ts'
+import { bindsWithHttp3, withoutTwins, type Bind } from './bind.ts'
 import { cannotCombine } from './conditions.ts'
 import { setByHaechi } from './edits.ts'
 import { cacheOf, compressionOf } from './filters.ts'
 import { listenerHttp2Of } from './http2.ts'
-import { bindsWithHttp3 } from './http3.ts'
 import { isEverything } from './join.ts'
 import {
   block,
