@@ -5,7 +5,7 @@ import { errorStatuses } from '../../config/schema/http.ts'
 import { Draft, duration, given, Names, type Part } from '../draft/draft.ts'
 import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
 import { banOf } from './bans.ts'
-import { withoutTwins, type Bind } from './bind.ts'
+import { bindsWithHttp3, withoutTwins, type Bind } from './bind.ts'
 import { cannotCombine } from './conditions.ts'
 import { setByHaechi } from './edits.ts'
 import { cacheOf, compressionOf } from './filters.ts'
@@ -69,7 +69,11 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     draft.note('differs', section.head, importsMessages.forwardedHeadersAdded())
   }
   const readsSni = section.lines.some(({ words }) => words.some((word) => /req[._]ssl_sni/.test(word)))
-  for (const bind of withoutTwins(binds)) {
+  const tcpBinds = withoutTwins(binds.filter(({ isQuic }) => !isQuic))
+  const quicBinds = binds.filter(({ isQuic }) => isQuic)
+  const withHttp3 = bindsWithHttp3(tcpBinds, quicBinds, isHttp, context)
+  for (const tcp of tcpBinds) {
+    const bind: Bind = withHttp3.has(tcp) ? { ...tcp, http3: true } : tcp
     context.budget.steps -= section.lines.length
     if (context.budget.steps < 0) return void block(draft, section.head, haproxyMessages.tooManyRules())
     const isPassthrough = readsSni && !isHttp && bind.tls === undefined
@@ -262,6 +266,7 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
       scope,
       served.some(({ backend }) => backend!.pool.usesHttp2),
     ),
+    http3: bind.http3,
     routes: routes.length === 0 ? undefined : routes,
     pool,
     requestHeadTimeout: head

@@ -18,6 +18,9 @@ import { cache } from './filters/cache.ts'
 import { compression } from './filters/compression.ts'
 import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
+import { http3 } from './protocols/http3.ts'
+import { quicAddon } from './protocols/quicAddon.ts'
+import { quicSteering } from './protocols/quicSteering.ts'
 import { login } from './filters/login.ts'
 import { waf } from './filters/waf.ts'
 import { haproxy } from './haproxy.ts'
@@ -63,6 +66,9 @@ export const serverKo = {
   compression,
   files,
   geo,
+  http3,
+  quicAddon,
+  quicSteering,
   login,
   waf,
 }
