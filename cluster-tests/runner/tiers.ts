@@ -1,5 +1,6 @@
 /** What each test tier runs. docs/testing.md says what belongs where. */
 import { globSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join, matchesGlob } from 'node:path'
 import { chooseTransport } from '../../node/proxy/transport/choose.ts'
 import { faketimeLibrary } from '../image/slow-clock.ts'
@@ -79,11 +80,16 @@ const image = (name: string, ...args: string[]): CommandStep =>
 const inBackground = (step: CommandStep): CommandStep => ({ ...step, isBackground: true })
 const inParallel = (...lanes: readonly (readonly Step[])[]): Step => ({ lanes })
 
+const quicBuild = createRequire(import.meta.url)('../../node/proxy/transport/quic/build.cjs') as {
+  missingHeaders(): string
+}
+
 function imageNeeds(more: readonly string[] = []): string {
   if (process.getuid?.() !== 0) return 'root'
   const programs = ['mmdebstrap', 'qemu-system-x86_64', 'grub-mkimage', 'veritysetup', 'genisoimage', 'c++', ...more]
   const missing = programs.filter((name) => findProgram(name) === undefined)
   if (faketimeLibrary() === undefined) missing.push('libfaketime')
+  if (quicBuild.missingHeaders() !== '') missing.push('libngtcp2-dev 1.11, libnghttp3-dev 1.8')
   return missing.join(', ')
 }
 

@@ -3,13 +3,13 @@ import { randomBytes } from 'node:crypto'
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import ava, { type ExecutionContext } from 'ava'
-import { skipIf } from '../../../node/proxy/testing/prerequisites.ts'
+import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import { gtlsclient, requestOverHttp3 } from './gtlsclient.ts'
 import { openInitial, readIds, readVarint, sealInitial, type InitialPacket } from './initial-packet.ts'
 import { whyNoHttp3 } from './prerequisites.ts'
 import { startTlsSite } from './tls-site.ts'
 
-const test = skipIf(ava.serial, whyNoHttp3())
+const test = skipIf(ava.serial, whyNoHttp3(), whyNoPrograms('gtlsclient'))
 const address = '127.84.0.2'
 
 async function openSocket(t: ExecutionContext): Promise<Socket> {

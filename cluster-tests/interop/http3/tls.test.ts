@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import ava from 'ava'
 import { TestAuthority } from '../../../node/proxy/testing/certificates.ts'
-import { skipIf } from '../../../node/proxy/testing/prerequisites.ts'
 import { until } from '../../../node/proxy/testing/proxy.ts'
 import { authority, materialOf, pairs } from '../../../node/proxy/testing/tls.ts'
 import type { KeyPairMaterial } from '../../../node/proxy/tls/material.ts'
+import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import { gtlsclient, type Http3Options } from './gtlsclient.ts'
 import { whyNoHttp3 } from './prerequisites.ts'
 import { startTlsSite } from './tls-site.ts'
@@ -24,7 +24,7 @@ const names = 'one.test TWO.test both.test a.wild.test unknown.test new.test rsa
 writeFileSync(hosts, `${address} ${names}\n`)
 const withHosts = ['unshare', '-rm', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hosts]
 const canMount = spawnSync('unshare', [...withHosts.slice(1), 'true']).status === 0
-const test = skipIf(ava.serial, whyNoHttp3(), canMount ? '' : 'needs a mount namespace')
+const test = skipIf(ava.serial, whyNoHttp3(), whyNoPrograms('gtlsclient'), canMount ? '' : 'needs a mount namespace')
 
 /** RFC 8446 §4. */
 const messageType = { serverHello: 2, newSessionTicket: 4, certificate: 11 } as const
