@@ -14,7 +14,7 @@ import { findProgram } from '../../runner/find-program.ts'
 export const noError = 0x100
 
 export interface Http3Options {
-  /** The server name and the host of `:authority`. Default: `local.test`. */
+  /** The host of `:authority`. Default: `local.test`. SNI is always the `address`, or `localhost` if that is an IP address. */
   readonly serverName?: string
   readonly method?: string
   /** The body of every request. */
@@ -27,6 +27,8 @@ export interface Http3Options {
   readonly staysOpen?: boolean
   /** The idle timeout. Default: 30 s. */
   readonly idleMs?: number
+  /** Adds hex dumps of the received TLS messages and stream data to `log`. */
+  readonly dumps?: boolean
   /** Called with each line of `log` as it appears. */
   readonly onLine?: (line: string) => void
 }
@@ -74,9 +76,8 @@ export async function gtlsclient(
     const [command, ...words] = [
       ...prefix,
       findProgram('gtlsclient') ?? 'gtlsclient',
-      '--no-quic-dump',
+      ...(options.dumps === true ? [] : ['--no-quic-dump']),
       '--no-http-dump',
-      `--sni=${serverName}`,
       `--timeout=${idleMs}ms`,
       `--download=${downloads}`,
       `--http-method=${method ?? (body === undefined ? 'GET' : 'POST')}`,
