@@ -7,13 +7,12 @@ import { skipIf } from '../../../node/proxy/testing/prerequisites.ts'
 import { until } from '../../../node/proxy/testing/proxy.ts'
 import { pairs } from '../../../node/proxy/testing/tls.ts'
 import { H3Code, type QuicSettings } from '../../../node/proxy/transport/quic/quic.ts'
-import { findProgram } from '../../runner/find-program.ts'
 import { beginningOfHandshake, Server, UdpClient, type Request } from './endpoint-harness.ts'
 import { gtlsclient, noError, type Http3Options } from './gtlsclient.ts'
-import { whyNoHttp3 } from './prerequisites.ts'
+import { whyNoGtlsclient, whyNoHttp3 } from './prerequisites.ts'
 
 // Serial, because the limits on handshakes belong to the thread.
-const test = skipIf(ava.serial, whyNoHttp3(), findProgram('gtlsclient') === undefined ? 'needs gtlsclient' : '')
+const test = skipIf(ava.serial, whyNoHttp3(), whyNoGtlsclient())
 /** No other test uses it. */
 const host = '127.83.9.1'
 const pair = { cert: pairs.one.chain, key: pairs.one.key }
@@ -145,9 +144,11 @@ test('a flood of malformed requests closes the connection', async (t) => {
 
 test('after GOAWAY an open request is completed, and then the connection closes', async (t) => {
   const { server, get } = serve(t, () => server.connections[0]!.shutdown())
-  let goaways = 0
+  // The control stream has 16 bytes of settings and 10 of the first GOAWAY. They may share a packet with the final one.
   const onLine = (line: string): void => {
-    if (/frm rx .* id=0x3 fin=0 offset=[1-9]/.test(line) && ++goaways === 2) server.requests[0]!.respond(megabyte)
+    const [, offset, length] = /frm rx .* id=0x3 fin=0 offset=(\d+) len=(\d+)/.exec(line) ?? []
+    const [request] = server.requests
+    if (Number(offset) + Number(length) > 26 && !request!.stream.headSent) request!.respond(megabyte)
   }
   const { responses, closeCode } = await get(['/a'], { staysOpen: true, onLine })
   t.true(responses[0]!.body.equals(megabyte))
