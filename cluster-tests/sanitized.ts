@@ -14,7 +14,7 @@ const ringFiles = ['node/proxy/*.test.ts', 'node/proxy/{http,tcp,tls,udp,transpo
 const quicFiles = [
   'node/{edge,proxy/transport}/quic/*.test.ts',
   'node/proxy/listener/http3*.test.ts',
-  'cluster-tests/interop/http3/{damaged-packets,gtlsclient,steering,tls}.test.ts',
+  'cluster-tests/interop/http3/{damaged-packets,endpoint,gtlsclient,steering,tls}.test.ts',
 ]
 const folder = mkdtempSync(join(tmpdir(), 'haechi-sanitized-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
