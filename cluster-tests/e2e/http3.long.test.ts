@@ -25,8 +25,8 @@ const file = whyNot === '' ? randomBytes(100_000_000) : Buffer.alloc(0)
 interface Site {
   readonly lab: Lab
   readonly client: LabHost
-  /** Applies the document with these further fields, and waits until every node serves it. */
-  apply(fields: object): Promise<void>
+  /** Applies the document with this `failover.drainTimeout`, and waits until every node serves it. */
+  apply(drainTimeout: string): Promise<void>
 }
 
 async function run(host: LabHost, command: string): Promise<void> {
@@ -34,7 +34,8 @@ async function run(host: LabHost, command: string): Promise<void> {
   if (code !== 0) throw new Error(`${command}: ${stderr}`)
 }
 
-async function startSite(t: ExecutionContext, kind: LabKind): Promise<Site> {
+/** @param timing `wan` keeps a busy machine from causing a failover, which would end the connections */
+async function startSite(t: ExecutionContext, kind: LabKind, timing = 'wan'): Promise<Site> {
   t.timeout(400_000)
   const lab = await createLab({ name: `q${randomBytes(4).toString('hex')}`, kind })
   t.teardown(() => lab.destroy())
@@ -61,11 +62,11 @@ async function startSite(t: ExecutionContext, kind: LabKind): Promise<Site> {
     ],
     listeners: base.vips.map(({ name }) => ({ name, vip: name, ...https })),
   }
-  const apply = async (fields: object): Promise<void> => {
-    await lab.cluster.apply({ ...document, ...fields }, lab.node('node1'))
+  const apply = async (drainTimeout: string): Promise<void> => {
+    await lab.cluster.apply({ ...document, failover: { timing, drainTimeout } }, lab.node('node1'))
     await lab.waitHealthy(timeoutMs)
   }
-  await apply({ failover: { drainTimeout: '5m' } })
+  await apply('5m')
   for (const { host } of lab.cluster.serving()) {
     const isForwarding = async () => (await host.exec(['ss', '-Huln', 'sport = :8443'])).stdout !== ''
     await waitFor('the forwarding socket', isForwarding, { timeoutMs })
@@ -73,7 +74,7 @@ async function startSite(t: ExecutionContext, kind: LabKind): Promise<Site> {
   return { lab, client: lab.host(kind === 'routed' ? 'outside' : 'client'), apply }
 }
 
-/** One request by gtlsclient. Its idle timeout is longer than any wait here, so only the server can end the connection in time. */
+/** One request by gtlsclient. The idle timeout is the server's, 60 s. */
 function request({ lab, client }: Site, address: string, path: string, args: readonly string[]) {
   const directory = mkdtempSync(join(lab.directory, 'client-'))
   const saved = join(directory, path)
@@ -86,6 +87,7 @@ function request({ lab, client }: Site, address: string, path: string, args: rea
     child,
     ended,
     log: () => log,
+    diagnosis: () => [log, ...lab.cluster.serving().map((node) => node.logTail())].join('\n'),
     body: () => ended.then(() => readFileSync(saved, { flag: 'a+' })),
     size: () => statSync(saved, { throwIfNoEntry: false })?.size ?? 0,
   }
@@ -106,7 +108,7 @@ const release = ({ lab }: Site): Promise<void> => run(lab.host('backend1'), 'cur
 
 async function isIntact(t: ExecutionContext, download: ReturnType<typeof request>): Promise<void> {
   const body = await download.body()
-  t.is(body.length, file.length)
+  t.is(body.length, file.length, download.diagnosis())
   t.true(body.equals(file))
 }
 
@@ -144,7 +146,7 @@ async function drains(node: LabNode, connections: number): Promise<void> {
 
 /**
  * A client with an idle connection sends a request just as `owner` loses power. It has to get a stateless reset, and then a
- * response on a new connection.
+ * response on a new connection. Active-active takes longer, because a node that BFD has lost is asked first.
  */
 async function survivesPowerOff(
   t: ExecutionContext,
@@ -170,7 +172,7 @@ async function survivesPowerOff(
   t.is(String(await request(site, site.lab.plan.vip, '/small', untilComplete).body()), 'ok')
   const totalMs = performance.now() - beganMs
   t.log(`reset after ${resetMs.toFixed(0)} ms, response after ${totalMs.toFixed(0)} ms`)
-  if (process.env['HAECHI_FULL_ACCEPTANCE'] === '1') t.true(totalMs < 1000)
+  if (process.env['HAECHI_FULL_ACCEPTANCE'] === '1') t.true(totalMs < (reroute === undefined ? 1000 : 2000))
 }
 
 onLab('a download of 100 MB is intact with 5 % packet loss, and when the client changes its address', async (t) => {
@@ -217,7 +219,7 @@ onLab('downloads continue through a hand-over, and end with their response or at
   await drains(old, 0)
   t.true((await steered(old, 'from-node')) > 0)
 
-  await site.apply({ failover: { drainTimeout: '2s' } })
+  await site.apply('2s')
   const [holder, other] = await holderAndOther(lab)
   const unfinished = await holdDownload(site, lab.plan.vip)
   await handOver(holder, other)
@@ -227,7 +229,7 @@ onLab('downloads continue through a hand-over, and end with their response or at
 })
 
 onLab('after a power-off the new holder resets old connections', async (t) => {
-  const site = await startSite(t, 'pair')
+  const site = await startSite(t, 'pair', 'balanced')
   await survivesPowerOff(t, site, (await holderAndOther(site.lab))[0])
 })
 
