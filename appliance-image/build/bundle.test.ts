@@ -4,16 +4,22 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import test from 'ava'
 import { waitFor } from '../../cluster-tests/lab/wait.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { bundlePrograms, placed, plainPaths } from './bundle.ts'
 import { addProduct } from './product.ts'
 import { currentRelease } from './release.ts'
 
 const run = promisify(execFile)
+const quicBuild = createRequire(import.meta.url)('../../node/proxy/transport/quic/build.cjs') as {
+  missingHeaders(): string
+}
+const testBuilt = skipIf(test, quicBuild.missingHeaders())
 
 test('a module finds what lies beside it, and units start what is there', (t) => {
   const evaluate = (code, argv = []) =>
@@ -51,60 +57,63 @@ function ask(
   })
 }
 
-test('the bundled product founds a cluster, answers, and finds its threads, its console and its documentation', async (t) => {
-  const tree = await mkdtemp(join(tmpdir(), 'haechi-product-'))
-  const directory = join(tree, 'data')
-  const product = join(tree, 'usr/lib/haechi')
-  let node: ReturnType<typeof spawn> | undefined
-  try {
-    await mkdir(join(tree, 'usr/bin'), { recursive: true })
-    await addProduct(tree, await currentRelease())
-    await bundlePrograms(tree)
-    t.false(existsSync(join(product, 'node/main.ts')))
-    t.regex(await readFile(join(tree, 'usr/bin/haechi'), 'utf8'), /main\.js/)
-    t.is((await stat(join(tree, 'usr/bin/haechi'))).mode & 0o777, 0o755)
+testBuilt(
+  'the bundled product founds a cluster, answers, and finds its threads, its console and its documentation',
+  async (t) => {
+    const tree = await mkdtemp(join(tmpdir(), 'haechi-product-'))
+    const directory = join(tree, 'data')
+    const product = join(tree, 'usr/lib/haechi')
+    let node: ReturnType<typeof spawn> | undefined
+    try {
+      await mkdir(join(tree, 'usr/bin'), { recursive: true })
+      await addProduct(tree, await currentRelease())
+      await bundlePrograms(tree)
+      t.false(existsSync(join(product, 'node/main.ts')))
+      t.regex(await readFile(join(tree, 'usr/bin/haechi'), 'utf8'), /main\.js/)
+      t.is((await stat(join(tree, 'usr/bin/haechi'))).mode & 0o777, 0o755)
 
-    // Its code is shared with another program: it did nothing when it was started by itself.
-    await mkdir(join(tree, 'machine/appliance'), { recursive: true })
-    await writeFile(join(tree, 'machine/secret'), 'x')
-    await run(process.execPath, [join(product, 'appliance-image/agent/factory-reset.js'), join(tree, 'machine')])
-    t.false(existsSync(join(tree, 'machine/secret')))
+      // Its code is shared with another program: it did nothing when it was started by itself.
+      await mkdir(join(tree, 'machine/appliance'), { recursive: true })
+      await writeFile(join(tree, 'machine/secret'), 'x')
+      await run(process.execPath, [join(product, 'appliance-image/agent/factory-reset.js'), join(tree, 'machine')])
+      t.false(existsSync(join(tree, 'machine/secret')))
 
-    const program = join(product, 'node/cli/main.js')
-    await run(process.execPath, [
-      program,
-      'init',
-      '--dir',
-      directory,
-      '--name',
-      'n1',
-      '--address',
-      '127.0.0.188:7400',
-      '--api',
-      '127.0.0.188:8443',
-    ])
-    node = spawn(process.execPath, [program, 'start', '--dir', directory, '--workers', '1'], { stdio: 'ignore' })
-    const socket = join(directory, 'api.sock')
-    await waitFor(
-      'the API answers',
-      async () => (await ask(socket, 'GET', '/health').catch(() => undefined))?.status === 200 || 'no answer',
-      { timeoutMs: 60_000, everyMs: 50 },
-    )
-    // Long enough for a thread of its own.
-    const pools = Array.from(
-      { length: 900 },
-      (_, n) => `  - name: p${n}\n    members: [{ name: a, address: 192.0.2.1, port: 80 }]\n`,
-    ).join('')
-    const checked = await ask(socket, 'POST', '/config/validate', `haechi: 1\npools:\n${pools}`)
-    t.is(checked.status, 200, checked.text)
-    t.true((JSON.parse(checked.text) as { valid: boolean }).valid, checked.text.slice(0, 300))
-    for (const path of ['/', '/api/docs/']) t.is((await fetch(`http://127.0.0.188:8443${path}`)).status, 200, path)
-  } finally {
-    if (node !== undefined && node.exitCode === null) {
-      const ended = once(node, 'exit')
-      node.kill('SIGTERM')
-      await ended
+      const program = join(product, 'node/cli/main.js')
+      await run(process.execPath, [
+        program,
+        'init',
+        '--dir',
+        directory,
+        '--name',
+        'n1',
+        '--address',
+        '127.0.0.188:7400',
+        '--api',
+        '127.0.0.188:8443',
+      ])
+      node = spawn(process.execPath, [program, 'start', '--dir', directory, '--workers', '1'], { stdio: 'ignore' })
+      const socket = join(directory, 'api.sock')
+      await waitFor(
+        'the API answers',
+        async () => (await ask(socket, 'GET', '/health').catch(() => undefined))?.status === 200 || 'no answer',
+        { timeoutMs: 60_000, everyMs: 50 },
+      )
+      // Long enough for a thread of its own.
+      const pools = Array.from(
+        { length: 900 },
+        (_, n) => `  - name: p${n}\n    members: [{ name: a, address: 192.0.2.1, port: 80 }]\n`,
+      ).join('')
+      const checked = await ask(socket, 'POST', '/config/validate', `haechi: 1\npools:\n${pools}`)
+      t.is(checked.status, 200, checked.text)
+      t.true((JSON.parse(checked.text) as { valid: boolean }).valid, checked.text.slice(0, 300))
+      for (const path of ['/', '/api/docs/']) t.is((await fetch(`http://127.0.0.188:8443${path}`)).status, 200, path)
+    } finally {
+      if (node !== undefined && node.exitCode === null) {
+        const ended = once(node, 'exit')
+        node.kill('SIGTERM')
+        await ended
+      }
+      await rm(tree, { recursive: true, force: true })
     }
-    await rm(tree, { recursive: true, force: true })
-  }
-})
+  },
+)
