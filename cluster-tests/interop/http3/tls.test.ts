@@ -14,7 +14,7 @@ import { gtlsclient, type Http3Options } from './gtlsclient.ts'
 import { whyNoGtlsclient, whyNoHttp3 } from './prerequisites.ts'
 import { startTlsSite } from './tls-site.ts'
 
-const address = '127.84.0.1'
+const address = '127.84.0.3'
 const directory = mkdtempSync(join(tmpdir(), 'haechi-test-'))
 process.on('exit', () => rmSync(directory, { recursive: true, force: true }))
 
