@@ -10671,6 +10671,8 @@ export interface components {
                 /** @description Maximum concurrent streams (requests) per client connection. Left out: 100. */
                 maxConcurrentStreams?: number;
             };
+            /** @description https: also serves HTTP/3 (QUIC) on the same UDP port, and advertises it in the Alt-Svc response header. Certificates, limits, timeouts and `http2.maxConcurrentStreams` apply as over TCP. Cannot be combined with `portEnd` or `proxyProtocol: accept`. Left out: false. */
+            http3?: boolean;
             /** @description Names of access lists: only addresses on one of these lists may connect. Left out or empty: all addresses may connect. */
             allow?: string[];
             /** @description Names of access lists: addresses on one of them may not connect, even if `allow` names them. */
@@ -12224,6 +12226,17 @@ export interface components {
                 errorsTotal?: {
                     [key: string]: number;
                 };
+                /** @description Only with `http3: true`. Totals count from the start of each node. */
+                http3?: {
+                    /** @description At least one node serves HTTP/3. */
+                    serving: boolean;
+                    connectionsTotal: number;
+                    requestsTotal: number;
+                    /** @description `node: reason` for every node that cannot serve HTTP/3. TCP is not affected. */
+                    problems: string[];
+                    /** @description The texts of the list before it, for translation. */
+                    problemsCoded?: components["schemas"]["Message"][];
+                };
                 /** @description gRPC calls by status, such as `ok` or `unavailable`, since the start of each node. Absent: none. */
                 grpcResponsesTotal?: {
                     [key: string]: number;
@@ -12479,6 +12492,16 @@ export interface components {
                     http2?: {
                         connectionsTotal: number;
                         requestsTotal: number;
+                    };
+                    http3?: {
+                        serving: boolean;
+                        connectionsTotal: number;
+                        requestsTotal: number;
+                        quicTotal: {
+                            [key: string]: number;
+                        };
+                        error: string;
+                        errorCoded?: components["schemas"]["Message"];
                     };
                     grpcResponsesTotal?: {
                         [key: string]: number;
@@ -14922,6 +14945,8 @@ export interface components {
                 /** @description Maximum concurrent streams (requests) per client connection. Left out: 100. */
                 maxConcurrentStreams?: number;
             };
+            /** @description https: also serves HTTP/3 (QUIC) on the same UDP port, and advertises it in the Alt-Svc response header. Certificates, limits, timeouts and `http2.maxConcurrentStreams` apply as over TCP. Cannot be combined with `portEnd` or `proxyProtocol: accept`. Left out: false. */
+            http3?: boolean;
             /** @description Names of access lists: only addresses on one of these lists may connect. Left out or empty: all addresses may connect. */
             allow?: string[];
             /** @description Names of access lists: addresses on one of them may not connect, even if `allow` names them. */
