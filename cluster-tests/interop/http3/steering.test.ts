@@ -138,6 +138,17 @@ withAddon(
   },
 )
 
+withAddon('an Initial packet whose id looks like that of an unknown node is handled here', async (t) => {
+  const { port } = await start(t, 1)
+  const client = await openSocket(t)
+  const cid = packetOf('unknown', 17).subarray(1)
+  // An invalid Retry token gets a refusal before the packet is decrypted.
+  const token = Buffer.alloc(62, 0x68)
+  const payload = Buffer.concat([Buffer.of(0x44, 0xb0), Buffer.alloc(1200)])
+  client.send(Buffer.concat([Buffer.of(0xc0, 0, 0, 0, 1, 16), cid, Buffer.of(0, token.length), token, payload]), port)
+  t.deepEqual((await client.next()).subarray(7, 23), cid)
+})
+
 withClient('the connections of a worker that has ended are not counted, and its successor resets them', async (t) => {
   const workers: Worker[] = []
   const note = (worker: Worker): void => void workers.push(worker)

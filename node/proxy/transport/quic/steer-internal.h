@@ -5,7 +5,7 @@
 #include "steer.h"
 
 /* An address is 16 bytes, IPv4 as mapped. With its port in network order it is a host and port of 18 bytes. */
-enum { ADDRESS_BYTES = 16, HOST_PORT_BYTES = 18, MAX_PEERS = 64, MAX_HELD = 4096 };
+enum { ADDRESS_BYTES = 16, HOST_PORT_BYTES = 18, MAX_PEERS = 64, MAX_HELD = 4096, LONG_HEADER = 0x80 };
 
 /* Values of `steer_packet.forwarded`. BY_RETURN: the owner's node has sent it back, because the owner is gone. */
 enum { BY_WORKER = 1, BY_NODE, BY_RETURN };
@@ -63,5 +63,5 @@ uint32_t steer_count_connections(const uint8_t address[ADDRESS_BYTES]);
 int steer_nodes_listen(const uint8_t host_port[HOST_PORT_BYTES]);
 void steer_nodes_stop(void);
 void steer_nodes_set(const struct steer_peer *peers, size_t peer_count, const struct steer_held *held, size_t held_count);
-/* Sends a packet that the socket `sender` received to its owner on another node. Returns 0 only if the connection is known to be gone. */
+/* Sends a packet that the socket `sender` received to its owner on another node. Returns 0 if the connection is known to be gone, or may be a new one. */
 int steer_nodes_forward(uint32_t node, uint32_t owner, uint32_t sender, const struct steer_packet *packet);

@@ -93,7 +93,8 @@ int steer_nodes_forward(uint32_t node, uint32_t owner, uint32_t sender, const st
 	struct steer_peer peer = find_peer(node);
 	int gone = is_gone(node, &peer, header->local);
 	pthread_mutex_unlock(&steer_lock);
-	if (gone) return 0;
+	/* One in 65,536 of the 16-byte ids that clients choose for their Initial packets looks like the id of an unknown node. */
+	if (gone || ((packet->data[0] & LONG_HEADER) && read_u32(peer.node) == 0)) return 0;
 	int sent = 0;
 	pthread_rwlock_rdlock(&socket_lock);
 	if (descriptor >= 0 && has_port(&peer) && packet->length <= MAX_PACKET_BYTES) {

@@ -20,7 +20,6 @@ enum {
 	/* Local addresses of one socket whose connections are counted. */
 	MAX_COUNTED_ADDRESSES = 1024,
 	BUCKETS = 256,
-	LONG_HEADER = 0x80,
 };
 
 struct queued {
