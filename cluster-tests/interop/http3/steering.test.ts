@@ -149,6 +149,23 @@ withAddon('an Initial packet whose id looks like that of an unknown node is hand
   t.deepEqual((await client.next()).subarray(7, 23), cid)
 })
 
+withAddon('a listener drops a forwarded packet that was sent to another address or port', async (t) => {
+  const { steering, port } = await start(t, 1)
+  const [client, peer] = [await openSocket(t), await openSocket(t)]
+  const forwardingPort = steering.listen({ address, port: 0 }) as number
+  steering.setNodes([{ id: 'b', at: { address, port: peer.port }, isGone: false }], [])
+  // The last bytes of the local address and of its port.
+  for (const at of [34, 36]) {
+    client.send(packetOf('b', 100), port)
+    const message = await peer.next()
+    message[at]! ^= 2
+    peer.send(replyTo(message, sendBack), forwardingPort)
+  }
+  client.send(packetOf('b', 30), port)
+  peer.send(replyTo(await peer.next(), sendBack), forwardingPort)
+  t.true((await client.next()).length < 30, 'only the last packet gets a reset')
+})
+
 withClient('the connections of a worker that has ended are not counted, and its successor resets them', async (t) => {
   const workers: Worker[] = []
   const note = (worker: Worker): void => void workers.push(worker)

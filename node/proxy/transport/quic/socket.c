@@ -184,10 +184,23 @@ static void on_readable(uv_poll_t *handle, int status, int events) {
 	events_dispatch(worker);
 }
 
+static bool is_bound_to(const struct endpoint *endpoint, const struct sockaddr *local) {
+	uint8_t own[ADDRESS_BYTES], given[ADDRESS_BYTES];
+	encode_address(own, &endpoint->address.sa);
+	encode_address(given, local);
+	size_t from = endpoint->wildcard ? ADDRESS_BYTES - sizeof(in_port_t) : 0;
+	return memcmp(own + from, given + from, ADDRESS_BYTES - from) == 0;
+}
+
 /* A packet that another worker or node has received. Its events are dispatched with the next flush. */
 static void on_forwarded(void *user, const struct steer_packet *packet) {
 	struct endpoint *endpoint = user;
 	if (endpoint->closed) return;
+	/* Otherwise an id of this listener would let a client reach it through any other listener, past a firewall. */
+	if (!is_bound_to(endpoint, packet->local)) {
+		endpoint->counters[PACKETS_DROPPED]++;
+		return;
+	}
 	endpoint->worker->now = uv_hrtime();
 	packet_received(endpoint, packet);
 	if (events_are_many(endpoint->worker)) events_dispatch(endpoint->worker);
