@@ -20,7 +20,7 @@ const pure = [
   'node/state/**/*.ts',
   'node/health/{transitions,eligible,ejection,slow-start,circuit,answer,probe/payload,status-line}.ts',
   'node/discovery/{dns-message,expand,loops,members,overlap,source-update}.ts',
-  'node/nat/{plan,ruleset,flow,flow-table,replication}.ts',
+  'node/forward/nat/{plan,ruleset,flow,flow-table,replication}.ts',
   'node/proxy/transport/proxy-protocol.ts',
   'node/certificates/{expiry,ticket-keys}.ts',
   'node/proxy/route/*.ts',

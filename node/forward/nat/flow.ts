@@ -8,7 +8,7 @@
  *
  * Both are strings of one byte a character: as keys of a map they take a third of what buffers would.
  */
-import { attribute, attributesOf } from '../../vip/kernel/syscalls.ts'
+import { attribute, attributesOf } from '../../../vip/kernel/syscalls.ts'
 import { connectionMark } from './ruleset.ts'
 
 export interface Flow {

@@ -1,6 +1,6 @@
 import test from 'ava'
-import type { MemberHealth } from '../observe/counters.ts'
-import { validateDocument } from '../config/validate.ts'
+import type { MemberHealth } from '../../observe/counters.ts'
+import { validateDocument } from '../../config/validate.ts'
 import { servicesOf, type Service } from './plan.ts'
 import { rulesetOf, transaction, type Ruleset } from './ruleset.ts'
 

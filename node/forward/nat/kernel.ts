@@ -1,10 +1,10 @@
 /** What the kernel has to be told and asked beside single connections: the table of rules, its counters, and whether packets are forwarded. */
 import { execFile } from 'node:child_process'
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
-import { about } from '../../messages/en/common.ts'
-import { proxyMessages } from '../../messages/en/proxy.ts'
-import type { Message } from '../../messages/message.ts'
-import { tableExists as exists } from '../../vip/fence/exists.ts'
+import { about } from '../../../messages/en/common.ts'
+import { proxyMessages } from '../../../messages/en/proxy.ts'
+import type { Message } from '../../../messages/message.ts'
+import { tableExists as exists } from '../../../vip/fence/exists.ts'
 import {
   attribute,
   attributesOf,
@@ -13,7 +13,7 @@ import {
   netlinkMessage,
   NLM_F_DUMP,
   NLM_F_REQUEST,
-} from '../../vip/kernel/syscalls.ts'
+} from '../../../vip/kernel/syscalls.ts'
 import { closes, natTable, type IpVersion } from './ruleset.ts'
 
 /** Never whatever `nft` is first in PATH: this process may be root. */

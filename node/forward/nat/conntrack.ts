@@ -9,7 +9,7 @@ import {
   NLM_F_REQUEST,
   NLMSG_DONE,
   refusalsIn,
-} from '../../vip/kernel/syscalls.ts'
+} from '../../../vip/kernel/syscalls.ts'
 import { insertion, question, readFlow, removal, type Flow } from './flow.ts'
 
 const subsystem = 1 << 8

@@ -2,17 +2,17 @@
  * What the kernel is to forward: the listeners with `forward: nat` of a document, and who gets their next connections. Pure.
  *
  * New connections are spread over a table of places: in turn, or by a hash of the client's address. Both are the proxy's own
- * tables (`../proxy/balance`), made of the document and the health of the members, so that every node has the same ones.
+ * tables (`node/proxy/pool/balance`), made of the document and the health of the members, so that every node has the same ones.
  */
-import { durationMs } from '../config/values/duration.ts'
-import { defaultListenerDrain, defaultUdpTimeout } from '../config/schema/layer4.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../config/schema/document.ts'
-import { checksRole } from '../config/rules/protocol-check.ts'
-import { eligibleMembers } from '../health/eligible.ts'
-import type { MemberHealth } from '../observe/counters.ts'
-import { inForce } from '../proxy/pool/balance/groups.ts'
-import { maglevTable, nobody, resolve, tableSize } from '../proxy/pool/balance/maglev.ts'
-import { schedule } from '../proxy/pool/balance/schedule.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import { defaultListenerDrain, defaultUdpTimeout } from '../../config/schema/layer4.ts'
+import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
+import { checksRole } from '../../config/rules/protocol-check.ts'
+import { eligibleMembers } from '../../health/eligible.ts'
+import type { MemberHealth } from '../../observe/counters.ts'
+import { inForce } from '../../proxy/pool/balance/groups.ts'
+import { maglevTable, nobody, resolve, tableSize } from '../../proxy/pool/balance/maglev.ts'
+import { schedule } from '../../proxy/pool/balance/schedule.ts'
 
 export interface Target {
   readonly name: string

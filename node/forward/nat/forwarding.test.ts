@@ -1,7 +1,7 @@
 /** Forwarding by real kernels: hosts `a` and `b` as nodes, `client` as client and member. Needs root and nft. */
 import anyTest, { type TestFn } from 'ava'
-import { Hosts, until, whyNoHosts } from '../../vip/testing/hosts.ts'
-import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { Hosts, until, whyNoHosts } from '../../../vip/testing/hosts.ts'
+import { skipIf } from '../../../vip/testing/prerequisites.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('nft', 'mount', 'setpriv')
@@ -29,7 +29,7 @@ interface Wanted {
 
 /** Puts a document in force on a host. */
 const forwarding = ({ listener = {}, port = 8000, version = 4, more = '' }: Wanted = {}): string => `
-  import { validateDocument } from ${file('../config/validate.ts')}
+  import { validateDocument } from ${file('../../config/validate.ts')}
   import { Conntrack } from ${file('conntrack.ts')}
   import { Forwarding } from ${file('forwarding.ts')}
   const checked = validateDocument({
