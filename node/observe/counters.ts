@@ -14,6 +14,32 @@ const ResponsesTotal = Type.Unsafe<readonly [number, number, number, number, num
   description: '1xx to 5xx.',
 })
 
+/** State and totals of a listener with `forward: direct` on one node. Only client packets pass the node. */
+export const DirectCounters = Type.Object({
+  /** Where the program runs; `none` while the listener has an `error`. */
+  attach: OneOf(['xdp', 'tc', 'none']),
+  /** The network interface of the VIP. */
+  interface: Type.String(),
+  packetsTotal: Type.Number(),
+  /** Dropped packets by reason, such as `noMember`. */
+  dropsTotal: Type.Record(Type.String(), Type.Number()),
+  /** Members that have received packets or cannot be reached, up to the report's limit. */
+  members: List(
+    Type.Object({
+      member: Type.String(),
+      /** Flows in the flow table now. */
+      flows: Type.Number(),
+      flowsTotal: Type.Number(),
+      packetsTotal: Type.Number(),
+      bytesTotal: Type.Number(),
+      /** Why this node cannot send packets to the member; else empty. */
+      error: Type.String(),
+      errorCoded: CodedMessage,
+    }),
+  ),
+})
+export type DirectCounters = Shape<typeof DirectCounters>
+
 /** Totals of one listener on one node since the child process started. */
 export const ListenerCounters = Type.Object({
   name: Type.String(),
@@ -51,6 +77,8 @@ export const ListenerCounters = Type.Object({
       errorCoded: CodedMessage,
     }),
   ),
+  /** Only of a listener with `forward: direct`. */
+  direct: Type.Optional(DirectCounters),
   /** gRPC calls by the name of their status. Absent until there is one, and from older versions. */
   grpcResponsesTotal: Type.Optional(Type.Record(Type.String(), Type.Number())),
   /** Routes that have matched. Absent without routes, beyond the report's limit, and from older versions. */

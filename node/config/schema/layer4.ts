@@ -7,6 +7,7 @@ import Type from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { annotated, durationPattern, prefixPattern, streamProtocols } from './base/parts.ts'
+import { listenerDirectFields } from './forwarding/direct.ts'
 
 export const layer4PatternText: Readonly<Record<string, Message>> = {
   [prefixPattern]: configMessages.addressOrPrefix(),
@@ -32,13 +33,14 @@ const duration = (description: string) => Type.Optional(Type.String({ pattern: d
 export const listenerLayer4Fields = {
   forward: annotated(
     Type.Optional(
-      Type.Union([Type.Literal('proxy'), Type.Literal('nat')], {
+      Type.Union([Type.Literal('proxy'), Type.Literal('nat'), Type.Literal('direct')], {
         description:
-          'tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. Left out: proxy.',
+          'tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. direct: direct server return; the kernel passes the client’s packets to a member that has the VIP on its loopback interface and responds straight to the client. Left out: proxy.',
       }),
     ),
     { appliesTo: ['tcp', 'udp'], implied: 'proxy' },
   ),
+  ...listenerDirectFields,
   portEnd: Type.Optional(
     Type.Integer({
       minimum: 1,
