@@ -209,10 +209,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     const served = forProxy(document)
     const report = await proxy.apply(++revision, served)
     health.configure(document.pools)
-    for (const { name } of document.listeners.filter((listener) => !served.listeners.includes(listener))) {
+    for (const { name, forward } of document.listeners.filter((listener) => !served.listeners.includes(listener))) {
       log(
         'error',
-        `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: nat\`; leave that out here`,
+        `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: ${forward}\`; leave that out here`,
       )
     }
     for (const { listener, error } of report.failures) log('error', `listener ${listener} does not listen: ${error}`)

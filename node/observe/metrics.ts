@@ -182,6 +182,49 @@ function http3Metrics(page: Page, listeners: readonly ListenerCounters[]): void 
     )
 }
 
+function directMetrics(page: Page, listeners: readonly ListenerCounters[]): void {
+  const all = listeners.flatMap(({ name, direct }) => (direct === undefined ? [] : [{ listener: name, ...direct }]))
+  const each = (value: (member: (typeof all)[number]['members'][number]) => number): Sample[] =>
+    all.flatMap(({ listener, members }) => members.map((one): Sample => [{ listener, member: one.member }, value(one)]))
+  page.gauge(
+    'haechi_direct_info',
+    'Where the program of a direct listener runs (xdp, tc or none); always 1.',
+    all.map((direct) => [{ listener: direct.listener, attach: direct.attach, interface: direct.interface }, 1]),
+  )
+  page.counter(
+    'haechi_direct_dropped_packets_total',
+    'Client packets of a direct listener that were dropped, by reason.',
+    all.flatMap(({ listener, dropsTotal }) =>
+      Object.entries(dropsTotal).map(([reason, count]): Sample => [{ listener, reason }, count]),
+    ),
+  )
+  page.gauge(
+    'haechi_direct_member_reachable',
+    '1 when this node has a next hop for the member of a direct listener, else 0.',
+    each(({ error }) => (error === '' ? 1 : 0)),
+  )
+  page.gauge(
+    'haechi_direct_member_flows',
+    'Open flows that this node forwards to the member.',
+    each(({ flows }) => flows),
+  )
+  page.counter(
+    'haechi_direct_member_flows_total',
+    'Flows assigned to the member.',
+    each(({ flowsTotal }) => flowsTotal),
+  )
+  page.counter(
+    'haechi_direct_member_packets_total',
+    'Client packets forwarded to the member.',
+    each(({ packetsTotal }) => packetsTotal),
+  )
+  page.counter(
+    'haechi_direct_member_bytes_total',
+    'Bytes of client packets forwarded to the member.',
+    each(({ bytesTotal }) => bytesTotal),
+  )
+}
+
 function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): void {
   const each = (value: (listener: ListenerCounters) => number): Sample[] =>
     listeners.map((listener) => [{ listener: listener.name }, value(listener)])
@@ -220,6 +263,7 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
     ),
   )
   http3Metrics(page, listeners)
+  directMetrics(page, listeners)
   page.counter(
     'haechi_listener_responses_total',
     'Answers to clients by status class.',

@@ -212,6 +212,7 @@ function listenerViews(
       problems: problems.map(textOf),
       ...(problems.length === 0 ? {} : { problemsCoded: problems }),
       ...(counters.some(({ item }) => item.http3 !== undefined) ? { http3: http3View(counters) } : {}),
+      ...(listener.forward === 'direct' ? { direct: directView(counters) } : {}),
       ...totalsOf(counters, 'errorsTotal'),
       ...totalsOf(counters, 'grpcResponsesTotal'),
       ...(counters.some(({ item }) => item.routes !== undefined) ? { routes: routeViews(listener, rates) } : {}),
@@ -230,6 +231,38 @@ function http3View(counters: readonly Found<ListenerCounters>[]): NonNullable<Li
     requestsTotal: nodes.reduce((sum, node) => sum + node.requestsTotal, 0),
     problems: problems.map(textOf),
     ...(problems.length === 0 ? {} : { problemsCoded: problems }),
+  }
+}
+
+function directView(counters: readonly Found<ListenerCounters>[]): NonNullable<ListenerView['direct']> {
+  const nodes = counters.flatMap(({ report, item }) =>
+    item.direct === undefined ? [] : [{ id: report.id, ...item.direct }],
+  )
+  const dropsTotal: Record<string, number> = {}
+  for (const [reason, count] of nodes.flatMap((node) => Object.entries(node.dropsTotal)))
+    dropsTotal[reason] = (dropsTotal[reason] ?? 0) + count
+  const byMember = Map.groupBy(
+    nodes.flatMap(({ id, members }) => members.map((member) => ({ id, ...member }))),
+    ({ member }) => member,
+  )
+  return {
+    nodes: nodes.map((node) => ({ id: node.id, attach: node.attach, interface: node.interface })),
+    packetsTotal: nodes.reduce((sum, node) => sum + node.packetsTotal, 0),
+    dropsTotal,
+    members: [...byMember].map(([member, rows]) => {
+      const total = (field: 'flows' | 'flowsTotal' | 'packetsTotal' | 'bytesTotal'): number =>
+        rows.reduce((sum, row) => sum + row[field], 0)
+      const problems = rows.filter(({ error }) => error !== '').map((row) => about(row.id, messageAt(row, 'error')))
+      return {
+        member,
+        flows: total('flows'),
+        flowsTotal: total('flowsTotal'),
+        packetsTotal: total('packetsTotal'),
+        bytesTotal: total('bytesTotal'),
+        problems: problems.map(textOf),
+        ...(problems.length === 0 ? {} : { problemsCoded: problems }),
+      }
+    }),
   }
 }
 

@@ -151,6 +151,32 @@ export const ListenerView = Type.Object({
       { description: 'Only with `http3: true`. Totals count from the start of each node.' },
     ),
   ),
+  direct: Type.Optional(
+    Type.Object(
+      {
+        nodes: List(Type.Object({ id: Type.String(), attach: OneOf(['xdp', 'tc', 'none']), interface: Type.String() })),
+        packetsTotal: Type.Number(),
+        dropsTotal: Type.Record(Type.String(), Type.Number(), { description: 'Dropped packets by reason.' }),
+        members: List(
+          Type.Object({
+            member: Type.String(),
+            flows: Type.Number(),
+            flowsTotal: Type.Number(),
+            packetsTotal: Type.Number(),
+            bytesTotal: Type.Number(),
+            problems: Type.Array(Type.String(), {
+              description: '`node: reason` for every node that cannot send packets to the member.',
+            }),
+            problemsCoded: CodedMessages,
+          }),
+        ),
+      },
+      {
+        description:
+          'Only with `forward: direct`. Counts client packets, because responses do not pass a node. Totals count from the start of each node.',
+      },
+    ),
+  ),
   grpcResponsesTotal: Type.Optional(
     Type.Record(Type.String(), Type.Number(), {
       description: 'gRPC calls by status, such as `ok` or `unavailable`, since the start of each node. Absent: none.',

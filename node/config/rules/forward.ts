@@ -7,35 +7,8 @@ import type { Message } from '../../../messages/message.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { isHostName } from '../values/host-name.ts'
-import { isGiven } from '../schema/base/parts.ts'
-import { Listener, Pool, type ConfigurationDocument, type Vip } from '../schema/document.ts'
-
-/** Fields of a listener that need somebody who reads what passes, with what to write instead. */
-const ofProxy = {
-  tls: rulesMessages.natTls(),
-  proxyProtocol: rulesMessages.natProxyProtocol(),
-  rateLimit: rulesMessages.natRateLimit(),
-  accessLog: rulesMessages.natAccessLog(),
-  udpResponses: rulesMessages.natUdpResponses(),
-} as const satisfies { readonly [field in keyof Listener]?: Message }
-
-/** The same of a pool. */
-const ofPool = {
-  tls: rulesMessages.natPoolTls(),
-  sendProxyProtocol: rulesMessages.natSendProxyProtocol(),
-  persistence: rulesMessages.natPersistence(),
-  maxConnections: rulesMessages.natConnectionCounts(),
-  dynamicWeights: rulesMessages.natDynamicWeights(),
-  passiveHealth: rulesMessages.natPassiveHealth(),
-  circuitBreaker: rulesMessages.natPassiveHealth(),
-  maintenance: rulesMessages.natMaintenance(),
-  slowStart: rulesMessages.natSlowStart(),
-  drainTimeout: rulesMessages.natDrainTimeout(),
-  closeOnDown: rulesMessages.natCloseOnDown(),
-  retries: rulesMessages.natRetries(),
-  connectTimeout: rulesMessages.natConnectTimeout(),
-  queue: rulesMessages.natQueue(),
-} as const satisfies { readonly [field in keyof Pool]?: Message }
+import type { ConfigurationDocument, Pool, Vip } from '../schema/document.ts'
+import { proxyOnlyListenerFields, proxyOnlyPoolFields } from './forwarding/proxy-only.ts'
 
 /** The kernel's table of places; as many as the sum of the weights, divided by what they have in common. */
 export const maxForwardMembers = 256
@@ -49,10 +22,8 @@ export function checkForwarding({ listeners, pools, vips }: ConfigurationDocumen
       out.add(`${field}/forward`, rulesMessages.natProtocol({ protocol: listener.protocol }))
       continue
     }
-    for (const [name, why] of Object.entries(ofProxy) as [keyof typeof ofProxy, Message][]) {
-      if (isGiven(Listener, listener, name) && (listener[name] as unknown) !== 'off')
-        out.add(`${field}/${name}`, rulesMessages.natListenerField({ why }))
-    }
+    for (const [name, why] of proxyOnlyListenerFields(listener))
+      out.add(`${field}/${name}`, rulesMessages.natListenerField({ why }))
     const vip = vips.find(({ name }) => name === listener.vip)
     if (listener.address !== undefined) out.add(`${field}/address`, rulesMessages.natNeedsVip())
     else if (vip !== undefined) checkVip(vip, `${field}/vip`, out)
@@ -73,21 +44,13 @@ function checkPool(pool: Pool, vip: Vip | undefined, field: string, out: Problem
   const refuse = (what: string, why: Message): void => {
     out.add(field, rulesMessages.natPoolField({ pool: pool.name, field: what, why }))
   }
-  for (const [name, why] of Object.entries(ofPool) as [keyof typeof ofPool, Message][]) {
-    const value: unknown = pool[name]
-    if (isGiven(Pool, pool, name) && value !== 'off' && value !== '0s' && value !== '0ms') refuse(name, why)
-  }
-  if (pool.balance !== 'round-robin' && pool.balance !== 'hash')
-    refuse(`balance: ${pool.balance}`, rulesMessages.natBalance())
-  if ((pool.hash?.balanceFactor ?? 0) > 0) refuse('hash.balanceFactor', rulesMessages.natConnectionCounts())
+  for (const [name, why] of proxyOnlyPoolFields(pool)) refuse(name, why)
   if ((pool.discover ?? []).length > 0) refuse('discover', rulesMessages.natDiscover())
   if (pool.members.length > maxForwardMembers)
     out.add(
       field,
       rulesMessages.natTooManyMembers({ pool: pool.name, count: pool.members.length, max: maxForwardMembers }),
     )
-  if (pool.members.some(({ maxConnections = 0 }) => maxConnections > 0))
-    refuse('members.maxConnections', rulesMessages.natConnectionCounts())
   for (const { name, address } of pool.members) {
     if (isHostName(address)) {
       out.add(field, rulesMessages.natDnsMember({ member: name, pool: pool.name }))

@@ -16,6 +16,7 @@ import { checkDns } from './dns.ts'
 import { checkTracing } from './tracing.ts'
 import { isHostName, isServiceName } from '../values/host-name.ts'
 import { checkForwarding } from './forward.ts'
+import { checkDirect } from './forwarding/direct.ts'
 import { checkGroups } from './group.ts'
 import { checkTaking } from './failover.ts'
 import { checkPair } from './pair.ts'
@@ -49,6 +50,7 @@ export function checkSemantics(document: ConfigurationDocument, text: string, ou
   checkLoops(document, out)
   checkPersistence(document, out)
   checkForwarding(document, out)
+  checkDirect(document, out)
   checkLimits(document, out)
   checkAcme(document, out)
   checkBgp(document, out)

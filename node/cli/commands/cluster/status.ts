@@ -156,7 +156,9 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
       overview.listeners.map((listener) => [
         listener.name,
         hostPort(listener.address, listener.port) + (listener.portEnd === undefined ? '' : `-${listener.portEnd}`),
-        listener.protocol + (listener.http3?.serving === true ? '+h3' : ''),
+        listener.protocol +
+          (listener.http3?.serving === true ? '+h3' : '') +
+          (listener.direct === undefined ? '' : ' direct'),
         String(listener.connections),
         rate(listener.requestsPerSecond),
         rate(errorsOf(listener)),
@@ -170,6 +172,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
     for (const problem of http3?.problems ?? [])
       text += `${paint(terminal, 'yellow', printable(`Listener ${name} does not serve HTTP/3 on ${problem}`))}\n`
   text += serviceTable(terminal, overview)
+  text += directTables(terminal, overview)
   const calls = overview.listeners.flatMap(({ name, grpcResponsesTotal = {} }) =>
     Object.entries(grpcResponsesTotal).map(([status, count]) => [name, printable(status), String(count)]),
   )
@@ -220,6 +223,32 @@ function stateLines(terminal: Terminal, { state }: ClusterOverview): string[] {
     `${paint(terminal, 'bold', 'Traffic')} ${stateText(terminal, state.traffic)}`,
     `${paint(terminal, 'bold', 'Redundancy')} ${stateText(terminal, state.redundancy)}`,
   ]
+}
+
+/** Forwarded and dropped packets of the listeners with `forward: direct`. */
+function directTables(terminal: Terminal, { listeners }: Overview): string {
+  const members = listeners.flatMap(({ name, direct }) =>
+    (direct?.members ?? []).map((member) => [
+      name,
+      printable(member.member),
+      String(member.flows),
+      String(member.packetsTotal),
+      bytes(member.bytesTotal),
+      member.problems.length === 0
+        ? paint(terminal, 'green', 'ok')
+        : paint(terminal, 'red', printable(member.problems.join('; '))),
+    ]),
+  )
+  const drops = listeners.flatMap(({ name, direct }) =>
+    Object.entries(direct?.dropsTotal ?? {})
+      .filter(([, count]) => count > 0)
+      .map(([reason, count]) => [name, printable(reason), String(count)]),
+  )
+  let text = ''
+  if (members.length > 0)
+    text += `\n${table(terminal, ['DIRECT LISTENER', 'MEMBER', '>FLOWS', '>PACKETS', '>BYTES', 'NEXT HOP'], members)}`
+  if (drops.length > 0) text += `\n${table(terminal, ['DIRECT LISTENER', 'DROP REASON', '>PACKETS'], drops)}`
+  return text
 }
 
 /** The listeners and pools that have traffic. */

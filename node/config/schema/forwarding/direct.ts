@@ -15,7 +15,7 @@ export const listenerDirectFields = {
           attach: Type.Union([Type.Literal('auto'), Type.Literal('xdp'), Type.Literal('tc')], {
             default: 'auto',
             description:
-              'Where the eBPF program runs. xdp: in the network driver. tc: at traffic control ingress, which works with every driver. auto: XDP if the driver supports it, else tc. Listeners on one interface share one program, so they must not mix xdp and tc.',
+              'Where the eBPF program runs. xdp: in the network driver. tc: at traffic control ingress, which works with every driver. auto: XDP if the driver supports it, else tc. All direct listeners share one program, so they must not mix xdp and tc.',
           }),
         },
         {

@@ -16,6 +16,7 @@ import { abuse } from './filters/abuse.ts'
 import { auth } from './filters/auth.ts'
 import { cache } from './filters/cache.ts'
 import { compression } from './filters/compression.ts'
+import { direct } from './forwarding/direct.ts'
 import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
 import { http3 } from './protocols/http3.ts'
@@ -64,6 +65,7 @@ export const serverKo = {
   auth,
   cache,
   compression,
+  direct,
   files,
   geo,
   http3,
