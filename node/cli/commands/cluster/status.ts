@@ -226,7 +226,7 @@ function stateLines(terminal: Terminal, { state }: ClusterOverview): string[] {
 }
 
 /** Forwarded and dropped packets of the listeners with `forward: direct`. */
-function directTables(terminal: Terminal, { listeners }: Overview): string {
+function directTables(terminal: Terminal, { listeners }: ClusterOverview): string {
   const members = listeners.flatMap(({ name, direct }) =>
     (direct?.members ?? []).map((member) => [
       name,
