@@ -118,8 +118,10 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   if (!witness) {
     // Imported here to keep them out of a witness's memory.
     const [manager, kernel] = await Promise.all([import('../vip/manager.ts'), import('../vip/prepare.ts')])
+    child.leaseMap = (await import('../vip/fence/lease-map.ts')).createLeaseMap()
     node.vips = manager.createVipManager({
       log,
+      leaseMap: child.leaseMap,
       quic: control.quic,
       listenChange: (addresses) => channel.hold(addresses),
       sendDrainMessage: (data) => node.consensus?.gossip(tagged(gossipTag.drains, data)),

@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { holdFiles } from '../consensus/storage/held-files.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
+import { LeaseMap } from '../vip/fence/lease-map.ts'
 import { loadMailer } from './alarms/mail.ts'
 import { Scheduler } from './api/routes/config/scheduler.ts'
 import { createAcme } from './child/acme.ts'
@@ -41,10 +42,11 @@ import { NodeUpdates } from './updates/node.ts'
 
 const drainMs = 5000
 const text = { type: 'string' } as const
-const { values } = parseArgs({ options: { dir: text, api: text, workers: text, sentinel: text } })
+const { values } = parseArgs({ options: { dir: text, api: text, workers: text, sentinel: text, 'lease-map': text } })
 if (values.dir === undefined) throw new Error('--dir is missing: the heart starts this process')
 const directory = values.dir
 const sentinel = values.sentinel === undefined ? undefined : Number(values.sentinel)
+const leaseMap = values['lease-map'] === undefined ? undefined : new LeaseMap(Number(values['lease-map']))
 const startedEpochMs = Date.now()
 const recentLog = new RecentLog(join(directory, 'node.log'))
 const log = createLog('node', { also: recentLog.add })
@@ -90,6 +92,7 @@ const plane: DataPlane = createDataPlane({
   ...cluster,
   workers: values.workers === undefined ? availableParallelism() : Number(values.workers),
   sentinel,
+  leaseMap,
   appliedRevision,
   refreshMembers: () => reconciler.refreshMembers(),
   onProxyFailed: (reason) => {
@@ -198,6 +201,7 @@ function everySecond(): void {
 
 /** Without the heart, nothing renews this node's lease. */
 function onHeartLost(): void {
+  leaseMap?.closeAll()
   if (stopping) return
   plane.activeActive.abandon()
   log('error', 'the heart has gone: fence closed, ending', { fence: closeFenceNow() })

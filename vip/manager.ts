@@ -18,6 +18,7 @@ import { Drains } from './handover/drains.ts'
 import type { QuicConnections } from './handover/quic-drains.ts'
 import { encodeMessage } from './handover/messages.ts'
 import { Fence, type FenceOptions } from './fence/fence.ts'
+import type { LeaseMap } from './fence/lease-map.ts'
 import { missingObject, Repairs } from './fence/repairs.ts'
 import { watchSavedRulesets } from './fence/saved-rulesets.ts'
 import { defaultTable } from './fence/ruleset.ts'
@@ -35,6 +36,8 @@ export interface VipManagerOptions {
   readonly sendDrainMessage?: (data: Uint8Array) => void
   /** Without it only TCP connections drain. */
   readonly quic?: QuicConnections
+  /** Kept in step with the fence, for eBPF programs. */
+  readonly leaseMap?: LeaseMap | undefined
   readonly bindLockPort?: number
   readonly tableName?: string
   /** For tests. */
@@ -551,8 +554,13 @@ class Manager implements VipManager {
     try {
       const announcer = new Announcer()
       const neighbours = new Neighbours()
-      const { tableName: table, fence: kind } = this.#options
-      const fence = new Fence({ clock: () => performance.now(), ...(table === undefined ? {} : { table }), ...kind })
+      const { tableName: table, fence: kind, leaseMap } = this.#options
+      const fence = new Fence({
+        clock: () => performance.now(),
+        ...(table === undefined ? {} : { table }),
+        ...kind,
+        leaseMap,
+      })
       return { addresses, announcer, fence, neighbours }
     } catch (error) {
       addresses.dispose()

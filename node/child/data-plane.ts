@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Message } from '../../messages/message.ts'
 import { parseHostPort } from '../../consensus/transport/address.ts'
 import { tableExists } from '../../vip/fence/exists.ts'
+import type { LeaseMap } from '../../vip/fence/lease-map.ts'
 import { CertificateFeed } from '../certificates/feed.ts'
 import { openPassword } from '../certificates/passwords.ts'
 import { sealerOf } from '../certificates/seal.ts'
@@ -31,6 +32,8 @@ interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart'
   readonly workers: number
   /** Descriptor of the parent-death pipe (`proxy/worker/parent-death.ts`), if the heart has made one. */
   readonly sentinel: number | undefined
+  /** The deadlines that the program of `forward: direct` checks. Undefined where the heart may not use bpf(2). */
+  readonly leaseMap?: LeaseMap | undefined
   appliedRevision(): number
   refreshMembers(): void
   onProxyFailed(reason: Message): void
@@ -156,7 +159,16 @@ export function createDataPlane(options: Options) {
   })
   const address = parseHostPort(identity.address)?.host ?? ''
   const peerLost = (node: string): void => void edge.services.quic.suspect(node)
-  const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed, peerLost })
+  const activeActive = new ActiveActive({
+    nodeId,
+    address,
+    directory,
+    sealer,
+    log,
+    changed,
+    peerLost,
+    leaseMap: options.leaseMap,
+  })
   const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
   const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
   return { ...parts, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }

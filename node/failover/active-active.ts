@@ -16,6 +16,7 @@ import type { BirdPlan } from '../../vip/bgp/bird-config.ts'
 import { Bird } from '../../vip/bgp/bird.ts'
 import { StrayPackets } from '../../vip/bgp/stray.ts'
 import { nextInRing, type NextNode } from '../../vip/bgp/stray-packets.ts'
+import type { LeaseMap } from '../../vip/fence/lease-map.ts'
 import { fileResponds, isStorageStalled } from '../storage/disk-access.ts'
 import type { VipState } from '../../vip/kernel/types.ts'
 import type { BgpReport, NodeReport } from '../observe/report.ts'
@@ -38,6 +39,7 @@ export interface ActiveActiveOptions {
   readonly sealer: Sealer | undefined
   readonly log: Log
   readonly changed: () => void
+  readonly leaseMap?: LeaseMap | undefined
   /** The BFD session with this node has gone down. */
   readonly peerLost?: (node: string) => void
 }
@@ -57,7 +59,7 @@ type VipReport = NodeReport['vips'][number] & { readonly state: VipState }
 
 export class ActiveActive {
   readonly #options: ActiveActiveOptions
-  readonly #addresses = new AnycastAddresses()
+  readonly #addresses: AnycastAddresses
   readonly #bird: Bird
   #document: ConfigurationDocument | undefined
   /** Names of the VIPs that routers are told of. */
@@ -80,6 +82,7 @@ export class ActiveActive {
 
   constructor(options: ActiveActiveOptions) {
     this.#options = options
+    this.#addresses = new AnycastAddresses(options.leaseMap)
     this.#bird = new Bird({
       directory: join(options.directory, 'bird'),
       log: options.log,

@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { nodeMessages } from '../../messages/en/node.ts'
+import type { LeaseMap } from '../../vip/fence/lease-map.ts'
 import { tickMs } from '../failover/gossip.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LocalReadiness } from '../failover/local-readiness.ts'
@@ -16,6 +17,8 @@ import { environmentOfChild, type HeartOptions } from './settings.ts'
 const restartDelaysMs = [100, 250, 500, 1000, 2000, 5000]
 /** After a child has lived this long, the delays start again from the first. */
 const stableMs = 30_000
+/** Where the child finds the lease map. */
+const leaseMapDescriptor = sentinelDescriptor + 1
 /** How long a drained child may take to end before it is killed. */
 export const childStopMs = 8000
 
@@ -32,6 +35,8 @@ interface Dependencies {
 }
 
 export class ChildSupervisor {
+  /** Inherited by every child. Undefined where bpf(2) is refused. */
+  leaseMap: LeaseMap | undefined
   readonly #deps: Dependencies
   #child: ChildProcess | undefined
   #startedMs = 0
@@ -51,8 +56,10 @@ export class ChildSupervisor {
     const args = [main, '--dir', options.directory, '--sentinel', String(sentinelDescriptor)]
     if (options.api !== undefined) args.push('--api', options.api)
     if (options.workers !== undefined) args.push('--workers', String(options.workers))
+    const inherited = this.leaseMap === undefined ? [] : [this.leaseMap.descriptor]
+    if (inherited.length > 0) args.push('--lease-map', String(leaseMapDescriptor))
     const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', ...args], {
-      stdio: ['ignore', 'inherit', 'inherit', 'pipe', 'pipe'],
+      stdio: ['ignore', 'inherit', 'inherit', 'pipe', 'pipe', ...inherited],
       env: environmentOfChild(),
     })
     this.#startedMs = performance.now()
@@ -139,6 +146,8 @@ export class ChildSupervisor {
     link.close()
     // A child that only lost its pipe would go on listening.
     child.kill('SIGKILL')
+    // The entries of active-active VIPs are the child's, and a tc program can outlive it.
+    this.leaseMap?.closeAll()
     channel.failRequests(nodeMessages.dataPlaneNotRunning())
     snapshots.abort(reason)
     if (node.stopping) return

@@ -6,6 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
+import type { LeaseMap } from '../fence/lease-map.ts'
 import { Addresses } from '../kernel/addresses.ts'
 import { interfaceIndex, SyscallError } from '../kernel/syscalls.ts'
 
@@ -21,9 +22,27 @@ export class AnycastAddresses {
   #kernel: Addresses | undefined
   /** When each was last renewed, by performance.now(). */
   readonly #present = new Map<string, number>()
+  readonly #leaseMap: LeaseMap | undefined
+
+  /** @param leaseMap gets an entry for each address, which ends no later than the address's lifetime */
+  constructor(leaseMap?: LeaseMap) {
+    this.#leaseMap = leaseMap
+  }
 
   /** Exactly these are to be there. Call again every few seconds. Returns for each address that cannot be had why, for people. */
   keep(addresses: readonly string[], nowMs: number): ReadonlyMap<string, Reason> {
+    const errors = this.#keep(addresses, nowMs)
+    const present = [...this.#present].filter(([address]) => !errors.has(address))
+    if (present.length === 0) this.#leaseMap?.close()
+    else
+      this.#leaseMap?.open(
+        present.map(([address]) => address),
+        Math.min(...present.map(([, renewedMs]) => renewedMs)) + lifetimeS * 1000,
+      )
+    return errors
+  }
+
+  #keep(addresses: readonly string[], nowMs: number): ReadonlyMap<string, Reason> {
     const errors = new Map<string, Reason>()
     if (addresses.length === 0 && this.#present.size === 0) return errors
     try {
@@ -58,6 +77,7 @@ export class AnycastAddresses {
 
   /** Removes all. */
   stop(): void {
+    this.#leaseMap?.close()
     if (this.#kernel === undefined) return
     for (const address of this.#present.keys()) this.#remove(this.#kernel, address)
     this.#kernel.dispose()

@@ -33,6 +33,7 @@ import {
   type NftMessage,
 } from './nftables.ts'
 import { forOwnedCopy, newTable } from './nftables.ts'
+import type { LeaseMap } from './lease-map.ts'
 import { TableMonitor, type ForeignChange } from './monitor.ts'
 import { macChains, macsOf } from './virtual-mac.ts'
 import {
@@ -55,6 +56,8 @@ const attemptMs = [1, 5, 20]
 const attemptWithCopyMs = attemptMs.map((ms) => 2 * ms)
 /** A shorter rest is not asked for: below a tick of the slowest kernel clock (10 ms) timeouts are rounded up. */
 const shortestMs = 10
+/** nftables counts in ticks and may round down by one of them, so the lease map ends that much earlier. */
+const tickMs = 10
 /** What a rebuild holds back of the lease that it carries over, milliseconds. */
 const rebuildMs = 20
 /** Stands for the timeout in a prepared batch; found again by its bytes. */
@@ -84,6 +87,8 @@ export interface FenceOptions {
   readonly table?: string
   /** Milliseconds of the clock that leases are given in. */
   readonly clock: () => number
+  /** Opened after nftables, and closed before it. */
+  readonly leaseMap?: LeaseMap | undefined
   /** Does without what Linux 6.9 and 6.12 brought (tables that belong to a socket, renewal in place). For tests. */
   readonly asOnOldKernels?: boolean
   /** With `asOnOldKernels`: also does without the owned copy, as before Linux 5.12. For tests. */
@@ -96,6 +101,7 @@ export class Fence {
   readonly #netlink = new Netlink(NETLINK_NETFILTER)
   readonly #table: string
   readonly #clock: () => number
+  readonly #leaseMap: LeaseMap | undefined
   readonly #asOnOldKernels: boolean
   readonly #asWithoutNftables: boolean
   readonly #protections: readonly Protection[]
@@ -123,6 +129,7 @@ export class Fence {
   constructor(options: FenceOptions) {
     this.#table = options.table ?? defaultTable
     this.#clock = options.clock
+    this.#leaseMap = options.leaseMap
     this.#asOnOldKernels = options.asOnOldKernels ?? false
     this.#asWithoutNftables = options.asWithoutNftables ?? false
     this.#protections = protections.slice(this.#asOnOldKernels ? (options.asWithoutOwners === true ? 2 : 1) : 0)
@@ -150,6 +157,7 @@ export class Fence {
    * Returns an error for people, or empty.
    */
   install(addresses: readonly string[] = []): Reason {
+    this.#leaseMap?.close()
     // Later, whatever else the sets contain was put there by another program.
     const leftover = this.#families.length === 0 ? [...this.#list('guarded4'), ...this.#list('guarded6')] : []
     const guarded = [...new Set([...leftover, ...this.#guarded, ...addresses])]
@@ -312,6 +320,7 @@ export class Fence {
       }
       if (this.#clock() - before <= spareMs) {
         this.#untilMs = untilMs
+        this.#leaseMap?.open(addresses, before + timeoutMs - tickMs, this.#clock)
         return ''
       }
     }
@@ -341,6 +350,7 @@ export class Fence {
 
   /** Ends every lease. Empty: the kernel has confirmed. Else the fence is closed only once `untilMs` has passed. */
   close(): string {
+    this.#leaseMap?.close()
     const result = this.#transact(closeAll(this.#table, this.#families))
     if (result.code === '') {
       this.#forget()
@@ -351,6 +361,7 @@ export class Fence {
 
   /** Removes the tables. Only when no guarded address is on an interface. */
   remove(): string {
+    this.#leaseMap?.close()
     const result = this.#transact(this.#families.map((in_) => deleteTable(in_, this.#table)))
     if (result.code === '') {
       this.#guarded.clear()
