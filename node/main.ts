@@ -131,7 +131,9 @@ function receive(message: ToChild): void {
       const hasChanged = heart.receiveStatus(message.status)
       setStorageStalled(storage?.[nodeId]?.state === 'stalled')
       reconciler.watchNames()
-      plane.forwarding.hold(vips.filter(({ state }) => state === 'held').map(({ address }) => address))
+      const held = vips.filter(({ state }) => state === 'held').map(({ address }) => address)
+      plane.forwarding.hold(held)
+      plane.direct.hold(held)
       plane.edge.services.quic.useVips(vips)
       if (hasChanged) reports.publishChange()
       return
@@ -141,6 +143,7 @@ function receive(message: ToChild): void {
     case 'gossip': {
       const { from, data } = message
       if (!hasDataPlane(replica.state.membership, from) || plane.forwarding.hear(from, data)) return
+      if (plane.direct.hear(from, data)) return
       if (context.requests.hear(from, data) || plane.peers.hear(from, data)) return
       const { alarms, alarmHistory } = reports.receive(from, data) ?? {}
       if (alarmHistory !== undefined) monitoring.alarms.heardHistory(alarmHistory)
@@ -213,6 +216,7 @@ async function stop(): Promise<void> {
   reconciler.watchNames()
   await plane.activeActive.withdraw()
   await Promise.all([api.close?.(), plane.proxy.stop(drainMs), plane.forwarding.stop(), monitoring.history.close()])
+  plane.direct.stop()
   await Promise.all([plane.activeActive.stop(), plane.edge.stop()])
   plane.health.stop()
   plane.sessions.stop()

@@ -18,6 +18,7 @@ import { Peers } from '../edge/core/peers.ts'
 import { Edge } from '../edge/edge.ts'
 import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
+import { DirectForwarding } from '../forward/direct/forwarding.ts'
 import { Forwarding } from '../forward/nat/forwarding.ts'
 import { commit } from '../forward/nat/kernel.ts'
 import { createProxy } from '../proxy/control/manager.ts'
@@ -101,6 +102,7 @@ export function createDataPlane(options: Options) {
     onChange: (pool, member, health) => {
       proxy.setMemberHealth(pool, member, health)
       forwarding.setMemberHealth(pool, member, health)
+      direct.onHealthChanged(pool)
       if (members.hasOverlap) options.refreshMembers()
       changed()
     },
@@ -143,6 +145,14 @@ export function createDataPlane(options: Options) {
     },
   })
   const forwarding = new Forwarding({ log, gossip: peerLink.broadcast, changed })
+  const direct: DirectForwarding = new DirectForwarding({
+    ...peerLink,
+    log,
+    secret,
+    changed,
+    leaseMapFd: options.leaseMap?.descriptor,
+    healthOf: (pool, member) => health.healthOf(pool, member) ?? 'checking',
+  })
   let keyPairs: TlsMaterial['keyPairs'] = []
   const certificates = new CertificateFeed({
     sealer,
@@ -171,5 +181,5 @@ export function createDataPlane(options: Options) {
   })
   const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
   const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
-  return { ...parts, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
+  return { ...parts, direct, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
 }

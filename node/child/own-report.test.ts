@@ -26,6 +26,7 @@ function received({ vips = [], listeners = [], health = [], edgeProblems = [] })
     plane: {
       proxy: { ...proxy, listeners: () => listeners, members: () => members, poolTraffic: none, listenerTraffic: none },
       forwarding: { ...noProblems, listeners: none, active: () => 0 },
+      direct: { ...noProblems, listeners: none, activeFlows: () => new Map() },
       health: { snapshot: () => members.map((member) => ({ ...member, ...coded('lastProbe', probe) })) },
       activeActive: { report: () => ({ vips: [], problems: [] }) },
       certificates: { problems: [] },

@@ -24,7 +24,10 @@ import type { Reconciler } from './reconciler.ts'
 interface Sources extends Pick<Parts, 'identity' | 'replica'> {
   readonly startedEpochMs: number
   readonly heart: HeartStatus | undefined
-  readonly plane: Pick<DataPlane, 'proxy' | 'forwarding' | 'health' | 'activeActive' | 'certificates' | 'edge'>
+  readonly plane: Pick<
+    DataPlane,
+    'proxy' | 'forwarding' | 'direct' | 'health' | 'activeActive' | 'certificates' | 'edge'
+  >
   readonly readiness: Pick<Readiness, 'proxyFailure' | 'unreachable'>
   readonly reconciler: Pick<Reconciler, 'failure' | 'appliedRevision'>
   readonly monitoring: Pick<Monitoring, 'alarms' | 'disk' | 'latencies' | 'services'>
@@ -36,8 +39,8 @@ interface Sources extends Pick<Parts, 'identity' | 'replica'> {
 
 export function buildReport(sources: Sources): NodeReport {
   const { identity, heart, replica, plane, readiness, reconciler, monitoring, api, updates } = sources
-  const { proxy, forwarding } = plane
-  const listeners = [...proxy.listeners(), ...forwarding.listeners()]
+  const { proxy, forwarding, direct } = plane
+  const listeners = [...proxy.listeners(), ...forwarding.listeners(), ...direct.listeners()]
   const activeActive = plane.activeActive.report()
   const vips = heart?.vips ?? []
   const workers = proxy.absence() ?? ''
@@ -60,6 +63,7 @@ export function buildReport(sources: Sources): NodeReport {
       .map((listener) => nodeMessages.listenerProblem({ name: listener.name, reason: messageAt(listener, 'error') })),
     ...proxy.problems(),
     ...forwarding.problems(),
+    ...direct.problems(),
     ...readiness.unreachable.values(),
     ...vipProblems,
     ...activeActive.problems,
@@ -72,9 +76,10 @@ export function buildReport(sources: Sources): NodeReport {
   const alarmedVips = vipProblems.filter((problem) => isForeignClaim(problem) || isFenceMissing(problem))
   const alarmed = new Set([workers, catchingUp, storageError, ...alarmedVips].map(textOf))
   const unalarmed = problems.filter((problem) => !alarmed.has(textOf(problem)))
-  const members = proxy
-    .members()
-    .map((member) => ({ ...member, active: member.active + forwarding.active(member.pool, member.member) }))
+  const flows = direct.activeFlows()
+  const inKernel = (pool: string, member: string): number =>
+    forwarding.active(pool, member) + (flows.size === 0 ? 0 : (flows.get(`${pool}/${member}`) ?? 0))
+  const members = proxy.members().map((one) => ({ ...one, active: one.active + inKernel(one.pool, one.member) }))
   const pools = proxy.poolTraffic()
   const shared = monitoring.alarms.shared
   const challengesIndex = sources.acme.challenges.index

@@ -21,7 +21,7 @@ const isPortTaken = (error: Parameter): boolean =>
     : error.some(isPortTaken))
 
 interface Options extends Pick<Parts, 'identity' | 'log' | 'heart' | 'replica' | 'proposals' | 'reports'> {
-  readonly plane: Pick<DataPlane, 'proxy' | 'activeActive'>
+  readonly plane: Pick<DataPlane, 'proxy' | 'direct' | 'activeActive'>
   appliedRevision(): number
 }
 
@@ -69,7 +69,9 @@ export class Readiness {
     const { heart, replica, plane } = this.#options
     const toLeave = this.#vipsToLeave()
     const held = replica.state.document.vips.find(({ name, mode }) => mode === 'active-passive' && toLeave.has(name))
-    const reason = textOf(plane.proxy.absence() || toLeave.get(held?.name ?? '') || this.#blockedListener())
+    const reason = textOf(
+      plane.proxy.absence() || toLeave.get(held?.name ?? '') || this.#blockedListener() || this.#refusedListener(),
+    )
     if (reason === this.#degraded) return
     this.#degraded = reason
     heart.send({ type: 'impaired', reason })
@@ -107,12 +109,19 @@ export class Readiness {
       const reason = nodeMessages.awaitingReports({ names: allOf(unheard.map(({ id }) => id)) })
       return { unfit: reason, listeners: [], others, outOfReach: new Map() }
     }
-    return { unfit, listeners: plane.proxy.listeners(), others, outOfReach: this.#vipsToLeave() }
+    const refused = plane.direct.errors().length === 0 ? [] : plane.direct.listeners()
+    return { unfit, listeners: [...plane.proxy.listeners(), ...refused], others, outOfReach: this.#vipsToLeave() }
   }
 
   /** The unreachable VIPs, unless the configuration keeps them on this node. */
   #vipsToLeave(): ReadonlyMap<string, Reason> {
     return this.#options.replica.state.document.failover?.membersOutOfReach === 'stay' ? new Map() : this.unreachable
+  }
+
+  /** A `direct` listener of an active-passive VIP that this node cannot forward; empty: there is none. */
+  #refusedListener(): Reason {
+    const refused = this.#options.plane.direct.errors().find(({ vip }) => vip.mode === 'active-passive')
+    return refused === undefined ? '' : nodeMessages.listenerProblem({ name: refused.name, reason: refused.error })
   }
 
   /** A listener of a VIP whose port another program has had for a while; empty: there is none. */

@@ -5,7 +5,7 @@ import { causeOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Expansion } from '../discovery/expand.ts'
-import { forProxy } from '../forward/nat/plan.ts'
+import { forProxy } from '../forward/shared/listeners.ts'
 import type { ApplyReport } from '../proxy/control/proxy.ts'
 import type { DataPlane } from './data-plane.ts'
 import { isLoopback, type FailoverSettings } from './failover-settings.ts'
@@ -120,6 +120,7 @@ export class Reconciler {
     await plane.forwarding.apply(document)
     if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
     plane.health.configure(expanded.pools)
+    await plane.direct.apply(expanded)
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
     this.failure = ''
@@ -138,6 +139,7 @@ export class Reconciler {
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
     plane.health.configure(expanded.pools)
+    await plane.direct.apply(expanded)
   }
 
   #logFailures(failures: ApplyReport['failures'], revision: number): void {

@@ -23,7 +23,9 @@ export const DirectCounters = Type.Object({
   packetsTotal: Type.Number(),
   /** Dropped packets by reason, such as `noMember`. */
   dropsTotal: Type.Record(Type.String(), Type.Number()),
-  /** Members that have received packets or cannot be reached, up to the report's limit. */
+  /** Flows that found no room in the flow table. */
+  untrackedFlowsTotal: Type.Number(),
+  /** Beyond the report's limit, only members that cannot be reached or have received packets. */
   members: List(
     Type.Object({
       member: Type.String(),

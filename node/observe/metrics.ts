@@ -198,6 +198,11 @@ function directMetrics(page: Page, listeners: readonly ListenerCounters[]): void
       Object.entries(dropsTotal).map(([reason, count]): Sample => [{ listener, reason }, count]),
     ),
   )
+  page.counter(
+    'haechi_direct_untracked_flows_total',
+    'Flows that found no room in the flow table; a change of members may move them.',
+    all.map(({ listener, untrackedFlowsTotal }) => [{ listener }, untrackedFlowsTotal]),
+  )
   page.gauge(
     'haechi_direct_member_reachable',
     '1 when this node has a next hop for the member of a direct listener, else 0.',

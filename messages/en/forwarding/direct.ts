@@ -20,8 +20,16 @@ export const directMessages = defineMessages('direct', {
   localMember: '{{address}} is an address of this node; `forward: direct` needs members on other hosts',
   behindRouter:
     '{{address}} is behind router {{gateway}}; move the member to the network of the VIP, or set `direct.encapsulation: ipip`',
-  otherInterface:
-    '{{address}} is reached through another interface than {{device}}; move the member to the network of the VIP',
+  notEthernet: 'the route to {{address}} does not use an Ethernet interface',
+  noEthernetInterface: 'there is no Ethernet interface {{device}}',
+  cannotAttach: 'the eBPF program cannot be attached to {{device}}: {{cause}}',
+  noLibrary: '`forward: direct` needs libbpf; install the package libbpf1 ({{detail}})',
+  noObject:
+    'the eBPF program of `forward: direct` is missing; install a Haechi package, or clang and libbpf-dev, and restart ({{detail}})',
+  noCapabilities: '`forward: direct` needs the capabilities CAP_BPF, CAP_PERFMON and CAP_NET_ADMIN ({{detail}})',
+  noKernelSupport:
+    'the kernel refused the eBPF program of `forward: direct`, which needs Linux 6.1 or later: {{detail}}',
+  noLeaseMap: 'the node could not create the eBPF lease map when it started; give it CAP_BPF and restart it',
   noNeighbour: '{{address}} does not respond to ARP or neighbour discovery',
   memberProblem: 'listener {{listener}} cannot forward to member {{member}}: {{reason}}',
   moreMemberProblems: 'listener {{listener}} cannot forward to {{count}} more members',

@@ -5,14 +5,12 @@
  * tables (`node/proxy/pool/balance`), made of the document and the health of the members, so that every node has the same ones.
  */
 import { durationMs } from '../../config/values/duration.ts'
-import { defaultListenerDrain, defaultUdpTimeout } from '../../config/schema/layer4.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
-import { checksRole } from '../../config/rules/protocol-check.ts'
-import { eligibleMembers } from '../../health/eligible.ts'
+import { defaultListenerDrain } from '../../config/schema/layer4.ts'
+import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
-import { inForce } from '../../proxy/pool/balance/groups.ts'
 import { maglevTable, nobody, resolve, tableSize } from '../../proxy/pool/balance/maglev.ts'
 import { schedule } from '../../proxy/pool/balance/schedule.ts'
+import { accessOf, healthOfMembers, idleSecondsOf, selectMembers, type HealthOf } from '../shared/listeners.ts'
 
 export interface Target {
   readonly name: string
@@ -49,33 +47,16 @@ export interface Service {
   readonly drainMs: number
 }
 
-function isForwarded(listener: Listener): boolean {
-  return listener.forward === 'nat'
-}
-
-/** The document without what the kernel forwards. */
-export function forProxy(document: ConfigurationDocument): ConfigurationDocument {
-  return document.listeners.some(isForwarded)
-    ? { ...document, listeners: document.listeners.filter((listener) => !isForwarded(listener)) }
-    : document
-}
-
 /** Most places of a table: they are written out for the kernel. */
 const maxPlaces = 4093
 /** Full weight, as `resolve` counts it. */
 const full = 16
 
-/** @param health of an enabled member, by pool and name */
-export function servicesOf(
-  document: ConfigurationDocument,
-  health: (pool: string, member: string) => MemberHealth,
-): Service[] {
+export function servicesOf(document: ConfigurationDocument, health: HealthOf): Service[] {
   const pools = new Map(document.pools.map((pool) => [pool.name, pool]))
   const vips = new Map(document.vips.map(({ name, address }) => [name, address]))
-  const lists = new Map((document.accessLists ?? []).map(({ name, prefixes }) => [name, prefixes]))
-  const prefixes = (names: readonly string[] | undefined): string[] =>
-    (names ?? []).flatMap((name) => lists.get(name) ?? [])
-  return document.listeners.filter(isForwarded).flatMap((listener) => {
+  return document.listeners.flatMap((listener) => {
+    if (listener.forward !== 'nat') return []
     const pool = pools.get(listener.pool ?? '')
     const vip = vips.get(listener.vip ?? '')
     if (pool === undefined || vip === undefined) return []
@@ -91,34 +72,19 @@ export function servicesOf(
       targets: pool.members.map(({ name, address, port }) => ({ name, address, port })),
       samePort: listener.memberPort === 'same',
       hashed: pool.balance === 'hash',
-      places: placesOf(
-        pool,
-        pool.members.map(({ name, state }) =>
-          state === 'enabled' ? health(pool.name, name) : state === 'drain' ? 'draining' : 'disabled',
-        ),
-      ),
-      idleS: Math.max(
-        1,
-        Math.ceil(
-          durationMs(protocol === 'udp' ? (listener.udpTimeout ?? defaultUdpTimeout) : listener.tunnelTimeout) / 1000,
-        ),
-      ),
+      places: placesOf(pool, healthOfMembers(pool, health)),
+      idleS: idleSecondsOf(listener),
       maxConnections: listener.maxConnections,
       maxConnectionsPerSource: listener.maxConnectionsPerSource ?? 0,
-      allow: (listener.allow ?? []).length === 0 ? undefined : prefixes(listener.allow),
-      deny: prefixes(listener.deny),
+      ...accessOf(document, listener),
       drainMs: drainMs === 0 ? Infinity : drainMs,
     }
   })
 }
 
 function placesOf(pool: Pool, health: readonly MemberHealth[]): number[] {
-  const members = pool.members.map(({ priority = 0, backup = false }) => ({ priority, backup }))
   const weights = pool.members.map(({ weight }) => weight)
-  // Without a weight it serves nobody: it is not what others are waited for.
-  const weighted = health.map((now, member) => (weights[member] === 0 ? 'disabled' : now))
-  const eligible = eligibleMembers(weighted, pool.panicThreshold ?? 0, checksRole(pool.healthCheck))
-  const used = inForce(members, eligible, pool.minimumMembers ?? 1)
+  const used = selectMembers(pool, health)
   if (pool.balance !== 'hash')
     return [
       ...schedule(

@@ -53,7 +53,7 @@ export function checkDirect({ listeners, pools, vips }: ConfigurationDocument, o
 }
 
 function checkPool(listener: Listener, pool: Pool, vip: Vip | undefined, field: string, out: ProblemList): void {
-  const unusable = proxyOnlyPoolFields(pool)
+  const unusable = proxyOnlyPoolFields(pool).filter(([name]) => name !== 'closeOnDown')
   if (pool.discover?.some(({ maxConnections = 0 }) => maxConnections > 0) === true)
     unusable.push(['discover.maxConnections', rulesMessages.natConnectionCounts()])
   for (const [name, why] of unusable) out.add(field, directMessages.poolField({ pool: pool.name, field: name, why }))

@@ -21,7 +21,15 @@ export const direct: Translation<typeof directMessages> = {
   localMember: '{{address}}은(는) 이 노드의 주소입니다. `forward: direct`의 멤버는 다른 호스트에 있어야 합니다.',
   behindRouter:
     '{{address}}은(는) 라우터 {{gateway}} 뒤에 있습니다. 멤버를 VIP의 네트워크로 옮기거나 `direct.encapsulation: ipip`를 설정하세요.',
-  otherInterface: '{{address}}은(는) {{device}}이(가) 아닌 인터페이스로 연결됩니다. 멤버를 VIP의 네트워크로 옮기세요.',
+  notEthernet: '{{address}}(으)로 가는 경로가 이더넷 인터페이스를 사용하지 않습니다.',
+  noEthernetInterface: '이더넷 인터페이스 {{device}}이(가) 없습니다.',
+  cannotAttach: 'eBPF 프로그램을 {{device}}에 연결할 수 없습니다: {{cause}}',
+  noLibrary: '`forward: direct`에는 libbpf가 필요합니다. libbpf1 패키지를 설치하세요({{detail}}).',
+  noObject:
+    '`forward: direct`의 eBPF 프로그램이 없습니다. Haechi 패키지 또는 clang과 libbpf-dev를 설치하고 다시 시작하세요({{detail}}).',
+  noCapabilities: '`forward: direct`에는 CAP_BPF, CAP_PERFMON, CAP_NET_ADMIN 권한이 필요합니다({{detail}}).',
+  noKernelSupport: '커널이 `forward: direct`의 eBPF 프로그램을 거부했습니다. Linux 6.1 이상이 필요합니다: {{detail}}',
+  noLeaseMap: '노드가 시작할 때 eBPF 리스 맵을 만들지 못했습니다. CAP_BPF 권한을 부여하고 다시 시작하세요.',
   noNeighbour: '{{address}}이(가) ARP 또는 이웃 탐색에 응답하지 않습니다.',
   memberProblem: '리스너 {{listener}}이(가) 멤버 {{member}}에 전달할 수 없습니다: {{reason}}',
   moreMemberProblems: '리스너 {{listener}}이(가) 그 밖의 멤버 {{count}}개에도 전달할 수 없습니다.',
