@@ -193,6 +193,13 @@ function buildQuic() {
   return failure
 }
 
+/** The eBPF program of `forward: direct`. */
+function buildDirect() {
+  var failure = buildAddon(require('../forward/direct/program/build.cjs'), 'direct.o', '')
+  if (/error/.test(failure)) console.error('The eBPF program could not be built: ' + failure)
+  return failure
+}
+
 /** Replaces this process as far as Node can: same terminal, signals passed on, same end. */
 function run(script, args) {
   var bin = path.join(root, 'node_modules', '.bin')
@@ -225,6 +232,7 @@ async function prepare() {
   buildConsole()
   buildRing()
   buildQuic()
+  buildDirect()
 }
 
 exports.root = root
@@ -232,6 +240,7 @@ exports.install = install
 exports.buildConsole = buildConsole
 exports.buildRing = buildRing
 exports.buildQuic = buildQuic
+exports.buildDirect = buildDirect
 exports.prepare = prepare
 exports.pinnedNode = pinnedNode
 exports.run = run

@@ -2,6 +2,9 @@
 // Addresses have 16 bytes in network order, IPv4 as ::ffff:a.b.c.d. Other numbers are in host order.
 #pragma once
 
+#include <linux/bpf.h>
+#include <bpf/bpf_helpers.h>
+
 #define MAX_SERVICES 1024
 #define MAX_MEMBERS 16384
 #define MAX_LOCAL_MACS 32
@@ -91,7 +94,7 @@ MAP(members, ARRAY, __u32, struct member, MAX_MEMBERS, 0);
 
 // The flow table is set-associative, so that an established flow costs one cache miss. Every flow has two buckets.
 // It has no locks: `check` is the flow's id XOR `member`, so an entry that two writers have torn matches no flow.
-#define REFERENCE_MASK 0x3fffffffu
+#define REFERENCE_MASK 0x1fffffffu  // bit 29 marks another node's flow until its first packet here
 #define PHASE_SHIFT 30
 enum flow_phase { FLOW_FREE, FLOW_OPENING, FLOW_CLOSING, FLOW_ESTABLISHED };
 struct flow {
@@ -119,6 +122,7 @@ struct datagram {
   __u32 member;
   __u32 service;
   __u32 expires;
+  __u32 awaits_first;  // a later fragment came first and chose the member
 };
 MAP(datagrams, LRU_HASH, __u64, struct datagram, 16384, 0);
 
@@ -136,3 +140,6 @@ struct service_counters {
   __u64 lost_events;
 };
 MAP(service_counters, PERCPU_ARRAY, __u32, struct service_counters, MAX_SERVICES, 0);
+
+// Holds the tc program where tc has no links (before Linux 6.6). The kernel empties it when the process ends.
+MAP(tc_programs, PROG_ARRAY, __u32, __u32, 1, 0);

@@ -1,0 +1,124 @@
+// The state of one packet, and access to its bytes under XDP and tc.
+#pragma once
+
+#include <bpf/bpf_endian.h>
+#include <linux/in.h>
+#include <linux/ip.h>
+#include <linux/ipv6.h>
+
+#include "maps.h"
+
+#define INLINE static __always_inline
+#define OUTLINE static __attribute__((noinline))
+// Keeps the compiler from reasoning about a value, so that the verifier sees the check that follows.
+#define OPAQUE(value) asm volatile("" : "+r"(value))
+// Makes the compiler read the packet's state again instead of keeping copies on the stack.
+#define RELOAD() asm volatile("" ::: "memory")
+
+#define ETHERNET 14
+#define TYPE_IPV4 bpf_htons(0x0800)
+#define TYPE_IPV6 bpf_htons(0x86dd)
+#define MAX_QUOTE 256
+
+enum hook { XDP, TC };
+enum fragment { WHOLE, FIRST_FRAGMENT, LATER_FRAGMENT };
+
+struct ethernet {
+  __u16 padding;  // aligns the IP header
+  __u16 destination[3];
+  __u16 source[3];
+  __u16 type;
+};
+
+// The start of a TCP, UDP or ICMP header.
+union transport {
+  struct {
+    __u16 source, destination;
+    __u32 sequence, acknowledgment;
+    __u8 data_offset, flags;
+  };
+  __u8 icmp_type;
+  __u32 word[4];
+};
+
+struct icmp_error {
+  __u8 type, code;
+  __u16 checksum;
+  __u32 mtu;
+};
+
+struct headers {
+  struct ethernet ethernet;
+  union {
+    struct {
+      struct iphdr v4;
+      union {
+        union transport after_v4;
+        struct icmp_error icmp_v4;
+      };
+    };
+    struct {
+      struct ipv6hdr v6;
+      union {
+        union transport after_v6;
+        struct icmp_error icmp_v6;
+      };
+    };
+  };
+};
+
+struct packet {
+  struct headers in;
+  __u64 id;  // of the flow
+  __u64 datagram_id;
+  struct port_key port_key;
+  struct access_key access_key;
+  union transport transport;
+  __u32 frame_length;
+  __u32 ip_length;
+  __u32 transport_offset;  // from the start of the frame
+  __u32 fragment;
+  __u32 fragment_id;
+  __u32 is_ipv6;
+  __u32 is_icmp;
+  __u32 ports;  // the client's << 16 | the VIP's
+  __u32 now;    // seconds
+  __u32 service;
+  __u32 idle_seconds;
+  __u32 slot;
+  __u32 reference;
+  __u32 bucket;
+  __u32 way;
+  __u32 previous;  // `member` of the flow's entry, or 0
+  __u32 victim_rank;
+  __u32 key;
+  struct chunk_key chunk_key;
+  struct datagram datagram;
+  struct flow_event event;
+  __u8 extension[8];
+  struct headers out;
+  __u16 quote[MAX_QUOTE / 2];
+};
+// Not on the stack: without CAP_PERFMON the kernel puts a speculation barrier after writes to the stack.
+MAP(packets, PERCPU_ARRAY, __u32, struct packet, 1, 0);
+static const volatile __u32 zero = 0;
+#define FIRST_ENTRY(map) bpf_map_lookup_elem(&map, (const void *)&zero)
+
+INLINE long load(void *context, enum hook hook, __u32 offset, void *to, __u64 length) {
+  return hook == XDP ? bpf_xdp_load_bytes(context, offset, to, length) : bpf_skb_load_bytes(context, offset, to, length);
+}
+
+// Writes behind the Ethernet header.
+INLINE long store(void *context, enum hook hook, __u32 offset, void *from, __u64 length) {
+  return hook == XDP ? bpf_xdp_store_bytes(context, offset, from, length)
+                     : bpf_skb_store_bytes(context, offset, from, length, BPF_F_RECOMPUTE_CSUM);
+}
+
+INLINE long store_ethernet(void *context, enum hook hook, void *from, __u64 length) {
+  return hook == XDP ? bpf_xdp_store_bytes(context, 0, from, length) : bpf_skb_store_bytes(context, 0, from, length, 0);
+}
+
+INLINE void count_drop(struct packet *p, enum drop_reason reason) {
+  struct service_counters *counters = bpf_map_lookup_elem(&service_counters, &p->service);
+  if (counters) counters->drops[reason]++;
+}
