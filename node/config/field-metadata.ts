@@ -434,6 +434,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/listeners/[]/proxyProtocol': {"type":"choice","optional":true,"choices":["off","accept"],"implied":"off","appliesTo":["http","https","tcp","tls-passthrough"]},
   '/listeners/[]/trustedSources': {"type":"list","optional":true,"appliesTo":["http","https","tcp","tls-passthrough"]},
   '/listeners/[]/trustedSources/[]': {"type":"text"},
+  '/listeners/[]/transparent': {"type":"boolean","optional":true,"implied":false},
   '/listeners/[]/udpTimeout': {"type":"duration","optional":true,"min":"100ms","max":"24h","implied":"30s","appliesTo":["udp"]},
   '/listeners/[]/udpResponses': {"type":"integer","optional":true,"min":0,"max":1000,"implied":0,"appliesTo":["udp"]},
   '/listeners/[]/drainTimeout': {"type":"duration","optional":true,"min":"0ms","max":"24h","implied":"1h"},

@@ -74,6 +74,15 @@ export const listenerLayer4Fields = {
     ),
     { appliesTo: streamProtocols },
   ),
+  transparent: annotated(
+    Type.Optional(
+      Type.Boolean({
+        description:
+          'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. Needs CAP_NET_ADMIN. Left out: false.',
+      }),
+    ),
+    { level: 5, implied: false },
+  ),
   udpTimeout: annotated(
     duration(
       `udp: idle timeout. A session (one client address and port) ends after this long without a datagram in either direction. Left out: ${defaultUdpTimeout}.`,
