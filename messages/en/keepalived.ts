@@ -52,7 +52,10 @@ export const keepalivedMessages = defineMessages('keepalived', {
   onePacket: 'a member is chosen again after each response, not for each datagram',
   notAVip: 'no vrrp_instance has {{address}}; add it to `vips` unless it is an address of the node',
   noDirectReturn:
-    'direct server return is not supported: members must listen on their own address and must not have the VIP',
+    '`forward: direct` needs VIPs of a vrrp_instance, one address family, and either DR or IP-in-IP for all servers; without it, members must listen on their own address and must not have the VIP',
+  directScheduler: '`forward: direct` spreads connections by a weighted hash, not by load',
+  directThreshold: '`forward: direct` has no connection limits: uthreshold is left out',
+  directPersistence: '`balance: hash` keeps a client on one member instead, as long as the members do not change',
   badRealServer: 'expected an IP address and an optional port',
   leastConnections: 'least-connections is used instead',
   memberIsListener: "a member cannot have the address and port of its listener; use the real server's own address",

@@ -173,6 +173,50 @@ test('direct routing keeps the port of the virtual server', (t) => {
   t.like(pools[0]!.members[0], { port: 80, checkPort: 81 })
 })
 
+const onVip = (...lines: string[]): string => instance('one', 1, '192.0.2.10') + server(...lines)
+const realServer = (...lines: string[]): string => block('real_server 192.0.2.21 80', ...lines)
+
+test('DR and TUN become forward: direct', (t) => {
+  for (const [line, encapsulation] of [
+    ['lb_kind DR', undefined],
+    ['lb_kind TUN', 'ipip'],
+    ['lvs_method TUN type ipip', 'ipip'],
+  ] as const) {
+    const { document, notes, skipped } = imported(t, onVip(line, 'lb_algo wrr', realServer('weight 3')))
+    t.is(document.listeners[0]!.forward, 'direct', line)
+    t.is(document.listeners[0]!.direct?.encapsulation, encapsulation, line)
+    t.like(document.pools[0], { balance: 'round-robin', members: [{ port: 80, weight: 3 }] })
+    t.deepEqual([skipped, notes.filter(({ why }) => /proxies/.test(why))], [[], []])
+  }
+})
+
+test('settings that forward: direct does not have are reported', (t) => {
+  const text = onVip('lb_kind DR', 'lb_algo wlc', 'persistence_timeout 50', realServer('uthreshold 9'))
+  const { document, notes } = imported(t, text)
+  t.like(document, { listeners: [{ forward: 'direct' }], pools: [{ balance: 'hash', persistence: undefined }] })
+  t.deepEqual(
+    notes.map(({ whyCoded }) => whyCoded?.code).filter((code) => code?.startsWith('keepalived.direct')),
+    ['keepalived.directScheduler', 'keepalived.directPersistence', 'keepalived.directThreshold'],
+  )
+})
+
+test('a virtual server that cannot use forward: direct is proxied, with a note', (t) => {
+  for (const text of [
+    server('lb_kind DR', realServer()),
+    onVip('lb_kind DR', realServer(), block('real_server 192.0.2.22 80', 'lvs_method NAT')),
+    onVip('lvs_method TUN type gue port 6080', realServer()),
+    onVip('lb_kind TUN', block('real_server 2001:db8::21 80', 'weight 1')),
+    onVip('lb_kind DR', realServer(), 'sorry_server 127.0.0.1 80'),
+  ]) {
+    const { document, notes } = imported(t, text)
+    t.is(document.listeners[0]!.forward, undefined, text)
+    t.true(
+      notes.some(({ why }) => why.startsWith('`forward: direct` needs')),
+      text,
+    )
+  }
+})
+
 test('a check that may select by role disables the members when it is lost', (t) => {
   for (const checker of [
     block('MISC_CHECK', 'misc_path "/opt/is_primary.sh a"'),

@@ -1,6 +1,7 @@
 /** `virtual_server` and `virtual_server_group` as listeners and pools. Pure. */
 import { keepalivedMessages } from '../../../messages/en/keepalived.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
+import { familyOf, kindOf } from '../../config/values/address.ts'
 import { addressOf, duration, given, Names, type Draft, type Part } from '../draft/draft.ts'
 import { Block, numberOf, skipArguments } from './block.ts'
 import { checkDefaults, readCheckDefaults, readChecker, type CheckDefaults, type Checker } from './checks.ts'
@@ -19,12 +20,14 @@ interface Endpoint {
   readonly port: number
 }
 
+/** `other-tunnel`: GUE or GRE. All methods but NAT keep the destination port; the server's own is only for its checker. */
+type Method = 'NAT' | 'DR' | 'TUN' | 'other-tunnel'
+
 interface RealServer extends Endpoint {
   readonly weight: number
   readonly maxConnections: number | undefined
   readonly checker: Checker | undefined
-  /** Direct routing and tunnels cannot change the port: the server's own is only for its checker. */
-  readonly keepsPort: boolean
+  readonly method: Method
   readonly backup: boolean
 }
 
@@ -114,32 +117,29 @@ function readVirtualServer(
   if (protocol !== 'tcp' && protocol !== 'udp') {
     return draft.note('skipped', protocolLine!, keepalivedMessages.unsupportedProtocol())
   }
-  draft.note('differs', statement, keepalivedMessages.proxied())
-  const keepsPort = readMethod(draft, block, 'lvs_method') ?? false
+  const method = readMethod(draft, block, 'lvs_method') ?? 'NAT'
   const defaults = readCheckDefaults(block, checkDefaults)
-  const servers = block
-    .blocks(['real_server'], 2)
-    .flatMap((one) => readRealServer(draft, one, defaults, keepsPort) ?? [])
+  const servers = block.blocks(['real_server'], 2).flatMap((one) => readRealServer(draft, one, defaults, method) ?? [])
   const sorry = endpointOf(draft, block.last(['sorry_server'], 2))
   if (sorry !== undefined) {
-    const own = readMethod(draft, block, 'sorry_server_lvs_method') ?? keepsPort
-    servers.push({ ...sorry, weight: 1, maxConnections: undefined, checker: undefined, keepsPort: own, backup: true })
+    const own = readMethod(draft, block, 'sorry_server_lvs_method') ?? method
+    servers.push({ ...sorry, weight: 1, maxConnections: undefined, checker: undefined, method: own, backup: true })
   }
+  const forwarding = forwardingOf(draft, statement, servers, endpoints)
+  const isDirect = forwarding !== undefined
   const suffix = protocol === 'udp' ? '-udp' : ''
   const title = statement.args[0] === 'group' ? statement.args[1]! : `vs-${endpoints[0]!.address}-${endpoints[0]!.port}`
   const pool = draft.fresh('pool', `${title}${suffix}`)
-  draft.pools.push(
-    given({ name: pool, ...poolOf(draft, block, servers, endpoints), persistence: readPersistence(draft, block) }),
-  )
-  const onePacket = protocol === 'udp' ? block.last(['ops'], 0) : undefined
+  const settings = poolOf(draft, block, servers, endpoints, isDirect)
+  draft.pools.push(given({ name: pool, ...settings, ...readPersistence(draft, block, isDirect) }))
+  const onePacket = protocol === 'udp' && !isDirect ? block.last(['ops'], 0) : undefined
   if (onePacket !== undefined) {
     draft.note('differs', onePacket, keepalivedMessages.onePacket())
   }
   const idle =
     protocol === 'tcp' ? { tunnelTimeout: timeouts.tcp } : { udpTimeout: timeouts.udp, udpResponses: onePacket && 1 }
   for (const { source, address, port } of endpoints) {
-    const isVip = draft.vips.some((vip) => vip['address'] === address)
-    if (!isVip) {
+    if (!isVip(draft, address)) {
       draft.note('differs', source, keepalivedMessages.notAVip({ address }))
     }
     draft.listeners.push(
@@ -149,6 +149,7 @@ function readVirtualServer(
         port,
         protocol,
         pool,
+        ...forwarding,
         ...idle,
       }),
     )
@@ -156,15 +157,40 @@ function readVirtualServer(
   block.finish()
 }
 
-/** Whether packets keep their destination port. Undefined: the block does not say. */
-function readMethod(draft: Draft, block: Block, keyword: string): boolean | undefined {
-  const statement = block.last([keyword, 'lb_kind'])
+const isVip = (draft: Draft, address: string): boolean => draft.vips.some((vip) => vip['address'] === address)
+
+/** Undefined: the block does not say. */
+function readMethod(draft: Draft, block: Block, keyword: string): Method | undefined {
+  const statement = block.last([keyword, 'lb_kind'], 3)
   if (statement === undefined) return undefined
-  const method = statement.args[0]?.toUpperCase()
-  if (method === 'NAT') return false
-  if (method !== 'DR' && method !== 'TUN') return void skipArguments(draft, statement, statement.args)
-  draft.note('differs', statement, keepalivedMessages.noDirectReturn())
-  return true
+  const [name, ...options] = statement.args
+  const method = name?.toUpperCase()
+  if (method !== 'NAT' && method !== 'DR' && method !== 'TUN')
+    return void skipArguments(draft, statement, statement.args)
+  if (options.length === 0 || (method === 'TUN' && options.slice(0, 2).join(' ') === 'type ipip')) return method
+  skipArguments(draft, statement, options.slice(0, 2))
+  return method === 'TUN' && options[0] === 'type' ? 'other-tunnel' : method
+}
+
+/** The listener fields for direct server return; undefined when the traffic is proxied. */
+function forwardingOf(
+  draft: Draft,
+  statement: Statement,
+  servers: readonly RealServer[],
+  listeners: readonly Endpoint[],
+): Part | undefined {
+  const methods = new Set(servers.map(({ method }) => method))
+  const addresses = [...servers, ...listeners].map(({ address }) => address)
+  const isPossible =
+    methods.size === 1 &&
+    listeners.every(({ address }) => isVip(draft, address)) &&
+    addresses.every((address) => familyOf(address) === familyOf(addresses[0]!) && kindOf(address) !== 'loopback')
+  if (isPossible && methods.has('DR')) return { forward: 'direct' }
+  if (isPossible && methods.has('TUN')) return { forward: 'direct', direct: { encapsulation: 'ipip' } }
+  draft.note('differs', statement, keepalivedMessages.proxied())
+  if (servers.some(({ method }) => method !== 'NAT'))
+    draft.note('differs', statement, keepalivedMessages.noDirectReturn())
+  return undefined
 }
 
 function endpointOf(draft: Draft, source: Statement | undefined): Endpoint | undefined {
@@ -175,12 +201,7 @@ function endpointOf(draft: Draft, source: Statement | undefined): Endpoint | und
   return void draft.note('skipped', source, keepalivedMessages.badRealServer())
 }
 
-function readRealServer(
-  draft: Draft,
-  source: Statement,
-  outer: CheckDefaults,
-  keepsPort: boolean,
-): RealServer | undefined {
+function readRealServer(draft: Draft, source: Statement, outer: CheckDefaults, method: Method): RealServer | undefined {
   const endpoint = endpointOf(draft, source)
   if (endpoint === undefined) return undefined
   const block = new Block(draft, source.children)
@@ -188,7 +209,7 @@ function readRealServer(
     ...endpoint,
     weight: block.number(['weight'], 0, 2 ** 31) ?? 1,
     maxConnections: block.number(['uthreshold'], 0, 1_000_000),
-    keepsPort: readMethod(draft, block, 'lvs_method') ?? keepsPort,
+    method: readMethod(draft, block, 'lvs_method') ?? method,
     checker: readChecker(draft, block, endpoint.address, readCheckDefaults(block, outer)),
     backup: false,
   }
@@ -196,12 +217,21 @@ function readRealServer(
   return server
 }
 
-function poolOf(draft: Draft, block: Block, servers: readonly RealServer[], listeners: readonly Endpoint[]): Part {
+function poolOf(
+  draft: Draft,
+  block: Block,
+  servers: readonly RealServer[],
+  listeners: readonly Endpoint[],
+  isDirect: boolean,
+): Part {
   const ports = [...new Set(listeners.map(({ port }) => port))]
   const line = block.last(['lvs_sched', 'lb_algo'])
   const algorithm = line?.args[0] ?? 'wlc'
   const scheduler = schedulers.get(algorithm) ?? schedulers.get('wlc')!
-  if (!schedulers.has(algorithm) || scheduler.isApproximate) {
+  const balance = isDirect && scheduler.balance !== 'hash' ? 'round-robin' : scheduler.balance
+  if (balance !== scheduler.balance) {
+    if (line !== undefined && algorithm !== 'fo') draft.note('differs', line, keepalivedMessages.directScheduler())
+  } else if (!schedulers.has(algorithm) || scheduler.isApproximate) {
     draft.note('differs', line!, keepalivedMessages.leastConnections())
   }
   const checker = sharedChecker(draft, servers)
@@ -213,7 +243,7 @@ function poolOf(draft: Draft, block: Block, servers: readonly RealServer[], list
   const members = servers.flatMap((server): Part[] => {
     const { source, address, weight, maxConnections, backup } = server
     const listenerPort = ports.length === 1 ? ports[0]! : 0
-    const port = server.keepsPort ? listenerPort : server.port || listenerPort
+    const port = server.method === 'NAT' ? server.port || listenerPort : listenerPort
     if (listeners.some((listener) => listener.address === address && (port === 0 || listener.port === port))) {
       draft.note('skipped', source, keepalivedMessages.memberIsListener())
       return []
@@ -228,6 +258,7 @@ function poolOf(draft: Draft, block: Block, servers: readonly RealServer[], list
     if (Math.abs(scaled - exact) > exact / 100) {
       draft.note('differs', source, keepalivedMessages.weightRounded({ limit: maxWeight, weight: scaled }))
     }
+    if (isDirect && maxConnections) draft.note('differs', source, keepalivedMessages.directThreshold())
     const checkPort = server.checker?.port ?? (server.port || ports[0]!)
     return [
       given({
@@ -235,7 +266,7 @@ function poolOf(draft: Draft, block: Block, servers: readonly RealServer[], list
         address,
         port,
         weight: scaled,
-        maxConnections,
+        maxConnections: isDirect ? undefined : maxConnections,
         backup: backup || undefined,
         priority: algorithm === 'fo' && !backup ? Math.min(255, weights.indexOf(weight)) : undefined,
         checkPort: checker === undefined || checkPort === port ? undefined : checkPort,
@@ -243,7 +274,7 @@ function poolOf(draft: Draft, block: Block, servers: readonly RealServer[], list
       }),
     ]
   })
-  return { balance: scheduler.balance, members, healthCheck: checker?.check ?? { type: 'none' } }
+  return { balance, members, healthCheck: checker?.check ?? { type: 'none' } }
 }
 
 /** keepalived has checkers for each server; a pool has one check for all. */
@@ -259,16 +290,22 @@ function sharedChecker(draft: Draft, servers: readonly RealServer[]): Checker | 
   return shared
 }
 
-function readPersistence(draft: Draft, block: Block): Part | undefined {
+/** The pool fields for `persistence_timeout`. */
+function readPersistence(draft: Draft, block: Block, isDirect: boolean): Part | undefined {
   const timeout = block.last(['persistence_timeout'])
   if (timeout === undefined) return undefined
   const seconds = timeout.args.length === 0 ? 360 : numberOf(draft, timeout, 0, 24 * 86_400)
   if (seconds === undefined || seconds === 0) return undefined
+  if (isDirect) {
+    draft.note('differs', timeout, keepalivedMessages.directPersistence())
+    return { balance: 'hash' }
+  }
   const granularity = block.last(['persistence_granularity'])
   const mask = granularity?.args[0] ?? '128'
   const isLength = /^\d+$/.test(mask) && Number(mask) >= 32 && Number(mask) <= 128
   if (!isLength && mask !== '255.255.255.255') {
     draft.note('skipped', granularity!, keepalivedMessages.persistenceGranularity())
   }
-  return { type: 'source', ttl: duration(seconds * 1000), ipv6PrefixLength: isLength ? Number(mask) : 128 }
+  const ipv6PrefixLength = isLength ? Number(mask) : 128
+  return { persistence: { type: 'source', ttl: duration(seconds * 1000), ipv6PrefixLength } }
 }

@@ -48,7 +48,11 @@ export const keepalived: Translation<typeof keepalivedMessages> = {
   proxied: 'Haechi가 이 트래픽을 프록시하므로 멤버에는 클라이언트가 아닌 노드의 주소가 보입니다.',
   onePacket: '데이터그램마다가 아니라 응답을 받은 뒤마다 멤버를 다시 고릅니다.',
   notAVip: '{{address}}은(는) 어느 vrrp_instance에도 없습니다. 노드의 주소가 아니라면 `vips`에 추가하십시오.',
-  noDirectReturn: 'DSR은 지원하지 않습니다. 멤버는 자신의 주소에서 수신해야 하며 VIP를 가지면 안 됩니다.',
+  noDirectReturn:
+    '`forward: direct`에는 vrrp_instance의 VIP, 하나의 주소 체계, 모든 서버에 공통인 DR 또는 IP-in-IP가 필요합니다. 그렇지 않으면 멤버는 자신의 주소에서 수신해야 하며 VIP를 가지면 안 됩니다.',
+  directScheduler: '`forward: direct`는 부하가 아니라 가중 해시로 연결을 분산합니다.',
+  directThreshold: '`forward: direct`에는 연결 수 제한이 없으므로 uthreshold는 생략됩니다.',
+  directPersistence: '대신 `balance: hash`가 멤버 구성이 바뀌지 않는 동안 클라이언트를 같은 멤버로 보냅니다.',
   badRealServer: 'IP 주소와 포트(선택)가 필요합니다.',
   leastConnections: '대신 least-connections를 사용합니다.',
   memberIsListener: '멤버는 리스너와 같은 주소와 포트를 쓸 수 없습니다. 해당 장비의 주소를 사용하십시오.',
