@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url'
 
 const folder = fileURLToPath(new URL('.', import.meta.url))
 /** A table that grows with the benchmarks. */
-const names = ['http', 'http3', 'proxy', 'consensus', 'snapshot', 'sessions', 'fence', 'discovery'].filter((file) =>
-  existsSync(`${folder}${file}.ts`),
+const names = ['http', 'http3', 'proxy', 'consensus', 'snapshot', 'sessions', 'fence', 'discovery', 'direct'].filter(
+  (file) => existsSync(`${folder}${file}.ts`),
 )
 const filterNames = readdirSync(`${folder}filters`).map((file) => file.replace(/\.ts$/, ''))
 names.push(...filterNames)

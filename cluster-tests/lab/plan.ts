@@ -6,8 +6,8 @@
 /** `node` and `witness` run Haechi; `backend` serves HTTP; `client` only looks on from outside; `router` forwards. */
 export type HostKind = 'node' | 'witness' | 'backend' | 'client' | 'router'
 
-/** `pair`: two nodes and a witness. `unwitnessed`: the same without the witness. `routed`: three nodes and a router with a client behind it, for active-active VIPs. */
-export type LabKind = 'pair' | 'unwitnessed' | 'routed'
+/** `pair`: two nodes and a witness. `unwitnessed`: the same without the witness. `single`: one node. `routed`: three nodes and a router with a client behind it, for active-active VIPs. */
+export type LabKind = 'pair' | 'unwitnessed' | 'single' | 'routed'
 
 export interface HostPlan {
   readonly name: string
@@ -77,6 +77,7 @@ const routedHosts: readonly HostPlan[] = [
 const hostsOf: Readonly<Record<LabKind, readonly HostPlan[]>> = {
   pair: hosts,
   unwitnessed: hosts.filter(({ kind }) => kind !== 'witness'),
+  single: hosts.filter(({ name }) => name !== 'node2' && name !== 'witness'),
   routed: routedHosts,
 }
 
