@@ -151,6 +151,7 @@ labTest('a frozen holder forwards no packet after its lease', async (t) => {
 labTest(`${flowCount} flows survive a power-off and the addition of a member, in both orders`, async (t) => {
   t.timeout(powerCuts * 180_000)
   const { lab, agent } = direct
+  const context = { lab, system: lab, random: Math.random }
   // Half of the flows are silent from their first response until they are checked.
   const open = (group: string) =>
     agent.call('open', { group, host: lab.plan.vip, port: directPort, count: flowCount, busy: flowCount / 2 })
@@ -166,7 +167,7 @@ labTest(`${flowCount} flows survive a power-off and the addition of a member, in
     t.deepEqual(Object.keys(poweredOffFirst).sort(), ['backend1', 'backend2'])
     const holder = await direct.holder()
 
-    await powerOff.begin(holder)
+    await powerOff.begin(holder, context, {})
     await direct.waitForOutcomes(['backend1', 'backend2'])
     t.deepEqual(await agent.call('check', { group: 'added first' }), addedFirst, `run ${run}: addition, power-off`)
 
@@ -175,6 +176,6 @@ labTest(`${flowCount} flows survive a power-off and the addition of a member, in
     t.deepEqual(after, poweredOffFirst, `run ${run}: power-off, addition`)
 
     for (const group of ['added first', 'powered off first']) await agent.call('close', { group })
-    if (run < powerCuts) await powerOff.end(holder)
+    if (run < powerCuts) await powerOff.end!(holder, context)
   }
 })
