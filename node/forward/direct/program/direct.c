@@ -98,6 +98,7 @@ INLINE int balance(void *context, enum hook hook) {
   struct service *service = bpf_map_lookup_elem(&services, &p->service);
   if (!service) return PASS(hook);
   p->idle_seconds = service->idle_seconds;
+  p->hash_source = service->hash_source;
   p->access_key.list = service->access_list;
 
   if (!has_lease(p)) return drop(hook, p, DROP_LEASE);

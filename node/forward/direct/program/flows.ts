@@ -74,6 +74,21 @@ export class Flows {
     return { flows, next: end === size ? 0 : end }
   }
 
+  count(cursor: number, entries: number, counts: Uint32Array): number {
+    const table = this.#table
+    const now = nowSeconds()
+    const size = table.length / entryWords
+    const end = Math.min(cursor + entries, size)
+    for (let at = cursor * entryWords; at < end * entryWords; at += entryWords) {
+      const member = table[at + 2]!
+      if (member >>> phaseShift !== established || table[at + 3]! < now) continue
+      const slot = member & 0xffff
+      if (this.#members.referenceOf(slot) === (member & (replicaBit - 1)))
+        counts[2 * slot + (member & replicaBit ? 1 : 0)]!++
+    }
+    return end === size ? 0 : end
+  }
+
   put({ id, slot, idleSeconds }: Flow): boolean {
     const reference = this.#members.referenceOf(slot)
     const timeout = this.#timeoutOf(reference)

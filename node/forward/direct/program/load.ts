@@ -94,7 +94,7 @@ function programOf(object: LoadedObject, buckets: number, hashKey: LoadOptions['
       const list = accessLists.add(service.allow ?? [], service.deny ?? [])
       listsOfService.set(id, [list, ...lists])
       const idle = Math.min(Math.ceil(service.idleSeconds), maxIdleSeconds)
-      services.set(words(id), words(idle, list.id))
+      services.set(words(id), words(idle, list.id, service.hashSource === true ? 1 : 0))
       idleSeconds.set(id, idle)
       ports.set(id, service.endpoints)
     },
@@ -118,6 +118,7 @@ function programOf(object: LoadedObject, buckets: number, hashKey: LoadOptions['
       leases.set(addressBytes(address), new Uint8Array(BigUint64Array.of(deadlineNs).buffer)),
     takeFlowEvents: (max) => flows.takeEvents(max),
     scanFlows: (cursor, entries) => flows.scan(cursor, entries),
+    countFlows: (cursor, entries, counts) => flows.count(cursor, entries, counts),
     putFlow: (flow) => flows.put(flow),
     memberCounters: (slot) => members.counters(slot),
     serviceCounters(id) {

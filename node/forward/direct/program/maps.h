@@ -51,6 +51,7 @@ MAP(ports, HASH, struct port_key, struct port_block, 16384, BPF_F_NO_PREALLOC);
 struct service {
   __u32 idle_seconds;
   __u32 access_list;  // 0 admits everybody
+  __u32 hash_source;  // 1: the client's address alone chooses the member
 };
 MAP(services, ARRAY, __u32, struct service, MAX_SERVICES, 0);
 

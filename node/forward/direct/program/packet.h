@@ -84,6 +84,8 @@ struct packet {
   __u32 ports;  // the client's << 16 | the VIP's
   __u32 now;    // seconds
   __u32 service;
+  __u32 hash_source;
+  __u32 table_hash;
   __u32 idle_seconds;
   __u32 slot;
   __u32 reference;

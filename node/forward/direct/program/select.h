@@ -39,7 +39,7 @@ INLINE int keep_member(struct packet *p, __u32 reference) {
 OUTLINE int choose_from_table(struct packet *p) {
   struct table *table = bpf_map_lookup_elem(&tables, &p->service);
   if (!table) return 0;
-  p->key = (__u32)(p->id >> 16) % table->size;
+  p->key = p->table_hash % table->size;
   p->chunk_key = (struct chunk_key){table->id, p->key / TABLE_CHUNK};
   struct chunk *chunk = bpf_map_lookup_elem(&chunks, &p->chunk_key);
   if (!chunk) return 0;
@@ -189,6 +189,8 @@ OUTLINE int record_datagram(struct packet *p) {
 // addresses alone and the first one follows.
 INLINE int select_member(struct packet *p, struct settings *settings) {
   p->id = hash(p, settings, p->ports, p->port_key.protocol);
+  RELOAD();
+  p->table_hash = (p->hash_source ? hash(p, settings, 0, 0) : p->id) >> 16;
   RELOAD();
   if (p->fragment == LATER_FRAGMENT) {
     if (p->datagram.expires) return keep_member(p, p->datagram.member);

@@ -44,6 +44,8 @@ export interface Endpoint {
 export interface Service {
   endpoints: readonly Endpoint[]
   idleSeconds: number
+  /** New flows choose by the client's address alone, so that a client stays with one member. */
+  hashSource?: boolean
   /** Addresses or CIDR networks. `deny` wins; an `allow` with entries admits only those. Checked for every packet. */
   allow?: readonly string[]
   deny?: readonly string[]
@@ -125,6 +127,11 @@ export interface DirectProgram {
   takeFlowEvents(max: number): Flow[]
   /** Live flows among the next `entries` entries, for a node that has just started. Begin at 0; `next` is 0 at the end. */
   scanFlows(cursor: number, entries: number): { flows: Flow[]; next: number }
+  /**
+   * Adds the established flows among the next `entries` entries to `counts`: at `2 * slot` those that this node has
+   * forwarded, and at `2 * slot + 1` those stored by `putFlow`. Returns the next cursor, as `scanFlows` does.
+   */
+  countFlows(cursor: number, entries: number, counts: Uint32Array): number
   /** Stores another node's flow. False if the slot is empty, the table is full, or this node's entry is more recent. */
   putFlow(flow: Flow): boolean
 
