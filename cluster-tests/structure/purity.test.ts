@@ -21,7 +21,7 @@ const pure = [
   'node/health/{transitions,eligible,ejection,slow-start,circuit,answer,probe/payload,status-line}.ts',
   'node/discovery/{dns-message,expand,loops,members,overlap,source-update}.ts',
   'node/forward/shared/listeners.ts',
-  'node/forward/direct/{plan,replication,census,counters}.ts',
+  'node/forward/direct/{plan,replication,counters}.ts',
   'node/forward/nat/{plan,ruleset,flow,flow-table,replication}.ts',
   'node/proxy/transport/proxy-protocol.ts',
   'node/certificates/{expiry,ticket-keys}.ts',

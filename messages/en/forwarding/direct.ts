@@ -26,7 +26,7 @@ export const directMessages = defineMessages('direct', {
   noLibrary: '`forward: direct` needs libbpf; install the package libbpf1 ({{detail}})',
   noObject:
     'the eBPF program of `forward: direct` is missing; install a Haechi package, or clang and libbpf-dev, and restart ({{detail}})',
-  noCapabilities: '`forward: direct` needs the capabilities CAP_BPF, CAP_PERFMON and CAP_NET_ADMIN ({{detail}})',
+  noCapabilities: '`forward: direct` needs the capabilities CAP_BPF and CAP_NET_ADMIN ({{detail}})',
   noKernelSupport:
     'the kernel refused the eBPF program of `forward: direct`, which needs Linux 6.1 or later: {{detail}}',
   noLeaseMap: 'the node could not create the eBPF lease map when it started; give it CAP_BPF and restart it',

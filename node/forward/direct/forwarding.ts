@@ -165,7 +165,7 @@ export class DirectForwarding {
     const census = new Census(program)
     const timer = setInterval(() => {
       replication.turn(performance.now())
-      if (this.#services.some((service) => this.#shareOf(service) > 0)) census.turn()
+      census.turn()
     }, turnMs)
     const attachments = new Attachments(program, nextHops)
     this.#loaded = { program, nextHops, tables, attachments, replication, census, timer }
@@ -240,14 +240,11 @@ export class DirectForwarding {
     return this.#error ?? this.#applied.get(key)?.ingress?.error
   }
 
-  /** Every node stores all flows. The holder reports them; the nodes of an active-active VIP report equal shares. */
-  #shareOf({ vip }: PlannedService): number {
-    if (vip.mode === 'active-active') return 1 / (this.#options.otherNodes().length + 1)
-    return this.#held.includes(vip.address) ? 1 : 0
-  }
-
-  #flowsOf(service: PlannedService, slot: number | undefined): number {
-    return slot === undefined ? 0 : Math.round(this.#shareOf(service) * this.#loaded!.census.flowsOf(slot))
+  /** Every node stores all flows. The holder reports them all; with an active-active VIP each node reports its own. */
+  #flowsOf({ vip }: PlannedService, slot: number | undefined): number {
+    const isHolder = this.#held.includes(vip.address)
+    if (slot === undefined || (!isHolder && vip.mode !== 'active-active')) return 0
+    return this.#loaded!.census.flowsOf(slot, isHolder)
   }
 
   /** The listeners that do not work on this node. */

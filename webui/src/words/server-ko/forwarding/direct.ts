@@ -27,7 +27,7 @@ export const direct: Translation<typeof directMessages> = {
   noLibrary: '`forward: direct`에는 libbpf가 필요합니다. libbpf1 패키지를 설치하세요({{detail}}).',
   noObject:
     '`forward: direct`의 eBPF 프로그램이 없습니다. Haechi 패키지 또는 clang과 libbpf-dev를 설치하고 다시 시작하세요({{detail}}).',
-  noCapabilities: '`forward: direct`에는 CAP_BPF, CAP_PERFMON, CAP_NET_ADMIN 권한이 필요합니다({{detail}}).',
+  noCapabilities: '`forward: direct`에는 CAP_BPF, CAP_NET_ADMIN 권한이 필요합니다({{detail}}).',
   noKernelSupport: '커널이 `forward: direct`의 eBPF 프로그램을 거부했습니다. Linux 6.1 이상이 필요합니다: {{detail}}',
   noLeaseMap: '노드가 시작할 때 eBPF 리스 맵을 만들지 못했습니다. CAP_BPF 권한을 부여하고 다시 시작하세요.',
   noNeighbour: '{{address}}이(가) ARP 또는 이웃 탐색에 응답하지 않습니다.',
