@@ -18,6 +18,8 @@ import { Peers } from '../edge/core/peers.ts'
 import { Edge } from '../edge/edge.ts'
 import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
+import { VipChecks } from '../health/vip/checks.ts'
+import { PacketProber } from '../health/vip/prober.ts'
 import { Forwarding } from '../forward/nat/forwarding.ts'
 import { commit } from '../forward/nat/kernel.ts'
 import { createProxy } from '../proxy/control/manager.ts'
@@ -94,7 +96,9 @@ export function createDataPlane(options: Options) {
       submit: (submission) => proposals.submit(submission),
     },
   })
+  const vipChecks = new VipChecks({ prober: new PacketProber(), log, onChange: changed })
   const health = createHealthMonitor({
+    afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
     openPassword: (password) => openPassword(password, sealer, 'check-password'),
     log,
     checksDirectory: join(directory, 'checks'),
@@ -171,5 +175,5 @@ export function createDataPlane(options: Options) {
   })
   const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
   const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
-  return { ...parts, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
+  return { ...parts, vipChecks, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
 }

@@ -119,6 +119,7 @@ export class Reconciler {
     const report = await plane.proxy.apply(revision, forProxy(expanded))
     await plane.forwarding.apply(document)
     if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
+    plane.vipChecks.configure(expanded)
     plane.health.configure(expanded.pools)
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
@@ -137,6 +138,7 @@ export class Reconciler {
     if (revision !== this.appliedRevision || isStopping()) return
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
+    plane.vipChecks.configure(expanded)
     plane.health.configure(expanded.pools)
   }
 

@@ -29,6 +29,12 @@ export interface HealthMonitorOptions {
   /** 0 ≤ x < 1. */
   readonly random?: () => number
   readonly probe?: Probe
+  /** A further check after each passed probe. Its result replaces the probe's. Must not reject. */
+  readonly afterSuccess?: (
+    subject: { readonly pool: string; readonly member: Member; readonly check: HealthCheck },
+    result: ProbeResult,
+    signal: AbortSignal,
+  ) => Promise<ProbeResult>
   /** Where the programs of script checks are. Without it such checks fail. */
   readonly checksDirectory?: string
   /** Decrypts the password of a check. Left out: passwords are used as they are written. */
@@ -296,7 +302,9 @@ class Monitor implements HealthMonitor {
     )
     const compile = (text: string): Regex => this.#patternOf(text)
     const settings = protocolSettings(watched.check, watched, watched.member, compile, this.#options.openPassword)
-    const result = await this.#probe({ ...target, ...settings }, this.#monotonic, controller.signal)
+    let result = await this.#probe({ ...target, ...settings }, this.#monotonic, controller.signal)
+    const { afterSuccess } = this.#options
+    if (result.success && afterSuccess !== undefined) result = await afterSuccess(watched, result, controller.signal)
     if (counts) this.#active--
     this.#next()
     if (watched.running !== controller) return

@@ -239,7 +239,7 @@ export class UnixDatagrams {
 export type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number]
 
 /** struct sock_fprog, and behind it the program that it points to. */
-function filterProgram(filter: readonly BpfInstruction[]): Buffer {
+export function filterProgram(filter: readonly BpfInstruction[]): Buffer {
   const program = Buffer.alloc(16 + 8 * filter.length)
   program.writeUInt16LE(filter.length, 0)
   program.writeBigUInt64LE(koffi.address(program) + 16n, 8)

@@ -35,6 +35,7 @@ import { proxy } from './proxy.ts'
 import { rules } from './rules.ts'
 import { updates } from './updates.ts'
 import { users } from './users.ts'
+import { vipCheck } from './forwarding/vipCheck.ts'
 
 export const serverKo = {
   acme,
@@ -61,6 +62,7 @@ export const serverKo = {
   rules,
   updates,
   users,
+  vipCheck,
   abuse,
   auth,
   cache,
