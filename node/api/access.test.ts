@@ -298,6 +298,7 @@ test('the routes and their roles are these', async (t) => {
     'POST /api/v1/config/validate viewer',
     'POST /api/v1/drills administrator',
     'POST /api/v1/hand-over operator',
+    'POST /api/v1/member-setup viewer',
     'POST /api/v1/network/confirm administrator',
     'POST /api/v1/network/revert administrator',
     'POST /api/v1/nodes/secret administrator',

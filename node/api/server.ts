@@ -34,6 +34,7 @@ import { alarmRoutes } from './routes/cluster/alarms.ts'
 import { auditRoutes } from './routes/cluster/audit.ts'
 import { backupRoutes } from './routes/config/backup.ts'
 import { fileRoutes } from './routes/edge/files.ts'
+import { memberSetupRoutes } from './routes/config/member-setup.ts'
 import { geoRoutes } from './routes/edge/geo.ts'
 import { wafRoutes } from './routes/edge/waf.ts'
 import { certificateRoutes } from './routes/config/certificates.ts'
@@ -266,6 +267,7 @@ export async function build(
       certificateRoutes,
       fileRoutes,
       geoRoutes,
+      memberSetupRoutes,
       wafRoutes,
       acmeRoutes,
       sessionTableRoutes,

@@ -5,6 +5,7 @@ import { configuredNameOf } from '../../../config/values/host-name.ts'
 import type { Member } from '../../../config/schema/document.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
+import { addMemberSetupCommand } from './member-setup.ts'
 import { addRegistrationCommands } from './registration.ts'
 
 const commands: readonly {
@@ -46,8 +47,9 @@ function withOverride(
 }
 
 export function addMemberCommands(program: Command, context: CommandContext): void {
-  const member = program.command('member').description('drain, disable, enable or register pool members')
+  const member = program.command('member').description('drain, disable, enable, register or set up pool members')
   addRegistrationCommands(member, context)
+  addMemberSetupCommand(member, context)
   for (const { name: command, state, description, done } of commands) {
     member
       .command(command)

@@ -1,0 +1,36 @@
+/** The commands that prepare the members of a listener with `forward: direct` or `transparent: true`. */
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { Static } from 'typebox'
+import { apiMessages } from '../../../../messages/en/api.ts'
+import { memberSetup } from '../../../forward/setup/member-setup.ts'
+import { problem } from '../../contract/problems.ts'
+import { MemberSetupBody, MemberSetupView } from '../../contract/schemas/member-setup.ts'
+import { readDocument } from '../../core/document.ts'
+import type { RouteOptions } from '../../core/route-kit.ts'
+import { maxDocumentBytes } from './config.ts'
+
+export function memberSetupRoutes(app: FastifyInstance, { context }: RouteOptions): void {
+  app.post<{ Body: Static<typeof MemberSetupBody> }>(
+    '/member-setup',
+    {
+      config: { access: 'viewer', changes: false },
+      bodyLimit: maxDocumentBytes,
+      schema: {
+        tags: ['configuration'],
+        summary: 'Commands that prepare the members of a direct or transparent listener; nothing is changed',
+        body: MemberSetupBody,
+        response: { 200: MemberSetupView },
+      },
+    },
+    async ({ body }, reply): Promise<MemberSetupView | FastifyReply> => {
+      const given = body.document === undefined ? undefined : await readDocument(body.document)
+      if (given?.ok === false)
+        return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
+      const { document } = given ?? context.state()
+      const listener = document.listeners.find(({ name }) => name === body.listener)
+      if (listener === undefined)
+        return problem(reply, 'not-found', apiMessages.noListener({ name: JSON.stringify(body.listener) }))
+      return memberSetup(document, listener)
+    },
+  )
+}

@@ -1,0 +1,58 @@
+/** `haechi member setup`: prints the commands that prepare the members of a direct or transparent listener. */
+import { Option, type Command } from 'commander'
+import type { MemberSetupView } from '../../../api/contract/types.ts'
+import { memberSetup } from '../../../forward/setup/member-setup.ts'
+import { readFiles } from '../../core/config-files.ts'
+import type { CommandContext } from '../../core/context.ts'
+import { exit, Failure } from '../../core/terminal.ts'
+
+interface Options {
+  readonly os: 'linux' | 'windows'
+  readonly persistent?: boolean
+  readonly gateway?: string
+  readonly file?: string
+}
+
+export function addMemberSetupCommand(member: Command, context: CommandContext): void {
+  member
+    .command('setup')
+    .description('print the commands that prepare the members of a direct or transparent listener')
+    .argument('<listener>')
+    .addOption(new Option('--os <system>', 'system of the member').choices(['linux', 'windows']).default('linux'))
+    .option('--persistent', 'Linux: install a systemd unit, so that the set-up survives a reboot')
+    .option('--gateway <address>', 'transparent: the VIP on the network of the member, if there are several')
+    .option('-f, --file <file>', 'use this YAML or JSON file instead of a cluster; - for standard input')
+    .action(async (listener: string, options: Options, command: Command) => {
+      const view =
+        options.file === undefined
+          ? await (
+              await context.connect(command)
+            ).call<MemberSetupView>('POST', '/member-setup', { body: { listener } })
+          : await fromFile(options.file, listener, context)
+      context.print(command, view, () => scriptOf(view, options))
+    })
+}
+
+async function fromFile(file: string, name: string, { terminal }: CommandContext): Promise<MemberSetupView> {
+  const result = await readFiles(file, terminal)
+  if (!result.ok) throw new Failure(`${file} is not valid; \`haechi config check\` says why`)
+  const listener = result.document.listeners.find((one) => one.name === name)
+  if (listener === undefined) throw new Failure(`there is no listener ${name} in ${file}`)
+  return memberSetup(result.document, listener)
+}
+
+/** Only commands and comments, so that the output can be piped into a shell. */
+function scriptOf({ listener, mode, setups }: MemberSetupView, { os, persistent, gateway }: Options): string {
+  if (mode === 'none') return `# The members of listener ${listener} need no set-up.\n`
+  if (setups.length === 0)
+    throw new Failure('no VIP can be the gateway of the members', exit.error, 'Add a VIP on their network.')
+  const [setup, another] = setups.filter(({ address }) => gateway === undefined || address === gateway)
+  if (setup === undefined || another !== undefined) {
+    const addresses = setups.map(({ address }) => address).join(', ')
+    throw new Failure(`--gateway must be one of ${addresses}`, exit.usage, 'Choose the VIP on the member’s network.')
+  }
+  if (os === 'linux') return persistent === true ? setup.linuxPersistent : setup.linux
+  if (setup.windows === '')
+    throw new Failure('Windows does not support IP-in-IP', exit.error, 'Use `direct.encapsulation: none`.')
+  return setup.windows
+}
